@@ -15,7 +15,7 @@ export async function bundleSdk() {
   const services = Object.entries(await readServices());
   const clients = services
     .filter(([, { reads }]) => reads.length > 0)
-    .map(([name, service]) => `${name}: ${load(`${name}-client`, formatClient(service))}`);
+    .map(([name, service]) => `"${name}": ${load(`${name}-client`, formatClient(service))}`);
   const schemas = services
     .filter(([, { served }]) => served)
     .map(([name, service]) => `${name}: ${load(`${name}-schemas`, formatSchemas(service))}`);

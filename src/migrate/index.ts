@@ -1,4 +1,8 @@
 /** The steps of a migration to ECS, as pure functions. Loaded only by `migrate`. */
+
+export type * from './inventory/model.ts';
+export * from './manifest/layout.ts';
+export type * from './manifest/model.ts';
 export type { Blocker, MigrationReport } from './report.ts';
 export { checkRetainChangeSets } from './retain/check-change-sets.ts';
 export { type NestedSource, type PatchedTree, patchTemplateTree } from './retain/patch-tree.ts';

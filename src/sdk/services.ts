@@ -13,7 +13,34 @@ export interface SdkService {
  * file, so it must not import anything.
  */
 export const SDK_SERVICES = {
-  apprunner: { package: 'apprunner', client: 'AppRunnerClient', reads: [], served: true },
+  acm: {
+    package: 'acm',
+    client: 'ACMClient',
+    reads: ['DescribeCertificate', 'ListCertificates'],
+    served: false,
+  },
+  'application-autoscaling': {
+    package: 'application-auto-scaling',
+    client: 'ApplicationAutoScalingClient',
+    reads: ['DescribeScalableTargets'],
+    served: false,
+  },
+  apprunner: {
+    package: 'apprunner',
+    client: 'AppRunnerClient',
+    reads: [
+      'DescribeAutoScalingConfiguration',
+      'DescribeCustomDomains',
+      'DescribeService',
+      'DescribeVpcConnector',
+      'DescribeVpcIngressConnection',
+      'ListOperations',
+      'ListServices',
+      'ListTagsForResource',
+      'ListVpcIngressConnections',
+    ],
+    served: true,
+  },
   cloudformation: {
     package: 'cloudformation',
     client: 'CloudFormationClient',
@@ -26,22 +53,49 @@ export const SDK_SERVICES = {
     ],
     served: true,
   },
+  cloudtrail: {
+    package: 'cloudtrail',
+    client: 'CloudTrailClient',
+    reads: ['LookupEvents'],
+    served: false,
+  },
+  cloudwatch: {
+    package: 'cloudwatch',
+    client: 'CloudWatchClient',
+    reads: ['DescribeAlarms', 'GetMetricStatistics'],
+    served: false,
+  },
   ec2: {
     package: 'ec2',
     client: 'EC2Client',
     reads: [
+      'DescribeInternetGateways',
+      'DescribeNatGateways',
       'DescribeRouteTables',
       'DescribeSecurityGroups',
       'DescribeSubnets',
+      'DescribeVpcAttribute',
       'DescribeVpcEndpoints',
+      'DescribeVpcs',
     ],
     served: false,
   },
   ecr: {
     package: 'ecr',
     client: 'ECRClient',
-    reads: ['DescribeImages', 'DescribePullThroughCacheRules', 'GetRepositoryPolicy'],
+    reads: [
+      'BatchGetImage',
+      'DescribeImages',
+      'DescribePullThroughCacheRules',
+      'GetRepositoryPolicy',
+    ],
     served: true,
+  },
+  'ecr-public': {
+    package: 'ecr-public',
+    client: 'ECRPUBLICClient',
+    reads: ['DescribeImages'],
+    served: false,
   },
   ecs: {
     package: 'ecs',
@@ -60,7 +114,15 @@ export const SDK_SERVICES = {
   elasticloadbalancing: {
     package: 'elastic-load-balancing-v2',
     client: 'ElasticLoadBalancingV2Client',
-    reads: ['DescribeTargetGroups', 'DescribeTargetHealth'],
+    reads: [
+      'DescribeListenerCertificates',
+      'DescribeListeners',
+      'DescribeLoadBalancerAttributes',
+      'DescribeLoadBalancers',
+      'DescribeRules',
+      'DescribeTargetGroups',
+      'DescribeTargetHealth',
+    ],
     served: true,
   },
   iam: {
@@ -73,6 +135,7 @@ export const SDK_SERVICES = {
       'GetRolePolicy',
       'ListAttachedRolePolicies',
       'ListRolePolicies',
+      'SimulatePrincipalPolicy',
     ],
     served: false,
   },
@@ -81,6 +144,12 @@ export const SDK_SERVICES = {
     client: 'CloudWatchLogsClient',
     reads: ['DescribeLogGroups', 'GetLogEvents'],
     served: true,
+  },
+  route53: {
+    package: 'route-53',
+    client: 'Route53Client',
+    reads: ['GetChange', 'GetHostedZone', 'ListHostedZones', 'ListResourceRecordSets'],
+    served: false,
   },
   s3: { package: 's3', client: 'S3Client', reads: [], served: true },
   secretsmanager: {
@@ -96,6 +165,12 @@ export const SDK_SERVICES = {
     served: true,
   },
   sts: { package: 'sts', client: 'STSClient', reads: ['GetCallerIdentity'], served: true },
+  wafv2: {
+    package: 'wafv2',
+    client: 'WAFV2Client',
+    reads: ['GetWebACLForResource'],
+    served: false,
+  },
 } as const satisfies { readonly [prefix: string]: SdkService };
 
 export type ServiceName = keyof typeof SDK_SERVICES;

@@ -40,3 +40,23 @@ export function printReport(
   const text = sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n')));
   stdout.write(`${text.join('\n\n')}\n`);
 }
+
+export interface LiveFlags {
+  readonly profile?: string;
+  readonly endpointUrl?: string;
+  readonly resolver?: string;
+  readonly caBundle?: string;
+}
+
+/** Adds the options of a subcommand that reads from AWS, and those of the probes that it runs. */
+export function addLiveOptions(command: Command, ...probes: readonly ('dns' | 'tls')[]): Command {
+  command
+    .optionsGroup('AWS account options:')
+    .option('--profile <name>', 'AWS profile to read with')
+    .option('--endpoint-url <url>', 'Endpoint to read from instead of AWS');
+  if (probes.includes('dns'))
+    command.option('--resolver <address>', 'DNS server for public queries');
+  if (probes.includes('tls'))
+    command.option('--ca-bundle <file>', 'Certificate authorities to trust');
+  return command;
+}

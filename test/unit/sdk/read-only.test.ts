@@ -8,20 +8,30 @@ import { ROOT } from '../../support/root.ts';
 
 /** Before adding an operation, check that it changes nothing and returns no secret value. */
 const OPERATIONS = {
+  acm: 'DescribeCertificate ListCertificates',
+  'application-autoscaling': 'DescribeScalableTargets',
+  apprunner:
+    'DescribeAutoScalingConfiguration DescribeCustomDomains DescribeService DescribeVpcConnector DescribeVpcIngressConnection ListOperations ListServices ListTagsForResource ListVpcIngressConnections',
   cloudformation: 'DescribeStackEvents DescribeStacks GetTemplate ListExports ListStackResources',
-  ec2: 'DescribeRouteTables DescribeSecurityGroups DescribeSubnets DescribeVpcEndpoints',
-  ecr: 'DescribeImages DescribePullThroughCacheRules GetRepositoryPolicy',
+  cloudtrail: 'LookupEvents',
+  cloudwatch: 'DescribeAlarms GetMetricStatistics',
+  ec2: 'DescribeInternetGateways DescribeNatGateways DescribeRouteTables DescribeSecurityGroups DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs',
+  ecr: 'BatchGetImage DescribeImages DescribePullThroughCacheRules GetRepositoryPolicy',
+  'ecr-public': 'DescribeImages',
   ecs: 'DescribeClusters DescribeContainerInstances DescribeServices DescribeTaskDefinition DescribeTasks ListContainerInstances ListTasks',
-  elasticloadbalancing: 'DescribeTargetGroups DescribeTargetHealth',
-  iam: 'GetPolicy GetPolicyVersion GetRole GetRolePolicy ListAttachedRolePolicies ListRolePolicies',
+  elasticloadbalancing:
+    'DescribeListenerCertificates DescribeListeners DescribeLoadBalancerAttributes DescribeLoadBalancers DescribeRules DescribeTargetGroups DescribeTargetHealth',
+  iam: 'GetPolicy GetPolicyVersion GetRole GetRolePolicy ListAttachedRolePolicies ListRolePolicies SimulatePrincipalPolicy',
   logs: 'DescribeLogGroups GetLogEvents',
+  route53: 'GetChange GetHostedZone ListHostedZones ListResourceRecordSets',
   secretsmanager: 'DescribeSecret GetResourcePolicy',
   ssm: 'DescribeParameters GetParameter',
   sts: 'GetCallerIdentity',
+  wafv2: 'GetWebACLForResource',
 };
-const ACTIONS = Object.entries(OPERATIONS).flatMap(([service, names]) =>
-  names.split(' ').map((name) => `${service}:${name}`),
-);
+const ACTIONS = Object.entries(OPERATIONS)
+  .flatMap(([service, names]) => names.split(' ').map((name) => `${service}:${name}`))
+  .sort();
 
 describe('access to AWS', () => {
   it('is limited to the listed read operations, because the package has no other command', () => {

@@ -1,0 +1,184 @@
+/** The documents that bind the steps of a migration to each other. */
+import type { JsonObject, JsonValue } from '../../base/index.ts';
+import type {
+  DnsRecord,
+  EnvironmentResources,
+  Location,
+  SharedLoadBalancer,
+  Zone,
+} from '../inventory/model.ts';
+import type { SwitchedWork } from '../translate/decision-values.ts';
+import type { Input, TranslatedService } from '../translate/model.ts';
+
+/** What a plan must do to one address. */
+export interface ExpectedChange {
+  readonly address: string;
+  readonly action: 'create' | 'update' | 'import' | 'forget' | 'delete' | 'no-op';
+  readonly importId?: string;
+  /** The values before an update, by dotted attribute path. */
+  readonly before?: { readonly [path: string]: JsonValue };
+  /** The gated values, by dotted attribute path. An update may change no other attribute. */
+  readonly after?: { readonly [path: string]: JsonValue };
+}
+
+/** What `migrate check` accepts in one phase. */
+export interface Gate {
+  readonly changes: readonly ExpectedChange[];
+}
+
+/** The gates by the result of `toPhaseId`. */
+export type Gates = { readonly [phaseId: string]: Gate };
+
+/** The SHA-256 digest of each generated file, by its path relative to the manifest. */
+type FileDigests = { readonly [path: string]: string };
+
+export interface AdoptionManifest extends Location {
+  readonly kind: 'adoption';
+  readonly app: string;
+  readonly env: string;
+  /** The requested service first. */
+  readonly services: readonly {
+    readonly arn: string;
+    readonly address: string;
+    /** The addresses of the association and the CNAME of each custom domain. */
+    readonly domainAddresses: readonly string[];
+    readonly securityGroup?: string;
+  }[];
+  readonly imports: readonly { readonly address: string; readonly id: string }[];
+  /** The stacks to delete, in order. */
+  readonly handoffStacks: readonly string[];
+  /** The reasons for which each other stack stays. */
+  readonly keptStacks: { readonly [name: string]: readonly string[] };
+  readonly environment: EnvironmentResources;
+  readonly files: FileDigests;
+}
+
+type Literal<T> = T extends Input
+  ? never
+  : T extends object
+    ? { readonly [Key in keyof T]: Literal<T[Key]> }
+    : T;
+
+/** The facts and decisions of a rebuild. Staged generation does not change them. */
+export interface Migration extends Location {
+  readonly generatedAt: string;
+  /** The adopted root, relative to the directory in which the commands run. */
+  readonly adoptedRoot: string;
+  readonly lineage?: string;
+  readonly appRunner: {
+    readonly arn: string;
+    readonly name: string;
+    readonly id: string;
+    readonly address: string;
+    /** The response of DescribeService. */
+    readonly Service: JsonObject;
+  };
+  /** The ECS service. Its certificate is empty, because the migration requests one. */
+  readonly service: Literal<TranslatedService> & { readonly cluster: string };
+  /** The only container of the `off` revision, as RegisterTaskDefinition takes it. */
+  readonly containerDefinition: JsonObject;
+  /** The names of the new resources, by which the verification finds them. */
+  readonly names: {
+    readonly service: string;
+    readonly family: string;
+    readonly loadBalancer: string;
+    readonly targetGroup: string;
+    readonly logGroup: string;
+    readonly executionRole: string;
+    readonly taskSecurityGroup: string;
+    readonly loadBalancerSecurityGroup: string;
+    readonly loadBalancerAlarm: string;
+    readonly appRunnerAlarm: string;
+  };
+  readonly host: string;
+  readonly zone: Zone;
+  /** Absent if `host` is a new name. */
+  readonly domain?: {
+    /** The simple CNAME to App Runner, with its TTL before `prepare`. */
+    readonly record: DnsRecord;
+    readonly address: string;
+    readonly cutover: 'weighted' | 'switch';
+    /** App Runner's validation records, which the adopted root owns. */
+    readonly validationRecords: readonly DnsRecord[];
+  };
+  /** What to do with a matching validation record that neither root owns. */
+  readonly unownedValidationRecord?: 'import' | 'reference';
+  readonly instanceRole?: {
+    readonly arn: string;
+    readonly address: string;
+    readonly trustBefore: JsonObject;
+    readonly trustAfter: JsonObject;
+    /** Pairs that the role's policies allow, to confirm that it still allows them. */
+    readonly grants: readonly { readonly action: string; readonly resource: string }[];
+  };
+  readonly work?: SwitchedWork;
+  /** The CIDR blocks that may reach a dedicated load balancer. */
+  readonly ingressSources: readonly string[];
+  /** A request without side effects, and the status that it returns. */
+  readonly probe: { readonly path: string; readonly status: number };
+  readonly shared?: SharedLoadBalancer & {
+    readonly listenerArn: string;
+    readonly priority: number;
+  };
+}
+
+interface Binding {
+  readonly account: string;
+  readonly region: string;
+  /** The `migrationHash` of the manifest. */
+  readonly manifestHash: string;
+  readonly checkedAt: string;
+}
+
+interface Revision {
+  readonly arn: string;
+  readonly family: string;
+  readonly revision: number;
+}
+
+/** Values that AWS computes. `verify-cutover` writes each to `evidence/<kind>.json`. */
+export interface EvidenceValues {
+  readonly 'cert-requested': {
+    readonly arn: string;
+    readonly createdAt: string;
+    /** With the TTL of the live record, if there is one. */
+    readonly record: DnsRecord;
+    /** `owned`: the adopted root has the record. `unowned`: it exists, and neither root has it. */
+    readonly outcome: 'absent' | 'owned' | 'unowned';
+  };
+  readonly 'alb-created': {
+    readonly arn: string;
+    readonly dnsName: string;
+    readonly hostedZoneId: string;
+    /** The ARN of the `off` revision. */
+    readonly taskDefinition: string;
+  };
+  readonly 'taskdef-on': Revision;
+  readonly 'live-revision': Revision & {
+    readonly serviceArn: string;
+    readonly image: string;
+    /** The `taskDefinition` of DescribeTaskDefinition. */
+    readonly definition: JsonObject;
+  };
+  readonly 'taskdef-off': Revision;
+}
+
+export type EvidenceKind = keyof EvidenceValues;
+
+export type Evidence<Kind extends EvidenceKind = EvidenceKind> = Kind extends EvidenceKind
+  ? Binding & { readonly kind: Kind } & EvidenceValues[Kind]
+  : never;
+
+/** The evidence that `generate --stage` has accepted. */
+export type Staged = Partial<EvidenceValues>;
+
+export interface RebuildManifest {
+  readonly kind: 'rebuild';
+  /** The digest of `migration`, to which evidence is bound. */
+  readonly migrationHash: string;
+  readonly migration: Migration;
+  readonly staged: Staged;
+  /** The phases whose values are known so far. */
+  readonly gates: Gates;
+  readonly files: FileDigests;
+}
