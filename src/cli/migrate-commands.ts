@@ -6,6 +6,7 @@ import { checkCommand } from './migrate/check.ts';
 import { retainCommand } from './migrate/retain.ts';
 import { type MigrateSubcommand, printReport } from './migrate/subcommand.ts';
 import { translateCommand } from './migrate/translate.ts';
+import { verifyCutoverCommand } from './migrate/verify-cutover.ts';
 import { verifyRetainCommand } from './migrate/verify-retain.ts';
 import { addCommonOptions } from './options.ts';
 
@@ -15,6 +16,7 @@ const SUBCOMMANDS: readonly MigrateSubcommand[] = [
   retainCommand,
   checkCommand,
   verifyRetainCommand,
+  verifyCutoverCommand,
 ];
 
 const EXIT_CODE_HELP = `
