@@ -1,6 +1,8 @@
 /** The steps of a migration to ECS, as pure functions. Loaded only by `migrate`. */
 
 export type * from './inventory/model.ts';
+export { findServiceBlockers } from './inventory/service-blockers.ts';
+export { toGapBlocker, toSource } from './inventory/source.ts';
 export * from './manifest/layout.ts';
 export type * from './manifest/model.ts';
 export type { Blocker, MigrationReport } from './report.ts';
