@@ -1,5 +1,8 @@
 /** The steps of a migration to ECS, as pure functions. Loaded only by `migrate`. */
 
+export * from './dns/caa.ts';
+export * from './dns/records.ts';
+export * from './dns/validation.ts';
 export type * from './inventory/model.ts';
 export { findServiceBlockers } from './inventory/service-blockers.ts';
 export { toGapBlocker, toSource } from './inventory/source.ts';

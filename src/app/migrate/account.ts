@@ -9,6 +9,9 @@ export interface LiveAccess {
   readonly resolver?: string | undefined;
   /** A PEM file with the certificate authorities that TLS probes trust. */
   readonly caBundle?: string | undefined;
+  /** The port of TLS probes, as on the command line. */
+  readonly httpsPort?: string | undefined;
+  readonly probeTimeoutMs?: number;
   readonly openReader?: typeof openAccountReader;
   readonly now?: () => number;
 }

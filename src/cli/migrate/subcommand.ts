@@ -46,6 +46,7 @@ export interface LiveFlags {
   readonly endpointUrl?: string;
   readonly resolver?: string;
   readonly caBundle?: string;
+  readonly httpsPort?: string;
 }
 
 /** Adds the options of a subcommand that reads from AWS, and those of the probes that it runs. */
@@ -57,6 +58,8 @@ export function addLiveOptions(command: Command, ...probes: readonly ('dns' | 't
   if (probes.includes('dns'))
     command.option('--resolver <address>', 'DNS server for public queries');
   if (probes.includes('tls'))
-    command.option('--ca-bundle <file>', 'Certificate authorities to trust');
+    command
+      .option('--ca-bundle <file>', 'Certificate authorities to trust')
+      .option('--https-port <port>', 'Port of the load balancer to probe (default: 443)');
   return command;
 }

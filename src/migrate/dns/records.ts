@@ -1,0 +1,78 @@
+/** Route 53 record sets, in a form that can be compared. */
+import { filterObjects, getMember, isObject, type JsonObject } from '../../base/index.ts';
+import type { DnsRecord, Zone } from '../inventory/model.ts';
+
+export interface RecordSet {
+  readonly name: string;
+  readonly type: string;
+  readonly ttl: number | undefined;
+  /** Exactly as Route 53 returns them. */
+  readonly values: readonly string[];
+  readonly setIdentifier: string | undefined;
+  readonly weight: number | undefined;
+  readonly healthCheckId: string | undefined;
+  readonly alias: { readonly dnsName: string; readonly hostedZoneId: string } | undefined;
+}
+
+/** Decodes the octal escapes of Route 53, such as `\052`, and removes case and the final dot. */
+export function normalizeName(name: string): string {
+  return name
+    .replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)))
+    .replace(/\.$/, '')
+    .toLowerCase();
+}
+
+/** Lists a name and its parents, up to the top-level domain. */
+export function listAncestors(name: string): readonly string[] {
+  return name.split('.').map((_, index, labels) => labels.slice(index).join('.'));
+}
+
+/** Returns the zones that have the longest name that contains the host. */
+export function findClosestZones(zones: readonly Zone[], host: string): readonly Zone[] {
+  const closest = listAncestors(host).find((name) => zones.some((zone) => zone.name === name));
+  return zones.filter(({ name }) => name === closest);
+}
+
+export function toRecordSet(set: JsonObject): RecordSet {
+  const alias = set['AliasTarget'];
+  return {
+    name: normalizeName(String(set['Name'])),
+    type: String(set['Type']),
+    ttl: set['TTL'] as number | undefined,
+    values: filterObjects(set['ResourceRecords']).map((record) => String(record['Value'])),
+    setIdentifier: set['SetIdentifier'] as string | undefined,
+    weight: set['Weight'] as number | undefined,
+    healthCheckId: set['HealthCheckId'] as string | undefined,
+    alias: isObject(alias)
+      ? {
+          dnsName: normalizeName(String(getMember(alias, 'DNSName'))),
+          hostedZoneId: String(getMember(alias, 'HostedZoneId')),
+        }
+      : undefined,
+  };
+}
+
+export function isCnameTo({ type, values }: RecordSet, target: string): boolean {
+  return type === 'CNAME' && values.map(normalizeName).join() === normalizeName(target);
+}
+
+/** Returns the only record of a name, if it is a CNAME to the target without a routing policy. */
+export function findSimpleCname(sets: readonly RecordSet[], target: string): DnsRecord | undefined {
+  const [set, other] = sets;
+  if (!set || other || set.setIdentifier !== undefined || !isCnameTo(set, target)) return undefined;
+  return { name: set.name, type: set.type, value: set.values.join(), ttl: set.ttl ?? 0 };
+}
+
+/** Omits the values of other types, because a TXT record can hold a token. */
+export function describeRecords(sets: readonly RecordSet[]): string {
+  const texts = sets.map(({ type, values, alias, setIdentifier, weight }) =>
+    [
+      alias ? `alias ${type} to ${alias.dnsName}` : type,
+      type === 'CNAME' && !alias && `to ${values.join()}`,
+      setIdentifier !== undefined && `(set ${setIdentifier}, weight ${weight ?? 'none'})`,
+    ]
+      .filter(Boolean)
+      .join(' '),
+  );
+  return texts.join(', ') || 'no record';
+}
