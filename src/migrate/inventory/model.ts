@@ -58,6 +58,8 @@ export interface StackResource {
   readonly physicalId: string;
   /** The declared properties, with the functions resolved that the stack's values determine. */
   readonly properties: JsonObject;
+  /** Of an Elastic IP address, whose physical ID is the address. From DescribeNatGateways. */
+  readonly allocationId?: string;
 }
 
 export interface InventoryStack {
