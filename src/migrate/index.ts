@@ -3,6 +3,17 @@
 export * from './dns/caa.ts';
 export * from './dns/records.ts';
 export * from './dns/validation.ts';
+export {
+  checkDnsBatch,
+  compareLiveRecords,
+  createDnsBatches,
+  createWeightedRecords,
+} from './dns/batches.ts';
+export { checkPlan, checkState, checkSteady, describeAction } from './gates/engine.ts';
+export { listGates } from './gates/phases.ts';
+export { PLAN_HINT, type Plan, parsePlan } from './gates/plan.ts';
+export { parseState, STATE_HINT, type State } from './gates/state.ts';
+export { checkWeightPlan } from './gates/weights.ts';
 export type * from './inventory/model.ts';
 export { findServiceBlockers } from './inventory/service-blockers.ts';
 export { toGapBlocker, toSource } from './inventory/source.ts';

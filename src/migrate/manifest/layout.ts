@@ -1,5 +1,5 @@
 /** The names that generation, the gates, verification and the runbook share. */
-import type { Migration, Staged } from './model.ts';
+import type { Migration, Staged, WeightPair } from './model.ts';
 
 /** The Terraform root in which each phase of a rebuild is planned. */
 export const PHASE_ROOTS = {
@@ -50,7 +50,7 @@ export function getDomainFile(domain: string): string {
   return `domain-${domain.replace('*', 'wildcard')}.tf`;
 }
 
-export type WeightPair = readonly [appRunner: number, ecs: number];
+export type { WeightPair };
 
 export const INITIAL_WEIGHTS: WeightPair = [100, 0];
 export const WEIGHT_SEQUENCE: readonly WeightPair[] = [

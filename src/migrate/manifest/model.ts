@@ -19,11 +19,28 @@ export interface ExpectedChange {
   readonly before?: { readonly [path: string]: JsonValue };
   /** The gated values, by dotted attribute path. An update may change no other attribute. */
   readonly after?: { readonly [path: string]: JsonValue };
+  /** Whether the address may be absent from the plan. */
+  readonly isOptional?: boolean;
+  /** Whether a no-op that already has the `after` values is accepted. */
+  readonly mayBeApplied?: boolean;
+}
+
+export type WeightPair = readonly [appRunner: number, ecs: number];
+
+export interface WeightStep {
+  /** The live pairs from which the step may start. */
+  readonly from: readonly WeightPair[];
+  readonly to: WeightPair;
 }
 
 /** What `migrate check` accepts in one phase. */
 export interface Gate {
   readonly changes: readonly ExpectedChange[];
+  /** The only other addresses that may be no-ops. If absent, any address may be one. */
+  readonly bystanders?: readonly string[];
+  /** What the check reads from the account. */
+  readonly live?: 'certificate' | 'load-balancer' | 'weights' | 'revision';
+  readonly weights?: WeightStep;
 }
 
 /** The gates by the result of `toPhaseId`. */
