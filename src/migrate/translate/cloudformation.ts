@@ -1,8 +1,16 @@
 import type { JsonObject, JsonValue } from '../../base/index.ts';
 import { stringifyTemplate } from '../../template/index.ts';
 import type { Blocker } from '../report.ts';
-import type { Container, Input, Secret, TranslatedService, Value } from './model.ts';
+import type { Input, TranslatedService, Value } from './model.ts';
 import { getImageConfiguration, type Source } from './source.ts';
+import {
+  declareContainer,
+  declareExecutionPolicy,
+  METRICS,
+  TASK_TRUST,
+  type TaskFormat,
+  TLS_POLICY,
+} from './task.ts';
 
 /** The parameter that raises the service from zero tasks to its minimum size. */
 export const START_PARAMETER = 'StartTasks';
@@ -20,19 +28,12 @@ const PARAMETER_TYPES: { readonly [Kind in Input['kind']]: JsonObject } = {
   variable: { Type: 'String', NoEcho: true },
 };
 
-const METRICS = {
-  cpu: 'ECSServiceAverageCPUUtilization',
-  memory: 'ECSServiceAverageMemoryUtilization',
-  requests: 'ALBRequestCountPerTarget',
-};
-
 const ref = (name: string) => ({ Ref: name });
 const getAtt = (resource: string, attribute: string) => ({ 'Fn::GetAtt': [resource, attribute] });
 const ifStarted = (count: number) => ({ 'Fn::If': ['IsStarted', count, 0] });
 const toValue = (value: Value): JsonValue => (typeof value === 'string' ? value : ref(value.name));
 const toList = (value: readonly string[] | Input) =>
   'name' in value ? ref(value.name) : [...value];
-const allow = (Action: JsonValue, Resource: JsonValue) => ({ Effect: 'Allow', Action, Resource });
 /** `literal` is escaped, so that Fn::Sub does not interpret it. */
 const sub = (prefix: string, literal = '') => ({
   'Fn::Sub': prefix + literal.replaceAll('${', '${!'),
@@ -105,18 +106,22 @@ export function formatCloudFormation(model: TranslatedService): string {
 }
 
 function declareTask(model: TranslatedService): JsonObject {
-  const { container, taskRole, secretKeys, logRetentionDays } = model;
-  const trust = {
-    Effect: 'Allow',
-    Principal: { Service: 'ecs-tasks.amazonaws.com' },
-    Action: 'sts:AssumeRole',
+  const { container, taskRole, logRetentionDays } = model;
+  const work = container.workSwitch;
+  const format: TaskFormat = {
+    containerName: CONTAINER_NAME,
+    region: ref('AWS::Region'),
+    logGroup: ref('LogGroup'),
+    logGroupArn: getAtt('LogGroup', 'Arn'),
+    workValue: work ? { 'Fn::If': ['RunsBackgroundWork', work.on, work.off] } : null,
+    toValue: (value, suffix = '') => {
+      if (typeof value === 'string') return value + suffix;
+      return suffix ? sub(variable(value.name), suffix) : toValue(value);
+    },
+    toArn: (rest) => sub(ARN, rest),
+    toParameterArn: (name) =>
+      sub(`${ARN}:ssm:${variable('AWS::Region')}:${variable('AWS::AccountId')}:parameter/`, name),
   };
-  const Statement = [
-    allow(['logs:CreateLogStream', 'logs:PutLogEvents'], getAtt('LogGroup', 'Arn')),
-    ...(container.isPrivateImage ? allowPull(container.image) : []),
-    ...container.secrets.map(allowSecret),
-    ...(secretKeys.length > 0 ? [allow('kms:Decrypt', [...secretKeys])] : []),
-  ];
   return {
     LogGroup: {
       Type: 'AWS::Logs::LogGroup',
@@ -127,9 +132,9 @@ function declareTask(model: TranslatedService): JsonObject {
     ExecutionRole: {
       Type: 'AWS::IAM::Role',
       Properties: {
-        AssumeRolePolicyDocument: { Version: '2012-10-17', Statement: [trust] },
+        AssumeRolePolicyDocument: { Version: '2012-10-17', Statement: [TASK_TRUST] },
         Policies: [
-          { PolicyName: 'StartTasks', PolicyDocument: { Version: '2012-10-17', Statement } },
+          { PolicyName: 'StartTasks', PolicyDocument: declareExecutionPolicy(model, format) },
         ],
       },
     },
@@ -144,65 +149,7 @@ function declareTask(model: TranslatedService): JsonObject {
         Memory: String(model.memoryMiB),
         ExecutionRoleArn: getAtt('ExecutionRole', 'Arn'),
         ...(taskRole !== undefined && { TaskRoleArn: toValue(taskRole) }),
-        ContainerDefinitions: [declareContainer(container)],
-      },
-    },
-  };
-}
-
-function allowPull(image: Value): readonly JsonObject[] {
-  const match =
-    typeof image === 'string' ? /^(\d{12})\.dkr\.ecr\.([\w-]+)\.[^/]+\/([^:@]+)/.exec(image) : null;
-  const [, account = '*', region = '*', repository = '*'] = match ?? [];
-  return [
-    allow('ecr:GetAuthorizationToken', '*'),
-    allow(
-      ['ecr:BatchCheckLayerAvailability', 'ecr:BatchGetImage', 'ecr:GetDownloadUrlForLayer'],
-      sub(ARN, `:ecr:${region}:${account}:repository/${repository}`),
-    ),
-  ];
-}
-
-function allowSecret({ source }: Secret): JsonObject {
-  const [secret, parameter] = ['secretsmanager:GetSecretValue', 'ssm:GetParameters'];
-  // Only one of the actions can match the ARN that the operator supplies.
-  if (typeof source !== 'string') return allow([secret, parameter], toValue(source));
-  // A partial ARN lacks the six characters that Secrets Manager appends to the name.
-  if (/^arn:[^:]+:secretsmanager:/.test(source)) return allow(secret, [source, `${source}-??????`]);
-  if (source.startsWith('arn:')) return allow(parameter, source);
-  const prefix = `${ARN}:ssm:${variable('AWS::Region')}:${variable('AWS::AccountId')}:parameter/`;
-  return allow(parameter, sub(prefix, source.replace(/^\//, '')));
-}
-
-function declareContainer(container: Container): JsonObject {
-  const { command, entryPoint, workSwitch: work } = container;
-  const Environment = [
-    ...container.environment.map(({ name, value }) => ({ Name: name, Value: toValue(value) })),
-    ...(work
-      ? [{ Name: work.variable, Value: { 'Fn::If': ['RunsBackgroundWork', work.on, work.off] } }]
-      : []),
-  ];
-  const Secrets = container.secrets.map(({ name, source, selector }) => {
-    if (typeof source === 'string') return { Name: name, ValueFrom: source + selector };
-    return {
-      Name: name,
-      ValueFrom: selector ? sub(variable(source.name), selector) : toValue(source),
-    };
-  });
-  return {
-    Name: CONTAINER_NAME,
-    Image: toValue(container.image),
-    ...(entryPoint && { EntryPoint: [...entryPoint] }),
-    ...(command && { Command: [...command] }),
-    PortMappings: [{ ContainerPort: container.port }],
-    ...(Environment.length > 0 && { Environment }),
-    ...(Secrets.length > 0 && { Secrets }),
-    LogConfiguration: {
-      LogDriver: 'awslogs',
-      Options: {
-        'awslogs-group': ref('LogGroup'),
-        'awslogs-region': ref('AWS::Region'),
-        'awslogs-stream-prefix': CONTAINER_NAME,
+        ContainerDefinitions: [declareContainer(container, format)],
       },
     },
   };
@@ -340,7 +287,7 @@ function declareLoadBalancer({
     HttpsListener: listen({
       Protocol: 'HTTPS',
       Port: 443,
-      SslPolicy: 'ELBSecurityPolicy-TLS13-1-2-2021-06',
+      SslPolicy: TLS_POLICY,
       Certificates: [{ CertificateArn: toValue(loadBalancer.certificate) }],
       DefaultActions: [{ Type: 'forward', TargetGroupArn: ref('TargetGroup') }],
     }),

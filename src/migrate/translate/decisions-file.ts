@@ -1,20 +1,29 @@
 import { isObject, suggestName, UserError } from '../../base/index.ts';
 import { parseYamlDocument, type YamlDocument } from '../../template/index.ts';
 import {
+  type Answers,
   DECISIONS,
-  type DecisionKey,
   type Decisions,
+  type DecisionTable,
   type KeyedQuestion,
   listQuestions,
 } from './decisions.ts';
 import type { Source } from './source.ts';
+
+export function parseDecisions(text: string, file: string): Decisions {
+  return parseAnswers(DECISIONS, text, file);
+}
 
 /**
  * Parses a decisions file. A key without a value is unanswered.
  *
  * @throws UserError `InvalidOption` for unknown keys and invalid values, naming all of them
  */
-export function parseDecisions(text: string, file: string): Decisions {
+export function parseAnswers<Table extends DecisionTable>(
+  table: Table,
+  text: string,
+  file: string,
+): Answers<Table> {
   const { body, locate } = parseYaml(text, file);
   if (body === null) return {};
   if (!isObject(body)) {
@@ -26,20 +35,21 @@ export function parseDecisions(text: string, file: string): Decisions {
   const answers: { [key: string]: unknown } = {};
   const problems: { key: string; message: string; hint: string }[] = [];
   for (const [key, value] of Object.entries(body)) {
-    if (!Object.hasOwn(DECISIONS, key)) {
-      const keys = Object.keys(DECISIONS);
+    const decision = Object.hasOwn(table, key) ? table[key] : undefined;
+    if (decision === undefined) {
+      const keys = Object.keys(table);
       const similar = suggestName(key, keys);
       const hint = similar ? `Did you mean "${similar}"?` : `Use one of ${keys.join(', ')}.`;
       problems.push({ key, message: `Unknown decision ${key}`, hint });
     } else if (value !== null) {
-      const { parse, expected } = DECISIONS[key as DecisionKey].type;
+      const { parse, expected } = decision.type;
       answers[key] = parse(value);
       if (answers[key] !== undefined) continue;
       problems.push({ key, message: `Invalid value for ${key}`, hint: `It must be ${expected}.` });
     }
   }
   const [first, ...rest] = problems;
-  if (first === undefined) return answers;
+  if (first === undefined) return answers as Answers<Table>;
   const others = rest.map(
     ({ key, message, hint }) => `\n       Also on line ${locate([key]).line}: ${message}. ${hint}`,
   );
@@ -62,13 +72,16 @@ function parseYaml(text: string, file: string): YamlDocument {
   }
 }
 
-/** Returns a decisions file in which every answer is commented out. */
 export function formatDecisionsTemplate(source: Source): string {
-  const questions = listQuestions(source, {});
+  return formatQuestions(source.Service.ServiceName, listQuestions(source, {}));
+}
+
+/** Returns a decisions file in which every answer is commented out. */
+export function formatQuestions(service: string, questions: readonly KeyedQuestion[]): string {
   const format = (isRequired: boolean) =>
     questions.filter((question) => question.isRequired === isRequired).map(formatQuestion);
   return [
-    `# Decisions for ${source.Service.ServiceName}. Uncomment each key and give it a value.\n# The values shown are suggestions, not defaults.`,
+    `# Decisions for ${service}. Uncomment each key and give it a value.\n# The values shown are suggestions, not defaults.`,
     '# ---- Required ----',
     ...format(true),
     '# ---- Optional ----',

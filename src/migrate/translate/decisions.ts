@@ -1,4 +1,5 @@
 import type { JsonValue } from '../../base/index.ts';
+import type { Blocker } from '../report.ts';
 import {
   BACKGROUND_WORK,
   integer,
@@ -19,7 +20,7 @@ import {
 } from './source.ts';
 
 /** How a decision applies to one service. */
-interface Question {
+export interface Question {
   readonly isRequired: boolean;
   /** What to decide, and why the service does not determine it. */
   readonly help: string;
@@ -34,8 +35,8 @@ interface Decision<T> {
 }
 
 const define = <T>(type: ValueType<T>, ask: Decision<T>['ask']): Decision<T> => ({ type, ask });
-const optional = (help: string): Question => ({ isRequired: false, help });
-const required = (help: string, suggestion?: JsonValue): Question => ({
+export const optional = (help: string): Question => ({ isRequired: false, help });
+export const required = (help: string, suggestion?: JsonValue): Question => ({
   isRequired: true,
   help,
   ...(suggestion !== undefined && { suggestion }),
@@ -227,15 +228,17 @@ export const DECISIONS = {
   ),
 };
 
-export type DecisionKey = keyof typeof DECISIONS;
+export type DecisionTable = { readonly [key: string]: { readonly type: ValueType<unknown> } };
 
-/** The operator's answers. */
-export type Decisions = {
-  readonly [Key in DecisionKey]?: (typeof DECISIONS)[Key] extends Decision<infer T> ? T : never;
+/** The operator's answers to the decisions of a table. */
+export type Answers<Table extends DecisionTable> = {
+  readonly [Key in keyof Table]?: Table[Key]['type'] extends ValueType<infer T> ? T : never;
 };
 
+export type Decisions = Answers<typeof DECISIONS>;
+
 export interface KeyedQuestion extends Question {
-  readonly key: DecisionKey;
+  readonly key: string;
   readonly expected: string;
 }
 
@@ -243,6 +246,13 @@ export interface KeyedQuestion extends Question {
 export function listQuestions(source: Source, answers: Decisions): readonly KeyedQuestion[] {
   return Object.entries(DECISIONS).flatMap(([key, { type, ask }]) => {
     const question = ask(source, (other) => other in answers);
-    return question ? [{ ...question, key: key as DecisionKey, expected: type.expected }] : [];
+    return question ? [{ ...question, key, expected: type.expected }] : [];
   });
+}
+
+/** Returns a blocker for each required question without an answer. */
+export function findUnanswered(questions: readonly KeyedQuestion[], answers: object): Blocker[] {
+  return questions
+    .filter(({ key, isRequired }) => isRequired && !(key in answers))
+    .map(({ key, help, expected }) => ({ key, message: help, hint: `Set it to ${expected}.` }));
 }

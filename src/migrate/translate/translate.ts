@@ -1,7 +1,7 @@
 import type { Blocker } from '../report.ts';
 import { findDecisionBlockers, findSourceBlockers } from './blockers.ts';
 import { buildModel } from './build-model.ts';
-import { type Decisions, listQuestions } from './decisions.ts';
+import { type Decisions, findUnanswered, listQuestions } from './decisions.ts';
 import { EXPRESS_BLOCKERS, evaluateExpressFit, type FitCheck } from './express.ts';
 import type { TranslatedService } from './model.ts';
 import { listNotes } from './notes.ts';
@@ -50,9 +50,7 @@ export function translateService(
       expressFit,
     };
   }
-  const missingDecisions = questions
-    .filter(({ key, isRequired }) => isRequired && !(key in answers))
-    .map(({ key, help, expected }) => ({ key, message: help, hint: `Set it to ${expected}.` }));
+  const missingDecisions = findUnanswered(questions, answers);
   const isBlocked = blockers.length > 0 || missingDecisions.length > 0;
   const model = isBlocked ? undefined : buildModel(source, answers);
   return { ...common, model, blockers, missingDecisions, notes: [...listNotes(source, answers)] };
