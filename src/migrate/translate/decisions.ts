@@ -28,7 +28,7 @@ export interface Question {
   readonly suggestion?: JsonValue;
 }
 
-interface Decision<T> {
+export interface Decision<T> {
   readonly type: ValueType<T>;
   /** Returns false if the decision does not apply. */
   ask(source: Source, isAnswered: (key: string) => boolean): Question | false;
