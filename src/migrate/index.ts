@@ -24,6 +24,7 @@ export { checkRetainChangeSets } from './retain/check-change-sets.ts';
 export { type NestedSource, type PatchedTree, patchTemplateTree } from './retain/patch-tree.ts';
 export { NESTED_STACK } from './retain/policies.ts';
 export { type DeployedStack, verifyRetained } from './retain/verify-stacks.ts';
+export { formatRunbook } from './runbook/format.ts';
 export {
   findCloudFormationBlockers,
   formatCloudFormation,

@@ -1,0 +1,146 @@
+import { PATHS, PHASE_ROOTS, type Phase, toPhaseId } from '../manifest/layout.ts';
+import type { Migration } from '../manifest/model.ts';
+import { FUNCTIONS_FILE, formatFunctions } from './functions.ts';
+import { formatCode, formatShellBlock, quotePath } from './shell.ts';
+import {
+  type Action,
+  listRollbackSteps,
+  listSteps,
+  type Step,
+  type Verification,
+} from './steps.ts';
+
+const STATE = '"$WORK/state.json"';
+
+const INTRODUCTION = `**These steps have not run against real App Runner.** Try them on a service that you can lose.
+
+Run each block in bash, in order, from the directory in which you generated this file. A block stops at its first failed command.
+The functions are in \`${FUNCTIONS_FILE}\`. \`apply_patch\` copies a patch into a Terraform root, plans, checks the plan with
+\`overcast-cfn migrate check\`, and **applies it without asking**. It never replaces a file that you edited, and it removes the patch
+if the check fails. \`overcast-cfn migrate status\` shows the next step, and \`overcast-cfn migrate rehearse\` simulates all of them.
+
+| Variable | Use |
+| --- | --- |
+| \`TERRAFORM\` | The program, such as \`tofu\`. Default: \`terraform\` |
+| \`AWS_PROFILE\` | Export it to select the account for every program |
+| \`MIGRATE_RESOLVER\`, \`MIGRATE_CA_BUNDLE\` | The DNS server and the certificate authorities for verification |
+| \`MIGRATE_WAIT\` | How long verification waits for a change in progress. Default: \`15m\` |
+
+Both services use the same data until you delete one. Keep database migrations backward compatible for that whole time, and make
+the consumers of their messages idempotent.`;
+
+/**
+ * Returns RUNBOOK.md and the shell file that its blocks load. Each step is a `### <ID>: <title>`
+ * heading with one bash block.
+ *
+ * @param directory the output directory, relative to the one in which the commands run
+ */
+export function formatRunbook(
+  migration: Migration,
+  directory: string,
+): readonly { readonly name: string; readonly content: string }[] {
+  const formatStep = (step: Step, condition = '') => [
+    `### ${step.id}: ${step.title}`,
+    condition + step.text,
+    formatShellBlock(listCommands(step, migration, directory)),
+  ];
+  const sections = [
+    `# Move ${formatCode(migration.appRunner.name)} to ECS`,
+    INTRODUCTION,
+    '## Migration',
+    ...listSteps(migration).flatMap((step) => formatStep(step)),
+    '## Rollback',
+    'You can roll back at any time while the App Runner service exists. Run the steps that apply, in this order.',
+    ...listRollbackSteps(migration).flatMap((step) =>
+      formatStep(step, `Only if \`${step.after}\` made its change. `),
+    ),
+  ];
+  return [
+    { name: 'RUNBOOK.md', content: `${sections.join('\n\n')}\n` },
+    { name: FUNCTIONS_FILE, content: formatFunctions(migration, directory) },
+  ];
+}
+
+/** Lists the commands of a step's block. */
+export function listCommands(step: Step, migration: Migration, directory: string): string[] {
+  return [
+    `. ${quotePath(`${directory}/${FUNCTIONS_FILE}`)}`,
+    ...step.actions.flatMap((action) => formatAction(action, migration)),
+  ];
+}
+
+function formatAction(action: Action, migration: Migration): string[] {
+  switch (action.kind) {
+    case 'verify':
+      return formatVerification(action, migration);
+    case 'apply':
+      return formatPhase(action.phase);
+    case 'stage':
+      return [`stage ${action.stage} ${action.evidence}`];
+    case 'batch':
+      return action.isRollback
+        ? [
+            'pull_state "$ADOPTED" pre-revert.tfstate',
+            `change_records "$OUT/${PATHS.revertBatch}" --rollback`,
+          ]
+        : [
+            'pull_state "$ADOPTED" pre-convert.tfstate',
+            `change_records "$OUT/${PATHS.convertBatch}"`,
+          ];
+    case 'wait':
+      return [`sleep ${action.seconds}`];
+    case 'if-staged': {
+      const commands = action.actions.flatMap((inner) => formatAction(inner, migration));
+      return [`if is_staged ${action.phase}; then`, ...commands.map((line) => `  ${line}`), 'fi'];
+    }
+    case 'idle':
+      return ['wait_until_idle'];
+    case 'confirm-lock':
+      return [
+        `[ "\${CONFIRM_LOCK:-}" = yes ] || fail 'Check your lock, and set CONFIRM_LOCK=yes.'`,
+      ];
+    case 'refresh':
+      return ['apply_plan "$ADOPTED" refresh --phase steady'];
+    case 'retire-evidence':
+      return ['migrate retire-evidence'];
+  }
+}
+
+function formatPhase(phase: Phase): string[] {
+  const { name, step, isRollback } = phase;
+  const root = `"$${PHASE_ROOTS[name].toUpperCase()}"`;
+  const options = joinWords(
+    `--phase ${name}`,
+    step && `--step ${step}`,
+    isRollback && '--rollback',
+  );
+  const command = name === 'rollback-rebuild' ? 'apply_plan' : 'apply_patch';
+  const changesOwner = ['adopt-validation', 'convert', 'rollback-rebuild'].includes(name);
+  return [
+    `${command} ${root} ${toPhaseId(phase)} ${options}`,
+    ...(changesOwner ? [`pull_state ${root}`, `migrate check --state ${STATE} ${options}`] : []),
+  ];
+}
+
+function formatVerification(verification: Verification, { domain }: Migration): string[] {
+  const { step, isRollback = false, weights, waits } = verification;
+  const needsState = step === 'cert-requested' || step === 'created';
+  const plan = toPhaseId({ name: 'worker-off', isRollback });
+  const command = joinWords(
+    `verify ${step}`,
+    waits && '--wait "$WAIT"',
+    isRollback && '--rollback',
+    weights && `--weights ${weights.join()}`,
+    needsState && `--state ${STATE}`,
+    step === 'worker-off' && `--plan "$WORK/${plan}.json"`,
+    step === (isRollback ? 'worker-on' : 'worker-off') && '--confirm-idle',
+    step === 'rolled-back' &&
+      !domain &&
+      `$([ "\${CONFIRM_URL_LOSS:-}" != yes ] || echo --confirm-url-loss)`,
+  );
+  return needsState ? ['pull_state "$REBUILD"', command] : [command];
+}
+
+function joinWords(...words: readonly (string | false | 0 | undefined)[]): string {
+  return words.filter(Boolean).join(' ');
+}

@@ -1,0 +1,32 @@
+/** Shell and Markdown text in which the user's values stay literal. */
+
+/** Returns one shell word. */
+export function quoteShell(value: string): string {
+  return /^[\w@%+:,./-]+$/.test(value) ? value : `'${value.replaceAll("'", `'\\''`)}'`;
+}
+
+/** Returns a path as one shell word that no program reads as an option or searches for. */
+export function quotePath(path: string): string {
+  return quoteShell(/^\.{0,2}\//.test(path) ? path : `./${path}`);
+}
+
+/** Returns a fenced block that stops at the first failed command and leaves the terminal open. */
+export function formatShellBlock(commands: readonly string[]): string {
+  const lines = ['set -euo pipefail; umask 077', ...commands].map((command) => `  ${command}`);
+  const script = ['(', ...lines, ')'].join('\n');
+  const fence = createFence(script, 3);
+  return `${fence}bash\n${script}\n${fence}`;
+}
+
+/** Returns a Markdown code span on one line. */
+export function formatCode(value: string): string {
+  const text = value.replace(/[\r\n]+/g, ' ');
+  const fence = createFence(text, 1);
+  const padding = /^[` ]|[` ]$|^$/.test(text) ? ' ' : '';
+  return fence + padding + text + padding + fence;
+}
+
+function createFence(text: string, minimum: number): string {
+  const runs = text.match(/`+/g) ?? [];
+  return '`'.repeat(runs.reduce((length, run) => Math.max(length, run.length + 1), minimum));
+}

@@ -1,0 +1,353 @@
+/** The steps of a rebuild and of its rollback. The runbook, status and rehearsal read this table. */
+import {
+  CUTOVER_TTL_SECONDS,
+  INITIAL_WEIGHTS,
+  type Phase,
+  type PhaseName,
+  toPhaseId,
+  WEIGHT_SEQUENCE,
+  type WeightPair,
+} from '../manifest/layout.ts';
+import type { EvidenceKind, Migration } from '../manifest/model.ts';
+import { formatCode } from './shell.ts';
+
+export interface Verification {
+  readonly kind: 'verify';
+  /** The value of `verify-cutover --step`. */
+  readonly step: string;
+  readonly isRollback?: boolean;
+  readonly weights?: WeightPair;
+  /** The result takes time to appear, so the runbook waits for it. */
+  readonly waits?: boolean;
+}
+
+export type Action =
+  | Verification
+  | { readonly kind: 'apply'; readonly phase: Phase }
+  | { readonly kind: 'stage'; readonly stage: string; readonly evidence: EvidenceKind }
+  | { readonly kind: 'batch'; readonly isRollback: boolean }
+  | { readonly kind: 'wait'; readonly seconds: number }
+  | { readonly kind: 'if-staged'; readonly phase: PhaseName; readonly actions: readonly Action[] }
+  | { readonly kind: 'idle' | 'confirm-lock' | 'refresh' | 'retire-evidence' };
+
+export interface Step {
+  readonly id: string;
+  readonly title: string;
+  /** Markdown. */
+  readonly text: string;
+  readonly actions: readonly Action[];
+}
+
+export interface RollbackStep extends Step {
+  /** The ID of the step that makes this one necessary. */
+  readonly after: string;
+}
+
+const WAIT: Action = { kind: 'wait', seconds: CUTOVER_TTL_SECONDS };
+
+const when = <T>(condition: unknown, ...items: T[]): T[] => (condition ? items : []);
+const verify = (step: string, options?: Partial<Verification>): Action => ({
+  kind: 'verify',
+  step,
+  ...options,
+});
+const waitFor = (step: string, options?: Partial<Verification>) =>
+  verify(step, { waits: true, ...options });
+const apply = (name: PhaseName, step?: number): Action => ({
+  kind: 'apply',
+  phase: { name, step },
+});
+const revert = (name: PhaseName, step?: number): Action => ({
+  kind: 'apply',
+  phase: { name, step, isRollback: true },
+});
+const stage = (name: string, evidence: EvidenceKind): Action => ({
+  kind: 'stage',
+  stage: name,
+  evidence,
+});
+
+/** Lists the steps in order. Each one starts with the verification that its change depends on. */
+export function listSteps(migration: Migration): readonly Step[] {
+  const { domain, work, host, probe, service, unownedValidationRecord } = migration;
+  const oldTtl = domain?.record.ttl ?? 0;
+  const isWeighted = domain?.cutover === 'weighted';
+  const confirmTraffic = isWeighted
+    ? [WAIT, waitFor('shift', { weights: [0, 100] })]
+    : [verify('ready')];
+  return [
+    {
+      id: 'prepare',
+      title: 'Prepare the adopted resources',
+      text: `Freeze all deployments to App Runner first, including automatic ones. This step lets ECS tasks assume the instance role. If the record's TTL is above ${CUTOVER_TTL_SECONDS} seconds, it lowers the TTL and waits for the old one. Whether App Runner's own certificate is visible in your account is UNCONFIRMED, so a conflict of validation records can appear only after the request.`,
+      actions: [
+        verify('pre-create'),
+        apply('prepare'),
+        ...when<Action>(oldTtl > CUTOVER_TTL_SECONDS, { kind: 'wait', seconds: oldTtl }),
+      ],
+    },
+    {
+      id: 'cert-request',
+      title: 'Request the certificate',
+      text: 'Complete the `rebuild` step within 72 hours. After that, ACM stops validating the certificate, and you must roll back and start again.',
+      actions: [apply('cert-request')],
+    },
+    {
+      id: 'cert-requested',
+      title: 'Read the validation record',
+      text: "This step compares the certificate's validation record with the zone, and generates the next patches from the result.",
+      actions: [waitFor('cert-requested'), stage('rebuild', 'cert-requested')],
+    },
+    ...when<Step>(unownedValidationRecord === 'import', {
+      id: 'adopt-validation',
+      title: 'Import the validation record',
+      text: 'This step does nothing unless the record exists and neither root owns it.',
+      actions: [
+        { kind: 'if-staged', phase: 'adopt-validation', actions: [apply('adopt-validation')] },
+      ],
+    }),
+    {
+      id: 'rebuild',
+      title: 'Create the ECS service with zero tasks',
+      text: 'Nothing runs yet. That Application Auto Scaling accepts a maximum capacity of 0 is UNCONFIRMED.',
+      actions: [apply('rebuild')],
+    },
+    {
+      id: 'created',
+      title: 'Verify the new resources',
+      text: 'This step checks routes, security groups, permissions and the certificate, and generates the DNS changes.',
+      actions: [verify('created'), stage(domain ? 'cutover' : 'new-host', 'alb-created')],
+    },
+    ...when<Step>(!domain, {
+      id: 'new-host',
+      title: 'Create the record of the new host',
+      text: `${formatCode(host)} has no tasks behind it yet, so do not give it to clients. The form in which the provider stores the alias name is UNCONFIRMED on AWS.`,
+      actions: [apply('new-host')],
+    }),
+    {
+      id: 'start',
+      title: 'Start the tasks',
+      text: [
+        'That App Runner runs images as amd64 is UNCONFIRMED. The tasks use X86_64.',
+        ...when(
+          service.container.command,
+          'Whether its start command replaces ENTRYPOINT or CMD is UNCONFIRMED.',
+        ),
+        ...when(work, 'They start with background work off.'),
+      ].join(' '),
+      actions: [domain ? verify('created') : waitFor('new-host'), apply('start')],
+    },
+    {
+      id: 'ready',
+      title: 'Wait until ECS serves requests',
+      text: `The only request that verification sends is a GET of ${formatCode(probe.path)}, which must return ${probe.status}. Other requests can have side effects on production data.${domain ? '' : ` When it passes, give clients the new host, ${formatCode(host)}. The default App Runner URL cannot move.`}`,
+      actions: [waitFor('ready')],
+    },
+    ...when(isWeighted, ...listWeightedSteps()),
+    ...when<Step>(domain?.cutover === 'switch', {
+      id: 'switch',
+      title: 'Point the domain to ECS',
+      text: 'All traffic moves at once. Resolvers keep the old answer for one TTL, and some keep it longer.',
+      actions: [verify('ready'), apply('switch'), WAIT],
+    }),
+    ...when<Step>(
+      work,
+      {
+        id: 'taskdef-on',
+        title: 'Register the revision that runs background work',
+        text: 'No task uses the revision yet. If this step fails, App Runner still runs the work.',
+        actions: [...confirmTraffic, apply('taskdef-on')],
+      },
+      {
+        id: 'worker-off',
+        title: 'Stop background work on App Runner',
+        text: 'App Runner replaces its instances. No background work runs until the next step, so continue promptly.',
+        actions: [
+          ...confirmLock(migration),
+          verify('taskdef-on'),
+          stage('worker-on', 'taskdef-on'),
+          apply('worker-off'),
+        ],
+      },
+      {
+        id: 'worker-on',
+        title: 'Start background work on ECS',
+        text: describeGuard(migration),
+        actions: [
+          ...waitForIdle(migration, 'worker-off', false),
+          apply('worker-on'),
+          waitFor('worker-on'),
+        ],
+      },
+    ),
+    {
+      id: 'hand-over',
+      title: 'Hand deployments over to your pipeline',
+      text: 'Terraform then ignores the task definition of the service, and you can deploy to ECS. Keep App Runner frozen.',
+      actions: [...(work ? [verify('worker-on')] : confirmTraffic), apply('hand-over')],
+    },
+    {
+      id: 'retire-evidence',
+      title: 'Watch the remaining traffic',
+      text: 'Run this after a day or more. The result is advisory. The runbook ends here: deleting the App Runner service cannot be undone and has not been tested on AWS, so no step is generated for it.',
+      actions: [{ kind: 'retire-evidence' }],
+    },
+  ];
+}
+
+function listWeightedSteps(): Step[] {
+  const shifts = WEIGHT_SEQUENCE.map(
+    ([appRunner, ecs], index): Step => ({
+      id: toPhaseId({ name: 'cutover', step: index + 1 }),
+      title: `Set the weights to ${appRunner} for App Runner and ${ecs} for ECS`,
+      text:
+        index === 0
+          ? 'Each shift waits one TTL, and requires healthy targets and both 5xx alarms in the OK state. Weights are not exact percentages of requests, because resolvers cache answers, some for longer than the TTL.'
+          : 'Review your own metrics before you continue.',
+      actions: [
+        WAIT,
+        waitFor('shift', { weights: WEIGHT_SEQUENCE[index - 1] ?? INITIAL_WEIGHTS }),
+        apply('cutover', index + 1),
+      ],
+    }),
+  );
+  return [
+    {
+      id: 'convert-dns',
+      title: 'Convert the record to a weighted pair',
+      text: 'This step saves the state as `work/pre-convert.tfstate`, and replaces the record in one atomic batch. All traffic stays on App Runner. **Apply nothing else in the adopted root until the next step passes.**',
+      actions: [verify('ready'), { kind: 'batch', isRollback: false }],
+    },
+    {
+      id: 'convert',
+      title: 'Import the weighted pair',
+      text: 'If the previous step was interrupted after it sent the batch, resume here, even if you intend to roll back.',
+      actions: [verify('converted'), apply('convert')],
+    },
+    ...shifts,
+  ];
+}
+
+/** Lists the steps of a complete rollback in order: background work, traffic, then resources. */
+export function listRollbackSteps(migration: Migration): readonly RollbackStep[] {
+  const { domain, work, names, host } = migration;
+  return [
+    ...when<RollbackStep>(
+      work,
+      {
+        id: 'hand-over-rollback',
+        after: 'hand-over',
+        title: 'Return deployments to Terraform',
+        text: 'Freeze all deployments to ECS and App Runner first. This step refreshes both states and binds the rollback to the live revision. If your pipeline registered that revision, the step registers a copy with background work off.',
+        actions: [
+          { kind: 'refresh' },
+          verify('live-revision'),
+          stage('taskdef-off', 'live-revision'),
+          revert('hand-over'),
+          {
+            kind: 'if-staged',
+            phase: 'taskdef-off',
+            actions: [
+              apply('taskdef-off'),
+              verify('taskdef-off'),
+              stage('worker-on', 'taskdef-off'),
+            ],
+          },
+        ],
+      },
+      {
+        id: 'worker-on-rollback',
+        after: 'worker-on',
+        title: 'Stop background work on ECS',
+        text: 'ECS replaces its tasks. No background work runs until the next step.',
+        actions: [...confirmLock(migration), revert('worker-on')],
+      },
+      {
+        id: 'worker-off-rollback',
+        after: 'worker-off',
+        title: 'Start background work on App Runner',
+        text: describeGuard(migration),
+        actions: [
+          ...waitForIdle(migration, 'worker-on', true),
+          revert('worker-off'),
+          waitFor('worker-off', { isRollback: true }),
+        ],
+      },
+    ),
+    ...when<RollbackStep>(
+      domain?.cutover === 'weighted',
+      {
+        id: 'cutover-1-rollback',
+        after: toPhaseId({ name: 'cutover', step: WEIGHT_SEQUENCE.length }),
+        title: 'Set both weights to 100',
+        text: 'Terraform updates the records separately, so a direct return could leave both weights at 0.',
+        actions: [revert('cutover', 1)],
+      },
+      {
+        id: 'cutover-2-rollback',
+        after: 'cutover-1',
+        title: 'Set the weights to 100 for App Runner and 0 for ECS',
+        text: 'You can stop here and keep ECS for another attempt.',
+        actions: [revert('cutover', 2)],
+      },
+      {
+        id: 'convert-dns-rollback',
+        after: 'convert-dns',
+        title: 'Restore the simple record',
+        text: '**Apply nothing else in the adopted root until the next step passes.**',
+        actions: [{ kind: 'batch', isRollback: true }],
+      },
+      {
+        id: 'convert-rollback',
+        after: 'convert-dns',
+        title: 'Import the simple record',
+        text: 'If the previous step was interrupted after it sent the batch, resume here.',
+        actions: [revert('convert')],
+      },
+    ),
+    ...when<RollbackStep>(domain?.cutover === 'switch', {
+      id: 'switch-rollback',
+      after: 'switch',
+      title: 'Point the domain to App Runner',
+      text: 'You can stop here and keep ECS for another attempt.',
+      actions: [revert('switch')],
+    }),
+    {
+      id: 'rollback-rebuild',
+      after: 'cert-request',
+      title: 'Delete the new resources',
+      text: [
+        domain
+          ? 'This step first waits one TTL for cached answers.'
+          : `Clients of ${formatCode(host)} lose it. The first run prints the number of requests to the load balancer and stops. Move the clients back, set \`CONFIRM_URL_LOSS=yes\`, and run it again.`,
+        `The log group ${formatCode(names.logGroup)} and a validation record that the rebuild created remain, and no root owns them. Keep the record while any certificate for the host exists.`,
+        `The revisions of ${formatCode(names.family)} stay registered until you deregister them.`,
+      ].join(' '),
+      actions: [...when(domain, WAIT), verify('rolled-back'), apply('rollback-rebuild')],
+    },
+    {
+      id: 'prepare-rollback',
+      after: 'prepare',
+      title: 'Restore the adopted resources',
+      text: 'This optional step removes ECS from the trust policy of the instance role.',
+      actions: [revert('prepare')],
+    },
+  ];
+}
+
+function confirmLock({ work }: Migration): Action[] {
+  return when<Action>(work?.guard.kind === 'lock', { kind: 'confirm-lock' });
+}
+
+/** A job can start until the old side is replaced, so the idle check also follows the verification. */
+function waitForIdle(migration: Migration, step: string, isRollback: boolean): Action[] {
+  const idle = when<Action>(migration.work?.guard.kind === 'idle_check', { kind: 'idle' });
+  return [...confirmLock(migration), ...idle, waitFor(step, { isRollback }), ...idle];
+}
+
+function describeGuard({ work }: Migration): string {
+  const text = formatCode(work?.guard.text ?? '');
+  return work?.guard.kind === 'lock'
+    ? `A job of the other side can still be running. Set \`CONFIRM_LOCK=yes\` to confirm that your lock prevents a second run: ${text}`
+    : `This step first waits until the other side has stopped its work and your idle check succeeds: ${text}`;
+}
