@@ -1,16 +1,17 @@
 /** The steps of a migration to ECS, as pure functions. Loaded only by `migrate`. */
 
-export * from './dns/caa.ts';
-export * from './dns/records.ts';
-export * from './dns/validation.ts';
 export {
   checkDnsBatch,
   compareLiveRecords,
   createDnsBatches,
   createWeightedRecords,
 } from './dns/batches.ts';
+export * from './dns/caa.ts';
+export * from './dns/records.ts';
+export * from './dns/validation.ts';
+export { checkCertificateWindow } from './gates/certificate.ts';
 export { checkPlan, checkState, checkSteady, describeAction } from './gates/engine.ts';
-export { listGates } from './gates/phases.ts';
+export { listGates, listPhaseIds } from './gates/phases.ts';
 export { PLAN_HINT, type Plan, parsePlan } from './gates/plan.ts';
 export { parseState, STATE_HINT, type State } from './gates/state.ts';
 export { checkWeightPlan } from './gates/weights.ts';

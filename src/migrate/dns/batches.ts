@@ -1,18 +1,11 @@
 /** The Route 53 change batches that convert the simple CNAME to a weighted pair and back. */
-import {
-  filterObjects,
-  getMember,
-  isObject,
-  type JsonObject,
-  type JsonValue,
-  jsonEquals,
-} from '../../base/index.ts';
+import { filterObjects, isObject, type JsonObject, jsonEquals } from '../../base/index.ts';
 import { reject } from '../gates/blockers.ts';
-import { normalizeDnsName } from '../gates/values.ts';
 import type { DnsRecord } from '../inventory/model.ts';
 import { CUTOVER_TTL_SECONDS, INITIAL_WEIGHTS, SET_IDENTIFIERS } from '../manifest/layout.ts';
 import type { Migration } from '../manifest/model.ts';
 import type { Blocker } from '../report.ts';
+import { describeRecords, type RecordSet, toRecordSet } from './records.ts';
 
 /** Returns the TTL of the simple record after `prepare`, which never raises it. */
 export function getPreparedTtl({ ttl }: DnsRecord): number {
@@ -63,38 +56,37 @@ export function createDnsBatches(
 export function checkDnsBatch(
   { Comment: _, ...batch }: JsonObject,
   expected: JsonObject,
-  live: readonly JsonObject[],
+  live: readonly RecordSet[],
 ): Blocker[] {
-  const changes = filterObjects(expected['Changes']);
-  const deleted = changes.flatMap(({ Action, ResourceRecordSet }) =>
-    Action === 'DELETE' && isObject(ResourceRecordSet) ? [ResourceRecordSet] : [],
+  const [deleted = [], created = []] = ['DELETE', 'CREATE'].map((action) =>
+    filterObjects(expected['Changes'])
+      .filter(({ Action }) => Action === action)
+      .map(({ ResourceRecordSet }) => ResourceRecordSet)
+      .filter(isObject),
   );
-  const list = changes.map(
-    ({ Action, ResourceRecordSet }) => `${Action} ${describeRecord(ResourceRecordSet)}`,
-  );
-  const message = `The batch must have exactly these changes, in this order: ${list.join('; ')}.`;
+  const message = `The batch must only delete ${describe(deleted.map(toRecordSet))}, and then create ${describe(created.map(toRecordSet))}.`;
   return [
     ...(jsonEquals(batch, expected) ? [] : [reject('wrong_batch', message)]),
     ...compareLiveRecords(live, deleted),
   ];
 }
 
-/** Route 53 deletes a record only if every value is the same, so only the name is normalized. */
+/** Route 53 deletes a record only if its TTL, weight and value are exactly the same. */
 export function compareLiveRecords(
-  live: readonly JsonObject[],
+  live: readonly RecordSet[],
   expected: readonly JsonObject[],
 ): Blocker[] {
-  const normalize = (record: JsonObject) => ({ ...record, Name: normalizeDnsName(record['Name']) });
-  const isLive = (record: JsonObject) =>
-    live.some((other) => jsonEquals(normalize(record), normalize(other)));
-  if (live.length === expected.length && expected.every(isLive)) return [];
-  const [is, must] = [live, expected].map((records) => records.map(describeRecord).join('; '));
-  return [reject('live_records', `Route 53 has ${is || 'no record'}. Expected exactly: ${must}.`)];
+  const sets = expected.map(toRecordSet);
+  const [is, must] = [live, sets].map((list) => list.map((set) => JSON.stringify(set)).sort());
+  if (jsonEquals(is, must)) return [];
+  const message = `Route 53 has ${describe(live)} at ${sets[0]?.name}. Expected exactly: ${describe(sets)}.`;
+  return [reject('live_records', message)];
 }
 
-function describeRecord(record: JsonValue | undefined): string {
-  const { Name, Type, ResourceRecords, ...settings } = isObject(record) ? record : {};
-  const values = filterObjects(ResourceRecords).map((item) => getMember(item, 'Value'));
-  const details = Object.entries(settings).map(([key, value]) => `${key} ${JSON.stringify(value)}`);
-  return `${normalizeDnsName(Name)} ${Type} ${values.join(' ')} (${details.join(', ')})`;
+function describe(sets: readonly RecordSet[]): string {
+  const texts = sets.map((set) => {
+    const check = set.healthCheckId ? ' and a health check' : '';
+    return `${describeRecords([set])} with TTL ${set.ttl ?? 'none'}${check}`;
+  });
+  return texts.join(', ') || 'no record';
 }

@@ -49,6 +49,30 @@ export function listGates(migration: Migration, staged: Staged): Gates {
   return Object.fromEntries(phases.flatMap(([id, gate]) => (gate ? [[id, gate]] : [])));
 }
 
+/** Lists the IDs of all phases that a migration can have, whether or not they are staged. */
+export function listPhaseIds({ domain, work }: Migration): string[] {
+  const reversible = (...names: string[]) => names.flatMap((name) => [name, `${name}-rollback`]);
+  const weighted = [...reversible('convert'), ...listCutoverSteps().map(({ id }) => id)];
+  const cutover = domain?.cutover === 'switch' ? reversible('switch') : weighted;
+  return [
+    ...reversible('prepare'),
+    ...['cert-request', 'adopt-validation', 'rebuild', 'start'],
+    ...(domain ? cutover : ['new-host']),
+    ...(work ? ['taskdef-on', ...reversible('worker-off', 'worker-on'), 'taskdef-off'] : []),
+    ...reversible('hand-over'),
+    'rollback-rebuild',
+  ];
+}
+
+function listCutoverSteps() {
+  return [false, true].flatMap((isRollback) =>
+    listWeightSteps(isRollback).map((weights, index) => ({
+      id: toPhaseId({ name: 'cutover', step: index + 1, isRollback }),
+      weights,
+    })),
+  );
+}
+
 function listPreparation(migration: Migration, staged: Staged): Phases {
   const { instanceRole: role, domain, shared, service, appRunner, host, region } = migration;
   const updates = [
@@ -204,15 +228,10 @@ function listCutover(migration: Migration, { 'alb-created': balancer }: Staged):
     });
   const forget = ({ address }: { address: string }) => ({ address, action: 'forget' as const });
   const pair = importPair(INITIAL_WEIGHTS);
-  const steps = [false, true].flatMap((isRollback) =>
-    listWeightSteps(isRollback).map((weights, index) => {
-      const changes = importPair(weights.to).map(({ address, after }) =>
-        update(address, {}, after),
-      );
-      const id = toPhaseId({ name: 'cutover', step: index + 1, isRollback });
-      return [id, { changes, weights, live: 'weights' }] as const;
-    }),
-  );
+  const steps = listCutoverSteps().map(({ id, weights }) => {
+    const changes = importPair(weights.to).map(({ address, after }) => update(address, {}, after));
+    return [id, { changes, weights, live: 'weights' }] as const;
+  });
   return {
     convert: { changes: [...pair, forget(domain)] },
     'convert-rollback': {

@@ -1,5 +1,6 @@
 /** Compares attribute values in the form in which the AWS provider considers them equal. */
 import { filterObjects, isObject, type JsonObject, type JsonValue } from '../../base/index.ts';
+import { normalizeName } from '../dns/records.ts';
 
 /** The JSON text of each value that is set, by dotted attribute path. */
 export type Leaves = ReadonlyMap<string, string>;
@@ -7,7 +8,7 @@ export type Leaves = ReadonlyMap<string, string>;
 const ENVIRONMENT = /(^|\.)runtime_environment_(variables|secrets)(\.|$)/;
 
 export function normalizeDnsName(name: JsonValue | undefined): string {
-  return String(name).toLowerCase().replace(/\.$/, '').replace('\\052', '*');
+  return normalizeName(String(name));
 }
 
 const toSet = (value: JsonValue) => [value].flat().map(stringify).sort();
