@@ -4,6 +4,7 @@ import type { CommonFlags } from './flags.ts';
 import { COMMANDS } from './main-help.ts';
 import { checkCommand } from './migrate/check.ts';
 import { retainCommand } from './migrate/retain.ts';
+import { retireEvidenceCommand } from './migrate/retire-evidence.ts';
 import { type MigrateSubcommand, printReport } from './migrate/subcommand.ts';
 import { translateCommand } from './migrate/translate.ts';
 import { verifyCutoverCommand } from './migrate/verify-cutover.ts';
@@ -17,6 +18,7 @@ const SUBCOMMANDS: readonly MigrateSubcommand[] = [
   checkCommand,
   verifyRetainCommand,
   verifyCutoverCommand,
+  retireEvidenceCommand,
 ];
 
 const EXIT_CODE_HELP = `

@@ -1,6 +1,7 @@
 /** Route 53 record sets, in a form that can be compared. */
 import { filterObjects, getMember, isObject, type JsonObject } from '../../base/index.ts';
 import type { DnsRecord, Zone } from '../inventory/model.ts';
+import { CUTOVER_TTL_SECONDS, SET_IDENTIFIERS, type WeightPair } from '../manifest/layout.ts';
 
 export interface RecordSet {
   readonly name: string;
@@ -75,4 +76,24 @@ export function describeRecords(sets: readonly RecordSet[]): string {
       .join(' '),
   );
   return texts.join(', ') || 'no record';
+}
+
+/** Returns the weights, if the records are exactly the weighted pair of a cutover. */
+export function findWeights(
+  sets: readonly RecordSet[],
+  targets: readonly [appRunner: string, ecs: string],
+): WeightPair | undefined {
+  // A failing health check would move traffic whatever the weights are.
+  const [appRunner, ecs] = targets.map(
+    (target, side) =>
+      sets.find(
+        (set) =>
+          set.setIdentifier === SET_IDENTIFIERS[side] &&
+          isCnameTo(set, target) &&
+          set.ttl === CUTOVER_TTL_SECONDS &&
+          set.healthCheckId === undefined,
+      )?.weight,
+  );
+  if (sets.length !== 2 || appRunner === undefined || ecs === undefined) return undefined;
+  return [appRunner, ecs];
 }

@@ -1,0 +1,106 @@
+/** What must hold before the rollback deletes the ECS side. */
+import { filterObjects, HOUR_MS } from '../../../base/index.ts';
+import type { Blocker } from '../../../migrate/index.ts';
+import { getTotal, readSums } from '../metrics.ts';
+import { runChecks } from './checks.ts';
+import {
+  getAppRunnerWork,
+  getEcsWork,
+  readAppRunnerService,
+  readEcsService,
+  readLoadBalancer,
+  readTargetGroup,
+  readTaskDefinition,
+} from './live.ts';
+import { blockUnless, markPending, type Step, type StepContext } from './step.ts';
+import { checkSimpleRecord } from './traffic.ts';
+
+export const rolledBackStep: Step = {
+  accepts: ['confirmUrlLoss'],
+  async verify(context) {
+    const summary: string[] = [];
+    const blockers = await runChecks(
+      checkAppRunner(context),
+      checkEcsWork(context),
+      context.migration.domain ? checkSimpleRecord(context) : checkUrlLoss(context, summary),
+    );
+    return { blockers, summary };
+  },
+};
+
+async function checkAppRunner(context: StepContext) {
+  const { migration } = context;
+  const service = await readAppRunnerService(context);
+  const status = service['Status'];
+  return [
+    ...markPending(
+      blockUnless(
+        status === 'RUNNING',
+        'app_runner_not_running',
+        `App Runner service ${migration.appRunner.name} is ${status}, but it must be RUNNING.`,
+        'Wait for its operation to end, or resume the service.',
+      ),
+      status === 'OPERATION_IN_PROGRESS',
+    ),
+    ...blockUnless(
+      !migration.work || getAppRunnerWork(migration, service) === 'on',
+      'app_runner_work_not_on',
+      `On App Runner, ${migration.work?.variable} does not turn background work on.`,
+      'Apply the worker-off-rollback phase first.',
+    ),
+  ];
+}
+
+/** An earlier deployment runs its revision until its last task stops. */
+async function checkEcsWork(context: StepContext): Promise<Blocker[]> {
+  const { migration } = context;
+  const service = migration.work && (await readEcsService(context));
+  if (service === undefined) return [];
+  const active = filterObjects(service['deployments']).filter(
+    ({ runningCount, pendingCount }) => runningCount !== 0 || pendingCount !== 0,
+  );
+  const blockers: Blocker[] = [];
+  for (const arn of new Set([service, ...active].map(({ taskDefinition }) => taskDefinition))) {
+    blockers.push(
+      ...blockUnless(
+        getEcsWork(migration, await readTaskDefinition(context, arn)) === 'off',
+        'ecs_work_not_off',
+        `The ECS service uses ${arn}, in which ${migration.work?.variable} does not turn background work off.`,
+        'Apply the worker-on-rollback phase, and wait until its deployment is complete.',
+      ),
+    );
+  }
+  return blockers;
+}
+
+async function checkUrlLoss(context: StepContext, summary: string[]): Promise<Blocker[]> {
+  const { migration, options } = context;
+  summary.push(await describeRequests(context));
+  return blockUnless(
+    options.confirmUrlLoss === true,
+    'url_loss_not_confirmed',
+    `After the rollback, clients cannot reach ${migration.host}.`,
+    'Move its clients back to the App Runner URL, and specify --confirm-url-loss.',
+  );
+}
+
+async function describeRequests(context: StepContext): Promise<string> {
+  const { reader, migration, nowMs } = context;
+  const balancer = await readLoadBalancer(context);
+  // A shared load balancer also has the requests of other services.
+  const group = migration.shared && (await readTargetGroup(context));
+  const created = 'The load balancer or its target group does not exist, so it has no requests.';
+  if (!balancer || (migration.shared && !group)) return created;
+  const dimensions = {
+    LoadBalancer: String(balancer['LoadBalancerArn']).replace(/^.*:loadbalancer\//, ''),
+    ...(group && { TargetGroup: String(group['TargetGroupArn']).replace(/^.*:/, '') }),
+  };
+  // The manifest can be generated again, so it can be younger than the first task.
+  const times = [migration.generatedAt, balancer['CreatedTime']].map((time) =>
+    Date.parse(`${time}`),
+  );
+  const startMs = Math.floor(Math.min(...times.filter(Number.isFinite)) / HOUR_MS) * HOUR_MS;
+  const query = { namespace: 'AWS/ApplicationELB', dimensions, periodMs: HOUR_MS };
+  const sums = await readSums(reader, 'RequestCount', { ...query, startMs, endMs: nowMs });
+  return `Requests to the ECS service since ${new Date(startMs).toISOString()} (RequestCount, including probes): ${getTotal(sums)}.`;
+}
