@@ -1,0 +1,115 @@
+/** The shell functions that the blocks of the adoption runbook call. */
+import type { Location } from '../inventory/model.ts';
+import { quotePath, quoteShell } from '../runbook/shell.ts';
+
+const FUNCTIONS = `tf() {
+  "\${TERRAFORM:-terraform}" -chdir="$OUT/infra" "$@"
+}
+
+# Usage: check_plan PHASE
+check_plan() {
+  rm -f "$WORK/plan"
+  tf plan -input=false -out="$WORK/plan"
+  tf show -json "$WORK/plan" >"$WORK/plan.json"
+  overcast-cfn migrate check "$WORK/plan.json" --phase "$1" --manifest "$OUT/manifest.json"
+}
+
+check_state() {
+  tf state pull >"$WORK/state.json"
+  overcast-cfn migrate check --state "$WORK/state.json" --phase import --manifest "$OUT/manifest.json"
+}
+
+verify_retain() {
+  overcast-cfn migrate verify-retain "$1" --from-aws --region "$AWS_REGION"
+}
+
+save_template() {
+  aws cloudformation get-template --stack-name "$1" --output json >"$WORK/$1.json"
+}
+
+# Usage: save_change_sets ARN DIRECTORY
+save_change_sets() {
+  local nested id
+  aws cloudformation describe-change-set --change-set-name "$1" --include-property-values \\
+    --output json >"$2/change-set-\${1##*/}.json"
+  nested=$(aws cloudformation describe-change-set --change-set-name "$1" \\
+    --query 'Changes[].ResourceChange.ChangeSetId' --output text)
+  for id in $nested; do save_change_sets "$id" "$2"; done
+}
+
+# Usage: retain STACK RETAIN_OPTION...
+retain() {
+  local stack=$1 directory="$WORK/$1" folder="retain/$1" url id
+  shift
+  if verify_retain "$stack" >/dev/null; then return; fi
+  url="https://\${RETAIN_BUCKET:?Set RETAIN_BUCKET to a private bucket}.s3.$AWS_REGION.$URL_SUFFIX/$folder"
+  rm -rf "$directory"
+  save_template "$stack"
+  overcast-cfn migrate retain "$WORK/$stack.json" --out "$directory" --upload-url "$url" "$@"
+  aws s3 cp "$directory" "s3://$RETAIN_BUCKET/$folder" --recursive --exclude '.*'
+  aws cloudformation describe-stacks --stack-name "$stack" --output json \\
+    --query 'Stacks[0].Parameters[].{ParameterKey: ParameterKey, UsePreviousValue: \`true\`} || \`[]\`' \\
+    >"$directory/parameters.json"
+  id=$(aws cloudformation create-change-set --stack-name "$stack" --include-nested-stacks \\
+    --change-set-name "retain-$(date +%s)" --template-url "$url/$stack.json" \\
+    --parameters "file://$directory/parameters.json" \\
+    --capabilities CAPABILITY_IAM CAPABILITY_NAMED_IAM CAPABILITY_AUTO_EXPAND --query Id --output text)
+  aws cloudformation wait change-set-create-complete --change-set-name "$id"
+  save_change_sets "$id" "$directory"
+  overcast-cfn migrate check --changeset "$directory"/change-set-*.json --retained "$directory"
+  aws cloudformation execute-change-set --change-set-name "$id"
+  aws cloudformation wait stack-update-complete --stack-name "$stack"
+  verify_retain "$stack"
+}
+
+# Takes a stack ID, which stays valid after the deletion.
+delete_stack() {
+  local status
+  status=$(aws cloudformation describe-stacks --stack-name "$1" --query 'Stacks[0].StackStatus' --output text)
+  if [ "$status" = DELETE_COMPLETE ]; then return; fi
+  verify_retain "$1"
+  aws cloudformation delete-stack --stack-name "$1"
+  aws cloudformation wait stack-delete-complete --stack-name "$1"
+}
+
+verify_handoff() {
+  check_plan steady
+  tf state pull >"$WORK/state.json"
+  overcast-cfn migrate verify-handoff --manifest "$OUT/manifest.json" \\
+    --state "$WORK/state.json" --plan "$WORK/plan.json"
+}
+
+# Usage: deploy_image SERVICE_ARN IMAGE
+deploy_image() {
+  local operation status=PENDING
+  aws apprunner describe-service --service-arn "$1" --query Service.SourceConfiguration --output json |
+    node -e 'const source = JSON.parse(fs.readFileSync(0, "utf8"));
+      source.ImageRepository.ImageIdentifier = process.argv[1];
+      console.log(JSON.stringify(source));' "$2" >"$WORK/source.json"
+  operation=$(aws apprunner update-service --service-arn "$1" \\
+    --source-configuration "file://$WORK/source.json" --query OperationId --output text)
+  while [[ $status == PENDING || $status == *IN_PROGRESS ]]; do
+    sleep 15
+    status=$(aws apprunner list-operations --service-arn "$1" \\
+      --query "OperationSummaryList[?Id=='$operation'].Status | [0]" --output text)
+  done
+  echo "The deployment ended with $status."
+  [ "$status" = SUCCEEDED ]
+}
+`;
+
+export function formatAdoptionFunctions({ partition, account, region }: Location, out: string) {
+  return `# The blocks of RUNBOOK.md load this file. It needs Bash.
+export AWS_REGION=${quoteShell(region)} AWS_DEFAULT_REGION=${quoteShell(region)} AWS_PAGER=
+URL_SUFFIX=${partition === 'aws-cn' ? 'amazonaws.com.cn' : 'amazonaws.com'}
+OUT=${quotePath(out)}
+mkdir -p "$OUT/work"
+WORK=$(CDPATH= cd "$OUT/work" && pwd)
+
+if [ "$(aws sts get-caller-identity --query Account --output text)" != ${quoteShell(account)} ]; then
+  echo Select credentials for account ${quoteShell(account)}. >&2
+  return 1
+fi
+
+${FUNCTIONS}`;
+}

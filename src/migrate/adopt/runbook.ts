@@ -1,0 +1,144 @@
+/** The steps with which the user moves a Copilot environment to Terraform. */
+import { getAtPath, type JsonObject } from '../../base/index.ts';
+import type { Inventory, InventoryStack } from '../inventory/model.ts';
+import { formatCode, formatShellBlock, quotePath, quoteShell } from '../runbook/shell.ts';
+import type { Adoption } from './adoption.ts';
+
+interface Paths {
+  readonly inventory: string;
+  readonly out: string;
+}
+
+type Run = (...commands: readonly string[]) => string;
+
+const HAND_EDITS = `Terraform writes every attribute that it reads, including some that exclude each other, so this
+block often ends with errors although it wrote the file. Edit \`infra/generated.tf\`:
+
+| Where | Edit |
+| --- | --- |
+| An attribute that an error names and that is \`0\`, \`false\`, \`""\` or empty | Delete it |
+| \`aws_subnet\` | Delete \`availability_zone_id\` |
+| \`aws_lb\` | Delete the \`subnet_mapping\` blocks, and keep \`subnets\` |
+| \`aws_security_group\`, if rules of the group have their own resources | Delete \`ingress\` and \`egress\`, or they undo later changes to those rules |
+| \`aws_route_table\` | Delete \`route\`, for the same reason |
+| Databases, tables, buckets, file systems and keys | Add \`lifecycle { prevent_destroy = true }\` |
+| \`aws_ecs_service\` | Add \`lifecycle { ignore_changes = [task_definition, desired_count] }\` |
+
+If the plan updates an attribute that exists only in Terraform, such as \`recovery_window_in_days\` of a secret, add it to
+\`ignore_changes\`. Do not rename a resource, because the checks find each one by its address.`;
+
+export function formatAdoptionRunbook(
+  inventory: Inventory,
+  { manifest, stacks, leftovers }: Adoption,
+  paths: Paths,
+): string {
+  const [{ Service }] = inventory.services;
+  const run: Run = (...commands) =>
+    formatShellBlock([`. ${quotePath(`${paths.out}/runbook.sh`)}`, ...commands]);
+  const file = quotePath(paths.inventory);
+  const roots = stacks.filter(({ parent }) => parent === undefined);
+  const kept = Object.entries(manifest.keptStacks);
+  const adopted = inventory.services.filter(({ Service }) =>
+    manifest.services.some(({ arn }) => arn === Service['ServiceArn']),
+  );
+  const sections = [
+    `# Adopt ${formatCode(`${Service['ServiceName']}`)} into Terraform`,
+    `These steps move ${manifest.imports.length} resources in account ${manifest.account} (${manifest.region}) from Copilot to Terraform. No traffic moves.
+Run each block in Bash, from the directory in which you ran \`migrate generate\`. A block stops at the first command that fails, and you can
+run it again. You need the AWS CLI and Terraform 1.10 or later. For OpenTofu, set \`TERRAFORM=tofu\`. To select a profile, set \`AWS_PROFILE\`.`,
+    ...(kept.length > 0 ? ['These stacks stay in CloudFormation:'] : []),
+    kept.map(([name, reasons]) => `- ${formatCode(name)}: ${formatCode(reasons.join(' '))}`).join('\n'),
+    '## 1. Freeze',
+    `Stop every pipeline and person that runs \`copilot deploy\`, which removes the retain policies again. Never run
+\`copilot svc delete\`, \`env delete\` or \`app delete\` from now on. Back up the databases, tables and file systems.`,
+    '## 2. Retain the resources',
+    `Set \`RETAIN_BUCKET\` to a private S3 bucket in this Region for the patched templates, which contain environment values.
+A change set is executed only if it changes nothing but the retain policies.`,
+    run(...roots.flatMap((stack) => listRetainCommands(stack, stacks))),
+    '## 3. Refresh the inventory',
+    'This rewrites the generated files from the frozen stacks. Continue in the new copy of this runbook.',
+    run(
+      `overcast-cfn migrate inventory ${quoteShell(`${Service['ServiceArn']}`)} --out ${file} \${MIGRATE_RESOLVER:+"--resolver=$MIGRATE_RESOLVER"}`,
+      `overcast-cfn migrate generate ${file} --out "$OUT"`,
+    ),
+    '## 4. Generate the remaining configuration',
+    `First add \`infra/backend.tf\` with an encrypted backend, because the state contains environment values. So do
+\`infra/service-*.tf\` and \`infra/generated.tf\`, which Git ignores. Keep a private copy of them.`,
+    run(
+      'tf init -input=false',
+      '[ -e "$OUT/infra/generated.tf" ] || tf plan -input=false -generate-config-out=generated.tf',
+    ),
+    HAND_EDITS,
+    '## 5. Import',
+    `The plan is applied only if it has every import and changes nothing. Otherwise, edit the configuration to match the account.
+UNCONFIRMED on real App Runner: that the explicit \`health_check_configuration\` plans no change.`,
+    run('check_plan import', 'tf apply -input=false "$WORK/plan"', 'check_state'),
+    '## 6. Delete the stacks',
+    `This is the first step that you cannot undo. Each stack is deleted only if it retains every resource. A retained nested
+stack outlives its parent, so it is deleted next.`,
+    run('check_state', ...stacks.map(({ id }) => `delete_stack ${quoteShell(id)}`)),
+    '## 7. Verify the handoff',
+    'This checks that a new plan is empty and that Copilot is gone, and writes `handoff-complete.json`. A rebuild on ECS needs that file.',
+    run('verify_handoff'),
+    ...describeDigestDeployment(Service, run),
+    '## After the handoff',
+    adopted.map(({ Service }) => `- ${describeDeployOwner(Service)}`).join('\n'),
+    `Terraform ignores the image of each service. UNCONFIRMED on real App Runner: that the plan stays empty after \`start-deployment\`.
+The auto scaling and observability configurations and App Runner's log groups stay outside Terraform. So do the certificates and
+DNS records that Copilot's custom resources created for load balancers.`,
+    ...(leftovers.length > 0 ? ['Only Copilot used these resources. You can delete them:'] : []),
+    leftovers.map(({ type, physicalId }) => `- ${type} ${formatCode(physicalId)}`).join('\n'),
+  ];
+  return `${sections.filter(Boolean).join('\n\n')}\n`;
+}
+
+export function describeDeployOwner(service: JsonObject): string {
+  const isAutomatic = getAtPath(service, ['SourceConfiguration', 'AutoDeploymentsEnabled']) === true;
+  const owner = isAutomatic
+    ? 'App Runner, which deploys each image that is pushed to its tag'
+    : 'your CI, with "aws apprunner update-service", or "start-deployment" for a mutable tag';
+  return `The deploy owner of ${service['ServiceName']} is ${owner}.`;
+}
+
+function listRetainCommands(root: InventoryStack, stacks: readonly InventoryStack[]): string[] {
+  const saves: string[] = [];
+  const options: string[] = [];
+  const visit = ({ resources }: InventoryStack, prefix: string) => {
+    for (const { logicalId, physicalId } of resources) {
+      const child = stacks.find(({ id }) => id === physicalId);
+      if (child === undefined) continue;
+      const name = quoteShell(child.name);
+      saves.push(`save_template ${name}`);
+      options.push(`--nested ${quoteShell(prefix + logicalId)}="$WORK"/${name}.json`);
+      visit(child, `${prefix}${logicalId}.`);
+    }
+  };
+  visit(root, '');
+  // Copilot declares this stack, with a condition, even if there are no add-ons.
+  if (!root.resources.some(({ logicalId }) => logicalId === 'AddonsStack'))
+    options.push('--not-deployed AddonsStack');
+  return [...saves, ['retain', quoteShell(root.name), ...options].join(' ')];
+}
+
+/** A tag can have moved since the last deployment, so it does not identify the running image. */
+function describeDigestDeployment(service: JsonObject, run: Run): string[] {
+  const image = `${getAtPath(service, ['SourceConfiguration', 'ImageRepository', 'ImageIdentifier'])}`;
+  const [, host, path = '', tag = 'latest'] = /^([^/]+)\/([^:@]+)(?::([^@]+))?$/.exec(image) ?? [];
+  if (host === undefined) return [];
+  const [registry = '', , , region = ''] = host.split('.');
+  const query =
+    host === 'public.ecr.aws'
+      ? `ecr-public describe-images --region us-east-1 --repository-name ${quoteShell(path.replace(/^[^/]+\//, ''))}`
+      : `ecr describe-images --region ${quoteShell(region)} --registry-id ${quoteShell(registry)} --repository-name ${quoteShell(path)}`;
+  return [
+    '## 8. Before a rebuild, deploy the image by digest',
+    `A rebuild must know which image runs, and the tag of ${formatCode(image)} may have moved since its last deployment.
+This **deploys** the image that the tag names now. \`ROLLBACK_SUCCEEDED\` means that App Runner reverted, and stops the block.`,
+    run(
+      `digest=$(aws ${query} --image-ids imageTag=${quoteShell(tag)} --query 'imageDetails[0].imageDigest' --output text)`,
+      `deploy_image ${quoteShell(`${service['ServiceArn']}`)} ${quoteShell(`${host}/${path}`)}@"$digest"`,
+      'tf apply -input=false -refresh-only -auto-approve',
+      'verify_handoff',
+    ),
+  ];
+}
