@@ -3,20 +3,24 @@ import type { CliContext } from './app.ts';
 import type { CommonFlags } from './flags.ts';
 import { COMMANDS } from './main-help.ts';
 import { checkCommand } from './migrate/check.ts';
+import { generateCommand } from './migrate/generate.ts';
 import { retainCommand } from './migrate/retain.ts';
 import { retireEvidenceCommand } from './migrate/retire-evidence.ts';
 import { type MigrateSubcommand, printReport } from './migrate/subcommand.ts';
 import { translateCommand } from './migrate/translate.ts';
 import { verifyCutoverCommand } from './migrate/verify-cutover.ts';
+import { verifyHandoffCommand } from './migrate/verify-handoff.ts';
 import { verifyRetainCommand } from './migrate/verify-retain.ts';
 import { addCommonOptions } from './options.ts';
 
 const SUBCOMMANDS: readonly MigrateSubcommand[] = [
   // In the order of a migration.
   translateCommand,
+  generateCommand,
   retainCommand,
   checkCommand,
   verifyRetainCommand,
+  verifyHandoffCommand,
   verifyCutoverCommand,
   retireEvidenceCommand,
 ];

@@ -1,5 +1,9 @@
 /** The steps of a migration to ECS, as pure functions. Loaded only by `migrate`. */
 
+export { planAdoption } from './adopt/adoption.ts';
+export { checkOwnership, findValues } from './adopt/handoff.ts';
+export { describeDeployOwner, formatAdoptionRunbook } from './adopt/runbook.ts';
+export { formatAdoptionFunctions } from './adopt/runbook-functions.ts';
 export {
   checkDnsBatch,
   compareLiveRecords,

@@ -6,6 +6,27 @@ const FUNCTIONS = `tf() {
   "\${TERRAFORM:-terraform}" -chdir="$OUT/infra" "$@"
 }
 
+# Terraform writes every attribute that it reads, and then rejects the empty and conflicting ones.
+generate_configuration() {
+  local file="$OUT/infra/generated.tf"
+  if [ -e "$file" ]; then return; fi
+  if ! tf plan -input=false -generate-config-out=generated.tf >"$WORK/generate.log" 2>&1; then
+    [ -s "$file" ] || { cat "$WORK/generate.log" >&2; return 1; }
+  fi
+  awk '
+    /^resource / { type = $2 }
+    end != "" { if ($0 == end) end = ""; next }
+    /^  [a-z0-9_]+ += (""|null)$/ && $1 != "comment" && $1 != "description" { next }
+    /^  (enable_lni_at_device_index|ipv[46]_netmask_length) += 0$/ { next }
+    type == "\\"aws_subnet\\"" && /^  (availability_zone_id +=|map_customer_owned_ip_on_launch += false)/ { next }
+    type == "\\"aws_route_table\\"" && /^  route += / { if ($NF != "[]") end = "  }]"; next }
+    type == "\\"aws_lb\\"" && /^  subnet_mapping [{]$/ { end = "  }"; next }
+    { print }
+  ' "$file" >"$WORK/generated.tf"
+  mv "$WORK/generated.tf" "$file"
+  tf fmt generated.tf
+}
+
 # Usage: check_plan PHASE
 check_plan() {
   rm -f "$WORK/plan"

@@ -11,16 +11,13 @@ interface Paths {
 
 type Run = (...commands: readonly string[]) => string;
 
-const HAND_EDITS = `Terraform writes every attribute that it reads, including some that exclude each other, so this
-block often ends with errors although it wrote the file. Edit \`infra/generated.tf\`:
+const HAND_EDITS = `Terraform writes \`infra/generated.tf\` with attributes that it then rejects, so the block removes the empty and
+conflicting ones that are known. Review the file. If it lacks a resource, read \`work/generate.log\`, delete the file and run the block again.
 
 | Where | Edit |
 | --- | --- |
-| An attribute that an error names and that is \`0\`, \`false\`, \`""\` or empty | Delete it |
-| \`aws_subnet\` | Delete \`availability_zone_id\` |
-| \`aws_lb\` | Delete the \`subnet_mapping\` blocks, and keep \`subnets\` |
+| An attribute that an error names and that is \`0\`, \`false\` or empty | Delete it |
 | \`aws_security_group\`, if rules of the group have their own resources | Delete \`ingress\` and \`egress\`, or they undo later changes to those rules |
-| \`aws_route_table\` | Delete \`route\`, for the same reason |
 | Databases, tables, buckets, file systems and keys | Add \`lifecycle { prevent_destroy = true }\` |
 | \`aws_ecs_service\` | Add \`lifecycle { ignore_changes = [task_definition, desired_count] }\` |
 
@@ -64,10 +61,7 @@ A change set is executed only if it changes nothing but the retain policies.`,
     '## 4. Generate the remaining configuration',
     `First add \`infra/backend.tf\` with an encrypted backend, because the state contains environment values. So do
 \`infra/service-*.tf\` and \`infra/generated.tf\`, which Git ignores. Keep a private copy of them.`,
-    run(
-      'tf init -input=false',
-      '[ -e "$OUT/infra/generated.tf" ] || tf plan -input=false -generate-config-out=generated.tf',
-    ),
+    run('tf init -input=false', 'generate_configuration', 'tf validate'),
     HAND_EDITS,
     '## 5. Import',
     `The plan is applied only if it has every import and changes nothing. Otherwise, edit the configuration to match the account.

@@ -64,6 +64,8 @@ export interface AdoptionManifest extends Location {
   readonly imports: readonly { readonly address: string; readonly id: string }[];
   /** The stacks to delete, in order. */
   readonly handoffStacks: readonly string[];
+  /** Their IDs, with which CloudFormation still describes them after the deletion. */
+  readonly stackIds?: readonly string[];
   /** The reasons for which each other stack stays. */
   readonly keptStacks: { readonly [name: string]: readonly string[] };
   readonly environment: EnvironmentResources;
