@@ -33,7 +33,11 @@ async function checkStacks(reader: AccountReader, { app, env, stacks }: Claim): 
         filterObjects(Tags).some(({ Key, Value }) => Key === key && Value === value);
       if (stacks.includes(`${name}`)) {
         const message = `Stack ${name} still exists (${status}).`;
-        blockers.push({ key: 'stack_remains', message, hint: 'Delete it as RUNBOOK.md describes.' });
+        blockers.push({
+          key: 'stack_remains',
+          message,
+          hint: 'Delete it as RUNBOOK.md describes.',
+        });
       } else if (hasTag('copilot-application', app) && hasTag('copilot-environment', env)) {
         blockers.push({
           key: 'copilot_remains',

@@ -62,7 +62,9 @@ export function runVerifyHandoff(request: VerifyHandoffRequest): Promise<Migrati
     const isMissing = blockers.some(({ key }) => key === 'service_missing');
     const domains = isMissing ? [] : await readDomains(reader, service.arn);
     const deletionTimes = deleted.flatMap((stack) => stack?.['DeletionTime'] ?? []).map(String);
-    blockers.push(...checkOwnership({ manifest, state, plan, domains, deletionTimes, nowMs: now() }));
+    blockers.push(
+      ...checkOwnership({ manifest, state, plan, domains, deletionTimes, nowMs: now() }),
+    );
     const file = { name: basename(out), content: formatDocument(handoff) };
     if (blockers.length === 0) blockers.push(...writeGeneratedFiles(dirname(out), [file]));
     if (blockers.length > 0) return { blockers, summary: [], details: {} };
@@ -72,7 +74,9 @@ export function runVerifyHandoff(request: VerifyHandoffRequest): Promise<Migrati
       : 'The image has a tag. Before a rebuild on ECS, deploy it by digest as RUNBOOK.md describes.';
     const summary = [
       `The handoff is complete: Terraform owns ${imports.length} resources, and no stack of environment ${env} remains.`,
-      ...keptStacks.map((name) => `Stack ${name} was kept, because other environments can need it.`),
+      ...keptStacks.map(
+        (name) => `Stack ${name} was kept, because other environments can need it.`,
+      ),
       `Wrote ${out}.`,
       '',
       next,

@@ -1,10 +1,10 @@
 import { Option } from 'commander';
 import { UserError } from '../../base/index.ts';
-import type { MigrateSubcommand } from './subcommand.ts';
+import { addLiveOptions, type LiveFlags, type MigrateSubcommand } from './subcommand.ts';
 
 const STAGES = ['rebuild', 'new-host', 'cutover', 'worker-on', 'taskdef-off'] as const;
 
-interface GenerateFlags {
+interface GenerateFlags extends LiveFlags {
   readonly mode?: 'adopt' | 'rebuild';
   readonly decisions?: string;
   readonly stage?: (typeof STAGES)[number];
@@ -15,7 +15,8 @@ interface GenerateFlags {
 
 const RETIREMENT = {
   key: 'retirement_unavailable',
-  message: 'The deletion of an App Runner service cannot be undone, and its steps have not been tested on AWS. No option generates them.',
+  message:
+    'The deletion of an App Runner service cannot be undone, and its steps have not been tested on AWS. No option generates them.',
   hint: 'Keep the service. "migrate retire-evidence" shows whether anything still uses it.',
 };
 
@@ -24,37 +25,33 @@ export const generateCommand: MigrateSubcommand = {
   summary: 'Write the Terraform configuration and the runbook of an adoption or a rebuild',
   example: 'inventory.json --out adopt',
   configure: (command) =>
-    command
-      .argument('[inventory]', 'Output of "migrate inventory"')
-      .addOption(
-        new Option('--mode <mode>', 'Adopt in place (the default), or rebuild on ECS').choices([
-          'adopt',
-          'rebuild',
-        ]),
-      )
-      .option('--decisions <file>', 'Your answers for a rebuild')
-      .addOption(
-        new Option('--stage <stage>', 'Add the next phases to a rebuild')
-          .choices(STAGES)
-          .conflicts('decisions'),
-      )
-      .option('--evidence <file>', 'Output of "migrate verify-cutover" that the stage needs')
-      .option('--retire', 'Explain why the deletion of the App Runner service is not generated')
-      .option('--out <dir>', 'Directory for the files (default: "adopt" or "rebuild")'),
+    addLiveOptions(
+      command
+        .argument('[inventory]', 'Output of "migrate inventory"')
+        .addOption(
+          new Option('--mode <mode>', 'Adopt in place (the default), or rebuild on ECS').choices([
+            'adopt',
+            'rebuild',
+          ]),
+        )
+        .option('--decisions <file>', 'Your answers for a rebuild')
+        .addOption(
+          new Option('--stage <stage>', 'Add the next phases to a rebuild').choices(STAGES),
+        )
+        .option('--evidence <file>', 'Output of "migrate verify-cutover" that the stage needs')
+        .option('--retire', 'Explain why the deletion of the App Runner service is not generated')
+        .option('--out <dir>', 'Directory for the files (default: "adopt" or "rebuild")'),
+    ),
   async run(command) {
     const { stage, evidence, decisions, retire, ...flags } = command.opts<GenerateFlags>();
     const { mode = stage ? 'rebuild' : 'adopt', out = mode } = flags;
     const [inventory] = command.args;
     if (retire) return { blockers: [RETIREMENT], summary: [], details: {} };
-    if (stage !== undefined || evidence !== undefined) {
-      if (stage === undefined || evidence === undefined || inventory !== undefined || mode === 'adopt')
-        throw reject('--stage and --evidence go together, without an inventory or --mode adopt');
-      //STAGE
-    }
+    if (stage !== undefined || evidence !== undefined)
+      throw reject('--stage and --evidence go together, without an inventory or --mode adopt');
     if (inventory === undefined) throw reject('The inventory file is missing');
-    if ((mode === 'rebuild') !== (decisions !== undefined))
-      throw reject('--mode rebuild and --decisions go together');
-    //REBUILD
+    if (mode === 'rebuild') throw reject('--mode rebuild is not available');
+    if (decisions !== undefined) throw reject('--decisions needs --mode rebuild');
     const { runGenerateAdoption } = await import('../../app/migrate/generate-adoption.ts');
     return runGenerateAdoption({ inventory, out });
   },

@@ -29,7 +29,10 @@ export function* checkOwnership(facts: HandoffFacts): Generator<Blocker> {
     yield { key: 'not_in_state', message, hint: STATE_HINT };
   }
   for (const { address, arn } of manifest.services) {
-    for (const [source, resources] of Object.entries({ state: state.resources, plan: plan.prior })) {
+    for (const [source, resources] of Object.entries({
+      state: state.resources,
+      plan: plan.prior,
+    })) {
       const values = findValues(resources, address);
       if (values === undefined || values['arn'] === arn) continue;
       const message = `In the ${source}, ${address} is ${values['arn']} instead of ${arn}.`;

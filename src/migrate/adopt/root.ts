@@ -114,7 +114,11 @@ function addService(
   const connector: JsonObject = VpcConnector ?? {};
   if (isOwned(connector['VpcConnectorArn'])) {
     const { VpcConnectorArn, VpcConnectorName, Subnets: subnets, SecurityGroups } = connector;
-    const values = { vpc_connector_name: VpcConnectorName, subnets, security_groups: SecurityGroups };
+    const values = {
+      vpc_connector_name: VpcConnectorName,
+      subnets,
+      security_groups: SecurityGroups,
+    };
     add('aws_apprunner_vpc_connector', VpcConnectorArn, values, PROTECTED);
   }
   for (const { VpcIngressConnectionArn: id, ...connection } of VpcIngressConnections) {

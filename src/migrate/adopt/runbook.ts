@@ -44,7 +44,9 @@ export function formatAdoptionRunbook(
 Run each block in Bash, from the directory in which you ran \`migrate generate\`. A block stops at the first command that fails, and you can
 run it again. You need the AWS CLI and Terraform 1.10 or later. For OpenTofu, set \`TERRAFORM=tofu\`. To select a profile, set \`AWS_PROFILE\`.`,
     ...(kept.length > 0 ? ['These stacks stay in CloudFormation:'] : []),
-    kept.map(([name, reasons]) => `- ${formatCode(name)}: ${formatCode(reasons.join(' '))}`).join('\n'),
+    kept
+      .map(([name, reasons]) => `- ${formatCode(name)}: ${formatCode(reasons.join(' '))}`)
+      .join('\n'),
     '## 1. Freeze',
     `Stop every pipeline and person that runs \`copilot deploy\`, which removes the retain policies again. Never run
 \`copilot svc delete\`, \`env delete\` or \`app delete\` from now on. Back up the databases, tables and file systems.`,
@@ -87,7 +89,8 @@ DNS records that Copilot's custom resources created for load balancers.`,
 }
 
 export function describeDeployOwner(service: JsonObject): string {
-  const isAutomatic = getAtPath(service, ['SourceConfiguration', 'AutoDeploymentsEnabled']) === true;
+  const isAutomatic =
+    getAtPath(service, ['SourceConfiguration', 'AutoDeploymentsEnabled']) === true;
   const owner = isAutomatic
     ? 'App Runner, which deploys each image that is pushed to its tag'
     : 'your CI, with "aws apprunner update-service", or "start-deployment" for a mutable tag';
