@@ -1,7 +1,7 @@
 /** `migrate generate --mode rebuild` and `migrate generate --stage`. */
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { computeDigest, UserError } from '../../base/index.ts';
+import { computeDigest, HOUR_MS, UserError } from '../../base/index.ts';
 import {
   type Blocker,
   buildMigration,
@@ -40,12 +40,17 @@ export interface StageRequest extends LiveAccess {
 }
 
 const MANIFEST = 'manifest.json';
-const MAX_INVENTORY_AGE_MS = 24 * 3_600_000;
+const MAX_INVENTORY_AGE_MS = 24 * HOUR_MS;
 
 const toBlocked = (blockers: readonly Blocker[]) => ({ blockers, summary: [], details: {} });
 
 /** Writes the roots, the first patches, the manifest and the runbook of a rebuild. */
-export function runGenerateRebuild({ inventory: file, decisions, out, now = Date.now }: RebuildRequest): MigrationReport {
+export function runGenerateRebuild({
+  inventory: file,
+  decisions,
+  out,
+  now = Date.now,
+}: RebuildRequest): MigrationReport {
   const inventory = readDocument(file, 'inventory');
   const built = buildMigration(inventory, decisions ? readDecisions(decisions) : {});
   const path = join(out, MANIFEST);
@@ -72,7 +77,9 @@ export function runGenerateRebuild({ inventory: file, decisions, out, now = Date
     migration && blockers.length === 0
       ? writeRebuild(out, { migration, migrationHash: hashJson(migration), staged: {} }, previous)
       : toBlocked(blockers);
-  const ignored = unusedDecisions.map((key) => `Ignoring ${key}, which the inventory answers or which does not apply.`);
+  const ignored = unusedDecisions.map(
+    (key) => `Ignoring ${key}, which the inventory answers or which does not apply.`,
+  );
   return {
     blockers: report.blockers,
     summary: [...ignored, ...report.summary],
@@ -94,8 +101,12 @@ export async function runGenerateStage(request: StageRequest): Promise<Migration
   const manifest = { ...previous, migration: { ...previous.migration, ...late.values } };
   const { staged, blockers: found } = stageEvidence(manifest, stage, evidence);
   const blockers = [...late.blockers, ...found];
-  const write = () => blockers.length > 0 ? toBlocked(blockers) : writeRebuild(out, { ...manifest, staged }, previous);
-  if (evidence.kind !== 'cert-requested' || found.some(({ key }) => key === 'evidence_mismatch')) return write();
+  const write = () =>
+    blockers.length > 0
+      ? toBlocked(blockers)
+      : writeRebuild(out, { ...manifest, staged }, previous);
+  if (evidence.kind !== 'cert-requested' || found.some(({ key }) => key === 'evidence_mismatch'))
+    return write();
   const live = await readAccount(request, manifest.migration, async (reader) => {
     const read = reader.read('acm', 'DescribeCertificate', { CertificateArn: evidence.arn });
     const response = await unlessNotFound(/NotFound/, read);
@@ -112,20 +123,41 @@ function readDecisions(file: string) {
 
 function writeRebuild(
   out: string,
-  { migration, migrationHash, staged }: Pick<RebuildManifest, 'migration' | 'migrationHash' | 'staged'>,
+  {
+    migration,
+    migrationHash,
+    staged,
+  }: Pick<RebuildManifest, 'migration' | 'migrationHash' | 'staged'>,
   previous: RebuildManifest | undefined,
 ): MigrationReport {
   const gates = listGates(migration, staged);
   const all = [
-    ...Object.entries(formatRebuildFiles({ migration, staged, gates })).map(([name, content]) => ({ name, content })),
+    ...Object.entries(formatRebuildFiles({ migration, staged, gates })).map(([name, content]) => ({
+      name,
+      content,
+    })),
     ...formatRunbook(migration, out),
   ];
-  const files = Object.fromEntries(all.map(({ name, content }) => [name, computeDigest('sha256', content)]));
-  const manifest = formatDocument({ kind: 'rebuild', migrationHash, migration, staged, gates, files });
+  const files = Object.fromEntries(
+    all.map(({ name, content }) => [name, computeDigest('sha256', content)]),
+  );
+  const manifest = formatDocument({
+    kind: 'rebuild',
+    migrationHash,
+    migration,
+    staged,
+    gates,
+    files,
+  });
   // An unchanged file is left alone, so that notes in the runbook do not block a stage.
-  const changed = all.filter(({ name }) => previous?.files[name] !== files[name] || !existsSync(join(out, name)));
+  const changed = all.filter(
+    ({ name }) => previous?.files[name] !== files[name] || !existsSync(join(out, name)),
+  );
   const written = [...changed, { name: MANIFEST, content: manifest }];
-  const blockers = writeGeneratedFiles(out, written.map((file) => ({ ...file, isPrivate: true })));
+  const blockers = writeGeneratedFiles(
+    out,
+    written.map((file) => ({ ...file, isPrivate: true })),
+  );
   if (blockers.length > 0) return toBlocked(blockers);
   for (const [name, digest] of Object.entries(previous?.files ?? {}))
     if (!(name in files)) removeUnedited(join(out, name), digest);

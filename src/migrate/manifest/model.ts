@@ -78,7 +78,7 @@ type Literal<T> = T extends Input
     ? { readonly [Key in keyof T]: Literal<T[Key]> }
     : T;
 
-/** The facts and decisions of a rebuild. Staged generation does not change them. */
+/** The facts and decisions of a rebuild. A stage can add only those about the validation record. */
 export interface Migration extends Location {
   readonly generatedAt: string;
   /** The adopted root, relative to the directory in which the commands run. */
@@ -122,6 +122,8 @@ export interface Migration extends Location {
   };
   /** What to do with a matching validation record that neither root owns. */
   readonly unownedValidationRecord?: 'import' | 'reference';
+  /** How the operator confirmed that nothing else owns that record. */
+  readonly validationRecordProvenance?: string;
   readonly instanceRole?: {
     readonly arn: string;
     readonly address: string;
@@ -193,7 +195,7 @@ export type Staged = Partial<EvidenceValues>;
 
 export interface RebuildManifest {
   readonly kind: 'rebuild';
-  /** The digest of `migration`, to which evidence is bound. */
+  /** The digest of `migration` as first generated, to which evidence is bound. */
   readonly migrationHash: string;
   readonly migration: Migration;
   readonly staged: Staged;

@@ -1,5 +1,12 @@
 /** Combines an inventory and the operator's decisions into the facts of a rebuild. */
-import { assertDefined, computeDigest, isObject, type JsonObject, type JsonValue } from '../../base/index.ts';
+import {
+  assertDefined,
+  computeDigest,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+} from '../../base/index.ts';
+import { predictValidation } from '../dns/validation.ts';
 import type { Inventory } from '../inventory/model.ts';
 import { toSource } from '../inventory/source.ts';
 import type { Migration } from '../manifest/model.ts';
@@ -8,10 +15,15 @@ import { findUnanswered } from '../translate/decisions.ts';
 import { getImageConfiguration, type Source } from '../translate/source.ts';
 import { declareContainer } from '../translate/task.ts';
 import { translateService } from '../translate/translate.ts';
-import { getKnownAnswers, listRebuildQuestions, type RebuildDecisions } from './decisions.ts';
+import {
+  getKnownAnswers,
+  listRebuildQuestions,
+  type RebuildDecisions,
+  resolveValidationRecord,
+} from './decisions.ts';
 import { resolveHost } from './host.ts';
 import { resolveInstanceRole } from './instance-role.ts';
-import { type Resolver, createResolver } from './resolver.ts';
+import { createResolver, type Resolver } from './resolver.ts';
 import { resolveSharedLoadBalancer } from './shared-load-balancer.ts';
 import { createTaskFormat } from './task-blocks.ts';
 
@@ -23,19 +35,25 @@ export interface BuiltMigration {
 }
 
 /** Returns the migration, or everything that prevents it. */
-export function buildMigration(inventory: Inventory, decisions: RebuildDecisions, generatedAt = inventory.capturedAt): BuiltMigration {
+export function buildMigration(inventory: Inventory, decisions: RebuildDecisions): BuiltMigration {
   const { rebuild: facts, partition, account, region } = inventory;
   if (facts === undefined) {
     const message = 'The inventory does not prove that the service has left Copilot.';
-    const hint = 'Adopt the service, run "migrate verify-handoff" and then "migrate inventory --mode rebuild". For a standalone service, use "migrate translate".';
+    const hint =
+      'Adopt the service, run "migrate verify-handoff" and then "migrate inventory --mode rebuild". For a standalone service, use "migrate translate".';
     return { blockers: [{ key: 'handoff_missing', message, hint }], unusedDecisions: [] };
   }
   const source = toSource(inventory);
   const questions = listRebuildQuestions(inventory, source, decisions);
   const applies = (name: string) => questions.some(({ key }) => key === name);
   const unusedDecisions = Object.keys(decisions).filter((key) => !applies(key));
-  const answers: RebuildDecisions = Object.fromEntries(Object.entries(decisions).filter(([key]) => applies(key)));
-  const { model, blockers: translated } = translateService(source, { ...answers, ...getKnownAnswers(inventory) });
+  const answers: RebuildDecisions = Object.fromEntries(
+    Object.entries(decisions).filter(([key]) => applies(key)),
+  );
+  const { model, blockers: translated } = translateService(source, {
+    ...answers,
+    ...getKnownAnswers(inventory),
+  });
   const resolver = createResolver(inventory, facts, answers);
   const { Service, blockers: found } = inventory.services[0];
   const arn = String(Service['ServiceArn']);
@@ -45,13 +63,38 @@ export function buildMigration(inventory: Inventory, decisions: RebuildDecisions
   const shared = resolveSharedLoadBalancer(resolver, source, target?.host);
   const work = resolveWork(resolver, source);
   if (!facts.image && !translated.some(({ key }) => key === 'ImageIdentifier'))
-    resolver.block('image_unknown', 'The linux/amd64 digest of the image is unknown.', 'Run "migrate inventory --mode rebuild" again.');
-  if (model && !model.loadBalancer.isDualStack && answers.ingress_sources?.every((block) => block.includes(':')))
-    resolver.block('ingress_sources', 'The load balancer has only IPv4 addresses, and every source is IPv6.', 'Add an IPv4 CIDR block.');
-  const blockers = [...found, ...translated, ...resolver.blockers, ...findUnanswered(questions, answers)];
+    resolver.block(
+      'image_unknown',
+      'The linux/amd64 digest of the image is unknown.',
+      'Run "migrate inventory --mode rebuild" again.',
+    );
+  if (
+    model &&
+    !model.loadBalancer.isDualStack &&
+    answers.ingress_sources?.every((block) => block.includes(':'))
+  )
+    resolver.block(
+      'ingress_sources',
+      'The load balancer has only IPv4 addresses, and every source is IPv6.',
+      'Add an IPv4 CIDR block.',
+    );
+  const imported = target?.domain?.validationRecords ?? [];
+  const predicted = target
+    ? predictValidation(target.host, inventory.Certificates, imported).blockers
+    : [];
+  const blockers = [
+    ...found,
+    ...translated,
+    ...resolver.blockers,
+    ...predicted,
+    ...findUnanswered(questions, answers),
+  ];
   if (blockers.length > 0) return { blockers, unusedDecisions };
 
-  const { container, loadBalancer, ...others } = assertDefined(model, 'nothing blocks the translation');
+  const { container, loadBalancer, ...others } = assertDefined(
+    model,
+    'nothing blocks the translation',
+  );
   // Every input is answered, except for the certificate that the migration requests.
   const service = {
     ...others,
@@ -63,13 +106,13 @@ export function buildMigration(inventory: Inventory, decisions: RebuildDecisions
   const { root: adoptedRoot, lineage } = facts.handoff;
   const migration: Migration = {
     ...base,
-    generatedAt,
+    generatedAt: inventory.capturedAt,
     adoptedRoot,
     ...(lineage && { lineage }),
     appRunner: { arn, name: service.name, id: String(Service['ServiceId']), address, Service },
     containerDefinition: createContainerDefinition(base),
     ...assertDefined(target, 'an unknown host blocks'),
-    ...(answers.validation_record && { unownedValidationRecord: answers.validation_record }),
+    ...resolveValidationRecord(answers).values,
     ...(instanceRole && { instanceRole }),
     ...(work && { work }),
     ingressSources: answers.ingress_sources ?? [],
@@ -96,7 +139,10 @@ function resolveWork({ answers: { background_work: work }, block }: Resolver, so
 
 /** App Runner allows 40 characters and underscores. Elastic Load Balancing allows 32 and none. */
 function createNames(name: string): Migration['names'] {
-  const stem = name.replaceAll('_', '-').replace(/^internal-/i, 'ecs-').slice(0, 23);
+  const stem = name
+    .replaceAll('_', '-')
+    .replace(/^internal-/i, 'ecs-')
+    .slice(0, 23);
   const isValid = /^(?!internal-)[a-z\d-]{1,31}[a-z\d]$/i.test(name);
   const short = isValid ? name : `${stem}-${computeDigest('sha256', name).slice(0, 8)}`;
   const group = name.replace(/^sg-/i, 'ecs-$&');
@@ -130,6 +176,9 @@ function toCamelCase(object: JsonObject): JsonObject {
     return isObject(value) ? toCamelCase(value) : value;
   };
   return Object.fromEntries(
-    Object.entries(object).map(([key, value]) => [key.charAt(0).toLowerCase() + key.slice(1), convert(value)]),
+    Object.entries(object).map(([key, value]) => [
+      key.charAt(0).toLowerCase() + key.slice(1),
+      convert(value),
+    ]),
   );
 }

@@ -1,11 +1,12 @@
 /** The decisions of a rebuild: those of a translation that the inventory leaves open, and its own. */
 import { isIP } from 'node:net';
-import type { AppRunnerService, Inventory } from '../inventory/model.ts';
+import type { Inventory } from '../inventory/model.ts';
 import { integer, list, oneOf, text, type ValueType } from '../translate/decision-values.ts';
 import {
   type Answers,
   DECISIONS,
   type Decisions,
+  findUnanswered,
   type KeyedQuestion,
   listQuestions,
   optional,
@@ -16,8 +17,8 @@ import { formatQuestions, parseAnswers } from '../translate/decisions-file.ts';
 import type { Source } from '../translate/source.ts';
 
 interface Context {
-  readonly service: AppRunnerService;
-  readonly isShared: boolean;
+  readonly hasDomain?: boolean;
+  readonly isShared?: boolean;
   readonly isImport: boolean;
 }
 
@@ -45,8 +46,8 @@ const OWN_DECISIONS = {
   safe_status: define(integer(200, 499), () => required('The HTTP status of safe_path.', 200)),
   cutover: define(
     oneOf('weighted', 'switch'),
-    ({ service }) =>
-      service.domains.length > 0 &&
+    ({ hasDomain = false }) =>
+      hasDomain &&
       required(
         'Whether traffic moves in four weighted steps, or with one change of the CNAME.',
         'weighted',
@@ -55,7 +56,7 @@ const OWN_DECISIONS = {
   alb: define(oneOf('dedicated', 'shared'), () =>
     optional("Whether to create a load balancer (the default), or to share the environment's."),
   ),
-  alb_rule_priority: define(integer(1, 50_000), ({ isShared }) => ({
+  alb_rule_priority: define(integer(1, 50_000), ({ isShared = false }) => ({
     isRequired: isShared,
     help: 'With alb: shared, an unused priority for the rule on the HTTPS listener.',
   })),
@@ -117,7 +118,7 @@ export function listRebuildQuestions(
 ): readonly KeyedQuestion[] {
   const known = getKnownAnswers(inventory);
   const context = {
-    service: inventory.services[0],
+    hasDomain: inventory.services[0].domains.length > 0,
     isShared: answers.alb === 'shared',
     isImport: answers.validation_record === 'import',
   };
@@ -127,11 +128,30 @@ export function listRebuildQuestions(
       const help = PLACEMENT[question.key];
       return help ? { ...question, ...required(help) } : question;
     });
-  const own = Object.entries(OWN_DECISIONS).flatMap(([key, { type, ask }]) => {
+  return [...inherited, ...listOwnQuestions(context)];
+}
+
+function listOwnQuestions(context: Context): readonly KeyedQuestion[] {
+  return Object.entries(OWN_DECISIONS).flatMap(([key, { type, ask }]) => {
     const question = ask(context);
     return question ? [{ ...question, key, expected: type.expected }] : [];
   });
-  return [...inherited, ...own];
+}
+
+/** Returns the only decision that may be made after the certificate is requested. */
+export function resolveValidationRecord(answers: RebuildDecisions) {
+  const { validation_record: choice, validation_record_provenance: note } = answers;
+  const questions = listOwnQuestions({ isImport: choice === 'import' });
+  return {
+    values: {
+      ...(choice && { unownedValidationRecord: choice }),
+      ...(note && { validationRecordProvenance: note }),
+    },
+    blockers: findUnanswered(
+      questions.filter(({ key }) => key.startsWith('validation_')),
+      answers,
+    ),
+  };
 }
 
 /** Returns the decisions file of a rebuild, with every answer commented out. */

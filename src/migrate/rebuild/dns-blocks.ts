@@ -1,23 +1,50 @@
 /** The certificate and the DNS records of a rebuild. */
 import type { DnsRecord, Zone } from '../inventory/model.ts';
-import { ADDRESSES, CUTOVER_TTL_SECONDS, SET_IDENTIFIERS, type WeightPair } from '../manifest/layout.ts';
+import {
+  ADDRESSES,
+  CUTOVER_TTL_SECONDS,
+  SET_IDENTIFIERS,
+  type WeightPair,
+} from '../manifest/layout.ts';
 import type { EvidenceValues, Migration } from '../manifest/model.ts';
-import { type Block, block, forgetBlock, importBlock, reference, resource } from '../terraform/hcl.ts';
+import {
+  type Block,
+  block,
+  forgetBlock,
+  importBlock,
+  reference,
+  resource,
+} from '../terraform/hcl.ts';
 
 export const WEIGHTED_ADDRESSES = [ADDRESSES.appRunnerRecord, ADDRESSES.ecsRecord] as const;
 const PROTECTED = block('lifecycle', { prevent_destroy: true });
 
-const describe = ({ id }: Zone, { name, type, ttl, value }: DnsRecord) => ({ zone_id: id, name, type, ttl, records: [value] });
+const describe = ({ id }: Zone, { name, type, ttl, value }: DnsRecord) => ({
+  zone_id: id,
+  name,
+  type,
+  ttl,
+  records: [value],
+});
 const toImportId = ({ id }: Zone, { name, type }: DnsRecord) => `${id}_${name}_${type}`;
 
 export function createCertificate({ host }: Migration): Block {
-  return resource(ADDRESSES.certificate, { domain_name: host, subject_alternative_names: [host], validation_method: 'DNS' });
+  return resource(ADDRESSES.certificate, {
+    domain_name: host,
+    subject_alternative_names: [host],
+    validation_method: 'DNS',
+  });
 }
 
-export function createValidationBlocks({ zone }: Migration, { record, outcome }: EvidenceValues['cert-requested']): readonly Block[] {
+export function createValidationBlocks(
+  { zone }: Migration,
+  { record, outcome }: EvidenceValues['cert-requested'],
+): readonly Block[] {
   const created = outcome === 'absent' ? [ADDRESSES.validationRecord] : [];
   return [
-    ...created.map((address) => resource(address, { ...describe(zone, record), allow_overwrite: false })),
+    ...created.map((address) =>
+      resource(address, { ...describe(zone, record), allow_overwrite: false }),
+    ),
     resource(ADDRESSES.validation, {
       certificate_arn: reference(ADDRESSES.certificate, 'arn'),
       validation_record_fqdns: [record.name],
@@ -26,7 +53,10 @@ export function createValidationBlocks({ zone }: Migration, { record, outcome }:
   ];
 }
 
-export function createNewHostRecord({ zone, host }: Migration, { dnsName, hostedZoneId }: EvidenceValues['alb-created']): Block {
+export function createNewHostRecord(
+  { zone, host }: Migration,
+  { dnsName, hostedZoneId }: EvidenceValues['alb-created'],
+): Block {
   return resource(
     ADDRESSES.newHostRecord,
     { zone_id: zone.id, name: host, type: 'A', allow_overwrite: false },
@@ -43,12 +73,21 @@ export function importRecord(address: string, zone: Zone, record: DnsRecord): re
   return [createRecord(address, zone, record), importBlock(address, toImportId(zone, record))];
 }
 
-export function createWeightedPair(zone: Zone, record: DnsRecord, dnsName: string, weights: WeightPair): readonly Block[] {
+export function createWeightedPair(
+  zone: Zone,
+  record: DnsRecord,
+  dnsName: string,
+  weights: WeightPair,
+): readonly Block[] {
   return WEIGHTED_ADDRESSES.map((address, side) =>
     resource(
       address,
       {
-        ...describe(zone, { ...record, ttl: CUTOVER_TTL_SECONDS, ...(side === 1 && { value: dnsName }) }),
+        ...describe(zone, {
+          ...record,
+          ttl: CUTOVER_TTL_SECONDS,
+          ...(side === 1 && { value: dnsName }),
+        }),
         set_identifier: SET_IDENTIFIERS[side],
       },
       block('weighted_routing_policy', { weight: weights[side] }),
@@ -58,8 +97,14 @@ export function createWeightedPair(zone: Zone, record: DnsRecord, dnsName: strin
 }
 
 /** Replaces the simple record with the weighted pair in the state. */
-export function importWeightedPair(simple: string, zone: Zone, record: DnsRecord): readonly Block[] {
+export function importWeightedPair(
+  simple: string,
+  zone: Zone,
+  record: DnsRecord,
+): readonly Block[] {
   const id = toImportId(zone, record);
-  const imports = WEIGHTED_ADDRESSES.map((address, side) => importBlock(address, `${id}_${SET_IDENTIFIERS[side]}`));
+  const imports = WEIGHTED_ADDRESSES.map((address, side) =>
+    importBlock(address, `${id}_${SET_IDENTIFIERS[side]}`),
+  );
   return [...imports, forgetBlock(simple)];
 }

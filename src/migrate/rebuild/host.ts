@@ -9,15 +9,28 @@ export function resolveHost(resolver: Resolver): Host | undefined {
   const [domain, ...others] = inventory.services[0].domains;
   const host = domain?.name ?? answers.new_host?.toLowerCase();
   if (host === undefined) return undefined;
-  const hint = 'Keep one exact host name, or use "migrate translate" and move the DNS records manually.';
+  const hint =
+    'Keep one exact host name, or use "migrate translate" and move the DNS records manually.';
   if (others.length > 0)
-    return block('several_domains', `The service has ${others.length + 1} custom domains, and a rebuild moves one.`, hint);
+    return block(
+      'several_domains',
+      `The service has ${others.length + 1} custom domains, and a rebuild moves one.`,
+      hint,
+    );
   if (host.startsWith('*'))
-    return block('wildcard_host', `${host} is a wildcard, which the verification cannot request.`, hint);
+    return block(
+      'wildcard_host',
+      `${host} is a wildcard, which the verification cannot request.`,
+      hint,
+    );
   if (domain === undefined) return resolveNewHost(resolver, host);
   const { zone, record, validationRecords } = domain;
   if (!zone || !record)
-    return block('domain_record', `${host} is not a simple CNAME to App Runner in a public zone of this account.`, 'If a cutover has begun, continue with its manifest. Otherwise, restore the record and repeat the inventory.');
+    return block(
+      'domain_record',
+      `${host} is not a simple CNAME to App Runner in a public zone of this account.`,
+      'If a cutover has begun, continue with its manifest. Otherwise, restore the record and repeat the inventory.',
+    );
   const address = findAddress(`${zone.id}_${record.name}_CNAME`);
   const { cutover } = answers;
   return cutover && { host, zone, domain: { record, address, cutover, validationRecords } };
@@ -29,10 +42,19 @@ function resolveNewHost({ facts, block }: Resolver, host: string): Host | undefi
     .filter(({ name }) => `.${host}`.endsWith(`.${name}`))
     .sort((a, b) => b.name.length - a.name.length);
   const hint = 'Choose a name in a domain that has exactly one public hosted zone in this account.';
-  if (!zone) return block('new_host', `No public hosted zone of the account contains ${host}.`, hint);
+  if (!zone)
+    return block('new_host', `No public hosted zone of the account contains ${host}.`, hint);
   if (zone.name === next?.name)
-    return block('new_host', `The account has several public hosted zones named ${zone.name}.`, hint);
+    return block(
+      'new_host',
+      `The account has several public hosted zones named ${zone.name}.`,
+      hint,
+    );
   if (host.length > 64)
-    return block('new_host', `${host} is longer than the 64 characters that a certificate's domain name may have.`, 'Choose a shorter name.');
+    return block(
+      'new_host',
+      `${host} is longer than the 64 characters that a certificate's domain name may have.`,
+      'Choose a shorter name.',
+    );
   return { host, zone };
 }

@@ -1,4 +1,4 @@
-import { filterObjects, type JsonObject, jsonEquals, type JsonValue } from '../../base/index.ts';
+import { filterObjects, type JsonObject, type JsonValue, jsonEquals } from '../../base/index.ts';
 import type { Migration } from '../manifest/model.ts';
 import type { Source } from '../translate/source.ts';
 import { TASK_TRUST } from '../translate/task.ts';
@@ -8,12 +8,22 @@ const listStatements = (policy: JsonObject) => filterObjects([policy['Statement'
 const listStrings = (value: JsonValue | undefined) => [value ?? []].flat().map(String);
 
 /** Resolves the instance role, which becomes the task role. */
-export function resolveInstanceRole({ inventory, facts, block, findAddress }: Resolver, { Service }: Source): Migration['instanceRole'] {
+export function resolveInstanceRole(
+  { inventory, facts, block, findAddress }: Resolver,
+  { Service }: Source,
+): Migration['instanceRole'] {
   if (!Service.InstanceConfiguration?.InstanceRoleArn) return undefined;
   if (!facts.instanceRole)
-    return block('instance_role_unknown', 'The inventory does not describe the instance role.', 'Run "migrate inventory --mode rebuild" again.');
+    return block(
+      'instance_role_unknown',
+      'The inventory does not describe the instance role.',
+      'Run "migrate inventory --mode rebuild" again.',
+    );
   const { arn, trustPolicy, policies } = facts.instanceRole;
-  const trust = { ...TASK_TRUST, Condition: { StringEquals: { 'aws:SourceAccount': inventory.account } } };
+  const trust = {
+    ...TASK_TRUST,
+    Condition: { StringEquals: { 'aws:SourceAccount': inventory.account } },
+  };
   const statements = listStatements(trustPolicy);
   const isTrusted = statements.some((statement) => jsonEquals(statement, trust));
   return {

@@ -2,10 +2,26 @@
 import { copyJson, getAtPath, isObject, setMember } from '../../base/index.ts';
 import { createServiceBlocks } from '../adopt/service-blocks.ts';
 import { getPreparedTtl } from '../dns/batches.ts';
-import { ADDRESSES, getDomainFile, INITIAL_WEIGHTS, toPhaseId, WEIGHT_ROLLBACK, WEIGHT_SEQUENCE } from '../manifest/layout.ts';
+import {
+  ADDRESSES,
+  getDomainFile,
+  INITIAL_WEIGHTS,
+  toPhaseId,
+  WEIGHT_ROLLBACK,
+  WEIGHT_SEQUENCE,
+} from '../manifest/layout.ts';
 import type { Migration, Staged } from '../manifest/model.ts';
 import { type Block, Encoded, forgetBlock, resource } from '../terraform/hcl.ts';
-import { createCertificate, createNewHostRecord, createRecord, createValidationBlocks, createWeightedPair, importRecord, importWeightedPair, WEIGHTED_ADDRESSES } from './dns-blocks.ts';
+import {
+  createCertificate,
+  createNewHostRecord,
+  createRecord,
+  createValidationBlocks,
+  createWeightedPair,
+  importRecord,
+  importWeightedPair,
+  WEIGHTED_ADDRESSES,
+} from './dns-blocks.ts';
 import { createAlarmBlocks, createEcsService, createScalingBlocks } from './service-blocks.ts';
 import { createOffTwin, createRevision, createTaskBlocks } from './task-blocks.ts';
 import { createTrafficBlocks } from './traffic-blocks.ts';
@@ -19,11 +35,19 @@ export function listPatches(migration: Migration, staged: Staged): Patches {
   return Object.assign({}, ...lists.map((list) => list(migration, staged)));
 }
 
-function listPreparation({ instanceRole: role, shared, service, domain, zone }: Migration): Patches {
+function listPreparation({
+  instanceRole: role,
+  shared,
+  service,
+  domain,
+  zone,
+}: Migration): Patches {
   const { idleTimeoutSeconds: timeout } = service.loadBalancer;
   const overrides = [
     ...(role ? [resource(role.address, { assume_role_policy: new Encoded(role.trustAfter) })] : []),
-    ...(shared && shared.idleTimeoutSeconds !== timeout ? [resource(shared.address, { idle_timeout: timeout })] : []),
+    ...(shared && shared.idleTimeoutSeconds !== timeout
+      ? [resource(shared.address, { idle_timeout: timeout })]
+      : []),
   ];
   const toPatch = (isPrepared: boolean): Patch => {
     const patch = { 'ecs_prepare_override.tf': isPrepared ? overrides : [] };
@@ -39,7 +63,11 @@ function listCreation(migration: Migration, staged: Staged): Patches {
   return {
     'cert-request': { 'certificate.tf': [createCertificate(migration)] },
     'adopt-validation': certificate && {
-      'ecs-validation.tf': importRecord(ADDRESSES.adoptedValidationRecord, migration.zone, certificate.record),
+      'ecs-validation.tf': importRecord(
+        ADDRESSES.adoptedValidationRecord,
+        migration.zone,
+        certificate.record,
+      ),
     },
     rebuild: certificate && {
       'validation.tf': createValidationBlocks(migration, certificate),
@@ -59,7 +87,8 @@ function listCutover({ domain, zone }: Migration, { 'alb-created': balancer }: S
   const { address } = domain;
   const record = { ...domain.record, ttl: getPreparedTtl(domain.record) };
   const toPatch = (...blocks: readonly Block[]) => ({ [getDomainFile(record.name)]: blocks });
-  const toPair = (weights = INITIAL_WEIGHTS) => createWeightedPair(zone, record, balancer.dnsName, weights);
+  const toPair = (weights = INITIAL_WEIGHTS) =>
+    createWeightedPair(zone, record, balancer.dnsName, weights);
   const steps = [false, true].flatMap((isRollback) =>
     (isRollback ? WEIGHT_ROLLBACK : WEIGHT_SEQUENCE).map((weights, index) => [
       toPhaseId({ name: 'cutover', step: index + 1, isRollback }),
@@ -68,7 +97,10 @@ function listCutover({ domain, zone }: Migration, { 'alb-created': balancer }: S
   );
   return {
     convert: toPatch(...toPair(), ...importWeightedPair(address, zone, record)),
-    'convert-rollback': toPatch(...importRecord(address, zone, record), ...WEIGHTED_ADDRESSES.map(forgetBlock)),
+    'convert-rollback': toPatch(
+      ...importRecord(address, zone, record),
+      ...WEIGHTED_ADDRESSES.map(forgetBlock),
+    ),
     ...Object.fromEntries(steps),
     switch: toPatch(createRecord(address, zone, { ...record, value: balancer.dnsName })),
     'switch-rollback': toPatch(createRecord(address, zone, record)),

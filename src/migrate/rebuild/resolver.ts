@@ -13,7 +13,11 @@ export interface Resolver {
   findAddress(importId: string): string;
 }
 
-export function createResolver(inventory: Inventory, facts: RebuildFacts, answers: RebuildDecisions): Resolver {
+export function createResolver(
+  inventory: Inventory,
+  facts: RebuildFacts,
+  answers: RebuildDecisions,
+): Resolver {
   const blockers: Blocker[] = [];
   const block: Resolver['block'] = (key, message, hint) => {
     blockers.push({ key, message, hint });
@@ -21,7 +25,11 @@ export function createResolver(inventory: Inventory, facts: RebuildFacts, answer
   const findAddress = (importId: string) => {
     const { addresses, root } = facts.handoff;
     if (!Object.hasOwn(addresses, importId))
-      block('not_adopted', `${root} did not import ${importId}, which the rebuild changes.`, 'Migrate this service with "migrate translate" instead.');
+      block(
+        'not_adopted',
+        `${root} did not import ${importId}, which the rebuild changes.`,
+        'Migrate this service with "migrate translate" instead.',
+      );
     return addresses[importId] ?? '';
   };
   return { inventory, facts, answers, blockers, block, findAddress };

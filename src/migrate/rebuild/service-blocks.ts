@@ -1,14 +1,25 @@
 /** The ECS service of the rebuild root, its scaling and its alarms. */
 import { ADDRESSES } from '../manifest/layout.ts';
 import type { Migration } from '../manifest/model.ts';
-import { type Attributes, type Block, block, Expression, type HclValue, reference, resource } from '../terraform/hcl.ts';
+import {
+  type Attributes,
+  type Block,
+  block,
+  Expression,
+  type HclValue,
+  reference,
+  resource,
+} from '../terraform/hcl.ts';
 import { METRICS } from '../translate/task.ts';
 
 const BALANCER_SUFFIX = reference('local', 'load_balancer_suffix');
 const GROUP_SUFFIX = reference(ADDRESSES.targetGroup, 'arn_suffix');
 
 /** @param revision the ARN of the task definition, if it is not that of the `off` resource */
-export function createEcsService({ names, service, shared, containerDefinition }: Migration, { revision, isHandedOver }: { readonly revision?: string; readonly isHandedOver?: boolean } = {}): Block {
+export function createEcsService(
+  { names, service, shared, containerDefinition }: Migration,
+  { revision, isHandedOver }: { readonly revision?: string; readonly isHandedOver?: boolean } = {},
+): Block {
   const { network } = service;
   const prerequisites = [
     ...(shared ? (['listenerCertificate', 'listenerRule'] as const) : (['httpsListener'] as const)),
@@ -41,7 +52,10 @@ export function createEcsService({ names, service, shared, containerDefinition }
   );
 }
 
-export function createScalingBlocks({ names, service }: Migration, isStarted: boolean): readonly Block[] {
+export function createScalingBlocks(
+  { names, service }: Migration,
+  isStarted: boolean,
+): readonly Block[] {
   const { minSize, maxSize, metric, target } = service.scaling;
   const dimension = {
     service_namespace: 'ecs',
@@ -78,7 +92,9 @@ export function createScalingBlocks({ names, service }: Migration, isStarted: bo
 }
 
 export function createAlarmBlocks({ names, shared, appRunner }: Migration): readonly Block[] {
-  const suffix: HclValue = shared?.arn.replace(/^.*?:loadbalancer\//, '') ?? reference(ADDRESSES.loadBalancer, 'arn_suffix');
+  const suffix: HclValue =
+    shared?.arn.replace(/^.*?:loadbalancer\//, '') ??
+    reference(ADDRESSES.loadBalancer, 'arn_suffix');
   const alarm = (alarm_name: string) => ({
     alarm_name,
     comparison_operator: 'GreaterThanThreshold',
@@ -89,7 +105,17 @@ export function createAlarmBlocks({ names, shared, appRunner }: Migration): read
     treat_missing_data: 'notBreaching',
   });
   const query = (id: string, metric_name: string, dimensions: Attributes) =>
-    block('metric_query', { id }, block('metric', { namespace: 'AWS/ApplicationELB', metric_name, period: 60, stat: 'Sum', dimensions }));
+    block(
+      'metric_query',
+      { id },
+      block('metric', {
+        namespace: 'AWS/ApplicationELB',
+        metric_name,
+        period: 60,
+        stat: 'Sum',
+        dimensions,
+      }),
+    );
   return [
     block('locals', { load_balancer_suffix: suffix }),
     resource(
@@ -97,7 +123,10 @@ export function createAlarmBlocks({ names, shared, appRunner }: Migration): read
       alarm(names.loadBalancerAlarm),
       block('metric_query', { id: 'errors', expression: 'SUM(METRICS())', return_data: true }),
       query('balancer', 'HTTPCode_ELB_5XX_Count', { LoadBalancer: BALANCER_SUFFIX }),
-      query('targets', 'HTTPCode_Target_5XX_Count', { LoadBalancer: BALANCER_SUFFIX, TargetGroup: GROUP_SUFFIX }),
+      query('targets', 'HTTPCode_Target_5XX_Count', {
+        LoadBalancer: BALANCER_SUFFIX,
+        TargetGroup: GROUP_SUFFIX,
+      }),
     ),
     resource(ADDRESSES.appRunnerAlarm, {
       ...alarm(names.appRunnerAlarm),

@@ -5,31 +5,61 @@ import type { Resolver } from './resolver.ts';
 const HINT = 'Set alb to dedicated.';
 
 /** Resolves the environment's load balancer, if the operator chose to share it. */
-export function resolveSharedLoadBalancer({ facts, answers, block }: Resolver, source: Source, host = answers.new_host ?? source.CustomDomains?.[0]?.DomainName ?? ''): Migration['shared'] {
+export function resolveSharedLoadBalancer(
+  { facts, answers, block }: Resolver,
+  source: Source,
+  host = answers.new_host ?? source.CustomDomains?.[0]?.DomainName ?? '',
+): Migration['shared'] {
   if (answers.alb !== 'shared') return undefined;
   const { sharedLoadBalancer: balancer } = facts;
-  if (!balancer) return block('shared_alb_missing', 'The adopted root has no load balancer of the environment.', HINT);
+  if (!balancer)
+    return block(
+      'shared_alb_missing',
+      'The adopted root has no load balancer of the environment.',
+      HINT,
+    );
   const { arn, listenerArn, rules, webAcl = 'none' } = balancer;
   const { alb_rule_priority: priority } = answers;
   const acl = source.WebACL?.ARN ?? 'none';
   if (!listenerArn) block('shared_alb_listener', `${arn} has no listener on port 443.`, HINT);
   if (webAcl !== acl)
-    block('shared_alb_web_acl', `The web ACL of the load balancer is ${webAcl}, and that of the service is ${acl}. A change would affect every service behind the load balancer.`, HINT);
+    block(
+      'shared_alb_web_acl',
+      `The web ACL of the load balancer is ${webAcl}, and that of the service is ${acl}. A change would affect every service behind the load balancer.`,
+      HINT,
+    );
   if (isDualStack(source))
-    block('shared_alb_ipv6', 'The service is dual-stack, and whether the shared load balancer is dual-stack is unknown.', HINT);
+    block(
+      'shared_alb_ipv6',
+      'The service is dual-stack, and whether the shared load balancer is dual-stack is unknown.',
+      HINT,
+    );
   for (const rule of rules) {
     if (rule.priority === priority)
-      block('alb_rule_priority', `The listener already has a rule with priority ${priority}.`, 'Choose an unused priority.');
+      block(
+        'alb_rule_priority',
+        `The listener already has a rule with priority ${priority}.`,
+        'Choose an unused priority.',
+      );
     if (rule.hosts.some((pattern) => matchesHost(pattern, host)))
-      block('shared_alb_host_routed', `The rule with priority ${rule.priority} already routes ${host}.`, HINT);
+      block(
+        'shared_alb_host_routed',
+        `The rule with priority ${rule.priority} already routes ${host}.`,
+        HINT,
+      );
   }
   // The tasks admit the first group, which must not be one that every workload is a member of.
   const isCommon = (group: string) => Number(listConnectorGroups(source).includes(group));
   const securityGroups = balancer.securityGroups.toSorted((a, b) => isCommon(a) - isCommon(b));
-  return listenerArn && priority ? { ...balancer, securityGroups, listenerArn, priority } : undefined;
+  return listenerArn && priority
+    ? { ...balancer, securityGroups, listenerArn, priority }
+    : undefined;
 }
 
 function matchesHost(pattern: string, host: string): boolean {
-  const source = pattern.replace(/[^\w*?-]/g, '\\$&').replace(/\*+/g, '.*').replaceAll('?', '.');
+  const source = pattern
+    .replace(/[^\w*?-]/g, '\\$&')
+    .replace(/\*+/g, '.*')
+    .replaceAll('?', '.');
   return new RegExp(`^${source}$`, 'i').test(host);
 }

@@ -1,6 +1,12 @@
 /** Accepts the evidence of a stage, so that later phases have its values as literals. */
 import { filterObjects, type JsonObject, jsonEquals } from '../../base/index.ts';
-import type { Evidence, EvidenceKind, Migration, RebuildManifest, Staged } from '../manifest/model.ts';
+import type {
+  Evidence,
+  EvidenceKind,
+  Migration,
+  RebuildManifest,
+  Staged,
+} from '../manifest/model.ts';
 import type { Blocker } from '../report.ts';
 import { listUncopiedFields } from './task-blocks.ts';
 
@@ -23,11 +29,23 @@ const PREREQUISITES: { readonly [Kind in EvidenceKind]?: readonly [EvidenceKind,
   'taskdef-off': ['live-revision', 'taskdef-off'],
 };
 
-const VERIFY_AGAIN = 'Run "migrate verify-cutover" with this manifest again, and specify the evidence that it writes.';
+const VERIFY_AGAIN =
+  'Run "migrate verify-cutover" with this manifest again, and specify the evidence that it writes.';
 
 /** Returns the staged values with those of the evidence. They are valid only without blockers. */
-export function stageEvidence(manifest: RebuildManifest, stage: Stage, evidence: Evidence): { readonly staged: Staged; readonly blockers: readonly Blocker[] } {
-  const { kind, account: _account, region: _region, manifestHash: _hash, checkedAt: _time, ...values } = evidence;
+export function stageEvidence(
+  manifest: RebuildManifest,
+  stage: Stage,
+  evidence: Evidence,
+): { readonly staged: Staged; readonly blockers: readonly Blocker[] } {
+  const {
+    kind,
+    account: _account,
+    region: _region,
+    manifestHash: _hash,
+    checkedAt: _time,
+    ...values
+  } = evidence;
   const { 'taskdef-off': twin, ...others } = manifest.staged;
   // A twin belongs to one live revision.
   const isTwinStale = kind === 'live-revision' && others[kind]?.arn !== evidence.arn;
@@ -36,27 +54,37 @@ export function stageEvidence(manifest: RebuildManifest, stage: Stage, evidence:
     ...checkOrder(manifest, stage, kind, values),
     ...checkValues(manifest, evidence),
   ];
-  return { staged: { ...others, ...(twin && !isTwinStale && { 'taskdef-off': twin }), [kind]: values }, blockers };
+  return {
+    staged: { ...others, ...(twin && !isTwinStale && { 'taskdef-off': twin }), [kind]: values },
+    blockers,
+  };
 }
 
-function checkBindings({ migration, migrationHash, staged }: RebuildManifest, evidence: Evidence): Blocker[] {
+function checkBindings(
+  { migration, migrationHash, staged }: RebuildManifest,
+  evidence: Evidence,
+): Blocker[] {
   const { partition, account, region, names, shared, service } = migration;
-  const toArn = (name: string, resource: string) => `arn:${partition}:${name}:${region}:${account}:${resource}`;
+  const toArn = (name: string, resource: string) =>
+    `arn:${partition}:${name}:${region}:${account}:${resource}`;
   const toRevision = (family: string) => toArn('ecs', `task-definition/${family}:`);
   const mismatch = (what: string, actual: string, expected: string) => ({
     key: 'evidence_mismatch',
     message: `The ${what} of the evidence is ${actual}, but this migration needs ${expected}.`,
     hint: VERIFY_AGAIN,
   });
-  const equal = (what: string, actual: string, expected: string) => (actual === expected ? [] : [mismatch(what, actual, expected)]);
-  const start = (what: string, actual: string, prefix: string) => (actual.startsWith(prefix) ? [] : [mismatch(what, actual, `${prefix}*`)]);
+  const equal = (what: string, actual: string, expected: string) =>
+    actual === expected ? [] : [mismatch(what, actual, expected)];
+  const start = (what: string, actual: string, prefix: string) =>
+    actual.startsWith(prefix) ? [] : [mismatch(what, actual, `${prefix}*`)];
   const common = [
     ...equal('account', evidence.account, account),
     ...equal('Region', evidence.region, region),
     ...equal('manifest hash', evidence.manifestHash, migrationHash),
   ];
   const { arn } = evidence;
-  if (evidence.kind === 'cert-requested') return [...common, ...start('ARN', arn, toArn('acm', 'certificate/'))];
+  if (evidence.kind === 'cert-requested')
+    return [...common, ...start('ARN', arn, toArn('acm', 'certificate/'))];
   if (evidence.kind === 'alb-created') {
     const dedicated = toArn('elasticloadbalancing', `loadbalancer/app/${names.loadBalancer}/`);
     return [
@@ -74,11 +102,22 @@ function checkBindings({ migration, migrationHash, staged }: RebuildManifest, ev
   return [
     ...common,
     ...equal('ARN', arn, toRevision(family) + evidence.revision),
-    ...(evidence.kind === 'live-revision' ? equal('service', evidence.serviceArn, toArn('ecs', `service/${service.cluster}/${names.service}`)) : []),
+    ...(evidence.kind === 'live-revision'
+      ? equal(
+          'service',
+          evidence.serviceArn,
+          toArn('ecs', `service/${service.cluster}/${names.service}`),
+        )
+      : []),
   ];
 }
 
-function* checkOrder({ migration: { domain, work }, staged }: RebuildManifest, stage: Stage, kind: EvidenceKind, values: JsonObject | object): Generator<Blocker> {
+function* checkOrder(
+  { migration: { domain, work }, staged }: RebuildManifest,
+  stage: Stage,
+  kind: EvidenceKind,
+  values: JsonObject | object,
+): Generator<Blocker> {
   const reasons: { readonly [Name in Stage]?: string | false | undefined } = {
     'new-host': domain && 'has a custom domain, which takes --stage cutover',
     cutover: !domain && 'has no custom domain, which takes --stage new-host',
@@ -88,8 +127,14 @@ function* checkOrder({ migration: { domain, work }, staged }: RebuildManifest, s
   if (reasons[stage]) yield { key: 'wrong_stage', message: `The service ${reasons[stage]}.`, hint };
   const [earlier, earlierStage] = PREREQUISITES[kind] ?? [];
   if (earlier && !staged[earlier])
-    yield { key: 'stage_order', message: `The ${earlierStage} stage must come before this one.`, hint };
-  const dependents = Object.entries(PREREQUISITES).filter(([later, [needed]]) => needed === kind && later in staged);
+    yield {
+      key: 'stage_order',
+      message: `The ${earlierStage} stage must come before this one.`,
+      hint,
+    };
+  const dependents = Object.entries(PREREQUISITES).filter(
+    ([later, [needed]]) => needed === kind && later in staged,
+  );
   if (kind === 'live-revision' || dependents.length === 0) return;
   if (!jsonEquals(staged[kind] as JsonObject, values as JsonObject)) {
     yield {
@@ -102,7 +147,11 @@ function* checkOrder({ migration: { domain, work }, staged }: RebuildManifest, s
 
 function* checkValues({ migration }: RebuildManifest, evidence: Evidence): Generator<Blocker> {
   if (evidence.kind === 'live-revision') yield* checkTwin(migration, evidence);
-  if (evidence.kind === 'cert-requested' && evidence.outcome === 'unowned' && !migration.unownedValidationRecord) {
+  if (
+    evidence.kind === 'cert-requested' &&
+    evidence.outcome === 'unowned' &&
+    !migration.unownedValidationRecord
+  ) {
     yield {
       key: 'validation_record',
       message: `The validation record ${evidence.record.name} exists, and its owner is unknown. If another owner deletes it, no certificate for ${migration.host} renews.`,
@@ -111,14 +160,20 @@ function* checkValues({ migration }: RebuildManifest, evidence: Evidence): Gener
   }
 }
 
-function* checkTwin({ work, containerDefinition }: Migration, { arn, definition }: Evidence<'live-revision'>): Generator<Blocker> {
+function* checkTwin(
+  { work, containerDefinition }: Migration,
+  { arn, definition }: Evidence<'live-revision'>,
+): Generator<Blocker> {
   if (!work) return;
   const containers = filterObjects(definition['containerDefinitions']);
   const main = containers.filter(({ name }) => name === containerDefinition['name']);
-  const hasSwitch = ({ environment }: JsonObject) => filterObjects(environment).some(({ name }) => name === work.variable);
+  const hasSwitch = ({ environment }: JsonObject) =>
+    filterObjects(environment).some(({ name }) => name === work.variable);
   const fields = listUncopiedFields(definition);
   const problems = [
-    ...(main.some(hasSwitch) ? [] : [`does not set ${work.variable} in the container ${containerDefinition['name']}`]),
+    ...(main.some(hasSwitch)
+      ? []
+      : [`does not set ${work.variable} in the container ${containerDefinition['name']}`]),
     ...(fields.length > 0 ? [`has ${fields.join(', ')}, which this version cannot copy`] : []),
   ];
   for (const problem of problems) {

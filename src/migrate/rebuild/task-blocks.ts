@@ -4,10 +4,24 @@ import { toSnakeCase } from '../adopt/service-blocks.ts';
 import type { Location } from '../inventory/model.ts';
 import { ADDRESSES } from '../manifest/layout.ts';
 import type { Migration } from '../manifest/model.ts';
-import { type Attributes, type Block, block, Encoded, type HclValue, reference, resource } from '../terraform/hcl.ts';
+import {
+  type Attributes,
+  type Block,
+  block,
+  Encoded,
+  type HclValue,
+  reference,
+  resource,
+} from '../terraform/hcl.ts';
 import { declareExecutionPolicy, TASK_TRUST, type TaskFormat } from '../translate/task.ts';
 
-export function createTaskFormat({ partition, account, region, names, service }: Location & Pick<Migration, 'names' | 'service'>): TaskFormat {
+export function createTaskFormat({
+  partition,
+  account,
+  region,
+  names,
+  service,
+}: Location & Pick<Migration, 'names' | 'service'>): TaskFormat {
   const toArn = (rest: string) => `arn:${partition}${rest}`;
   return {
     containerName: names.service,
@@ -24,7 +38,10 @@ export function createTaskFormat({ partition, account, region, names, service }:
 export function createTaskBlocks(migration: Migration): readonly Block[] {
   const { names, service } = migration;
   return [
-    resource(ADDRESSES.logGroup, { name: names.logGroup, retention_in_days: service.logRetentionDays }),
+    resource(ADDRESSES.logGroup, {
+      name: names.logGroup,
+      retention_in_days: service.logRetentionDays,
+    }),
     resource(ADDRESSES.executionRole, {
       name: names.executionRole,
       assume_role_policy: new Encoded({ Version: '2012-10-17', Statement: [TASK_TRUST] }),
@@ -63,9 +80,15 @@ export function createOffTwin(migration: Migration, definition: JsonObject): Blo
   return createDefinition(ADDRESSES.offTwin, definition, setWork(migration, containers, 'off'));
 }
 
-const ARGUMENTS = 'family cpu memory networkMode requiresCompatibilities taskRoleArn executionRoleArn pidMode'.split(' ');
+const ARGUMENTS =
+  'family cpu memory networkMode requiresCompatibilities taskRoleArn executionRoleArn pidMode'.split(
+    ' ',
+  );
 const NESTED = ['runtimePlatform', 'ephemeralStorage'];
-const COMPUTED = 'taskDefinitionArn revision status requiresAttributes compatibilities registeredAt registeredBy'.split(' ');
+const COMPUTED =
+  'taskDefinitionArn revision status requiresAttributes compatibilities registeredAt registeredBy'.split(
+    ' ',
+  );
 
 /** Lists the settings of a live revision that its twin would lose. */
 export function listUncopiedFields(definition: JsonObject): readonly string[] {
@@ -79,7 +102,11 @@ function createDefinition(address: string, definition: Attributes, containers: H
     Object.fromEntries(names.map((name) => [toSnakeCase(name.replace('GiB', 'Gib')), from[name]]));
   return resource(
     address,
-    { ...pick(definition, ARGUMENTS), skip_destroy: true, container_definitions: new Encoded(containers) },
+    {
+      ...pick(definition, ARGUMENTS),
+      skip_destroy: true,
+      container_definitions: new Encoded(containers),
+    },
     ...NESTED.map((name) => {
       const settings = definition[name] as JsonValue;
       return isObject(settings) && block(toSnakeCase(name), pick(settings));

@@ -12,18 +12,34 @@ export function createTrafficBlocks(migration: Migration): readonly Block[] {
   const { healthCheck: check, network, container } = service;
   const security_group_id = reference(ADDRESSES.taskGroup, 'id');
   return [
-    resource(ADDRESSES.taskGroup, { name: names.taskSecurityGroup, description: `Tasks of ${service.name}`, vpc_id: network.vpc }),
+    resource(ADDRESSES.taskGroup, {
+      name: names.taskSecurityGroup,
+      description: `Tasks of ${service.name}`,
+      vpc_id: network.vpc,
+    }),
     resource(ADDRESSES.taskIngress, {
       security_group_id,
-      referenced_security_group_id: shared ? shared.securityGroups[0] : reference(ADDRESSES.balancerGroup, 'id'),
+      referenced_security_group_id: shared
+        ? shared.securityGroups[0]
+        : reference(ADDRESSES.balancerGroup, 'id'),
       ip_protocol: 'tcp',
       from_port: container.port,
       to_port: container.port,
     }),
-    resource(ADDRESSES.taskEgress, { security_group_id, ip_protocol: '-1', cidr_ipv4: '0.0.0.0/0' }),
+    resource(ADDRESSES.taskEgress, {
+      security_group_id,
+      ip_protocol: '-1',
+      cidr_ipv4: '0.0.0.0/0',
+    }),
     resource(
       ADDRESSES.targetGroup,
-      { name: names.targetGroup, target_type: 'ip', protocol: 'HTTP', port: container.port, vpc_id: network.vpc },
+      {
+        name: names.targetGroup,
+        target_type: 'ip',
+        protocol: 'HTTP',
+        port: container.port,
+        vpc_id: network.vpc,
+      },
       block('health_check', {
         path: check.path,
         interval: check.intervalSeconds,
@@ -36,7 +52,10 @@ export function createTrafficBlocks(migration: Migration): readonly Block[] {
   ];
 }
 
-function createSharedBlocks({ listenerArn: listener_arn, priority }: NonNullable<Migration['shared']>, host: string): readonly Block[] {
+function createSharedBlocks(
+  { listenerArn: listener_arn, priority }: NonNullable<Migration['shared']>,
+  host: string,
+): readonly Block[] {
   return [
     resource(ADDRESSES.listenerCertificate, { listener_arn, certificate_arn: CERTIFICATE }),
     resource(
@@ -63,7 +82,11 @@ function createDedicatedBlocks({ names, service, ingressSources }: Migration): r
   return [
     resource(
       ADDRESSES.balancerGroup,
-      { name: names.loadBalancerSecurityGroup, description: `Load balancer of ${service.name}`, vpc_id: network.vpc },
+      {
+        name: names.loadBalancerSecurityGroup,
+        description: `Load balancer of ${service.name}`,
+        vpc_id: network.vpc,
+      },
       allow('ingress', 443, ingressSources),
       allow('ingress', 80, ingressSources),
       allow('egress', container.port, ['0.0.0.0/0']),
@@ -79,13 +102,23 @@ function createDedicatedBlocks({ names, service, ingressSources }: Migration): r
     }),
     resource(
       ADDRESSES.httpsListener,
-      { load_balancer_arn, protocol: 'HTTPS', port: 443, ssl_policy: TLS_POLICY, certificate_arn: CERTIFICATE },
+      {
+        load_balancer_arn,
+        protocol: 'HTTPS',
+        port: 443,
+        ssl_policy: TLS_POLICY,
+        certificate_arn: CERTIFICATE,
+      },
       block('default_action', FORWARD),
     ),
     resource(
       ADDRESSES.httpListener,
       { load_balancer_arn, protocol: 'HTTP', port: 80 },
-      block('default_action', { type: 'redirect' }, block('redirect', { protocol: 'HTTPS', port: '443', status_code: 'HTTP_301' })),
+      block(
+        'default_action',
+        { type: 'redirect' },
+        block('redirect', { protocol: 'HTTPS', port: '443', status_code: 'HTTP_301' }),
+      ),
     ),
     ...(loadBalancer.webAcl ? [resource(ADDRESSES.webAcl, webAcl)] : []),
   ];
