@@ -115,7 +115,8 @@ async function unlessGone<T>(read: Promise<T>, fallback: T): Promise<T> {
   }
 }
 
-async function readTasks(
+/** Reads the running and recently stopped tasks of a service, newest first. */
+export async function readTasks(
   reading: Reading,
   reference: ServiceReference,
   events: readonly JsonObject[],

@@ -8,7 +8,7 @@ export { listNetworkHops } from './network-path.ts';
 export { instanceHasPublicIp, isFetchedByFargate } from './platform.ts';
 export type { NetworkBlocker, Reachability } from './reachability.ts';
 export { isPublicSubnet } from './routes.ts';
-export { checkExternalIngress } from './security-groups.ts';
+export { checkExternalIngress, checkSecurityGroups } from './security-groups.ts';
 export type { Ec2State, SubnetKind } from './state.ts';
 export { createEc2State, enforceIsolatedSubnets } from './state.ts';
 export {

@@ -7,7 +7,7 @@ import type {
   WeightPair,
 } from '../../../migrate/index.ts';
 import type { AccountReader } from '../../../sdk/index.ts';
-import type { LiveAccess } from '../account.ts';
+import { type LiveAccess, toReadBlocker } from '../account.ts';
 
 /** The options of `verify-cutover` that only some steps accept. */
 export interface StepOptions {
@@ -73,4 +73,30 @@ export function describeMissing(key: string, resource: string): StepBlocker {
     message: `${resource} does not exist.`,
     hint: 'Apply the rebuild phase of the runbook first.',
   };
+}
+
+/** For a step that needs evidence which `generate --stage` has not accepted yet. */
+export function describeUnstaged(kind: EvidenceKind): StepResult {
+  const message = `The manifest does not have the evidence of ${kind}.json.`;
+  const hint = 'Complete the earlier steps of the runbook, including "migrate generate --stage".';
+  return { blockers: [{ key: 'evidence_not_staged', message, hint }] };
+}
+
+/** Merges independent checks. One whose read fails blocks without hiding the results of the others. */
+export async function combineChecks(
+  ...checks: readonly (StepResult | Promise<StepResult>)[]
+): Promise<StepResult> {
+  const toResult = (error: unknown): StepResult => ({ blockers: [toReadBlocker(error)] });
+  const results = await Promise.all(checks.map((check) => Promise.resolve(check).catch(toResult)));
+  const blockers = results.flatMap((result) => result.blockers);
+  return {
+    blockers: [...new Map(blockers.map((blocker) => [blocker.message, blocker])).values()],
+    summary: [...new Set(results.flatMap(({ summary = [] }) => summary))],
+  };
+}
+
+/** @param gaps - the sentences of `tryRead` */
+export function describeGaps(gaps: readonly string[]): StepBlocker[] {
+  const hint = 'Grant the read-only policy in docs/guides/stacks-on-aws.md, and try again.';
+  return gaps.map((message) => ({ key: 'read_failed', message, hint }));
 }
