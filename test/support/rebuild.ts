@@ -25,7 +25,10 @@ export const REBUILD_DECISIONS = {
   ingress_sources: ['0.0.0.0/0'],
 };
 
-export function createRebuildDirectory(t: Pick<TestContext, 'after'>, inventory: Inventory = createRebuildInventory()) {
+export function createRebuildDirectory(
+  t: Pick<TestContext, 'after'>,
+  inventory: Inventory = createRebuildInventory(),
+) {
   const directory = mkdtempSync(join(tmpdir(), 'overcast-rebuild-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const out = join(directory, 'rebuild');
@@ -33,9 +36,13 @@ export function createRebuildDirectory(t: Pick<TestContext, 'after'>, inventory:
     writeFileSync(join(directory, name), content);
     return join(directory, name);
   };
-  const decide = (changes: object) => write('decisions.yml', JSON.stringify({ ...REBUILD_DECISIONS, ...changes }));
+  const decide = (changes: object) =>
+    write('decisions.yml', JSON.stringify({ ...REBUILD_DECISIONS, ...changes }));
   const readManifest = () => readDocument(join(out, 'manifest.json'), 'rebuild');
-  const live = { nowMs: Date.parse(NOW), certificate: { Status: 'PENDING_VALIDATION', CreatedAt: NOW } };
+  const live = {
+    nowMs: Date.parse(NOW),
+    certificate: { Status: 'PENDING_VALIDATION', CreatedAt: NOW },
+  };
   const now = () => live.nowMs;
   return {
     out,
@@ -43,12 +50,25 @@ export function createRebuildDirectory(t: Pick<TestContext, 'after'>, inventory:
     readManifest,
     read: (path: string) => readFileSync(join(out, path), 'utf8'),
     generate: (changes: object = {}) =>
-      runGenerateRebuild({ inventory: write('inventory.json', formatDocument(inventory)), decisions: decide(changes), out, now }),
+      runGenerateRebuild({
+        inventory: write('inventory.json', formatDocument(inventory)),
+        decisions: decide(changes),
+        out,
+        now,
+      }),
     stage(stage: Stage, kind: EvidenceKind, changes: object = {}, decisions?: object) {
       const { account, region } = LOCATION;
-      const binding = { kind, account, region, manifestHash: readManifest().migrationHash, checkedAt: NOW };
+      const binding = {
+        kind,
+        account,
+        region,
+        manifestHash: readManifest().migrationHash,
+        checkedAt: NOW,
+      };
       const values = { ...binding, ...STAGED[kind as keyof typeof STAGED], ...changes };
-      const reader = createTableReader({ 'acm:DescribeCertificate': { Certificate: live.certificate } });
+      const reader = createTableReader({
+        'acm:DescribeCertificate': { Certificate: live.certificate },
+      });
       return runGenerateStage({
         stage,
         evidence: write('evidence.json', formatDocument(values as Evidence)),

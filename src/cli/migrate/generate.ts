@@ -47,10 +47,14 @@ export const generateCommand: MigrateSubcommand = {
     const { mode = stage ? 'rebuild' : 'adopt', out = mode } = flags;
     const [inventory] = command.args;
     if (retire) return { blockers: [RETIREMENT], summary: [], details: {} };
+    const loadRebuild = () => import('../../app/migrate/generate-rebuild.ts');
+    if (stage && evidence && mode === 'rebuild' && inventory === undefined)
+      return (await loadRebuild()).runGenerateStage({ ...flags, stage, evidence, decisions, out });
     if (stage !== undefined || evidence !== undefined)
       throw reject('--stage and --evidence go together, without an inventory or --mode adopt');
     if (inventory === undefined) throw reject('The inventory file is missing');
-    if (mode === 'rebuild') throw reject('--mode rebuild is not available');
+    if (mode === 'rebuild')
+      return (await loadRebuild()).runGenerateRebuild({ inventory, decisions, out });
     if (decisions !== undefined) throw reject('--decisions needs --mode rebuild');
     const { runGenerateAdoption } = await import('../../app/migrate/generate-adoption.ts');
     return runGenerateAdoption({ inventory, out });

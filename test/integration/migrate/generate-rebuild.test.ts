@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { computeDigest, HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
@@ -14,17 +22,34 @@ import {
   type RebuildFacts,
   type SharedLoadBalancer,
 } from '../../../src/migrate/index.ts';
-import { createHandoff, createInventory, createInventoryService, createRebuildInventory } from '../../support/inventory.ts';
+import {
+  createHandoff,
+  createInventory,
+  createInventoryService,
+  createRebuildInventory,
+} from '../../support/inventory.ts';
 import { createAppRunnerService, IMAGE, STAGED, toArn } from '../../support/migration.ts';
 import { createRebuildDirectory, REBUILD_DECISIONS } from '../../support/rebuild.ts';
 
-const listKeys = ({ blockers }: { blockers: readonly { key: string }[] }) => blockers.map(({ key }) => key);
+const listKeys = ({ blockers }: { blockers: readonly { key: string }[] }) =>
+  blockers.map(({ key }) => key);
 const withService = (changes: Partial<AppRunnerService>, facts: Partial<RebuildFacts> = {}) =>
   createRebuildInventory({ services: [createInventoryService(changes)] }, facts);
-const edit = (from: string, to: string) => ({ Service: JSON.parse(JSON.stringify(createAppRunnerService()).replace(from, () => to)) as JsonObject });
+const edit = (from: string, to: string) => ({
+  Service: JSON.parse(
+    JSON.stringify(createAppRunnerService()).replace(from, () => to),
+  ) as JsonObject,
+});
 const build = (inventory: Inventory, changes: object = {}) =>
-  buildMigration(inventory, parseRebuildDecisions(JSON.stringify({ ...REBUILD_DECISIONS, ...changes }), 'decisions.yml'));
-const toRevision = (revision: number) => ({ arn: toArn('ecs', `task-definition/shop-test-api:${revision}`), family: 'shop-test-api', revision });
+  buildMigration(
+    inventory,
+    parseRebuildDecisions(JSON.stringify({ ...REBUILD_DECISIONS, ...changes }), 'decisions.yml'),
+  );
+const toRevision = (revision: number) => ({
+  arn: toArn('ecs', `task-definition/shop-test-api:${revision}`),
+  family: 'shop-test-api',
+  revision,
+});
 const toLive = (revision: number, changes: JsonObject = {}) => ({
   ...toRevision(revision),
   serviceArn: toArn('ecs', 'service/shop-test-Cluster/shop-test-api'),
@@ -33,7 +58,9 @@ const toLive = (revision: number, changes: JsonObject = {}) => ({
     family: 'shop-test-api',
     volumes: [],
     ephemeralStorage: { sizeInGiB: 30 },
-    containerDefinitions: [{ name: 'shop-test-api', image: 'newer', environment: [{ name: 'RUN_JOBS', value: '1' }] }],
+    containerDefinitions: [
+      { name: 'shop-test-api', image: 'newer', environment: [{ name: 'RUN_JOBS', value: '1' }] },
+    ],
     ...changes,
   },
 });
@@ -48,20 +75,44 @@ const SHARED = {
   address: 'aws_lb.environment',
 };
 const SHARE = { alb: 'shared', alb_rule_priority: 7 };
-const share = (changes: Partial<SharedLoadBalancer> = {}) => withService({}, { sharedLoadBalancer: { ...SHARED, ...changes } });
+const share = (changes: Partial<SharedLoadBalancer> = {}) =>
+  withService({}, { sharedLoadBalancer: { ...SHARED, ...changes } });
 const DOMAINS = createInventoryService().domains;
 const NEW_HOST = { new_host: 'New.example.com' };
 
 test('asks only for what the inventory does not know, and translate does not take the additions', () => {
-  assert.deepEqual(listKeys(buildMigration(createRebuildInventory(), {})).sort(), Object.keys(REBUILD_DECISIONS).sort());
+  assert.deepEqual(
+    listKeys(buildMigration(createRebuildInventory(), {})).sort(),
+    Object.keys(REBUILD_DECISIONS).sort(),
+  );
   const { migration, unusedDecisions } = build(createRebuildInventory(), { cluster: 'other' });
-  assert.deepEqual([migration?.service.cluster, unusedDecisions], ['shop-test-Cluster', ['cluster']]);
-  assert.throws(() => parseDecisions('safe_path: /', 'decisions.yml'), /Unknown decision safe_path/);
+  assert.deepEqual(
+    [migration?.service.cluster, unusedDecisions],
+    ['shop-test-Cluster', ['cluster']],
+  );
+  assert.throws(
+    () => parseDecisions('safe_path: /', 'decisions.yml'),
+    /Unknown decision safe_path/,
+  );
   for (const block of ['10.0.0.0', '10.0.0.0/33', '::/129', 'host/8'])
-    assert.throws(() => build(createRebuildInventory(), { ingress_sources: [block] }), /ingress_sources/);
+    assert.throws(
+      () => build(createRebuildInventory(), { ingress_sources: [block] }),
+      /ingress_sources/,
+    );
 });
 
-const conflicting = { DomainValidationOptions: [{ DomainName: 'api.example.com', ResourceRecord: { Name: '_1.api.example.com.', Type: 'CNAME', Value: '_9.acm-validations.aws.' } }] };
+const conflicting = {
+  DomainValidationOptions: [
+    {
+      DomainName: 'api.example.com',
+      ResourceRecord: {
+        Name: '_1.api.example.com.',
+        Type: 'CNAME',
+        Value: '_9.acm-validations.aws.',
+      },
+    },
+  ],
+};
 const BLOCKED: readonly (readonly [keys: string, inventory: Inventory, decisions?: object])[] = [
   ['handoff_missing', createInventory()],
   ['read_failed', createRebuildInventory({ gaps: ['denied'] })],
@@ -71,9 +122,22 @@ const BLOCKED: readonly (readonly [keys: string, inventory: Inventory, decisions
   ['wildcard_host', withService({ domains: [] }), { new_host: '*.example.com' }],
   ['new_host', withService({ domains: [] })],
   ['new_host', withService({ domains: [] }), { new_host: 'api.notexample.com' }],
-  ['new_host', withService({ domains: [] }, { zones: ['Z1', 'Z2'].map((id) => ({ id, name: 'example.com' })) }), NEW_HOST],
-  ['not_adopted not_adopted not_adopted', withService({}, { handoff: createHandoff({ addresses: {} }) })],
-  ['vpc_id alb_subnets cluster', withService({}, { handoff: createHandoff({ environment: { publicSubnets: [] } }) })],
+  [
+    'new_host',
+    withService(
+      { domains: [] },
+      { zones: ['Z1', 'Z2'].map((id) => ({ id, name: 'example.com' })) },
+    ),
+    NEW_HOST,
+  ],
+  [
+    'not_adopted not_adopted not_adopted',
+    withService({}, { handoff: createHandoff({ addresses: {} }) }),
+  ],
+  [
+    'vpc_id alb_subnets cluster',
+    withService({}, { handoff: createHandoff({ environment: { publicSubnets: [] } }) }),
+  ],
   ['validation_conflict', createRebuildInventory({ Certificates: [conflicting] })],
   ['validation_record_provenance', createRebuildInventory(), { validation_record: 'import' }],
   ['ingress_sources', createRebuildInventory(), { ingress_sources: ['::/0'] }],
@@ -93,9 +157,19 @@ test('blocks with a named reason', () => {
 });
 
 test('keeps names within the limits of Elastic Load Balancing, and distinct', () => {
-  const names = ['a'.repeat(40), `${'a'.repeat(39)}b`, 'my_api', 'my-api', 'api-', 'internal-api'].map((name) => {
+  const names = [
+    'a'.repeat(40),
+    `${'a'.repeat(39)}b`,
+    'my_api',
+    'my-api',
+    'api-',
+    'internal-api',
+  ].map((name) => {
     const { migration } = build(withService(edit('shop-test-api', name)));
-    assert.match(String(migration?.names.loadBalancer), /^(?!internal-)[a-z\d][a-z\d-]{0,30}[a-z\d]$/);
+    assert.match(
+      String(migration?.names.loadBalancer),
+      /^(?!internal-)[a-z\d][a-z\d-]{0,30}[a-z\d]$/,
+    );
     return migration?.names.loadBalancer;
   });
   assert.equal(new Set(names).size, 6);
@@ -103,9 +177,19 @@ test('keeps names within the limits of Elastic Load Balancing, and distinct', ()
 
 const VARIANTS = {
   weighted: [createRebuildInventory(), {}, 'cutover', {}],
-  'switch and a web ACL': [withService({ WebACL: { ARN: 'acl' } }), { cutover: 'switch' }, 'cutover', {}],
+  'switch and a web ACL': [
+    withService({ WebACL: { ARN: 'acl' } }),
+    { cutover: 'switch' },
+    'cutover',
+    {},
+  ],
   shared: [share(), SHARE, 'cutover', { arn: SHARED.arn }],
-  'new host': [withService({ domains: [] }), { ...NEW_HOST, background_work: 'none' }, 'new-host', {}],
+  'new host': [
+    withService({ domains: [] }),
+    { ...NEW_HOST, background_work: 'none' },
+    'new-host',
+    {},
+  ],
 } as const;
 
 for (const [name, [inventory, decisions, stage, balancer]] of Object.entries(VARIANTS)) {
@@ -114,8 +198,14 @@ for (const [name, [inventory, decisions, stage, balancer]] of Object.entries(VAR
     assert.deepEqual(rebuild.generate(decisions).blockers, []);
     const listPatches = () => readdirSync(join(rebuild.out, 'infra-patches')).sort();
     assert.deepEqual(listPatches(), ['cert-request', 'prepare', 'prepare-rollback']);
-    assert.match(rebuild.read('infra-rebuild-rollback/keep.tf'), /log_group.service[\s\S]*record.validation/);
-    assert.equal(rebuild.read('infra-rebuild-rollback/backend.tf'), rebuild.read('infra-rebuild/backend.tf'));
+    assert.match(
+      rebuild.read('infra-rebuild-rollback/keep.tf'),
+      /log_group.service[\s\S]*record.validation/,
+    );
+    assert.equal(
+      rebuild.read('infra-rebuild-rollback/backend.tf'),
+      rebuild.read('infra-rebuild/backend.tf'),
+    );
     assert.deepEqual((await rebuild.stage('rebuild', 'cert-requested')).blockers, []);
     assert.deepEqual((await rebuild.stage(stage, 'alb-created', balancer)).blockers, []);
     const { migration, staged, gates, files } = rebuild.readManifest();
@@ -124,15 +214,26 @@ for (const [name, [inventory, decisions, stage, balancer]] of Object.entries(VAR
       .filter((path) => path.startsWith('infra-patches/rebuild/'))
       .flatMap((path) => [...rebuild.read(path).matchAll(/^resource "(\w+)" "(\w+)"/gm)])
       .map(([, type, label]) => `${type}.${label}`);
-    assert.deepEqual(declared.sort(), listRebuildResources(migration, staged).map((key) => ADDRESSES[key]).sort());
+    assert.deepEqual(
+      declared.sort(),
+      listRebuildResources(migration, staged)
+        .map((key) => ADDRESSES[key])
+        .sort(),
+    );
     for (const [path, digest] of Object.entries(files)) {
       assert.equal(computeDigest('sha256', rebuild.read(path)), digest);
       assert.equal(statSync(join(rebuild.out, path)).mode & 0o777, 0o600);
     }
     assert.equal('dns/convert.json' in files, migration.domain?.cutover === 'weighted');
     if (name !== 'shared') return;
-    assert.match(rebuild.read('infra-patches/rebuild/traffic.tf'), /referenced_security_group_id = "sg-03"/);
-    assert.match(rebuild.read('infra-patches/prepare/ecs_prepare_override.tf'), /idle_timeout = 120/);
+    assert.match(
+      rebuild.read('infra-patches/rebuild/traffic.tf'),
+      /referenced_security_group_id = "sg-03"/,
+    );
+    assert.match(
+      rebuild.read('infra-patches/prepare/ecs_prepare_override.tf'),
+      /idle_timeout = 120/,
+    );
   });
 }
 
@@ -140,20 +241,38 @@ test('keeps values literal in the container definition and the App Runner overri
   const rebuild = createRebuildDirectory(t, withService(edit('hello', `$\{file(1)} %{if}`)));
   rebuild.generate();
   await rebuild.stage('rebuild', 'cert-requested');
-  for (const path of ['rebuild/task.tf', 'taskdef-on/task-on.tf', 'worker-off/ecs_worker_override.tf'])
+  for (const path of [
+    'rebuild/task.tf',
+    'taskdef-on/task-on.tf',
+    'worker-off/ecs_worker_override.tf',
+  ])
     assert.ok(rebuild.read(`infra-patches/${path}`).includes(`"$$\{file(1)} %%{if}"`), path);
   assert.match(rebuild.read('infra-patches/worker-off/ecs_worker_override.tf'), /RUN_JOBS = "0"/);
-  assert.match(rebuild.read('infra-patches/worker-off-rollback/ecs_worker_override.tf'), /RUN_JOBS = "1"/);
+  assert.match(
+    rebuild.read('infra-patches/worker-off-rollback/ecs_worker_override.tf'),
+    /RUN_JOBS = "1"/,
+  );
 });
 
 test('rejects evidence that is foreign, early or expired, and changes nothing', async (t) => {
   const { generate, stage, live, read } = createRebuildDirectory(t);
   generate();
   const before = read('manifest.json');
-  const foreign = { account: '2', region: 'eu-west-1', manifestHash: '0', arn: 'arn:aws:acm:eu-west-1:2:certificate/1' };
+  const foreign = {
+    account: '2',
+    region: 'eu-west-1',
+    manifestHash: '0',
+    arn: 'arn:aws:acm:eu-west-1:2:certificate/1',
+  };
   for (const [key, value] of Object.entries(foreign))
-    assert.deepEqual(listKeys(await stage('rebuild', 'cert-requested', { [key]: value })), ['evidence_mismatch']);
-  assert.deepEqual(listKeys(await stage('new-host', 'alb-created', { arn: SHARED.arn })), ['evidence_mismatch', 'wrong_stage', 'stage_order']);
+    assert.deepEqual(listKeys(await stage('rebuild', 'cert-requested', { [key]: value })), [
+      'evidence_mismatch',
+    ]);
+  assert.deepEqual(listKeys(await stage('new-host', 'alb-created', { arn: SHARED.arn })), [
+    'evidence_mismatch',
+    'wrong_stage',
+    'stage_order',
+  ]);
   await assert.rejects(stage('rebuild', 'alb-created'), /is not the output of/);
   live.nowMs += 72 * HOUR_MS;
   assert.deepEqual(listKeys(await stage('rebuild', 'cert-requested')), ['certificate_age']);
@@ -167,11 +286,18 @@ test('takes the decision about an unowned validation record at the rebuild stage
   const { generate, stage, read, readManifest, out } = createRebuildDirectory(t);
   generate();
   const { migrationHash } = readManifest();
-  const decide = async (decisions?: object) => listKeys(await stage('rebuild', 'cert-requested', { outcome: 'unowned' }, decisions));
+  const decide = async (decisions?: object) =>
+    listKeys(await stage('rebuild', 'cert-requested', { outcome: 'unowned' }, decisions));
   assert.deepEqual(await decide(), ['validation_record']);
   assert.deepEqual(await decide({ validation_record: 'import' }), ['validation_record_provenance']);
-  assert.deepEqual(await decide({ validation_record: 'import', validation_record_provenance: 'No stack has it.' }), []);
-  assert.match(read('infra-patches/adopt-validation/ecs-validation.tf'), /"Z0123456789__3.api.example.com_CNAME"/);
+  assert.deepEqual(
+    await decide({ validation_record: 'import', validation_record_provenance: 'No stack has it.' }),
+    [],
+  );
+  assert.match(
+    read('infra-patches/adopt-validation/ecs-validation.tf'),
+    /"Z0123456789__3.api.example.com_CNAME"/,
+  );
   assert.doesNotMatch(read('infra-patches/rebuild/validation.tf'), /aws_route53_record/);
   assert.deepEqual(await decide({ validation_record: 'reference' }), []);
   assert.equal(existsSync(join(out, 'infra-patches/adopt-validation')), false);
@@ -193,7 +319,9 @@ test('never resets a migration or replaces an edited file', async (t) => {
   assert.deepEqual(listKeys(generate()), ['migration_in_progress']);
   await stage('cutover', 'alb-created');
   assert.deepEqual(listKeys(await stage('rebuild', 'cert-requested')), []);
-  assert.deepEqual(listKeys(await stage('rebuild', 'cert-requested', { outcome: 'owned' })), ['already_staged']);
+  assert.deepEqual(listKeys(await stage('rebuild', 'cert-requested', { outcome: 'owned' })), [
+    'already_staged',
+  ]);
 });
 
 test('returns to the off revision, or to the twin of a later deployment', async (t) => {
@@ -202,16 +330,25 @@ test('returns to the off revision, or to the twin of a later deployment', async 
   await stage('rebuild', 'cert-requested');
   await stage('cutover', 'alb-created');
   await stage('worker-on', 'taskdef-on');
-  const getRevision = (phase: string) => /task_definition += "(.*)"/.exec(read(`infra-patches/${phase}/service.tf`))?.[1];
+  const getRevision = (phase: string) =>
+    /task_definition += "(.*)"/.exec(read(`infra-patches/${phase}/service.tf`))?.[1];
   assert.equal(getRevision('worker-on'), STAGED['taskdef-on'].arn);
   await stage('taskdef-off', 'live-revision', toLive(2));
   assert.equal(getRevision('worker-on-rollback'), toRevision(1).arn);
   assert.equal(readManifest().gates['taskdef-off'], undefined);
-  for (const changes of [{ volumes: [{ name: 'data' }] }, { containerDefinitions: [{ name: 'shop-test-api' }] }])
-    assert.deepEqual(listKeys(await stage('taskdef-off', 'live-revision', toLive(3, changes))), ['revision_unsupported']);
+  for (const changes of [
+    { volumes: [{ name: 'data' }] },
+    { containerDefinitions: [{ name: 'shop-test-api' }] },
+  ])
+    assert.deepEqual(listKeys(await stage('taskdef-off', 'live-revision', toLive(3, changes))), [
+      'revision_unsupported',
+    ]);
   await stage('taskdef-off', 'live-revision', toLive(3));
   assert.equal(getRevision('hand-over-rollback'), toRevision(3).arn);
-  assert.match(read('infra-patches/taskdef-off/task-off-live.tf'), /"newer"[\s\S]*value = "0"[\s\S]*size_in_gib = 30/);
+  assert.match(
+    read('infra-patches/taskdef-off/task-off-live.tf'),
+    /"newer"[\s\S]*value = "0"[\s\S]*size_in_gib = 30/,
+  );
   await stage('worker-on', 'taskdef-off', toRevision(4));
   assert.equal(getRevision('worker-on-rollback'), toRevision(4).arn);
   await stage('taskdef-off', 'live-revision', toLive(5));
