@@ -4,6 +4,8 @@ import type { CommonFlags } from './flags.ts';
 import { COMMANDS } from './main-help.ts';
 import { checkCommand } from './migrate/check.ts';
 import { generateCommand } from './migrate/generate.ts';
+import { inventoryCommand } from './migrate/inventory.ts';
+import { reportCommand } from './migrate/report.ts';
 import { retainCommand } from './migrate/retain.ts';
 import { retireEvidenceCommand } from './migrate/retire-evidence.ts';
 import { type MigrateSubcommand, printReport } from './migrate/subcommand.ts';
@@ -15,6 +17,8 @@ import { addCommonOptions } from './options.ts';
 
 const SUBCOMMANDS: readonly MigrateSubcommand[] = [
   // In the order of a migration.
+  inventoryCommand,
+  reportCommand,
   translateCommand,
   generateCommand,
   retainCommand,

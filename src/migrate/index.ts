@@ -19,15 +19,22 @@ export { listGates, listPhaseIds } from './gates/phases.ts';
 export { PLAN_HINT, type Plan, parsePlan } from './gates/plan.ts';
 export { parseState, STATE_HINT, type State } from './gates/state.ts';
 export { checkWeightPlan } from './gates/weights.ts';
+export { checkAge } from './inventory/age.ts';
+export { findInventoryBlockers } from './inventory/blockers.ts';
 export { listFates } from './inventory/fates.ts';
 export type * from './inventory/model.ts';
+export { describeOutcome, formatInventoryReport } from './inventory/report-text.ts';
 export { resolveProperties } from './inventory/resolve-resources.ts';
 export { findServiceBlockers } from './inventory/service-blockers.ts';
 export { toGapBlocker, toSource } from './inventory/source.ts';
 export * from './manifest/layout.ts';
 export type * from './manifest/model.ts';
 export { buildMigration } from './rebuild/build-migration.ts';
-export { parseRebuildDecisions, resolveValidationRecord } from './rebuild/decisions.ts';
+export {
+  formatRebuildDecisions,
+  parseRebuildDecisions,
+  resolveValidationRecord,
+} from './rebuild/decisions.ts';
 export { formatRebuildFiles } from './rebuild/files.ts';
 export { STAGES, type Stage, stageEvidence } from './rebuild/stages.ts';
 export type { Blocker, MigrationReport } from './report.ts';

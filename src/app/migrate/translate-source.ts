@@ -10,10 +10,12 @@ import {
 import { type CompiledTemplate, compile, createPendingToken } from '../../language/index.ts';
 import {
   type Blocker,
+  checkAge,
   type Response,
   readResponses,
   readTemplateService,
   type Source,
+  toSource,
 } from '../../migrate/index.ts';
 import { parseTemplate } from '../../template/index.ts';
 import { findOrCreateSimulation } from '../backends/backends.ts';
@@ -28,6 +30,7 @@ import { createLookups } from '../planning/lookups.ts';
 import { DEFAULTS, type ValidateRequest } from '../requests.ts';
 import { seedWorld } from '../scenario/seed-world.ts';
 import { getRegistry } from '../workspace/transaction.ts';
+import { readDocument } from './documents.ts';
 import { invertConditions, listUnknownConditions } from './unknown-conditions.ts';
 
 export interface SourceRequest extends ValidateRequest {
@@ -49,6 +52,7 @@ export function readSource(request: SourceRequest): Source {
   const related = request.related.map(readResponse);
   const first = isFolder(request.target) ? undefined : readResponse(request.target);
   if (first && 'Service' in first.body) return readResponses(first, related);
+  if (first?.body['kind'] === 'inventory') return readInventorySource(request);
   const scenario = readScenario(request.scenario);
   const { stackName: name, ...options } = { ...DEFAULTS.validate, ...request };
   const selection = name === undefined ? {} : first ? { stackName: name } : { stacks: [name] };
@@ -104,6 +108,17 @@ export function readSource(request: SourceRequest): Source {
     });
   }
   return { ...source, blockers: [...source.blockers, ...blockers] };
+}
+
+function readInventorySource({ target, related }: SourceRequest): Source {
+  if (related.length > 0) {
+    throw new UserError('InvalidOption', `${target} is an inventory, which needs no other files`, {
+      hint: `Omit ${related.join(', ')}.`,
+    });
+  }
+  const inventory = readDocument(target, 'inventory');
+  const source = toSource(inventory);
+  return { ...source, blockers: [...checkAge(inventory, Date.now()), ...source.blockers] };
 }
 
 function readResponse(file: string): Response {

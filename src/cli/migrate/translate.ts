@@ -17,7 +17,7 @@ export const translateCommand: MigrateSubcommand = {
   example: 'service.json connector.json --decisions decisions.yml --out ecs',
   configure: (command) =>
     command
-      .argument('<source>', 'Template, cloud assembly, or output of aws apprunner describe-service')
+      .argument('<source>', 'Inventory, template, cloud assembly, or output of describe-service')
       .argument('[related...]', 'Describe output for its connector, scaling, domains and web ACL')
       .option('--decisions <file>', 'Values that the service does not determine', 'decisions.yml')
       .requiredOption('--out <dir>', 'Directory for the template and the report')

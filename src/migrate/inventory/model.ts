@@ -92,6 +92,10 @@ export interface RebuildFacts {
   readonly handoff: Handoff;
   /** The image for ECS, pinned to the `linux/amd64` digest. Absent if the identifier is a tag. */
   readonly image?: string;
+  /** If the identifier is a tag, the digest that it has now. That image may not be running. */
+  readonly taggedImage?: string;
+  /** The names of the application's stacks that remain. */
+  readonly keptStacks?: readonly string[];
   readonly instanceRole?: {
     readonly arn: string;
     readonly trustPolicy: JsonObject;

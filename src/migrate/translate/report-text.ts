@@ -29,7 +29,7 @@ export function formatReport(translation: Translation, proof: readonly ProofStep
   const { serviceName, model, blockers, missingDecisions, unusedDecisions, notes } = translation;
   const explain = (list: typeof blockers) =>
     list.map(({ key, message, hint }) => `${key}: ${message} ${hint}`);
-  const sections: readonly (readonly [title: string, items: readonly string[]])[] = [
+  const sections: readonly Section[] = [
     ['Simulation', describeProof(proof)],
     ['Blockers', explain(blockers)],
     ['Missing decisions', explain(missingDecisions)],
@@ -42,14 +42,21 @@ export function formatReport(translation: Translation, proof: readonly ProofStep
     ],
     ['What changes', notes],
   ];
-  const blocks = sections
+  const blocks = formatSections(sections);
+  const status = model ? '' : '**Blocked.** No template was generated. ';
+  return `${[`# Translation of ${escapeText(serviceName)}`, status + UNVERIFIED, ...blocks].join('\n\n')}\n`;
+}
+
+export type Section = readonly [title: string, items: readonly string[]];
+
+/** Formats each section that has items as a heading and a list. */
+export function formatSections(sections: readonly Section[]): readonly string[] {
+  return sections
     .filter(([, items]) => items.length > 0)
     .map(
       ([title, items]) =>
-        `## ${title}\n\n${items.map((item) => `- ${escapeText(item)}`).join('\n')}`,
+        `## ${escapeText(title)}\n\n${items.map((item) => `- ${escapeText(item)}`).join('\n')}`,
     );
-  const status = model ? '' : '**Blocked.** No template was generated. ';
-  return `${[`# Translation of ${escapeText(serviceName)}`, status + UNVERIFIED, ...blocks].join('\n\n')}\n`;
 }
 
 function describeModel(model: TranslatedService): readonly string[] {
@@ -73,6 +80,6 @@ function describeModel(model: TranslatedService): readonly string[] {
 }
 
 /** An underscore inside a word has no meaning in Markdown. */
-function escapeText(text: string): string {
+export function escapeText(text: string): string {
   return text.replace(/\s+/g, ' ').replace(/[\\`*<[&~]|\b_|_\b/g, '\\$&');
 }

@@ -1,0 +1,17 @@
+import { HOUR_MS } from '../../base/index.ts';
+import type { Blocker } from '../report.ts';
+import type { Handoff, Inventory } from './model.ts';
+
+const MAX_AGE_HOURS = 24;
+
+/** Blocks a document that is too old to describe the account, or that is dated in the future. */
+export function checkAge(document: Inventory | Handoff, nowMs: number): readonly Blocker[] {
+  const [time, command] =
+    document.kind === 'inventory'
+      ? [document.capturedAt, 'inventory']
+      : [document.checkedAt, 'verify-handoff'];
+  const hours = (nowMs - Date.parse(time)) / HOUR_MS;
+  if (hours > -1 && hours <= MAX_AGE_HOURS) return [];
+  const message = `The ${document.kind} is dated ${time}, which is not within the last ${MAX_AGE_HOURS} hours.`;
+  return [{ key: `stale_${document.kind}`, message, hint: `Run "migrate ${command}" again.` }];
+}

@@ -1,0 +1,59 @@
+import type { Blocker } from '../report.ts';
+import { findSourceBlockers } from '../translate/blockers.ts';
+import { listFates } from './fates.ts';
+import type { Inventory } from './model.ts';
+import { findServiceBlockers } from './service-blockers.ts';
+import { toGapBlocker, toSource } from './source.ts';
+
+/** Lists what prevents the next step: the translation, the adoption or the rebuild. */
+export function findInventoryBlockers(inventory: Inventory): readonly Blocker[] {
+  const { services, copilot, rebuild, gaps } = inventory;
+  const [service] = services;
+  if (copilot && !rebuild) {
+    const own = [...findServiceBlockers(service), ...gaps.map(toGapBlocker)];
+    return [...own, ...findStackBlockers(inventory, own.length > 0)];
+  }
+  const source = toSource(inventory);
+  const pinned = rebuild?.taggedImage && ` The tag now resolves to ${rebuild.taggedImage}.`;
+  return [
+    ...(rebuild ? service.blockers : []),
+    ...source.blockers,
+    ...[...findSourceBlockers(source)].map((blocker) =>
+      rebuild && blocker.key === 'ImageIdentifier'
+        ? {
+            ...blocker,
+            message: blocker.message + (pinned ?? ''),
+            hint: 'Update the service to repository@sha256:<digest>, and wait until the operation is SUCCEEDED (not ROLLBACK_SUCCEEDED). Then refresh the Terraform state, and run "migrate verify-handoff" and "migrate inventory" again.',
+          }
+        : blocker,
+    ),
+  ];
+}
+
+function findStackBlockers(inventory: Inventory, isExplained: boolean): readonly Blocker[] {
+  const arn = inventory.services[0].Service['ServiceArn'];
+  const fates = listFates(inventory);
+  const owner = fates.find(({ stack }) => stack.resources.some((one) => one.physicalId === arn));
+  if (owner === undefined) {
+    if (inventory.gaps.length > 0) return [];
+    const message = 'The service has Copilot tags, but no stack of its environment contains it.';
+    const hint = 'If Terraform has adopted it, run "migrate inventory --mode rebuild".';
+    return [{ key: 'stack_not_found', message, hint }];
+  }
+  const unsupported = fates
+    .filter(({ stack }) => stack.workload === owner.stack.workload)
+    .flatMap(({ stack, resources }) =>
+      resources.flatMap(({ resource, reason }) =>
+        reason === undefined
+          ? []
+          : {
+              key: 'resource_blocked',
+              message: `${resource.logicalId} of ${stack.name}: ${reason}`,
+              hint: 'Retain the resource, remove it from the template, and manage it separately.',
+            },
+      ),
+    );
+  if (owner.isHandedOff || isExplained || unsupported.length > 0) return unsupported;
+  const message = `Stack ${owner.stack.name} is kept. ${owner.reasons.join(' ')}`;
+  return [{ key: 'stack_kept', message, hint: 'Correct the stack, and read the inventory again.' }];
+}

@@ -1,0 +1,112 @@
+import { collectAtPath } from '../../base/index.ts';
+import { getKnownAnswers, listRebuildQuestions } from '../rebuild/decisions.ts';
+import type { Blocker } from '../report.ts';
+import { listQuestions } from '../translate/decisions.ts';
+import { listNotes } from '../translate/notes.ts';
+import { escapeText, formatSections, type Section } from '../translate/report-text.ts';
+import { findInventoryBlockers } from './blockers.ts';
+import { listFates, type ResourceFate, type StackFate } from './fates.ts';
+import type { Inventory } from './model.ts';
+import {
+  describeGroups,
+  describeRebuild,
+  describeRolePolicies,
+  describeService,
+  describeUrlUsers,
+} from './report-facts.ts';
+import { findServiceBlockers } from './service-blockers.ts';
+import { toSource } from './source.ts';
+
+const ADOPTION_NOTES = [
+  'Changing nothing is an option: the stacks keep running without Copilot, and you can update them with CloudFormation.',
+  'Do not delete a stack before "migrate verify-retain" passes. A plain delete destroys each resource without a retain policy, including the App Runner service and its default URL. Its custom resources also delete DNS records and certificates, and can remove the NAT gateways of the environment.',
+  'Certificates and DNS records that the custom resources of the environment or of other kinds of workload created are not imported. They remain without an owner.',
+  'That the import of the health check settings shows no difference, and that the plan stays empty after start-deployment, is unconfirmed on AWS.',
+];
+
+/** Returns one sentence about what the inventory permits. */
+export function describeOutcome(inventory: Inventory): string {
+  const { copilot, rebuild } = inventory;
+  const step = rebuild ? 'rebuilt on ECS' : copilot ? 'adopted by Terraform' : 'translated';
+  const outcome = `The service ${findInventoryBlockers(inventory).length > 0 ? 'cannot yet' : 'can'} be ${step}.`;
+  if (!copilot)
+    return `${outcome} Copilot did not deploy it, so "migrate generate" does not apply.`;
+  const kept = listFates(inventory).find(
+    (one) => one.stack.kind === 'environment' && !one.isHandedOff,
+  );
+  return kept ? `${outcome} Stack ${kept.stack.name} is kept, which prevents a rebuild.` : outcome;
+}
+
+/** Returns the report in Markdown. It never shows the value of an environment variable. */
+export function formatInventoryReport(inventory: Inventory): string {
+  const { services, copilot, rebuild, account, region, capturedAt, Certificates } = inventory;
+  const [service, ...others] = services;
+  const isAdoption = copilot !== undefined && rebuild === undefined;
+  const sections: readonly Section[] = [
+    ['Blockers', findInventoryBlockers(inventory).map(explain)],
+    ['Before you start', isAdoption ? ADOPTION_NOTES : []],
+    ['Service', [...describeService(service), ...(copilot ? [] : service.blockers.map(explain))]],
+    [
+      'Certificates in this account',
+      Certificates.map((certificate) =>
+        ['CertificateArn', 'SubjectAlternativeNames', 'Status']
+          .map((field) => collectAtPath(certificate, field).join(' '))
+          .join(', '),
+      ),
+    ],
+    ['Users of the default URL', [...describeUrlUsers(inventory)]],
+    ['Policies that name the instance role', [...describeRolePolicies(inventory)]],
+    ...others.map(
+      (other): Section => [
+        `Service ${other.Service['ServiceName']}`,
+        [...findServiceBlockers(other).map(explain), ...describeService(other)],
+      ],
+    ),
+    ...listFates(inventory).map(describeStack),
+    ...(isAdoption ? [] : describeMove(inventory)),
+  ];
+  const origin = `Read from account ${account} in ${region} at ${capturedAt}. This migration has not been tested against real App Runner.`;
+  const head = [
+    `# Migration of ${escapeText(String(service.Service['ServiceName']))}`,
+    ...[describeOutcome(inventory), origin].map(escapeText),
+  ];
+  return `${[...head, ...formatSections(sections)].join('\n\n')}\n`;
+}
+
+function explain({ key, message, hint }: Blocker): string {
+  return `${key}: ${message} ${hint}`;
+}
+
+function describeMove(inventory: Inventory): readonly Section[] {
+  const { rebuild } = inventory;
+  const source = toSource(inventory);
+  const questions = rebuild
+    ? listRebuildQuestions(inventory, source, {})
+    : listQuestions(source, {});
+  return [
+    [
+      'Required decisions',
+      questions.flatMap((one) => (one.isRequired ? `${one.key}: ${one.help}` : [])),
+    ],
+    ['Shared security groups', rebuild ? [...describeGroups(inventory, rebuild)] : []],
+    ['Rebuild', rebuild ? [...describeRebuild(rebuild)] : []],
+    ['What changes', [...listNotes(source, getKnownAnswers(inventory))]],
+  ];
+}
+
+function describeStack({ stack, isHandedOff, reasons, resources }: StackFate): Section {
+  return [
+    `Stack ${stack.name} (${stack.kind}): ${isHandedOff ? 'handed off' : 'kept'}`,
+    [...reasons.map((reason) => `Kept: ${reason}`), ...resources.map(describeResource)],
+  ];
+}
+
+function describeResource({ resource, fate, imports }: ResourceFate): string {
+  const { logicalId, type, physicalId } = resource;
+  const targets = imports.map((target) => `${target.type} ${target.id}`).join(', ');
+  const cleanup = type.startsWith('Custom::')
+    ? '. Its handler must not run, and there is nothing to delete.'
+    : `. Delete ${physicalId} after the handoff.`;
+  const detail = fate === 'manual-cleanup' ? cleanup : targets && ` as ${targets}`;
+  return `${logicalId} (${type}): ${fate}${detail}`;
+}
