@@ -59,6 +59,8 @@ const BY_PHYSICAL_ID: { readonly [type: string]: string } = {
   'StepFunctions::StateMachine': 'sfn_state_machine',
 };
 
+const ATTACHMENT = 'SecretsManager::SecretTargetAttachment';
+
 const ROWS: { readonly [type: string]: Row } = {
   'ApplicationAutoScaling::ScalableTarget': (id) => [['appautoscaling_target', toTargetId(id)]],
   'ApplicationAutoScaling::ScalingPolicy': (_, { ScalingTargetId, PolicyName }) => [
@@ -104,8 +106,8 @@ const ROWS: { readonly [type: string]: Row } = {
     ['iam_policy', id],
     ...list(Roles).map((role) => toAttachment(role, id)),
   ],
-  'IAM::Policy': (_, { Roles, PolicyName }) =>
-    list(Roles ?? null).map((role) => ['iam_role_policy', join(':', role, PolicyName)]),
+  'IAM::Policy': (_, { Roles, Users, Groups, PolicyName }) =>
+    list(Users || Groups ? null : Roles).map((role) => ['iam_role_policy', join(':', role, PolicyName)]),
   'IAM::Role': (id, { Policies, ManagedPolicyArns }) => [
     ['iam_role', id],
     ...list(Policies, 'PolicyName').map((name): Target => {
@@ -137,7 +139,7 @@ const ROWS: { readonly [type: string]: Row } = {
   'SNS::TopicPolicy': (_, { Topics }) => list(Topics).map((arn) => ['sns_topic_policy', arn]),
   'SQS::QueuePolicy': (_, { Queues }) => list(Queues).map((url) => ['sqs_queue_policy', url]),
   // It only added connection details to the value of the secret, which stays out of the state.
-  'SecretsManager::SecretTargetAttachment': () => [],
+  [ATTACHMENT]: () => [],
   'ServiceDiscovery::PrivateDnsNamespace': (id, { Vpc }) => [
     ['service_discovery_private_dns_namespace', join(':', id, Vpc)],
   ],
@@ -168,6 +170,8 @@ export function resolveImports(
   const targets: readonly Target[] | undefined = plain
     ? [[`${plain}`, physicalId]]
     : row?.(physicalId, properties, { resource, stack });
+  // A resource whose properties are missing must not pass as one with nothing to import.
+  if (targets?.length === 0 && key !== ATTACHMENT) return undefined;
   if (physicalId === '' || !targets?.every(([, id]) => isLiteral(id))) return undefined;
   return targets.map(([name, id, label]) => ({
     type: `aws_${name}`,
