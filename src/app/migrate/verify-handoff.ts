@@ -39,7 +39,7 @@ export function runVerifyHandoff(request: VerifyHandoffRequest): Promise<Migrati
   const { partition, account, region, app, env, environment, imports } = manifest;
   const service = assertDefined(manifest.services[0], 'an adoption has a service');
   const values = findValues(state.resources, service.address) ?? {};
-  const path = 'source_configuration.*.image_repository.*.image_identifier';
+  const path = 'source_configuration.image_repository.image_identifier';
   const handoff: Handoff = {
     kind: 'handoff',
     ...{ partition, account, region, app, env, environment },
