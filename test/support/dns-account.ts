@@ -16,7 +16,13 @@ export const listKeys = ({ blockers }: Pick<MigrationReport, 'blockers'>) =>
   blockers.map(({ key }) => key);
 
 export function createRecord(name: string, value: string, others: JsonObject = {}): JsonObject {
-  return { Name: `${name}.`, Type: 'CNAME', TTL: 60, ResourceRecords: [{ Value: value }], ...others };
+  return {
+    Name: `${name}.`,
+    Type: 'CNAME',
+    TTL: 60,
+    ResourceRecords: [{ Value: value }],
+    ...others,
+  };
 }
 
 export function createPair(appRunner: number, ecs: number, others: JsonObject = {}): JsonObject[] {
@@ -31,7 +37,11 @@ export function listRecordSets(sets: readonly JsonObject[], input: JsonObject): 
   const toKey = (name: unknown, ...rest: unknown[]) =>
     [String(name).split('.').reverse().join('.'), ...rest].join(' ');
   const getKey = (set: JsonObject) => toKey(set['Name'], set['Type'], set['SetIdentifier']);
-  const start = toKey(input['StartRecordName'], input['StartRecordType'], input['StartRecordIdentifier']);
+  const start = toKey(
+    input['StartRecordName'],
+    input['StartRecordType'],
+    input['StartRecordIdentifier'],
+  );
   const [first, next] = sets
     .filter((set) => getKey(set) >= start)
     .sort((a, b) => (getKey(a) < getKey(b) ? -1 : 1));

@@ -11,6 +11,7 @@ import {
 } from '../../migrate/index.ts';
 import { type LiveAccess, readAccount } from './account.ts';
 import { formatDocument, readDocument } from './documents.ts';
+import { checkProbeOptions } from './probes/https.ts';
 import type { Step, StepOptions, StepResult } from './verify/step.ts';
 import { STEPS } from './verify/steps.ts';
 import { writeGeneratedFiles } from './write-files.ts';
@@ -40,6 +41,7 @@ const FLAGS: { readonly [Option in keyof StepOptions]-?: string } = {
 export async function runVerifyCutover(request: VerifyCutoverRequest): Promise<MigrationReport> {
   const { step: name, now = Date.now, sleep = setTimeout, waitMs = 0, note } = request;
   const step = selectStep(request);
+  checkProbeOptions(request);
   const { migration, migrationHash, staged } = readDocument(request.manifest, 'rebuild');
   const directory = join(dirname(request.manifest), PATHS.evidence);
   const kind = step.evidence;

@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import type { LiveAccess } from '../../../src/app/migrate/account.ts';
 import { createResolver, queryCaa } from '../../../src/app/migrate/probes/dns.ts';
-import { probeLoadBalancer, readHttpsOptions } from '../../../src/app/migrate/probes/https.ts';
+import { checkProbeOptions, probeLoadBalancer } from '../../../src/app/migrate/probes/https.ts';
 import { HOST, listKeys } from '../../support/dns-account.ts';
 import { startDnsServer, startHttpsServer } from '../../support/probe-servers.ts';
 import { ROOT } from '../../support/root.ts';
@@ -68,10 +68,10 @@ test('a load balancer whose name does not resolve fails', async () => {
 
 test('invalid probe options are usage errors', () => {
   for (const resolver of ['', 'dns.example.com', '127.0.0.1:0', '127.0.0.1:70000', '1.2.3:53'])
-    assert.throws(() => createResolver({ resolver }), /--resolver must be/);
+    assert.throws(() => checkProbeOptions({ resolver }), /--resolver must be/);
   for (const resolver of ['127.0.0.1', '::1', '[::1]:5353'])
     assert.deepEqual(createResolver({ resolver }).getServers(), [resolver]);
   for (const httpsPort of ['0', '65536', 'https', '1e3'])
-    assert.throws(() => readHttpsOptions({ httpsPort }), /--https-port must be/);
-  assert.throws(() => readHttpsOptions({ caBundle: join(ROOT, 'LICENSE') }), /no certificate/);
+    assert.throws(() => checkProbeOptions({ httpsPort }), /--https-port must be/);
+  assert.throws(() => checkProbeOptions({ caBundle: join(ROOT, 'LICENSE') }), /no certificate/);
 });

@@ -3,7 +3,15 @@ import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { runRetireEvidence } from '../../../src/app/migrate/retire-evidence.ts';
 import { assertDefined, HOUR_MS, type JsonObject, MINUTE_MS } from '../../../src/base/index.ts';
-import { BALANCER, createPair, createRecord, HOST, listKeys, listRecordSets, writeManifest } from '../../support/dns-account.ts';
+import {
+  BALANCER,
+  createPair,
+  createRecord,
+  HOST,
+  listKeys,
+  listRecordSets,
+  writeManifest,
+} from '../../support/dns-account.ts';
 import { createMigration, createTableReader, NOW } from '../../support/migration.ts';
 
 interface Setup {
@@ -19,8 +27,15 @@ interface Setup {
 
 const toTime = (hours: number) => new Date(Date.parse(NOW) - hours * HOUR_MS).toISOString();
 
-function createEvent(hours: number, set: JsonObject, others: JsonObject = {}, zone = 'Z0123456789') {
-  const changes = [{ action: 'UPSERT', resourceRecordSet: { name: `${HOST}.`, type: 'CNAME', ...set } }];
+function createEvent(
+  hours: number,
+  set: JsonObject,
+  others: JsonObject = {},
+  zone = 'Z0123456789',
+) {
+  const changes = [
+    { action: 'UPSERT', resourceRecordSet: { name: `${HOST}.`, type: 'CNAME', ...set } },
+  ];
   const event = {
     requestParameters: { hostedZoneId: zone, changeBatch: { changes } },
     responseElements: { changeInfo: { id: '/change/C1' } },
@@ -33,12 +48,19 @@ const weigh = (weight: number, setIdentifier = 'apprunner') => ({ setIdentifier,
 const CUTOVER = [createEvent(240, weigh(0)), createEvent(241, weigh(10))];
 
 async function run(t: TestContext, setup: Setup) {
-  const { sets = createPair(0, 100), events = CUTOVER, status = 'INSYNC', cutover = 'weighted' } = setup;
+  const {
+    sets = createPair(0, 100),
+    events = CUTOVER,
+    status = 'INSYNC',
+    cutover = 'weighted',
+  } = setup;
   const { domain, ...rest } = createMigration();
   const migration = {
     ...rest,
     region: 'eu-west-1',
-    ...(cutover !== 'none' && { domain: { ...assertDefined(domain, 'the default has one'), cutover } }),
+    ...(cutover !== 'none' && {
+      domain: { ...assertDefined(domain, 'the default has one'), cutover },
+    }),
   };
   const getStatistics = ({ MetricName, StartTime, EndTime }: JsonObject) => {
     const Datapoints = [];
@@ -62,7 +84,9 @@ async function run(t: TestContext, setup: Setup) {
     maxRequests: setup.maxRequests,
     now: () => Date.parse(NOW),
     openReader: async ({ region }) =>
-      createTableReader(region === 'us-east-1' ? global : { 'cloudwatch:GetMetricStatistics': getStatistics }),
+      createTableReader(
+        region === 'us-east-1' ? global : { 'cloudwatch:GetMetricStatistics': getStatistics },
+      ),
   });
   assert.deepEqual(readdirSync(directory), ['manifest.json']);
   assert.match(report.summary.join(), /attestation.*advisory/);
@@ -70,7 +94,10 @@ async function run(t: TestContext, setup: Setup) {
 }
 
 test('retire-evidence measures from one TTL after the cutover until 15 minutes ago', async (t) => {
-  const { blockers, details } = await run(t, { period: { '2xxStatusResponses': 3 }, maxRequests: 3 });
+  const { blockers, details } = await run(t, {
+    period: { '2xxStatusResponses': 3 },
+    maxRequests: 3,
+  });
   assert.deepEqual(blockers, []);
   assert.deepEqual(details, {
     advisory: true,
@@ -88,10 +115,22 @@ const CASES: { readonly [title: string]: readonly [Setup, ...keys: string[]] } =
   'a weight on App Runner': [{ sets: createPair(10, 90) }, 'cutover_incomplete'],
   'two weights of 0': [{ sets: createPair(0, 0) }, 'cutover_incomplete'],
   'no event': [{ events: [createEvent(240, weigh(100, 'ecs'))] }, 'no_change_event'],
-  'a later event with another weight': [{ events: [createEvent(48, weigh(10)), ...CUTOVER] }, 'change_event_mismatch'],
-  'events of one second that disagree': [{ events: [createEvent(48, weigh(0)), createEvent(48, weigh(10))] }, 'change_event_mismatch'],
-  'a later event without parameters': [{ events: [createEvent(48, {}, { requestParameters: null }), ...CUTOVER] }, 'change_event_mismatch'],
-  'a recent change of the other record': [{ events: [createEvent(3, weigh(100, 'ecs')), ...CUTOVER] }, 'window_too_short'],
+  'a later event with another weight': [
+    { events: [createEvent(48, weigh(10)), ...CUTOVER] },
+    'change_event_mismatch',
+  ],
+  'events of one second that disagree': [
+    { events: [createEvent(48, weigh(0)), createEvent(48, weigh(10))] },
+    'change_event_mismatch',
+  ],
+  'a later event without parameters': [
+    { events: [createEvent(48, {}, { requestParameters: null }), ...CUTOVER] },
+    'change_event_mismatch',
+  ],
+  'a recent change of the other record': [
+    { events: [createEvent(3, weigh(100, 'ecs')), ...CUTOVER] },
+    'window_too_short',
+  ],
   'failed requests, and events of other zones and names': [
     {
       events: [
@@ -107,9 +146,15 @@ const CASES: { readonly [title: string]: readonly [Setup, ...keys: string[]] } =
   'one response': [{ period: { '2xxStatusResponses': 1 } }, 'residual_traffic'],
   'a period without any metric': [{ period: {} }, 'metrics_missing'],
   'a switch to the load balancer': [{ ...SWITCHED, events: pointTo(BALANCER.dnsName) }],
-  'a switch whose event has another target': [{ ...SWITCHED, events: pointTo('x') }, 'change_event_mismatch'],
+  'a switch whose event has another target': [
+    { ...SWITCHED, events: pointTo('x') },
+    'change_event_mismatch',
+  ],
   'a quiet day without a custom domain': [{ cutover: 'none', events: [] }],
-  'traffic without a custom domain': [{ cutover: 'none', period: { '2xxStatusResponses': 1 } }, 'residual_traffic'],
+  'traffic without a custom domain': [
+    { cutover: 'none', period: { '2xxStatusResponses': 1 } },
+    'residual_traffic',
+  ],
 };
 
 for (const [title, [setup, ...keys]] of Object.entries(CASES)) {

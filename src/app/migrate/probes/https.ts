@@ -4,12 +4,17 @@ import { UserError } from '../../../base/index.ts';
 import type { Blocker, Migration } from '../../../migrate/index.ts';
 import { readText } from '../../inputs/read-text.ts';
 import type { LiveAccess } from '../account.ts';
-import { MAX_PORT, PROBE_TIMEOUT_MS, queryAddresses, toProbeName } from './dns.ts';
+import { createResolver, MAX_PORT, PROBE_TIMEOUT_MS, queryAddresses, toProbeName } from './dns.ts';
 
 type Target = Pick<Migration, 'host' | 'probe'>;
 
-/** @throws UserError if `--ca-bundle` or `--https-port` is invalid */
-export function readHttpsOptions({ caBundle, httpsPort = '443' }: LiveAccess): {
+/** @throws UserError if `--resolver`, `--ca-bundle` or `--https-port` is invalid */
+export function checkProbeOptions(access: LiveAccess): void {
+  createResolver(access);
+  readHttpsOptions(access);
+}
+
+function readHttpsOptions({ caBundle, httpsPort = '443' }: LiveAccess): {
   readonly port: number;
   readonly ca: string | undefined;
 } {
