@@ -6,6 +6,7 @@ import { checkCommand } from './migrate/check.ts';
 import { generateCommand } from './migrate/generate.ts';
 import { inventoryCommand } from './migrate/inventory.ts';
 import { reportCommand } from './migrate/report.ts';
+import { rehearseCommand } from './migrate/rehearse.ts';
 import { retainCommand } from './migrate/retain.ts';
 import { retireEvidenceCommand } from './migrate/retire-evidence.ts';
 import { type MigrateSubcommand, printReport } from './migrate/subcommand.ts';
@@ -25,6 +26,7 @@ const SUBCOMMANDS: readonly MigrateSubcommand[] = [
   checkCommand,
   verifyRetainCommand,
   verifyHandoffCommand,
+  rehearseCommand,
   verifyCutoverCommand,
   retireEvidenceCommand,
 ];

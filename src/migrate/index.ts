@@ -43,6 +43,7 @@ export { type NestedSource, type PatchedTree, patchTemplateTree } from './retain
 export { NESTED_STACK } from './retain/policies.ts';
 export { type DeployedStack, verifyRetained } from './retain/verify-stacks.ts';
 export { formatRunbook } from './runbook/format.ts';
+export * from './runbook/steps.ts';
 export {
   findCloudFormationBlockers,
   formatCloudFormation,

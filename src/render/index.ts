@@ -14,3 +14,4 @@ export { REPORTS, renderGithubAnnotations, renderMarkdownReport } from './report
 export { renderResult } from './result-text.ts';
 export { sanitizeText } from './text.ts';
 export { renderTreeFrame } from './tree-frame.ts';
+export { formatElapsed, formatShortDuration } from './time-text.ts';

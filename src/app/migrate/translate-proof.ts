@@ -48,7 +48,7 @@ function findEnvironment({ taskRole, loadBalancer }: TranslatedService) {
 /** Shorter values would also match ordinary words and numbers. */
 const MIN_REDACTED_LENGTH = 6;
 
-function redact(text: string, { container }: TranslatedService): string {
+export function redact(text: string, { container }: TranslatedService): string {
   return container.environment.reduce(
     (result, { value }) =>
       typeof value === 'string' && value.length >= MIN_REDACTED_LENGTH
