@@ -9,6 +9,7 @@ import { reportCommand } from './migrate/report.ts';
 import { rehearseCommand } from './migrate/rehearse.ts';
 import { retainCommand } from './migrate/retain.ts';
 import { retireEvidenceCommand } from './migrate/retire-evidence.ts';
+import { statusCommand } from './migrate/status.ts';
 import { type MigrateSubcommand, printReport } from './migrate/subcommand.ts';
 import { translateCommand } from './migrate/translate.ts';
 import { verifyCutoverCommand } from './migrate/verify-cutover.ts';
@@ -28,6 +29,7 @@ const SUBCOMMANDS: readonly MigrateSubcommand[] = [
   verifyHandoffCommand,
   rehearseCommand,
   verifyCutoverCommand,
+  statusCommand,
   retireEvidenceCommand,
 ];
 

@@ -42,7 +42,10 @@ export { checkRetainChangeSets } from './retain/check-change-sets.ts';
 export { type NestedSource, type PatchedTree, patchTemplateTree } from './retain/patch-tree.ts';
 export { NESTED_STACK } from './retain/policies.ts';
 export { type DeployedStack, verifyRetained } from './retain/verify-stacks.ts';
-export { formatRunbook } from './runbook/format.ts';
+export { formatRunbook, listCommands } from './runbook/format.ts';
+export { APPLIED_LOG } from './runbook/functions.ts';
+export { findPosition, type Observation } from './runbook/position.ts';
+export { formatShellScript } from './runbook/shell.ts';
 export * from './runbook/steps.ts';
 export {
   findCloudFormationBlockers,

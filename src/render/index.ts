@@ -13,5 +13,5 @@ export { prepareChangesReports } from './reports/changes.ts';
 export { REPORTS, renderGithubAnnotations, renderMarkdownReport } from './reports/index.ts';
 export { renderResult } from './result-text.ts';
 export { sanitizeText } from './text.ts';
-export { renderTreeFrame } from './tree-frame.ts';
 export { formatElapsed, formatShortDuration } from './time-text.ts';
+export { renderTreeFrame } from './tree-frame.ts';

@@ -21,7 +21,11 @@ const LIMITS =
 const UNSERVED_HINT = 'Correct the image or its health check before you move traffic.';
 
 const INCIDENTS = {
-  app_runner_unserved: ['no_healthy_target', 'Requests reach App Runner without a healthy instance', UNSERVED_HINT],
+  app_runner_unserved: [
+    'no_healthy_target',
+    'Requests reach App Runner without a healthy instance',
+    UNSERVED_HINT,
+  ],
   ecs_unserved: ['no_healthy_target', 'Requests reach ECS without a healthy target', UNSERVED_HINT],
   work_on_both: [
     'work_on_both_sides',
@@ -56,15 +60,25 @@ export async function rehearse(
     return refuseSource(error.message);
   }
   if ('errors' in sides)
-    return refuse('rebuild_failed', `The ECS service cannot be created. ${sides.errors.join('; ')}`);
+    return refuse(
+      'rebuild_failed',
+      `The ECS service cannot be created. ${sides.errors.join('; ')}`,
+    );
   const { appRunner } = sides;
-  await sides.run(OPERATION_LIMIT_MS, () => appRunner.view().isSettled, () => undefined);
+  await sides.run(
+    OPERATION_LIMIT_MS,
+    () => appRunner.view().isSettled,
+    () => undefined,
+  );
   if (appRunner.view().healthy === 0) return refuseSource(appRunner.findFailure());
 
   const play = new Play(migration, sides);
   await play.run(script);
   const { periods } = play;
-  const steps = play.played.map((step) => ({ ...step, blockedBy: step.blockedBy && hide(step.blockedBy) }));
+  const steps = play.played.map((step) => ({
+    ...step,
+    blockedBy: step.blockedBy && hide(step.blockedBy),
+  }));
   const blockers: Blocker[] = [
     ...steps.flatMap(({ id, blockedBy, isRollback }) =>
       blockedBy === null
@@ -83,7 +97,9 @@ export async function rehearse(
   const pauses = periods.filter(({ condition }) => condition === 'work_paused');
   const summary = [
     ...steps.flatMap(({ id, startMs, isRollback, blockedBy }, index) => [
-      ...(steps[index - 1]?.isRollback === isRollback ? [] : [isRollback ? 'Rollback:' : 'Migration:']),
+      ...(steps[index - 1]?.isRollback === isRollback
+        ? []
+        : [isRollback ? 'Rollback:' : 'Migration:']),
       `  ${formatElapsed(startMs).padStart(7)}  ${id}${blockedBy ? ' (blocked)' : ''}`,
     ]),
     '',
@@ -91,9 +107,15 @@ export async function rehearse(
     LIMITS,
     ...(blockers.length > 0
       ? []
-      : [`PASSED: traffic always had a healthy target${migration.work ? ', and background work never ran on both sides' : ''}.`]),
+      : [
+          `PASSED: traffic always had a healthy target${migration.work ? ', and background work never ran on both sides' : ''}.`,
+        ]),
   ];
-  return { blockers, summary, details: { steps, periods: periods.map((period) => ({ ...period })) } };
+  return {
+    blockers,
+    summary,
+    details: { steps, periods: periods.map((period) => ({ ...period })) },
+  };
 }
 
 const MAX_LISTED = 3;
@@ -101,7 +123,10 @@ const MAX_LISTED = 3;
 function describePeriods(periods: readonly Period[]): string {
   const listed = periods
     .slice(0, MAX_LISTED)
-    .map(({ step, startMs, endMs }) => `for ${formatShortDuration(endMs - startMs)} from ${formatElapsed(startMs)} (${step})`);
+    .map(
+      ({ step, startMs, endMs }) =>
+        `for ${formatShortDuration(endMs - startMs)} from ${formatElapsed(startMs)} (${step})`,
+    );
   const more = periods.length - listed.length;
   return [...listed, ...(more > 0 ? [`${more} more times`] : [])].join(', and ');
 }

@@ -76,7 +76,7 @@ function listLocalStacks(reader: StateReader, stack: Stack, gaps: string[]): Dep
   return [{ name, status, resources }, ...nested];
 }
 
-async function readRemoteStacks(
+export async function readRemoteStacks(
   reader: AccountReader,
   description: JsonObject,
   gaps: string[],

@@ -76,7 +76,14 @@ function formatAction(action: Action, migration: Migration): string[] {
     case 'apply':
       return formatPhase(action.phase);
     case 'stage':
-      return [`stage ${action.stage} ${action.evidence}`];
+      return [
+        joinWords(
+          'stage',
+          action.stage,
+          action.evidence,
+          action.stage === 'rebuild' && `"\${MIGRATE_DECISIONS:-}"`,
+        ),
+      ];
     case 'batch':
       return action.isRollback
         ? [

@@ -10,10 +10,14 @@ export function quotePath(path: string): string {
   return quoteShell(/^\.{0,2}\//.test(path) ? path : `./${path}`);
 }
 
-/** Returns a fenced block that stops at the first failed command and leaves the terminal open. */
-export function formatShellBlock(commands: readonly string[]): string {
+/** Returns a subshell that stops at the first failed command and leaves the terminal open. */
+export function formatShellScript(commands: readonly string[]): string {
   const lines = ['set -euo pipefail; umask 077', ...commands].map((command) => `  ${command}`);
-  const script = ['(', ...lines, ')'].join('\n');
+  return ['(', ...lines, ')'].join('\n');
+}
+
+export function formatShellBlock(commands: readonly string[]): string {
+  const script = formatShellScript(commands);
   const fence = createFence(script, 3);
   return `${fence}bash\n${script}\n${fence}`;
 }

@@ -69,7 +69,7 @@ const stage = (name: string, evidence: EvidenceKind): Action => ({
 
 /** Lists the steps in order. Each one starts with the verification that its change depends on. */
 export function listSteps(migration: Migration): readonly Step[] {
-  const { domain, work, host, probe, service, unownedValidationRecord } = migration;
+  const { domain, work, host, probe, service } = migration;
   const oldTtl = domain?.record.ttl ?? 0;
   const isWeighted = domain?.cutover === 'weighted';
   const confirmTraffic = isWeighted
@@ -95,17 +95,17 @@ export function listSteps(migration: Migration): readonly Step[] {
     {
       id: 'cert-requested',
       title: 'Read the validation record',
-      text: "This step compares the certificate's validation record with the zone, and generates the next patches from the result.",
+      text: "This step compares the certificate's validation record with the zone, and generates the next patches from the result. If it asks for the `validation_record` decision, answer it, set `MIGRATE_DECISIONS` to your decisions file, and run the block again.",
       actions: [waitFor('cert-requested'), stage('rebuild', 'cert-requested')],
     },
-    ...when<Step>(unownedValidationRecord === 'import', {
+    {
       id: 'adopt-validation',
       title: 'Import the validation record',
-      text: 'This step does nothing unless the record exists and neither root owns it.',
+      text: 'This step does nothing unless the record exists, neither root owns it, and you decided to import it.',
       actions: [
         { kind: 'if-staged', phase: 'adopt-validation', actions: [apply('adopt-validation')] },
       ],
-    }),
+    },
     {
       id: 'rebuild',
       title: 'Create the ECS service with zero tasks',
@@ -302,7 +302,7 @@ export function listRollbackSteps(migration: Migration): readonly RollbackStep[]
         after: 'convert-dns',
         title: 'Import the simple record',
         text: 'If the previous step was interrupted after it sent the batch, resume here.',
-        actions: [revert('convert')],
+        actions: [verify('converted', { isRollback: true }), revert('convert')],
       },
     ),
     ...when<RollbackStep>(domain?.cutover === 'switch', {

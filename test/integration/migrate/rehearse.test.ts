@@ -16,7 +16,10 @@ import { createMigration, IMAGE } from '../../support/migration.ts';
 
 const migration = createMigration();
 const { domain, work: _, ...rest } = migration;
-const plain = { ...rest, service: { ...rest.service, container: { ...rest.service.container, workSwitch: undefined } } };
+const plain = {
+  ...rest,
+  service: { ...rest.service, container: { ...rest.service.container, workSwitch: undefined } },
+};
 const steps = listSteps(migration);
 const rollback = listRollbackSteps(migration);
 

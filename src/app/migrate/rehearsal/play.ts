@@ -66,7 +66,10 @@ export class Play {
   /** Plays the steps until a gate blocks, and then the rollback of those that changed something. */
   async run({ steps, rollback }: Script): Promise<void> {
     if (await this.playSteps(steps, false)) await this.advance(OBSERVATION_MS);
-    await this.playSteps(rollback.filter(({ after }) => this.changed.has(after)), true);
+    await this.playSteps(
+      rollback.filter(({ after }) => this.changed.has(after)),
+      true,
+    );
     await this.advance(CUTOVER_TTL_SECONDS * SECOND_MS);
   }
 
@@ -190,7 +193,10 @@ function checkSide(
     [hasFailed, `The ${name} deployment failed.`],
     [healthy < minHealthy, `${name} has ${healthy} of ${minHealthy} healthy targets.`],
     [!isSettled, `The ${name} deployment has not finished.`],
-    [isWorkOn !== (expectsWork ?? isWorkOn), `Background work is ${isWorkOn ? 'on' : 'off'} on ${name}.`],
+    [
+      isWorkOn !== (expectsWork ?? isWorkOn),
+      `Background work is ${isWorkOn ? 'on' : 'off'} on ${name}.`,
+    ],
   ];
   return problems.find(([holds]) => holds)?.[1];
 }

@@ -120,7 +120,9 @@ function createAppRunnerSide(world: World, migration: Migration): Side {
   });
   const settings = ['SourceConfiguration', 'InstanceConfiguration', 'HealthCheckConfiguration'];
   APP_RUNNER_OPERATIONS.createService(context, {
-    ...Object.fromEntries(Object.entries(appRunner.Service).filter(([name]) => settings.includes(name))),
+    ...Object.fromEntries(
+      Object.entries(appRunner.Service).filter(([name]) => settings.includes(name)),
+    ),
     ServiceName: appRunner.name,
     AutoScalingConfigurationArn: String(
       getAtPath(scaling, ['AutoScalingConfiguration', 'AutoScalingConfigurationArn']),
@@ -144,9 +146,14 @@ function createAppRunnerSide(world: World, migration: Migration): Side {
     findFailure: () => service.failures.at(-1)?.message,
     setWork(isWorkOn) {
       const request = structuredClone(service.active.settings);
-      const image = getAtPath(request, ['SourceConfiguration', 'ImageRepository', 'ImageConfiguration']);
+      const image = getAtPath(request, [
+        'SourceConfiguration',
+        'ImageRepository',
+        'ImageConfiguration',
+      ]);
       const variables = getAtPath(image, ['RuntimeEnvironmentVariables']);
-      if (work && isObject(variables)) setMember(variables, work.variable, isWorkOn ? work.on : work.off);
+      if (work && isObject(variables))
+        setMember(variables, work.variable, isWorkOn ? work.on : work.off);
       APP_RUNNER_OPERATIONS.updateService(context, { ...request, ServiceArn: service.arn });
     },
   };

@@ -1,0 +1,15 @@
+import { addLiveOptions, type LiveFlags, type MigrateSubcommand } from './subcommand.ts';
+
+export const statusCommand: MigrateSubcommand = {
+  name: 'status',
+  summary: 'Show the step that a migration has reached, and the next one',
+  example: '--manifest rebuild/manifest.json',
+  configure: (command) =>
+    addLiveOptions(
+      command.requiredOption('--manifest <file>', 'Manifest of the adoption or the rebuild'),
+    ),
+  async run(command) {
+    const { runStatus } = await import('../../app/migrate/status.ts');
+    return runStatus(command.opts<LiveFlags & { readonly manifest: string }>());
+  },
+};
