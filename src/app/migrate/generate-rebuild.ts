@@ -1,10 +1,11 @@
 /** `migrate generate --mode rebuild` and `migrate generate --stage`. */
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { computeDigest, HOUR_MS, UserError } from '../../base/index.ts';
+import { computeDigest, UserError } from '../../base/index.ts';
 import {
   type Blocker,
   buildMigration,
+  checkAge,
   checkCertificateWindow,
   formatRebuildFiles,
   formatRunbook,
@@ -40,7 +41,6 @@ export interface StageRequest extends LiveAccess {
 }
 
 const MANIFEST = 'manifest.json';
-const MAX_INVENTORY_AGE_MS = 24 * HOUR_MS;
 
 const toBlocked = (blockers: readonly Blocker[]) => ({ blockers, summary: [], details: {} });
 
@@ -55,14 +55,7 @@ export function runGenerateRebuild({
   const built = buildMigration(inventory, decisions ? readDecisions(decisions) : {});
   const path = join(out, MANIFEST);
   const previous = existsSync(path) ? readDocument(path, 'rebuild') : undefined;
-  const blockers = [...built.blockers];
-  if (!(now() - Date.parse(inventory.capturedAt) <= MAX_INVENTORY_AGE_MS)) {
-    blockers.push({
-      key: 'stale_inventory',
-      message: `${file} is from ${inventory.capturedAt}, which is more than 24 hours ago.`,
-      hint: 'Run "migrate verify-handoff" and "migrate inventory --mode rebuild" again.',
-    });
-  }
+  const blockers = [...built.blockers, ...checkAge(inventory, now())];
   const { migration, unusedDecisions } = built;
   const { arn } = previous?.migration.appRunner ?? {};
   const isOther = arn !== inventory.services[0].Service['ServiceArn'];

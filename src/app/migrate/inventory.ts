@@ -26,6 +26,7 @@ export interface InventoryRequest extends LiveAccess {
   readonly mode: 'adopt' | 'rebuild';
   readonly handoff?: string | undefined;
   readonly region?: string | undefined;
+  readonly account?: string | undefined;
   readonly out: string;
 }
 
@@ -49,9 +50,10 @@ export async function runInventory(request: InventoryRequest): Promise<Migration
   const arn = handoff?.serviceArn ?? (await findServiceArn(request));
   if (typeof arn !== 'string') return toBlocked([arn]);
   const [, region = '', account = '', name] = SERVICE_ARN.exec(arn) ?? [];
-  if (![undefined, arn, name].includes(request.service) || (request.region ?? region) !== region) {
+  const isHere = (request.region ?? region) === region && (request.account ?? account) === account;
+  if (!isHere || ![undefined, arn, name].includes(request.service)) {
     throw new UserError('InvalidOption', `The arguments contradict the service ${arn}`, {
-      hint: handoff ? 'Omit the service and --region.' : 'Omit --region.',
+      hint: `Omit ${handoff ? 'the service, ' : ''}--region and --account.`,
     });
   }
   const location = { partition: getPartition(region), account, region };

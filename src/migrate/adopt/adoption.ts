@@ -1,5 +1,5 @@
 /** Decides whether a Copilot service can be adopted, and what the adoption covers. */
-import { HOUR_MS } from '../../base/index.ts';
+import { checkAge } from '../inventory/age.ts';
 import { listFates } from '../inventory/fates.ts';
 import type { Inventory, InventoryStack } from '../inventory/model.ts';
 import { toGapBlocker } from '../inventory/source.ts';
@@ -50,10 +50,12 @@ export function planAdoption(
 }
 
 function* findBlockers(
-  { copilot, rebuild, gaps, capturedAt, services: [{ Service }] }: Inventory,
+  inventory: Inventory,
   fates: ReturnType<typeof listFates>,
   nowMs: number,
 ): Generator<Blocker> {
+  const { copilot, rebuild, gaps, services } = inventory;
+  const [{ Service }] = services;
   if (rebuild !== undefined) {
     const message = 'The inventory was captured after the handoff, so there is nothing to adopt.';
     return yield { key: 'wrong_mode', message, hint: 'Add --mode rebuild and --decisions.' };
@@ -66,10 +68,7 @@ function* findBlockers(
     };
   }
   yield* gaps.map(toGapBlocker);
-  if (!(nowMs - Date.parse(capturedAt) <= 24 * HOUR_MS)) {
-    const message = `The inventory was captured at ${capturedAt}, more than 24 hours ago.`;
-    yield { key: 'stale_inventory', message, hint: REFRESH_HINT };
-  }
+  yield* checkAge(inventory, nowMs);
   const owner = fates.find(({ resources }) =>
     resources.some(({ resource }) => resource.physicalId === Service['ServiceArn']),
   );

@@ -8,7 +8,7 @@ const MAX_AGE_HOURS = 24;
 export function checkAge(document: Inventory | Handoff, nowMs: number): readonly Blocker[] {
   const [time, command] =
     document.kind === 'inventory'
-      ? [document.capturedAt, 'inventory']
+      ? [document.capturedAt, `inventory${document.rebuild ? ' --mode rebuild' : ''}`]
       : [document.checkedAt, 'verify-handoff'];
   const hours = (nowMs - Date.parse(time)) / HOUR_MS;
   if (hours > -1 && hours <= MAX_AGE_HOURS) return [];

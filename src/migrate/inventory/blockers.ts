@@ -14,20 +14,19 @@ export function findInventoryBlockers(inventory: Inventory): readonly Blocker[] 
     return [...own, ...findStackBlockers(inventory, own.length > 0)];
   }
   const source = toSource(inventory);
-  const pinned = rebuild?.taggedImage && ` The tag now resolves to ${rebuild.taggedImage}.`;
-  return [
-    ...(rebuild ? service.blockers : []),
-    ...source.blockers,
-    ...[...findSourceBlockers(source)].map((blocker) =>
-      rebuild && blocker.key === 'ImageIdentifier'
-        ? {
-            ...blocker,
-            message: blocker.message + (pinned ?? ''),
-            hint: 'Update the service to repository@sha256:<digest>, and wait until the operation is SUCCEEDED (not ROLLBACK_SUCCEEDED). Then refresh the Terraform state, and run "migrate verify-handoff" and "migrate inventory" again.',
-          }
-        : blocker,
-    ),
-  ];
+  if (!rebuild) return [...source.blockers, ...findSourceBlockers(source)];
+  return [...service.blockers, ...source.blockers, ...findRebuildBlockers(inventory)];
+}
+
+/** Lists the features of the service that Terraform can adopt, but that cannot move to ECS. */
+export function findRebuildBlockers(inventory: Inventory): readonly Blocker[] {
+  const { taggedImage } = inventory.rebuild ?? {};
+  const current = taggedImage ? ` The tag now resolves to ${taggedImage}.` : '';
+  const hint =
+    'Update the service to repository@sha256:<digest>, and wait until the operation is SUCCEEDED (not ROLLBACK_SUCCEEDED). Then refresh the Terraform state, and run "migrate verify-handoff" and "migrate inventory --mode rebuild".';
+  return [...findSourceBlockers(toSource(inventory))].map((one) =>
+    one.key === 'ImageIdentifier' ? { ...one, message: one.message + current, hint } : one,
+  );
 }
 
 function findStackBlockers(inventory: Inventory, isExplained: boolean): readonly Blocker[] {
@@ -38,7 +37,7 @@ function findStackBlockers(inventory: Inventory, isExplained: boolean): readonly
     if (inventory.gaps.length > 0) return [];
     const message = 'The service has Copilot tags, but no stack of its environment contains it.';
     const hint = 'If Terraform has adopted it, run "migrate inventory --mode rebuild".';
-    return [{ key: 'stack_not_found', message, hint }];
+    return [{ key: 'no_stack', message, hint }];
   }
   const unsupported = fates
     .filter(({ stack }) => stack.workload === owner.stack.workload)

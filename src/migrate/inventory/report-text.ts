@@ -4,7 +4,7 @@ import type { Blocker } from '../report.ts';
 import { listQuestions } from '../translate/decisions.ts';
 import { listNotes } from '../translate/notes.ts';
 import { escapeText, formatSections, type Section } from '../translate/report-text.ts';
-import { findInventoryBlockers } from './blockers.ts';
+import { findInventoryBlockers, findRebuildBlockers } from './blockers.ts';
 import { listFates, type ResourceFate, type StackFate } from './fates.ts';
 import type { Inventory } from './model.ts';
 import {
@@ -44,6 +44,7 @@ export function formatInventoryReport(inventory: Inventory): string {
   const isAdoption = copilot !== undefined && rebuild === undefined;
   const sections: readonly Section[] = [
     ['Blockers', findInventoryBlockers(inventory).map(explain)],
+    ['Blockers of a later rebuild', isAdoption ? findRebuildBlockers(inventory).map(explain) : []],
     ['Before you start', isAdoption ? ADOPTION_NOTES : []],
     ['Service', [...describeService(service), ...(copilot ? [] : service.blockers.map(explain))]],
     [
@@ -55,7 +56,7 @@ export function formatInventoryReport(inventory: Inventory): string {
       ),
     ],
     ['Users of the default URL', [...describeUrlUsers(inventory)]],
-    ['Policies that name the instance role', [...describeRolePolicies(inventory)]],
+    ['Policies that name the instance role', copilot ? [...describeRolePolicies(inventory)] : []],
     ...others.map(
       (other): Section => [
         `Service ${other.Service['ServiceName']}`,

@@ -17,7 +17,16 @@ export function toSource({ services: [service], stacks, rebuild, gaps }: Invento
   return {
     ...source,
     ...(serviceSecurityGroup && { serviceSecurityGroup }),
+    known: getServiceAnswers(service),
     blockers: [...source.blockers, ...gaps.map(toGapBlocker)],
+  };
+}
+
+/** Returns the decisions that the reads of a service answer. */
+export function getServiceAnswers({ logRetentionDays }: AppRunnerService) {
+  return {
+    web_acl: 'none' as const, // Applies only if the inventory found none.
+    ...(logRetentionDays && { log_retention_days: logRetentionDays }),
   };
 }
 

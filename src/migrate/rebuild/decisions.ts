@@ -1,6 +1,7 @@
 /** The decisions of a rebuild: those of a translation that the inventory leaves open, and its own. */
 import { isIP } from 'node:net';
 import type { Inventory } from '../inventory/model.ts';
+import { getServiceAnswers } from '../inventory/source.ts';
 import { integer, list, oneOf, text, type ValueType } from '../translate/decision-values.ts';
 import {
   type Answers,
@@ -100,11 +101,10 @@ export function parseRebuildDecisions(content: string, file: string): RebuildDec
 export function getKnownAnswers({ services: [service], rebuild }: Inventory): Decisions {
   const { vpcId, cluster, publicSubnets = [] } = rebuild?.handoff.environment ?? {};
   return {
-    web_acl: 'none', // Applies only if the inventory found none.
+    ...getServiceAnswers(service),
     ...(vpcId && { vpc_id: vpcId }),
     ...(cluster && { cluster }),
     ...(publicSubnets.length > 1 && { alb_subnets: publicSubnets }),
-    ...(service.logRetentionDays && { log_retention_days: service.logRetentionDays }),
     ...(rebuild?.secretKeys && { secrets_kms_keys: rebuild.secretKeys }),
     ...(rebuild && { vpc_has_ipv6: rebuild.vpcHasIpv6 }),
   };

@@ -246,7 +246,8 @@ export interface KeyedQuestion extends Question {
 export function listQuestions(source: Source, answers: Decisions): readonly KeyedQuestion[] {
   return Object.entries(DECISIONS).flatMap(([key, { type, ask }]) => {
     const question = ask(source, (other) => other in answers);
-    return question ? [{ ...question, key, expected: type.expected }] : [];
+    const known = key in (source.known ?? {}) && optional('Replaces what the inventory found.');
+    return question ? [{ ...(known || question), key, expected: type.expected }] : [];
   });
 }
 

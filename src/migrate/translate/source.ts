@@ -75,6 +75,8 @@ export interface Source {
   readonly WebACL?: { readonly ARN: SourceValue };
   /** The connector's security group that belongs to this service alone. Tasks always join it. */
   readonly serviceSecurityGroup?: string;
+  /** The decisions that an inventory answers. */
+  readonly known?: { readonly web_acl: 'none'; readonly log_retention_days?: number | 'forever' };
   /** Problems that reading found. */
   readonly blockers: readonly Blocker[];
 }

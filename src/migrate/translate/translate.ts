@@ -29,7 +29,7 @@ export function translateService(
   const questions = listQuestions(source, decisions);
   const applies = (name: string) => questions.some(({ key }) => key === name);
   const answers: Decisions = Object.fromEntries(
-    Object.entries(decisions).filter(([key]) => applies(key)),
+    Object.entries({ ...source.known, ...decisions }).filter(([key]) => applies(key)),
   );
   const blockers = [
     ...source.blockers,

@@ -8,7 +8,12 @@ import { type InventoryRequest, runInventory } from '../../../src/app/migrate/in
 import { runReport } from '../../../src/app/migrate/report.ts';
 import { readSource } from '../../../src/app/migrate/translate-source.ts';
 import { HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
-import { type Handoff, listFates, type MigrationReport } from '../../../src/migrate/index.ts';
+import {
+  type Handoff,
+  listFates,
+  type MigrationReport,
+  translateService,
+} from '../../../src/migrate/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createHandoff, createInventory } from '../../support/inventory.ts';
 import {
@@ -140,9 +145,7 @@ test('a service that cannot be adopted keeps its stack and its environment', asy
     assert.equal(listKeys(await run(responses)).join(), keys);
     assert.ok(listFates(read()).every(({ isHandedOff }) => !isHandedOff));
   }
-  assert.deepEqual(listKeys(await run({ 'cloudformation:DescribeStacks': {} })), [
-    'stack_not_found',
-  ]);
+  assert.deepEqual(listKeys(await run({ 'cloudformation:DescribeStacks': {} })), ['no_stack']);
 });
 
 test('a standalone service gets a report and a translation', async (t) => {
@@ -155,9 +158,15 @@ test('a standalone service gets a report and a translation', async (t) => {
   assert.equal(readFile('.gitignore'), 'dist\n');
   assert.match(report().summary.join('\n'), /migrate translate/);
   assert.match(readFile('decisions.template.yml'), /# idle_timeout: 120/);
+  assert.doesNotMatch(
+    readFile('decisions.template.yml'),
+    /(web_acl|log_retention_days).*- Optional/s,
+  );
   const source = readSource({ target: out, related: [] });
   assert.deepEqual(source.VpcConnector?.Subnets, ['subnet-03', 'subnet-04']);
-  assert.equal(source.blockers[0]?.key, 'stale_inventory');
+  const { blockers: found, missingDecisions } = translateService(source, {});
+  assert.equal(found[0]?.key, 'stale_inventory');
+  assert.ok(missingDecisions.every(({ key }) => key !== 'web_acl'));
 });
 
 test('invalid arguments and another account write nothing', async (t) => {
