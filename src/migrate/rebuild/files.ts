@@ -8,7 +8,11 @@ import { createProviderBlocks } from '../terraform/provider.ts';
 import { listPatches } from './patches.ts';
 
 const GITIGNORE = `# The manifest, the evidence, the state and most Terraform files contain environment values.
-*
+/manifest.json
+/${PATHS.evidence}/
+/${PATHS.patches}/
+/${PATHS.rebuild}/
+/${PATHS.rollback}/
 `;
 
 const BACKEND_COMMENT = `${PATHS.rebuild} and ${PATHS.rollback} must use the same state.

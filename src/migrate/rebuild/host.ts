@@ -23,6 +23,12 @@ export function resolveHost(resolver: Resolver): Host | undefined {
       `${host} is a wildcard, which the verification cannot request.`,
       hint,
     );
+  if (host.length > 64)
+    return block(
+      'long_host',
+      `${host} is longer than the 64 characters that a certificate's domain name may have.`,
+      'Use a shorter name, or use "migrate translate" with a certificate of your own.',
+    );
   if (domain === undefined) return resolveNewHost(resolver, host);
   const { zone, record, validationRecords } = domain;
   if (!zone || !record)
@@ -49,12 +55,6 @@ function resolveNewHost({ facts, block }: Resolver, host: string): Host | undefi
       'new_host',
       `The account has several public hosted zones named ${zone.name}.`,
       hint,
-    );
-  if (host.length > 64)
-    return block(
-      'new_host',
-      `${host} is longer than the 64 characters that a certificate's domain name may have.`,
-      'Choose a shorter name.',
     );
   return { host, zone };
 }

@@ -41,6 +41,12 @@ export function resolveSharedLoadBalancer(
         `The listener already has a rule with priority ${priority}.`,
         'Choose an unused priority.',
       );
+    if (priority && rule.priority < priority && rule.hosts.length === 0)
+      block(
+        'alb_rule_priority',
+        `The rule with priority ${rule.priority} has no host condition, so it can take requests for ${host}.`,
+        `Choose a priority below ${rule.priority}, or set alb to dedicated.`,
+      );
     if (rule.hosts.some((pattern) => matchesHost(pattern, host)))
       block(
         'shared_alb_host_routed',

@@ -147,6 +147,12 @@ const BLOCKED: readonly (readonly [keys: string, inventory: Inventory, decisions
   ['shared_alb_host_routed', share({ rules: [{ priority: 1, hosts: ['*.Example.co?'] }] }), SHARE],
   ['alb_rule_priority', share(), { ...SHARE, alb_rule_priority: 1 }],
   ['alb_rule_priority', share(), { alb: 'shared' }],
+  [
+    'alb_rule_priority',
+    share({ rules: [6, 8].map((priority) => ({ priority, hosts: [] })) }),
+    SHARE,
+  ],
+  ['long_host', withService({ domains: [] }), { new_host: `${'a'.repeat(53)}.example.com` }],
 ];
 
 test('blocks with a named reason', () => {
