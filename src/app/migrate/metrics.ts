@@ -34,8 +34,11 @@ export async function readSums(
       Statistics: ['Sum'],
       ...(times as unknown as JsonObject),
     });
-    for (const { Timestamp, Sum } of filterObjects(response['Datapoints']))
-      sums.set(Date.parse(String(Timestamp)), Number(Sum));
+    for (const { Timestamp, Sum } of filterObjects(response['Datapoints'])) {
+      const timeMs = Date.parse(String(Timestamp));
+      const periodStartMs = timeMs - ((timeMs - startMs) % periodMs);
+      sums.set(periodStartMs, (sums.get(periodStartMs) ?? 0) + Number(Sum));
+    }
   }
   return sums;
 }

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { runRetireEvidence } from '../../../src/app/migrate/retire-evidence.ts';
 import { assertDefined, HOUR_MS, type JsonObject, MINUTE_MS } from '../../../src/base/index.ts';
+import type { Migration } from '../../../src/migrate/index.ts';
 import {
   BALANCER,
   createPair,
@@ -55,7 +56,7 @@ async function run(t: TestContext, setup: Setup) {
     cutover = 'weighted',
   } = setup;
   const { domain, ...rest } = createMigration();
-  const migration = {
+  const migration: Migration = {
     ...rest,
     region: 'eu-west-1',
     ...(cutover !== 'none' && {

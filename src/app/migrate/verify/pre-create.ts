@@ -13,25 +13,21 @@ import {
 import { readCertificates } from '../certificates.ts';
 import { queryCaa } from '../probes/dns.ts';
 import { readRecords, readZone } from '../zones.ts';
-import { runChecks } from './checks.ts';
 import { readAppRunnerService } from './live.ts';
-import { blockUnless, type Step, type StepContext } from './step.ts';
+import { blockUnless, combineChecks, type Step, type StepContext } from './step.ts';
 
 const IMAGE_PATH = ['SourceConfiguration', 'ImageRepository', 'ImageIdentifier'];
 const REGENERATE = 'Run "migrate inventory --mode rebuild" and generate the rebuild again.';
 
 export const preCreateStep: Step = {
-  async verify(context) {
-    const summary: string[] = [];
-    const blockers = await runChecks(
+  verify: (context) =>
+    combineChecks(
       checkImage(context),
       checkZone(context),
       context.migration.domain ? checkDomain(context) : checkNewHost(context),
       checkCaa(context),
-      checkPrediction(context, summary),
-    );
-    return { blockers, summary };
-  },
+      checkPrediction(context),
+    ),
 };
 
 async function checkImage(context: StepContext): Promise<Blocker[]> {
@@ -68,13 +64,14 @@ async function checkZone({ reader, access, migration }: StepContext): Promise<re
   );
 }
 
-async function checkNewHost({ reader, migration: { zone, host } }: StepContext) {
-  const sets = await readRecords(reader, zone, host);
+export async function checkNewHost({ reader, migration }: StepContext): Promise<Blocker[]> {
+  const { zone, host, domain } = migration;
+  const sets = domain ? [] : await readRecords(reader, zone, host);
   return blockUnless(
     sets.length === 0,
     'new_host_taken',
     `${host} must have no record, but it has ${describeRecords(sets)}.`,
-    'Set new_host to an unused name, and generate the rebuild again.',
+    'Delete the records if they are unused, or choose another new_host.',
   );
 }
 
@@ -137,16 +134,21 @@ async function checkCaa({ access, migration: { host, domain } }: StepContext): P
   return found;
 }
 
-async function checkPrediction({ reader, migration }: StepContext, summary: string[]) {
+async function checkPrediction({ reader, migration }: StepContext) {
   const { host, zone, domain } = migration;
   const certificates = await readCertificates(reader, [host]);
   const names = [...new Set(listValidationRecords(host, certificates).map(({ name }) => name))];
   const live = await Promise.all(names.map((name) => readRecords(reader, zone, name)));
-  summary.push(
+  const summary = [
     names.length > 0
       ? `Predicted validation record: ${names.join(', ')}.`
       : `The validation record is unknown until the certificate is requested, because no certificate in the account has one for ${host}. Whether App Runner's certificate is visible in the account is UNCONFIRMED.`,
+  ];
+  const { blockers } = predictValidation(
+    host,
+    certificates,
+    domain?.validationRecords ?? [],
+    live.flat(),
   );
-  return predictValidation(host, certificates, domain?.validationRecords ?? [], live.flat())
-    .blockers;
+  return { blockers, summary };
 }

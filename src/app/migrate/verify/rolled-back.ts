@@ -2,54 +2,26 @@
 import { filterObjects, HOUR_MS } from '../../../base/index.ts';
 import type { Blocker } from '../../../migrate/index.ts';
 import { getTotal, readSums } from '../metrics.ts';
-import { runChecks } from './checks.ts';
 import {
-  getAppRunnerWork,
   getEcsWork,
-  readAppRunnerService,
   readEcsService,
   readLoadBalancer,
   readTargetGroup,
   readTaskDefinition,
 } from './live.ts';
-import { blockUnless, markPending, type Step, type StepContext } from './step.ts';
+import { blockUnless, combineChecks, type Step, type StepContext } from './step.ts';
 import { checkSimpleRecord } from './traffic.ts';
+import { checkAppRunner } from './work-steps.ts';
 
 export const rolledBackStep: Step = {
   accepts: ['confirmUrlLoss'],
-  async verify(context) {
-    const summary: string[] = [];
-    const blockers = await runChecks(
-      checkAppRunner(context),
+  verify: (context) =>
+    combineChecks(
+      checkAppRunner(context, 'on'),
       checkEcsWork(context),
-      context.migration.domain ? checkSimpleRecord(context) : checkUrlLoss(context, summary),
-    );
-    return { blockers, summary };
-  },
+      context.migration.domain ? checkSimpleRecord(context) : checkUrlLoss(context),
+    ),
 };
-
-async function checkAppRunner(context: StepContext) {
-  const { migration } = context;
-  const service = await readAppRunnerService(context);
-  const status = service['Status'];
-  return [
-    ...markPending(
-      blockUnless(
-        status === 'RUNNING',
-        'app_runner_not_running',
-        `App Runner service ${migration.appRunner.name} is ${status}, but it must be RUNNING.`,
-        'Wait for its operation to end, or resume the service.',
-      ),
-      status === 'OPERATION_IN_PROGRESS',
-    ),
-    ...blockUnless(
-      !migration.work || getAppRunnerWork(migration, service) === 'on',
-      'app_runner_work_not_on',
-      `On App Runner, ${migration.work?.variable} does not turn background work on.`,
-      'Apply the worker-off-rollback phase first.',
-    ),
-  ];
-}
 
 /** An earlier deployment runs its revision until its last task stops. */
 async function checkEcsWork(context: StepContext): Promise<Blocker[]> {
@@ -73,15 +45,15 @@ async function checkEcsWork(context: StepContext): Promise<Blocker[]> {
   return blockers;
 }
 
-async function checkUrlLoss(context: StepContext, summary: string[]): Promise<Blocker[]> {
+async function checkUrlLoss(context: StepContext) {
   const { migration, options } = context;
-  summary.push(await describeRequests(context));
-  return blockUnless(
+  const blockers = blockUnless(
     options.confirmUrlLoss === true,
     'url_loss_not_confirmed',
     `After the rollback, clients cannot reach ${migration.host}.`,
     'Move its clients back to the App Runner URL, and specify --confirm-url-loss.',
   );
+  return { blockers, summary: [await describeRequests(context)] };
 }
 
 async function describeRequests(context: StepContext): Promise<string> {
@@ -89,8 +61,8 @@ async function describeRequests(context: StepContext): Promise<string> {
   const balancer = await readLoadBalancer(context);
   // A shared load balancer also has the requests of other services.
   const group = migration.shared && (await readTargetGroup(context));
-  const created = 'The load balancer or its target group does not exist, so it has no requests.';
-  if (!balancer || (migration.shared && !group)) return created;
+  const none = 'The load balancer or its target group does not exist, so it has no requests.';
+  if (!balancer || (migration.shared && !group)) return none;
   const dimensions = {
     LoadBalancer: String(balancer['LoadBalancerArn']).replace(/^.*:loadbalancer\//, ''),
     ...(group && { TargetGroup: String(group['TargetGroupArn']).replace(/^.*:/, '') }),

@@ -3,7 +3,6 @@ import { getAtPath, type JsonObject } from '../../../base/index.ts';
 import { ADDRESSES } from '../../../migrate/index.ts';
 import { probeLoadBalancer } from '../probes/https.ts';
 import { readState } from '../terraform-files.ts';
-import { readRecords } from '../zones.ts';
 import { checkCertificate, checkForwarding } from './listener.ts';
 import {
   readEcsService,
@@ -13,6 +12,7 @@ import {
 } from './live.ts';
 import { checkNetwork } from './network.ts';
 import { checkPermissions } from './permissions.ts';
+import { checkNewHost } from './pre-create.ts';
 import { checkEcsWork, checkImage } from './revisions.ts';
 import { checkRollout } from './rollout.ts';
 import {
@@ -163,18 +163,6 @@ async function checkCapacity(
     'scalable_target',
     `The scalable target ${actual}, but must be ${min} to ${max} tasks.`,
     `Apply the ${phase} phase of the runbook.`,
-  );
-  return { blockers };
-}
-
-async function checkNewHost({ reader, migration }: StepContext): Promise<StepResult> {
-  const { domain, zone, host } = migration;
-  const records = domain ? [] : await readRecords(reader, zone, host);
-  const blockers = blockUnless(
-    records.length === 0,
-    'new_host_taken',
-    `${host} already has records: ${records.map(({ type }) => type).join(', ')}.`,
-    'Delete them if they are unused, or choose another new_host.',
   );
   return { blockers };
 }

@@ -84,10 +84,11 @@ export function describeUnstaged(kind: EvidenceKind): StepResult {
 
 /** Merges independent checks. One whose read fails blocks without hiding the results of the others. */
 export async function combineChecks(
-  ...checks: readonly (StepResult | Promise<StepResult>)[]
+  ...checks: readonly (StepResult | Promise<StepResult | readonly StepBlocker[]>)[]
 ): Promise<StepResult> {
   const toResult = (error: unknown): StepResult => ({ blockers: [toReadBlocker(error)] });
-  const results = await Promise.all(checks.map((check) => Promise.resolve(check).catch(toResult)));
+  const outcomes = await Promise.all(checks.map((check) => Promise.resolve(check).catch(toResult)));
+  const results = outcomes.map((it): StepResult => ('blockers' in it ? it : { blockers: it }));
   const blockers = results.flatMap((result) => result.blockers);
   return {
     blockers: [...new Map(blockers.map((blocker) => [blocker.message, blocker])).values()],

@@ -12,10 +12,10 @@ import {
 } from '../../../migrate/index.ts';
 import { queryAddresses, toProbeName } from '../probes/dns.ts';
 import { readRecords } from '../zones.ts';
-import { runChecks } from './checks.ts';
 import { readLoadBalancer, readTargetHealth } from './live.ts';
 import {
   blockUnless,
+  combineChecks,
   describeMissing,
   markPending,
   type Step,
@@ -60,9 +60,9 @@ function forCutover(
 }
 
 export const newHostStep: Step = {
-  verify: forCutover('new host', async (context, balancer) => ({
-    blockers: await runChecks(checkAlias(context, balancer), checkAddresses(context, balancer)),
-  })),
+  verify: forCutover('new host', (context, balancer) =>
+    combineChecks(checkAlias(context, balancer), checkAddresses(context, balancer)),
+  ),
 };
 
 export const convertedStep: Step = {
@@ -79,16 +79,19 @@ export const convertedStep: Step = {
 
 export const shiftStep: Step = {
   requires: ['weights'],
-  verify: forCutover('weighted', async (context, balancer) => ({
-    blockers: await runChecks(
+  verify: forCutover('weighted', (context, balancer) =>
+    combineChecks(
       checkWeights(context, balancer, context.options.weights ?? INITIAL_WEIGHTS),
       checkTargets(context),
       checkAlarms(context),
+      {
+        blockers: [],
+        summary: [
+          `Leave at least ${CUTOVER_TTL_SECONDS} seconds between shifts. This step does not check when the weights last changed.`,
+        ],
+      },
     ),
-    summary: [
-      `Leave at least ${CUTOVER_TTL_SECONDS} seconds between shifts. This step does not check when the weights last changed.`,
-    ],
-  })),
+  ),
 };
 
 export async function checkSimpleRecord({ reader, migration }: StepContext): Promise<Blocker[]> {

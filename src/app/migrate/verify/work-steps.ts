@@ -186,7 +186,10 @@ export const verifyWorkerOff = withService(async (context, service, live) => {
   });
 });
 
-async function checkAppRunner(context: StepContext, expected: 'on' | 'off'): Promise<StepResult> {
+export async function checkAppRunner(
+  context: StepContext,
+  expected: 'on' | 'off',
+): Promise<StepResult> {
   const { migration } = context;
   const service = await readAppRunnerService(context);
   const { Status } = service;
@@ -199,14 +202,14 @@ async function checkAppRunner(context: StepContext, expected: 'on' | 'off'): Pro
       'Wait with --wait while an operation is in progress. Otherwise, resume the service.',
     ),
     ...blockUnless(
-      work === expected,
+      !migration.work || work === expected,
       `app_runner_work_not_${expected}`,
       `App Runner does not set ${migration.work?.variable} to its ${expected} value.`,
       `Apply the ${expected === 'on' ? 'rollback of the ' : ''}worker-off phase of the runbook.`,
     ),
   ];
   const summary = [
-    `App Runner service ${migration.appRunner.name} is ${Status}, and its background work is ${work}.`,
+    `App Runner service ${migration.appRunner.name} is ${Status}${migration.work ? `, and its background work is ${work}` : ''}.`,
   ];
   return { blockers: markPending(blockers, Status === 'OPERATION_IN_PROGRESS'), summary };
 }
