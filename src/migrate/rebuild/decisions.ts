@@ -1,5 +1,5 @@
 /** The decisions of a rebuild: those of a translation that the inventory leaves open, and its own. */
-import { isIP } from 'node:net';
+import { parseCidrBlock } from '../../base/index.ts';
 import type { Inventory } from '../inventory/model.ts';
 import { getServiceAnswers } from '../inventory/source.ts';
 import { integer, list, oneOf, text, type ValueType } from '../translate/decision-values.ts';
@@ -29,12 +29,12 @@ const define = <T>(type: ValueType<T>, ask: (context: Context) => Question | fal
 });
 
 const CIDR_BLOCKS: ValueType<readonly string[]> = {
-  expected: 'a list of IPv4 or IPv6 CIDR blocks',
+  expected: 'a list of IPv4 or IPv6 CIDR blocks, each with its network address',
   parse(value) {
-    const blocks = list(/^[^/%]+\/(0|[1-9]\d*)$/, 1, '').parse(value);
-    const isValid = (block: string) => {
-      const [address = '', length] = block.split('/');
-      return isIP(address) > 0 && Number(length) <= (isIP(address) === 4 ? 32 : 128);
+    const blocks = list(/^\S+$/, 1, '').parse(value);
+    const isValid = (item: string) => {
+      const block = parseCidrBlock(item);
+      return block && BigInt.asUintN(block.width - block.prefix, block.address) === 0n;
     };
     return blocks?.every(isValid) ? [...new Set(blocks)] : undefined;
   },

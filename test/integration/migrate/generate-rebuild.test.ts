@@ -94,7 +94,7 @@ test('asks only for what the inventory does not know, and translate does not tak
     () => parseDecisions('safe_path: /', 'decisions.yml'),
     /Unknown decision safe_path/,
   );
-  for (const block of ['10.0.0.0', '10.0.0.0/33', '::/129', 'host/8'])
+  for (const block of ['10.0.0.0', '10.0.0.0/33', '10.0.0.1/8', '::/129', 'host/8'])
     assert.throws(
       () => build(createRebuildInventory(), { ingress_sources: [block] }),
       /ingress_sources/,
