@@ -19,11 +19,14 @@ The functions are in \`${FUNCTIONS_FILE}\`. \`apply_patch\` copies a patch into 
 \`overcast-cfn migrate check\`, and **applies it without asking**. It never replaces a file that you edited, and it removes the patch
 if the check fails. \`overcast-cfn migrate status\` shows the next step, and \`overcast-cfn migrate rehearse\` simulates all of them.
 
+If a block fails before its apply, correct the cause and run it again. If it fails after its apply, ask \`migrate status\` where to
+continue. The new roots keep their state in \`${PATHS.rebuild}/terraform.tfstate\`. To store it elsewhere, see \`backend.tf\` now.
+
 | Variable | Use |
 | --- | --- |
 | \`TERRAFORM\` | The program, such as \`tofu\`. Default: \`terraform\` |
 | \`AWS_PROFILE\` | Export it to select the account for every program |
-| \`MIGRATE_RESOLVER\`, \`MIGRATE_CA_BUNDLE\` | The DNS server and the certificate authorities for verification |
+| \`MIGRATE_RESOLVER\`, \`MIGRATE_CA_BUNDLE\`, \`MIGRATE_HTTPS_PORT\` | The DNS server, certificate authorities and port for verification |
 | \`MIGRATE_WAIT\` | How long verification waits for a change in progress. Default: \`15m\` |
 
 Both services use the same data until you delete one. Keep database migrations backward compatible for that whole time, and make
@@ -50,7 +53,7 @@ export function formatRunbook(
     '## Migration',
     ...listSteps(migration).flatMap((step) => formatStep(step)),
     '## Rollback',
-    'You can roll back at any time while the App Runner service exists. Run the steps that apply, in this order.',
+    'You can roll back at any time while the App Runner service exists. Confirm that it is running, and then run the steps that apply, in this order. The gates of the DNS steps do not check its health.',
     ...listRollbackSteps(migration).flatMap((step) =>
       formatStep(step, `Only if \`${step.after}\` made its change. `),
     ),

@@ -25,7 +25,8 @@ migrate() {
 verify() {
   migrate verify-cutover --step "$@" \\
     \${MIGRATE_RESOLVER:+"--resolver=$MIGRATE_RESOLVER"} \\
-    \${MIGRATE_CA_BUNDLE:+"--ca-bundle=$MIGRATE_CA_BUNDLE"}
+    \${MIGRATE_CA_BUNDLE:+"--ca-bundle=$MIGRATE_CA_BUNDLE"} \\
+    \${MIGRATE_HTTPS_PORT:+"--https-port=$MIGRATE_HTTPS_PORT"}
 }
 
 stage() {

@@ -164,6 +164,7 @@ export function listSteps(migration: Migration): readonly Step[] {
         text: 'App Runner replaces its instances. No background work runs until the next step, so continue promptly.',
         actions: [
           ...confirmLock(migration),
+          verify('ready'),
           verify('taskdef-on'),
           stage('worker-on', 'taskdef-on'),
           apply('worker-off'),
@@ -184,7 +185,7 @@ export function listSteps(migration: Migration): readonly Step[] {
       id: 'hand-over',
       title: 'Hand deployments over to your pipeline',
       text: 'Terraform then ignores the task definition of the service, and you can deploy to ECS. Keep App Runner frozen.',
-      actions: [...(work ? [verify('worker-on')] : confirmTraffic), apply('hand-over')],
+      actions: [...(work ? [waitFor('worker-on')] : confirmTraffic), apply('hand-over')],
     },
     {
       id: 'retire-evidence',

@@ -67,15 +67,11 @@ const ORDER = [...listSteps(migration), ...listRollbackSteps(migration)]
   .map(({ id }) => id)
   .filter((id) => id !== 'adopt-validation' && id !== 'retire-evidence');
 
-const runUntil = (last: string | undefined): Account =>
-  ORDER.slice(0, ORDER.indexOf(last ?? '') + 1).reduce<Account>(
-    (account, id) => ({
-      ...account,
-      ...CHANGES[id],
-      applied: [...account.applied, ...(id.includes('-dns') ? [] : [id])],
-    }),
-    INITIAL,
-  );
+function runUntil(last = ''): Account {
+  const ids = ORDER.slice(0, ORDER.indexOf(last) + 1);
+  const applied = ids.filter((id) => !id.includes('-dns'));
+  return Object.assign({}, INITIAL, ...ids.map((id) => CHANGES[id]), { applied });
+}
 
 function readStatus(
   t: TestContext,

@@ -60,7 +60,7 @@ function createRunbook(t: TestContext, changes: Partial<Migration> = {}) {
 }
 
 const hostile = fc
-  .array(fc.constantFrom(...'\'"`$\\ \n\t!#&;|<>(){}*?~=-aé', '```', '$(echo x)', '${HOME}'))
+  .array(fc.constantFrom(...'\'"`$\\ \n\t!#&;|<>(){}*?~=-aé', '```', '$(echo x)', `\${HOME}`))
   .map((parts) => parts.join(''));
 
 test('values stay literal in a real shell and in Markdown', () => {
