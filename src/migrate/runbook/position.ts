@@ -82,7 +82,8 @@ export function findPosition(manifest: RebuildManifest, seen: Observation): Posi
   const isDone = (id: string) => live[id] ?? local[id] ?? false;
   const needs: { readonly [id: string]: boolean } = {
     'hand-over-rollback':
-      isDone('hand-over') || (seen.ecsWork === 'on' && 'taskdef-off' in manifest.gates && !staged['taskdef-off']),
+      isDone('hand-over') ||
+      (seen.ecsWork === 'on' && 'taskdef-off' in manifest.gates && !staged['taskdef-off']),
     'cutover-1-rollback': weights?.[0] === 0,
     'convert-rollback': isApplied('convert'),
     'rollback-rebuild': seen.hasCertificate || seen.hasService,
