@@ -7,6 +7,8 @@ import {
   type MigrationReport,
 } from '../../migrate/index.ts';
 import { formatElapsed, formatShortDuration } from '../../render/index.ts';
+import { findImageBehavior } from '../../scenario/index.ts';
+import { readScenario } from '../inputs/targets.ts';
 import type { CommonOptions } from '../requests.ts';
 import { readDocument } from './documents.ts';
 import { OPERATION_LIMIT_MS, type Period, Play, type Script } from './rehearsal/play.ts';
@@ -52,6 +54,10 @@ export async function rehearse(
   });
   const refuseSource = (reason = '') =>
     refuse('app_runner_failed', `The App Runner service does not run in the simulation. ${reason}`);
+  const { image } = migration.service.container;
+  const images = readScenario(options.scenario)?.images ?? {};
+  if (Object.keys(images).length > 0 && !findImageBehavior({ images }, image).named)
+    return refuse('image_not_described', `No key under images in the scenario matches ${image}.`);
   let sides: Awaited<ReturnType<typeof createSides>>;
   try {
     sides = await createSides(migration, options);

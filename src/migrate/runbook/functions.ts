@@ -87,7 +87,6 @@ apply_patch() (
   trap 'exit 130' HUP INT TERM
   mkdir -p "$WORK/undo/old" "$WORK/undo/new"
   printf '%s' "$root" >"$WORK/undo/root"
-  cp -R "$patch/." "$WORK/undo/new"
   for file in "$patch"/*; do
     name=\${file##*/}
     if [ -e "$root/$name" ]; then
@@ -98,6 +97,7 @@ apply_patch() (
   done
   for file in "$patch"/*; do
     digest "$file" >>"$WORK/copied"
+    cp "$file" "$WORK/undo/new/"
     cp "$file" "$root/"
   done
   apply_plan "$@"

@@ -26,9 +26,9 @@ const rollback = listRollbackSteps(migration);
 const listKeys = ({ blockers }: MigrationReport) => blockers.map(({ key }) => key);
 const listIds = (list: unknown) => (list as readonly Step[]).map(({ id }) => id);
 
-function describeImage(t: TestContext, behavior: object) {
+function describeImage(t: TestContext, behavior: object, image = IMAGE) {
   const scenario = join(createTempDir(t), 'scenario.yml');
-  writeFileSync(scenario, JSON.stringify({ images: { [IMAGE]: behavior } }));
+  writeFileSync(scenario, JSON.stringify({ images: { [image]: behavior } }));
   return { scenario };
 }
 
@@ -86,6 +86,11 @@ test('reports traffic without a target if the image fails after the gates', asyn
 test('refuses an image that does not run on App Runner', async (t) => {
   const report = await rehearse(migration, describeImage(t, { exits: { code: 1 } }));
   assert.deepEqual(listKeys(report), ['app_runner_failed']);
+});
+
+test('refuses a scenario that describes only another image', async (t) => {
+  const report = await rehearse(migration, describeImage(t, { exits: { code: 1 } }, 'other:1'));
+  assert.deepEqual(listKeys(report), ['image_not_described']);
 });
 
 test('reports traffic that moves before the tasks start', async () => {

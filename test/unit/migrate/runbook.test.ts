@@ -139,6 +139,14 @@ test('a patch does not replace an edited file', (t) => {
   assert.deepEqual([read(ROOT, 'domain.tf'), read(ROOT, 'cutover-1.tf')], ['mine', undefined]);
 });
 
+test('a repeated step that stops keeps the files of its earlier run', (t) => {
+  const { cwd, run, read } = createRunbook(t);
+  run('cutover-1');
+  writeFileSync(join(cwd, ROOT, 'cutover-1.tf'), 'mine');
+  assert.equal(run('cutover-1').status, 1);
+  assert.equal(read(ROOT, 'domain.tf'), 'cutover-1');
+});
+
 test('the DNS batch follows a state backup and its check, and waits for the change', (t) => {
   const { run } = createRunbook(t);
   assert.match(
