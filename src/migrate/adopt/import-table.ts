@@ -107,7 +107,10 @@ const ROWS: { readonly [type: string]: Row } = {
     ...list(Roles).map((role) => toAttachment(role, id)),
   ],
   'IAM::Policy': (_, { Roles, Users, Groups, PolicyName }) =>
-    list(Users || Groups ? null : Roles).map((role) => ['iam_role_policy', join(':', role, PolicyName)]),
+    list(Users || Groups ? null : Roles).map((role) => [
+      'iam_role_policy',
+      join(':', role, PolicyName),
+    ]),
   'IAM::Role': (id, { Policies, ManagedPolicyArns }) => [
     ['iam_role', id],
     ...list(Policies, 'PolicyName').map((name): Target => {

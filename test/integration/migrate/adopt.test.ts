@@ -54,7 +54,7 @@ function addResources(stackName: string, ...added: StackResource[]): Inventory {
 }
 
 test('the App Runner resources and DNS records get their live values and are protected', (t) => {
-  const { report, read, path } = generate(t, replaceText(createInventory(), 'hello', 'hello ${x}'));
+  const { report, read, path } = generate(t, replaceText(createInventory(), 'hello', `hello $\{x}`));
   assert.deepEqual(report.blockers, []);
   const service = read('infra/service-api.tf');
   for (const line of [
@@ -70,7 +70,10 @@ test('the App Runner resources and DNS records get their live values and are pro
   assert.equal(statSync(path('infra/service-api.tf')).mode & 0o777, 0o600);
   assert.match(read('.gitignore'), /^\/infra\/service-\*\.tf$/m);
   assert.doesNotMatch(read('RUNBOOK.md') + read('manifest.json') + report.summary, /hello/);
-  assert.match(read('infra/domains.tf'), /id = "api.example.com,arn:.*enable_www_subdomain = true/s);
+  assert.match(
+    read('infra/domains.tf'),
+    /id = "api.example.com,arn:.*enable_www_subdomain = true/s,
+  );
   assert.match(read('infra/domains.tf'), /id = "Z0123456789__1.api.example.com_CNAME"/);
   const domain = read('infra/domain-api.example.com.tf');
   assert.deepEqual(domain.match(/^\w+/gm), ['import', 'resource']);
@@ -201,7 +204,10 @@ test('the deployment by digest fails if App Runner rolls back', (t) => {
   const deploy = (STATUS: string) => runBlock(t, 'deploy_image', { STATUS }, inventory);
   const succeeded = deploy('SUCCEEDED');
   assert.equal(succeeded.status, 0);
-  assert.match(succeeded.calls, /shop\/api --image-ids imageTag=v1.*-refresh-only.*verify-handoff/s);
+  assert.match(
+    succeeded.calls,
+    /shop\/api --image-ids imageTag=v1.*-refresh-only.*verify-handoff/s,
+  );
   const reverted = deploy('ROLLBACK_SUCCEEDED');
   assert.equal(reverted.status, 1);
   assert.doesNotMatch(reverted.calls, /verify-handoff/);
@@ -243,7 +249,9 @@ async function verify(t: TestContext, changes: HandoffCase = {}) {
   writeFileSync(path('plan.json'), JSON.stringify({ ...plan, resource_changes }));
   const deleted = { StackStatus: 'DELETE_COMPLETE', DeletionTime: hoursAgo(1) };
   const reader = createTableReader({
-    'cloudformation:DescribeStacks': ({ StackName }) => ({ Stacks: StackName ? [deleted] : stacks }),
+    'cloudformation:DescribeStacks': ({ StackName }) => ({
+      Stacks: StackName ? [deleted] : stacks,
+    }),
     'apprunner:DescribeService': { Service: createAppRunnerService() },
     'apprunner:DescribeCustomDomains': { CustomDomains: [{ DomainName: 'api.example.com' }] },
     ...changes.responses,

@@ -12,7 +12,22 @@ import {
   resource,
 } from '../../../src/migrate/terraform/hcl.ts';
 
-const SYNTAX = ['$', '%', '{', '}', '${', '%{', '$${', '%%{', '"', '\\', '\\u0041', '~', '#', 'for'];
+const SYNTAX = [
+  '$',
+  '%',
+  '{',
+  '}',
+  '${',
+  '%{',
+  '$${',
+  '%%{',
+  '"',
+  '\\',
+  '\\u0041',
+  '~',
+  '#',
+  'for',
+];
 const INVISIBLE = ['\n', '\r', '\t', '\0', '\x7f', '\x85', '\u2028', '\ufeff', 'e\u0301', '😀'];
 const unit = fc.oneof(
   { arbitrary: fc.constantFrom(...SYNTAX, ...INVISIBLE, 'null', 'a'), weight: 4 },
@@ -24,7 +39,7 @@ const toTemplate = (text: string) => text.normalize().replace(/([$%])\{/g, '$1$&
 
 test('any string survives the HCL parser as a value and as a map key', async () => {
   const texts = fc.sample(fc.string({ unit, maxLength: 6 }), { seed: 1, numRuns: 300 });
-  texts.push(...SYNTAX, ...INVISIBLE, 'null', 'true', '${file("x")}', '%{if true}x%{endif}');
+  texts.push(...SYNTAX, ...INVISIBLE, 'null', 'true', `$\{file("x")}`, '%{if true}x%{endif}');
   const blocks = texts.map((text) => block('item', { value: text, map: { [text]: 1 } }));
   const { item } = await parse('test.tf', formatHcl(blocks, 'one\r\ntwo\rthree'));
   for (const [index, text] of texts.entries()) {
