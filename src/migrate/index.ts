@@ -2,7 +2,7 @@
 
 export { planAdoption } from './adopt/adoption.ts';
 export { checkOwnership, findValues } from './adopt/handoff.ts';
-export { describeDeployOwner, formatAdoptionRunbook } from './adopt/runbook.ts';
+export { describeDeployOwner, formatAdoptionRunbook, listWarnings } from './adopt/runbook.ts';
 export { formatAdoptionFunctions } from './adopt/runbook-functions.ts';
 export {
   checkDnsBatch,

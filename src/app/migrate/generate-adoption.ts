@@ -4,6 +4,7 @@ import {
   describeDeployOwner,
   formatAdoptionFunctions,
   formatAdoptionRunbook,
+  listWarnings,
   type MigrationReport,
   planAdoption,
 } from '../../migrate/index.ts';
@@ -54,6 +55,7 @@ export function runGenerateAdoption(request: AdoptionRequest): MigrationReport {
       `Wrote ${join(out, 'infra')}, which imports ${imports.length} resources.`,
       `Stacks to delete after the import: ${handoffStacks.join(', ')}`,
       ...Object.entries(keptStacks).map(([name, why]) => `Stack ${name} stays. ${why.join(' ')}`),
+      ...listWarnings(manifest).map((warning) => `Warning: ${warning}`),
       describeDeployOwner(inventory.services[0].Service),
       '',
       `Next, follow ${join(out, 'RUNBOOK.md')}.`,

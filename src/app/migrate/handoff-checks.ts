@@ -23,7 +23,7 @@ async function checkStacks(reader: AccountReader, { app, env, stacks }: Claim): 
     blockers.push({
       key: 'environment_kept',
       message: `The environment stack ${app}-${env} was not handed off, so Copilot can still change the network.`,
-      hint: 'Remove the reasons for which RUNBOOK.md keeps the stack, and adopt it too.',
+      hint: 'RUNBOOK.md says why the stack stays. To move the service to ECS without a handoff, use "migrate translate".',
     });
   }
   for await (const page of reader.readPages('cloudformation', 'DescribeStacks')) {
@@ -42,7 +42,7 @@ async function checkStacks(reader: AccountReader, { app, env, stacks }: Claim): 
         blockers.push({
           key: 'copilot_remains',
           message: `Stack ${name} still belongs to environment ${env} of the Copilot application ${app}.`,
-          hint: 'Adopt this stack too. A plain deletion destroys its resources.',
+          hint: 'Retain its resources with "migrate retain", move them to another owner, and delete it.',
         });
       }
     }

@@ -67,7 +67,7 @@ retain() {
   rm -rf "$directory"
   save_template "$stack"
   overcast-cfn migrate retain "$WORK/$stack.json" --out "$directory" --upload-url "$url" "$@"
-  aws s3 cp "$directory" "s3://$RETAIN_BUCKET/$folder" --recursive --exclude '.*'
+  aws s3 cp "$directory" "s3://$RETAIN_BUCKET/$folder" --recursive --only-show-errors --exclude '.*'
   aws cloudformation describe-stacks --stack-name "$stack" --output json \\
     --query 'Stacks[0].Parameters[].{ParameterKey: ParameterKey, UsePreviousValue: \`true\`} || \`[]\`' \\
     >"$directory/parameters.json"

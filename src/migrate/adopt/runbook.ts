@@ -47,6 +47,7 @@ run it again. You need the AWS CLI and Terraform 1.10 or later. For OpenTofu, se
     kept
       .map(([name, reasons]) => `- ${formatCode(name)}: ${formatCode(reasons.join(' '))}`)
       .join('\n'),
+    ...listWarnings(manifest).map((warning) => `**${warning}**`),
     '## 1. Freeze',
     `Stop every pipeline and person that runs \`copilot deploy\`, which removes the retain policies again. Never run
 \`copilot svc delete\`, \`env delete\` or \`app delete\` from now on. Back up the databases, tables and file systems.`,
@@ -86,6 +87,13 @@ DNS records that Copilot's custom resources created for load balancers.`,
     leftovers.map(({ type, physicalId }) => `- ${type} ${formatCode(physicalId)}`).join('\n'),
   ];
   return `${sections.filter(Boolean).join('\n\n')}\n`;
+}
+
+export function listWarnings({ app, env, handoffStacks }: Adoption['manifest']): string[] {
+  if (handoffStacks.includes(`${app}-${env}`)) return [];
+  return [
+    'The environment stack stays, so "verify-handoff" will block and no rebuild on ECS can follow. To rebuild, remove the causes and generate again before you delete any stack.',
+  ];
 }
 
 export function describeDeployOwner(service: JsonObject): string {

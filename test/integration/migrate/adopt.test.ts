@@ -135,6 +135,14 @@ test('nothing is written unless the stack of the service can be handed off', (t)
   }
 });
 
+test('an environment that stays is announced before anything is deleted', (t) => {
+  const stream = createResource('Stream', 'AWS::Kinesis::Stream', 'events');
+  const { report, read, readManifest } = generate(t, addResources('shop-test', stream));
+  assert.match(report.summary.join('\n'), /^Warning: The environment stack stays/m);
+  assert.match(read('RUNBOOK.md'), /The environment stack stays.*## 1\. Freeze/s);
+  assert.equal(readManifest().imports.filter(({ id }) => id === 'vpc-01').length, 0);
+});
+
 test('a second run keeps a file that the user edited', (t) => {
   const { run, path, read } = generate(t);
   assert.deepEqual(run().blockers, []);
