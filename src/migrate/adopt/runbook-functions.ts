@@ -14,17 +14,26 @@ generate_configuration() {
     [ -s "$file" ] || { cat "$WORK/generate.log" >&2; return 1; }
   fi
   awk '
-    /^resource / { type = $2 }
-    end != "" { if ($0 == end) end = ""; next }
+    /^resource / { split($0, words, /"/); type = words[2] }
+    /^  (subnet_mapping|connection_logs|health_check_logs|target_failover|target_health_state) [{]$/ { end = "  }" }
+    type == "aws_route_table" && /^  route += .[{]$/ { end = "  }]" }
+    end != "" {
+      held = held $0 "\\n"
+      if ($0 != end) next
+      if (held !~ /^  (subnet_mapping|route) |= null/) printf "%s", held
+      held = end = ""
+      next
+    }
     /^  [a-z0-9_]+ += (""|null)$/ && $1 != "comment" && $1 != "description" { next }
-    /^  (enable_lni_at_device_index|ipv[46]_netmask_length) += 0$/ { next }
-    type == "\\"aws_subnet\\"" && /^  (availability_zone_id +=|map_customer_owned_ip_on_launch += false)/ { next }
-    type == "\\"aws_route_table\\"" && /^  route += / { if ($NF != "[]") end = "  }]"; next }
-    type == "\\"aws_lb\\"" && /^  subnet_mapping [{]$/ { end = "  }"; next }
+    /^  (enable_lni_at_device_index|ipv[46]_netmask_length|secondary_private_ip_address_count) += 0$/ { next }
+    /^  (signature_version|target_control_port|ttl) += 0$/ || /^  records += ..$/ { next }
+    /^  (map_customer_owned_ip_on_launch|multivalue_answer_routing_policy) += false$/ { next }
+    type == "aws_subnet" && /^  availability_zone_id / { next }
+    type ~ /^aws_lb_listener/ && /^    order += 0$/ { next }
     { print }
   ' "$file" >"$WORK/generated.tf"
   mv "$WORK/generated.tf" "$file"
-  tf fmt generated.tf
+  tf fmt -list=false generated.tf
 }
 
 # Usage: check_plan PHASE
