@@ -49,7 +49,7 @@ export function runVerifyHandoff(request: VerifyHandoffRequest): Promise<Migrati
     planHash: computeDigest('sha256', planText),
     stacks: manifest.handoffStacks,
     root: relative('.', join(dirname(request.manifest), 'infra')),
-    // A bucket or topic shares its ID with its policy, which comes later.
+    // Of the resources that share an ID, such as a bucket and its settings, the first one stays.
     addresses: Object.fromEntries(imports.toReversed().map(({ id, address }) => [id, address])),
     ...(service.securityGroup && { serviceSecurityGroup: service.securityGroup }),
     ...(state.lineage && { lineage: state.lineage }),

@@ -19,6 +19,7 @@ conflicting ones that are known. Review the file. If it lacks a resource, read \
 | An attribute that an error names and that is \`0\`, \`false\` or empty | Delete it |
 | \`aws_security_group\`, if rules of the group have their own resources | Delete \`ingress\` and \`egress\`, or they undo later changes to those rules |
 | Databases, tables, buckets, file systems and keys | Add \`lifecycle { prevent_destroy = true }\` |
+| \`aws_lb_target_group\` | Add \`lifecycle { ignore_changes = [lambda_multi_value_headers_enabled, proxy_protocol_v2] }\` |
 | \`aws_ecs_service\` | Add \`lifecycle { ignore_changes = [task_definition, desired_count] }\` |
 
 If the plan updates an attribute that exists only in Terraform, such as \`recovery_window_in_days\` of a secret, add it to
@@ -41,7 +42,7 @@ export function formatAdoptionRunbook(
   const sections = [
     `# Adopt ${formatCode(`${Service['ServiceName']}`)} into Terraform`,
     `These steps move ${manifest.imports.length} resources in account ${manifest.account} (${manifest.region}) from Copilot to Terraform. No traffic moves.
-Run each block in Bash, from the directory in which you ran \`migrate generate\`. A block stops at the first command that fails, and you can
+Run each block in Bash, from the directory in which you ran \`migrate generate\`. A block stops at the first command that fails. Fix the cause and
 run it again. You need the AWS CLI and Terraform 1.10 or later. For OpenTofu, set \`TERRAFORM=tofu\`. To select a profile, set \`AWS_PROFILE\`.`,
     ...(kept.length > 0 ? ['These stacks stay in CloudFormation:'] : []),
     kept
@@ -68,6 +69,7 @@ A change set is executed only if it changes nothing but the retain policies.`,
     HAND_EDITS,
     '## 5. Import',
     `The plan is applied only if it has every import and changes nothing. Otherwise, edit the configuration to match the account.
+If the apply fails partway, remove the imported resources with \`terraform state rm\` before you run the block again.
 UNCONFIRMED on real App Runner: that the explicit \`health_check_configuration\` plans no change.`,
     run('check_plan import', 'tf apply -input=false "$WORK/plan"', 'check_state'),
     '## 6. Delete the stacks',

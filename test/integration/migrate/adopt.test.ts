@@ -177,14 +177,16 @@ function runBlock(t: TestContext, text: string, env: object, inventory?: Invento
       describe-change-set) [[ "$*" != *arn/root\\ --query* ]] || echo arn/child;;
     esac; }
     overcast-cfn() { log "$@" || return; [[ $2 != retain ]] || mkdir "$5"; }
-    terraform() { log "\${@:2}"; }
+    terraform() { log "\${@:2}" || return; case $* in
+      *-generate-config-out*) printf %s "$GENERATED" >"\${1#-chdir=}/generated.tf"; return 1;;
+    esac; }
     sleep() { :; }`;
   mkdirSync(path('work'));
   const { status } = spawnSync('bash', ['-c', `${programs}\n${script.slice(4)}`], {
     cwd: directory,
     env: { PATH: process.env['PATH'], FAIL: '', ...env },
   });
-  return { status, calls: readFileSync(join(directory, 'calls'), 'utf8') };
+  return { status, path, calls: readFileSync(join(directory, 'calls'), 'utf8') };
 }
 
 test('the runbook changes nothing after a check fails', (t) => {
@@ -205,6 +207,35 @@ test('the runbook changes nothing after a check fails', (t) => {
   const { status, calls } = runBlock(t, 'delete_stack', {});
   assert.equal(status, 0);
   assert.equal(calls.match(/verify-retain.*\naws cloudformation delete-stack/g)?.length, 3);
+});
+
+test('the generated configuration loses only the attributes that the provider rejects', (t) => {
+  const lines = `resource "aws_route_table" "a" {
+-  route = [{
+-    gateway_id = ""
+-  }]
+  vpc_id = "vpc-01"
+}
+resource "aws_lb" "b" {
+-  name_prefix = ""
+-  target_failover {
+-    on_unhealthy = null
+-  }
+  connection_logs {
+    bucket = "logs"
+  }
+  comment = ""
+  policy = jsonencode({
+    ttl = 0
+    Sid = ""
+  })
+}
+`;
+  const GENERATED = lines.replace(/^-/gm, '');
+  const { status, path } = runBlock(t, 'generate_configuration', { GENERATED });
+  assert.equal(status, 0);
+  assert.equal(readFileSync(path('infra/generated.tf'), 'utf8'), lines.replace(/^-.*\n/gm, ''));
+  assert.equal(runBlock(t, 'generate_configuration', { GENERATED: '' }).status, 1);
 });
 
 test('the deployment by digest fails if App Runner rolls back', (t) => {
