@@ -54,7 +54,10 @@ function addResources(stackName: string, ...added: StackResource[]): Inventory {
 }
 
 test('the App Runner resources and DNS records get their live values and are protected', (t) => {
-  const { report, read, path } = generate(t, replaceText(createInventory(), 'hello', `hello $\{x}`));
+  const { report, read, path } = generate(
+    t,
+    replaceText(createInventory(), 'hello', `hello $\{x}`),
+  );
   assert.deepEqual(report.blockers, []);
   const service = read('infra/service-api.tf');
   for (const line of [
