@@ -11,7 +11,7 @@ import {
   type StepResult,
 } from './step.ts';
 
-const WAIT = 'Wait for the service with --wait.';
+const WAIT = 'If no task is failing, wait for the service with --wait.';
 
 /** Checks that only one revision runs, in a completed deployment, with at least `minSize` healthy tasks. */
 export async function checkRollout(

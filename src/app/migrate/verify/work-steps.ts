@@ -172,8 +172,8 @@ export const verifyWorkerOff = withService(async (context, service, live) => {
   );
   if (!rollback) return requireIdle(context, result);
   const isSettled = filterObjects(service['deployments']).every(
-    ({ taskDefinition, runningCount }) =>
-      taskDefinition === service['taskDefinition'] || runningCount === 0,
+    ({ status, runningCount }) =>
+      status === 'PRIMARY' || runningCount === 0,
   );
   const unsettled = blockUnless(
     isSettled,
