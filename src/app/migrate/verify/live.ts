@@ -110,17 +110,21 @@ export function getAppRunnerWork(migration: Migration, service: JsonObject): Wor
   return toWorkState(migration, getOwnMember(variables, migration.work?.variable ?? ''));
 }
 
-/** Returns the container that the migration created, even if sidecars were added later. */
+/** Returns the container that the migration created. A later revision may rename it or add sidecars. */
 export function findContainer(migration: Migration, definition: JsonObject): JsonObject {
   const containers = filterObjects(definition['containerDefinitions']);
-  return containers.find(({ name }) => name === migration.containerDefinition['name']) ?? {};
+  const isMain = ({ name }: JsonObject) =>
+    containers.length === 1 || name === migration.containerDefinition['name'];
+  return containers.find(isMain) ?? {};
 }
 
+/** A sidecar, a secret or a second entry that sets the variable differently makes it unknown. */
 export function getEcsWork(migration: Migration, definition: JsonObject): WorkState {
-  const { environment, secrets } = findContainer(migration, definition);
-  // A secret or a second entry with the same name could override the value.
-  const [entry, ...others] = [...filterObjects(environment), ...filterObjects(secrets)].filter(
-    ({ name }) => name === migration.work?.variable,
-  );
-  return toWorkState(migration, others.length === 0 ? entry?.['value'] : undefined);
+  const listValues = ({ environment, secrets }: JsonObject) =>
+    [...filterObjects(environment), ...filterObjects(secrets)]
+      .filter(({ name }) => name === migration.work?.variable)
+      .map(({ value }) => value);
+  const [value] = listValues(findContainer(migration, definition));
+  const all = filterObjects(definition['containerDefinitions']).flatMap(listValues);
+  return toWorkState(migration, all.every((other) => other === value) ? value : undefined);
 }

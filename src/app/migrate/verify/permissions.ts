@@ -61,11 +61,7 @@ async function checkRole(live: LiveMigration, role: RoleUse): Promise<StepResult
     ...role.calls.map((call) => {
       const decision = authorizeCall(iam, role.arn, call);
       const hint = `Allow ${call.action} on ${call.resource} for role ${extractName(role.arn)}.`;
-      // The simulator takes only literal actions and resources.
-      const isLiteral = !/[*?]/.test(call.action) && !call.resource.includes('${');
-      return decision.allowed && isLiteral
-        ? simulateCall(live, role, call)
-        : toResult(decision, role.key, hint);
+      return decision.allowed ? simulateCall(live, role, call) : toResult(decision, role.key, hint);
     }),
   );
 }
@@ -100,7 +96,7 @@ async function simulateCall(
     ({ MissingContextValues = [] }) => MissingContextValues,
   );
   const subject = `${action} on ${resource} for role ${extractName(arn)}`;
-  // The task role's own conditions depend on requests that only the application makes.
+  // A condition in a boundary can depend on requests that only the application makes.
   if (key === 'task_role_denied' && missing.length > 0 && !isOrganization) {
     const keys = [...new Set(missing)].join(', ');
     return { blockers: [], summary: [`Not simulated: ${subject} depends on ${keys}.`] };

@@ -83,12 +83,11 @@ function listFields(
   definition: JsonObject,
 ): Map<string, JsonValue | undefined> {
   const { containerDefinitions, ...task } = definition;
-  const main = findContainer(migration, definition);
   const sort = (list: JsonValue | undefined) =>
     filterObjects(list).toSorted((a, b) => String(a['name']).localeCompare(String(b['name'])));
   const fields = filterObjects(containerDefinitions).flatMap((container) => {
     const environment = sort(container['environment']).filter(
-      ({ name }) => container !== main || name !== migration.work?.variable,
+      ({ name }) => name !== migration.work?.variable,
     );
     return Object.entries({ ...container, environment, secrets: sort(container['secrets']) }).map(
       ([name, value]) => [`${container['name']}.${name}`, value] as const,

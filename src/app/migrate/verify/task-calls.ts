@@ -4,7 +4,7 @@ import {
   listPullCalls,
   listSecretCalls,
 } from '../../../aws/iam/index.ts';
-import { filterObjects } from '../../../base/index.ts';
+import { filterObjects, getAtPath } from '../../../base/index.ts';
 import type { Migration } from '../../../migrate/index.ts';
 
 /** Returns undefined for an image outside a private ECR repository. */
@@ -18,7 +18,12 @@ export function parseEcrImage({ service }: Migration) {
 export function listStartCalls(migration: Migration): readonly ApiCall[] {
   const { account: accountId, region, names, containerDefinition } = migration;
   const image = parseEcrImage(migration);
-  const stream = `ecs/${containerDefinition['name']}/${'0'.repeat(32)}`;
+  const prefix = getAtPath(containerDefinition, [
+    'logConfiguration',
+    'options',
+    'awslogs-stream-prefix',
+  ]);
+  const stream = `${prefix}/${containerDefinition['name']}/${'0'.repeat(32)}`;
   return [
     ...(image ? listPullCalls(image, image.repository) : []),
     ...listLoggingCalls({ accountId, region }, { name: names.logGroup, isMade: false }, stream),

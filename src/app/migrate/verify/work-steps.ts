@@ -172,8 +172,7 @@ export const verifyWorkerOff = withService(async (context, service, live) => {
   );
   if (!rollback) return requireIdle(context, result);
   const isSettled = filterObjects(service['deployments']).every(
-    ({ status, runningCount }) =>
-      status === 'PRIMARY' || runningCount === 0,
+    ({ status, runningCount }) => status === 'PRIMARY' || runningCount === 0,
   );
   const unsettled = blockUnless(
     isSettled,
