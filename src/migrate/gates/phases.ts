@@ -251,12 +251,12 @@ function listWorkTransfer(migration: Migration, staged: Staged): Phases {
     'hand-over-rollback': keepLive && toGate(keepLive),
   };
   if (!work || !staged['cert-requested']) return handOver;
-  const setSwitch = (container: JsonObject, value: string): JsonObject => {
-    const others = filterObjects(container['environment']).filter(
-      ({ name }) => name !== work.variable,
-    );
-    return { ...container, environment: [...others, { name: work.variable, value }] };
-  };
+  const setSwitch = (container: JsonObject, value: string): JsonObject => ({
+    ...container,
+    environment: filterObjects(container['environment']).map((item) =>
+      item['name'] === work.variable ? { ...item, value } : item,
+    ),
+  });
   const move = (from: string | undefined, to: string | undefined) => {
     if (!from || !to) return undefined;
     const change = update(ADDRESSES.service, { task_definition: from }, { task_definition: to });
@@ -272,12 +272,7 @@ function listWorkTransfer(migration: Migration, staged: Staged): Phases {
   const off = staged['alb-created']?.taskDefinition;
   const deployed = live?.arn === on?.arn ? undefined : live;
   const twinContainers = filterObjects(deployed?.definition['containerDefinitions']).map(
-    (container, _, { length }) =>
-      length === 1 ||
-      container['name'] === containerDefinition['name'] ||
-      filterObjects(container['environment']).some(({ name }) => name === work.variable)
-        ? setSwitch(container, work.off)
-        : container,
+    (container) => setSwitch(container, work.off),
   );
   return {
     ...handOver,
