@@ -75,3 +75,5 @@ for (const [index, { title }] of rows.entries()) {
     `${title.padEnd(24)} ${medians[index].toFixed(0)} ms, ${ratio} App Runner deployments\n`,
   );
 }
+
+await import('./bench-check.mjs');

@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, cpSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import {
+  runBatchCheck,
+  runPlanCheck,
+  runStateCheck,
+} from '../../../src/app/migrate/check-phase.ts';
+import { formatDocument } from '../../../src/app/migrate/documents.ts';
+import { writeGeneratedFiles } from '../../../src/app/migrate/write-files.ts';
+import { computeDigest, HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
+import {
+  createWeightedRecords,
+  formatRebuildFiles,
+  type MigrationReport,
+  PHASE_ROOTS,
+  type PhaseName,
+} from '../../../src/migrate/index.ts';
+import { createTempDir, overcast } from '../../support/command.ts';
+import { createTableReader, NOW, STAGED } from '../../support/migration.ts';
+import { loadPhase } from '../../support/recorded-plans.ts';
+
+const BALANCER = STAGED['alb-created'];
+const listKeys = ({ blockers }: MigrationReport) => blockers.map(({ key }) => key);
+
+/** Generates a rebuild, copies the patch of a phase, and saves its recorded plan. */
+function setUp(t: TestContext, phase: PhaseName, step?: number) {
+  const id = step ? `${phase}-${step}` : phase;
+  const folder = createTempDir(t);
+  const at = (name: string) => join(folder, name);
+  const { plan, staged, gates, ...recorded } = loadPhase(id);
+  const migration = { ...recorded.migration, adoptedRoot: at('adopted'), lineage: 'a' };
+  const generated = Object.entries(formatRebuildFiles({ migration, staged, gates }));
+  const files = Object.fromEntries(
+    generated.map(([name, content]) => [name, computeDigest('sha256', content)]),
+  );
+  const manifest = { kind: 'rebuild', migrationHash: '', migration, staged, gates, files } as const;
+  writeGeneratedFiles(
+    folder,
+    generated.map(([name, content]) => ({ name, content })),
+  );
+  writeFileSync(at('manifest.json'), formatDocument(manifest));
+  writeFileSync(at('plan.json'), JSON.stringify(plan));
+  const root = at(PHASE_ROOTS[phase] === 'adopted' ? 'adopted' : 'infra-rebuild');
+  cpSync(at(`infra-patches/${id}`), root, { recursive: true });
+  const request = { file: at('plan.json'), manifest: at('manifest.json'), phase, step };
+  const connect = (responses: { [action: string]: JsonObject }) => ({
+    ...request,
+    openReader: async () => createTableReader(responses),
+    now: () => Date.parse(NOW),
+  });
+  const check = async (responses = {}) => listKeys(await runPlanCheck(connect(responses)));
+  return { folder, at, plan, migration, request, connect, check };
+}
+
+test('the command reads a plan from PowerShell, and rejects bad options and files', (t) => {
+  const { folder, at, plan } = setUp(t, 'start');
+  const run = (line: string) =>
+    overcast(`migrate check --manifest manifest.json ${line}`.split(' '), folder);
+  writeFileSync(at('plan.json'), `\uFEFF${JSON.stringify(plan)}\r\n`, 'utf16le');
+  assert.match(run('plan.json --phase start').stdout, /^PASSED: .* start \(1 to update, /);
+  assert.equal(run('plan.json --phase steady').code, 1);
+  assert.match(run('plan.json').stderr, /--phase must be specified/);
+  assert.match(run('plan.json --phase start --rollback').stderr, /no phase "start --rollback"/);
+  assert.match(run('plan.json --phase start --forgotten a.b').stderr, /differs from the manifest/);
+  assert.match(run('plan.json --state plan.json --phase start').stderr, /exactly one/);
+  truncateSync(at('plan.json'), 201 * 2 ** 20);
+  assert.match(run('plan.json --phase start').stderr, /larger than 200 MiB/);
+});
+
+test('an edited file or a missing patch blocks a phase', async (t) => {
+  const { at, check } = setUp(t, 'hand-over');
+  assert.deepEqual(await check(), []);
+  appendFileSync(at('infra-rebuild/provider.tf'), '#');
+  rmSync(at('infra-rebuild/service.tf'));
+  assert.deepEqual(await check(), ['edited_file', 'missing_patch']);
+});
+
+test('rebuild needs a certificate that can still be validated', async (t) => {
+  const { check } = setUp(t, 'rebuild');
+  const describe = (Status: string, hours: number) => {
+    const CreatedAt = new Date(Date.parse(NOW) - hours * HOUR_MS).toISOString();
+    return check({ 'acm:DescribeCertificate': { Certificate: { Status, CreatedAt } } });
+  };
+  assert.deepEqual(await describe('PENDING_VALIDATION', 71), []);
+  assert.deepEqual(await describe('PENDING_VALIDATION', 72), ['certificate_age']);
+  assert.deepEqual(await describe('VALIDATION_TIMED_OUT', 1), ['certificate_status']);
+  assert.deepEqual(await check(), ['read_failed']);
+});
+
+test('new-host and worker-on compare the evidence with the account', async (t) => {
+  const host = setUp(t, 'new-host');
+  const describe = (DNSName: string) => ({
+    'elasticloadbalancing:DescribeLoadBalancers': {
+      LoadBalancers: [{ DNSName, CanonicalHostedZoneId: BALANCER.hostedZoneId }],
+    },
+  });
+  assert.deepEqual(await host.check(describe(BALANCER.dnsName)), []);
+  assert.deepEqual(await host.check(describe('other')), ['live_load_balancer']);
+  const worker = setUp(t, 'worker-on');
+  const running = (taskDefinition: string) => ({
+    'ecs:DescribeServices': { services: [{ status: 'ACTIVE', taskDefinition }] },
+  });
+  assert.deepEqual(await worker.check(running(BALANCER.taskDefinition)), []);
+  assert.deepEqual(await worker.check(running('other')), ['live_revision']);
+});
+
+test('a cutover step and a batch need the exact live records', async (t) => {
+  const { at, migration, check, connect } = setUp(t, 'cutover', 1);
+  assert.ok(migration.domain);
+  const { record } = migration.domain;
+  const list = (ResourceRecordSets: JsonObject[]) => ({
+    'route53:ListResourceRecordSets': { ResourceRecordSets },
+  });
+  const pair = (...weights: number[]) =>
+    list(createWeightedRecords(record, BALANCER.dnsName, weights));
+  const simple = (TTL: number) =>
+    list([
+      { Name: `${record.name}.`, Type: 'CNAME', TTL, ResourceRecords: [{ Value: record.value }] },
+    ]);
+  assert.deepEqual(await check(pair(100, 0)), []);
+  assert.ok((await check(pair(50, 50))).includes('weight_path'));
+  assert.deepEqual(await check(simple(60)), ['live_records']);
+  const direct = { ...connect(pair(0, 100)), step: 2, rollback: true };
+  assert.ok(listKeys(await runPlanCheck(direct)).includes('zero_weights'));
+  const batch = async (name: string, rollback: boolean, live: ReturnType<typeof list>) => {
+    const request = { ...connect(live), step: undefined, file: at(`dns/${name}.json`), rollback };
+    return listKeys(await runBatchCheck(request));
+  };
+  assert.deepEqual(await batch('convert', false, simple(60)), []);
+  assert.deepEqual(await batch('convert', false, simple(300)), ['live_records']);
+  assert.deepEqual(await batch('revert', false, simple(60)), ['wrong_batch']);
+  assert.deepEqual(await batch('revert', true, pair(100, 0)), []);
+  assert.deepEqual(await batch('revert', true, pair(90, 10)), ['live_records']);
+});
+
+test('the state after the conversion has the pair and not the simple record', (t) => {
+  const { request } = setUp(t, 'convert');
+  const check = (lineage: string, ...names: string[]) => {
+    const record = { mode: 'managed', type: 'aws_route53_record', instances: [{}] };
+    const resources = names.map((name) => ({ ...record, name }));
+    writeFileSync(request.file, JSON.stringify({ version: 4, lineage, resources }));
+    return listKeys(runStateCheck(request));
+  };
+  const pair = ['weighted_apprunner', 'weighted_ecs'];
+  assert.deepEqual(check('a', ...pair), []);
+  assert.deepEqual(check('b', ...pair), ['wrong_state']);
+  assert.deepEqual(check('a', 'weighted_ecs'), ['not_in_state']);
+  assert.deepEqual(check('a', ...pair, 'api_example_com'), ['still_in_state']);
+});
