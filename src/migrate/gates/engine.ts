@@ -49,8 +49,10 @@ export function checkState({ resources }: State, gate: Gate): Blocker[] {
     if (!resource) {
       return isOptional ? [] : reject('not_in_state', `${address} is not in the state.`);
     }
-    // The presence of a resource says nothing about an update.
-    const gated = action === 'update' ? after : {};
+    // Every rebuild has the same addresses. An apply fills in the unset values of a new resource.
+    const names = Object.entries(after ?? {}).filter(([path]) => /^(domain_)?name$/.test(path));
+    const gated =
+      action === 'create' ? Object.fromEntries(names) : action === 'import' ? {} : after;
     return compare('wrong_state', { ...resource, sensitive: [true] }, resource.values, gated);
   });
   const others = managed.flatMap(({ address, isDamaged }) => {

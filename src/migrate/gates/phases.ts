@@ -206,7 +206,10 @@ function listCutover(migration: Migration, { 'alb-created': balancer }: Staged):
       { records: [simple.value] },
       { records: [balancer.dnsName] },
     );
-    return { switch: { changes: [change] }, 'switch-rollback': { changes: [reverse(change)] } };
+    return {
+      switch: { changes: [change] },
+      'switch-rollback': { changes: [reverse(change)], live: 'app-runner' },
+    };
   }
   const importPair = (weights: WeightPair) =>
     [ADDRESSES.appRunnerRecord, ADDRESSES.ecsRecord].map((address, side) => {
@@ -248,7 +251,9 @@ function listWorkTransfer(migration: Migration, staged: Staged): Phases {
   const keepLive = live && keep(ADDRESSES.service, { task_definition: live.arn });
   const handOver = {
     'hand-over': toGate(),
-    'hand-over-rollback': keepLive && toGate(keepLive),
+    'hand-over-rollback':
+      keepLive &&
+      toGate(keepLive, { address: ADDRESSES.offTwin, action: 'forget', isOptional: true }),
   };
   if (!work || !staged['cert-requested']) return handOver;
   const setSwitch = (container: JsonObject, value: string): JsonObject => ({

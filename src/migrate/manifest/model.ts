@@ -39,7 +39,7 @@ export interface Gate {
   /** The only other addresses that may be no-ops. If absent, any address may be one. */
   readonly bystanders?: readonly string[];
   /** What the check reads from the account. */
-  readonly live?: 'certificate' | 'load-balancer' | 'weights' | 'revision';
+  readonly live?: 'certificate' | 'load-balancer' | 'weights' | 'revision' | 'app-runner';
   readonly weights?: WeightStep;
 }
 
@@ -181,7 +181,10 @@ export interface EvidenceValues {
     /** The `taskDefinition` of DescribeTaskDefinition. */
     readonly definition: JsonObject;
   };
-  readonly 'taskdef-off': Revision;
+  readonly 'taskdef-off': Revision & {
+    /** The ARN of the live revision that the twin copies. */
+    readonly source: string;
+  };
 }
 
 export type EvidenceKind = keyof EvidenceValues;

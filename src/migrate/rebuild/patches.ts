@@ -29,6 +29,8 @@ import { createTrafficBlocks } from './traffic-blocks.ts';
 type Patch = { readonly [file: string]: readonly Block[] };
 type Patches = { readonly [phaseId: string]: Patch | undefined };
 
+const TWIN_FILE = 'task-off-live.tf';
+
 /** Lists the patches whose values are known. The gates determine which of them apply. */
 export function listPatches(migration: Migration, staged: Staged): Patches {
   const lists = [listPreparation, listCreation, listCutover, listWorkTransfer];
@@ -119,8 +121,12 @@ function listWorkTransfer(migration: Migration, staged: Staged): Patches {
     'worker-on': run(on?.arn),
     'worker-on-rollback': run(isRedeployed ? twin?.arn : staged['alb-created']?.taskDefinition),
     'hand-over': { 'service.tf': [createEcsService(migration, { isHandedOver: true })] },
-    'hand-over-rollback': run(live?.arn),
-    'taskdef-off': live && { 'task-off-live.tf': [createOffTwin(migration, live.definition)] },
+    // Without the twin of an earlier rollback in the state, the next twin is not a replacement.
+    'hand-over-rollback': live && {
+      ...run(live.arn),
+      [TWIN_FILE]: [forgetBlock(ADDRESSES.offTwin)],
+    },
+    'taskdef-off': live && { [TWIN_FILE]: [createOffTwin(migration, live.definition)] },
   };
 }
 

@@ -102,6 +102,9 @@ function checkBindings(
   return [
     ...common,
     ...equal('ARN', arn, toRevision(family) + evidence.revision),
+    ...(evidence.kind === 'taskdef-off'
+      ? equal('live revision', evidence.source, staged['live-revision']?.arn ?? evidence.source)
+      : []),
     ...(evidence.kind === 'live-revision'
       ? equal(
           'service',
@@ -166,7 +169,9 @@ function* checkTwin(
 ): Generator<Blocker> {
   if (!work) return;
   const containers = filterObjects(definition['containerDefinitions']);
-  const main = containers.filter(({ name }) => name === containerDefinition['name']);
+  const main = containers.filter(
+    ({ name }) => containers.length === 1 || name === containerDefinition['name'],
+  );
   const hasSwitch = ({ environment }: JsonObject) =>
     filterObjects(environment).some(({ name }) => name === work.variable);
   const fields = listUncopiedFields(definition);

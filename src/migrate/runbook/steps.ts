@@ -288,7 +288,7 @@ export function listRollbackSteps(migration: Migration): readonly RollbackStep[]
         id: 'cutover-2-rollback',
         after: 'cutover-1',
         title: 'Set the weights to 100 for App Runner and 0 for ECS',
-        text: 'You can stop here and keep ECS for another attempt.',
+        text: 'You can stop here and keep ECS for another attempt, unless your pipeline has deployed to it.',
         actions: [revert('cutover', 2)],
       },
       {
@@ -310,7 +310,7 @@ export function listRollbackSteps(migration: Migration): readonly RollbackStep[]
       id: 'switch-rollback',
       after: 'switch',
       title: 'Point the domain to App Runner',
-      text: 'You can stop here and keep ECS for another attempt.',
+      text: 'You can stop here and keep ECS for another attempt, unless your pipeline has deployed to it.',
       actions: [revert('switch')],
     }),
     {

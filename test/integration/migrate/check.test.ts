@@ -16,6 +16,7 @@ import {
   type MigrationReport,
   PHASE_ROOTS,
   type PhaseName,
+  toPhaseId,
 } from '../../../src/migrate/index.ts';
 import { createTempDir, overcast } from '../../support/command.ts';
 import { createTableReader, NOW, STAGED } from '../../support/migration.ts';
@@ -25,8 +26,8 @@ const BALANCER = STAGED['alb-created'];
 const listKeys = ({ blockers }: MigrationReport) => blockers.map(({ key }) => key);
 
 /** Generates a rebuild, copies the patch of a phase, and saves its recorded plan. */
-function setUp(t: TestContext, phase: PhaseName, step?: number) {
-  const id = step ? `${phase}-${step}` : phase;
+function setUp(t: TestContext, phase: PhaseName, step?: number, rollback = false) {
+  const id = toPhaseId({ name: phase, step, isRollback: rollback });
   const folder = createTempDir(t);
   const at = (name: string) => join(folder, name);
   const { plan, staged, gates, ...recorded } = loadPhase(id);
@@ -44,7 +45,7 @@ function setUp(t: TestContext, phase: PhaseName, step?: number) {
   writeFileSync(at('plan.json'), JSON.stringify(plan));
   const root = at(PHASE_ROOTS[phase] === 'adopted' ? 'adopted' : 'infra-rebuild');
   cpSync(at(`infra-patches/${id}`), root, { recursive: true });
-  const request = { file: at('plan.json'), manifest: at('manifest.json'), phase, step };
+  const request = { file: at('plan.json'), manifest: at('manifest.json'), phase, step, rollback };
   const connect = (responses: { [action: string]: JsonObject }) => ({
     ...request,
     openReader: async () => createTableReader(responses),
@@ -148,4 +149,37 @@ test('the state after the conversion has the pair and not the simple record', (t
   assert.deepEqual(check('b', ...pair), ['wrong_state']);
   assert.deepEqual(check('a', 'weighted_ecs'), ['not_in_state']);
   assert.deepEqual(check('a', ...pair, 'api_example_com'), ['still_in_state']);
+});
+
+test('traffic returns only to a running App Runner service', async (t) => {
+  const describe = (Status: string) => ({ 'apprunner:DescribeService': { Service: { Status } } });
+  const { check } = setUp(t, 'switch', undefined, true);
+  assert.deepEqual(await check(describe('RUNNING')), []);
+  assert.deepEqual(await check(describe('PAUSED')), ['app_runner_not_running']);
+  const { migration, connect } = setUp(t, 'cutover', 1);
+  assert.ok(migration.domain);
+  const sets = createWeightedRecords(migration.domain.record, BALANCER.dnsName, [0, 100]);
+  const records = { 'route53:ListResourceRecordSets': { ResourceRecordSets: sets } };
+  for (const status of ['RUNNING', 'PAUSED']) {
+    const request = { ...connect({ ...records, ...describe(status) }), rollback: true };
+    const keys = listKeys(await runPlanCheck(request));
+    assert.equal(keys.includes('app_runner_not_running'), status === 'PAUSED');
+  }
+});
+
+test('the state of another rebuild does not match a phase', (t) => {
+  for (const phase of ['cert-request', 'hand-over'] as const) {
+    const { request, migration } = setUp(t, phase);
+    const { gate, staged } = loadPhase(phase);
+    const check = (arn: string | undefined, domain_name: string) => {
+      const resources = gate.changes.map(({ address }) => {
+        const [type, name] = address.split('.');
+        return { mode: 'managed', type, name, instances: [{ attributes: { arn, domain_name } }] };
+      });
+      writeFileSync(request.file, JSON.stringify({ version: 4, lineage: 'a', resources }));
+      return listKeys(runStateCheck(request));
+    };
+    assert.deepEqual(check(staged['cert-requested']?.arn, migration.host), []);
+    assert.deepEqual(check('other', 'other.example.com'), ['wrong_state']);
+  }
 });

@@ -355,8 +355,19 @@ test('returns to the off revision, or to the twin of a later deployment', async 
     read('infra-patches/taskdef-off/task-off-live.tf'),
     /"newer"[\s\S]*value = "0"[\s\S]*size_in_gib = 30/,
   );
-  await stage('worker-on', 'taskdef-off', toRevision(4));
+  const twin = { ...toRevision(4), source: toRevision(3).arn };
+  await stage('worker-on', 'taskdef-off', twin);
   assert.equal(getRevision('worker-on-rollback'), toRevision(4).arn);
   await stage('taskdef-off', 'live-revision', toLive(5));
   assert.throws(() => getRevision('worker-on-rollback'), /ENOENT/);
+  // The twin of an earlier deployment would bring its image back.
+  assert.deepEqual(listKeys(await stage('worker-on', 'taskdef-off', twin)), ['evidence_mismatch']);
+  // The next twin is a creation, because the state no longer has the earlier one.
+  assert.match(
+    read('infra-patches/hand-over-rollback/task-off-live.tf'),
+    /removed \{\s+from = aws_ecs_task_definition.off_live/,
+  );
+  const renamed = [{ name: 'app', environment: [{ name: 'RUN_JOBS', value: '1' }] }];
+  const live = toLive(6, { containerDefinitions: renamed });
+  assert.deepEqual(listKeys(await stage('taskdef-off', 'live-revision', live)), []);
 });

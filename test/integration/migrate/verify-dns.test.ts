@@ -79,6 +79,13 @@ const withService = (from: string, to: string) => ({
     },
   },
 });
+const withLogGroup = (suffix: string) => ({
+  responses: {
+    'logs:DescribeLogGroups': {
+      logGroups: [{ logGroupName: createMigration().names.logGroup + suffix }],
+    },
+  },
+});
 const toTargets = (...states: string[]) => ({
   'elasticloadbalancing:DescribeTargetHealth': {
     TargetHealthDescriptions: states.map((State) => ({ TargetHealth: { State } })),
@@ -159,6 +166,7 @@ function createReader({ isNewHost, sets = isNewHost ? [] : [SIMPLE, RENEWAL], ..
       },
     }),
     'cloudwatch:GetMetricStatistics': { Datapoints: [] },
+    'logs:DescribeLogGroups': { logGroups: [] },
     ...toTargets('healthy', 'healthy', 'draining'),
     ...toAlarms('OK', 'OK'),
     ...toEcsService('0'),
@@ -236,6 +244,8 @@ testStep(
   {},
   {
     'an adopted domain': [{}],
+    'the log group of an earlier attempt': [withLogGroup(''), 'log_group_exists'],
+    'a log group with a longer name': [withLogGroup('-2')],
     ...ZONE_CASES,
     'an image tag': [withService(IMAGE, 'shop/api:latest'), 'image_not_pinned', 'image_changed'],
     'a deployment since the inventory': [withService(':aaaa', ':bbbb'), 'image_changed'],
@@ -369,9 +379,8 @@ testStep(
       { sets: [createRecord(NEW.name, NEW.value, { Type: 'TXT' })] },
       'validation_conflict',
     ],
-    'an unowned record without a decision': [
+    'an unowned record whose decision the stage takes': [
       { sets: [createRecord(NEW.name, NEW.value)] },
-      'validation_record',
     ],
     'an imported record that was deleted': [
       { certificate: withOption(OLD), sets: [] },

@@ -58,7 +58,12 @@ const HANDED_OVER: Staged = {
     image: OTHER_IMAGE,
     definition: LIVE,
   },
-  'taskdef-off': { arn: toRevisionArn(6), family: LIVE.family, revision: 6 },
+  'taskdef-off': {
+    arn: toRevisionArn(6),
+    family: LIVE.family,
+    revision: 6,
+    source: toRevisionArn(5),
+  },
 };
 
 const dns = await startDnsServer(() =>
@@ -701,6 +706,14 @@ const CASES: { readonly [step: string]: readonly [title: string, keys: string, C
     ],
     'taskdef-off': [
       ['the twin of the live revision', '', keep],
+      [
+        'defaults that only one client sends',
+        '',
+        (account) => {
+          const live = createDefinition(BASE, 5, '1', { image: OTHER_IMAGE, dockerLabels: {} });
+          account.definitions[1] = Object.assign(live, { enableFaultInjection: false });
+        },
+      ],
       ['a sidecar whose work is also off', '', addSidecar('0')],
       ['a sidecar whose work stays on', 'ecs_work_not_off', addSidecar('1')],
       [

@@ -18,7 +18,8 @@ import {
 import type { AccountReader } from '../../../sdk/index.ts';
 import { unlessNotFound } from '../../remote/facts/facts.ts';
 import { type LiveAccess, readAccount } from '../account.ts';
-import { readEcsService } from '../verify/live.ts';
+import { readAppRunnerService, readEcsService } from '../verify/live.ts';
+import { combineChecks } from '../verify/step.ts';
 import { readRecords } from '../zones.ts';
 
 interface LiveCheck extends Pick<RebuildManifest, 'migration' | 'staged'> {
@@ -62,8 +63,14 @@ const LIVE_CHECKS: {
     return [{ key: 'live_revision', message, hint }];
   },
 
-  async weights({ reader, migration: { zone, host, domain }, staged, plan, gate }) {
-    assert(domain !== undefined && gate.weights !== undefined, 'A cutover gate has a domain and weights');
+  'app-runner': checkAppRunnerServes,
+
+  async weights({ reader, migration, staged, plan, gate }) {
+    const { zone, host, domain } = migration;
+    assert(
+      domain !== undefined && gate.weights !== undefined,
+      'A cutover gate has a domain and weights',
+    );
     const live = await readRecords(reader, zone, host);
     const [appRunner, ecs] = SET_IDENTIFIERS.map(
       (id) => live.find(({ setIdentifier }) => setIdentifier === id)?.weight,
@@ -71,12 +78,27 @@ const LIVE_CHECKS: {
     const [start = gate.weights.to] = gate.weights.from;
     const pair = [appRunner ?? start[0], ecs ?? start[1]] as const;
     const target = staged['alb-created']?.dnsName ?? '';
-    return [
+    const blockers = [
       ...compareLiveRecords(live, createWeightedRecords(domain.record, target, pair)),
       ...checkWeightPlan(plan, gate, gate.weights, pair),
     ];
+    const isReturning = gate.weights.to[0] > pair[0] || gate.weights.to[1] < pair[1];
+    if (!isReturning) return blockers;
+    return [
+      ...(await combineChecks({ blockers }, checkAppRunnerServes({ reader, migration }))).blockers,
+    ];
   },
 };
+
+async function checkAppRunnerServes(
+  live: Pick<LiveCheck, 'reader' | 'migration'>,
+): Promise<Blocker[]> {
+  const { Status } = await readAppRunnerService(live);
+  if (Status === 'RUNNING') return [];
+  const message = `The phase sends traffic to App Runner service ${live.migration.appRunner.name}, which is ${Status}, not RUNNING.`;
+  const hint = 'Resume the service, or wait for its operation to end. Then run this step again.';
+  return [{ key: 'app_runner_not_running', message, hint }];
+}
 
 export async function checkLivePlan(
   access: LiveAccess,

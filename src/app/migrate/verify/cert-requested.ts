@@ -94,19 +94,11 @@ async function findOutcome(
     owned: `The adopted root owns the validation record ${name}, so none is created.`,
     unowned: `The validation record ${name} exists, and its owner is unknown. If the owner deletes it, no certificate for ${migration.host} is renewed, including the new one.`,
   };
-  const blockers = [
-    ...blockUnless(
-      !isImported || live !== undefined,
-      'validation_records_missing',
-      `The adopted root owns ${name}, but the zone does not have it.`,
-      'Apply the adopted root to restore the record.',
-    ),
-    ...blockUnless(
-      outcome !== 'unowned' || migration.unownedValidationRecord !== undefined,
-      'validation_record',
-      `Neither root owns ${name}, and the decisions do not say what to do with it.`,
-      'Set validation_record to "reference", or to "import" with a provenance note if nothing else manages the record. Then generate the rebuild again.',
-    ),
-  ];
+  const blockers = blockUnless(
+    !isImported || live !== undefined,
+    'validation_records_missing',
+    `The adopted root owns ${name}, but the zone does not have it.`,
+    'Apply the adopted root to restore the record.',
+  );
   return { record, outcome, summary: [text[outcome]], blockers } as const;
 }

@@ -10,6 +10,7 @@ import {
   normalizeName,
   predictValidation,
 } from '../../../migrate/index.ts';
+import { collectPages } from '../../remote/facts/facts.ts';
 import { readCertificates } from '../certificates.ts';
 import { queryCaa } from '../probes/dns.ts';
 import { readRecords, readZone } from '../zones.ts';
@@ -25,6 +26,7 @@ export const preCreateStep: Step = {
       checkImage(context),
       checkZone(context),
       context.migration.domain ? checkDomain(context) : checkNewHost(context),
+      checkLogGroup(context),
       checkCaa(context),
       checkPrediction(context),
     ),
@@ -51,6 +53,20 @@ async function checkImage(context: StepContext): Promise<Blocker[]> {
       `Freeze deployments. ${REGENERATE}`,
     ),
   ];
+}
+
+/** A rollback keeps the log group, so the apply of a second attempt would fail halfway. */
+async function checkLogGroup({ reader, migration: { names } }: StepContext): Promise<Blocker[]> {
+  const pages = reader.readPages('logs', 'DescribeLogGroups', {
+    logGroupNamePrefix: names.logGroup,
+  });
+  const groups = await collectPages(pages, 'logGroups');
+  return blockUnless(
+    !groups.some(({ logGroupName }) => logGroupName === names.logGroup),
+    'log_group_exists',
+    `Log group ${names.logGroup} already exists, so the rebuild phase cannot create it.`,
+    'If a rollback kept it, export the logs that you need and delete it. If this migration has already started, run "migrate status".',
+  );
 }
 
 async function checkZone({ reader, access, migration }: StepContext): Promise<readonly Blocker[]> {

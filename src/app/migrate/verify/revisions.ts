@@ -93,15 +93,18 @@ function listFields(
       ([name, value]) => [`${container['name']}.${name}`, value] as const,
     );
   });
-  const own = Object.entries(task).filter(([name]) => !COMPUTED.has(name));
-  return new Map([...own, ...fields].map(([name, value]) => [name, omitEmptyLists(value)]));
+  const own = Object.entries({ enableFaultInjection: false, ...task }).filter(
+    ([name]) => !COMPUTED.has(name),
+  );
+  return new Map([...own, ...fields].map(([name, value]) => [name, omitEmpty(value)]));
 }
 
-/** Clients differ in whether they send an empty list. */
-function omitEmptyLists(value: JsonValue): JsonValue | undefined {
+/** Clients differ in whether they send an empty list or map. */
+function omitEmpty(value: JsonValue): JsonValue | undefined {
   if (Array.isArray(value))
-    return value.length === 0 ? undefined : value.map((item) => omitEmptyLists(item) ?? null);
+    return value.length === 0 ? undefined : value.map((item) => omitEmpty(item) ?? null);
   if (!isObject(value)) return value;
-  const entries = Object.entries(value).map(([name, item]) => [name, omitEmptyLists(item)]);
-  return Object.fromEntries(entries.filter(([, item]) => item !== undefined));
+  const entries = Object.entries(value).map(([name, item]) => [name, omitEmpty(item)]);
+  const kept = entries.filter(([, item]) => item !== undefined);
+  return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }

@@ -87,7 +87,14 @@ async function checkLatestRevision(
     ...checkTwins(migration, live, latest),
   ];
   const summary = [`Compared revision ${name} with the live revision ${getRevisionName(live)}.`];
-  return { blockers, summary, evidence: toRevision(latest) };
+  return {
+    blockers,
+    summary,
+    evidence: {
+      ...toRevision(latest),
+      ...(work === 'off' && { source: String(live['taskDefinitionArn']) }),
+    },
+  };
 }
 
 function checkActive(definition: JsonObject): StepBlocker[] {
