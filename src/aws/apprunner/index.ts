@@ -29,5 +29,6 @@ export { validateServiceRequest } from './request-rules.ts';
 export { addService, createService, deleteService, updateService } from './services.ts';
 export { readImage, toServiceRequest } from './settings.ts';
 export { checkInstanceStart, findInstanceStartFailure } from './start-checks.ts';
+export { addStackTags } from './tags.ts';
 export { differsFromStack, toServiceView } from './views.ts';
 export { findInstance, snapshotInstances } from './workload.ts';

@@ -19,6 +19,16 @@ function requireTags(context: AppRunnerContext, arn: string): { [key: string]: s
   return state.tags[arn] ?? toTagMap(model?.['Tags']);
 }
 
+/** A resource's own tags override those of its stack. */
+export function addStackTags(
+  context: AppRunnerContext,
+  arn: string,
+  stackTags: { readonly [key: string]: string } = {},
+): void {
+  if (Object.keys(stackTags).length === 0) return;
+  context.state.tags[arn] = { ...stackTags, ...requireTags(context, arn) };
+}
+
 export function tagResource(
   context: AppRunnerContext,
   { ResourceArn, Tags }: JsonObject,

@@ -1,6 +1,8 @@
 /** The shell functions that the blocks of the adoption runbook call. */
+
+import { quoteShellWord } from '../../result/index.ts';
 import type { Location } from '../inventory/model.ts';
-import { quotePath, quoteShell } from '../runbook/shell.ts';
+import { quotePath } from '../runbook/shell.ts';
 
 const FUNCTIONS = `tf() {
   "\${TERRAFORM:-terraform}" -chdir="$OUT/infra" "$@"
@@ -130,14 +132,14 @@ deploy_image() {
 
 export function formatAdoptionFunctions({ partition, account, region }: Location, out: string) {
   return `# The blocks of RUNBOOK.md load this file. It needs Bash.
-export AWS_REGION=${quoteShell(region)} AWS_DEFAULT_REGION=${quoteShell(region)} AWS_PAGER=
+export AWS_REGION=${quoteShellWord(region)} AWS_DEFAULT_REGION=${quoteShellWord(region)} AWS_PAGER=
 URL_SUFFIX=${partition === 'aws-cn' ? 'amazonaws.com.cn' : 'amazonaws.com'}
 OUT=${quotePath(out)}
 mkdir -p "$OUT/work"
 WORK=$(CDPATH= cd "$OUT/work" && pwd)
 
-if [ "$(aws sts get-caller-identity --query Account --output text)" != ${quoteShell(account)} ]; then
-  echo Select credentials for account ${quoteShell(account)}. >&2
+if [ "$(aws sts get-caller-identity --query Account --output text)" != ${quoteShellWord(account)} ]; then
+  echo Select credentials for account ${quoteShellWord(account)}. >&2
   return 1
 fi
 

@@ -1,7 +1,8 @@
 /** The steps with which the user moves a Copilot environment to Terraform. */
 import { getAtPath, type JsonObject } from '../../base/index.ts';
+import { quoteShellWord } from '../../result/index.ts';
 import type { Inventory, InventoryStack } from '../inventory/model.ts';
-import { formatCode, formatShellBlock, quotePath, quoteShell } from '../runbook/shell.ts';
+import { formatCode, formatShellBlock, quotePath } from '../runbook/shell.ts';
 import type { Adoption } from './adoption.ts';
 
 interface Paths {
@@ -59,7 +60,7 @@ A change set is executed only if it changes nothing but the retain policies.`,
     '## 3. Refresh the inventory',
     'This rewrites the generated files from the frozen stacks. Continue in the new copy of this runbook.',
     run(
-      `overcast-cfn migrate inventory ${quoteShell(`${Service['ServiceArn']}`)} --out ${file} \${MIGRATE_RESOLVER:+"--resolver=$MIGRATE_RESOLVER"}`,
+      `overcast-cfn migrate inventory ${quoteShellWord(`${Service['ServiceArn']}`)} --out ${file} \${MIGRATE_RESOLVER:+"--resolver=$MIGRATE_RESOLVER"}`,
       `overcast-cfn migrate generate ${file} --out "$OUT"`,
     ),
     '## 4. Generate the remaining configuration',
@@ -75,7 +76,7 @@ UNCONFIRMED on real App Runner: that the explicit \`health_check_configuration\`
     '## 6. Delete the stacks',
     `This is the first step that you cannot undo. Each stack is deleted only if it retains every resource. A retained nested
 stack outlives its parent, so it is deleted next.`,
-    run('check_state', ...stacks.map(({ id }) => `delete_stack ${quoteShell(id)}`)),
+    run('check_state', ...stacks.map(({ id }) => `delete_stack ${quoteShellWord(id)}`)),
     '## 7. Verify the handoff',
     'This checks that a new plan is empty and that Copilot is gone, and writes `handoff-complete.json`. A rebuild on ECS needs that file.',
     run('verify_handoff'),
@@ -114,9 +115,9 @@ function listRetainCommands(root: InventoryStack, stacks: readonly InventoryStac
     for (const { logicalId, physicalId } of resources) {
       const child = stacks.find(({ id }) => id === physicalId);
       if (child === undefined) continue;
-      const name = quoteShell(child.name);
+      const name = quoteShellWord(child.name);
       saves.push(`save_template ${name}`);
-      options.push(`--nested ${quoteShell(prefix + logicalId)}="$WORK"/${name}.json`);
+      options.push(`--nested ${quoteShellWord(prefix + logicalId)}="$WORK"/${name}.json`);
       visit(child, `${prefix}${logicalId}.`);
     }
   };
@@ -124,7 +125,7 @@ function listRetainCommands(root: InventoryStack, stacks: readonly InventoryStac
   // Copilot declares this stack, with a condition, even if there are no add-ons.
   if (!root.resources.some(({ logicalId }) => logicalId === 'AddonsStack'))
     options.push('--not-deployed AddonsStack');
-  return [...saves, ['retain', quoteShell(root.name), ...options].join(' ')];
+  return [...saves, ['retain', quoteShellWord(root.name), ...options].join(' ')];
 }
 
 /** A tag can have moved since the last deployment, so it does not identify the running image. */
@@ -135,15 +136,15 @@ function describeDigestDeployment(service: JsonObject, run: Run): string[] {
   const [registry = '', , , region = ''] = host.split('.');
   const query =
     host === 'public.ecr.aws'
-      ? `ecr-public describe-images --region us-east-1 --repository-name ${quoteShell(path.replace(/^[^/]+\//, ''))}`
-      : `ecr describe-images --region ${quoteShell(region)} --registry-id ${quoteShell(registry)} --repository-name ${quoteShell(path)}`;
+      ? `ecr-public describe-images --region us-east-1 --repository-name ${quoteShellWord(path.replace(/^[^/]+\//, ''))}`
+      : `ecr describe-images --region ${quoteShellWord(region)} --registry-id ${quoteShellWord(registry)} --repository-name ${quoteShellWord(path)}`;
   return [
     '## 8. Before a rebuild, deploy the image by digest',
     `A rebuild must know which image runs, and the tag of ${formatCode(image)} may have moved since its last deployment.
 This **deploys** the image that the tag names now. \`ROLLBACK_SUCCEEDED\` means that App Runner reverted, and stops the block.`,
     run(
-      `digest=$(aws ${query} --image-ids imageTag=${quoteShell(tag)} --query 'imageDetails[0].imageDigest' --output text)`,
-      `deploy_image ${quoteShell(`${service['ServiceArn']}`)} ${quoteShell(`${host}/${path}`)}@"$digest"`,
+      `digest=$(aws ${query} --image-ids imageTag=${quoteShellWord(tag)} --query 'imageDetails[0].imageDigest' --output text)`,
+      `deploy_image ${quoteShellWord(`${service['ServiceArn']}`)} ${quoteShellWord(`${host}/${path}`)}@"$digest"`,
       'tf apply -input=false -refresh-only -auto-approve',
       'verify_handoff',
     ),

@@ -1,7 +1,9 @@
 /** The shell functions that the blocks of the runbook call. They use only POSIX syntax. */
+
+import { quoteShellWord } from '../../result/index.ts';
 import { PATHS } from '../manifest/layout.ts';
 import type { Migration } from '../manifest/model.ts';
-import { quotePath, quoteShell } from './shell.ts';
+import { quotePath } from './shell.ts';
 
 export const FUNCTIONS_FILE = 'runbook.sh';
 /** Lists the ID of each phase that was applied, relative to the manifest. */
@@ -134,7 +136,7 @@ export function formatFunctions({ adoptedRoot, zone, work }: Migration, director
     `REBUILD=$OUT/${PATHS.rebuild}`,
     `ROLLBACK=$OUT/${PATHS.rollback}`,
     `WAIT=\${MIGRATE_WAIT:-15m}`,
-    `ZONE=${quoteShell(zone.id)}\n`,
+    `ZONE=${quoteShellWord(zone.id)}\n`,
     ...(work?.guard.kind === 'idle_check' ? [formatIdleCheck(work.guard.text)] : []),
     FUNCTIONS,
   ].join('\n');
@@ -143,7 +145,7 @@ export function formatFunctions({ adoptedRoot, zone, work }: Migration, director
 function formatIdleCheck(command: string): string {
   return `wait_until_idle() (
   attempt=1
-  until sh -c -- ${quoteShell(command)}; do
+  until sh -c -- ${quoteShellWord(command)}; do
     [ "$attempt" -lt 40 ] || fail 'The idle check did not succeed in 10 minutes.'
     attempt=$((attempt + 1))
     sleep 15

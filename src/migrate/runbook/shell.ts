@@ -1,13 +1,9 @@
 /** Shell and Markdown text in which the user's values stay literal. */
-
-/** Returns one shell word. */
-export function quoteShell(value: string): string {
-  return /^[\w@%+:,./-]+$/.test(value) ? value : `'${value.replaceAll("'", `'\\''`)}'`;
-}
+import { quoteShellWord } from '../../result/index.ts';
 
 /** Returns a path as one shell word that no program reads as an option or searches for. */
 export function quotePath(path: string): string {
-  return quoteShell(/^\.{0,2}\//.test(path) ? path : `./${path}`);
+  return quoteShellWord(/^\.{0,2}\//.test(path) ? path : `./${path}`);
 }
 
 /** Returns a subshell that stops at the first failed command and leaves the terminal open. */

@@ -3,6 +3,7 @@ import {
   AppRunnerException,
   type AppRunnerService,
   addService,
+  addStackTags,
   apprunnerFailures,
   checkInstanceStart,
   createAppRunnerContext,
@@ -90,6 +91,7 @@ export const withAppRunnerService: ProviderDecorator = (base, { account, ecs, st
             ),
           () => removeResource(store, TYPE, identity.arn),
         );
+        addStackTags(context, identity.arn, request.stackTags);
         return wait(model);
       };
       return run(request, start, (service) => requireRunning(service, request));

@@ -13,7 +13,8 @@ import {
   type Migration,
   toPhaseId,
 } from '../../../src/migrate/index.ts';
-import { formatCode, formatShellBlock, quoteShell } from '../../../src/migrate/runbook/shell.ts';
+import { formatCode, formatShellBlock } from '../../../src/migrate/runbook/shell.ts';
+import { quoteShellWord } from '../../../src/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createMigration, STAGED } from '../../support/migration.ts';
 
@@ -65,7 +66,7 @@ const hostile = fc
 
 test('values stay literal in a real shell and in Markdown', () => {
   const values = fc.sample(hostile, { seed: 27, numRuns: 300 });
-  const block = formatShellBlock(values.map((value) => `printf '%s\\0' ${quoteShell(value)}`));
+  const block = formatShellBlock(values.map((value) => `printf '%s\\0' ${quoteShellWord(value)}`));
   const script = readBlocks(`### a: b\n${block}`).get('a') ?? '';
   const output = execFileSync('sh', ['-c', script.replace(' -euo pipefail', ' -eu')]);
   assert.deepEqual(String(output).split('\0').slice(0, -1), values);
