@@ -76,6 +76,7 @@ export {
 } from './random.ts';
 export { enableRegExpFallback } from './regexp-fallback.ts';
 export { EXPRESS_SERVICE, isEcsServiceType } from './service-types.ts';
+export { quoteShellWord } from './shell.ts';
 export type { SourceSpan } from './source-span.ts';
 export { decodeText, encodeTextLike } from './text-encoding.ts';
 export type { EpochMs } from './time.ts';

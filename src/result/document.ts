@@ -1,4 +1,5 @@
 import type { NetworkHop } from '../base/index.ts';
+import { quoteShellWord } from '../base/index.ts';
 import type { DetailedStatus, NetworkBinding } from '../events/index.ts';
 
 /**
@@ -347,10 +348,6 @@ export function formatParameterOverrides(parameters: { readonly [name: string]: 
     quoteShellWord(`${name}=${value}`),
   );
   return `--parameter-overrides ${overrides.join(' ')}`;
-}
-
-export function quoteShellWord(word: string): string {
-  return /^[\w./:,=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 /** An observation that supports a finding. */

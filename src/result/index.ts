@@ -46,7 +46,7 @@ export type {
   TaskResult,
   Verdict,
 } from './document.ts';
-export { formatParameterOverrides, quoteShellWord, VERDICTS } from './document.ts';
+export { formatParameterOverrides, VERDICTS } from './document.ts';
 export { buildListenerResults } from './listeners.ts';
 export { buildPrediction } from './prediction.ts';
 export { addRisks, isUpdateCost } from './risks.ts';

@@ -57,6 +57,7 @@ export interface DeployOptions {
   readonly timeoutInMinutes?: number;
   readonly stackName?: string;
   readonly parameters?: { readonly [name: string]: string };
+  readonly tags?: { readonly [key: string]: string };
   readonly seed?: number;
   readonly timing?: Timing;
   readonly invent?: boolean;
@@ -99,7 +100,7 @@ export function planText({ world, registry }: Session, text: string, options: De
   };
   const { model, preflightFailure } = compiled;
   const asked = {
-    tags: {},
+    tags: options.tags ?? {},
     model,
     ...(preflightFailure === undefined ? {} : { preflightFailure }),
   };

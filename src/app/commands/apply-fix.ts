@@ -4,6 +4,7 @@ import {
   encodeTextLike,
   type JsonValue,
   parsePointer,
+  quoteShellWord,
   suggestName,
   UserError,
 } from '../../base/index.ts';
@@ -11,7 +12,6 @@ import {
   type Finding,
   type Fix,
   formatParameterOverrides,
-  quoteShellWord,
   type ResultDocument,
   type StackResult,
 } from '../../result/index.ts';

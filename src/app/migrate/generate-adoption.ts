@@ -37,10 +37,14 @@ export function runGenerateAdoption(request: AdoptionRequest): MigrationReport {
   const adoption = planAdoption(inventory, now());
   const nothing = { summary: ['No files were written.'], details: { files: [] } };
   if ('blockers' in adoption) return { ...adoption, ...nothing };
+  const resources = adoption.stacks.flatMap(({ id, resources }) =>
+    resources.map(({ logicalId }) => `${id} ${logicalId}\n`),
+  );
   const generated = [
     ...adoption.files.map((file) => ({ ...file, name: `infra/${file.name}` })),
     { name: 'RUNBOOK.md', content: formatAdoptionRunbook(inventory, adoption, request) },
     { name: 'runbook.sh', content: formatAdoptionFunctions(inventory, out) },
+    { name: 'resources.txt', content: resources.join('') },
     { name: '.gitignore', content: IGNORED },
   ];
   const digests = generated.map(({ name, content }) => [name, computeDigest('sha256', content)]);

@@ -1,8 +1,8 @@
 import type { JsonValue } from '../../base/index.ts';
+import { quoteShellWord } from '../../base/index.ts';
 import { type DescribeResponses, readStringField } from '../../evidence/index.ts';
 import {
   type Finding,
-  quoteShellWord,
   type ResultDocument,
   type StackResult,
   toFindingResult,

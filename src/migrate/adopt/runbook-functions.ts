@@ -1,6 +1,6 @@
 /** The shell functions that the blocks of the adoption runbook call. */
 
-import { quoteShellWord } from '../../result/index.ts';
+import { quoteShellWord } from '../../base/index.ts';
 import type { Location } from '../inventory/model.ts';
 import { quotePath } from '../runbook/shell.ts';
 
@@ -94,14 +94,34 @@ retain() {
   verify_retain "$stack"
 }
 
-# Takes a stack ID, which stays valid after the deletion.
-delete_stack() {
-  local status
-  status=$(aws cloudformation describe-stacks --stack-name "$1" --query 'Stacks[0].StackStatus' --output text)
-  if [ "$status" = DELETE_COMPLETE ]; then return; fi
-  verify_retain "$1"
-  aws cloudformation delete-stack --stack-name "$1"
-  aws cloudformation wait stack-delete-complete --stack-name "$1"
+# A resource that was added after the inventory has no import, so it would lose its owner.
+check_resources() {
+  local ids id
+  ids=$(aws cloudformation list-stack-resources --stack-name "$1" --output text \\
+    --query "StackResourceSummaries[?ResourceStatus!='DELETE_COMPLETE'].LogicalResourceId")
+  for id in $ids; do
+    if grep -qxF "$1 $id" "$OUT/resources.txt"; then continue; fi
+    echo "The inventory lacks $id of $1. Remove the imported resources with 'terraform state rm'," \\
+      "move infra/generated.tf away, and continue at step 3." >&2
+    return 1
+  done
+}
+
+# Takes stack IDs, which stay valid after the deletion. Checks every stack before it deletes one.
+delete_stacks() {
+  local stack status remaining=
+  for stack in "$@"; do
+    status=$(aws cloudformation describe-stacks --stack-name "$stack" --query 'Stacks[0].StackStatus' --output text)
+    if [ "$status" = DELETE_COMPLETE ]; then continue; fi
+    check_resources "$stack"
+    verify_retain "$stack"
+    remaining+=" $stack"
+  done
+  for stack in $remaining; do
+    verify_retain "$stack"
+    aws cloudformation delete-stack --stack-name "$stack"
+    aws cloudformation wait stack-delete-complete --stack-name "$stack"
+  done
 }
 
 verify_handoff() {

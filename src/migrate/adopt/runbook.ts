@@ -1,6 +1,5 @@
 /** The steps with which the user moves a Copilot environment to Terraform. */
-import { getAtPath, type JsonObject } from '../../base/index.ts';
-import { quoteShellWord } from '../../result/index.ts';
+import { getAtPath, type JsonObject, quoteShellWord } from '../../base/index.ts';
 import type { Inventory, InventoryStack } from '../inventory/model.ts';
 import { formatCode, formatShellBlock, quotePath } from '../runbook/shell.ts';
 import type { Adoption } from './adoption.ts';
@@ -74,9 +73,12 @@ If the apply fails partway, remove the imported resources with \`terraform state
 UNCONFIRMED on real App Runner: that the explicit \`health_check_configuration\` plans no change.`,
     run('check_plan import', 'tf apply -input=false "$WORK/plan"', 'check_state'),
     '## 6. Delete the stacks',
-    `This is the first step that you cannot undo. Each stack is deleted only if it retains every resource. A retained nested
-stack outlives its parent, so it is deleted next.`,
-    run('check_state', ...stacks.map(({ id }) => `delete_stack ${quoteShellWord(id)}`)),
+    `This is the first step that you cannot undo. No stack is deleted unless all of them retain every resource and have none that the
+inventory lacks. A retained nested stack outlives its parent, so it is deleted next.`,
+    run(
+      'check_state',
+      ['delete_stacks', ...stacks.map(({ id }) => quoteShellWord(id))].join(' \\\n    '),
+    ),
     '## 7. Verify the handoff',
     'This checks that a new plan is empty and that Copilot is gone, and writes `handoff-complete.json`. A rebuild on ECS needs that file.',
     run('verify_handoff'),

@@ -29,6 +29,8 @@ export interface DeployedTemplate extends Location {
   readonly resources: readonly Omit<StackResource, 'properties'>[];
   /** The outputs of each stack, by stack ID. */
   readonly outputs: { readonly [stackId: string]: Values };
+  /** The outputs of the environment stack, which Copilot's controller returns as its attributes. */
+  readonly environmentOutputs: Values;
 }
 
 /** Attributes whose value is the physical ID, and what that ID then starts with. */
@@ -46,9 +48,12 @@ const IDENTITIES = [
  */
 export function resolveProperties(stack: DeployedTemplate): ReadonlyMap<string, JsonObject> {
   const ids = new Map(stack.resources.map(({ logicalId, physicalId }) => [logicalId, physicalId]));
+  const controller = stack.resources.find(({ type }) => type === 'Custom::EnvControllerFunction');
   const lookUp = (logicalId: string, attribute?: string): string | undefined => {
     const id = ids.get(logicalId);
     if (id === undefined || attribute === undefined) return id;
+    if (logicalId === controller?.logicalId)
+      return getOwnMember(stack.environmentOutputs, attribute)?.toString();
     if (attribute.startsWith('Outputs.'))
       return getOwnMember(stack.outputs[id], attribute.slice('Outputs.'.length))?.toString();
     const isId = IDENTITIES.some(([name, prefix]) => name.test(attribute) && id.startsWith(prefix));

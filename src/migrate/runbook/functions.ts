@@ -1,6 +1,6 @@
 /** The shell functions that the blocks of the runbook call. They use only POSIX syntax. */
 
-import { quoteShellWord } from '../../result/index.ts';
+import { quoteShellWord } from '../../base/index.ts';
 import { PATHS } from '../manifest/layout.ts';
 import type { Migration } from '../manifest/model.ts';
 import { quotePath } from './shell.ts';

@@ -1,5 +1,5 @@
 /** Shell and Markdown text in which the user's values stay literal. */
-import { quoteShellWord } from '../../result/index.ts';
+import { quoteShellWord } from '../../base/index.ts';
 
 /** Returns a path as one shell word that no program reads as an option or searches for. */
 export function quotePath(path: string): string {

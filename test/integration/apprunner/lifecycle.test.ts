@@ -308,6 +308,14 @@ test('a request that App Runner rejects fails the update instead of reverting it
   assert.equal(await deployIn(session, createTemplate(source('2'))), 'stable');
 });
 
+test('a service has the tags of its stack, unless it overrides them', async () => {
+  const session = createSession();
+  const template = createTemplate({ Tags: [{ Key: 'team', Value: 'web' }] });
+  await deployText(session, JSON.stringify(template), { tags: { team: 'shop', stage: 'test' } });
+  const { apprunner } = getAccount(session.world, ENV_KEY);
+  assert.deepEqual(Object.values(apprunner?.tags ?? {}), [{ team: 'web', stage: 'test' }]);
+});
+
 test('a health check that an update omits stays in place', async () => {
   const session = createSession();
   await deployIn(session, createTemplate({ ...source('flaky'), ...http('/') }));

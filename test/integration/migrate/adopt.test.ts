@@ -177,6 +177,7 @@ function runBlock(t: TestContext, text: string, env: object, inventory?: Invento
       describe-images) echo sha256:1;;
       list-operations) echo "$STATUS";;
       create-change-set) echo arn/root;;
+      list-stack-resources) [[ "$*" != *stack/shop-test/* ]] || echo "$RESOURCES";;
       describe-change-set) [[ "$*" != *arn/root\\ --query* ]] || echo arn/child;;
     esac; }
     overcast-cfn() { log "$@" || return; [[ $2 != retain ]] || mkdir "$5"; }
@@ -187,7 +188,7 @@ function runBlock(t: TestContext, text: string, env: object, inventory?: Invento
   mkdirSync(path('work'));
   const { status } = spawnSync('bash', ['-c', `${programs}\n${script.slice(4)}`], {
     cwd: directory,
-    env: { PATH: process.env['PATH'], FAIL: '', ...env },
+    env: { PATH: process.env['PATH'], FAIL: '', RESOURCES: 'VPC', ...env },
   });
   return { status, path, calls: readFileSync(join(directory, 'calls'), 'utf8') };
 }
@@ -201,6 +202,9 @@ test('the runbook changes nothing after a check fails', (t) => {
     runBlock(t, 'check_plan import', { FAIL: 'migrate check *' }),
     runBlock(t, 'delete_stack', { FAIL: 'migrate check --state *' }),
     runBlock(t, 'delete_stack', { FAIL: 'migrate verify-retain *' }),
+    // The environment is deleted last.
+    runBlock(t, 'delete_stack', { FAIL: 'migrate verify-retain *stack/shop-test/*' }),
+    runBlock(t, 'delete_stack', { RESOURCES: 'VPC\tAddedAfterTheInventory' }),
     runBlock(t, 'delete_stack', { ACCOUNT: '999999999999' }),
   ];
   for (const { status, calls } of failures) {

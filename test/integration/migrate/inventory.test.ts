@@ -277,3 +277,41 @@ test('a load balancer in the adopted root is read for sharing', async (t) => {
     rules: [{ priority: 5, hosts: ['a.example.com'] }],
   });
 });
+
+test("an alias record takes its zone and name from the environment's controller", async (t) => {
+  const { run, read } = createProject(t);
+  const get = (name: string) => ({ 'Fn::GetAtt': ['Controller', name] });
+  const Name = { 'Fn::Join': ['.', ['jobs', get('ZoneName')]] };
+  const Resources = {
+    Controller: { Type: 'Custom::EnvControllerFunction', Properties: { ServiceToken: 'arn' } },
+    Alias: {
+      Type: 'AWS::Route53::RecordSetGroup',
+      Properties: { HostedZoneId: get('Zone'), RecordSets: [{ Name, Type: 'A' }] },
+    },
+  };
+  const tags = toTags({ application: 'shop', environment: 'test' });
+  const Outputs = [
+    { OutputKey: 'Zone', OutputValue: 'Z9' },
+    { OutputKey: 'ZoneName', OutputValue: 'test.shop.internal' },
+  ];
+  await run({
+    'cloudformation:DescribeStacks': {
+      Stacks: [
+        describeStack('shop-test-jobs', tags),
+        describeStack('shop-test', tags, { Outputs }),
+      ],
+    },
+    'cloudformation:GetTemplate': { TemplateBody: JSON.stringify({ Resources }) },
+    'cloudformation:ListStackResources': {
+      StackResourceSummaries: Object.entries(Resources).map(([id, { Type }]) => ({
+        LogicalResourceId: id,
+        ResourceType: Type,
+        PhysicalResourceId: id,
+      })),
+    },
+  });
+  assert.deepEqual(
+    listFates(read())[0]?.resources.flatMap(({ imports }) => imports),
+    [{ type: 'aws_route53_record', id: 'Z9_jobs.test.shop.internal_A' }],
+  );
+});

@@ -11,6 +11,7 @@ import {
   listGates,
   listRollbackSteps,
   listSteps,
+  type Migration,
   type Staged,
   WEIGHT_SEQUENCE,
 } from '../../../src/migrate/index.ts';
@@ -24,9 +25,15 @@ import {
   STAGED,
 } from '../../support/migration.ts';
 
-const migration = createMigration();
-const record = migration.domain?.record;
-assert.ok(record);
+const { domain, ...withoutDomain } = createMigration();
+assert.ok(domain);
+const { record } = domain;
+const WEIGHTED = createMigration();
+const VARIANTS = {
+  weighted: WEIGHTED,
+  switch: createMigration({ domain: { ...domain, cutover: 'switch' } }),
+  'new-host': withoutDomain,
+};
 
 const INITIAL = {
   hasCertificate: false,
@@ -35,6 +42,8 @@ const INITIAL = {
   healthy: 0,
   weights: undefined as readonly number[] | undefined,
   appRunner: '1',
+  /** Whether the host is a simple record of the load balancer. */
+  isMoved: false,
   /** The value of the switch in each deployment, newest first. */
   ecs: ['0'],
   staged: {} as Staged,
@@ -53,6 +62,9 @@ const CHANGES: { readonly [step: string]: Partial<Account> } = {
   ready: { healthy: 2 },
   'convert-dns': { weights: [100, 0] },
   ...Object.fromEntries(WEIGHT_SEQUENCE.map((weights, at) => [`cutover-${at + 1}`, { weights }])),
+  switch: { isMoved: true },
+  'new-host': { isMoved: true },
+  'switch-rollback': { isMoved: false },
   'worker-off': { appRunner: '0', staged: STAGED },
   'worker-on': { ecs: ['1'] },
   'worker-on-rollback': { ecs: ['0'] },
@@ -60,15 +72,22 @@ const CHANGES: { readonly [step: string]: Partial<Account> } = {
   'cutover-1-rollback': { weights: [100, 100] },
   'cutover-2-rollback': { weights: [100, 0] },
   'convert-dns-rollback': { weights: undefined },
-  'rollback-rebuild': { hasCertificate: false, hasService: false, maxCapacity: 0, healthy: 0 },
+  'rollback-rebuild': {
+    hasCertificate: false,
+    hasService: false,
+    maxCapacity: 0,
+    healthy: 0,
+    isMoved: false,
+  },
 };
 
-const ORDER = [...listSteps(migration), ...listRollbackSteps(migration)]
-  .map(({ id }) => id)
-  .filter((id) => id !== 'adopt-validation' && id !== 'retire-evidence');
+const listOrder = (migration: Migration) =>
+  [...listSteps(migration), ...listRollbackSteps(migration)]
+    .map(({ id }) => id)
+    .filter((id) => id !== 'adopt-validation' && id !== 'retire-evidence');
 
-function runUntil(last = ''): Account {
-  const ids = ORDER.slice(0, ORDER.indexOf(last) + 1);
+function runUntil(last = '', order = listOrder(WEIGHTED)): Account {
+  const ids = order.slice(0, order.indexOf(last) + 1);
   const applied = ids.filter((id) => !id.includes('-dns'));
   return Object.assign({}, INITIAL, ...ids.map((id) => CHANGES[id]), { applied });
 }
@@ -87,7 +106,7 @@ function readStatus(
   return runStatus({ manifest: join(directory, 'manifest.json'), openReader });
 }
 
-const readRebuild = (t: TestContext, account: Account) => {
+const readRebuild = (t: TestContext, account: Account, migration = WEIGHTED) => {
   const { staged, ecs, weights } = account;
   const gates = listGates(migration, staged);
   const manifest = {
@@ -112,7 +131,12 @@ const readRebuild = (t: TestContext, account: Account) => {
     Name: record.name,
     Type: 'CNAME',
     TTL: 60,
-    ResourceRecords: [{ Value: record.value }],
+    ResourceRecords: [{ Value: account.isMoved ? STAGED['alb-created'].dnsName : record.value }],
+  };
+  const alias = {
+    Name: record.name,
+    Type: 'A',
+    AliasTarget: { DNSName: STAGED['alb-created'].dnsName },
   };
   const ImageConfiguration = { RuntimeEnvironmentVariables: { RUN_JOBS: account.appRunner } };
   const files = {
@@ -144,7 +168,11 @@ const readRebuild = (t: TestContext, account: Account) => {
     'route53:ListResourceRecordSets': {
       ResourceRecordSets: weights
         ? createWeightedRecords(record, STAGED['alb-created'].dnsName, weights)
-        : [simple],
+        : migration.domain
+          ? [simple]
+          : account.isMoved
+            ? [alias]
+            : [],
     },
     'apprunner:DescribeService': {
       Service: { SourceConfiguration: { ImageRepository: { ImageConfiguration } } },
@@ -152,14 +180,17 @@ const readRebuild = (t: TestContext, account: Account) => {
   });
 };
 
-test('names the next step at every point of a migration and its rollback', async (t) => {
-  for (const [index, last] of [undefined, ...ORDER].entries()) {
-    const { details, blockers } = await readRebuild(t, runUntil(last));
-    const next = last === 'hand-over' ? 'retire-evidence' : (ORDER[index] ?? null);
-    const keys = last?.includes('-dns') ? ['batch_not_imported'] : [];
-    assert.deepEqual([last, details['next'], blockers.map(({ key }) => key)], [last, next, keys]);
-  }
-});
+for (const [name, migration] of Object.entries(VARIANTS)) {
+  test(`names the next step at every point of a ${name} migration and its rollback`, async (t) => {
+    const order = listOrder(migration);
+    for (const [index, last] of [undefined, ...order].entries()) {
+      const { details, blockers } = await readRebuild(t, runUntil(last, order), migration);
+      const next = last === 'hand-over' ? 'retire-evidence' : (order[index] ?? null);
+      const keys = last?.includes('-dns') ? ['batch_not_imported'] : [];
+      assert.deepEqual([last, details['next'], blockers.map(({ key }) => key)], [last, next, keys]);
+    }
+  });
+}
 
 test('prints the next block and the first rollback step, even without the log', async (t) => {
   const { summary } = await readRebuild(t, { ...runUntil('cutover-2'), applied: [] });

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { writeGeneratedFiles } from '../../../src/app/migrate/write-files.ts';
+import { quoteShellWord } from '../../../src/base/index.ts';
 import {
   formatRunbook,
   listGates,
@@ -14,7 +15,6 @@ import {
   toPhaseId,
 } from '../../../src/migrate/index.ts';
 import { formatCode, formatShellBlock } from '../../../src/migrate/runbook/shell.ts';
-import { quoteShellWord } from '../../../src/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createMigration, STAGED } from '../../support/migration.ts';
 

@@ -7,6 +7,7 @@ import { COPILOT_TAGS, collect, type Reading, toMap } from './reading.ts';
 interface StackReading extends Reading {
   /** The DescribeStacks entries of the Region, by stack ID. */
   readonly all: ReadonlyMap<string, JsonObject>;
+  readonly environmentOutputs: { readonly [name: string]: string };
 }
 
 type Position = Pick<InventoryStack, 'kind' | 'parent' | 'workload'>;
@@ -21,11 +22,14 @@ export async function readStacks(
   );
   const existing = (listed ?? []).filter(({ StackStatus }) => StackStatus !== 'DELETE_COMPLETE');
   const all = new Map(existing.map((stack) => [readStringField(stack, 'StackId'), stack]));
+  const environment = existing.find(({ StackName }) => StackName === `${app}-${env}`) ?? {};
+  const environmentOutputs = toMap(readObjects(environment, 'Outputs'), 'OutputKey', 'OutputValue');
   const trees = existing.map((stack) => {
     const tags = toMap(readObjects(stack, 'Tags'));
     const parentId = readStringField(stack, 'ParentId');
     if (tags[COPILOT_TAGS.app] !== app || all.has(parentId)) return [];
-    const read = (position: Position) => readTree({ ...reading, all }, stack, position);
+    const read = (position: Position) =>
+      readTree({ ...reading, all, environmentOutputs }, stack, position);
     if (tags[COPILOT_TAGS.env] === undefined) return read({ kind: 'app' });
     if (tags[COPILOT_TAGS.env] !== env) return [];
     if (stack['StackName'] === `${app}-${env}`) return read({ kind: 'environment' });
@@ -96,7 +100,7 @@ async function readAllocations({ reader, gaps }: Reading, { name, resources }: I
 }
 
 async function readProperties(
-  { reader, gaps, location, all }: StackReading,
+  { reader, gaps, location, all, environmentOutputs }: StackReading,
   description: JsonObject,
   { name, id, resources }: InventoryStack,
 ) {
@@ -111,7 +115,7 @@ async function readProperties(
   }));
   try {
     return resolveProperties({
-      ...{ ...location, name, id, resources },
+      ...{ ...location, name, id, resources, environmentOutputs },
       text: readStringField(response, 'TemplateBody'),
       parameters: toMap(parameters, 'ParameterKey'),
       exports: toMap(
