@@ -78,6 +78,7 @@ Resources:
       Missing: !ImportValue missing
       Unknown: !GetAtt Child.Outputs.Other`;
   const properties = resolveProperties({
+    environmentOutputs: {},
     ...{ ...LOCATION, name: 'web', id: 'id', text, exports: {} },
     parameters: { Password: '****', Subnets: 'a,b' },
     resources: [createResource('Child', 'AWS::CloudFormation::Stack', 'child')],
