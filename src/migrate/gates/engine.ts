@@ -16,9 +16,10 @@ export function checkSteady(plan: Plan, addresses: readonly string[] = []): Bloc
 export function checkPlan(plan: Plan, gate: Gate): Blocker[] {
   const expectations = new Map(gate.changes.map((expected) => [expected.address, expected]));
   const planned = new Set(plan.changes.map(({ address }) => address));
-  const missing = gate.changes.filter(
-    ({ address, isOptional }) => !isOptional && !planned.has(address),
-  );
+  // OpenTofu omits the removal of an object that the refresh did not find.
+  const missing = gate.changes
+    .filter(({ address, isOptional }) => !isOptional && !planned.has(address))
+    .filter((expected) => !(isRemoval(expected) && plan.vanished.includes(expected.address)));
   const vanished = plan.vanished.filter((address) => !isRemoval(expectations.get(address)));
   const blockers = [
     ...checkPlanRules(plan),
