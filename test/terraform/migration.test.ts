@@ -12,6 +12,7 @@ import {
   takeDnsBatches,
   validateRoots,
 } from './runbooks.ts';
+import { validateVariants } from './variants.ts';
 import { HOST, startWorkstation } from './workstation.ts';
 
 test('OpenTofu and the AWS provider run the generated runbooks', async (suite) => {
@@ -96,6 +97,7 @@ test('OpenTofu and the AWS provider run the generated runbooks', async (suite) =
     'a service without a domain joins a shared load balancer and leaves it',
     async (t) => {
       const session = await workstation.open(t, { hasLoadBalancer: true, isRetained: true });
+      await t.test('the other combinations are valid', () => validateVariants(session));
       await adopt(session);
       const runThrough = await generateRebuild(session, {
         new_host: HOST,

@@ -21,6 +21,10 @@ const SCHEMA_FIELDS: { readonly [method: string]: readonly number[] } = {
   GetResourceIdentitySchemas: [1],
 };
 const GRPC_PREFIX_BYTES = 5;
+/** By default, the provider formats a trace of every call. */
+const QUIET = Object.fromEntries(
+  ['SDK', 'SDK_PROTO', 'SDK_FRAMEWORK', 'SDK_HELPER_SCHEMA', 'SDK_MUX', 'PROVIDER_AWS', 'AWS_BASE'].map((name) => [`TF_LOG_${name}`, 'OFF']),
+);
 
 interface Reply {
   readonly headers: IncomingHttpHeaders;
@@ -32,7 +36,7 @@ interface Reply {
 export async function startProvider(home: string, env: NodeJS.ProcessEnv) {
   const child = spawn(findProvider(), ['-debug'], {
     // In the replay mode of the provider's own tests, it polls without its fixed delays.
-    env: { ...env, TMPDIR: home, VCR_MODE: 'REPLAY_ONLY', VCR_PATH: home, GOGC: '400' },
+    env: { ...env, ...QUIET, TMPDIR: home, VCR_MODE: 'REPLAY_ONLY', VCR_PATH: home, GOGC: '400' },
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   const exited = once(child, 'close');
