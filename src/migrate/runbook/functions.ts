@@ -45,7 +45,7 @@ digest() {
 }
 
 is_generated() {
-  sum=$(digest "$1") && [ -n "$sum" ] && grep -qsF "$sum" "$WORK/copied" \\
+  sum=$(digest "$1") && [ -n "$sum" ] && grep -qsF "$sum" "\${1%/*}/.overcast-cfn-patches" \\
     "$OUT/.overcast-cfn-generated.json" "$ADOPTED/../.overcast-cfn-generated.json"
 }
 
@@ -98,7 +98,8 @@ apply_patch() (
     fi
   done
   for file in "$patch"/*; do
-    digest "$file" >>"$WORK/copied"
+    # The list stays in the root, so that a later attempt from another directory can read it.
+    digest "$file" >>"$root/.overcast-cfn-patches"
     cp "$file" "$WORK/undo/new/"
     cp "$file" "$root/"
   done
