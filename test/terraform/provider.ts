@@ -23,7 +23,15 @@ const SCHEMA_FIELDS: { readonly [method: string]: readonly number[] } = {
 const GRPC_PREFIX_BYTES = 5;
 /** By default, the provider formats a trace of every call. */
 const QUIET = Object.fromEntries(
-  ['SDK', 'SDK_PROTO', 'SDK_FRAMEWORK', 'SDK_HELPER_SCHEMA', 'SDK_MUX', 'PROVIDER_AWS', 'AWS_BASE'].map((name) => [`TF_LOG_${name}`, 'OFF']),
+  [
+    'SDK',
+    'SDK_PROTO',
+    'SDK_FRAMEWORK',
+    'SDK_HELPER_SCHEMA',
+    'SDK_MUX',
+    'PROVIDER_AWS',
+    'AWS_BASE',
+  ].map((name) => [`TF_LOG_${name}`, 'OFF']),
 );
 
 interface Reply {
