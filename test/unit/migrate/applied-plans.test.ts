@@ -8,6 +8,7 @@ import { ROOT } from '../../support/root.ts';
 
 const RUNS = {
   weighted: ['convert', 'convert-rollback', 'taskdef-off', 'rollback-rebuild'],
+  switch: ['adopt-validation', 'switch', 'switch-rollback'],
   'new-host': ['prepare', 'rebuild', 'new-host', 'rollback-rebuild'],
 };
 
