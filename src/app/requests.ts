@@ -1,7 +1,7 @@
 import type { JsonObject } from '../base/index.ts';
 import type { RecordedEvent, ServiceView } from '../events/index.ts';
 import type { ChangesDocument, DeletionDocument, ResultDocument } from '../result/index.ts';
-import type { CommandStreams } from '../runtime/docker/index.ts';
+import type { CommandStreams } from '../runtime/containers/index.ts';
 
 /** Options that every command accepts. */
 export interface CommonOptions {

@@ -19,7 +19,7 @@ export type {
 export {
   beginOperation,
   countOperations,
-  createDockerWorld,
+  createContainerWorld,
   createWorld,
   findUnserialisable,
   forkWorld,

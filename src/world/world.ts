@@ -20,7 +20,7 @@ import type { ImageProfiles } from '../inference/index.ts';
 import type { GeneratedPlaceholder } from '../language/index.ts';
 import type { ResourceChange } from '../plan/index.ts';
 import type { Finding } from '../result/index.ts';
-import type { DockerRuntimeState } from '../runtime/docker/index.ts';
+import type { ContainerRuntimeState } from '../runtime/containers/index.ts';
 import type { SimulatedRuntimeState } from '../runtime/simulated/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 
@@ -42,7 +42,8 @@ export interface World {
   readonly engine: EngineState;
   /** Runtime state by environment. Only the field that matches `kind` is used. */
   readonly simulated: { [key: EnvironmentKey]: SimulatedRuntimeState };
-  readonly docker: { [key: EnvironmentKey]: DockerRuntimeState };
+  /** Used by every container runtime. */
+  readonly docker: { [key: EnvironmentKey]: ContainerRuntimeState };
   /** Settings that later commands reuse (`decisions.md#stack-settings`). */
   readonly settings: { [stack: StackId]: StackSettings };
   random: RandomState;
@@ -227,8 +228,8 @@ export function createWorld(): World {
   return createEmptyWorld('simulation', null, SIMULATION_START_MS);
 }
 
-export function createDockerWorld(home: string, nowMs: EpochMs): World {
-  return createEmptyWorld('docker', home, nowMs);
+export function createContainerWorld(kind: RuntimeKind, home: string, nowMs: EpochMs): World {
+  return createEmptyWorld(kind, home, nowMs);
 }
 
 function createEmptyWorld(kind: RuntimeKind, home: string | null, nowMs: EpochMs): World {
@@ -312,7 +313,7 @@ export function joinOperation(world: World, env: Environment, stackName: string)
 }
 
 /** Facts learned from running containers, by image reference. */
-export type ImageFacts = NonNullable<DockerRuntimeState['images']>;
+export type ImageFacts = NonNullable<ContainerRuntimeState['images']>;
 
 export function getImageFacts({ docker }: World, key: EnvironmentKey): ImageFacts {
   return docker[key]?.images ?? {};

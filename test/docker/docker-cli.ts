@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject, JsonValue } from '../../src/base/index.ts';
 import { assertDefined, filterObjects, getMember } from '../../src/base/index.ts';
 import type { ResultDocument } from '../../src/result/index.ts';
-import { HAPROXY_IMAGE } from '../../src/runtime/docker/index.ts';
+import { HAPROXY_IMAGE } from '../../src/runtime/containers/index.ts';
 import { ROOT } from '../support/root.ts';
 import { buildImage, callDaemon, removeImage } from './images.ts';
 import { ensureStandIn } from './stand-ins.ts';

@@ -7,18 +7,20 @@ import { setTimeout } from 'node:timers/promises';
 import type { EnvironmentKey, EpochMs, TaskId } from '../../src/base/index.ts';
 import { assertDefined } from '../../src/base/index.ts';
 import {
-  connectToDaemon,
-  createDockerDriver,
-  createDockerRuntime,
-  createDockerRuntimeState,
-  type DockerContext,
-  type DockerRuntimeState,
-  type DockerStepContext,
-  type DockerTaskEvent,
+  type ContainerRuntimeState,
+  type ContainerStepContext,
+  type ContainerTaskEvent,
+  createContainerRuntime,
+  createContainerRuntimeState,
   type OutputLine,
   type StateIdentity,
-  stepDockerRuntime,
+  stepContainerRuntime,
   toContainerName,
+} from '../../src/runtime/containers/index.ts';
+import {
+  connectToDaemon,
+  createDockerDriver,
+  type DockerContext,
 } from '../../src/runtime/docker/index.ts';
 import { buildPauseProgram } from '../../src/runtime/docker/pause-image.ts';
 import {
@@ -45,7 +47,7 @@ const ROUND_MS = 20;
 /** A Docker runtime with a unique state ID. */
 interface DockerSubject extends RuntimeSubject {
   readonly home: StateIdentity;
-  readonly state: DockerRuntimeState;
+  readonly state: ContainerRuntimeState;
   readonly output: readonly OutputLine[];
   /** One entry per pull. */
   readonly pulls: readonly string[];
@@ -448,10 +450,10 @@ async function openDocker(): Promise<DockerSubject> {
     id: randomUUID().replaceAll('-', ''),
     folder: '/nowhere/.overcast-cfn',
   };
-  const state = createDockerRuntimeState();
+  const state = createContainerRuntimeState();
   const seen: Observations[number][] = [];
-  const events: DockerTaskEvent[] = [];
-  const effects: Parameters<DockerStepContext['request']>[0][] = [];
+  const events: ContainerTaskEvent[] = [];
+  const effects: Parameters<ContainerStepContext['request']>[0][] = [];
   const output: OutputLine[] = [];
   const pulls: string[] = [];
   const errors: unknown[] = [];
@@ -470,7 +472,7 @@ async function openDocker(): Promise<DockerSubject> {
     onOutput: (line) => output.push(line),
   };
   const driver = await createDockerDriver(context);
-  const stepContext: DockerStepContext = {
+  const stepContext: ContainerStepContext = {
     state,
     get nowMs() {
       return Date.now() as EpochMs;
@@ -478,10 +480,10 @@ async function openDocker(): Promise<DockerSubject> {
     getStackOptions: () => ({ stackName: 'demo', publish: '127.0.0.1', images: {} }),
     request: (effect) => effects.push(effect),
   };
-  const runtime = createDockerRuntime(stepContext);
+  const runtime = createContainerRuntime(stepContext);
 
   function round(): void {
-    stepDockerRuntime(stepContext, events.splice(0));
+    stepContainerRuntime(stepContext, events.splice(0));
     seen.push(...runtime.observations());
     for (const effect of effects.splice(0)) {
       const task = assertDefined(state.tasks[effect.task], 'every effect has a task');

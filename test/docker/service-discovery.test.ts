@@ -3,7 +3,7 @@ import { get } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { before, describe, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HAPROXY_IMAGE } from '../../src/runtime/docker/index.ts';
+import { HAPROXY_IMAGE } from '../../src/runtime/containers/index.ts';
 import { createDockerCli, type DockerCli } from './docker-cli.ts';
 import { callDaemon } from './images.ts';
 import { buildStandIn } from './stand-ins.ts';

@@ -22,7 +22,7 @@ import {
   type ProcessBehavior,
   parseScenario,
 } from '../../src/scenario/index.ts';
-import { createDockerWorld, type World } from '../../src/world/index.ts';
+import { createContainerWorld, type World } from '../../src/world/index.ts';
 import type { Archive } from '../support/archive.ts';
 import {
   callStep,
@@ -67,7 +67,7 @@ export async function runStoryInDocker(
   expected: StoryOutcome,
 ): Promise<StoryOutcome> {
   const files = new Map(story.files);
-  const world = createDockerWorld(randomUUID(), Date.now() as EpochMs);
+  const world = createContainerWorld('docker', randomUUID(), Date.now() as EpochMs);
   const session = createSession(world);
   const images = await buildStoryImages(story, world);
   try {

@@ -1,4 +1,4 @@
-import { buildProxyConfig } from '../../src/app/backends/docker/backing/load-balancers/haproxy-config.ts';
+import { buildProxyConfig } from '../../src/app/backends/containers/backing/load-balancers/haproxy-config.ts';
 import { parseRuleAction, parseRuleCondition } from '../../src/aws/elbv2/routing-rules.ts';
 import { type JsonObject, nextInt, seedRandom } from '../../src/base/index.ts';
 

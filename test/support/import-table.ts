@@ -18,7 +18,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   diff: ['template'],
   'dockerfile-ast': ['inference'],
   dockerode: ['runtime/docker'],
-  'node-forge': ['runtime/docker'],
+  'node-forge': ['runtime/containers'],
   'tar-stream': ['runtime/docker'],
 };
 const IO_BUILTIN = /^node:(fs|net|http|https|http2|tls|dgram|child_process|worker_threads)(\/|$)/;
@@ -30,13 +30,14 @@ const IO_MODULES = [
   'server',
   'app',
   'cli',
+  'runtime/containers',
   'runtime/docker',
   'runtime/functions',
 ];
 const EXTRA_ENTRIES = [
   'app/commands/validate.ts',
   'resources/providers.ts',
-  'runtime/docker/state.ts',
+  'runtime/containers/state.ts',
 ];
 
 const PAGE = readFileSync(join(ROOT, 'docs/contributing/architecture.md'), 'utf8');

@@ -1,4 +1,5 @@
 /** DNS and HTTPS servers on loopback, for the probes of a migration. */
+
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,7 +9,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import packet, { type Answer } from 'dns-packet';
-import { issueCertificate, loadAuthority } from '../../src/runtime/docker/backing/certificates.ts';
+import {
+  issueCertificate,
+  loadAuthority,
+} from '../../src/runtime/containers/backing/certificates.ts';
 
 export type { Answer };
 

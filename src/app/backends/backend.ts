@@ -1,7 +1,8 @@
 import type { LoadBalancingContext } from '../../aws/elbv2/index.ts';
 import type { EnvironmentKey, EpochMs, TaskId } from '../../base/index.ts';
+import type { CommandStreams } from '../../runtime/containers/index.ts';
 import type { TaskRuntime } from '../../runtime/contract/index.ts';
-import type { BuildResult, CommandStreams, ImageBuild } from '../../runtime/docker/index.ts';
+import type { BuildResult, ImageBuild } from '../../runtime/docker/index.ts';
 import type { Store } from '../../store/index.ts';
 import type { RuntimeKind, World } from '../../world/index.ts';
 import type { Inbox } from '../core/inbox.ts';

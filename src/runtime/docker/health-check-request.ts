@@ -3,7 +3,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
 import type { ProbeResponse, TargetCheck } from '../../aws/elbv2/index.ts';
-import type { TargetAddress } from './state.ts';
+import type { TargetAddress } from '../containers/index.ts';
 
 /**
  * The Docker proxy accepts every connection to a published port, then closes it if the container
@@ -95,39 +95,3 @@ const sendGrpcCheck: CheckSender = ({ request: { protocol, path } }, { host, por
   call.end(EMPTY_MESSAGE);
   return () => session.destroy();
 };
-
-/** Conventional health check paths, most common first. */
-const COMMON_PATHS = [
-  '/health',
-  '/healthz',
-  '/',
-  '/healthcheck',
-  '/health-check',
-  '/api/health',
-  '/ping',
-  '/status',
-  '/ready',
-  '/readyz',
-  '/livez',
-  '/up',
-  '/actuator/health',
-];
-
-/** After a failed HTTP health check, finds a path that returns 200 to suggest instead. */
-export async function findHealthyPath(
-  check: TargetCheck,
-  address: TargetAddress,
-  answer: ProbeResponse,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const { request } = check;
-  const isHttpFailure = answer.type === 'code' && answer.code >= 300 && request.isGrpc !== true;
-  if (!isHttpFailure) return undefined;
-  for (const path of COMMON_PATHS) {
-    if (path === request.path) continue;
-    const candidate = { ...check, request: { ...request, path } };
-    const other = await sendHealthCheck(candidate, address, signal);
-    if (other.type === 'code' && other.code === 200) return path;
-  }
-  return undefined;
-}

@@ -1,24 +1,7 @@
 import type Docker from 'dockerode';
-import type { ProcessBehavior } from '../../scenario/index.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 
-type ListenBehavior = NonNullable<ProcessBehavior['listens']>;
-
 const TIMEOUT_MS = 2_000;
-/** Models a loopback listener, which never responds to a load balancer. */
-const NEVER_MS = 24 * 60 * 60 * 1000;
-/** Matches the address and port of a socket in state 0A (LISTEN), except Docker's DNS server. */
-const LISTENING = /^ *\d+: (?!0B00007F:)([0-9A-F]+):([0-9A-F]{4}) \S+ 0A /gm;
-const LOCAL = /^(?:0{16}FFFF0000)?[0-9A-F]{6}7F$|^0{24}01000000$/;
-
-export async function hasListeningSocket(
-  daemon: DockerDaemon,
-  container: string,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const table = await readSocketTable(daemon, container, signal);
-  return table.search(LISTENING) >= 0;
-}
 
 /** Returns an empty string if the table cannot be read, as in an image without `cat`. */
 export async function readSocketTable(
@@ -42,22 +25,4 @@ export async function readSocketTable(
   } catch {
     return ''; // the container or daemon is stopping, which is reported elsewhere
   }
-}
-
-/** Finds where a container listens after it refused `port`. Returns null if inconclusive. */
-export function parseActualListener(port: number, table: string): ListenBehavior | null {
-  const sockets = [...table.matchAll(LISTENING)].map(([, address = '', hex = '']) => ({
-    port: Number.parseInt(hex, 16),
-    isLocal: LOCAL.test(address),
-  }));
-  const matching = sockets.filter((socket) => socket.port === port);
-  if (matching.length > 0) {
-    return matching.every(({ isLocal }) => isLocal)
-      ? { port, afterMs: NEVER_MS, isLocal: true }
-      : null;
-  }
-  const [other, ...more] = new Set(
-    sockets.filter((socket) => !socket.isLocal).map((socket) => socket.port),
-  );
-  return other === undefined || more.length > 0 ? null : { port: other, afterMs: 0 };
 }

@@ -1,6 +1,5 @@
 import type { LocalProblem } from '../contract/index.ts';
 import type { DaemonError } from './client/errors.ts';
-import type { ContainerExit, DockerTask } from './state.ts';
 
 const PRIVATE_ECR = /^\d{12}\.dkr[.-]ecr(-fips)?\.[a-z0-9-]+\.[a-z0-9.-]+\//;
 const NO_SUCH_IMAGE = /manifest unknown|manifest for .* not found|name unknown|not found/i;
@@ -89,33 +88,5 @@ function describeDaemonProblem(message: string): LocalProblem {
   return {
     text,
     hint: 'Free up Docker resources. Check "docker info" and the daemon log for details.',
-  };
-}
-
-/** The shell's exit codes for a program that is missing or not executable. */
-const MISSING_PROGRAM_CODES = [126, 127];
-const NAMES_SHOWN = 3;
-
-/**
- * Names what a failing container has on AWS but not here. Returns undefined if it lacks nothing, or
- * if no dependency can explain the exit.
- */
-export function findMissingDependency(
-  container: string,
-  { exitCode, outOfMemory }: Pick<ContainerExit, 'exitCode' | 'outOfMemory'>,
-  { dependencies }: Pick<DockerTask, 'dependencies'>,
-): LocalProblem | undefined {
-  const [first, ...rest] = (dependencies?.unavailable ?? []).filter(
-    (dependency) => (dependency.container ?? container) === container,
-  );
-  if (first === undefined || outOfMemory || MISSING_PROGRAM_CODES.includes(exitCode))
-    return undefined;
-  const others = [...new Set(rest.map(({ name }) => name))].filter((name) => name !== first.name);
-  const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
-  const also =
-    others.length === 0 ? '' : `. It also lacks ${others.slice(0, NAMES_SHOWN).join(', ')}${more}`;
-  return {
-    text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
-    hint: first.hint,
   };
 }

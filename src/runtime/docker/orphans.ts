@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { TaskId } from '../../base/index.ts';
+import { LABEL, type Labels, type StateIdentity } from '../containers/index.ts';
 import { type BackingObject, listBackingObjects, removeBackingObjects } from './backing/objects.ts';
 import { listContainers } from './client/containers.ts';
 import type { DockerDaemon } from './client/daemon.ts';
-import { LABEL, type Labels, type StateIdentity } from './labels.ts';
 
 /** The current state directory and its tasks. */
 export interface KnownContainers {

@@ -1,10 +1,10 @@
+import type { ContainerTask } from '../containers/index.ts';
 import type { WorkloadSpec } from '../contract/index.ts';
 import { findRegistryLogin } from './client/credentials.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 import { isConnectionLost } from './client/errors.ts';
 import type { LocalImage } from './client/images.ts';
 import { inspectImage } from './registry/inspect-image.ts';
-import type { DockerTask } from './state.ts';
 
 /** Whether the image that ECS would pull supports the task's platform. */
 export type PlatformSupport = 'supported' | 'unsupported' | 'unknown';
@@ -21,7 +21,7 @@ export function getTaskPlatform({ instancePlatform, platform }: WorkloadSpec): s
 /** A pulled image is only one entry of its manifest, so its own platform proves nothing. */
 export async function checkPlatform(
   daemon: DockerDaemon,
-  { spec, owner }: DockerTask,
+  { spec, owner }: ContainerTask,
   image: string,
   local: LocalImage,
 ): Promise<PlatformSupport> {

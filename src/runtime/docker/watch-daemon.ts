@@ -1,13 +1,12 @@
 import type { TaskId } from '../../base/index.ts';
+import { LABEL, type TaskTracker, type TrackedTask, toContainerName } from '../containers/index.ts';
 import { inspectContainer } from './client/containers.ts';
 import { watchContainers } from './client/events.ts';
-import type { TrackedTask } from './context.ts';
-import { LABEL, toContainerName } from './labels.ts';
-import type { TaskTracker } from './task-tracker.ts';
+import type { DockerContext } from './context.ts';
 import { checkPauseContainer, emitExit, emitHealth, inspectHealth } from './tasks/events.ts';
 
 /** Forwards container exits and health changes until the tracker closes. */
-export async function watchDaemon(tracker: TaskTracker): Promise<void> {
+export async function watchDaemon(tracker: TaskTracker<DockerContext>): Promise<void> {
   const { context, closing } = tracker;
   const stop = await watchContainers(context.daemon, context.home.id, {
     onEnd(labels, end) {
@@ -29,7 +28,7 @@ export async function watchDaemon(tracker: TaskTracker): Promise<void> {
 }
 
 /** Resubscribes after the event stream breaks, then catches up on missed events. */
-async function reconnect(tracker: TaskTracker): Promise<void> {
+async function reconnect(tracker: TaskTracker<DockerContext>): Promise<void> {
   if (!tracker.isOpen()) return;
   await tracker.context.daemon.docker.ping();
   await watchDaemon(tracker);
@@ -40,7 +39,10 @@ async function reconnect(tracker: TaskTracker): Promise<void> {
  * Reports missed exits and current health. A container exit takes precedence over the loss of the
  * pause container.
  */
-export async function syncContainers(tracker: TaskTracker, tracked: TrackedTask): Promise<void> {
+export async function syncContainers(
+  tracker: TaskTracker<DockerContext>,
+  tracked: TrackedTask,
+): Promise<void> {
   const { context } = tracker;
   let hasExited = false;
   for (const [container, { status }] of Object.entries(tracked.task.containers)) {

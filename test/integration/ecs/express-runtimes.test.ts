@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { splitExpressRouting } from '../../../src/app/backends/docker/backing/load-balancers/express.ts';
+import { splitExpressRouting } from '../../../src/app/backends/containers/backing/load-balancers/express.ts';
 import { deleteStacks } from '../../../src/app/index.ts';
 import { getRegistry } from '../../../src/app/workspace/transaction.ts';
 import { createAccount } from '../../../src/aws/account/index.ts';
@@ -12,7 +12,7 @@ import { EXPRESS_SERVICE, SIMULATION_START_MS, seedRandom } from '../../../src/b
 import { createRecord } from '../../../src/events/index.ts';
 import type { HandlerRequest, ResourceProvider } from '../../../src/registry/index.ts';
 import { createStandaloneProvider } from '../../../src/resources/providers.ts';
-import { HAPROXY_IMAGE } from '../../../src/runtime/docker/index.ts';
+import { HAPROXY_IMAGE } from '../../../src/runtime/containers/index.ts';
 import { createExpressTemplate } from '../../support/express.ts';
 import { createStackFolder } from '../../support/stack-folder.ts';
 import { containerEngine, type EngineTraits } from '../../unit/runtime/docker/container-engine.ts';

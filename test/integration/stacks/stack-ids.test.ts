@@ -4,7 +4,7 @@ import { planTarget } from '../../../src/app/planning/plan-stacks.ts';
 import { SIMULATION_START_MS } from '../../../src/base/index.ts';
 import {
   beginOperation,
-  createDockerWorld,
+  createContainerWorld,
   createWorld,
   type World,
 } from '../../../src/world/index.ts';
@@ -12,7 +12,7 @@ import { createStackTarget, createTestDeployContext } from '../../support/deploy
 import { createSession, TEST_ENV } from '../../support/world.ts';
 
 const TOPIC = createStackTarget('web', 'Resources: { Topic: { Type: AWS::SNS::Topic } }');
-const docker = (home: string) => createDockerWorld(home, SIMULATION_START_MS);
+const docker = (home: string) => createContainerWorld('docker', home, SIMULATION_START_MS);
 
 /** Returns the inputs from which the stack's first operation derives its IDs. */
 function getIdSources(world: World) {

@@ -1,36 +1,10 @@
-import { MINUTE_MS } from '../../../base/index.ts';
-import { createDockerRuntimeState } from '../../../runtime/docker/state.ts';
-import { createDockerWorld } from '../../../world/index.ts';
 import type { Backend } from '../backend.ts';
+import { createContainerTraits } from '../containers/traits.ts';
 
 const load = () => import('./operations.ts');
 
 export const dockerBackend: Backend = {
-  kind: 'docker',
-  realTime: true,
-  // Polling is cheap compared with waiting on the wall clock.
-  stabilization: {
-    timeoutMs: 10 * MINUTE_MS,
-    pollSeconds: 0.1,
-    failFast: true,
-    hangCertainty: 'likely',
-  },
-  createWorld: (wallTimeMs) => createDockerWorld(crypto.randomUUID(), wallTimeMs),
-  initState({ docker }, key) {
-    docker[key] ??= createDockerRuntimeState();
-  },
-  resetAssumptions({ docker }) {
-    for (const state of Object.values(docker)) state.assumed = {};
-  },
-  hasTasksInTransition: ({ docker }, stackNames) =>
-    Object.values(docker)
-      .flatMap(({ tasks }) => Object.values(tasks))
-      .some(
-        ({ owner, phase, containers }) =>
-          stackNames.has(owner.stackName) &&
-          (phase !== 'up' || Object.values(containers).some(({ status }) => status === 'starting')),
-      ),
-
+  ...createContainerTraits('docker'),
   open: async (options) => (await load()).openDocker(options),
   server: {
     name: 'Docker daemon',

@@ -10,12 +10,12 @@ import {
 } from '../../../runtime/docker/index.ts';
 import type { World } from '../../../world/index.ts';
 import type { CleanupOptions } from '../backend.ts';
-import { listDockerTasks, toDockerHome } from './connection.ts';
+import { listContainerTasks, toStateIdentity } from '../containers/connection.ts';
 
 export async function removeWorldObjects(world: World): Promise<void> {
   const daemon = await connectToDaemon(process.env);
   try {
-    await removeOwnedObjects(daemon, toDockerHome(world, '').id);
+    await removeOwnedObjects(daemon, toStateIdentity(world, '').id);
   } catch (error) {
     throw isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error;
   }
@@ -29,8 +29,8 @@ export async function cleanUpContainers({
   const daemon = await connectToDaemon(process.env);
   const scan = () => {
     const world = readWorld();
-    const home = world && toDockerHome(world, stateDir);
-    const tasks = world === undefined ? new Set<never>() : listDockerTasks(world);
+    const home = world && toStateIdentity(world, stateDir);
+    const tasks = world === undefined ? new Set<never>() : listContainerTasks(world);
     return findOrphans(daemon, { home, folder: resolve(stateDir), tasks });
   };
   try {

@@ -1,4 +1,5 @@
 import { UserError } from '../../../base/index.ts';
+import { toContainerName } from '../../../runtime/containers/index.ts';
 import {
   connectToDaemon,
   createDaemonUnavailableError,
@@ -6,15 +7,14 @@ import {
   parseDaemonError,
   runAttached,
   streamOutput,
-  toContainerName,
 } from '../../../runtime/docker/index.ts';
 import type { World } from '../../../world/index.ts';
 import type { ContainerAccess } from '../backend.ts';
-import { toDockerHome } from './connection.ts';
+import { toStateIdentity } from '../containers/connection.ts';
 
 export async function openContainers(world: World, stateDir: string): Promise<ContainerAccess> {
   const daemon = await connectToDaemon(process.env);
-  const home = toDockerHome(world, stateDir);
+  const home = toStateIdentity(world, stateDir);
   const followed = new Set<string>();
   /** Returns undefined if the container has stopped or was removed. */
   async function call<Result>(action: () => Promise<Result>): Promise<Result | undefined> {

@@ -7,20 +7,22 @@ import { observeTasks, PRESETS } from '../../../aws/ecs/index.ts';
 import { type EnvironmentKey, type EpochMs, type TaskId, UserError } from '../../../base/index.ts';
 import type { ContainerView } from '../../../events/index.ts';
 import {
+  type ContainerTask,
+  type ContainerTaskEvent,
+  createContainerProbe,
+  createContainerRuntime,
+  type StateIdentity,
+  stepContainerRuntime,
+  toContainerName,
+} from '../../../runtime/containers/index.ts';
+import {
   connectToDaemon,
   createDaemonUnavailableError,
-  createDockerProbe,
-  createDockerRuntime,
   createExitEvent,
   type DockerDaemon,
-  type DockerTask,
-  type DockerTaskEvent,
   inspectContainer,
   isDaemonUnusable,
   readLogTail,
-  type StateIdentity,
-  stepDockerRuntime,
-  toContainerName,
 } from '../../../runtime/docker/index.ts';
 import type { World } from '../../../world/index.ts';
 import {
@@ -30,15 +32,19 @@ import {
   getAccount,
 } from '../../core/contexts.ts';
 import type { RefreshOptions } from '../backend.ts';
-import { createDockerContext, listDockerTasks, toDockerHome } from './connection.ts';
+import {
+  createStepContext,
+  listContainerTasks,
+  toStateIdentity,
+} from '../containers/connection.ts';
 
 /** Applies to running containers. Stopped ones show their stored log tail. */
 const LOG_LINES_SHOWN = 1_000;
 
 /** Marks tasks whose containers have exited as STOPPED. Starts, stops and saves nothing. */
 export async function refreshContainers(world: World, options: RefreshOptions): Promise<void> {
-  if (listDockerTasks(world).size === 0) return;
-  const home = toDockerHome(world, options.stateDir);
+  if (listContainerTasks(world).size === 0) return;
+  const home = toStateIdentity(world, options.stateDir);
   let address: string | undefined;
   try {
     const daemon = await connectToDaemon(process.env);
@@ -62,11 +68,11 @@ async function findMissedExits(
   daemon: DockerDaemon,
   home: StateIdentity,
   id: TaskId,
-  task: DockerTask,
-): Promise<DockerTaskEvent[]> {
+  task: ContainerTask,
+): Promise<ContainerTaskEvent[]> {
   const running = Object.entries(task.containers).filter(([, { status }]) => status === 'running');
   const events = await Promise.all(
-    running.map(async ([container]): Promise<DockerTaskEvent[]> => {
+    running.map(async ([container]): Promise<ContainerTaskEvent[]> => {
       const name = toContainerName(home, id, container);
       if ((await inspectContainer(daemon, name))?.isRunning === true) return [];
       return [await createExitEvent({ daemon, home }, task, container)];
@@ -75,20 +81,24 @@ async function findMissedExits(
   return events.flat();
 }
 
-function applyEvents(world: World, key: EnvironmentKey, events: readonly DockerTaskEvent[]): void {
+function applyEvents(
+  world: World,
+  key: EnvironmentKey,
+  events: readonly ContainerTaskEvent[],
+): void {
   const finished = new Set<TaskId>();
-  const context = createDockerContext(world, key, (effect) => {
+  const context = createStepContext(world, key, (effect) => {
     if (effect.type === 'end') finished.add(effect.task);
   });
-  stepDockerRuntime(context, events);
+  stepContainerRuntime(context, events);
   const gone = [...finished].map((task) => ({ type: 'task-gone' as const, task, stopped: {} }));
-  stepDockerRuntime(context, gone);
+  stepContainerRuntime(context, gone);
   const ecs = createEcsContext(world, key);
   const account = getAccount(world, key);
-  const shared = createDockerRuntime(context);
+  const shared = createContainerRuntime(context);
   const observations = () => takeInstanceObservations(account.apprunner, shared.observations());
   const runtime = { ...shared, observations };
-  const probe = createDockerProbe(context);
+  const probe = createContainerProbe(context);
   const targets = createTargetHealth(createLoadBalancerContext(world, key, { probe }));
   observeTasks({ ...ecs, runtime, targets, getRules: ({ timing }) => PRESETS[timing] });
   for (const observation of account.apprunner?.observations.splice(0) ?? [])

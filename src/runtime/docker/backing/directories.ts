@@ -1,19 +1,14 @@
+import {
+  createBackingLabels,
+  toBackingName,
+  type VolumeDirectory,
+} from '../../containers/index.ts';
 import { createContainer, removeContainer } from '../client/containers.ts';
 import { parseDaemonError } from '../client/errors.ts';
-import { type ContainerFile, writeContainerFiles } from '../client/exec.ts';
+import { writeContainerFiles } from '../client/exec.ts';
 import { ensurePauseImage } from '../client/images.ts';
 import type { DockerContext } from '../context.ts';
-import { createBackingLabels, toBackingName } from '../labels.ts';
 import { PAUSE_COMMAND, PAUSE_IMAGE } from '../pause-image.ts';
-
-/** A directory in a volume, which containers mount as a volume of its own. */
-export interface VolumeDirectory extends Pick<ContainerFile, 'mode' | 'uid' | 'gid'> {
-  readonly key: string;
-  /** The key of the volume that holds the data. */
-  readonly parent: string;
-  /** Absolute and normalized. */
-  readonly path: string;
-}
 
 const MOUNT_PATH = '/volume';
 

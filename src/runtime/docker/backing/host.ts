@@ -1,80 +1,23 @@
 import { isIP } from 'node:net';
-import type { InspectedContainer } from '../client/containers.ts';
+import {
+  type BackingContainer,
+  type BackingContainerSpec,
+  BackingError,
+  type BackingHost,
+  createBackingLabels,
+  LABEL,
+  toBackingName,
+} from '../../containers/index.ts';
 import { createContainer, inspectContainer, removeContainer } from '../client/containers.ts';
 import { isConnectionLost, parseDaemonError } from '../client/errors.ts';
-import {
-  type CommandOptions,
-  type CommandResult,
-  type ContainerFile,
-  runInContainer,
-  writeContainerFiles,
-} from '../client/exec.ts';
+import { runInContainer, writeContainerFiles } from '../client/exec.ts';
 import { findImagePlatform } from '../client/images.ts';
 import { readLogTail } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
-import { createBackingLabels, LABEL, toBackingName } from '../labels.ts';
 import { ImagePullError, waitForImage } from '../pulls.ts';
 import { LOG_CONFIG } from '../tasks/create-request.ts';
-import { createDirectoryVolume, type VolumeDirectory } from './directories.ts';
-import { SHARED_NETWORK } from './objects.ts';
-
-export interface BackingContainerSpec {
-  readonly key: string;
-  readonly image: string;
-  /** A container with another image or revision is replaced. Must not contain secrets. */
-  readonly revision: string;
-  readonly entryPoint?: readonly string[];
-  readonly command?: readonly string[];
-  readonly environment?: readonly string[]; // NAME=value
-  /** Joins the daemon host's network instead of the shared one. Its `address` is then empty. */
-  readonly usesHostNetwork?: boolean;
-  /** DNS names in the shared network. */
-  readonly aliases?: readonly string[];
-  /** Volume keys by mount path. */
-  readonly volumes?: { readonly [path: string]: string };
-  /** Written once, before the container first starts. */
-  readonly files?: readonly ContainerFile[];
-  /** TCP ports to publish. Without `hostPort`, the daemon picks a free one. */
-  readonly ports?: readonly { port: number; address: string; hostPort?: number }[];
-}
-
-/** A running backing container. Its methods throw `BackingError`. */
-export interface BackingContainer {
-  /** False if an earlier call or command created it. */
-  readonly isNew: boolean;
-  /** In the shared network. */
-  readonly address: string;
-  readonly ports: InspectedContainer['ports'];
-  run(command: readonly string[], options?: CommandOptions): Promise<CommandResult>;
-  write(files: readonly ContainerFile[]): Promise<void>;
-  isRunning(): Promise<boolean>;
-  readLog(lines: number): Promise<readonly string[]>;
-}
-
-/** Something that is unavailable on this machine. It says nothing about the template. */
-export class BackingError extends Error {}
-
-/**
- * Creates the Docker objects of backing services by key. Every method is idempotent, and throws
- * `BackingError` if the daemon rejects it.
- */
-export interface BackingHost {
-  /** Aborted when the command exits. */
-  readonly closing: AbortSignal;
-  /** Resolves when the calls made so far have ended. After `closing`, no others begin. */
-  settle(): Promise<void>;
-  /** Returns the Docker name of the shared network. */
-  ensureNetwork(): Promise<string>;
-  /** Returns the address of the daemon's host in the shared network. */
-  findGateway(): Promise<string | undefined>;
-  /** Returns the Docker name. */
-  ensureVolume(key: string): Promise<string>;
-  /** Returns the Docker name of a volume that shows a directory of an existing volume. */
-  ensureDirectory(directory: VolumeDirectory): Promise<string>;
-  ensureContainer(spec: BackingContainerSpec): Promise<BackingContainer>;
-  /** Returns a container's address in the shared network, or undefined if it is not running. */
-  findAddress(container: string): Promise<string | undefined>;
-}
+import { createDirectoryVolume } from './directories.ts';
+import { removeUnneededObjects, SHARED_NETWORK } from './objects.ts';
 
 type HostContext = Pick<DockerContext, 'daemon' | 'home' | 'onPull'>;
 
@@ -116,6 +59,7 @@ export function createBackingHost(context: HostContext, closing: AbortSignal): B
     ensureDirectory: (directory) =>
       serialize(directory.parent, () => createDirectoryVolume(context, directory, closing)),
     ensureContainer: (spec) => serialize(spec.key, () => startContainer(context, host, spec)),
+    removeUnneeded: (needed) => removeUnneededObjects(context, needed),
     findAddress: (container) =>
       serialize(container, async () => {
         const inspected = await inspectContainer(daemon, container);

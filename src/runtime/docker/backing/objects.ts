@@ -1,17 +1,12 @@
-import { createHash } from 'node:crypto';
+import { LABEL, type Labels, type NeededObjects } from '../../containers/index.ts';
 import { listContainers, removeContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { parseDaemonError } from '../client/errors.ts';
 import { settleAll } from '../client/retry.ts';
-import { LABEL, type Labels } from '../labels.ts';
+import type { ContainerScope } from '../context.ts';
 
 /** The key of the network that all tasks and backing containers of a state directory share. */
 export const SHARED_NETWORK = 'network';
-
-/** Derives a key that is valid in Docker names and DNS labels, such as `postgres-0a1b2c3d4e5f`. */
-export function toBackingKey(kind: string, id: string): string {
-  return `${kind}-${createHash('sha256').update(id).digest('hex').slice(0, 12)}`;
-}
 
 export interface BackingObject {
   readonly type: 'container' | 'volume' | 'network';
@@ -64,4 +59,23 @@ export async function removeBackingObjects(
       if (!NOT_REMOVABLE.includes(parseDaemonError(error).status ?? 0)) throw error;
     }
   }
+}
+
+/** Keeps the network while anything uses it. */
+export async function removeUnneededObjects(
+  context: ContainerScope,
+  { keys, volumes, hasTasks }: NeededObjects,
+): Promise<void> {
+  const needed = new Set(keys);
+  const objects = await listBackingObjects(context.daemon, context.home.id);
+  const isNeeded = (key = '') => needed.has(key);
+  const hasContainers = objects.some(
+    ({ type, labels }) => type === 'container' && isNeeded(labels[LABEL.backing]),
+  );
+  if (hasTasks || hasContainers) needed.add(SHARED_NETWORK);
+  const unneeded = objects.filter(
+    ({ type, labels: { [LABEL.backing]: key = '' } }) =>
+      !isNeeded(key) && !(type === 'volume' && volumes.includes(key)),
+  );
+  await removeBackingObjects(context.daemon, unneeded);
 }

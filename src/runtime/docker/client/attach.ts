@@ -1,16 +1,9 @@
-import type { Duplex, Readable, Writable } from 'node:stream';
+import type { Duplex, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Exec } from 'dockerode';
+import type { CommandStreams } from '../../containers/index.ts';
 import type { DockerDaemon } from './daemon.ts';
 import { isConnectionLost, parseDaemonError } from './errors.ts';
-
-export interface CommandStreams {
-  readonly stdin: Readable & { setRawMode?(isRaw: boolean): unknown };
-  readonly stdout: Writable & { readonly columns?: number; readonly rows?: number };
-  readonly stderr: Writable;
-  /** Allocates a pseudo-terminal, which merges standard error into standard output. */
-  readonly tty: boolean;
-}
 
 const EXIT_POLL_MS = 20;
 const SIGPIPE_EXIT_CODE = 141;

@@ -1,8 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { type HostPort, hasPortConflict } from '../host-ports.ts';
-import { LABEL, type Labels } from '../labels.ts';
-import type { ContainerHealth } from '../state.ts';
+import {
+  type ContainerHealth,
+  type HostPort,
+  hasPortConflict,
+  LABEL,
+  type Labels,
+} from '../../containers/index.ts';
 import type { CreateContainerRequest } from '../tasks/create-request.ts';
 import type { DockerDaemon } from './daemon.ts';
 import { parseDaemonError } from './errors.ts';

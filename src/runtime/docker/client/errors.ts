@@ -51,3 +51,8 @@ export function createDaemonUnavailableError(address: string, error: unknown): U
   const problem = code === 'EACCES' ? denied : code === 'ENOENT' ? absent : unresponsive;
   return new UserError('EngineUnavailable', problem.message, { hint: problem.hint, cause: error });
 }
+
+/** Returns the message of an error that means that the daemon cannot be used. */
+export function parseDaemonOutage(error: unknown): string | undefined {
+  return isDaemonUnusable(error) ? parseDaemonError(error).message : undefined;
+}

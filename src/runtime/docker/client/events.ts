@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import { LABEL, type Labels } from '../labels.ts';
+import { LABEL, type Labels } from '../../containers/index.ts';
 import type { DockerDaemon } from './daemon.ts';
 
 export interface DieEvent {

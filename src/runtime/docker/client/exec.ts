@@ -1,19 +1,7 @@
 import { buffer } from 'node:stream/consumers';
+import type { CommandOptions, CommandResult, ContainerFile } from '../../containers/index.ts';
 import type { DockerDaemon } from './daemon.ts';
 import { decodeLines } from './output.ts';
-
-export interface CommandResult {
-  readonly exitCode: number;
-  /** Standard output and standard error, interleaved. */
-  readonly lines: readonly string[];
-}
-
-export interface CommandOptions {
-  readonly user?: string;
-  /** `NAME=value`. Unlike arguments, variables are not visible in the daemon's events. */
-  readonly environment?: readonly string[];
-  readonly signal?: AbortSignal;
-}
 
 /** Runs a command in a running container, without a shell, and waits for it to exit. */
 export async function runInContainer(
@@ -34,18 +22,6 @@ export async function runInContainer(
   const lines = decodeLines(await buffer(await exec.start(abort)));
   const { ExitCode } = await exec.inspect();
   return { exitCode: ExitCode ?? -1, lines };
-}
-
-export interface ContainerFile {
-  /** Absolute. Missing directories are created. */
-  readonly path: string;
-  /** Null for a directory. */
-  readonly content: string | Buffer | null;
-  /** @default 0o644 */
-  readonly mode?: number;
-  /** The owner and group, which are root by default. */
-  readonly uid?: number;
-  readonly gid?: number;
 }
 
 /** Writes files into a created or running container. */

@@ -1,8 +1,8 @@
+import type { ContainerStartError, TrackedTask } from '../../containers/index.ts';
 import { createContainer, removeContainer } from '../client/containers.ts';
 import { type DaemonError, isConnectionLost, parseDaemonError } from '../client/errors.ts';
-import type { DockerContext, TrackedTask } from '../context.ts';
+import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
-import type { ContainerStartError } from './start-failure.ts';
 
 /** The ECS error name for the step that failed (ECS rules 6.82, 6.84). */
 export type StartErrorName = 'CannotCreateContainerError' | 'CannotStartContainerError';

@@ -1,10 +1,16 @@
 import type { ContainerCreateOptions, HostConfig, PortMap } from 'dockerode';
+import {
+  applyBacking,
+  type ContainerTask,
+  type ContainerValues,
+  LABEL,
+  type Labels,
+  type TaskBacking,
+  toHealthCheckTest,
+} from '../../containers/index.ts';
 import type { ContainerDefinition, PortMapping, WorkloadSpec } from '../../contract/index.ts';
-import type { TaskBacking } from '../backing/service.ts';
-import { LABEL, type Labels } from '../labels.ts';
 import { PAUSE_COMMAND, PAUSE_IMAGE } from '../pause-image.ts';
 import { type DockerNames, getNetworkSysctls, MEBIBYTE, toHostOptions } from '../settings.ts';
-import type { DockerTask } from '../state.ts';
 
 export interface CreateContainerContext {
   readonly name: string;
@@ -18,15 +24,6 @@ export interface CreateContainerContext {
   readonly backing: TaskBacking;
 }
 
-/** Container values with all secrets and placeholders resolved. */
-export interface ContainerValues {
-  readonly image: string;
-  readonly environment: readonly string[]; // NAME=value
-  readonly entryPoint: readonly string[];
-  readonly command: readonly string[];
-  /** Empty if the container has no health check. */
-  readonly healthCommand: readonly string[];
-}
 const NANOSECONDS_PER_MS = 1e6;
 const CPU_SHARES_MIN = 2; // kernel minimum
 export const LOG_CONFIG = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };
@@ -44,7 +41,7 @@ export function toPauseVolumePath(name: string): string {
 
 /** In awsvpc mode, the pause container also has the task's hostname and published ports. */
 export function buildPauseRequest(
-  task: DockerTask,
+  task: ContainerTask,
   context: CreateContainerContext,
 ): CreateContainerRequest {
   const { containers, networkMode, volumes } = task.spec;
@@ -81,7 +78,7 @@ export function buildPauseRequest(
 }
 
 export function buildContainerRequest(
-  task: DockerTask,
+  task: ContainerTask,
   definition: ContainerDefinition,
   values: ContainerValues,
   context: CreateContainerContext,
@@ -93,26 +90,19 @@ export function buildContainerRequest(
   const isBridged = networkMode === 'bridge';
   const ownPorts = isBridged ? portMappings : [];
   const network = { awsvpc: `container:${context.pause}`, bridge: backing.network };
-  const defaults = {
-    AWS_REGION: context.region,
-    AWS_DEFAULT_REGION: context.region,
-    ...backing.environment[definition.name],
-  };
-  const replacements = backing.replacements.filter(
-    ({ container }) => container === definition.name,
+  const { environment, entryPoint, command } = applyBacking(
+    values,
+    definition.name,
+    context.region,
+    backing,
   );
-  const localize = (text: string) =>
-    replacements.reduce((result, { from, to }) => result.split(from).join(to), text);
   return {
     name: context.name,
     Image: values.image,
-    Env: [
-      ...listDefaultVariables(defaults, values.environment),
-      ...values.environment.map(localize),
-    ],
+    Env: [...environment],
     Labels: { ...context.labels, [LABEL.container]: definition.name },
-    ...(values.entryPoint.length === 0 ? {} : { Entrypoint: values.entryPoint.map(localize) }),
-    ...(values.command.length === 0 ? {} : { Cmd: values.command.map(localize) }),
+    ...(entryPoint.length === 0 ? {} : { Entrypoint: [...entryPoint] }),
+    ...(command.length === 0 ? {} : { Cmd: [...command] }),
     ...(user === undefined ? {} : { User: user }),
     ...(workingDirectory === undefined ? {} : { WorkingDir: workingDirectory }),
     ...options,
@@ -150,26 +140,6 @@ function toHealthCheckOptions(
   };
 }
 
-/**
- * Docker requires a CMD or CMD-SHELL prefix (ECS rule 6.30). A single command line needs a shell.
- * Anything else runs directly, because the image may not have one.
- */
-function toHealthCheckTest(command: readonly string[]): string[] {
-  const [first = ''] = command;
-  if (/^CMD(-SHELL)?$/.test(first)) return [...command];
-  return [command.length === 1 && /\s/.test(first) ? 'CMD-SHELL' : 'CMD', ...command];
-}
-
-/** Omits the variables that the container definition sets. */
-function listDefaultVariables(
-  defaults: { readonly [name: string]: string },
-  environment: readonly string[],
-): readonly string[] {
-  return Object.entries(defaults)
-    .filter(([name]) => !environment.some((variable) => variable.startsWith(`${name}=`)))
-    .map(([name, value]) => `${name}=${value}`);
-}
-
 /** A user-defined network reads links from the endpoint instead of the host configuration. */
 function toNetworkingConfig(
   { network, aliases }: TaskBacking,
@@ -199,7 +169,7 @@ function toExtraHosts({ hosts }: TaskBacking, own: readonly string[] = []): Part
  * container's, or else the task's. Swap is disabled, as on ECS.
  */
 function toResourceLimits(
-  { spec }: DockerTask,
+  { spec }: ContainerTask,
   { cpuUnits, memoryMebibytes, memoryReservationMebibytes }: ContainerDefinition,
   cpus: number,
 ): Partial<HostConfig> {

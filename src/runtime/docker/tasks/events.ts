@@ -1,9 +1,13 @@
+import {
+  type ContainerHealth,
+  getContainerDefinition,
+  type TrackedTask,
+  toContainerName,
+  toPauseName,
+} from '../../containers/index.ts';
 import { inspectContainer } from '../client/containers.ts';
 import type { DieEvent } from '../client/events.ts';
-import type { DockerContext, TrackedTask } from '../context.ts';
-import { toContainerName, toPauseName } from '../labels.ts';
-import type { ContainerHealth } from '../state.ts';
-import { getContainerDefinition } from './container-views.ts';
+import type { DockerContext } from '../context.ts';
 import { createNetworkLostFailure } from './start-failure.ts';
 import { createExitEvent } from './stop.ts';
 

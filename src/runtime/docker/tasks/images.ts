@@ -1,14 +1,19 @@
+import {
+  ContainerStartError,
+  type ContainerTask,
+  createStartError,
+  type ResolvedContainerValues,
+  type TrackedTask,
+} from '../../containers/index.ts';
 import type { ContainerDefinition } from '../../contract/index.ts';
 import type { DaemonInfo } from '../client/daemon.ts';
 import { isConnectionLost, parseDaemonError } from '../client/errors.ts';
 import { findLocalImage, type LocalImage } from '../client/images.ts';
-import type { DockerContext, TrackedTask } from '../context.ts';
+import type { DockerContext } from '../context.ts';
 import { describeMissingImage, findLocalPullProblem } from '../local-problems.ts';
 import { checkPlatform, getTaskPlatform, type PlatformSupport } from '../platforms.ts';
 import { ImagePullError, waitForImage } from '../pulls.ts';
-import type { DockerTask } from '../state.ts';
-import type { ResolvedContainerValues } from '../values.ts';
-import { ContainerStartError, createStartError, formatDaemonError } from './start-failure.ts';
+import { formatDaemonError } from './start-failure.ts';
 
 interface PreparedImage {
   /** The platform of the local image. */
@@ -65,7 +70,7 @@ export async function ensureImage(
 }
 
 export function listImageAssumptions(
-  { spec }: DockerTask,
+  { spec }: ContainerTask,
   { name, image: declaredImage }: ContainerDefinition,
   { isReplaced, shownImage }: ResolvedContainerValues,
   { platform, support }: PreparedImage,

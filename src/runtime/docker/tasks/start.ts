@@ -1,8 +1,26 @@
 import type { NetworkBinding } from '../../../events/index.ts';
+import {
+  type BackingCoordinator,
+  BackingError,
+  ContainerStartError,
+  type ContainerTask,
+  completeHostPort,
+  createStartError,
+  createTaskLabels,
+  describePortInUse,
+  getContainerDefinition,
+  type HostPort,
+  isHeldByTask,
+  LABEL,
+  parsePortConflict,
+  requireValues,
+  resolveDependencies,
+  type TaskBacking,
+  type TrackedTask,
+  toContainerName,
+  toPauseName,
+} from '../../containers/index.ts';
 import type { ContainerDefinition, LocalProblem } from '../../contract/index.ts';
-import type { BackingCoordinator } from '../backing/coordinator.ts';
-import { BackingError } from '../backing/host.ts';
-import { resolveDependencies, type TaskBacking } from '../backing/service.ts';
 import {
   findPortPublisher,
   type InspectedContainer,
@@ -11,19 +29,8 @@ import {
 import type { DaemonError } from '../client/errors.ts';
 import { ensurePauseImage, listImageVolumes } from '../client/images.ts';
 import { streamOutput } from '../client/output.ts';
-import type { DockerContext, TrackedTask } from '../context.ts';
-import {
-  completeHostPort,
-  describePortInUse,
-  type HostPort,
-  isHeldByTask,
-  parsePortConflict,
-} from '../host-ports.ts';
-import { createTaskLabels, LABEL, toContainerName, toPauseName } from '../labels.ts';
+import type { DockerContext } from '../context.ts';
 import { describePauseProblem, findLocalStartProblem } from '../local-problems.ts';
-import type { DockerTask } from '../state.ts';
-import { type ResolvedContainerValues, resolveContainerValues } from '../values.ts';
-import { getContainerDefinition } from './container-views.ts';
 import {
   createAndStart,
   runStartStep,
@@ -38,12 +45,7 @@ import {
   toPauseVolumePath,
 } from './create-request.ts';
 import { ensureImage, listImageAssumptions } from './images.ts';
-import {
-  ContainerStartError,
-  createStartError,
-  createUnresolvedValueError,
-  formatDaemonError,
-} from './start-failure.ts';
+import { formatDaemonError } from './start-failure.ts';
 import { findExecFormatFailure, removeTaskContainers } from './stop.ts';
 
 /** Pulls missing images and creates the pause container. */
@@ -203,18 +205,8 @@ export async function followOutput(
   await streamOutput(daemon, name, { fromStart, closing, onLine });
 }
 
-function requireValues(
-  context: DockerContext,
-  { task }: TrackedTask,
-  definition: ContainerDefinition,
-): ResolvedContainerValues {
-  const values = resolveContainerValues(task, definition, context.values);
-  if ('unknown' in values) throw createUnresolvedValueError(definition.name, values);
-  return values;
-}
-
 /** Lists the volumes that have content on AWS, and that no backing service provides. */
-function listMissingVolumes({ volumes }: DockerTask['spec'], backing: TaskBacking) {
+function listMissingVolumes({ volumes }: ContainerTask['spec'], backing: TaskBacking) {
   return volumes.filter(({ name, holds }) => holds !== undefined && !(name in backing.volumes));
 }
 
@@ -232,7 +224,7 @@ interface ResolvedVolumes {
 async function resolveVolumes(
   { daemon, home }: DockerContext,
   backing: TaskBacking,
-  { spec }: DockerTask,
+  { spec }: ContainerTask,
   { settings }: ContainerDefinition,
   image: string,
 ): Promise<ResolvedVolumes> {

@@ -1,31 +1,33 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { truncateOutput } from '../../../base/index.ts';
 import {
+  type ContainerExit,
+  type ContainerStartFailure,
+  type ContainerTask,
+  type ContainerTaskEvent,
+  createExecFormatFailure,
+  findLocalCause,
+  getContainerDefinition,
+  hasListeningSocket,
+  type TrackedTask,
+  toContainerName,
+  toPauseName,
+} from '../../containers/index.ts';
+import {
   type ContainerDefinition,
   groupByStopOrder,
   SIGKILL_EXIT_CODE,
   STOP_TIMEOUT_SECONDS,
 } from '../../contract/index.ts';
-import { findServerLimit } from '../backing/server-limits.ts';
 import { inspectContainer, removeContainer, stopContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
 import { readLogTail } from '../client/output.ts';
 import { settleAll } from '../client/retry.ts';
-import type { ContainerScope, DockerContext, TrackedTask } from '../context.ts';
-import { toContainerName, toPauseName } from '../labels.ts';
-import { hasListeningSocket } from '../listeners.ts';
-import { findMissingDependency } from '../local-problems.ts';
+import type { ContainerScope, DockerContext } from '../context.ts';
+import { readSocketTable } from '../listeners.ts';
 import { checkPlatform } from '../platforms.ts';
-import type {
-  ContainerExit,
-  ContainerStartFailure,
-  DockerTask,
-  DockerTaskEvent,
-} from '../state.ts';
-import { getContainerDefinition } from './container-views.ts';
 import { needsPauseContainer } from './create-request.ts';
-import { createExecFormatFailure } from './start-failure.ts';
 
 const LOG_TAIL_LINES = 25;
 /** Reaches the exception above the longest stack traces. Java prints up to 1,024 frames. */
@@ -52,7 +54,7 @@ const EXEC_FORMAT = /exec format error/i;
  */
 export async function findExecFormatFailure(
   { daemon, home }: ContainerScope,
-  task: DockerTask,
+  task: ContainerTask,
   container: string,
   messages: readonly string[],
 ): Promise<ContainerStartFailure | undefined> {
@@ -77,10 +79,10 @@ export async function findExecFormatFailure(
 /** Describes a container that exited on its own. `exitCode` is used if it was removed. */
 export async function createExitEvent(
   context: ContainerScope,
-  task: DockerTask,
+  task: ContainerTask,
   container: string,
   exitCode?: number,
-): Promise<DockerTaskEvent> {
+): Promise<ContainerTaskEvent> {
   const id = task.spec.task;
   const name = toContainerName(context.home, id, container);
   const end = await inspectExit(context.daemon, name, exitCode);
@@ -93,11 +95,7 @@ export async function createExitEvent(
   return { type: 'container-ended', task: id, container, ...exit, ...(onlyHere && { onlyHere }) };
 }
 
-function findLocalCause(container: string, exit: ContainerExit, task: DockerTask) {
-  return findServerLimit(container, exit, task) ?? findMissingDependency(container, exit, task);
-}
-
-function hasMemoryLimit(task: DockerTask, container: string): boolean {
+function hasMemoryLimit(task: ContainerTask, container: string): boolean {
   const { memoryMebibytes = task.spec.memoryMebibytes } = getContainerDefinition(task, container);
   return memoryMebibytes !== undefined;
 }
@@ -153,7 +151,7 @@ async function stopIfRunning(
   const isReady =
     REFUSED.test(task.containers[name]?.healthOutput ?? '') &&
     task.spec.containers.length === 1 &&
-    (await hasListeningSocket(context.daemon, dockerName, closing));
+    hasListeningSocket(await readSocketTable(context.daemon, dockerName, closing));
   const seconds = task.hasFailedEarly ? 1 : (stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS);
   await stopContainer(context.daemon, dockerName, seconds, closing);
   const exit = await inspectExit(context.daemon, dockerName);

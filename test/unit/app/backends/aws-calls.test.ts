@@ -3,16 +3,16 @@ import { test } from 'node:test';
 import {
   type EmulatorClient,
   EmulatorResponseError,
-} from '../../../../src/app/backends/docker/backing/aws/client.ts';
-import { describeCoverage } from '../../../../src/app/backends/docker/backing/aws/coverage.ts';
-import { buildMetadataConfig } from '../../../../src/app/backends/docker/backing/aws/metadata.ts';
-import { reconcileResources } from '../../../../src/app/backends/docker/backing/aws/reconcile.ts';
-import { listEmulatedResources } from '../../../../src/app/backends/docker/backing/aws/resources.ts';
-import { findAwsUsage } from '../../../../src/app/backends/docker/backing/aws/usage.ts';
+} from '../../../../src/app/backends/containers/backing/aws/client.ts';
+import { describeCoverage } from '../../../../src/app/backends/containers/backing/aws/coverage.ts';
+import { buildMetadataConfig } from '../../../../src/app/backends/containers/backing/aws/metadata.ts';
+import { reconcileResources } from '../../../../src/app/backends/containers/backing/aws/reconcile.ts';
+import { listEmulatedResources } from '../../../../src/app/backends/containers/backing/aws/resources.ts';
+import { findAwsUsage } from '../../../../src/app/backends/containers/backing/aws/usage.ts';
 import {
   buildAwsSettings,
   NO_EMULATOR,
-} from '../../../../src/app/backends/docker/backing/aws/variables.ts';
+} from '../../../../src/app/backends/containers/backing/aws/variables.ts';
 import { createEcsContext } from '../../../../src/app/core/contexts.ts';
 import { parseAwsEndpoint } from '../../../../src/app/inputs/aws-endpoint.ts';
 import { snapshotTasks } from '../../../../src/aws/ecs/index.ts';

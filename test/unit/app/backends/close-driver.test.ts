@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { closeDriver } from '../../../../src/app/backends/docker/connection.ts';
+import { closeDriver } from '../../../../src/app/backends/containers/connection.ts';
 
 const rows: readonly { when: string; busyLooks: number; limitMs: number; looks: number }[] = [
   { when: 'nothing is under way', busyLooks: 0, limitMs: 60_000, looks: 1 },

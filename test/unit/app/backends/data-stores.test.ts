@@ -4,19 +4,19 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { describeAccess } from '../../../../src/app/backends/docker/backing/data/additions.ts';
-import { findMountedDirectory } from '../../../../src/app/backends/docker/backing/data/file-systems.ts';
-import { describeServer } from '../../../../src/app/backends/docker/backing/data/servers.ts';
-import { listMissingSetup } from '../../../../src/app/backends/docker/backing/data/setup.ts';
+import { describeAccess } from '../../../../src/app/backends/containers/backing/data/additions.ts';
+import { findMountedDirectory } from '../../../../src/app/backends/containers/backing/data/file-systems.ts';
+import { describeServer } from '../../../../src/app/backends/containers/backing/data/servers.ts';
+import { listMissingSetup } from '../../../../src/app/backends/containers/backing/data/setup.ts';
 import { createResourceStore, putResource } from '../../../../src/aws/resources/index.ts';
 import type { JsonObject } from '../../../../src/base/index.ts';
 import type { Stack } from '../../../../src/engine/index.ts';
-import { findServerLimit } from '../../../../src/runtime/docker/backing/server-limits.ts';
+import { findServerLimit } from '../../../../src/runtime/containers/backing/server-limits.ts';
 import {
-  type DockerTask,
+  type ContainerTask,
   issueCertificate,
   loadAuthority,
-} from '../../../../src/runtime/docker/index.ts';
+} from '../../../../src/runtime/containers/index.ts';
 
 type Resource = readonly [type: string, id: string, model: JsonObject];
 
@@ -121,7 +121,7 @@ function findAccess(more: JsonObject, value: string, ports = [5432], port = 5432
   const containers = [
     { name: 'app', environment: [{ name: 'URL', value }], command: [], secrets: [] },
   ];
-  const task = { spec: { networkMode: 'awsvpc', containers } } as unknown as DockerTask;
+  const task = { spec: { networkMode: 'awsvpc', containers } } as unknown as ContainerTask;
   const endpoint = {
     kind: 'database',
     resource: server.resource,

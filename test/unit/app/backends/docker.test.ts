@@ -6,8 +6,8 @@ import { refreshContainers } from '../../../../src/app/backends/docker/refresh.t
 import { createInbox } from '../../../../src/app/core/inbox.ts';
 import { doctor } from '../../../../src/app/index.ts';
 import { type EnvironmentKey, SIMULATION_START_MS, UserError } from '../../../../src/base/index.ts';
-import { createDockerRuntimeState } from '../../../../src/runtime/docker/index.ts';
-import { createDockerWorld, type World } from '../../../../src/world/index.ts';
+import { createContainerRuntimeState } from '../../../../src/runtime/containers/index.ts';
+import { createContainerWorld, type World } from '../../../../src/world/index.ts';
 import {
   type ContainerEngine,
   containerEngine,
@@ -33,8 +33,8 @@ async function engineHere(t: TestContext, traits: EngineTraits): Promise<Contain
 
 /** A world with one task that is thought to run. */
 function worldWithTask(): World {
-  const world = createDockerWorld('a1b2c3d4e5f6', SIMULATION_START_MS);
-  const state = createDockerRuntimeState();
+  const world = createContainerWorld('docker', 'a1b2c3d4e5f6', SIMULATION_START_MS);
+  const state = createContainerRuntimeState();
   const containers = { app: standing('running') };
   state.tasks[TASK] = { ...taskOf({}), phase: 'up', containers };
   world.docker[PLACE] = state;

@@ -15,6 +15,6 @@ test('importing the library loads only the descriptor and state of the Docker ru
   }
   assert.deepEqual(
     [...loaded].filter((file) => file.includes('/docker/')),
-    ['src/app/backends/docker/backend.ts', 'src/runtime/docker/state.ts'],
+    ['src/app/backends/docker/backend.ts', 'src/runtime/containers/state.ts'],
   );
 });

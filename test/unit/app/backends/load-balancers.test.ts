@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { toWildcardRegex } from '../../../../src/app/backends/docker/backing/load-balancers/haproxy-text.ts';
+import { toWildcardRegex } from '../../../../src/app/backends/containers/backing/load-balancers/haproxy-text.ts';
 import { type EcsState, getShiftedWeights } from '../../../../src/aws/ecs/index.ts';
 import { listLoadBalancerRouting } from '../../../../src/aws/elbv2/index.ts';
 import { createResourceStore, putResource } from '../../../../src/aws/resources/index.ts';

@@ -6,9 +6,9 @@ import { doctor } from '../../../../src/app/index.ts';
 import type { DoctorRequest } from '../../../../src/app/requests.ts';
 import { ensureEnvironment } from '../../../../src/app/workspace/environments.ts';
 import { SIMULATION_START_MS, type TaskId } from '../../../../src/base/index.ts';
-import { LABEL } from '../../../../src/runtime/docker/labels.ts';
+import { LABEL } from '../../../../src/runtime/containers/labels.ts';
 import { openFileStore } from '../../../../src/store/index.ts';
-import { createDockerWorld, type World } from '../../../../src/world/index.ts';
+import { createContainerWorld, type World } from '../../../../src/world/index.ts';
 import { ENV_KEY } from '../../../support/world.ts';
 import { FACTS, fakeEngine, folderWith, inEnvironment } from '../../runtime/docker/fake-engine.ts';
 
@@ -27,7 +27,7 @@ function container(stateDir: string): object {
 
 /** A world of containers that knows the task. */
 function knowing(): World {
-  const world = createDockerWorld('home', SIMULATION_START_MS);
+  const world = createContainerWorld('docker', 'home', SIMULATION_START_MS);
   ensureEnvironment(world, ENV_KEY);
   const state = world.docker[ENV_KEY];
   if (state !== undefined) state.tasks[TASK] = { order: { task: TASK } } as never;

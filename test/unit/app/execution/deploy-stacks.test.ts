@@ -14,7 +14,7 @@ import type { Stack } from '../../../../src/engine/index.ts';
 import { createRecord } from '../../../../src/events/index.ts';
 import { buildUndeployedResult, toFindingResult } from '../../../../src/result/index.ts';
 import { parseScenario } from '../../../../src/scenario/index.ts';
-import { createDockerWorld } from '../../../../src/world/index.ts';
+import { createContainerWorld } from '../../../../src/world/index.ts';
 import { createStackTarget, createTestDeployContext } from '../../../support/deploy-context.ts';
 import { createSession, createTestTransaction, deployText } from '../../../support/world.ts';
 
@@ -169,7 +169,7 @@ for (const row of follows) {
   test(`--follow ${row.follows ? 'follows' : 'ends at once'} where ${row.what}`, async () => {
     const made = await deployText(createSession(), row.template, { stackName: 'web' });
     if (row.isGone) made.stack.deletedAtMs = SIMULATION_START_MS;
-    const session = createSession(createDockerWorld('home', SIMULATION_START_MS));
+    const session = createSession(createContainerWorld('docker', 'home', SIMULATION_START_MS));
     let followed = false;
     const follow = async () => {
       followed = true;

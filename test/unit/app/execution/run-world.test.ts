@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isStackSettled } from '../../../../src/app/execution/run-world.ts';
 import { addMs, assertDefined } from '../../../../src/base/index.ts';
-import type { DockerTask } from '../../../../src/runtime/docker/index.ts';
+import type { ContainerTask } from '../../../../src/runtime/containers/index.ts';
 import { createSession, deployText, ENV_KEY } from '../../../support/world.ts';
 
 const rows: readonly {
   when: string;
   /** Seconds since the operation ended. Absent while it is in progress. */
   elapsed?: number;
-  phase?: DockerTask['phase'];
+  phase?: ContainerTask['phase'];
   isInterrupted?: boolean;
   expected: boolean;
 }[] = [
@@ -32,7 +32,11 @@ for (const { when, elapsed, phase = 'up', isInterrupted = false, expected } of r
   test(`a stack is ${expected ? '' : 'not '}settled when ${when}`, async () => {
     const { world } = createSession();
     const { stack } = await deployText({ ...createSession(), world }, TOPIC);
-    const task = { owner: { stackName: 'demo' }, phase, containers: {} } as unknown as DockerTask;
+    const task = {
+      owner: { stackName: 'demo' },
+      phase,
+      containers: {},
+    } as unknown as ContainerTask;
     const docker = { [ENV_KEY]: { tasks: { t: task } } } as unknown as typeof world.docker;
     const nowMs = addMs(world.nowMs, (elapsed ?? 0) * 1000);
     const operation =

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDockerConnection } from '../../../../src/app/backends/docker/connection.ts';
+import { createContainerConnection } from '../../../../src/app/backends/containers/connection.ts';
 import { createForkContext, type RunContext } from '../../../../src/app/execution/run-world.ts';
 import { settleServices } from '../../../../src/app/execution/settle-services.ts';
 import { createWorldLoop } from '../../../../src/app/execution/world-loop.ts';
 import { ensureEnvironment } from '../../../../src/app/workspace/environments.ts';
 import { type EpochMs, SECOND_MS } from '../../../../src/base/index.ts';
-import { createDockerWorld } from '../../../../src/world/index.ts';
+import { createContainerWorld } from '../../../../src/world/index.ts';
 import { createSession, deployText, ENV_KEY, REGISTRY } from '../../../support/world.ts';
 
 /** At an engine that says nothing, with work under way at the first looks. */
 function outfitOf(busyLooks: number, limitMs: number): RunContext {
   let looks = 0;
-  const connection = createDockerConnection({
+  const connection = createContainerConnection({
     backing: { sync: async () => undefined, removeUnneeded: async () => undefined },
     isBusy() {
       looks += 1;
@@ -43,7 +43,7 @@ for (const { what, busyLooks, limitMs } of rows) {
       createSession(),
       'Resources: { Topic: { Type: AWS::SNS::Topic } }',
     );
-    const world = createDockerWorld('home', Date.now() as EpochMs);
+    const world = createContainerWorld('docker', 'home', Date.now() as EpochMs);
     ensureEnvironment(world, ENV_KEY);
     const { result } = await settleServices(
       createSession(world),

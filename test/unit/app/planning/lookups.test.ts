@@ -5,7 +5,7 @@ import { addPending, createPendingOutputs } from '../../../../src/app/planning/p
 import { seedWorld } from '../../../../src/app/scenario/seed-world.ts';
 import { SIMULATION_START_MS } from '../../../../src/base/index.ts';
 import { parseScenario } from '../../../../src/scenario/index.ts';
-import { createDockerWorld, createWorld, type World } from '../../../../src/world/index.ts';
+import { createContainerWorld, createWorld, type World } from '../../../../src/world/index.ts';
 import { createSession, deployText, ENV_KEY, REGISTRY, TEST_ENV } from '../../../support/world.ts';
 
 function lookupsIn(world: World, place = TEST_ENV, pending = createPendingOutputs()) {
@@ -37,7 +37,7 @@ test('P13: a parameter is found in whichever world a stack has made it', async (
   const session = createSession();
   const ssm = '{ Type: AWS::SSM::Parameter, Properties: { Name: /a, Type: String, Value: b } }';
   await deployText(session, `Resources: { Ssm: ${ssm} }`, { stackName: 'platform' });
-  const containers = createDockerWorld('home', SIMULATION_START_MS);
+  const containers = createContainerWorld('docker', 'home', SIMULATION_START_MS);
   seedWorld(containers, ENV_KEY, undefined);
   const files = { folder: '.', assets: {}, world: {} };
   const worlds = [session.world, containers];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createBackingCoordinator } from '../../../../src/runtime/docker/backing/coordinator.ts';
+import { createBackingCoordinator } from '../../../../src/runtime/containers/backing/coordinator.ts';
 import { createBackingHost } from '../../../../src/runtime/docker/backing/host.ts';
 import { containerEngine } from './container-engine.ts';
 
@@ -24,7 +24,7 @@ test('cleanup removes a container that was still being created when the command 
     host.ensureContainer({ key: 'server', image: 'server:1', revision: '1' }),
   ]);
   await closed;
-  await createBackingCoordinator(context, host, [], assert.ifError).removeUnneeded(false);
+  await createBackingCoordinator(host, [], assert.ifError).removeUnneeded(false);
   await start;
   assert.equal(fake.did()[0], 'POST create');
   assert.deepEqual([...fake.containers.keys()], []);

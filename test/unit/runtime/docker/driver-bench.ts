@@ -1,14 +1,16 @@
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EnvironmentKey, TaskId } from '../../../../src/base/index.ts';
+import type {
+  ContainerDriver,
+  ContainerTask,
+  ContainerTaskEvent,
+  OutputLine,
+} from '../../../../src/runtime/containers/index.ts';
 import {
   createDockerDriver,
   type DockerContext,
-  type DockerDriver,
-  type DockerTask,
-  type DockerTaskEvent,
   type JournalEntry,
-  type OutputLine,
 } from '../../../../src/runtime/docker/index.ts';
 import { type ContainerEngine, containerEngine, type EngineTraits } from './container-engine.ts';
 
@@ -16,22 +18,22 @@ const PLACE = '000000000000/us-east-1' as EnvironmentKey;
 const HOME = { id: 'a1b2c3d4e5f6', folder: '/nowhere/.overcast-cfn' };
 const LIMIT_MS = 10_000;
 
-type Effect = Parameters<DockerDriver['perform']>[1];
+type Effect = Parameters<ContainerDriver['perform']>[1];
 
 /** A driver over an engine that is played, and all that it says. */
 export interface DriverBench {
   readonly played: ContainerEngine;
-  readonly driver: DockerDriver;
-  readonly told: DockerTaskEvent[];
+  readonly driver: ContainerDriver;
+  readonly told: ContainerTaskEvent[];
   readonly journal: JournalEntry[];
   readonly pulls: string[]; // as `web:1 begun`
   readonly output: OutputLine[];
   readonly lost: string[];
   readonly defects: unknown[];
-  prepare(task: DockerTask, isRetry?: boolean): void;
-  start(task: DockerTask, container: string): void;
-  end(task: DockerTask): void;
-  look(task: DockerTask): void;
+  prepare(task: ContainerTask, isRetry?: boolean): void;
+  start(task: ContainerTask, container: string): void;
+  end(task: ContainerTask): void;
+  look(task: ContainerTask): void;
   /** Waits until it holds. */
   until(holds: () => boolean): Promise<void>;
   /** Waits until nothing is under way. */
@@ -51,7 +53,7 @@ export async function driverBench(
 ): Promise<DriverBench> {
   const played = await containerEngine(t, traits);
   const said = {
-    told: [] as DockerTaskEvent[],
+    told: [] as ContainerTaskEvent[],
     journal: [] as JournalEntry[],
     pulls: [] as string[],
     output: [] as OutputLine[],
@@ -72,7 +74,7 @@ export async function driverBench(
   });
   t.after(() => driver.close());
   played.asked.length = 0;
-  const perform = (task: DockerTask, effect: Effect) => driver.perform(PLACE, effect, task);
+  const perform = (task: ContainerTask, effect: Effect) => driver.perform(PLACE, effect, task);
   const until = async (holds: () => boolean) => {
     const endMs = Date.now() + LIMIT_MS;
     while (!holds()) {
@@ -97,14 +99,14 @@ export async function driverBench(
   };
 }
 
-function idOf({ spec }: DockerTask): TaskId {
+function idOf({ spec }: ContainerTask): TaskId {
   return spec.task;
 }
 
 /** How a container stands, of which nothing else is known. */
 export function standing(
-  status: DockerTask['containers'][string]['status'],
-): DockerTask['containers'][string] {
+  status: ContainerTask['containers'][string]['status'],
+): ContainerTask['containers'][string] {
   return {
     status,
     exitCode: null,

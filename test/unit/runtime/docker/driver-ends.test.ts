@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type {
+  ContainerTask,
+  ContainerTaskEvent,
+} from '../../../../src/runtime/containers/index.ts';
 import { streamOutput } from '../../../../src/runtime/docker/client/output.ts';
-import type { DockerTask, DockerTaskEvent } from '../../../../src/runtime/docker/index.ts';
 import type { Asked } from './container-engine.ts';
 import { type DriverBench, driverBench, standing } from './driver-bench.ts';
 import { refusal } from './fake-engine.ts';
@@ -14,13 +17,13 @@ const isStop = ({ path }: Asked) => path.endsWith('/stop');
 const isRemoval = ({ method }: Asked) => method === 'DELETE';
 
 /** Starts every container of a task, and takes it in that they run. */
-async function up(bench: DriverBench, task: DockerTask): Promise<void> {
+async function up(bench: DriverBench, task: ContainerTask): Promise<void> {
   for (const { name } of task.spec.containers) bench.start(task, name);
   await bench.idle();
   for (const one of Object.values(task.containers)) one.status = 'running';
 }
 
-function typesOf(told: readonly DockerTaskEvent[]): readonly string[] {
+function typesOf(told: readonly ContainerTaskEvent[]): readonly string[] {
   return told.map(({ type }) => type);
 }
 

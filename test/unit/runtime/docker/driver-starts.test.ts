@@ -3,8 +3,11 @@ import { chmodSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { TaskId } from '../../../../src/base/index.ts';
+import type {
+  ContainerTask,
+  ContainerTaskEvent,
+} from '../../../../src/runtime/containers/index.ts';
 import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
-import type { DockerTask, DockerTaskEvent } from '../../../../src/runtime/docker/index.ts';
 import type { Asked } from './container-engine.ts';
 import { driverBench } from './driver-bench.ts';
 import { folderWith, refusal } from './fake-engine.ts';
@@ -17,7 +20,7 @@ const isStart = ({ path }: Asked) => path.endsWith('/start');
 const isPull = ({ method, path }: Asked) => method === 'POST' && path === '/images/create';
 
 /** The start that failed, of all that was told. */
-function failed(told: readonly DockerTaskEvent[]) {
+function failed(told: readonly ContainerTaskEvent[]) {
   const [first, ...more] = told.filter((news) => news.type === 'start-failed');
   assert(first !== undefined, JSON.stringify(told));
   assert.deepEqual(more, []);
@@ -27,7 +30,7 @@ function failed(told: readonly DockerTaskEvent[]) {
 const PORT = { containerPort: 80, hostPort: 8088, protocol: 'tcp' as const };
 const TAKEN = refusal(500, 'Bind for 127.0.0.1:8088 failed: port is already allocated');
 
-function bridged(task?: TaskId): DockerTask {
+function bridged(task?: TaskId): ContainerTask {
   const containers = [container('app', { portMappings: [PORT] })];
   return taskOf({ ...(task && { task }), networkMode: 'bridge', containers });
 }

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { hostname } from 'node:os';
 import { test } from 'node:test';
 import { type EnvironmentKey, getAtPath, type JsonObject } from '../../../../src/base/index.ts';
-import type { DockerTask } from '../../../../src/runtime/docker/index.ts';
-import { createTaskLabels, toContainerName } from '../../../../src/runtime/docker/labels.ts';
+import type { ContainerTask } from '../../../../src/runtime/containers/index.ts';
+import { createTaskLabels, toContainerName } from '../../../../src/runtime/containers/labels.ts';
 import { migrateToFormat11 } from '../../../../src/store/migrations/format-11.ts';
 import { OWNER, SERVICE, TASK } from './tasks.ts';
 
@@ -27,7 +27,7 @@ function createSavedWorld(task: JsonObject): JsonObject {
 test('a format 10 service task keeps its container name and labels', () => {
   const order = { ...COMMON, service: SERVICE, deployment: 'ecs-svc/1', cluster: 'shop' };
   const world = migrateToFormat11(createSavedWorld({ order }));
-  const task = getAtPath(world, ['docker', ENV, 'tasks', TASK]) as unknown as DockerTask;
+  const task = getAtPath(world, ['docker', ENV, 'tasks', TASK]) as unknown as ContainerTask;
   assert.equal(task.spec.owner, SERVICE);
   assert.equal(toContainerName(HOME, task.spec.task, 'app'), `overcast-0123abcd-${TASK}-app`);
   assert.deepEqual(createTaskLabels(HOME, ENV, task), {

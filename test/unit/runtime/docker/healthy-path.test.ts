@@ -3,7 +3,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import type { TargetCheck } from '../../../../src/aws/elbv2/index.ts';
-import { findHealthyPath } from '../../../../src/runtime/docker/health-check-request.ts';
+import { findHealthyPath } from '../../../../src/runtime/containers/healthy-path.ts';
+import { sendHealthCheck } from '../../../../src/runtime/docker/health-check-request.ts';
 
 const rows: readonly {
   when: string;
@@ -31,6 +32,9 @@ for (const { when, pages, asked = 404, isGrpc, finds } of rows) {
     const check = { request, timeoutMs: 2_000 } as unknown as TargetCheck;
     const at = { host: '127.0.0.1', port };
     const answer = { type: 'code', code: asked } as const;
-    assert.equal(await findHealthyPath(check, at, answer, new AbortController().signal), finds);
+    assert.equal(
+      await findHealthyPath(sendHealthCheck, check, at, answer, new AbortController().signal),
+      finds,
+    );
   });
 }

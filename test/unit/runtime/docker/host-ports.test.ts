@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
 import {
   completeHostPort,
   describePortInUse,
@@ -8,7 +7,8 @@ import {
   hasPortConflict,
   isHeldByTask,
   listStaticHostPorts,
-} from '../../../../src/runtime/docker/host-ports.ts';
+} from '../../../../src/runtime/containers/host-ports.ts';
+import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
 import { container, taskOf } from './tasks.ts';
 
 /** `127.0.0.1:80/tcp`, `:80/udp`, `:80`. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseActualListener } from '../../../../src/runtime/docker/listeners.ts';
+import { parseActualListener } from '../../../../src/runtime/containers/listeners.ts';
 
 const HEADING = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt\r\n';
 const [ANY, LOCAL, ANY6, LOCAL6] = [

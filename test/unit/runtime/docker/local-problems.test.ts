@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import {
   mergeTaskAdditions,
   resolveDependencies,
-} from '../../../../src/runtime/docker/backing/service.ts';
-import { parsePortConflict } from '../../../../src/runtime/docker/host-ports.ts';
+} from '../../../../src/runtime/containers/backing/service.ts';
+import { parsePortConflict } from '../../../../src/runtime/containers/host-ports.ts';
+import { findMissingDependency } from '../../../../src/runtime/containers/local-causes.ts';
 import {
   describePauseProblem,
   findLocalPullProblem,
   findLocalStartProblem,
-  findMissingDependency,
 } from '../../../../src/runtime/docker/local-problems.ts';
 
 const NOT_REACHED = /^This machine cannot pull image (\S+): /;

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { LABEL } from '../../../../src/runtime/containers/labels.ts';
 import {
   type DockerDaemon,
   findOrphans,
   removeOrphans,
 } from '../../../../src/runtime/docker/index.ts';
-import { LABEL } from '../../../../src/runtime/docker/labels.ts';
 
 test('only the volumes and networks of deleted state directories on this machine are orphans', async () => {
   const deleted = join(tmpdir(), crypto.randomUUID());

@@ -5,7 +5,7 @@ import {
   type FailureStreak,
   findFailureEvidence,
   isSteadyFailure,
-} from '../../../../src/runtime/docker/steady-failure.ts';
+} from '../../../../src/runtime/containers/steady-failure.ts';
 
 /** Checks once per second and returns the second at which the failure is steady. */
 function findSteadySecond(

@@ -1,10 +1,13 @@
 import type { ServiceArn, TaskDefinitionArn, TaskId } from '../../../../src/base/index.ts';
+import type {
+  ContainerStackOptions,
+  ContainerTask,
+} from '../../../../src/runtime/containers/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
-import type { DockerStackOptions, DockerTask } from '../../../../src/runtime/docker/index.ts';
 
 export const TASK = '0123456789abcdef0123456789abcdef' as TaskId;
 export const SERVICE = 'arn:aws:ecs:us-east-1:000000000000:service/shop/web' as ServiceArn;
-export const OWNER: DockerStackOptions = { stackName: 'demo', publish: '127.0.0.1', images: {} };
+export const OWNER: ContainerStackOptions = { stackName: 'demo', publish: '127.0.0.1', images: {} };
 
 /** A check as it is where a task definition says no more than its command. */
 export const CHECK = {
@@ -59,8 +62,8 @@ export function orderOf(more: Partial<WorkloadSpec> = {}): WorkloadSpec {
 /** A task that was ordered and that nothing was done for. */
 export function taskOf(
   order: Partial<WorkloadSpec>,
-  owner: Partial<DockerStackOptions> = {},
-): DockerTask {
+  owner: Partial<ContainerStackOptions> = {},
+): ContainerTask {
   return {
     spec: orderOf(order),
     owner: { ...OWNER, ...owner },

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServiceArn } from '../../../../src/base/index.ts';
-import type { ContainerDefinition } from '../../../../src/runtime/contract/index.ts';
 import {
   resolveContainerValues,
   type SecretResolver,
-} from '../../../../src/runtime/docker/values.ts';
+} from '../../../../src/runtime/containers/values.ts';
+import type { ContainerDefinition } from '../../../../src/runtime/contract/index.ts';
 import { CHECK, container, SERVICE, taskOf } from './tasks.ts';
 
 /** Knows `<x>` as `X` and the secret `db` as `hunter2`; of `<?…>` and others it knows nothing. */

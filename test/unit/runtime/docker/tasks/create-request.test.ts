@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { mergeTaskAdditions } from '../../../../../src/runtime/containers/index.ts';
+import type { ContainerValues } from '../../../../../src/runtime/containers/values.ts';
 import type {
   ContainerDefinition,
   ContainerSettings,
   WorkloadSpec,
 } from '../../../../../src/runtime/contract/index.ts';
-import { mergeTaskAdditions } from '../../../../../src/runtime/docker/index.ts';
 import {
   buildContainerRequest,
   buildPauseRequest,
-  type ContainerValues,
   type CreateContainerContext,
   type CreateContainerRequest,
 } from '../../../../../src/runtime/docker/tasks/create-request.ts';

@@ -8,39 +8,39 @@ import {
   SIMULATION_START_MS,
   type TaskId,
 } from '../../../../../src/base/index.ts';
+import {
+  type ContainerRuntimeState,
+  type ContainerStepContext,
+  type ContainerTaskEvent,
+  createContainerRuntime,
+  createContainerRuntimeState,
+  resumeTasks,
+  stepContainerRuntime,
+} from '../../../../../src/runtime/containers/index.ts';
 import type {
   ContainerDefinition,
   ContainerDependency,
   TaskObservation,
   WorkloadSpec,
 } from '../../../../../src/runtime/contract/index.ts';
-import {
-  createDockerRuntime,
-  createDockerRuntimeState,
-  type DockerRuntimeState,
-  type DockerStepContext,
-  type DockerTaskEvent,
-  resumeTasks,
-  stepDockerRuntime,
-} from '../../../../../src/runtime/docker/index.ts';
 import { findUnserialisable } from '../../../../../src/world/index.ts';
 import { CHECK, container, OWNER, orderOf, SERVICE, TASK } from '../tasks.ts';
 
-type Effect = Parameters<DockerStepContext['request']>[0];
+type Effect = Parameters<ContainerStepContext['request']>[0];
 
 interface Bed {
-  state: DockerRuntimeState;
+  state: ContainerRuntimeState;
   nowMs: EpochMs;
   readonly asked: Effect[];
 }
 
-function turnOf(bed: Bed): DockerStepContext {
+function turnOf(bed: Bed): ContainerStepContext {
   const { state, nowMs, asked } = bed;
   return { state, nowMs, getStackOptions: () => OWNER, request: (effect) => asked.push(effect) };
 }
 
 function newBed(): Bed {
-  return { state: createDockerRuntimeState(), nowMs: SIMULATION_START_MS, asked: [] };
+  return { state: createContainerRuntimeState(), nowMs: SIMULATION_START_MS, asked: [] };
 }
 
 /**
@@ -71,21 +71,21 @@ function containersIn(picture: string): readonly ContainerDefinition[] {
 function happen(bed: Bed, what: string, order: WorkloadSpec): void {
   const turn = turnOf(bed);
   const words = what.split(' ');
-  const runtime = createDockerRuntime(turn);
+  const runtime = createContainerRuntime(turn);
   if (what === 'order') return runtime.start(order);
   if (what === 'stop') return runtime.stop(order.task);
   if (what === 'resume') return resume(bed);
   if (words[1] === 's') {
     bed.nowMs = addMs(bed.nowMs, Number(words[0]) * 1000);
-    return stepDockerRuntime(turnOf(bed), []);
+    return stepContainerRuntime(turnOf(bed), []);
   }
-  stepDockerRuntime(turn, [newsOf(words)]);
+  stepContainerRuntime(turn, [newsOf(words)]);
 }
 
 /** The world was saved, and is read by another command. */
 function resume(bed: Bed): void {
   assert.equal(findUnserialisable(bed.state), undefined);
-  bed.state = JSON.parse(JSON.stringify(bed.state)) as DockerRuntimeState;
+  bed.state = JSON.parse(JSON.stringify(bed.state)) as ContainerRuntimeState;
   resumeTasks(turnOf(bed));
 }
 
@@ -97,7 +97,7 @@ const BINDING = {
   protocol: 'tcp',
 } as const;
 
-function newsOf([subject = '', verb = '', ...rest]: readonly string[]): DockerTaskEvent {
+function newsOf([subject = '', verb = '', ...rest]: readonly string[]): ContainerTaskEvent {
   if (subject === 'prepared') return { type: 'prepared', task: TASK, assumed: [] };
   if (subject === 'gone') {
     return { type: 'task-gone', task: TASK, stopped: stoppedIn([verb, ...rest]) };
@@ -138,7 +138,7 @@ function outcome(bed: Bed): string {
 }
 
 function observed(bed: Bed): readonly TaskObservation[] {
-  return createDockerRuntime(turnOf(bed)).observations();
+  return createContainerRuntime(turnOf(bed)).observations();
 }
 
 /** A container's mark: `.` PENDING, `+` RUNNING, `-` STOPPED with its exit code, `!` with a reason. */
@@ -681,7 +681,7 @@ test('what stands in the way on this machine alone, or is a port, goes with the 
   happen(bed, 'order', orderOf());
   const onlyHere = { text: 'port 80 is taken', hint: 'free it' };
   const fault = { container: 'app', reason: 'CannotStartContainerError: no', portTaken: true };
-  stepDockerRuntime(turnOf(bed), [
+  stepContainerRuntime(turnOf(bed), [
     { type: 'start-failed', task: TASK, ...fault, onlyHere },
     { type: 'task-gone', task: TASK, stopped: {} },
   ]);
@@ -699,7 +699,7 @@ test('what is taken for granted is said once in an operation, however many tasks
   happen(bed, 'order', { ...order, task: 'f'.repeat(32) as TaskId });
   const ran = 'Image app:1 is replaced with mine:1 (--image)';
   const prepared = { type: 'prepared', task: TASK, assumed: [ran] } as const;
-  stepDockerRuntime(turnOf(bed), [prepared, prepared]);
+  stepContainerRuntime(turnOf(bed), [prepared, prepared]);
   const texts = [
     'Task definition field volumes is ignored with Docker',
     'Field ulimits of container app is ignored with Docker',
@@ -717,7 +717,7 @@ test('what is taken for granted is said once in an operation, however many tasks
 test('the owner of a task is asked for when it is ordered, and kept with it', () => {
   const { state, asked, nowMs } = newBed();
   const owner = { stackName: 'other', publish: '127.0.0.9', images: { a: 'b' } };
-  const turn: DockerStepContext = {
+  const turn: ContainerStepContext = {
     state,
     nowMs,
     request: (effect) => asked.push(effect),
@@ -726,7 +726,7 @@ test('the owner of a task is asked for when it is ordered, and kept with it', ()
       return owner;
     },
   };
-  createDockerRuntime(turn).start(orderOf());
+  createContainerRuntime(turn).start(orderOf());
   assert.deepEqual(state.tasks[TASK]?.owner, owner);
   assert.equal(findUnserialisable(state), undefined);
 });
@@ -749,14 +749,14 @@ test('the runtime is due at once for what it saw, else when a wait ends', () => 
 test('nobody counts on a task before its containers were looked at, and that once', () => {
   const bed = newBed();
   const order = orderOf();
-  const isUp = () => createDockerRuntime(turnOf(bed)).isStillUp(order.task);
+  const isUp = () => createContainerRuntime(turnOf(bed)).isStillUp(order.task);
   for (const one of ['order', 'prepared', 'app starts']) happen(bed, one, order);
   bed.asked.length = 0;
   assert.deepEqual([isUp(), isUp()], ['asked', 'asked']);
   assert.deepEqual(bed.asked, [{ type: 'look', task: order.task }]);
   resume(bed);
   assert.equal(isUp(), 'asked', 'the answer was for another command');
-  stepDockerRuntime(turnOf(bed), [{ type: 'liveness-checked', task: order.task }]);
+  stepContainerRuntime(turnOf(bed), [{ type: 'liveness-checked', task: order.task }]);
   assert.deepEqual([isUp(), isUp()], [true, 'asked']);
   happen(bed, 'app ends 1', order);
   assert.equal(isUp(), false);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createUnresolvedValueError } from '../../../../../src/runtime/docker/tasks/start-failure.ts';
-import type { UnresolvedSecret } from '../../../../../src/runtime/docker/values.ts';
+import { createUnresolvedValueError } from '../../../../../src/runtime/containers/tasks/start-failure.ts';
+import type { UnresolvedSecret } from '../../../../../src/runtime/containers/values.ts';
 
 const rows: readonly [unknown: UnresolvedSecret, reason: string, text?: string][] = [
   [

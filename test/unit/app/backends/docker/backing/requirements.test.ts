@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRequirementService } from '../../../../../../src/app/backends/docker/backing/requirements.ts';
-import { createValueSource } from '../../../../../../src/app/backends/docker/values.ts';
+import { createRequirementService } from '../../../../../../src/app/backends/containers/backing/requirements.ts';
+import { createValueSource } from '../../../../../../src/app/backends/containers/values.ts';
 import { describeConnectionFailures, snapshotTasks } from '../../../../../../src/aws/ecs/index.ts';
 import { putResource } from '../../../../../../src/aws/resources/index.ts';
 import { assertDefined, type JsonObject } from '../../../../../../src/base/index.ts';
-import type { DockerTask } from '../../../../../../src/runtime/docker/index.ts';
+import type { ContainerTask } from '../../../../../../src/runtime/containers/index.ts';
 import {
   advanceTime,
   createEcsWorld,
@@ -123,7 +123,7 @@ for (const { what, container, definition, service, role, required = [], unknown 
     const secrets = { '/prod/url': `postgres://u:p@${RDS}/a` };
     const values = createValueSource([world], { hidden: {}, secrets });
     const additions = await createRequirementService({ world, values }).prepareTask?.(
-      { spec } as DockerTask,
+      { spec } as ContainerTask,
       ENV_KEY,
       new AbortController().signal,
     );

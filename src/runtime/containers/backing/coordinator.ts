@@ -1,0 +1,66 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { TrackedTask } from '../context.ts';
+import type { BackingHost } from './host.ts';
+import { type BackingService, mergeTaskAdditions, type TaskBacking } from './service.ts';
+
+/** Calls the backing services of one command. */
+export interface BackingCoordinator {
+  /** Prepares a task once per command. */
+  prepare(tracked: TrackedTask): Promise<TaskBacking>;
+  /** Resolves when a task that is stopping has no requests in progress. */
+  drain(tracked: TrackedTask): Promise<void>;
+  /** Resolves when the world's current state has been applied. Never rejects. */
+  sync(): Promise<void>;
+  /** Removes the objects that no service needs, and the network if nothing else uses it. */
+  removeUnneeded(hasTasks: boolean): Promise<void>;
+}
+
+const SETTLE_TIMEOUT_MS = 30_000;
+
+export function createBackingCoordinator(
+  host: BackingHost,
+  services: readonly BackingService[],
+  onError: (error: unknown) => void,
+): BackingCoordinator {
+  const { closing } = host;
+  const prepared = new WeakMap<TrackedTask, Promise<TaskBacking>>();
+  const prepareTask = async ({ task, env, ending }: TrackedTask): Promise<TaskBacking> => {
+    const signal = AbortSignal.any([ending.signal, closing]);
+    const network = await host.ensureNetwork();
+    const all = await Promise.all(
+      services.map((one) => one.prepareTask?.(task, env, signal) ?? {}),
+    );
+    return { ...mergeTaskAdditions(all), network };
+  };
+  let running: Promise<void> = Promise.resolve();
+  let queued: Promise<void> | undefined;
+  const syncAll = async () => {
+    queued = undefined;
+    if (!closing.aborted) await Promise.all(services.map((one) => one.sync?.().catch(onError)));
+  };
+  return {
+    prepare(tracked) {
+      const result = prepared.get(tracked) ?? prepareTask(tracked);
+      prepared.set(tracked, result);
+      return result;
+    },
+    async drain({ task, env }) {
+      await Promise.all(services.map((one) => one.drainTask?.(task, env)));
+    },
+    sync() {
+      queued ??= running.then(syncAll);
+      running = queued;
+      return queued;
+    },
+    async removeUnneeded(hasTasks) {
+      // A server can still be starting for a task that has stopped, and would create objects later.
+      await Promise.race([host.settle(), sleep(SETTLE_TIMEOUT_MS, undefined, { ref: false })]);
+      await host.removeUnneeded({
+        keys: services.flatMap((one) => one.listNeeded()),
+        volumes: services.flatMap((one) => one.listNeededVolumes?.() ?? []),
+        hasTasks,
+      });
+      for (const one of services) one.finish?.();
+    },
+  };
+}

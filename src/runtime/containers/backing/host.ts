@@ -1,0 +1,111 @@
+import { createHash } from 'node:crypto';
+
+export interface CommandResult {
+  readonly exitCode: number;
+  /** Standard output and standard error, interleaved. */
+  readonly lines: readonly string[];
+}
+
+export interface CommandOptions {
+  readonly user?: string;
+  /** `NAME=value`. Unlike arguments, variables are not visible in the daemon's events. */
+  readonly environment?: readonly string[];
+  readonly signal?: AbortSignal;
+}
+
+export interface ContainerFile {
+  /** Absolute. Missing directories are created. */
+  readonly path: string;
+  /** Null for a directory. */
+  readonly content: string | Buffer | null;
+  /** @default 0o644 */
+  readonly mode?: number;
+  /** The owner and group, which are root by default. */
+  readonly uid?: number;
+  readonly gid?: number;
+}
+
+/** A directory in a volume, which containers mount as a volume of its own. */
+export interface VolumeDirectory extends Pick<ContainerFile, 'mode' | 'uid' | 'gid'> {
+  readonly key: string;
+  /** The key of the volume that holds the data. */
+  readonly parent: string;
+  /** Absolute and normalized. */
+  readonly path: string;
+}
+
+export interface BackingContainerSpec {
+  readonly key: string;
+  readonly image: string;
+  /** A container with another image or revision is replaced. Must not contain secrets. */
+  readonly revision: string;
+  readonly entryPoint?: readonly string[];
+  readonly command?: readonly string[];
+  readonly environment?: readonly string[]; // NAME=value
+  /** Joins the daemon host's network instead of the shared one. Its `address` is then empty. */
+  readonly usesHostNetwork?: boolean;
+  /** DNS names in the shared network. */
+  readonly aliases?: readonly string[];
+  /** Volume keys by mount path. */
+  readonly volumes?: { readonly [path: string]: string };
+  /** Written once, before the container first starts. */
+  readonly files?: readonly ContainerFile[];
+  /** TCP ports to publish. Without `hostPort`, the daemon picks a free one. */
+  readonly ports?: readonly { port: number; address: string; hostPort?: number }[];
+}
+
+/** A running backing container. Its methods throw `BackingError`. */
+export interface BackingContainer {
+  /** False if an earlier call or command created it. */
+  readonly isNew: boolean;
+  /** In the shared network. */
+  readonly address: string;
+  readonly ports: {
+    readonly [portAndProtocol: string]:
+      | readonly { readonly HostIp: string; readonly HostPort: string }[]
+      | null;
+  };
+  run(command: readonly string[], options?: CommandOptions): Promise<CommandResult>;
+  write(files: readonly ContainerFile[]): Promise<void>;
+  isRunning(): Promise<boolean>;
+  readLog(lines: number): Promise<readonly string[]>;
+}
+
+/** Something that is unavailable on this machine. It says nothing about the template. */
+export class BackingError extends Error {}
+
+/**
+ * Creates the Docker objects of backing services by key. Every method is idempotent, and throws
+ * `BackingError` if the daemon rejects it.
+ */
+export interface BackingHost {
+  /** Aborted when the command exits. */
+  readonly closing: AbortSignal;
+  /** Resolves when the calls made so far have ended. After `closing`, no others begin. */
+  settle(): Promise<void>;
+  /** Returns the Docker name of the shared network. */
+  ensureNetwork(): Promise<string>;
+  /** Returns the address of the daemon's host in the shared network. */
+  findGateway(): Promise<string | undefined>;
+  /** Returns the Docker name. */
+  ensureVolume(key: string): Promise<string>;
+  /** Returns the Docker name of a volume that shows a directory of an existing volume. */
+  ensureDirectory(directory: VolumeDirectory): Promise<string>;
+  ensureContainer(spec: BackingContainerSpec): Promise<BackingContainer>;
+  /** Returns a container's address in the shared network, or undefined if it is not running. */
+  findAddress(container: string): Promise<string | undefined>;
+  /** Removes every object that is not listed. It also works after `closing`. */
+  removeUnneeded(needed: NeededObjects): Promise<void>;
+}
+
+/** Derives a key that is valid in Docker names and DNS labels, such as `postgres-0a1b2c3d4e5f`. */
+export function toBackingKey(kind: string, id: string): string {
+  return `${kind}-${createHash('sha256').update(id).digest('hex').slice(0, 12)}`;
+}
+
+export interface NeededObjects {
+  readonly keys: readonly string[];
+  /** Further keys whose volumes are kept, but not their containers. */
+  readonly volumes: readonly string[];
+  readonly hasTasks: boolean;
+}

@@ -1,0 +1,71 @@
+import type { EnvironmentKey, EpochMs, TaskId } from '../../base/index.ts';
+import type { WorkloadOwner } from '../contract/index.ts';
+import type { HostPort } from './host-ports.ts';
+import type { StateIdentity } from './labels.ts';
+import type {
+  ContainerEffect,
+  ContainerRuntimeState,
+  ContainerStackOptions,
+  ContainerTask,
+  ContainerTaskEvent,
+  DiscoveredImageFacts,
+} from './state.ts';
+import type { FailureStreak } from './steady-failure.ts';
+import type { SecretResolver } from './values.ts';
+
+export interface OutputLine {
+  readonly task: TaskId;
+  readonly container: string;
+  readonly text: string;
+}
+
+/** The driver's dependencies for the duration of one command. */
+export interface DriverContext {
+  readonly home: StateIdentity;
+  readonly values: SecretResolver;
+  emit(env: EnvironmentKey, event: ContainerTaskEvent): void;
+  /** Called when the engine stops responding. No further events follow. */
+  onLost(reason: string): void;
+  /** Called when background work throws an unexpected error. */
+  onDefect(error: unknown): void;
+  /** Receives live container output. If omitted, output is not streamed. */
+  onOutput?(line: OutputLine): void;
+}
+
+/** A task and its pending operations. */
+export interface TrackedTask {
+  readonly env: EnvironmentKey;
+  readonly task: ContainerTask;
+  readonly pending: Set<Promise<void>>;
+  /** Whether each container start succeeded. Awaited so that an exit never precedes its start. */
+  readonly starts: Map<string, Promise<boolean>>;
+  /** Aborted when the task starts to stop. */
+  readonly ending: AbortController;
+  /** Aborted when the command exits and leaves the task running. */
+  readonly closing: AbortSignal;
+  /** Host ports that the task failed to bind. */
+  readonly refused: HostPort[];
+  /** By target group. */
+  readonly targets: Map<string, TargetHistory>;
+  /** The other tracked tasks of the state directory. */
+  others(): readonly TrackedTask[];
+}
+
+/** The runtime's inputs for one iteration of the event loop. */
+export interface ContainerStepContext {
+  readonly state: ContainerRuntimeState;
+  readonly nowMs: EpochMs;
+  getStackOptions(owner: WorkloadOwner | null): ContainerStackOptions;
+  /** Queues an effect, which starts after the current iteration. */
+  request(effect: ContainerEffect): void;
+}
+
+/** What this command's health checks have found out about a target. */
+export interface TargetHistory {
+  /** Whether a common path returned 200 while the health check path kept returning 404. */
+  servesOtherPath?: boolean;
+  refusals: number;
+  hasTriedPaths: boolean;
+  listens?: DiscoveredImageFacts['listens'];
+  streak?: FailureStreak | undefined;
+}

@@ -1,0 +1,74 @@
+import { assertNever, type EnvironmentKey, type TaskId } from '../../base/index.ts';
+import type { BackingCoordinator } from './backing/coordinator.ts';
+import { runTargetCheck } from './check-target.ts';
+import type { TrackedTask } from './context.ts';
+import type { ContainerEngine } from './engine.ts';
+import type { ContainerEffect, ContainerTask } from './state.ts';
+import type { TaskTracker } from './task-tracker.ts';
+
+/** Performs effects with an engine and emits the resulting events. */
+export interface ContainerDriver {
+  readonly backing: Omit<BackingCoordinator, 'prepare' | 'drain'>;
+  perform(env: EnvironmentKey, effect: ContainerEffect, task: ContainerTask): void;
+  /** Watches tasks left by an earlier command and reports exits that occurred in the meantime. */
+  adopt(env: EnvironmentKey, tasks: readonly ContainerTask[]): Promise<void>;
+  /** Removes labeled and journaled containers that belong to none of `tasks`. */
+  removeUnknown(tasks: ReadonlySet<TaskId>, journaled: readonly string[]): Promise<void>;
+  /** Whether any operation is pending. */
+  isBusy(): boolean;
+  /** Stops emitting events and leaves the containers running. */
+  close(): void;
+}
+
+export function createContainerDriver(
+  tracker: TaskTracker,
+  engine: ContainerEngine,
+  backing: BackingCoordinator,
+): ContainerDriver {
+  /** Waits for pending operations first, so that no container is created after cleanup. */
+  const stop = async (tracked: TrackedTask): Promise<void> => {
+    const others = [...tracked.pending];
+    tracked.ending.abort();
+    await Promise.all(others); // never rejects: the tracker handles errors
+    await backing.sync(); // Load balancers stop sending requests first.
+    await backing.drain(tracked);
+    await engine.stopAndRemove(tracked);
+    tracker.forget(tracked);
+  };
+  const performEffect = (tracked: TrackedTask, effect: ContainerEffect): Promise<void> => {
+    switch (effect.type) {
+      case 'prepare':
+        return engine.prepare(tracked, effect.isRetry);
+      case 'start-container': {
+        const start = engine.startContainer(tracked, effect.container);
+        const succeeds = start.then(
+          () => true,
+          () => false, // the tracker reports the error
+        );
+        tracked.starts.set(effect.container, succeeds);
+        return start;
+      }
+      case 'look':
+        return engine.checkLiveness(tracked);
+      case 'check-target':
+        return runTargetCheck(tracker.context, engine.targets, tracked, effect);
+      case 'end':
+        return stop(tracked);
+      default:
+        return assertNever(effect);
+    }
+  };
+  return {
+    backing,
+    perform(env, effect, task) {
+      const tracked = tracker.getOrAdd(env, task);
+      tracker.track(tracked, performEffect(tracked, effect));
+    },
+    async adopt(env, tasks) {
+      for (const task of tasks) await engine.adopt(tracker.getOrAdd(env, task));
+    },
+    removeUnknown: engine.removeUnknown,
+    isBusy: () => tracker.all().some(({ pending }) => pending.size > 0),
+    close: () => tracker.close(),
+  };
+}

@@ -1,0 +1,93 @@
+/**
+ * What the Docker and Kubernetes runtimes share. The runtime updates plain state and requests
+ * effects. The driver performs them with an engine and feeds the results back as events.
+ */
+export {
+  AUTHORITY_HASH_NAME,
+  type Certificate,
+  issueCertificate,
+  loadAuthority,
+} from './backing/certificates.ts';
+export { type BackingCoordinator, createBackingCoordinator } from './backing/coordinator.ts';
+export {
+  createHaproxyRunner,
+  HAPROXY_DIRECTORY,
+  HAPROXY_IMAGE,
+  type HaproxyRunner,
+} from './backing/haproxy.ts';
+export {
+  type BackingContainer,
+  type BackingContainerSpec,
+  BackingError,
+  type BackingHost,
+  type CommandOptions,
+  type CommandResult,
+  type ContainerFile,
+  type NeededObjects,
+  toBackingKey,
+  type VolumeDirectory,
+} from './backing/host.ts';
+export {
+  type BackingService,
+  mergeTaskAdditions,
+  type RequiredDependency,
+  resolveDependencies,
+  type TaskAdditions,
+  type TaskBacking,
+} from './backing/service.ts';
+export type { ContainerStepContext, DriverContext, OutputLine, TrackedTask } from './context.ts';
+export { type ContainerDriver, createContainerDriver } from './driver.ts';
+export type { ContainerEngine, TargetAccess } from './engine.ts';
+export {
+  completeHostPort,
+  describePortInUse,
+  type HostPort,
+  hasPortConflict,
+  isHeldByTask,
+  parsePortConflict,
+} from './host-ports.ts';
+export {
+  createBackingLabels,
+  createTaskLabels,
+  LABEL,
+  type Labels,
+  type StateIdentity,
+  toBackingName,
+  toContainerName,
+  toPauseName,
+} from './labels.ts';
+export { hasListeningSocket } from './listeners.ts';
+export { findLocalCause } from './local-causes.ts';
+export { createContainerProbe, createContainerRuntime, stepContainerRuntime } from './runtime.ts';
+export {
+  type ContainerExit,
+  type ContainerHealth,
+  type ContainerRuntimeState,
+  type ContainerStackOptions,
+  type ContainerStartFailure,
+  type ContainerTask,
+  type ContainerTaskEvent,
+  createContainerRuntimeState,
+  type DataVolume,
+  type LocalLoadBalancer,
+  type NameRelay,
+  type TargetAddress,
+  type UnavailableDependency,
+} from './state.ts';
+export type { CommandStreams } from './streams.ts';
+export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
+export { getContainerDefinition } from './tasks/container-views.ts';
+export { resumeTasks } from './tasks/lifecycle.ts';
+export { applyBacking, toHealthCheckTest } from './tasks/process.ts';
+export {
+  ContainerStartError,
+  createExecFormatFailure,
+  createStartError,
+  requireValues,
+} from './tasks/start-failure.ts';
+export type {
+  ContainerValues,
+  ResolvedContainerValues,
+  SecretResolver,
+  UnresolvedSecret,
+} from './values.ts';

@@ -1,0 +1,41 @@
+import type { LocalProblem } from '../contract/index.ts';
+import { findServerLimit } from './backing/server-limits.ts';
+import type { ContainerExit, ContainerTask } from './state.ts';
+
+/** The shell's exit codes for a program that is missing or not executable. */
+const MISSING_PROGRAM_CODES = [126, 127];
+
+const NAMES_SHOWN = 3;
+
+/**
+ * Names what a failing container has on AWS but not here. Returns undefined if it lacks nothing, or
+ * if no dependency can explain the exit.
+ */
+export function findMissingDependency(
+  container: string,
+  { exitCode, outOfMemory }: Pick<ContainerExit, 'exitCode' | 'outOfMemory'>,
+  { dependencies }: Pick<ContainerTask, 'dependencies'>,
+): LocalProblem | undefined {
+  const [first, ...rest] = (dependencies?.unavailable ?? []).filter(
+    (dependency) => (dependency.container ?? container) === container,
+  );
+  if (first === undefined || outOfMemory || MISSING_PROGRAM_CODES.includes(exitCode))
+    return undefined;
+  const others = [...new Set(rest.map(({ name }) => name))].filter((name) => name !== first.name);
+  const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
+  const also =
+    others.length === 0 ? '' : `. It also lacks ${others.slice(0, NAMES_SHOWN).join(', ')}${more}`;
+  return {
+    text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
+    hint: first.hint,
+  };
+}
+
+/** Returns what is different locally and can explain a container's exit. */
+export function findLocalCause(
+  container: string,
+  exit: ContainerExit,
+  task: ContainerTask,
+): LocalProblem | undefined {
+  return findServerLimit(container, exit, task) ?? findMissingDependency(container, exit, task);
+}

@@ -1,0 +1,42 @@
+import type { TargetProbe } from '../../aws/elbv2/index.ts';
+import { popDue } from '../../base/index.ts';
+import { drainQueue, type TaskRuntime } from '../contract/index.ts';
+import type { ContainerStepContext } from './context.ts';
+import type { ContainerTaskEvent } from './state.ts';
+import { requestTargetCheck } from './target-checks.ts';
+import { applyTaskEvent } from './tasks/apply-event.ts';
+import { handleDependencyTimeout } from './tasks/container-lifecycle.ts';
+import { isStillUp, startContainerTask, stopContainerTask } from './tasks/lifecycle.ts';
+
+/** Runs tasks as Docker containers in real time. */
+export function createContainerRuntime(context: ContainerStepContext): TaskRuntime {
+  return {
+    isOutcomeRepeatable: () => false,
+    start: (spec) => startContainerTask(context, spec),
+    stop: (task) => stopContainerTask(context, task),
+    isStillUp: (task) => isStillUp(context, task),
+    observations: () => drainQueue(context.state.seen),
+  };
+}
+
+/** Sends load balancer health checks to published ports. Results arrive asynchronously. */
+export function createContainerProbe(context: ContainerStepContext): TargetProbe {
+  return {
+    isRealTime: true,
+    send: (check) => requestTargetCheck(context, check),
+    takeResults: () => drainQueue(context.state.answers),
+  };
+}
+
+/** Applies driver events, then expired dependency timeouts. */
+export function stepContainerRuntime(
+  context: ContainerStepContext,
+  events: readonly ContainerTaskEvent[],
+): void {
+  for (const event of events) applyTaskEvent(context, event);
+  for (;;) {
+    const due = popDue(context.state.due, context.nowMs);
+    if (due === undefined) return;
+    handleDependencyTimeout(context, due.task, due.container);
+  }
+}

@@ -1,0 +1,258 @@
+import type {
+  DelayedProbeResult,
+  ListenerRouting,
+  ProbeResponse,
+  TargetCheck,
+} from '../../aws/elbv2/index.ts';
+import {
+  createHeap,
+  createQueue,
+  type DueHeap,
+  type EpochMs,
+  type Queue,
+  type StackId,
+  type TaskId,
+} from '../../base/index.ts';
+import type { NetworkBinding, ResourceReference } from '../../events/index.ts';
+import type { ProcessBehavior } from '../../scenario/index.ts';
+import type {
+  HealthStatus,
+  LocalProblem,
+  ObservationState,
+  TaskStopCause,
+  WorkloadSpec,
+} from '../contract/index.ts';
+
+/** Persisted, so that the next command can resume the tasks. */
+export interface ContainerRuntimeState extends ObservationState {
+  readonly tasks: { [id: TaskId]: ContainerTask };
+  /** Start timeouts of container dependencies (ECS rule 6.20). */
+  readonly due: DueHeap<{ readonly task: TaskId; readonly container: string }>;
+  /** Health check results that the load balancer has not consumed yet. */
+  readonly answers: Queue<DelayedProbeResult>;
+  /** Facts discovered by inspecting images and probing their containers. */
+  images?: { readonly [image: string]: DiscoveredImageFacts };
+  loadBalancers?: readonly LocalLoadBalancer[];
+  /** The volumes of databases, caches and file systems, by backing key. */
+  dataVolumes?: { [key: string]: DataVolume };
+}
+
+export interface DataVolume {
+  readonly resource: ResourceReference;
+  /** The logical ID, or the physical ID if no stack had the resource. */
+  readonly name: string;
+  readonly stackId: StackId | null;
+  /** The official image that initialized the data. */
+  image?: string;
+  /** The names by which tasks have referred to the server. */
+  hosts?: readonly string[];
+  /** The resource has left its stack, and the user has been told that its data remains. */
+  isKept?: true;
+}
+
+/** A load balancer that a proxy container serves. */
+export interface LocalLoadBalancer {
+  /** The key of the container. */
+  readonly key: string;
+  readonly name: string;
+  /** What the proxy stands for, if not a load balancer. */
+  readonly noun?: string;
+  /** The DNS name first, in lowercase. */
+  readonly hostnames: readonly string[];
+  /** The physical IDs of the load balancer, its listeners and their rules. */
+  readonly resources: readonly string[];
+  /** The local address that the listeners are published on. */
+  readonly address: string;
+  readonly listeners: readonly {
+    readonly protocol: ListenerRouting['protocol'];
+    readonly port: number;
+    readonly hostPort: number;
+  }[];
+  /** Settings that have no effect locally, such as `stickiness`. */
+  readonly omitted: readonly string[];
+  /** Why the proxy does not run. */
+  readonly error?: string;
+}
+
+export interface DiscoveredImageFacts {
+  /** The local image's platform, if it differs from the requested one. */
+  readonly platform?: string;
+  /** A path that returns 200, if the configured health check path does not. */
+  readonly page?: string;
+  /** Where the container listened when it last refused a health check. Null if inconclusive. */
+  readonly listens?: ProcessBehavior['listens'] | null;
+}
+
+/** The stack that owns a task, and its Docker options. */
+export interface ContainerStackOptions {
+  readonly stackName: string;
+  /** The local address that host ports are published on. */
+  readonly publish: string;
+  /** Image overrides from `--image`. */
+  readonly images: { readonly [from: string]: string };
+  /** The local names of the template's images that were built on this machine. */
+  readonly built?: { readonly [image: string]: string };
+}
+
+export interface ContainerTask {
+  /** Contains secret references and NoEcho placeholders, never their values. */
+  readonly spec: WorkloadSpec;
+  readonly owner: ContainerStackOptions;
+  /**
+   * - `preparing`: pulling images and creating the pause container.
+   * - `up`: containers start, run and exit.
+   * - `ending`: stopping and removing the containers.
+   */
+  phase: 'preparing' | 'up' | 'ending';
+  readonly containers: { [name: string]: TaskContainer };
+  /** Whether every container has started at least once. */
+  isRunning: boolean;
+  /** Why the task is stopping. `endsAtMs` is when it started to stop. */
+  because: TaskStopCause | null;
+  endsAtMs?: EpochMs;
+  /** Set if a health check failure is final, so that the task has no work to finish. */
+  hasFailedEarly?: true;
+  /** The state of the liveness check: pending (`asked`) or confirmed (`up`). */
+  look?: 'asked' | 'up';
+  /** Set when the task has been prepared. */
+  dependencies?: TaskDependencies;
+}
+
+/** What the backing services provided to a task. It decides whether a failure is the template's. */
+export interface TaskDependencies {
+  /** Host names that answer locally, such as a database endpoint. */
+  readonly provided: readonly string[];
+  /** IAM prefixes of the AWS services whose calls an emulator answers, such as `sqs`. */
+  readonly emulated: readonly string[];
+  readonly unavailable: readonly UnavailableDependency[];
+  /** The proxies that the task's `/etc/hosts` points to. They must outlive the task. */
+  readonly relays: readonly NameRelay[];
+}
+
+/** A proxy that answers at a host name. Tasks with the same values share it. */
+export interface NameRelay {
+  readonly host: string;
+  /** The ID of the Service Connect namespace. Omitted for a name in DNS. */
+  readonly namespace?: string;
+  /** Whether it serves tasks that were not allowed to connect when they started. */
+  readonly isGuarded: boolean;
+}
+
+/** Something that a task has on AWS but not on this machine. */
+export interface UnavailableDependency {
+  /** Undefined if it concerns every container of the task. */
+  readonly container?: string;
+  /** A host name, or a noun phrase such as `the queue Orders`. */
+  readonly name: string;
+  /** A clause without a final period, such as `postgres:16 cannot be pulled`. */
+  readonly reason: string;
+  /** A sentence with an instruction. */
+  readonly hint: string;
+}
+
+export interface TaskContainer {
+  status: 'waiting' | 'starting' | 'running' | 'stopped';
+  exitCode: number | null;
+  reason: string | null;
+  startedAtMs: EpochMs | null;
+  healthStatus: HealthStatus;
+  /** The last health check output of an unhealthy container. */
+  healthOutput: string | null;
+  logTail: readonly string[];
+  onlyHere?: LocalProblem;
+  bindings: readonly NetworkBinding[];
+}
+
+/** Asynchronous work for the driver, which reports the outcome as events. */
+export type ContainerEffect =
+  /** Pulls images and creates the pause container. A retry first removes leftover containers. */
+  | { readonly type: 'prepare'; readonly task: TaskId; readonly isRetry: boolean }
+  | { readonly type: 'start-container'; readonly task: TaskId; readonly container: string }
+  /** Inspects the containers and reports missed exits. */
+  | { readonly type: 'look'; readonly task: TaskId }
+  /** Sends a load balancer health check to a published port. */
+  | {
+      readonly type: 'check-target';
+      readonly task: TaskId;
+      readonly check: TargetCheck;
+      readonly at: TargetAddress;
+      readonly askedAtMs: EpochMs;
+    }
+  /** Stops and removes all containers of the task. */
+  | { readonly type: 'end'; readonly task: TaskId };
+
+export interface TargetAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The outcome of an effect, or a change reported by the daemon. */
+export type ContainerTaskEvent = { readonly task: TaskId } & (
+  | {
+      readonly type: 'prepared';
+      readonly assumed: readonly string[];
+      readonly dependencies?: TaskDependencies;
+      /** Images whose platform differs from the requested one. */
+      readonly platforms?: { readonly [image: string]: string };
+    }
+  | {
+      readonly type: 'container-started';
+      readonly container: string;
+      readonly bindings: readonly NetworkBinding[];
+    }
+  | ({ readonly type: 'start-failed' } & ContainerStartFailure)
+  | ({ readonly type: 'container-ended'; readonly container: string } & ContainerExit)
+  | ({ readonly type: 'container-health'; readonly container: string } & ContainerHealth)
+  /** A liveness check finished. Any exits were reported before this event. */
+  | { readonly type: 'liveness-checked' }
+  | {
+      readonly type: 'target-answered';
+      readonly targetGroup: string;
+      readonly answer: ProbeResponse;
+      readonly askedAtMs: EpochMs;
+      readonly early?: { readonly isFinal: boolean };
+      /** An alternative path that returns 200. */
+      readonly healthyPath?: { readonly container: string; readonly path: string };
+      /** Where the container listens, if it refused the connection. */
+      readonly listener?: {
+        readonly container: string;
+        readonly listens: NonNullable<DiscoveredImageFacts['listens']> | null;
+      };
+    }
+  | {
+      readonly type: 'task-gone';
+      /** Containers that were still running when the task stopped. */
+      readonly stopped: { readonly [container: string]: ContainerExit };
+    }
+);
+
+/** `reason` starts with an ECS error name. */
+export interface ContainerStartFailure {
+  readonly container: string;
+  readonly reason: string;
+  readonly portTaken: boolean;
+  readonly onlyHere?: LocalProblem;
+}
+
+export interface ContainerHealth {
+  readonly status: Exclude<HealthStatus, 'UNKNOWN'>;
+  readonly output: string; // of the last health check
+}
+
+export interface ContainerExit {
+  readonly exitCode: number;
+  readonly outOfMemory: boolean;
+  readonly logTail: readonly string[];
+  /** Set if the container needed something that exists only on AWS. */
+  readonly onlyHere?: LocalProblem;
+}
+
+export function createContainerRuntimeState(): ContainerRuntimeState {
+  return {
+    tasks: {},
+    due: createHeap(),
+    seen: createQueue(),
+    answers: createQueue(),
+    assumed: {},
+  };
+}

@@ -1,0 +1,71 @@
+import type { ProbeResult, TargetCheck } from '../../aws/elbv2/index.ts';
+import { SECOND_MS } from '../../base/index.ts';
+import { reportAssumption } from '../contract/index.ts';
+import type { ContainerStepContext } from './context.ts';
+import type { ContainerTask, TargetAddress } from './state.ts';
+import { STEADY_FAILURE_MS } from './steady-failure.ts';
+
+/** Requests a load balancer health check. An unpublished port is assumed to respond. */
+export function requestTargetCheck(
+  context: ContainerStepContext,
+  check: TargetCheck,
+): ProbeResult | undefined {
+  const task = context.state.tasks[check.task];
+  if (task?.phase !== 'up') return { answer: { type: 'refuses' }, untilMs: null };
+  const at = findPublishedAddress(task, check);
+  if (at === undefined) {
+    const group = getGroupName(check.targetGroup);
+    const port = check.otherPort ?? check.port;
+    reportAssumption(
+      context.state,
+      `Targets in ${group} pass health checks (port ${port} is not published locally)`,
+    );
+    return { answer: { type: 'answers' }, untilMs: null };
+  }
+  if (check.early !== undefined) {
+    reportAssumption(
+      context.state,
+      `Targets in ${getGroupName(check.targetGroup)} that pass their first checks keep running (--timing aws waits as long as AWS)`,
+    );
+  }
+  context.request({ type: 'check-target', task: check.task, check, at, askedAtMs: context.nowMs });
+  return undefined;
+}
+
+export function recordEarlyFailure(
+  { state }: ContainerStepContext,
+  task: ContainerTask,
+  targetGroup: string,
+): void {
+  task.hasFailedEarly = true;
+  reportAssumption(
+    state,
+    `Targets in ${getGroupName(targetGroup)} keep failing, because one was idle and failed in the same way for at least ${STEADY_FAILURE_MS / SECOND_MS} s (--timing aws waits as long as AWS)`,
+  );
+}
+
+function getGroupName(targetGroup: string): string {
+  return targetGroup.split('/').at(-2) ?? targetGroup;
+}
+
+function findPublishedAddress(
+  { spec: { networkMode }, containers }: ContainerTask,
+  { container, port, otherPort }: TargetCheck,
+): TargetAddress | undefined {
+  if (networkMode === 'host') return { host: '127.0.0.1', port: otherPort ?? port };
+  const own = containers[container]?.bindings ?? [];
+  const all = Object.values(containers).flatMap(({ bindings }) => bindings);
+  const byHost = networkMode === 'bridge' && otherPort !== undefined;
+  const binding = (otherPort === undefined ? own : all).find(
+    (candidate) =>
+      candidate.protocol === 'tcp' &&
+      (byHost ? candidate.hostPort : candidate.containerPort) === (otherPort ?? port),
+  );
+  return binding && { host: toConnectAddress(binding.bindIP), port: binding.hostPort };
+}
+
+/** Maps a wildcard bind address to the loopback address. */
+function toConnectAddress(address: string): string {
+  if (address === '0.0.0.0' || address === '') return '127.0.0.1';
+  return address === '::' ? '::1' : address;
+}

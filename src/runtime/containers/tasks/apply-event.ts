@@ -1,0 +1,66 @@
+import { assertNever, enqueue } from '../../../base/index.ts';
+import { reportAssumption } from '../../contract/index.ts';
+import type { ContainerStepContext } from '../context.ts';
+import type { ContainerTaskEvent, DiscoveredImageFacts } from '../state.ts';
+import { recordEarlyFailure } from '../target-checks.ts';
+import {
+  handleContainerExit,
+  handleContainerHealth,
+  handleContainerStart,
+  startReadyContainers,
+} from './container-lifecycle.ts';
+import { getContainerDefinition } from './container-views.ts';
+import { completeTaskShutdown, failTaskStart } from './lifecycle.ts';
+
+export function applyTaskEvent(context: ContainerStepContext, event: ContainerTaskEvent) {
+  const task = context.state.tasks[event.task];
+  if (task === undefined) return;
+  switch (event.type) {
+    case 'prepared':
+      for (const text of event.assumed) reportAssumption(context.state, text);
+      for (const [image, platform] of Object.entries(event.platforms ?? {})) {
+        recordImageFacts(context, image, { platform });
+      }
+      if (event.dependencies !== undefined) task.dependencies = event.dependencies;
+      if (task.phase !== 'preparing') return;
+      task.phase = 'up';
+      return startReadyContainers(context, task);
+    case 'container-started':
+      return handleContainerStart(context, task, event.container, event.bindings);
+    case 'start-failed':
+      return failTaskStart(context, task, event);
+    case 'container-ended':
+      return handleContainerExit(context, task, event.container, event);
+    case 'container-health':
+      return handleContainerHealth(context, task, event.container, event);
+    case 'liveness-checked':
+      task.look = 'up';
+      return;
+    case 'target-answered': {
+      const { type: _, healthyPath, listener, ...answered } = event;
+      if (healthyPath !== undefined) {
+        recordImageFacts(context, getContainerDefinition(task, healthyPath.container).image, {
+          page: healthyPath.path,
+        });
+      }
+      if (listener !== undefined) {
+        const { container, listens } = listener;
+        recordImageFacts(context, getContainerDefinition(task, container).image, { listens });
+      }
+      if (event.early?.isFinal) recordEarlyFailure(context, task, event.targetGroup);
+      return enqueue(context.state.answers, answered);
+    }
+    case 'task-gone':
+      return completeTaskShutdown(context, task, event.stopped);
+    default:
+      return assertNever(event);
+  }
+}
+
+function recordImageFacts(
+  { state }: ContainerStepContext,
+  image: string,
+  facts: DiscoveredImageFacts,
+): void {
+  state.images = { ...state.images, [image]: { ...state.images?.[image], ...facts } };
+}

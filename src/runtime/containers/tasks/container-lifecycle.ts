@@ -1,0 +1,165 @@
+import { addMs, enqueue, pushDue, type TaskId } from '../../../base/index.ts';
+import type { NetworkBinding } from '../../../events/index.ts';
+import {
+  type ContainerDefinition,
+  computeTaskHealth,
+  type FailedDependency,
+  findWaitingDependents,
+  formatDependencyError,
+  iterateUnblocked,
+  SIGTERM_EXIT_CODE,
+  shouldRestart,
+} from '../../contract/index.ts';
+import type { ContainerStepContext } from '../context.ts';
+import type { ContainerExit, ContainerHealth, ContainerTask } from '../state.ts';
+import {
+  getContainerDefinition,
+  getContainerState,
+  toTaskContainerViews,
+} from './container-views.ts';
+import { beginTaskShutdown, failTaskStart, recordExit } from './lifecycle.ts';
+
+export function startReadyContainers(context: ContainerStepContext, task: ContainerTask): void {
+  for (const [container, failure] of iterateUnblocked(task.spec.containers, task.containers)) {
+    if (failure === undefined) {
+      getContainerState(task, container.name).status = 'starting';
+      context.request({ type: 'start-container', task: task.spec.task, container: container.name });
+    } else if (!failDependent(context, task, container, failure)) return;
+  }
+}
+
+export function handleContainerStart(
+  context: ContainerStepContext,
+  task: ContainerTask,
+  name: string,
+  bindings: readonly NetworkBinding[],
+): void {
+  const container = getContainerState(task, name);
+  if (container.status !== 'starting') return;
+  const isRestart = container.startedAtMs !== null;
+  container.status = 'running';
+  container.startedAtMs = context.nowMs;
+  container.bindings = bindings;
+  if (task.phase !== 'up') return;
+  const definition = getContainerDefinition(task, name);
+  if (definition.startTimeoutSeconds !== undefined) {
+    const at = addMs(context.nowMs, definition.startTimeoutSeconds * 1000);
+    pushDue(context.state.due, at, { task: task.spec.task, container: name });
+  }
+  if (isRestart) return; // restarts are not visible (ECS rule 6.40)
+  advanceTask(context, task);
+}
+
+/** The daemon runs the checks and counts failures as ECS does (ECS rules 6.31, 6.72). */
+export function handleContainerHealth(
+  context: ContainerStepContext,
+  task: ContainerTask,
+  name: string,
+  { status, output }: ContainerHealth,
+): void {
+  const container = getContainerState(task, name);
+  if (task.phase !== 'up' || container.status !== 'running') return;
+  if (container.healthStatus === status) return;
+  const { containers } = task.spec;
+  const before = computeTaskHealth(containers, task.containers);
+  container.healthStatus = status;
+  container.healthOutput = status === 'UNHEALTHY' ? output : null;
+  const health = computeTaskHealth(containers, task.containers);
+  const snapshot = { task: task.spec.task, containers: toTaskContainerViews(task) };
+  enqueue(
+    context.state.seen,
+    health === before ? { type: 'changed', ...snapshot } : { type: 'health', health, ...snapshot },
+  );
+  if (status === 'HEALTHY') startReadyContainers(context, task); // unblocks dependents (ECS rule 6.28)
+}
+
+export function handleContainerExit(
+  context: ContainerStepContext,
+  task: ContainerTask,
+  name: string,
+  exit: ContainerExit,
+): void {
+  const container = getContainerState(task, name);
+  if (container.status !== 'running') return;
+  const definition = getContainerDefinition(task, name);
+  if (
+    task.phase === 'up' &&
+    shouldRestart(definition, exit.exitCode, container.startedAtMs, context.nowMs)
+  ) {
+    Object.assign(container, { status: 'starting', healthStatus: 'UNKNOWN', healthOutput: null });
+    return context.request({ type: 'start-container', task: task.spec.task, container: name });
+  }
+  recordExit(task, name, exit);
+  if (task.phase !== 'up') return;
+  if (definition.essential) {
+    const { exitCode, onlyHere } = exit;
+    return beginTaskShutdown(context, task, {
+      kind: 'essential-exited',
+      container: name,
+      exitCode,
+      othersTookMs: 0,
+      ...(onlyHere && { onlyHere }),
+    });
+  }
+  advanceTask(context, task);
+}
+
+export function handleDependencyTimeout(
+  context: ContainerStepContext,
+  id: TaskId,
+  dependency: string,
+): void {
+  const task = context.state.tasks[id];
+  if (task?.phase !== 'up' || !hasTimedOut(context, task, dependency)) return;
+  const waiting = findWaitingDependents(task.spec.containers, task.containers, dependency);
+  if (waiting.length === 0) return;
+  for (const container of waiting) {
+    if (!failDependent(context, task, container, { dependency, why: 'timed-out' })) return;
+  }
+  advanceTask(context, task);
+}
+
+/** Ignores a stale timeout for a container that restarted after a killed command. */
+function hasTimedOut({ nowMs }: ContainerStepContext, task: ContainerTask, name: string): boolean {
+  const { status, startedAtMs } = getContainerState(task, name);
+  if (status !== 'running' || startedAtMs === null) return false;
+  const { startTimeoutSeconds = 0 } = getContainerDefinition(task, name);
+  return nowMs >= addMs(startedAtMs, startTimeoutSeconds * 1000);
+}
+
+/**
+ * Stops a container whose dependency can never be met (ECS rule 6.23). Returns false if it is
+ * essential, which fails the task.
+ */
+function failDependent(
+  context: ContainerStepContext,
+  task: ContainerTask,
+  { name, essential }: ContainerDefinition,
+  { dependency, why }: FailedDependency,
+): boolean {
+  const error = formatDependencyError(dependency, name, why);
+  const container = getContainerState(task, name);
+  container.exitCode = SIGTERM_EXIT_CODE;
+  if (essential) {
+    failTaskStart(context, task, { container: name, reason: error, portTaken: false });
+    return false;
+  }
+  container.status = 'stopped';
+  container.reason = error;
+  return true;
+}
+
+function advanceTask(context: ContainerStepContext, task: ContainerTask): void {
+  startReadyContainers(context, task);
+  if (task.because !== null) return;
+  const waits = Object.values(task.containers).some(
+    ({ status }) => status === 'waiting' || status === 'starting',
+  );
+  const type = task.isRunning || waits ? 'changed' : 'running';
+  if (type === 'running') task.isRunning = true;
+  enqueue(context.state.seen, {
+    type,
+    task: task.spec.task,
+    containers: toTaskContainerViews(task),
+  });
+}

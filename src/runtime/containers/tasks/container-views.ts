@@ -1,0 +1,41 @@
+import { assertDefined } from '../../../base/index.ts';
+import type { ContainerView } from '../../../events/index.ts';
+import type { ContainerDefinition } from '../../contract/index.ts';
+import type { ContainerTask } from '../state.ts';
+
+const STATUS = {
+  waiting: 'PENDING',
+  starting: 'PENDING',
+  running: 'RUNNING',
+  stopped: 'STOPPED',
+} as const;
+
+export function toTaskContainerViews({
+  spec,
+  containers,
+}: ContainerTask): readonly ContainerView[] {
+  return spec.containers.map(({ name, image, healthCheck }) => {
+    const { status, exitCode, reason, startedAtMs, healthStatus, healthOutput, logTail, bindings } =
+      assertDefined(containers[name], 'every defined container has state');
+    return {
+      name,
+      image,
+      exitCode,
+      reason,
+      logTail,
+      lastStatus: status === 'starting' && startedAtMs !== null ? 'RUNNING' : STATUS[status], // RUNNING during a restart (ECS rule 6.40)
+      ...(healthCheck === undefined ? {} : { healthStatus }),
+      ...(healthOutput === null ? {} : { healthOutput }),
+      ...(bindings.length === 0 ? {} : { networkBindings: bindings }),
+    };
+  });
+}
+
+export function getContainerState(task: ContainerTask, name: string) {
+  return assertDefined(task.containers[name], 'every defined container has state');
+}
+
+export function getContainerDefinition({ spec }: ContainerTask, name: string): ContainerDefinition {
+  const found = spec.containers.find((container) => container.name === name);
+  return assertDefined(found, 'every container has a definition');
+}

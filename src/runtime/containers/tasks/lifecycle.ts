@@ -1,0 +1,179 @@
+import { assertDefined, enqueue, type TaskId } from '../../../base/index.ts';
+import {
+  type ContainerDefinition,
+  OUT_OF_MEMORY,
+  reportAssumption,
+  type TaskStopCause,
+  type WorkloadSpec,
+} from '../../contract/index.ts';
+import type { ContainerStepContext } from '../context.ts';
+import type {
+  ContainerExit,
+  ContainerStartFailure,
+  ContainerTask,
+  TaskContainer,
+} from '../state.ts';
+import { getContainerState, toTaskContainerViews } from './container-views.ts';
+
+export function startContainerTask(context: ContainerStepContext, spec: WorkloadSpec): void {
+  context.state.tasks[spec.task] = {
+    spec,
+    owner: context.getStackOptions(spec.owner),
+    phase: 'preparing',
+    containers: Object.fromEntries(
+      spec.containers.map(({ name }) => [name, createWaitingContainer()]),
+    ),
+    isRunning: false,
+    because: null,
+  };
+  for (const text of listAssumptions(spec)) reportAssumption(context.state, text);
+  context.request({ type: 'prepare', task: spec.task, isRetry: false });
+}
+
+/**
+ * Requests the effects that an earlier command left unfinished. Tasks that were starting start
+ * over, and the driver inspects those that were running.
+ */
+export function resumeTasks(context: ContainerStepContext): void {
+  for (const task of Object.values(context.state.tasks)) {
+    const id = task.spec.task;
+    delete task.look;
+    if (task.phase === 'ending') {
+      context.request({ type: 'end', task: id });
+    } else if (task.phase === 'preparing' || isStarting(task)) {
+      task.phase = 'preparing';
+      for (const container of Object.values(task.containers))
+        Object.assign(container, createWaitingContainer());
+      context.request({ type: 'prepare', task: id, isRetry: true });
+    }
+  }
+}
+
+function isStarting({ containers }: ContainerTask): boolean {
+  return Object.values(containers).some(({ status }) => status === 'starting');
+}
+
+function createWaitingContainer(): TaskContainer {
+  return {
+    status: 'waiting',
+    exitCode: null,
+    reason: null,
+    startedAtMs: null,
+    healthStatus: 'UNKNOWN',
+    healthOutput: null,
+    logTail: [],
+    bindings: [],
+  };
+}
+
+export function stopContainerTask(context: ContainerStepContext, id: TaskId): void {
+  const task = context.state.tasks[id];
+  if (task !== undefined) beginTaskShutdown(context, task, { kind: 'asked-to-stop' });
+}
+
+/** Inspects the task before confirming, because a busy daemon can report an exit seconds late. */
+export function isStillUp(context: ContainerStepContext, id: TaskId): boolean | 'asked' {
+  const task = context.state.tasks[id];
+  if (task === undefined || task.phase === 'ending') return false;
+  if (task.phase === 'preparing') return 'asked'; // restarting after a killed command
+  const { look } = task;
+  if (look === undefined) context.request({ type: 'look', task: id });
+  if (look === 'up') delete task.look;
+  else task.look = 'asked';
+  return look === 'up' || 'asked';
+}
+
+/** Lists the parts of the spec that this runtime ignores. */
+function listAssumptions({ unread, containers }: WorkloadSpec): readonly string[] {
+  return [
+    ...unread.map((field) => `Task definition field ${field} is ignored with Docker`),
+    ...containers.flatMap(({ name, unread: fields }) =>
+      fields.map((field) => `Field ${field} of container ${name} is ignored with Docker`),
+    ),
+  ];
+}
+
+export function recordExit(task: ContainerTask, name: string, exit: ContainerExit): void {
+  const container = getContainerState(task, name);
+  container.status = 'stopped';
+  container.exitCode = exit.exitCode;
+  container.reason ??= exit.outOfMemory ? OUT_OF_MEMORY : null;
+  container.logTail = exit.logTail;
+  if (exit.onlyHere !== undefined) container.onlyHere = exit.onlyHere;
+}
+
+/** Only the failed container gets a reason. The others stop without one (ECS rule 6.14). */
+export function failTaskStart(
+  context: ContainerStepContext,
+  task: ContainerTask,
+  failure: ContainerStartFailure,
+): void {
+  if (task.phase === 'ending') return;
+  getContainerState(task, failure.container).reason = failure.reason;
+  const { reason, portTaken, onlyHere } = failure;
+  beginTaskShutdown(context, task, {
+    kind: 'failed-to-start',
+    reason,
+    portTaken,
+    ...(onlyHere && { onlyHere }),
+  });
+}
+
+/** STOPPED is reported later, after all containers are removed. */
+export function beginTaskShutdown(
+  context: ContainerStepContext,
+  task: ContainerTask,
+  because: TaskStopCause,
+): void {
+  if (task.phase === 'ending') return;
+  task.phase = 'ending';
+  task.because = because;
+  task.endsAtMs = context.nowMs;
+  context.request({ type: 'end', task: task.spec.task });
+}
+
+export function completeTaskShutdown(
+  context: ContainerStepContext,
+  task: ContainerTask,
+  stopped: { readonly [container: string]: ContainerExit },
+): void {
+  for (const [name, exit] of Object.entries(stopped)) recordExit(task, name, exit);
+  for (const container of Object.values(task.containers)) container.status = 'stopped';
+  const id = task.spec.task;
+  delete context.state.tasks[id];
+  const because = resolveStopCause(context, task);
+  enqueue(context.state.seen, {
+    type: 'stopped',
+    task: id,
+    because,
+    containers: toTaskContainerViews(task),
+  });
+}
+
+/** Adds details that are known only after all containers exit. */
+function resolveStopCause(context: ContainerStepContext, task: ContainerTask): TaskStopCause {
+  const because = assertDefined(task.because, 'a removed task has a stop cause');
+  if (because.kind === 'essential-exited') {
+    return { ...because, othersTookMs: context.nowMs - (task.endsAtMs ?? context.nowMs) };
+  }
+  const isRelevant =
+    because.kind === 'failed-to-start'
+      ? ({ name }: ContainerDefinition) => because.reason.includes(` dependency [${name}] `)
+      : createBlockerFilter(context, task);
+  const relevant = task.spec.containers.filter(isRelevant);
+  const onlyHere = relevant.map(({ name }) => getContainerState(task, name).onlyHere).find(Boolean);
+  return onlyHere === undefined ? because : { ...because, onlyHere };
+}
+
+/**
+ * Matches containers that may have kept a task from becoming healthy: a pending dependency, or an
+ * essential container that was not seen listening.
+ */
+function createBlockerFilter({ state }: ContainerStepContext, { spec, containers }: ContainerTask) {
+  const waiting = spec.containers.filter(({ name }) => containers[name]?.startedAtMs === null);
+  const awaited = waiting.flatMap(({ dependsOn }) =>
+    dependsOn.map((dependency) => dependency.containerName),
+  );
+  return ({ name, image, essential }: ContainerDefinition) =>
+    awaited.includes(name) || (essential && !state.images?.[image]?.listens);
+}

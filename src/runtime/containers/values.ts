@@ -1,0 +1,86 @@
+import type { ContainerDefinition, WorkloadOwner } from '../contract/index.ts';
+import type { Redaction } from './redact.ts';
+import type { ContainerTask } from './state.ts';
+
+/** Resolves secrets and placeholders, whose values are never persisted. */
+export interface SecretResolver {
+  /** Replaces all placeholders in a string, or names one that cannot be resolved. */
+  reveal(owner: WorkloadOwner | null, text: string): string | UnresolvedSecret;
+  secret(owner: WorkloadOwner | null, valueFrom: string): string | UnresolvedSecret;
+}
+
+export interface UnresolvedSecret {
+  readonly unknown: string;
+  /** The requested JSON key, if the secret is known but lacks it. */
+  readonly lacksKey?: string;
+  /** Whether a stack created the secret, in which case the key is also missing on AWS. */
+  readonly isMade?: boolean;
+}
+
+export interface ResolvedContainerValues extends ContainerValues {
+  /** The image reference without secret values. */
+  readonly shownImage: string;
+  /** Whether `--image` overrides the image. */
+  readonly isReplaced: boolean;
+  /** Values to redact from daemon errors. */
+  readonly hidden: readonly Redaction[];
+}
+
+/** Placeholders are also redacted separately, because the daemon may quote part of a string. */
+const PLACEHOLDER = /\{\{resolve:[^{}]+\}\}/g;
+
+/** Returns the resolved values, or the first reference that cannot be resolved. */
+export function resolveContainerValues(
+  task: ContainerTask,
+  definition: ContainerDefinition,
+  source: SecretResolver,
+): ResolvedContainerValues | UnresolvedSecret {
+  // The owner only selects the account, which a task definition's ARN does as well.
+  const owner = task.spec.owner ?? (task.spec.taskDefinition as string as WorkloadOwner);
+  const unknown: UnresolvedSecret[] = [];
+  const hidden: Redaction[] = [];
+  const track = (shown: string, value: string | UnresolvedSecret): string => {
+    if (typeof value !== 'string') unknown.push(value);
+    else if (value !== shown) hidden.push({ value, shown });
+    return typeof value === 'string' ? value : '';
+  };
+  const reveal = (text: string) => {
+    const parts = text.match(PLACEHOLDER) ?? [];
+    const resolved = track(text, source.reveal(owner, text));
+    for (const part of parts) if (part !== text) track(part, source.reveal(owner, part));
+    return resolved;
+  };
+  const environment = [
+    ...definition.environment.map(({ name, value }) => `${name}=${reveal(value)}`),
+    ...definition.secrets.map(
+      ({ name, valueFrom }) => `${name}=${track(valueFrom, source.secret(owner, valueFrom))}`,
+    ),
+  ];
+  const image = reveal(definition.image);
+  const entryPoint = definition.entryPoint.map(reveal);
+  const command = definition.command.map(reveal);
+  const healthCommand = definition.healthCheck?.command.map(reveal) ?? [];
+  const override = task.owner.images[image];
+  return (
+    unknown[0] ?? {
+      image: override ?? task.owner.built?.[image] ?? image,
+      environment,
+      entryPoint,
+      command,
+      healthCommand,
+      shownImage: override ?? definition.image,
+      isReplaced: override !== undefined,
+      hidden,
+    }
+  );
+}
+
+/** Container values with all secrets and placeholders resolved. */
+export interface ContainerValues {
+  readonly image: string;
+  readonly environment: readonly string[]; // NAME=value
+  readonly entryPoint: readonly string[];
+  readonly command: readonly string[];
+  /** Empty if the container has no health check. */
+  readonly healthCommand: readonly string[];
+}
