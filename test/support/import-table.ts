@@ -17,6 +17,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   'jsonc-parser': ['template'],
   diff: ['template'],
   'dockerfile-ast': ['inference'],
+  '@kubernetes': ['runtime/kubernetes'],
   dockerode: ['runtime/docker'],
   'node-forge': ['runtime/containers'],
   'tar-stream': ['runtime/docker'],
@@ -32,6 +33,7 @@ const IO_MODULES = [
   'cli',
   'runtime/containers',
   'runtime/docker',
+  'runtime/kubernetes',
   'runtime/functions',
 ];
 const EXTRA_ENTRIES = [
