@@ -14,7 +14,7 @@ test('importing the library loads only the descriptor and state of the Docker ru
     }
   }
   assert.deepEqual(
-    [...loaded].filter((file) => file.includes('/docker/')),
+    [...loaded].filter((file) => /\/(docker|kubernetes|runtime\/containers)\//.test(file)).sort(),
     ['src/app/backends/docker/backend.ts', 'src/runtime/containers/state.ts'],
   );
 });
