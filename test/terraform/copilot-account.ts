@@ -43,7 +43,6 @@ export async function createCopilotAccount(
 ) {
   const { server, create } = await openCloudFormation(t, { account: LOCATION.account });
   const moto = { ...server.config, endpoint: motoUrl };
-  await fetch(`${motoUrl}/moto-api/reset`, { method: 'POST' });
   const deploy = async (name: string, template: Template, tags: object) => {
     for (const resource of options.isRetained ? Object.values(template.Resources) : [])
       Object.assign(resource, { DeletionPolicy: 'Retain', UpdateReplacePolicy: 'Retain' });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { describe, it } from 'node:test';
 import { CloudWatchLogs } from '@aws-sdk/client-cloudwatch-logs';
 import { HOSTILE_VALUE, SERVICE_NAME } from './copilot-account.ts';
 import {
@@ -13,13 +13,11 @@ import {
   validateRoots,
 } from './runbooks.ts';
 import { validateVariants } from './variants.ts';
-import { HOST, startWorkstation } from './workstation.ts';
+import { HOST, openSession } from './workstation.ts';
 
-test('OpenTofu and the AWS provider run the generated runbooks', async (suite) => {
-  const workstation = await startWorkstation(suite);
-
-  await suite.test('a custom domain moves to a dedicated load balancer and back', async (t) => {
-    const session = await workstation.open(t, { alias: HOST });
+describe('OpenTofu and the AWS provider run the generated runbooks', { concurrency: true }, () => {
+  it('a custom domain moves to a dedicated load balancer and back', async (t) => {
+    const session = await openSession(t, { alias: HOST });
     const readVariable = async (name: string) => ({
       appRunner: (await describeAppRunner(session)).variables[name],
       ecs: (await describeEcs(session)).variables[name],
@@ -93,29 +91,26 @@ test('OpenTofu and the AWS provider run the generated runbooks', async (suite) =
     recordPlans(session, 'switch');
   });
 
-  await suite.test(
-    'a service without a domain joins a shared load balancer and leaves it',
-    async (t) => {
-      const session = await workstation.open(t, { hasLoadBalancer: true, isRetained: true });
-      await t.test('the other combinations are valid', () => validateVariants(session));
-      await adopt(session);
-      const runThrough = await generateRebuild(session, {
-        new_host: HOST,
-        alb: 'shared',
-        alb_rule_priority: 10,
-        background_work: 'none',
-      });
+  it('a service without a domain joins a shared load balancer and leaves it', async (t) => {
+    const session = await openSession(t, { hasLoadBalancer: true, isRetained: true });
+    await t.test('the other combinations are valid', () => validateVariants(session));
+    await adopt(session);
+    const runThrough = await generateRebuild(session, {
+      new_host: HOST,
+      alb: 'shared',
+      alb_rule_priority: 10,
+      background_work: 'none',
+    });
 
-      await runThrough('hand-over');
-      await validateRoots(session);
-      assert.deepEqual(takeDnsBatches(session), ['CREATE', 'CREATE']);
-      assert.deepEqual(await listHostRecords(session), ['A - elb']);
-      assert.equal((await describeEcs(session)).service.runningCount, 1);
+    await runThrough('hand-over');
+    await validateRoots(session);
+    assert.deepEqual(takeDnsBatches(session), ['CREATE', 'CREATE']);
+    assert.deepEqual(await listHostRecords(session), ['A - elb']);
+    assert.equal((await describeEcs(session)).service.runningCount, 1);
 
-      await runThrough('prepare-rollback', 'CONFIRM_URL_LOSS=yes');
-      assert.deepEqual(await listHostRecords(session), []);
-      assert.equal((await describeEcs(session)).service.status, 'INACTIVE');
-      recordPlans(session, 'new-host');
-    },
-  );
+    await runThrough('prepare-rollback', 'CONFIRM_URL_LOSS=yes');
+    assert.deepEqual(await listHostRecords(session), []);
+    assert.equal((await describeEcs(session)).service.status, 'INACTIVE');
+    recordPlans(session, 'new-host');
+  });
 });

@@ -4,22 +4,22 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createClients, startMoto } from '../clients/support.ts';
-import { startDnsServer, startHttpsServer } from '../support/probe-servers.ts';
+import { type Answer, startDnsServer, startHttpsServer } from '../support/probe-servers.ts';
 import { ROOT } from '../support/root.ts';
 import { listPublicRecords } from './bridges.ts';
 import { type AccountOptions, createCopilotAccount, RETAIN_BUCKET } from './copilot-account.ts';
 import { startProvider } from './provider.ts';
-import { startRouter } from './router.ts';
+import { type Reply, startRouter } from './router.ts';
 
 export const HOST = 'api.example.com';
 
-type Workstation = Awaited<ReturnType<typeof startWorkstation>>;
-export type Session = Awaited<ReturnType<Workstation['open']>>;
+export type Session = Awaited<ReturnType<typeof openSession>>;
 
-export async function startWorkstation(suite: TestContext) {
-  let account: Awaited<ReturnType<typeof createCopilotAccount>>;
-  const router = await startRouter((call) => account.route(call));
-  const dns = await startDnsServer((name) => listPublicRecords(account.moto, name));
+export async function openSession(t: TestContext, options: AccountOptions) {
+  const router = await startRouter((call): Promise<Reply> => account.route(call));
+  const dns = await startDnsServer(
+    (name): Promise<readonly Answer[]> => listPublicRecords(account.moto, name),
+  );
   const https = await startHttpsServer([HOST]);
   const { home, env, run, close } = createClients(router.url);
   const startingMoto = startMoto({
@@ -28,7 +28,7 @@ export async function startWorkstation(suite: TestContext) {
     MOTO_ACM_VALIDATION_WAIT: '0',
   });
   const startingProvider = startProvider(home, env);
-  suite.after(async () => {
+  t.after(async () => {
     await Promise.allSettled(
       [startingProvider, startingMoto].map(async (started) => (await started).close()),
     );
@@ -36,6 +36,7 @@ export async function startWorkstation(suite: TestContext) {
     close();
   });
   const [moto, provider] = await Promise.all([startingMoto, startingProvider]);
+  const account = await createCopilotAccount(t, moto.url, options);
 
   const bin = join(home, 'bin');
   mkdirSync(bin);
@@ -69,26 +70,20 @@ exec '${process.execPath}' '${join(ROOT, 'bin/overcast-cfn.js')}' "$@"`,
     MIGRATE_ATTEMPTS: '10',
   });
 
+  const directory = mkdtempSync(join(home, 'migration-'));
+  const attempt = (script: string) =>
+    // `timeout` also ends the programs that the script started.
+    run('timeout', ['-s', 'KILL', '120', 'bash', '-ec', `cd '${directory}'\n${script}`]);
   return {
-    /** Replaces the account, and opens a new working directory. */
-    async open(t: TestContext, options: AccountOptions) {
-      account = await createCopilotAccount(t, moto.url, options);
-      const directory = mkdtempSync(join(home, 'migration-'));
-      const attempt = (script: string) =>
-        // `timeout` also ends the programs that the script started.
-        run('timeout', ['-s', 'KILL', '120', 'bash', '-ec', `cd '${directory}'\n${script}`]);
-      return {
-        ...account,
-        directory,
-        attempt,
-        read: (path: string) => readFileSync(join(directory, path), 'utf8'),
-        write: (path: string, text: string) => writeFileSync(join(directory, path), text),
-        async run(script: string): Promise<string> {
-          const { status, stdout, stderr } = await attempt(script);
-          assert.equal(status, 0, `${script}\n${stdout.slice(-6000)}\n${stderr}`);
-          return stdout;
-        },
-      };
+    ...account,
+    directory,
+    attempt,
+    read: (path: string) => readFileSync(join(directory, path), 'utf8'),
+    write: (path: string, text: string) => writeFileSync(join(directory, path), text),
+    async run(script: string): Promise<string> {
+      const { status, stdout, stderr } = await attempt(script);
+      assert.equal(status, 0, `${script}\n${stdout.slice(-6000)}\n${stderr}`);
+      return stdout;
     },
   };
 }
