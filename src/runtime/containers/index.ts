@@ -56,8 +56,8 @@ export {
   toContainerName,
   toPauseName,
 } from './labels.ts';
-export { hasListeningSocket } from './listeners.ts';
 export { findLocalCause } from './local-causes.ts';
+export { classifyPullError, NO_SUCH_PLATFORM } from './pull-errors.ts';
 export { createContainerProbe, createContainerRuntime, stepContainerRuntime } from './runtime.ts';
 export {
   type ContainerExit,
@@ -77,6 +77,7 @@ export {
 export type { CommandStreams } from './streams.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
 export { getContainerDefinition } from './tasks/container-views.ts';
+export { EXEC_FORMAT, hasMemoryLimit, isCheckedOnWrongPort, readExitLog } from './tasks/exits.ts';
 export { resumeTasks } from './tasks/lifecycle.ts';
 export { applyBacking, toHealthCheckTest } from './tasks/process.ts';
 export {
@@ -85,9 +86,10 @@ export {
   createStartError,
   requireValues,
 } from './tasks/start-failure.ts';
-export type {
-  ContainerValues,
-  ResolvedContainerValues,
-  SecretResolver,
-  UnresolvedSecret,
+export {
+  type ContainerValues,
+  type ResolvedContainerValues,
+  resolveContainerValues,
+  type SecretResolver,
+  type UnresolvedSecret,
 } from './values.ts';

@@ -243,6 +243,8 @@ export interface ContainerExit {
   readonly exitCode: number;
   readonly outOfMemory: boolean;
   readonly logTail: readonly string[];
+  /** Set if the engine cannot restart the container, whatever its restart policy. */
+  readonly isFinal?: true;
   /** Set if the container needed something that exists only on AWS. */
   readonly onlyHere?: LocalProblem;
 }

@@ -1,18 +1,6 @@
+import { classifyPullError } from '../containers/index.ts';
 import type { LocalProblem } from '../contract/index.ts';
 import type { DaemonError } from './client/errors.ts';
-
-const PRIVATE_ECR = /^\d{12}\.dkr[.-]ecr(-fips)?\.[a-z0-9-]+\.[a-z0-9.-]+\//;
-const NO_SUCH_IMAGE = /manifest unknown|manifest for .* not found|name unknown|not found/i;
-/** The manifest has no entry for the requested platform. The second message is Podman's. */
-export const NO_SUCH_PLATFORM =
-  /no match(ing manifest)? for |no image found in (image index|manifest list)/i;
-/** The registry is unreachable. */
-const UNAVAILABLE_LOCALLY = /\bdial tcp\b|connect: |proxyconnect|proxy authentication required/i;
-/** Docker storage is full, read-only or corrupt. The spaces keep image names from matching. */
-const STORAGE_ERROR =
-  /no space left on device|permission denied|failed to (register|extract) layer|snapshot \S+ does not exist|content digest sha256:/i;
-const ACCESS_DENIED =
-  /access (to the resource is )?denied|requested access|(^|: )denied(:|$)|unauthorized|authentication required|no basic auth credentials/i;
 
 /**
  * Returns undefined if the pull would also fail on ECS: a public registry lacks the image or denies
@@ -25,16 +13,15 @@ export function findLocalPullProblem(
   { status, message }: DaemonError,
   isAnonymous: boolean,
 ): LocalProblem | undefined {
-  if (PRIVATE_ECR.test(image)) {
+  const cause = classifyPullError(image, message);
+  if (cause === 'private-ecr') {
     const text = `Image ${image} is in a private ECR registry and is not available locally`;
     return { text, hint: `Build or pull the image, or replace it with --image ${image}=<image>.` };
   }
-  if (STORAGE_ERROR.test(message)) return describeDaemonProblem(message);
-  if (!UNAVAILABLE_LOCALLY.test(message) && !NO_SUCH_PLATFORM.test(message)) {
-    if (ACCESS_DENIED.test(message)) return isAnonymous ? undefined : describeLoginProblem(image);
-    if (NO_SUCH_IMAGE.test(message)) return undefined;
-    if (status === 400) return undefined; // invalid image reference
-  }
+  if (cause === 'storage') return describeDaemonProblem(message);
+  if (cause === 'denied') return isAnonymous ? undefined : describeLoginProblem(image);
+  if (cause === 'not-found') return undefined;
+  if (cause === 'other' && status === 400) return undefined; // invalid image reference
   const text = `This machine cannot pull image ${image}: ${message}`;
   return {
     text,

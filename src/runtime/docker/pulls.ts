@@ -1,9 +1,9 @@
+import { NO_SUCH_PLATFORM } from '../containers/index.ts';
 import { lookUpLogin } from './client/credentials.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 import { parseDaemonError } from './client/errors.ts';
 import { type PullProgress, pullImage } from './client/images.ts';
 import type { DockerContext } from './context.ts';
-import { NO_SUCH_PLATFORM } from './local-problems.ts';
 
 type PullContext = Pick<DockerContext, 'daemon' | 'onPull'>;
 

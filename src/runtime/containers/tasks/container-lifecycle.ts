@@ -84,6 +84,7 @@ export function handleContainerExit(
   const definition = getContainerDefinition(task, name);
   if (
     task.phase === 'up' &&
+    !exit.isFinal &&
     shouldRestart(definition, exit.exitCode, container.startedAtMs, context.nowMs)
   ) {
     Object.assign(container, { status: 'starting', healthStatus: 'UNKNOWN', healthOutput: null });

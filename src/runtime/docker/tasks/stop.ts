@@ -1,14 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { truncateOutput } from '../../../base/index.ts';
 import {
   type ContainerExit,
   type ContainerStartFailure,
   type ContainerTask,
   type ContainerTaskEvent,
   createExecFormatFailure,
+  EXEC_FORMAT,
   findLocalCause,
   getContainerDefinition,
-  hasListeningSocket,
+  hasMemoryLimit,
+  isCheckedOnWrongPort,
+  readExitLog,
   type TrackedTask,
   toContainerName,
   toPauseName,
@@ -29,10 +31,6 @@ import { readSocketTable } from '../listeners.ts';
 import { checkPlatform } from '../platforms.ts';
 import { needsPauseContainer } from './create-request.ts';
 
-const LOG_TAIL_LINES = 25;
-/** Reaches the exception above the longest stack traces. Java prints up to 1,024 frames. */
-const SEARCHED_LINES = 2_000;
-
 /** @param exitCode - used if the container was removed, which by default means it was killed */
 async function inspectExit(
   daemon: DockerDaemon,
@@ -41,11 +39,9 @@ async function inspectExit(
 ): Promise<ContainerExit> {
   const inspected = await inspectContainer(daemon, name);
   if (inspected === undefined) return { exitCode, outOfMemory: false, logTail: [] };
-  const logTail = truncateOutput(await readLogTail(daemon, name, SEARCHED_LINES), LOG_TAIL_LINES);
+  const logTail = await readExitLog((lines) => readLogTail(daemon, name, lines));
   return { exitCode: inspected.exitCode, outOfMemory: inspected.outOfMemory, logTail };
 }
-
-const EXEC_FORMAT = /exec format error/i;
 
 /**
  * Detects a program that would run on AWS but needs emulation on this machine.
@@ -95,11 +91,6 @@ export async function createExitEvent(
   return { type: 'container-ended', task: id, container, ...exit, ...(onlyHere && { onlyHere }) };
 }
 
-function hasMemoryLimit(task: ContainerTask, container: string): boolean {
-  const { memoryMebibytes = task.spec.memoryMebibytes } = getContainerDefinition(task, container);
-  return memoryMebibytes !== undefined;
-}
-
 /** The daemon can set OOMKilled shortly after it reports the exit. */
 const OOM_POLL_DELAYS_MS = [50, 150, 300];
 
@@ -135,9 +126,6 @@ export async function stopAndRemoveTask(
   context.emit(tracked.env, { type: 'task-gone', task, stopped: Object.fromEntries(exits) });
 }
 
-/** If a listening container refuses its health check, the port is wrong, on AWS too. */
-const REFUSED = /refused|(can|could)(n't| ?not) connect/i;
-
 /** Returns the exit if the container was running, even if its start event is still queued. */
 async function stopIfRunning(
   context: DockerContext,
@@ -148,10 +136,9 @@ async function stopIfRunning(
   const isUp = status === 'running' || (status === 'starting' && (await starts.get(name)) === true);
   if (!isUp) return undefined;
   const dockerName = toContainerName(context.home, task.spec.task, name);
-  const isReady =
-    REFUSED.test(task.containers[name]?.healthOutput ?? '') &&
-    task.spec.containers.length === 1 &&
-    hasListeningSocket(await readSocketTable(context.daemon, dockerName, closing));
+  const isReady = await isCheckedOnWrongPort(task, name, () =>
+    readSocketTable(context.daemon, dockerName, closing),
+  );
   const seconds = task.hasFailedEarly ? 1 : (stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS);
   await stopContainer(context.daemon, dockerName, seconds, closing);
   const exit = await inspectExit(context.daemon, dockerName);

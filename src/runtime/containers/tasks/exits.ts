@@ -1,0 +1,36 @@
+import { truncateOutput } from '../../../base/index.ts';
+import { hasListeningSocket } from '../listeners.ts';
+import type { ContainerTask } from '../state.ts';
+import { getContainerDefinition } from './container-views.ts';
+
+const LOG_TAIL_LINES = 25;
+/** Reaches the exception above the longest stack traces. Java prints up to 1,024 frames. */
+const SEARCHED_LINES = 2_000;
+
+export const EXEC_FORMAT = /exec format error/i;
+const REFUSED = /refused|(can|could)(n't| ?not) connect/i;
+
+/** Returns a container's last lines, and the errors that precede them. */
+export async function readExitLog(
+  readLog: (lines: number) => Promise<readonly string[]>,
+): Promise<readonly string[]> {
+  return truncateOutput(await readLog(SEARCHED_LINES), LOG_TAIL_LINES);
+}
+
+export function hasMemoryLimit(task: ContainerTask, container: string): boolean {
+  const { memoryMebibytes = task.spec.memoryMebibytes } = getContainerDefinition(task, container);
+  return memoryMebibytes !== undefined;
+}
+
+/** If a listening container refuses its health check, the port is wrong, on AWS too. */
+export async function isCheckedOnWrongPort(
+  task: ContainerTask,
+  container: string,
+  readSocketTable: () => Promise<string>,
+): Promise<boolean> {
+  return (
+    REFUSED.test(task.containers[container]?.healthOutput ?? '') &&
+    task.spec.containers.length === 1 &&
+    hasListeningSocket(await readSocketTable())
+  );
+}
