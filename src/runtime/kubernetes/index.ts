@@ -1,2 +1,5 @@
 /** The engine that runs tasks as pods. Only `connectToCluster` loads the Kubernetes client. */
 export { type Cluster, ClusterError } from './client/cluster.ts';
+export { connectToCluster } from './client/connect.ts';
+export { hasStatus, parseClusterOutage, toClusterUserError } from './client/errors.ts';
+export { selectContext } from './client/kubeconfig.ts';

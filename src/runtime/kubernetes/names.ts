@@ -15,6 +15,10 @@ export function toDnsLabel(name: string): string {
   return keepOrHash(name, DNS_LABEL);
 }
 
+export function isDnsLabel(text: string): boolean {
+  return DNS_LABEL.test(text);
+}
+
 /** Maps text to a valid label value, for a selector. `toMetadata` uses the same mapping. */
 export function toLabelValue(value: string): string {
   return value === '' ? value : keepOrHash(value, LABEL_TEXT);

@@ -27,6 +27,9 @@ export class ClusterError extends Error {
   }
 }
 
+/** The server accepted the connection, but did not respond in time. */
+export class ClusterTimeoutError extends ClusterError {}
+
 /** A local port that leads to a port of a pod, until it is closed or the command exits. */
 export interface PortForward {
   readonly port: number;
@@ -40,6 +43,8 @@ export interface PortForward {
 export interface Cluster {
   readonly context: string;
   readonly namespace: string;
+  /** The API server's URL. */
+  readonly server: string;
   /** Returns the existing object if it is ours and has the same name. */
   create<K extends Kind>(kind: K, object: Objects[K]): Promise<Objects[K]>;
   /** @param selector - further label requirements */
@@ -52,7 +57,7 @@ export interface Cluster {
   ): Promise<Objects[K] | undefined>;
   /** Returns when the deletion is accepted. A missing object is no error. */
   remove<K extends Kind>(kind: K, object: Objects[K], graceSeconds?: number): Promise<void>;
-  /** Returns no lines if the container has not started or is gone. */
+  /** Returns no lines if the container has not started, is gone, or its node does not respond. */
   readLog(of: PodContainer, lines: number): Promise<readonly string[]>;
   /** Returns when the stream is open, or false if the container is gone. */
   followLog(
@@ -75,7 +80,12 @@ export interface Cluster {
   forward(
     getPod: () => string,
     port: number,
-    local: { readonly address: string; readonly port?: number },
+    local: {
+      readonly address: string;
+      readonly port?: number;
+      /** Receives the reason why a connection could not be forwarded. */
+      onError?(error: unknown): void;
+    },
   ): Promise<PortForward>;
   /**
    * Sends a GET request to the pod's address through the API server. Unlike a forwarded port, it

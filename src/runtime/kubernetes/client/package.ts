@@ -1,0 +1,52 @@
+import { join } from 'node:path';
+import type { KubeConfig } from '@kubernetes/client-node';
+import { isError, UserError } from '../../../base/index.ts';
+import type { WebSocketClass } from './channels.ts';
+
+const PACKAGE = '@kubernetes/client-node';
+const INSTALL = `npm install --save-dev ${PACKAGE}@1.4.0`;
+
+export interface ClientPackage {
+  readonly KubeConfig: typeof KubeConfig;
+  readonly WebSocket: WebSocketClass;
+}
+
+/**
+ * Loads the optional peer dependency, which no bundle contains. The working directory is searched
+ * too, because a global or npx installation of this tool is outside the user's project.
+ */
+export function loadClientPackage(
+  origins: readonly string[] = [import.meta.url, join(process.cwd(), 'package.json')],
+): ClientPackage {
+  // Jest replaces the imported `node:module` with a loader that cannot require an ES module.
+  const { createRequire } = process.getBuiltinModule('node:module');
+  let file: string | undefined;
+  try {
+    for (const origin of origins) file ??= resolvePackage(createRequire(origin));
+    if (file !== undefined) {
+      const load = createRequire(file);
+      return { KubeConfig: load(file).KubeConfig, WebSocket: load('ws') };
+    }
+  } catch (cause) {
+    const reason = (isError(cause) ? cause.message : String(cause)).split('\n')[0];
+    throw new UserError(
+      'EngineUnavailable',
+      `The installed ${PACKAGE} cannot be loaded in Node.js ${process.versions.node}: ${reason}`,
+      { hint: `Run "${INSTALL}". It needs Node.js 20.19, or 22.12 or later.`, cause },
+    );
+  }
+  throw new UserError(
+    'EngineUnavailable',
+    `The Kubernetes runtime needs the package ${PACKAGE}, which is not installed`,
+    { hint: `Run "${INSTALL}" in this directory.` },
+  );
+}
+
+function resolvePackage({ resolve }: NodeJS.Require): string | undefined {
+  try {
+    return resolve(PACKAGE);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') return undefined;
+    throw error;
+  }
+}
