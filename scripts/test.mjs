@@ -9,7 +9,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 /** Suites that need an external program. Their files share it, so they run one after another. */
-const EXTERNAL = /^test[/\\](ci|clients|docker|sam|browser|terraform)[/\\]/;
+const EXTERNAL = /^test[/\\](ci|clients|docker|kubernetes|sam|browser|terraform)[/\\]/;
 
 const args = process.argv.slice(2);
 const options = args.filter((arg) => arg.startsWith('--'));

@@ -7,17 +7,16 @@
 # OVERCAST_TEST_WHEELS, from which tests build their images.
 # Cleans up afterward and exits with the command's exit code.
 set -euo pipefail
+# shellcheck source=scripts/shell/daemons.sh
+source "$(dirname "$0")/shell/daemons.sh"
 
 REGISTRY=127.0.0.1:5000 # Always free in a private network namespace.
-START_SECONDS=60
-STOP_SECONDS=20
-POLICY=/usr/sbin/policy-rc.d # Controls whether packages may start services.
 
 main() {
   (($# > 0)) || fail 'Usage: scripts/with-docker.sh <command…>'
   ((EUID == 0)) || fail 'Run this script as root'
   if [[ $1 != --inside ]]; then
-    install_missing
+    install_missing list_missing
     OVERCAST_TEST_ROOTFS=$("$(dirname "$0")/build-test-rootfs.sh")
     OVERCAST_TEST_WHEELS=$(download_wheels)
     export OVERCAST_TEST_ROOTFS OVERCAST_TEST_WHEELS
@@ -32,33 +31,12 @@ main() {
   run "$@"
 }
 
-fail() {
-  echo "with-docker: $*" >&2
-  exit 1
-}
-
-install_missing() (
-  exec 9<"$0" # Lock so that concurrent runs install only once.
-  flock 9
-  missing=()
-  command -v dockerd >/dev/null || missing+=(docker.io)
-  command -v docker-registry >/dev/null || missing+=(docker-registry)
-  command -v mmdebstrap >/dev/null || missing+=(mmdebstrap)
-  python3 -m pip --version &>/dev/null || missing+=(python3-pip)
-  dpkg -s busybox-static &>/dev/null || missing+=(busybox-static)
-  ((${#missing[@]} == 0)) || install_packages "${missing[@]}" >&2
-)
-
-install_packages() {
-  if [[ ! -e $POLICY ]]; then
-    trap 'rm -f "$POLICY"' EXIT
-    printf '#!/bin/sh\nexit 101\n' >"$POLICY"
-    chmod +x "$POLICY"
-  fi
-  export DEBIAN_FRONTEND=noninteractive
-  apt-get update -qq || true # Tolerate unreachable third-party sources.
-  apt-get install -y -qq --no-install-recommends \
-    -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 "$@"
+list_missing() {
+  command -v dockerd >/dev/null || echo docker.io
+  command -v docker-registry >/dev/null || echo docker-registry
+  command -v mmdebstrap >/dev/null || echo mmdebstrap
+  python3 -m pip --version &>/dev/null || echo python3-pip
+  dpkg -s busybox-static &>/dev/null || echo busybox-static
 }
 
 # Prints a directory with pip and the packages of templates/shop, so that its image builds offline.
@@ -77,16 +55,9 @@ download_wheels() (
 )
 
 prepare() {
-  command=''
   daemon=''
   registry=''
-  # Avoid TMPDIR, because socket paths are limited to 108 characters.
-  folder=$(mktemp -d /tmp/overcast-docker.XXXXXX)
-  cgroup=${folder##*/}
-  trap clean_up EXIT
-  trap 'exit 129' HUP
-  trap 'exit 130' INT
-  trap 'exit 143' TERM
+  prepare_folder docker stop_docker
   busybox=$(dpkg -L busybox-static | grep '/bin/busybox$')
   "$busybox" ip link set lo up
   unset DOCKER_CONTEXT DOCKER_CERT_PATH DOCKER_TLS_VERIFY
@@ -115,7 +86,7 @@ storage:
   filesystem:
     rootdirectory: $folder/registry
 http:
-  addr: $REGISTRY
+  addr: :${REGISTRY#*:} # The nodes of with-kubernetes.sh connect through a bridge.
 END
   start docker-registry serve "$folder/registry.yml"
   registry=$!
@@ -124,59 +95,10 @@ END
 
 registry_listens() (exec 3<>"/dev/tcp/${REGISTRY/://}")
 
-# Uses a new session so that Ctrl-C does not stop the daemon before its containers are removed.
-# The process receives SIGTERM if this script is killed.
-start() {
-  setsid setpriv --pdeathsig TERM "$@" >"$folder/$1.log" 2>&1 </dev/null &
-}
-
-await() {
-  local name=$1 pid=$2 deadline=$((SECONDS + START_SECONDS))
-  shift 2
-  until "$@" &>/dev/null; do
-    if ! kill -0 "$pid" 2>/dev/null || ((SECONDS >= deadline)); then
-      tail -n 30 "$folder/$name.log" >&2
-      fail "$name is not responding; see its last log lines above"
-    fi
-    sleep 0.1
-  done
-}
-
-# Runs in the background, because bash defers traps until a foreground command exits. A new session
-# lets us stop child processes too; npm does not forward signals to them.
-run() {
-  setsid env --default-signal=INT,QUIT "$@" <&0 &
-  command=$!
-  wait "$command"
-}
-
-clean_up() {
-  local code=$?
-  trap '' HUP INT TERM
-  set +e
-  stop "$command"
+stop_docker() {
   remove_containers
   stop "$daemon"
   stop "$registry"
-  kill_leftovers
-  unmount_leftovers
-  find /sys/fs/cgroup -depth -type d \( -name "$cgroup" -o -path "*/$cgroup/*" \) -exec rmdir {} +
-  rm -rf --one-file-system "$folder"
-  exit "$code"
-}
-
-stop() {
-  local leader=$1 deadline=$((SECONDS + STOP_SECONDS))
-  [[ -n $leader ]] || return
-  signal TERM "$leader"
-  while signal 0 "$leader" && ((SECONDS < deadline)); do sleep 0.1; done
-  signal KILL "$leader"
-  wait "$leader" 2>/dev/null
-}
-
-# Signals the process group, or only the leader if it has not created the group yet.
-signal() {
-  kill -s "$1" -- "-$2" 2>/dev/null || kill -s "$1" "$2" 2>/dev/null
 }
 
 # Otherwise the daemon would give each container ten seconds to stop.
@@ -184,21 +106,6 @@ remove_containers() {
   local ids
   mapfile -t ids < <(timeout 5 docker ps --all --quiet 2>/dev/null)
   ((${#ids[@]} == 0)) || timeout "$STOP_SECONDS" docker rm --force --volumes "${ids[@]}" >/dev/null
-}
-
-# A killed daemon leaves behind container processes, containerd and its shims. The last two are
-# identified by the temporary folder in their arguments.
-kill_leftovers() {
-  grep -lsF "$folder/" /proc/[0-9]*/cmdline | grep -o '[0-9]*' |
-    xargs --no-run-if-empty kill -KILL 2>/dev/null
-  find /sys/fs/cgroup -path "*/$cgroup/*" -name cgroup.procs -exec cat {} + |
-    sort -u | xargs --no-run-if-empty kill -KILL 2>/dev/null
-}
-
-unmount_leftovers() {
-  local mounts
-  mapfile -t mounts < <(cut -d ' ' -f 2 /proc/self/mounts | grep "^$folder/" | tac)
-  ((${#mounts[@]} == 0)) || umount --lazy "${mounts[@]}"
 }
 
 main "$@"

@@ -24,8 +24,8 @@ export interface CliResult {
   readonly stderr: string;
 }
 
-/** Runs the built CLI in a temporary directory. Its Docker objects are removed after the test. */
-export interface DockerCli {
+/** Runs the built CLI in a directory. */
+export interface Cli {
   readonly folder: string;
   write(name: string, text: string): void;
   run(args: string, env?: Environment): Promise<CliResult>;
@@ -33,6 +33,10 @@ export interface DockerCli {
   items(args: string): Promise<readonly JsonObject[]>;
   /** Starts a command without waiting for it. */
   begin(args: string, env?: Environment): RunningCommand;
+}
+
+/** Its directory and its Docker objects are removed after the test. */
+export interface DockerCli extends Cli {
   /** Lists the containers of the directory's tasks, including stopped ones. */
   containers(): Promise<readonly ListedContainer[]>;
 }
@@ -63,8 +67,15 @@ export function createDockerCli(t: TestContext, { predict = false } = {}): Docke
     await removeLabeled(label);
     rmSync(folder, { recursive: true, force: true });
   });
+  return { ...createCli(folder, predict), containers };
+}
+
+export function createCli(folder: string, predict: boolean, variables: Environment = {}): Cli {
   const begin = (args: string, env: Environment = {}) =>
-    spawnCli(folder, predict ? args : args.replace(/^deploy\b/, 'deploy --no-predict'), env);
+    spawnCli(folder, predict ? args : args.replace(/^deploy\b/, 'deploy --no-predict'), {
+      ...variables,
+      ...env,
+    });
   const run = (args: string, env?: Environment) => begin(args, env).ended;
   return {
     folder,
@@ -81,7 +92,6 @@ export function createDockerCli(t: TestContext, { predict = false } = {}): Docke
       assert.equal(output.code, 0, output.stderr);
       return (JSON.parse(output.stdout) as { items: JsonObject[] }).items;
     },
-    containers,
   };
 }
 
