@@ -55,7 +55,9 @@ export type StopCode =
   | 'TaskFailedToStart'
   | 'EssentialContainerExited'
   | 'UserInitiated'
-  | 'ServiceSchedulerInitiated';
+  | 'ServiceSchedulerInitiated'
+  /** The cluster that ran the task interrupted it. */
+  | 'TerminationNotice';
 
 /** A task's `lastStatus`, in lifecycle order (ECS rule 6.1). */
 export type TaskStatus =

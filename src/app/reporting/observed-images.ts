@@ -228,7 +228,9 @@ export function observeDeployments(
   const events = readServiceEvents(record, view.serviceArn);
   return Object.entries(view.definitions).map(([id, { arn, sinceMs, containers }]) => {
     const deployment = view.deployments.find((item) => item.id === id);
-    const all = view.tasks.filter((task) => task.deployment === id);
+    const all = view.tasks.filter(
+      (task) => task.deployment === id && task.stopCode !== 'TerminationNotice',
+    );
     const own = all.filter((task) => !hasLocalProblem(record, view.serviceArn, task));
     const areChecksRelevant = own.length === all.length && !isCompleted(deployment);
     const deploymentEvents = events.filter((event) => event.deployment === id);

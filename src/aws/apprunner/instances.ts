@@ -8,7 +8,12 @@ import {
   type TaskId,
 } from '../../base/index.ts';
 import { append } from '../../events/index.ts';
-import type { TaskObservation, TaskRuntime, TaskStopCause } from '../../runtime/contract/index.ts';
+import {
+  REPLACEMENT_DELAY_MS,
+  type TaskObservation,
+  type TaskRuntime,
+  type TaskStopCause,
+} from '../../runtime/contract/index.ts';
 import type { TargetProbe } from '../elbv2/index.ts';
 import { type AppRunnerContext, recordServiceEvent } from './context.ts';
 import { apprunnerFailures } from './failures.ts';
@@ -82,7 +87,7 @@ export function recordFailure(
 }
 
 export function applyObservation(context: ControllerContext, observation: TaskObservation): void {
-  if (observation.type === 'assumed') return;
+  if (observation.type === 'assumed' || observation.type === 'delayed') return;
   const { state, nowMs } = context;
   const found = findInstance(state, observation.task);
   if (found === undefined) return;
@@ -122,11 +127,13 @@ function applyEnd(
   if (instance.status !== 'stopping') {
     instance.status = 'stopping';
     instance.checkAtMs = null;
-    if (because.kind !== 'asked-to-stop')
+    if (because.kind === 'interrupted')
+      service.startsAtMs = addMs(context.nowMs, REPLACEMENT_DELAY_MS);
+    else if (because.kind !== 'asked-to-stop')
       recordFailure(context, service, instance, describeEnd(because));
   }
   const failure = service.failures.find((entry) => entry.instance === instance.id);
-  if (failure === undefined) return;
+  if (failure === undefined || because.kind === 'interrupted') return;
   failure.container = instance.container; // The output is complete only now.
   const { record, nowMs } = context;
   const { onlyHere } = because;
@@ -151,7 +158,9 @@ function applyEnd(
   });
 }
 
-function describeEnd(because: Exclude<TaskStopCause, { kind: 'asked-to-stop' }>): DetailedFailure {
+function describeEnd(
+  because: Exclude<TaskStopCause, { kind: 'asked-to-stop' | 'interrupted' }>,
+): DetailedFailure {
   if (because.kind === 'essential-exited') {
     return apprunnerFailures.exited.create({ exitCode: because.exitCode });
   }

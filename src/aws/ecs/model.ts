@@ -219,6 +219,8 @@ export interface StoppedTaskGroup {
 }
 
 export interface ServiceState {
+  /** The time lost to the cluster that runs the tasks. An open delay lasts until the next command. */
+  delay?: { readonly totalMs: number; readonly untilMs: EpochMs; readonly isOpen?: true };
   readonly arn: ServiceArn;
   readonly name: string;
   readonly cluster: string;

@@ -15,6 +15,7 @@ import {
   markDirty,
   setTaskPhase,
 } from './state.ts';
+import { replaceInterruptedTask, updateDelay } from './tasks/interrupted-tasks.ts';
 import { finishTask } from './tasks/stopped-tasks.ts';
 import { deregisterExitedTask } from './tasks/target-registration.ts';
 import { applyContainerHealth, evaluateTaskHealth, markTaskHealthy } from './tasks/task-health.ts';
@@ -29,6 +30,8 @@ export function applyTaskObservation(
   }
   const task = context.state.tasks[observation.task];
   if (task === undefined) return; // It stopped before the observation arrived.
+  updateDelay(context, task, observation.type === 'delayed');
+  if (observation.type === 'delayed') return;
   task.containers = observation.containers.map(truncateReason);
   switch (observation.type) {
     case 'changed':
@@ -126,6 +129,8 @@ function handleServiceTaskEnd(
   if (task.deployment === null) return;
   const deployment = getDeployment(service, task.deployment);
   if (requestedStop === null) deregisterExitedTask(context, service, task);
+  if (because.kind === 'interrupted')
+    return replaceInterruptedTask(context, service, deployment, task, because.onlyHere);
   const kind = classifyFailure(task, because, requestedStop, context.getRules(service));
   if (kind !== undefined || mayHaveLocalCause(task, requestedStop))
     recordLocalProblem(context, service, task, because);
@@ -202,6 +207,7 @@ const STOP_CODES = {
   'failed-to-start': 'TaskFailedToStart',
   'essential-exited': 'EssentialContainerExited',
   'asked-to-stop': 'ServiceSchedulerInitiated',
+  interrupted: 'TerminationNotice',
 } as const;
 
 /** Describes an unrequested stop in API terms. */
@@ -224,6 +230,7 @@ function getStoppedReason(
   task: TaskState,
   because: TaskStopCause,
 ): string {
+  if (because.kind === 'interrupted') return because.onlyHere.text.slice(0, MAX_REASON_LENGTH);
   if (because.kind !== 'failed-to-start') return stoppedReason.essentialExited;
   const service = findOwningService(context.state, task);
   const rules = service && context.getRules(service);

@@ -44,12 +44,14 @@ export async function runTargetCheck(
   const path = triesPaths ? await findOtherPath() : undefined;
   if (signal.aborted) return;
   const { listens } = history;
+  const assumed = access.describeAssumption?.(check);
   context.emit(tracked.env, {
     type: 'target-answered',
     task,
     targetGroup,
     answer,
     askedAtMs,
+    ...(assumed && { assumed }),
     ...(early && { early: { isFinal } }),
     ...(path !== undefined && { healthyPath: { container, path } }),
     ...(isEvidence && listens !== undefined && { listener: { container, listens } }),

@@ -5,7 +5,8 @@ import type { ContainerTask, TargetAddress } from './state.ts';
 
 /**
  * The system that runs containers, for one command. Its methods report to the tracker's context.
- * They throw `ContainerStartError` for a task that fails to start.
+ * They throw `ContainerStartError` for a task that fails to start, and `TaskInterruptedError` for one
+ * that the cluster rejects or loses.
  */
 export interface ContainerEngine {
   readonly targets: TargetAccess;
@@ -27,6 +28,8 @@ export interface ContainerEngine {
 export interface TargetAccess {
   /** Resolves as a timeout if `signal` aborts. */
   send(check: TargetCheck, address: TargetAddress, signal: AbortSignal): Promise<ProbeResponse>;
+  /** Returns what `send` assumes, if it cannot make the check as a load balancer does. */
+  describeAssumption?(check: TargetCheck): string | undefined;
   /** Returns /proc/net/tcp and tcp6, or an empty string if they cannot be read. */
   readSocketTable(task: ContainerTask, container: string, signal: AbortSignal): Promise<string>;
   /** Returns the CPU time that the task's containers have used, if it is known. */

@@ -78,6 +78,7 @@ export type { CommandStreams } from './streams.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
 export { getContainerDefinition } from './tasks/container-views.ts';
 export { EXEC_FORMAT, hasMemoryLimit, isCheckedOnWrongPort, readExitLog } from './tasks/exits.ts';
+export { TaskInterruptedError } from './tasks/interruptions.ts';
 export { resumeTasks } from './tasks/lifecycle.ts';
 export { applyBacking, toHealthCheckTest } from './tasks/process.ts';
 export {

@@ -17,6 +17,7 @@ import type { NetworkBinding, ResourceReference } from '../../events/index.ts';
 import type { ProcessBehavior } from '../../scenario/index.ts';
 import type {
   HealthStatus,
+  Interruption,
   LocalProblem,
   ObservationState,
   TaskStopCause,
@@ -32,9 +33,19 @@ export interface ContainerRuntimeState extends ObservationState {
   readonly answers: Queue<DelayedProbeResult>;
   /** Facts discovered by inspecting images and probing their containers. */
   images?: { readonly [image: string]: DiscoveredImageFacts };
+  /** By the owner of the tasks. Each command starts without any. */
+  interruptions?: { readonly [owner: string]: InterruptionStreak };
   loadBalancers?: readonly LocalLoadBalancer[];
   /** The volumes of databases, caches and file systems, by backing key. */
   dataVolumes?: { [key: string]: DataVolume };
+}
+
+export interface InterruptionStreak {
+  /** How many generations of tasks the cluster has interrupted in a row. */
+  readonly rounds: number;
+  readonly atMs: EpochMs;
+  /** The latest interruption. */
+  readonly problem: Interruption;
 }
 
 export interface DataVolume {
@@ -112,6 +123,8 @@ export interface ContainerTask {
   endsAtMs?: EpochMs;
   /** Set if a health check failure is final, so that the task has no work to finish. */
   hasFailedEarly?: true;
+  /** How many generations of tasks were interrupted just before this one. */
+  interruptedRounds?: number;
   /** The state of the liveness check: pending (`asked`) or confirmed (`up`). */
   look?: 'asked' | 'up';
   /** Set when the task has been prepared. */
@@ -205,12 +218,17 @@ export type ContainerTaskEvent = { readonly task: TaskId } & (
   | ({ readonly type: 'container-health'; readonly container: string } & ContainerHealth)
   /** A liveness check finished. Any exits were reported before this event. */
   | { readonly type: 'liveness-checked' }
+  /** The cluster ended or rejected the task. Its containers may be out of reach. */
+  | { readonly type: 'interrupted'; readonly problem: Interruption }
+  /** Repeated while the task waits for the cluster. */
+  | { readonly type: 'delayed' }
   | {
       readonly type: 'target-answered';
       readonly targetGroup: string;
       readonly answer: ProbeResponse;
       readonly askedAtMs: EpochMs;
       readonly early?: { readonly isFinal: boolean };
+      readonly assumed?: string;
       /** An alternative path that returns 200. */
       readonly healthyPath?: { readonly container: string; readonly path: string };
       /** Where the container listens, if it refused the connection. */

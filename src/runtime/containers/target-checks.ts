@@ -11,6 +11,7 @@ export function requestTargetCheck(
   check: TargetCheck,
 ): ProbeResult | undefined {
   const task = context.state.tasks[check.task];
+  if (task?.because?.kind === 'interrupted') return undefined; // The target is about to be removed.
   if (task?.phase !== 'up') return { answer: { type: 'refuses' }, untilMs: null };
   const at = findPublishedAddress(task, check);
   if (at === undefined) {

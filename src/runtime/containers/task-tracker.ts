@@ -1,6 +1,7 @@
 import type { EnvironmentKey, TaskId } from '../../base/index.ts';
 import type { DriverContext, TrackedTask } from './context.ts';
 import type { ContainerTask } from './state.ts';
+import { TaskInterruptedError } from './tasks/interruptions.ts';
 import { ContainerStartError } from './tasks/start-failure.ts';
 
 /** Tracks the operations of one command by task. */
@@ -63,6 +64,12 @@ export function createTaskTracker<Context extends DriverContext>(
         .catch((error: unknown) => {
           if (error instanceof ContainerStartError) {
             context.emit(env, { type: 'start-failed', task: task.spec.task, ...error.failure });
+          } else if (error instanceof TaskInterruptedError) {
+            context.emit(env, {
+              type: 'interrupted',
+              task: task.spec.task,
+              problem: error.problem,
+            });
           } else fail(error);
         })
         .finally(() => pending.delete(promise));

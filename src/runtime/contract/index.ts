@@ -22,12 +22,14 @@ export { OUT_OF_MEMORY, SIGKILL_EXIT_CODE, SIGTERM_EXIT_CODE, shouldRestart } fr
 export { computeTaskHealth, type HealthStatus } from './health.ts';
 export { drainQueue, type ObservationState, reportAssumption } from './observations.ts';
 export { groupByStopOrder, STOP_TIMEOUT_SECONDS } from './stop-waves.ts';
-export type {
-  LocalProblem,
-  TaskObservation,
-  TaskRuntime,
-  TaskStopCause,
-  WorkloadGroup,
+export {
+  type Interruption,
+  type LocalProblem,
+  REPLACEMENT_DELAY_MS,
+  type TaskObservation,
+  type TaskRuntime,
+  type TaskStopCause,
+  type WorkloadGroup,
 } from './task-runtime.ts';
 export type {
   StartRetryTimes,

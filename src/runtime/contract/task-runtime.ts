@@ -17,6 +17,8 @@ export type TaskObservation =
   | (TaskReport & { readonly type: 'health'; readonly health: HealthStatus })
   | (TaskReport & { readonly type: 'ending'; readonly because: TaskStopCause })
   | (TaskReport & { readonly type: 'stopped'; readonly because: TaskStopCause })
+  /** The task is waiting for the cluster. This time does not count toward a timeout. */
+  | { readonly type: 'delayed'; readonly task: TaskId }
   /** An assumption that the runtime made in the user's favor. */
   | { readonly type: 'assumed'; readonly text: string };
 
@@ -46,7 +48,20 @@ export type TaskStopCause =
       readonly onlyHere?: LocalProblem;
     }
   /** `onlyHere` is set if a local problem may have caused failed health checks. */
-  | { readonly kind: 'asked-to-stop'; readonly onlyHere?: LocalProblem };
+  | { readonly kind: 'asked-to-stop'; readonly onlyHere?: LocalProblem }
+  /** The cluster ended or rejected the task, which is no failure. It is replaced. */
+  | { readonly kind: 'interrupted'; readonly onlyHere: Interruption };
+
+/** A problem of the cluster that runs the tasks, such as an eviction or a quota. */
+export interface Interruption extends LocalProblem {
+  /** Set if a replacement would be interrupted too. */
+  readonly isPersistent?: true;
+  /** Set if the problem can end when another task stops. */
+  readonly needsCapacity?: true;
+}
+
+/** How long a scheduler waits before it replaces an interrupted task. */
+export const REPLACEMENT_DELAY_MS = 2_000;
 
 /** A problem on this machine that would not occur on AWS. Persisted under the key `onlyHere`. */
 export interface LocalProblem {

@@ -15,6 +15,7 @@ export function reachSteadyState(
 ): void {
   service.steady = true;
   service.steadyEdges += 1;
+  delete service.delay;
   resetFailures(service, primary);
   primary.refused = false;
   resetEmittedEvents(service);

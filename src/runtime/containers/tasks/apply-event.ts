@@ -10,7 +10,8 @@ import {
   startReadyContainers,
 } from './container-lifecycle.ts';
 import { getContainerDefinition } from './container-views.ts';
-import { completeTaskShutdown, failTaskStart } from './lifecycle.ts';
+import { recordInterruption, reportDelay } from './interruptions.ts';
+import { beginTaskShutdown, completeTaskShutdown, failTaskStart } from './lifecycle.ts';
 
 export function applyTaskEvent(context: ContainerStepContext, event: ContainerTaskEvent) {
   const task = context.state.tasks[event.task];
@@ -36,8 +37,17 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
     case 'liveness-checked':
       task.look = 'up';
       return;
+    case 'interrupted': {
+      if (task.phase === 'ending') return;
+      const onlyHere = recordInterruption(context, task, event.problem);
+      return beginTaskShutdown(context, task, { kind: 'interrupted', onlyHere });
+    }
+    case 'delayed':
+      return reportDelay(context, task);
     case 'target-answered': {
-      const { type: _, healthyPath, listener, ...answered } = event;
+      if (task.because?.kind === 'interrupted') return;
+      const { type: _, healthyPath, listener, assumed, ...answered } = event;
+      if (assumed !== undefined) reportAssumption(context.state, assumed);
       if (healthyPath !== undefined) {
         recordImageFacts(context, getContainerDefinition(task, healthyPath.container).image, {
           page: healthyPath.path,

@@ -14,8 +14,10 @@ import type {
   TaskContainer,
 } from '../state.ts';
 import { getContainerState, toTaskContainerViews } from './container-views.ts';
+import { countInterruptedRounds } from './interruptions.ts';
 
 export function startContainerTask(context: ContainerStepContext, spec: WorkloadSpec): void {
+  const interruptedRounds = countInterruptedRounds(context, spec);
   context.state.tasks[spec.task] = {
     spec,
     owner: context.getStackOptions(spec.owner),
@@ -25,6 +27,7 @@ export function startContainerTask(context: ContainerStepContext, spec: Workload
     ),
     isRunning: false,
     because: null,
+    ...(interruptedRounds > 0 && { interruptedRounds }),
   };
   for (const text of listAssumptions(spec)) reportAssumption(context.state, text);
   context.request({ type: 'prepare', task: spec.task, isRetry: false });
@@ -35,9 +38,11 @@ export function startContainerTask(context: ContainerStepContext, spec: Workload
  * over, and the driver inspects those that were running.
  */
 export function resumeTasks(context: ContainerStepContext): void {
+  delete context.state.interruptions; // The cluster may have been repaired.
   for (const task of Object.values(context.state.tasks)) {
     const id = task.spec.task;
     delete task.look;
+    delete task.interruptedRounds;
     if (task.phase === 'ending') {
       context.request({ type: 'end', task: id });
     } else if (task.phase === 'preparing' || isStarting(task)) {
@@ -96,6 +101,7 @@ function listAssumptions({ unread, containers }: WorkloadSpec): readonly string[
 export function recordExit(task: ContainerTask, name: string, exit: ContainerExit): void {
   const container = getContainerState(task, name);
   container.status = 'stopped';
+  if (task.because?.kind === 'interrupted') return; // The exit says nothing about the program.
   container.exitCode = exit.exitCode;
   container.reason ??= exit.outOfMemory ? OUT_OF_MEMORY : null;
   container.logTail = exit.logTail;
@@ -153,6 +159,7 @@ export function completeTaskShutdown(
 /** Adds details that are known only after all containers exit. */
 function resolveStopCause(context: ContainerStepContext, task: ContainerTask): TaskStopCause {
   const because = assertDefined(task.because, 'a removed task has a stop cause');
+  if (because.kind === 'interrupted') return because;
   if (because.kind === 'essential-exited') {
     return { ...because, othersTookMs: context.nowMs - (task.endsAtMs ?? context.nowMs) };
   }

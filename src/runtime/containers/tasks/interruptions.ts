@@ -1,0 +1,52 @@
+import { enqueue, MINUTE_MS } from '../../../base/index.ts';
+import type { Interruption, WorkloadSpec } from '../../contract/index.ts';
+import type { ContainerStepContext } from '../context.ts';
+import type { ContainerTask } from '../state.ts';
+
+/** Thrown by an engine that loses or cannot create a task for a reason of its own. */
+export class TaskInterruptedError extends Error {
+  readonly problem: Interruption;
+
+  constructor(problem: Interruption) {
+    super(problem.text);
+    this.problem = problem;
+  }
+}
+
+/** A problem persists if it interrupts this many generations of a service's tasks in a row. */
+const PERSISTENT_ROUNDS = 5;
+const STREAK_GAP_MS = MINUTE_MS;
+
+/** Returns how many generations were interrupted just before a task that starts now. */
+export function countInterruptedRounds(
+  { state, nowMs }: ContainerStepContext,
+  { owner }: WorkloadSpec,
+): number {
+  const streak = owner === null ? undefined : state.interruptions?.[owner];
+  return streak !== undefined && nowMs - streak.atMs < STREAK_GAP_MS ? streak.rounds : 0;
+}
+
+/** Tasks that are interrupted together, such as those of one node, count as one generation. */
+export function recordInterruption(
+  context: ContainerStepContext,
+  { spec, interruptedRounds = 0 }: ContainerTask,
+  problem: Interruption,
+): Interruption {
+  const { state, nowMs } = context;
+  if (spec.owner === null) return problem;
+  // A task that is stopping is about to release its share of a quota.
+  const awaitsRelease =
+    problem.needsCapacity === true &&
+    Object.values(state.tasks).some(({ because }) => because?.kind === 'asked-to-stop');
+  const own = interruptedRounds + (awaitsRelease ? 0 : 1);
+  const rounds = Math.max(own, countInterruptedRounds(context, spec));
+  const judged: Interruption =
+    own >= PERSISTENT_ROUNDS ? { ...problem, isPersistent: true } : problem;
+  const streak = { rounds, atMs: nowMs, problem: judged };
+  state.interruptions = { ...state.interruptions, [spec.owner]: streak };
+  return judged;
+}
+
+export function reportDelay({ state }: ContainerStepContext, { spec }: ContainerTask): void {
+  enqueue(state.seen, { type: 'delayed', task: spec.task });
+}
