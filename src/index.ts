@@ -21,6 +21,7 @@ export type {
   EvidenceRequest,
   ExecuteRequest,
   ExplainRequest,
+  KubernetesOptions,
   Listing,
   Outcome,
   Progress,

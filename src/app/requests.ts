@@ -112,17 +112,30 @@ export interface DiffRequest extends ValidateRequest, Pick<Progress, 'note'> {
 interface OperationOptions extends CommonOptions, Progress {
   /** Also simulate the operation with AWS timing. Makes no calls to AWS. @default true */
   readonly predict?: boolean;
-  /** How long a service may take to stabilize. @default - 36 hours, or 10 minutes with Docker */
+  /** How long a service may take to stabilize. @default - 36 hours, or 10 minutes with containers */
   readonly stabilizeTimeoutMs?: number;
 }
 
 interface RolloutOptions extends OperationOptions {
-  /** Stop at a proven hang, or with Docker at a likely one. @default - true only with Docker */
+  /** Stop at a proven hang, or with containers at a likely one. @default - true with containers */
   readonly failFast?: boolean;
 }
 
+/** Options of the Kubernetes runtime. */
+export interface KubernetesOptions {
+  /** The kubeconfig context. @default - that of the existing stacks, or the current context */
+  readonly kubeContext?: string;
+  /** The namespace, which must exist. @default - that of the existing stacks, or of the context */
+  readonly namespace?: string;
+  /**
+   * Run privileged containers and mount paths of the nodes. An existing stack keeps the permission.
+   * @default false
+   */
+  readonly allowPrivileged?: boolean;
+}
+
 /** Options for `deploy`. */
-export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess {
+export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, KubernetesOptions {
   /** The action to take if stack creation fails. @default 'ROLLBACK' */
   readonly onFailure?: 'ROLLBACK' | 'DO_NOTHING' | 'DELETE';
   /** Keep the resources of a failed operation. @default false */
@@ -133,22 +146,30 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess {
   readonly stackPolicy?: string;
   /** Prevent the stack from being deleted. @default - unchanged, or false for a new stack */
   readonly terminationProtection?: boolean;
-  /** Where tasks run. `auto` uses Docker if all images are available or can be built. @default 'auto' */
-  readonly runtime?: 'auto' | 'simulation' | 'docker';
-  /** Docker only: images to run instead of those in the template. @default {} */
+  /**
+   * Where tasks run. `auto` uses Docker if all images are available or can be built, and never
+   * Kubernetes. @default 'auto'
+   */
+  readonly runtime?: 'auto' | 'simulation' | 'docker' | 'kubernetes';
+  /** Containers only: images to run instead of those in the template. @default {} */
   readonly images?: { readonly [from: string]: string };
-  /** Docker only: the directory from which to build an image of the template. @default {} */
+  /** Containers only: the directory from which to build an image of the template. @default {} */
   readonly builds?: { readonly [image: string]: string };
-  /** Docker only: the address on which host ports are published. @default '127.0.0.1' */
+  /**
+   * Kubernetes only: the repository prefix to which built images are pushed, such as
+   * `registry.example.com/team`. An existing stack keeps its own. @default - none
+   */
+  readonly registry?: string;
+  /** Containers only: the address on which host ports are published. @default '127.0.0.1' */
   readonly publish?: string;
   /**
-   * Docker only: the URL of an emulator that receives the containers' AWS calls, or `default` for
+   * Containers only: the URL of an emulator that receives the containers' AWS calls, or `default` for
    * one in a container. An existing stack keeps its own. @default 'default'
    */
   readonly awsEndpoint?: string;
-  /** Docker only: a JSON file with the values of secrets and SSM parameters. @default - none */
+  /** Containers only: a JSON file with the values of secrets and SSM parameters. @default - none */
   readonly secretsFile?: string;
-  /** Docker only: keep scheduling tasks and streaming output until interrupted. @default false */
+  /** Containers only: keep scheduling tasks and streaming output until interrupted. @default false */
   readonly follow?: boolean;
   /** The scheduler's timing preset. An existing stack keeps its own. @default 'local' */
   readonly timing?: 'local' | 'aws';
@@ -156,7 +177,7 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess {
   readonly runFunctions?: boolean;
   /** Ask each image's registry for its manifest and configuration. @default false */
   readonly checkImages?: boolean;
-  /** Docker with `predict`: watch tasks without health checks up to this age. @default 40000 */
+  /** Containers with `predict`: watch tasks without health checks up to this age. @default 40000 */
   readonly watchMs?: number;
   /** The random seed. @default - the stack's stored seed, or one derived from its name */
   readonly seed?: number;
@@ -314,11 +335,11 @@ export interface DoctorRequest extends ReadOptions {
 }
 
 /** Options for `serve`. */
-export interface ServeRequest extends CommonOptions, Pick<Progress, 'note'> {
+export interface ServeRequest extends CommonOptions, KubernetesOptions, Pick<Progress, 'note'> {
   /** The port on 127.0.0.1, or 0 for a free one. @default 4566 */
   readonly port?: number;
   /** Where the tasks of the served account run. @default 'simulation' */
-  readonly runtime?: 'simulation' | 'docker';
+  readonly runtime?: 'simulation' | 'docker' | 'kubernetes';
   /** Simulation only: simulated seconds per second, from 0.001 to 100000. @default 60 */
   readonly speed?: number;
   /** Receives the result of each stack operation once it is saved. */

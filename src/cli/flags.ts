@@ -43,12 +43,24 @@ interface WarningFlags {
   readonly ignore?: readonly string[];
 }
 
-export interface DeployFlags extends RunFlags, TemplateFlags, WarningFlags, AccountFlags {
+export interface KubernetesFlags {
+  readonly kubeContext?: string;
+  readonly namespace?: string;
+  readonly allowPrivileged?: true;
+}
+
+export interface DeployFlags
+  extends RunFlags,
+    TemplateFlags,
+    WarningFlags,
+    AccountFlags,
+    KubernetesFlags {
+  readonly registry?: string;
   readonly saveScenario?: string;
   readonly onFailure?: 'ROLLBACK' | 'DO_NOTHING' | 'DELETE';
   readonly disableRollback?: true;
   readonly timeoutInMinutes?: number;
-  readonly runtime: 'auto' | 'simulation' | 'docker';
+  readonly runtime: 'auto' | 'simulation' | 'docker' | 'kubernetes';
   readonly timing?: 'local' | 'aws';
   readonly seed?: number;
   readonly rm?: true;
@@ -94,9 +106,9 @@ export interface ExecFlags extends CommonFlags {
   readonly tty: boolean;
 }
 
-export interface ServeFlags extends CommonFlags {
+export interface ServeFlags extends CommonFlags, KubernetesFlags {
   readonly port: number;
-  readonly runtime: 'simulation' | 'docker';
+  readonly runtime: 'simulation' | 'docker' | 'kubernetes';
   readonly speed?: number;
 }
 

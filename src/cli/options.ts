@@ -53,12 +53,12 @@ export function addRunOptions(command: Command): Command {
     .addOption(choice('--progress <kind>', 'Progress display', progress).default('auto'))
     .option(
       '--stabilize-timeout <duration>',
-      'Maximum time for a service to stabilize (default: 36h, or 10m with Docker)',
+      'Maximum time for a service to stabilize (default: 36h, or 10m with containers)',
       createDurationParser('--stabilize-timeout'),
     )
     .option(
       '--fail-fast',
-      'Stop as soon as a hang is certain or, with Docker, very likely (default with Docker)',
+      'Stop as soon as a hang is certain or, with containers, very likely (their default)',
     )
     .option('--no-fail-fast', 'Wait for the timeout even if a hang is detected')
     .option('--no-predict', 'Skip the additional simulation with AWS timing');
@@ -105,9 +105,9 @@ export function addTemplateOptions(command: Command): Command {
 }
 
 export function addDeployOptions(command: Command): Command {
-  const runtimes = ['auto', 'simulation', 'docker'];
+  const runtimes = ['auto', 'simulation', 'docker', 'kubernetes'];
   const onFailure = ['ROLLBACK', 'DO_NOTHING', 'DELETE'];
-  return command
+  command
     .optionsGroup('Stack options:')
     .addOption(choice('--on-failure <what>', 'Action on failure, ROLLBACK by default', onFailure))
     .option('--disable-rollback', 'Keep provisioned resources if the operation fails')
@@ -143,7 +143,7 @@ export function addDeployOptions(command: Command): Command {
     .option('--rm', 'Delete the stack afterward, even on failure')
     .option('--run-functions', 'Run the Node.js handlers of custom resources')
     .option('--check-images', 'Ask registries whether the images exist, and for which platforms')
-    .optionsGroup('Docker options:')
+    .optionsGroup('Docker and Kubernetes options:')
     .option('--image <from=to...>', 'Replace an image with another one', collectImageOverride)
     .option('--build <image=dir...>', 'Build an image from a directory', collectBuild)
     .option(
@@ -154,6 +154,18 @@ export function addDeployOptions(command: Command): Command {
     .option('--aws-endpoint <url>', "Send the containers' AWS calls to your own emulator")
     .option('--follow', 'Keep scheduling tasks and streaming logs until Ctrl-C')
     .option('--secrets-file <file>', 'File with values of secrets and SSM parameters');
+  return addKubernetesOptions(command).option(
+    '--registry <prefix>',
+    'Repository prefix to push built images to',
+  );
+}
+
+export function addKubernetesOptions(command: Command): Command {
+  return command
+    .optionsGroup('Kubernetes options:')
+    .option('--kube-context <name>', 'Context in the kubeconfig (default: the current one)')
+    .option('--namespace <name>', "Namespace for the pods (default: the context's)")
+    .option('--allow-privileged', 'Allow privileged containers and paths of the nodes');
 }
 
 /** @param description - What `--from-aws` does for this command. */

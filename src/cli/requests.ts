@@ -8,6 +8,7 @@ import type {
   EvidenceRequest,
   ExecuteRequest,
   ExplainRequest,
+  KubernetesOptions,
   Progress,
   RollbackRequest,
   ValidateRequest,
@@ -20,6 +21,7 @@ import type {
   DeployFlags,
   DiffFlags,
   ExplainFlags,
+  KubernetesFlags,
   RollbackFlags,
   ValidateFlags,
 } from './flags.ts';
@@ -54,6 +56,11 @@ export function toAwsAccess({
   });
 }
 
+export function toKubernetesOptions(flags: KubernetesFlags): KubernetesOptions {
+  const { kubeContext, namespace, allowPrivileged } = flags;
+  return omitUndefined({ kubeContext, namespace, allowPrivileged });
+}
+
 export function toDeployRequest(
   args: readonly string[],
   flags: DeployFlags,
@@ -75,6 +82,7 @@ export function toDeployRequest(
   }
   return {
     ...toCommonOptions(flags),
+    ...toKubernetesOptions(flags),
     target,
     stacks,
     parameterOverrides: flags.parameterOverrides ?? {},
@@ -108,6 +116,7 @@ export function toDeployRequest(
       failFast: flags.failFast,
       timing: flags.timing,
       publish: flags.publish,
+      registry: flags.registry,
       awsEndpoint: flags.awsEndpoint,
       secretsFile: flags.secretsFile,
       seed: flags.seed,
@@ -330,6 +339,13 @@ export function toExecuteRequest(
         hint: 'A throwaway account has no stored change sets. Remove one of the options.',
       },
     );
+  }
+  if (
+    (flags.kubeContext ?? flags.namespace ?? flags.registry ?? flags.allowPrivileged) !== undefined
+  ) {
+    throw new UserError('InvalidOption', 'Cannot use Kubernetes options with --change-set', {
+      hint: 'A change set keeps the options with which it was created. Remove them.',
+    });
   }
   if (stackName === undefined) {
     throw new UserError('InvalidOption', '--change-set requires --stack-name', {

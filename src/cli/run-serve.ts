@@ -2,7 +2,7 @@ import type { ApiServer, Outcome } from '../app/index.ts';
 import type { CliContext } from './app.ts';
 import { EXIT_INTERRUPTED } from './exit-codes.ts';
 import type { ServeFlags } from './flags.ts';
-import { toCommonOptions } from './requests.ts';
+import { toCommonOptions, toKubernetesOptions } from './requests.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -16,6 +16,7 @@ export async function runServe(
   const note = (text: string) => terminal.stderr.write(`${text}\n`);
   const server = await app.serve({
     ...toCommonOptions(flags),
+    ...toKubernetesOptions(flags),
     port,
     runtime,
     ...(speed !== undefined && { speed }),

@@ -3,7 +3,7 @@ import type { CliContext } from './app.ts';
 import type { ServeFlags } from './flags.ts';
 import { COMMANDS } from './main-help.ts';
 import { createIntegerParser, parseSpeedOption } from './option-values.ts';
-import { addCommonOptions } from './options.ts';
+import { addCommonOptions, addKubernetesOptions } from './options.ts';
 
 export function addServeCommand(program: Command, context: CliContext): void {
   const runtime = new Option('--runtime <kind>', 'Runtime for ECS tasks');
@@ -16,10 +16,10 @@ export function addServeCommand(program: Command, context: CliContext): void {
       createIntegerParser('--port', 0),
       4566,
     )
-    .addOption(runtime.choices(['simulation', 'docker']).default('simulation'))
+    .addOption(runtime.choices(['simulation', 'docker', 'kubernetes']).default('simulation'))
     .option('--speed <factor>', 'Simulated seconds per second (default: 60)', parseSpeedOption)
     .addHelpText('after', '\nExample:\n  overcast-cfn serve --port 0 --speed 600');
-  addCommonOptions(command).action(async () => {
+  addCommonOptions(addKubernetesOptions(command)).action(async () => {
     const { runServe } = await import('./run-serve.ts');
     await runServe(command.opts<ServeFlags>(), context);
   });

@@ -256,9 +256,10 @@ function summarizeStack(stack: StackResult, { runtime, diagnosis }: ResultDocume
   return `${sanitizeText(status)}${after} (${describeRuntime(runtime)})`;
 }
 
-function describeRuntime({ kind, timing }: RuntimeSummary): string {
+function describeRuntime({ kind, timing, cluster }: RuntimeSummary): string {
   if (kind === 'aws') return 'on AWS';
-  const where = kind === 'docker' ? 'Docker' : 'simulated';
+  const name = { simulation: 'simulated', docker: 'Docker', kubernetes: 'Kubernetes' }[kind];
+  const where = cluster ? sanitizeText(`${name} ${cluster.context}/${cluster.namespace}`) : name;
   return timing === 'aws' ? `${where}, AWS timing` : where;
 }
 

@@ -33,8 +33,8 @@ export interface StackResultInput {
   readonly changes: number;
   /** Whether the outcome depends on something that is not simulated. */
   readonly undetermined: boolean;
-  readonly runtime: 'simulation' | 'docker';
-  /** Whether the Docker daemon became unavailable before the operation finished. */
+  readonly runtime: 'simulation' | 'docker' | 'kubernetes';
+  /** Whether the Docker daemon or the cluster became unavailable before the operation finished. */
   readonly cutOff: boolean;
   /** The current state, used for services whose handler never finished. */
   readonly currentServices: readonly ServiceView[];
@@ -191,7 +191,7 @@ function decideVerdict(
   const { hang, limit } = first.cause;
   if (hang !== undefined) return 'would-hang';
   if (limit !== 'default') return 'failed';
-  return runtime === 'docker' ? 'undetermined' : 'would-hang';
+  return runtime === 'simulation' ? 'would-hang' : 'undetermined';
 }
 
 type FailureEvent = StatusEvent & { readonly cause: FailureCause };

@@ -48,7 +48,7 @@ export type Verdict = (typeof VERDICTS)[number];
 
 export interface RuntimeSummary {
   /** `aws` means that nothing ran locally and the result describes a real deployment. */
-  readonly kind: 'simulation' | 'docker' | 'aws';
+  readonly kind: 'simulation' | 'docker' | 'kubernetes' | 'aws';
   /** The timing preset. */
   readonly timing: 'local' | 'aws';
   /** The random seed. */
@@ -57,6 +57,17 @@ export interface RuntimeSummary {
   readonly deterministic: boolean;
   /** Why `auto` chose simulation although Docker is available. */
   readonly fallback?: 'image-unavailable' | 'build-unavailable';
+  /** Where the pods run. Only with Kubernetes. */
+  readonly cluster?: ClusterLocation;
+}
+
+/** The namespace of a Kubernetes cluster in which tasks run. */
+export interface ClusterLocation {
+  /** The name of the kubeconfig context. */
+  readonly context: string;
+  readonly namespace: string;
+  /** The URL of the API server. */
+  readonly server: string;
 }
 
 /** A placeholder value generated for a missing input. */
@@ -107,7 +118,7 @@ export interface StackResult {
   readonly baseVerdict?: Verdict;
 }
 
-/** A load balancer listener that the Docker runtime publishes on this machine. */
+/** A load balancer listener that a container runtime publishes on this machine. */
 export interface ListenerResult {
   /** The name of the load balancer. */
   readonly loadBalancer: string;

@@ -26,6 +26,7 @@ export type {
 export type {
   AppRunnerServiceResult,
   CdkChange,
+  ClusterLocation,
   ContainerResult,
   DeploymentResult,
   EvidenceResult,

@@ -19,6 +19,7 @@ import type { Store, WorldName } from './store.ts';
 const WORLD_FILES: Readonly<Record<WorldName, string>> = {
   simulation: 'world.json',
   docker: 'docker.json',
+  kubernetes: 'kubernetes.json',
 };
 const JOURNAL_FILE = 'docker.journal';
 /** Subdirectories with one file per operation. */
@@ -111,7 +112,7 @@ function writeEntries(dir: string, collection: Collection, entries: object): voi
 
 /** Removes unreferenced files. If this is interrupted, the next commit completes it. */
 function prune(dir: string, operationIds: readonly string[] | undefined): void {
-  removeTemporaries(dir, /^(world\.json|docker\.json|lock)\./);
+  removeTemporaries(dir, /^(world\.json|docker\.json|kubernetes\.json|lock)\./);
   removeTemporaries(join(dir, 'records'), /./);
   if (operationIds === undefined) return;
   const keep = new Set(operationIds.map((id) => `${id}.json`));

@@ -3,7 +3,7 @@ import type { LockRequest, Unlock } from './lock.ts';
 import type { ObjectStore } from './object-store.ts';
 
 /** A store holds one world per runtime. */
-export type WorldName = 'simulation' | 'docker';
+export type WorldName = 'simulation' | 'docker' | 'kubernetes';
 
 /** Persists worlds and the records and results of their operations. `W` must survive JSON. */
 export interface Store<W> {

@@ -19,12 +19,12 @@ import { createRecord, type EventRecord } from '../events/index.ts';
 import type { ImageProfiles } from '../inference/index.ts';
 import type { GeneratedPlaceholder } from '../language/index.ts';
 import type { ResourceChange } from '../plan/index.ts';
-import type { Finding } from '../result/index.ts';
+import type { ClusterLocation, Finding } from '../result/index.ts';
 import type { ContainerRuntimeState } from '../runtime/containers/index.ts';
 import type { SimulatedRuntimeState } from '../runtime/simulated/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 
-export type RuntimeKind = 'simulation' | 'docker';
+export type RuntimeKind = 'simulation' | 'docker' | 'kubernetes';
 
 /**
  * Everything a run depends on, as JSON data. Keys are persisted and change only by migration.
@@ -57,7 +57,9 @@ export interface World {
   readonly begun: { [placeAndName: string]: number };
   /** The events of the current or most recent operations. */
   record: EventRecord;
-  /** Set while a command may have created Docker objects that it has yet to clean up. */
+  /** Where a Kubernetes world runs its pods. It changes only while nothing of the world is there. */
+  cluster?: ClusterLocation;
+  /** Set while a command may have created engine objects that it has yet to clean up. */
   isCleanupPending?: true;
   /** Set in a simulation converted from a real-time world, which is never saved. */
   readonly seen?: ObservedImages;
@@ -222,6 +224,10 @@ export interface ContainerSettings {
   readonly images: { readonly [from: string]: string };
   /** The local names of the template's images that were built on this machine. */
   readonly built?: { readonly [image: string]: string };
+  /** The repository prefix to which built images are pushed (`--registry`). */
+  readonly registry?: string;
+  /** Whether pods may be privileged or use their node's paths (`--allow-privileged`). */
+  readonly allowsPrivileged?: true;
 }
 
 export function createWorld(): World {

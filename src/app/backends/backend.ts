@@ -1,5 +1,6 @@
 import type { LoadBalancingContext } from '../../aws/elbv2/index.ts';
 import type { EnvironmentKey, EpochMs, TaskId } from '../../base/index.ts';
+import type { ClusterLocation } from '../../result/index.ts';
 import type { CommandStreams } from '../../runtime/containers/index.ts';
 import type { TaskRuntime } from '../../runtime/contract/index.ts';
 import type { BuildResult, ImageBuild } from '../../runtime/docker/index.ts';
@@ -8,7 +9,7 @@ import type { RuntimeKind, World } from '../../world/index.ts';
 import type { Inbox } from '../core/inbox.ts';
 import type { Controller } from '../core/loop.ts';
 import type { SensitiveValues } from '../inputs/secret-values.ts';
-import type { Progress } from '../requests.ts';
+import type { KubernetesOptions, Progress } from '../requests.ts';
 
 /** The capabilities and state of a runtime. Nothing here performs I/O. */
 export interface RuntimeTraits {
@@ -45,8 +46,17 @@ export interface Backend extends RuntimeTraits {
   readonly server?: {
     /** For messages, such as "Docker daemon". */
     readonly name: string;
-    /** Checks that the server responds and can run the images. Changes nothing. */
-    probe(images: readonly string[]): Promise<Availability>;
+    /**
+     * Checks that the server responds and can run the images. Changes nothing. Absent if the server
+     * may only be contacted at the user's request.
+     */
+    probe?(images: readonly string[]): Promise<Availability>;
+    /**
+     * Chooses the cluster for a world, and checks that it responds. Changes nothing.
+     *
+     * @throws UserError if it does not respond, or if the world has objects in another place
+     */
+    locate?(world: World, options: KubernetesOptions): Promise<ClusterLocation>;
     /** Builds the images that it lacks, and returns the results by image reference. */
     build?(
       builds: readonly NamedBuild[],

@@ -70,9 +70,9 @@ function validateOptions(request: ResolvedDeploy): void {
   };
   if (base !== undefined)
     reject('Cannot use --base with --from-aws', 'The deployed stack is the base. Remove --base.');
-  if (runtime === 'docker')
+  if (runtime !== 'auto' && runtime !== 'simulation')
     reject(
-      'Cannot use --runtime docker with --from-aws',
+      `Cannot use --runtime ${runtime} with --from-aws`,
       'Facts from AWS apply to the simulation only. Remove one of the options.',
     );
   if (!execute)

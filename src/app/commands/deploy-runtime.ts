@@ -1,6 +1,8 @@
 import { UserError } from '../../base/index.ts';
+import type { ClusterLocation } from '../../result/index.ts';
 import type { RuntimeKind } from '../../world/index.ts';
-import { isRealTime } from '../backends/backends.ts';
+import { isRealTime, requireBackend } from '../backends/backends.ts';
+import { listKubernetesOptions } from '../backends/kubernetes/options.ts';
 import type { StackTarget } from '../inputs/targets.ts';
 import {
   chooseRuntime,
@@ -43,7 +45,12 @@ export function inferRuntimeFromImports(
 ): RuntimeKind | undefined {
   const isChosen = request.scenario !== undefined || request.runtime !== 'auto';
   const isNew = targets.every(({ place, stackName }) => !tx.findSession(place, stackName));
-  return isChosen || !isNew ? undefined : findImportRuntime(tx.worlds, getRegistry(), targets);
+  const kind =
+    isChosen || !isNew ? undefined : findImportRuntime(tx.worlds, getRegistry(), targets);
+  if (kind !== 'kubernetes') return kind;
+  throw new UserError('NotAvailable', 'The resources to import are in the kubernetes runtime', {
+    hint: 'Add --runtime kubernetes. A cluster is never chosen automatically.',
+  });
 }
 
 /** Existing stacks keep their runtime. All new stacks share one choice. */
@@ -80,6 +87,18 @@ export async function selectRuntime(
   return { kind, why };
 }
 
+/** Assigns the runtime's world to a cluster, if the runtime has one. The next save stores it. */
+export async function placeWorld(
+  { tx, request }: DeployContext,
+  kind: RuntimeKind | undefined,
+): Promise<ClusterLocation | undefined> {
+  const locate = kind && requireBackend(tx.workspace.backends, kind).server?.locate;
+  if (kind === undefined || locate === undefined) return undefined;
+  const { world } = tx.session(kind);
+  world.cluster = await locate(world, request);
+  return world.cluster;
+}
+
 /** Includes nested stacks. */
 function listModels(context: DeployContext, planned: StackPlan, pending: PendingOutputs) {
   return listPlannedTree(context, planned, pending).map(({ compiled }) => compiled.model);
@@ -106,6 +125,10 @@ export function noteIgnoredOptions(
   const { request } = context;
   const images = Object.keys(request.images);
   const builds = Object.keys(request.builds ?? {});
+  if (kind !== 'kubernetes') {
+    for (const option of listKubernetesOptions(request))
+      request.note?.(`note: ${option} has no effect without --runtime kubernetes`);
+  }
   if (isRealTime({ kind })) {
     if (images.length + builds.length === 0) return;
     const named = all

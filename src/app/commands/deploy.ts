@@ -1,7 +1,8 @@
 import { toEnvironmentKey, UserError } from '../../base/index.ts';
 import { buildUndeployedResult, type Finding } from '../../result/index.ts';
 import type { RuntimeKind, World } from '../../world/index.ts';
-import { isRealTime } from '../backends/backends.ts';
+import { isRealTime, selectContainerRuntime } from '../backends/backends.ts';
+import { formatCluster, validateKubernetesOptions } from '../backends/kubernetes/options.ts';
 import { buildRejectedOutcome } from '../documents/rejection.ts';
 import { buildResultDocument } from '../documents/result-document.ts';
 import { deployStacks } from '../execution/deploy-stacks.ts';
@@ -71,6 +72,7 @@ import {
   inferRuntimeFromImports,
   noteIgnoredOptions,
   noteIgnoredTiming,
+  placeWorld,
   selectRuntime,
   validateRuntime,
 } from './deploy-runtime.ts';
@@ -81,6 +83,7 @@ export async function runDeploy(
 ): Promise<Outcome> {
   const request: ResolvedDeploy = { ...DEFAULTS.deploy, ...input };
   validateOptions(request);
+  validateKubernetesOptions(request);
   validateBuildDirectories(request);
   validateWarningOptions(request);
   if (request.fromAws) {
@@ -206,6 +209,10 @@ async function deployTargets(
       (world) => !isRealTime(world) && world.engine.active.length > 0,
     );
     const live = sessions.filter(({ world }) => isRealTime(world));
+    const liveKind = selectContainerRuntime(live.map(({ world }) => world.kind));
+    // An operation must not resume if the options name another cluster.
+    if (live.some(({ world }) => world.engine.active.length > 0))
+      await placeWorld(context, liveKind);
     for (const session of new Set([...live, ...served.map(({ kind }) => tx.session(kind))])) {
       collectNoEchoValues(context, targets);
       const aborted = await resumePending(context, session, runner);
@@ -223,7 +230,10 @@ async function deployTargets(
       return { ...rejection, result, interrupted: runner.interrupted };
     }
     const choice = await selectRuntime(context, targets, first, importRuntime);
+    const kinds = targets.map((target) => getKind(context, target, choice));
+    const cluster = await placeWorld(context, selectContainerRuntime(kinds));
     reportRuntime(choice);
+    if (cluster !== undefined) request.note?.(`cluster: ${formatCluster(cluster)}`);
     noteIgnoredOptions(context, choice.kind, first);
     for (const target of targets) noteIgnoredTiming(context, target);
     const mayFallBack = request.runtime === 'auto' && !importRuntime && sessions.length === 0;
@@ -231,6 +241,14 @@ async function deployTargets(
   } finally {
     await runner.close();
   }
+}
+
+function getKind(
+  { tx }: DeployContext,
+  { place, stackName }: StackTarget,
+  choice: RuntimeChoice,
+): RuntimeKind {
+  return tx.findSession(place, stackName)?.world.kind ?? choice.kind;
 }
 
 interface ChosenDeploy {
@@ -248,10 +266,9 @@ async function buildAndDeploy(
   runner: OperationRunner,
 ): Promise<Outcome> {
   const { tx, request } = context;
-  const getKind = ({ target: { place, stackName } }: StackPlan): RuntimeKind =>
-    tx.findSession(place, stackName)?.world.kind ?? choice.kind;
-  const inContainers = first.all.filter((plan) => isRealTime({ kind: getKind(plan) }));
-  const [kind = choice.kind] = inContainers.map(getKind);
+  const getPlanKind = ({ target }: StackPlan) => getKind(context, target, choice);
+  const inContainers = first.all.filter((plan) => isRealTime({ kind: getPlanKind(plan) }));
+  const [kind = choice.kind] = inContainers.map(getPlanKind);
   const builds = listImageBuilds(context, { ...first, all: inContainers });
   const prepared =
     builds.length === 0 ? { targets } : await prepareImages(context, kind, targets, builds, runner);
@@ -423,6 +440,7 @@ async function storeChangeSets(
     seed,
     timing,
     runtime: defaultRuntime,
+    cluster: context.tx.worlds.find(({ kind }) => kind === defaultRuntime)?.cluster,
     deterministic: true,
     stacks: all.map(({ target, changes }) => ({
       ...buildUndeployedResult(target.stackName, null),

@@ -17,7 +17,7 @@ export async function runDoctor(
   const runtimes: DoctorItem[] = [];
   const leftovers: DoctorItem[] = [];
   for (const { kind, server } of workspace.backends) {
-    if (server === undefined) continue;
+    if (server?.probe === undefined) continue;
     const result = await server.probe([]);
     const report = result.usable
       ? {

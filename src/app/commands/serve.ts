@@ -1,6 +1,10 @@
 import { UserError } from '../../base/index.ts';
 import { startServer } from '../../server/index.ts';
-import { isRealTime } from '../backends/backends.ts';
+import { BACKENDS, isRealTime } from '../backends/backends.ts';
+import {
+  listKubernetesOptions,
+  validateKubernetesOptions,
+} from '../backends/kubernetes/options.ts';
 import { readScenario, resolveEnvironment } from '../inputs/targets.ts';
 import { type ApiServer, DEFAULTS, type ServeRequest, type WorkspaceRequest } from '../requests.ts';
 import { createHandlers } from '../serve/handlers.ts';
@@ -61,9 +65,16 @@ function validateOptions(request: WorkspaceRequest<ServeRequest>): void {
       hint: `Specify a factor from ${SPEED.min} to ${SPEED.max}.`,
     });
   }
-  if (runtime !== 'simulation' && runtime !== 'docker') {
+  if (!BACKENDS.some(({ kind }) => kind === runtime)) {
     throw new UserError('InvalidOption', `Invalid runtime: ${runtime}`, {
-      hint: 'Specify simulation or docker.',
+      hint: 'Specify simulation, docker or kubernetes.',
+    });
+  }
+  validateKubernetesOptions(request);
+  const [unused] = runtime === 'kubernetes' ? [] : listKubernetesOptions(request);
+  if (unused !== undefined) {
+    throw new UserError('InvalidOption', `Cannot use ${unused} with --runtime ${runtime}`, {
+      hint: 'Add --runtime kubernetes, or remove the option.',
     });
   }
   if (!isRealTime({ kind: runtime }) || (speed === undefined && scenario === undefined)) return;

@@ -10,7 +10,7 @@ export function getStackSettings(
   return settings[rootId ?? stackId];
 }
 
-/** Returns a stack's Docker options, or the defaults. */
+/** Returns a stack's container options, or the defaults. */
 export function getContainerSettings(world: World, stack: Stack | undefined): ContainerSettings {
   const settings = stack && getStackSettings(world, stack);
   return settings?.containers ?? { publish: '127.0.0.1', images: {} };

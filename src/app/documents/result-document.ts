@@ -29,6 +29,7 @@ function listPredictionAssumptions({ runtime, stacks }: DocumentParts): readonly
 export interface DocumentParts {
   readonly seed: number;
   readonly runtime: RuntimeSummary['kind'];
+  readonly cluster?: RuntimeSummary['cluster'];
   /** Defaults to `local`. */
   readonly timing?: RuntimeSummary['timing'];
   readonly deterministic: boolean;
@@ -60,6 +61,7 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
     timing: parts.timing ?? 'local',
     seed: parts.seed,
     deterministic: parts.deterministic,
+    ...(parts.cluster && { cluster: parts.cluster }),
   };
   return maskNoEchoDeep<ResultDocument>({
     schemaVersion: 1,

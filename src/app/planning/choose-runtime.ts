@@ -39,7 +39,7 @@ export async function chooseRuntime(
   if (request.scenario !== undefined)
     return { kind: 'simulation', why: 'a scenario was specified' };
   if (request.runtime !== 'auto') {
-    const result = await requireBackend(backends, request.runtime).server?.probe([]);
+    const result = await requireBackend(backends, request.runtime).server?.probe?.([]);
     if (result?.usable !== false) return { kind: request.runtime, why: 'as requested' };
     throw new UserError('EngineUnavailable', result.why, { hint: result.hint });
   }
@@ -51,7 +51,7 @@ export async function chooseRuntime(
   if (images.length === 0) return { kind: 'simulation', why: 'no service runs an image' };
   let choice: RuntimeChoice = { kind: 'simulation', why: 'no other runtime is enabled' };
   for (const { kind, server } of backends) {
-    if (server === undefined) continue;
+    if (server?.probe === undefined) continue;
     const built = server.build ? buildable.filter((image) => images.includes(image)) : [];
     const others = [...new Set(images)].filter((image) => !built.includes(image));
     const result = await server.probe(others);

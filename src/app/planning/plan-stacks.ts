@@ -202,10 +202,11 @@ export function aliasAssetImages(
 }
 
 function resolveContainerSettings(
-  { publish, images, awsEndpoint, builds = {} }: ResolvedDeploy,
+  request: ResolvedDeploy,
   { builtImages }: StackTarget,
   stored: ContainerSettings | undefined,
 ): ContainerSettings {
+  const { publish, images, awsEndpoint, builds = {}, registry = stored?.registry } = request;
   const built = builtImages ?? stored?.built;
   // A build ends an earlier replacement of the same image.
   const earlier = Object.entries(stored?.images ?? {}).filter(
@@ -217,5 +218,7 @@ function resolveContainerSettings(
     publish: publish ?? stored?.publish ?? '127.0.0.1',
     images: { ...Object.fromEntries(earlier), ...images },
     ...(built && { built }),
+    ...(registry !== undefined && { registry }),
+    ...((request.allowPrivileged ?? stored?.allowsPrivileged) && { allowsPrivileged: true }),
   };
 }

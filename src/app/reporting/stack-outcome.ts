@@ -143,9 +143,10 @@ export function summarizeRuns(
   runs: readonly Pick<StackOutcome, 'result' | 'nested' | 'findings' | 'assumptions'>[],
   fallback: RuntimeKind = 'simulation',
 ): Omit<DocumentParts, 'seed' | 'timing' | 'inventions'> {
-  const kind = (worlds.find(isRealTime) ?? worlds[0])?.kind ?? fallback;
+  const { kind = fallback, cluster } = worlds.find(isRealTime) ?? worlds[0] ?? {};
   return {
     runtime: kind,
+    cluster,
     deterministic: !isRealTime({ kind }) && worlds.every((world) => world.deterministic),
     stacks: flattenResults(runs),
     findings: runs.flatMap(({ findings }) => findings),

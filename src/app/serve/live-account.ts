@@ -13,6 +13,7 @@ export interface LiveAccount {
   readonly workspace: Workspace;
   readonly runtime: RuntimeKind;
   readonly scenario: Scenario | undefined;
+  readonly allowPrivileged: boolean;
   /** Planning adds NoEcho values here, for containers. They are kept only in memory. */
   readonly known: SensitiveValues;
   /** The returned environment has account state in every later `read` and `write`. */

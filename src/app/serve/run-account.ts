@@ -2,12 +2,13 @@ import { type EpochMs, HOUR_MS, SECOND_MS, toEnvironmentKey, UserError } from '.
 import { createRecord } from '../../events/index.ts';
 import { ApiError } from '../../server/index.ts';
 import type { Unlock } from '../../store/index.ts';
-import { getTraits, isRealTime } from '../backends/backends.ts';
+import { getTraits, isRealTime, requireBackend } from '../backends/backends.ts';
+import { formatCluster } from '../backends/kubernetes/options.ts';
 import type { ControllerConfig } from '../execution/controllers.ts';
 import { resolveStabilization } from '../execution/run-operation.ts';
 import type { SensitiveValues } from '../inputs/secret-values.ts';
 import { resolveEnvironment } from '../inputs/targets.ts';
-import type { CommonOptions, Outcome, Progress } from '../requests.ts';
+import type { CommonOptions, KubernetesOptions, Outcome, Progress } from '../requests.ts';
 import { saveResults } from '../workspace/stored-results.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import type { Workspace } from '../workspace/workspace.ts';
@@ -19,6 +20,7 @@ import { restartClock, toWallMs } from './wall-clock.ts';
 
 export interface AccountOptions
   extends StateOptions,
+    KubernetesOptions,
     Pick<CommonOptions, 'account' | 'region'>,
     Pick<Progress, 'note'> {
   readonly lockTimeoutMs: number;
@@ -65,6 +67,8 @@ export async function runAccount(
   state.addEnvironment(toEnvironmentKey(home));
 
   let link: RuntimeLink | undefined;
+  /** A reconnection must not follow a change of the current context. */
+  let clusterOptions: KubernetesOptions | undefined;
   let unlock: Unlock | undefined;
   let queue: Promise<unknown> = Promise.resolve();
   let timer: NodeJS.Timeout | undefined;
@@ -95,6 +99,13 @@ export async function runAccount(
     if (link?.state === loaded && link.connection.lost === undefined) return link;
     await link?.abandon();
     link = undefined;
+    const { world } = loaded.session;
+    const { locate } = requireBackend(workspace.backends, runtime).server ?? {};
+    if (locate !== undefined) {
+      world.cluster = await locate(world, clusterOptions ?? options);
+      if (clusterOptions === undefined) note?.(`cluster: ${formatCluster(world.cluster)}`);
+      clusterOptions = { kubeContext: world.cluster.context, namespace: world.cluster.namespace };
+    }
     const onChange = () => {
       if (unlock !== undefined && loaded === state.current) loaded.session.save();
       else loaded.isDirty = true;
@@ -224,6 +235,7 @@ export async function runAccount(
     workspace,
     runtime,
     scenario,
+    allowPrivileged: options.allowPrivileged === true,
     known,
     getEnvironment({ region = home.region }) {
       if (!REGION.test(region)) throw new ApiError('ValidationError', `Invalid Region: ${region}`);

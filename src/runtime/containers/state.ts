@@ -94,7 +94,7 @@ export interface DiscoveredImageFacts {
   readonly listens?: ProcessBehavior['listens'] | null;
 }
 
-/** The stack that owns a task, and its Docker options. */
+/** The stack that owns a task, and its container options. */
 export interface ContainerStackOptions {
   readonly stackName: string;
   /** The local address that host ports are published on. */
@@ -103,6 +103,8 @@ export interface ContainerStackOptions {
   readonly images: { readonly [from: string]: string };
   /** The local names of the template's images that were built on this machine. */
   readonly built?: { readonly [image: string]: string };
+  /** Whether pods may be privileged or use their node's paths (`--allow-privileged`). */
+  readonly allowsPrivileged?: true;
 }
 
 export interface ContainerTask {

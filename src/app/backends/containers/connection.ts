@@ -199,8 +199,8 @@ export function createStepContext(
 
 function findTaskOwner(world: World, service: ServiceArn | null): ContainerStackOptions {
   const stack = service === null ? undefined : findServiceStack(world, service);
-  const { publish, images, built } = getContainerSettings(world, stack);
-  return { stackName: stack?.stackName ?? '', publish, images, ...(built && { built }) };
+  const { awsEndpoint, registry, ...options } = getContainerSettings(world, stack);
+  return { stackName: stack?.stackName ?? '', ...options };
 }
 
 const CLOSE_TIMEOUT_MS = 3_000;

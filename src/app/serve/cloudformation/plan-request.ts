@@ -51,6 +51,7 @@ export function planRequest(
   const request: ResolvedDeploy = {
     ...DEFAULTS.deploy,
     ...options,
+    ...(account.allowPrivileged && { allowPrivileged: true }),
     target: stackName,
     capabilities: getStrings(input, 'Capabilities'),
     importExistingResources: input['ImportExistingResources'] === true,

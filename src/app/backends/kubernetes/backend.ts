@@ -1,0 +1,23 @@
+import { UserError } from '../../../base/index.ts';
+import type { Backend } from '../backend.ts';
+import { createContainerTraits } from '../containers/traits.ts';
+
+const load = () => import('./operations.ts');
+
+async function rejectUnimplemented(): Promise<never> {
+  throw new UserError('NotAvailable', 'The kubernetes runtime does not support this command', {
+    hint: 'Use kubectl.',
+  });
+}
+
+export const kubernetesBackend: Backend = {
+  ...createContainerTraits('kubernetes'),
+  open: rejectUnimplemented,
+  server: {
+    name: 'Kubernetes cluster',
+    locate: async (world, options) => (await load()).locateWorld(world, options),
+    refresh: async () => undefined,
+    openContainers: rejectUnimplemented,
+    cleanUp: rejectUnimplemented,
+  },
+};

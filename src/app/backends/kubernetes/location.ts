@@ -1,0 +1,68 @@
+import { assertDefined, UserError } from '../../../base/index.ts';
+import type { ClusterLocation } from '../../../result/index.ts';
+import {
+  type Cluster,
+  connectToCluster,
+  selectContext,
+} from '../../../runtime/kubernetes/index.ts';
+import type { World } from '../../../world/index.ts';
+import type { KubernetesOptions } from '../../requests.ts';
+import { isChangeSetCurrent } from '../../workspace/review-stacks.ts';
+import { listContainerTasks, toStateIdentity } from '../containers/connection.ts';
+import { formatCluster } from './options.ts';
+
+/**
+ * Connects to the world's namespace, whatever the current context is. The caller closes the cluster.
+ *
+ * @throws UserError `EngineUnavailable`
+ */
+export function connectToWorld(world: World, stateDir: string): Promise<Cluster> {
+  const location = assertDefined(world.cluster, 'a Kubernetes world has a cluster');
+  return connectToCluster({
+    ...location,
+    home: toStateIdentity(world, stateDir),
+    env: process.env,
+  });
+}
+
+export async function locateWorld(
+  world: World,
+  options: KubernetesOptions,
+): Promise<ClusterLocation> {
+  const cluster = selectLocation(world, options);
+  (await connectToWorld({ ...world, cluster }, '')).close();
+  return cluster;
+}
+
+function selectLocation(world: World, options: KubernetesOptions): ClusterLocation {
+  const { cluster: stored } = world;
+  const contents = describeContents(world);
+  if (stored === undefined || contents === undefined) {
+    const requested = { context: options.kubeContext, namespace: options.namespace };
+    const { context, namespace, server } = selectContext({ ...requested, env: process.env });
+    return { context, namespace, server };
+  }
+  const { kubeContext = stored.context, namespace = stored.namespace } = options;
+  if (kubeContext === stored.context && namespace === stored.namespace) return stored;
+  const message = `The state directory has ${contents} in ${formatCluster(stored)}`;
+  throw new UserError('NotAvailable', message, {
+    hint: `A state directory uses one namespace at a time. Omit --kube-context and --namespace to use that one, or use another --state-dir for context ${kubeContext}, namespace ${namespace}.`,
+  });
+}
+
+/** Returns what ties the world to its namespace, if anything does. */
+function describeContents(world: World): string | undefined {
+  const stacks = Object.values(world.engine.stacks).filter(
+    ({ deletedAtMs }) => deletedAtMs === null,
+  );
+  const [first] = stacks;
+  if (first !== undefined)
+    return stacks.length === 1 ? `stack ${first.stackName}` : `${stacks.length} stacks`;
+  if (world.changeSets.some((changeSet) => isChangeSetCurrent(world, changeSet)))
+    return 'a change set';
+  if (listContainerTasks(world).size > 0) return 'tasks';
+  const states = Object.values(world.docker);
+  if (states.some(({ dataVolumes = {} }) => Object.keys(dataVolumes).length > 0))
+    return 'retained data';
+  return world.isCleanupPending && 'objects that are yet to be removed';
+}

@@ -1,0 +1,2 @@
+/** The lazily loaded part of the Kubernetes backend. */
+export { locateWorld } from './location.ts';
