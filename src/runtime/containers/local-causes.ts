@@ -13,14 +13,16 @@ const NAMES_SHOWN = 3;
  */
 export function findMissingDependency(
   container: string,
-  { exitCode, outOfMemory }: Pick<ContainerExit, 'exitCode' | 'outOfMemory'>,
+  { exitCode, outOfMemory, logTail = [] }: Omit<ContainerExit, 'logTail'> & Partial<ContainerExit>,
   { dependencies }: Pick<ContainerTask, 'dependencies'>,
 ): LocalProblem | undefined {
   const [first, ...rest] = (dependencies?.unavailable ?? []).filter(
-    (dependency) => (dependency.container ?? container) === container,
+    ({ container: affected = container, symptom = '', canPreventStart }) =>
+      affected === container &&
+      (canPreventStart || !MISSING_PROGRAM_CODES.includes(exitCode)) &&
+      new RegExp(symptom, 'i').test(logTail.join('\n')),
   );
-  if (first === undefined || outOfMemory || MISSING_PROGRAM_CODES.includes(exitCode))
-    return undefined;
+  if (first === undefined || outOfMemory) return undefined;
   const others = [...new Set(rest.map(({ name }) => name))].filter((name) => name !== first.name);
   const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
   const also =

@@ -163,6 +163,10 @@ export interface UnavailableDependency {
   readonly reason: string;
   /** A sentence with an instruction. */
   readonly hint: string;
+  /** A regular expression. If set, the dependency explains only an exit whose log matches it. */
+  readonly symptom?: string;
+  /** Whether it can also explain a program that is missing or not executable. */
+  readonly canPreventStart?: true;
 }
 
 export interface TaskContainer {

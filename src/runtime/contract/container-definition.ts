@@ -84,6 +84,8 @@ export interface TaskVolume {
   readonly holds?: string;
   /** The ID of an EFS file system that is mounted without an access point. */
   readonly fileSystem?: string;
+  /** The source of a bind mount on the container instance. */
+  readonly hostPath?: string;
 }
 
 /** A container health check (ECS rules 6.70 to 6.73). */

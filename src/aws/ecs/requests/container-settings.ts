@@ -97,12 +97,14 @@ function parseLinuxParameters(value: JsonValue): LinuxParameters {
 export function parseTaskVolumes(request: JsonObject): readonly TaskVolume[] {
   return list(request['volumes']).map((volume) => {
     const holds = describeContents(volume);
+    const hostPath = getHostPath(volume);
     const { efsVolumeConfiguration: efs } = volume;
     const isDirectMount =
       isObject(efs) && !isSpecified(getMember(efs['authorizationConfig'], 'accessPointId'));
     return {
       name: readString(volume['name']),
       ...(holds !== undefined && { holds }),
+      ...(hostPath !== '' && { hostPath }),
       ...(isDirectMount && { fileSystem: getFileSystemId(efs) }),
     };
   });
@@ -113,9 +115,13 @@ function getFileSystemId(efs: JsonObject): string {
   return readString(efs['fileSystemId'] ?? efs['filesystemId']);
 }
 
+function getHostPath(volume: JsonObject): string {
+  return readString(getMember(volume['host'], 'sourcePath'));
+}
+
 function describeContents(volume: JsonObject): string | undefined {
-  const path = asString(getMember(volume['host'], 'sourcePath'));
-  if (path !== undefined && path !== '') return `${path} on the container instance`;
+  const path = getHostPath(volume);
+  if (path !== '') return `${path} on the container instance`;
   const { efsVolumeConfiguration: efs, dockerVolumeConfiguration: docker } = volume;
   if (isObject(efs)) return `the file system ${getFileSystemId(efs)}`;
   if (isObject(volume['fsxWindowsFileServerVolumeConfiguration'])) return 'an FSx file system';

@@ -1,0 +1,19 @@
+import type { UnavailableDependency } from '../../containers/index.ts';
+
+/** Collects the ways in which a pod differs from its task. */
+export interface Differences {
+  /** Sentences for the result's assumptions. */
+  readonly assumed: string[];
+  readonly unavailable: UnavailableDependency[];
+}
+
+/** Records something that a pod cannot provide, and without which a correct container can fail. */
+export function addUnavailable(
+  { assumed, unavailable }: Differences,
+  dependency: Omit<UnavailableDependency, 'hint'> & { readonly hint?: string },
+): void {
+  const { container, name, reason, hint = 'Run the stack with --runtime docker.' } = dependency;
+  const subject = container === undefined ? 'The task' : `Container ${container}`;
+  assumed.push(`${subject} behaves the same without ${name} (${reason})`);
+  unavailable.push({ ...dependency, hint });
+}
