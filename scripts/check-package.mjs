@@ -58,6 +58,17 @@ async function checkTarball(directory, file) {
     assert.equal(await run(directory, node, ['--version']), `v${version}`);
     await checkInstallation(directory, node, 'node_modules/overcast-cfn/bin/overcast-cfn.js');
   }
+  await checkOptionalPeer(directory);
+}
+
+/** The Kubernetes client is neither bundled nor installed by default. */
+async function checkOptionalPeer(directory) {
+  const cli = 'node_modules/overcast-cfn/bin/overcast-cfn.js';
+  const args = [cli, 'deploy', TEMPLATE, '--runtime', 'kubernetes'];
+  await assert.rejects(
+    run(directory, process.execPath, args, { KUBECONFIG: join(directory, 'missing') }),
+    /is not installed.*npm install --save-dev @kubernetes\/client-node@/s,
+  );
 }
 
 /** Measures the disk space of the package and its dependencies, without the Node.js binaries. */
