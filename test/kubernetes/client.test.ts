@@ -46,7 +46,12 @@ it('reaches a pod through the API server with only the Role', { timeout: 180_000
   await assert.rejects(cluster.run({ ...of, pod: 'gone' }, ['true']), { status: 404 });
   for (const [tty, line, typed, expected] of [
     [false, 'busybox cat; exit 4', 'piped', /^piped$/],
-    [true, 'read x; until [ "$(busybox stty size)" = "30 90" ]; do :; done; echo $x$x; exit 4', 'a\n', /aa\r\n$/],
+    [
+      true,
+      'read x; until [ "$(busybox stty size)" = "30 90" ]; do :; done; echo $x$x; exit 4',
+      'a\n',
+      /aa\r\n$/,
+    ],
   ] as const) {
     const stdout = Object.assign(new PassThrough(), { rows: 30, columns: 90 });
     const stdin = tty ? new PassThrough() : Readable.from([typed]);

@@ -117,7 +117,7 @@ export interface RefreshOptions extends Pick<Progress, 'note'> {
   readonly withLogs: boolean;
 }
 
-interface ContainerReference {
+export interface ContainerReference {
   readonly task: TaskId;
   readonly container: string;
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { UserError } from '../../base/index.ts';
+import type { World } from '../../world/index.ts';
 import type { Backend } from '../backends/backend.ts';
 import { listAllStacks } from '../core/stacks.ts';
 import { DEFAULTS, type DoctorItem, type DoctorRequest, type ResolvedDoctor } from '../requests.ts';
@@ -17,7 +18,14 @@ export async function runDoctor(
   const runtimes: DoctorItem[] = [];
   const leftovers: DoctorItem[] = [];
   for (const { kind, server } of workspace.backends) {
-    if (server?.probe === undefined) continue;
+    if (server === undefined) continue;
+    if (server.probe === undefined) {
+      if (state.ok && loadWorlds(workspace.store).some((one) => one.kind === kind && isInUse(one)))
+        leftovers.push(
+          await checkLeftovers(workspace, { kind, server }, request).catch(reportUnavailable),
+        );
+      continue;
+    }
     const result = await server.probe([]);
     const report = result.usable
       ? {
@@ -29,6 +37,17 @@ export async function runDoctor(
       leftovers.push(await checkLeftovers(workspace, { kind, server }, request));
   }
   return [...runtimes, checkNode(), checkSchemaPack(), state, ...leftovers];
+}
+
+/** Whether the world may have objects on its server. */
+function isInUse(world: World): boolean {
+  const hasStack = listAllStacks([world]).some(({ deletedAtMs }) => deletedAtMs === null);
+  return hasStack || world.isCleanupPending === true;
+}
+
+function reportUnavailable(error: unknown): DoctorItem {
+  if (!(error instanceof UserError) || error.code !== 'EngineUnavailable') throw error;
+  return { check: 'leftovers', ok: false, detail: error.message, hint: error.hint };
 }
 
 function checkNode(): DoctorItem {

@@ -3,3 +3,5 @@ export { type Cluster, ClusterError } from './client/cluster.ts';
 export { connectToCluster } from './client/connect.ts';
 export { hasStatus, parseClusterOutage, toClusterUserError } from './client/errors.ts';
 export { selectContext } from './client/kubeconfig.ts';
+export { toDnsLabel, toPodName } from './names.ts';
+export { isOrphan, listOwnedObjects, removeAtOnce } from './orphans.ts';

@@ -1,4 +1,3 @@
-import { UserError } from '../../../base/index.ts';
 import { toContainerName } from '../../../runtime/containers/index.ts';
 import {
   connectToDaemon,
@@ -11,6 +10,7 @@ import {
 import type { World } from '../../../world/index.ts';
 import type { ContainerAccess } from '../backend.ts';
 import { toStateIdentity } from '../containers/connection.ts';
+import { createStoppedError } from '../containers/errors.ts';
 
 export async function openContainers(world: World, stateDir: string): Promise<ContainerAccess> {
   const daemon = await connectToDaemon(process.env);
@@ -45,9 +45,7 @@ export async function openContainers(world: World, stateDir: string): Promise<Co
       const name = toContainerName(home, task, container);
       const exitCode = await call(() => runAttached(daemon, name, command, streams));
       if (exitCode !== undefined) return exitCode;
-      throw new UserError('NotAvailable', `Container ${container} of task ${task} has stopped`, {
-        hint: `Run "overcast-cfn logs ${task}" to see its output.`,
-      });
+      throw createStoppedError({ task, container });
     },
   };
 }

@@ -17,7 +17,8 @@ export const kubernetesBackend: Backend = {
     name: 'Kubernetes cluster',
     locate: async (world, options) => (await load()).locateWorld(world, options),
     refresh: async () => undefined,
-    openContainers: rejectUnimplemented,
-    cleanUp: rejectUnimplemented,
+    openContainers: async (world, stateDir) => (await load()).openContainers(world, stateDir),
+    removeAll: async (world) => (await load()).removeWorldObjects(world),
+    cleanUp: async (options) => (await load()).cleanUpObjects(options),
   },
 };

@@ -1,2 +1,5 @@
 /** The lazily loaded part of the Kubernetes backend. */
+
+export { cleanUpObjects, removeWorldObjects } from './cleanup.ts';
+export { openContainers } from './containers.ts';
 export { locateWorld } from './location.ts';
