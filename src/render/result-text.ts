@@ -209,7 +209,13 @@ function renderListeners({ listeners = [] }: StackResult, page: RenderContext): 
     { text: `${protocol}:${port}` },
     { text: protocol === 'HTTPS' || protocol === 'TLS' ? `${url} (not encrypted)` : url },
   ]);
-  return [page.paint.faint('Listeners'), ...alignColumns(rows).map((line) => `  ${line}`)];
+  const commands = listeners.flatMap(({ forwardCommand }) => forwardCommand ?? []);
+  const forwarding = [
+    'These URLs answer only while a deployment runs. To keep them open, use "deploy --follow", or run:',
+    ...commands.map((command) => `  ${sanitizeText(command)}`),
+  ];
+  const lines = [...alignColumns(rows), ...(commands.length > 0 ? forwarding : [])];
+  return [page.paint.faint('Listeners'), ...lines.map((line) => `  ${line}`)];
 }
 
 function renderResources(stack: StackResult, page: RenderContext): string[] {

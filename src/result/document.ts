@@ -129,6 +129,8 @@ export interface ListenerResult {
   readonly port: number;
   /** An `http://` or `tcp://` URL. Local listeners are not encrypted. */
   readonly url: string;
+  /** On Kubernetes, the URL answers only during a deployment, or while this command runs. */
+  readonly forwardCommand?: string;
 }
 
 /** The expected outcome of the same operation on AWS. */

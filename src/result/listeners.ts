@@ -6,7 +6,7 @@ interface PublishedLoadBalancer {
   /** The DNS name first, in lowercase. */
   readonly hostnames: readonly string[];
   readonly address: string;
-  readonly listeners: readonly (Pick<ListenerResult, 'protocol' | 'port'> & {
+  readonly listeners: readonly (Pick<ListenerResult, 'protocol' | 'port' | 'forwardCommand'> & {
     readonly hostPort: number;
   })[];
 }
@@ -40,12 +40,13 @@ function listListeners(loadBalancer: PublishedLoadBalancer): readonly ListenerRe
   const { name, hostnames, address, listeners } = loadBalancer;
   const loopback = { '0.0.0.0': '127.0.0.1', '::': '::1' }[address] ?? address;
   const host = loopback.includes(':') ? `[${loopback}]` : loopback;
-  return listeners.map(({ protocol, port, hostPort }) => ({
+  return listeners.map(({ protocol, port, hostPort, forwardCommand }) => ({
     loadBalancer: name,
     dnsName: hostnames[0] ?? null,
     protocol,
     port,
     url: `${protocol.startsWith('HTTP') ? 'http' : 'tcp'}://${host}:${hostPort}`,
+    ...(forwardCommand && { forwardCommand }),
   }));
 }
 

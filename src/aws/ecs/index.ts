@@ -16,6 +16,7 @@ export {
   listClientConnections,
   listConfiguredHosts,
   listConnectRoutes,
+  listDiscoveryHosts,
   listDiscoveryNames,
   listRecordSets,
   listReferencedNames,

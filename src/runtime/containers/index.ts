@@ -20,10 +20,13 @@ export {
   type BackingContainerSpec,
   BackingError,
   type BackingHost,
+  type ClusterBacking,
   type CommandOptions,
   type CommandResult,
   type ContainerFile,
+  type HostEntry,
   type NeededObjects,
+  type TaskInterface,
   toBackingKey,
   type VolumeDirectory,
 } from './backing/host.ts';

@@ -78,6 +78,8 @@ export interface LocalLoadBalancer {
     readonly protocol: ListenerRouting['protocol'];
     readonly port: number;
     readonly hostPort: number;
+    /** Set if the port is published only while a command runs. */
+    readonly forwardCommand?: string;
   }[];
   /** Settings that have no effect locally, such as `stickiness`. */
   readonly omitted: readonly string[];

@@ -11,6 +11,7 @@ export { indexEndpoints, listRecordSets } from './endpoints.ts';
 export { describeConnectionFailures } from './failures.ts';
 export {
   listConnectRoutes,
+  listDiscoveryHosts,
   listDiscoveryNames,
   listReferencedNames,
   listTaskNames,

@@ -1,5 +1,6 @@
 import { extractName, type TaskId } from '../../../base/index.ts';
 import type { ConnectionProblem } from '../../../events/index.ts';
+import { listResourcesOfType, type ResourceStore } from '../../resources/index.ts';
 import {
   findDiscoveryHostname,
   findDiscoveryService,
@@ -100,14 +101,25 @@ export function listDiscoveryNames({ state, account }: EcsContext, id: TaskId): 
   const service = task && findOwningService(state, task);
   if (service === undefined || !task?.deployment) return [];
   const { settings } = getDeployment(service, task.deployment).revision;
-  return list(settings['serviceRegistries']).flatMap(({ registryArn }) => {
-    const serviceId = extractName(asString(registryArn) ?? '');
-    const host = findDiscoveryHostname(account.other, serviceId)?.toLowerCase() ?? '';
-    const resolves =
-      findDiscoveryService(account.other, serviceId)?.recordTypes.includes('A') &&
-      findDiscoveryVpc(account.other, serviceId)?.resolvesPrivateNames !== false;
-    return resolves && HOST_NAME.test(host) ? host : [];
-  });
+  return list(settings['serviceRegistries']).flatMap(
+    ({ registryArn }) =>
+      findAddressRecord(account.other, extractName(asString(registryArn) ?? '')) ?? [],
+  );
+}
+
+/** Lists all Cloud Map names that can resolve to the address of a task. */
+export function listDiscoveryHosts({ account }: EcsContext): readonly string[] {
+  return listResourcesOfType(account.other, 'AWS::ServiceDiscovery::Service').flatMap(
+    ([id]) => findAddressRecord(account.other, id) ?? [],
+  );
+}
+
+function findAddressRecord(store: ResourceStore, serviceId: string): string | undefined {
+  const host = findDiscoveryHostname(store, serviceId)?.toLowerCase() ?? '';
+  const resolves =
+    findDiscoveryService(store, serviceId)?.recordTypes.includes('A') &&
+    findDiscoveryVpc(store, serviceId)?.resolvesPrivateNames !== false;
+  return resolves && HOST_NAME.test(host) ? host : undefined;
 }
 
 /** A port of a Service Connect name, and the containers that answer at it. */

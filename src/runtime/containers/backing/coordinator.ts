@@ -30,7 +30,8 @@ export function createBackingCoordinator(
     const all = await Promise.all(
       services.map((one) => one.prepareTask?.(task, env, signal) ?? {}),
     );
-    return { ...mergeTaskAdditions(all), network };
+    const hosts = (await host.cluster?.listHosts()) ?? [];
+    return { ...mergeTaskAdditions([...all, { hosts }]), network };
   };
   let running: Promise<void> = Promise.resolve();
   let queued: Promise<void> | undefined;

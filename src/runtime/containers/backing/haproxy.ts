@@ -11,7 +11,8 @@ export const HAPROXY_IMAGE = 'haproxy:3.2-alpine';
 /** The directory of the configuration, and a good place for other files. */
 export const HAPROXY_DIRECTORY = '/usr/local/etc/haproxy';
 
-export interface HaproxySpec extends Pick<BackingContainerSpec, 'key' | 'aliases' | 'ports'> {
+export interface HaproxySpec
+  extends Pick<BackingContainerSpec, 'key' | 'aliases' | 'listens' | 'ports'> {
   /** Image overrides from `--image`. */
   readonly images: { readonly [from: string]: string };
   /** Must be valid for HAProxy 2.6 and later. Needs no `global` section. */
@@ -88,6 +89,7 @@ async function applySpec(host: BackingHost, spec: HaproxySpec): Promise<BackingC
     entryPoint: ['haproxy'],
     command: ['-W', '-db', ...CONFIG_ARGUMENTS],
     aliases,
+    listens: spec.listens ?? ports.map(({ port }) => port),
     ports,
     files,
   });

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { TaskId } from '../../../base/index.ts';
 
 export interface CommandResult {
   readonly exitCode: number;
@@ -50,8 +51,16 @@ export interface BackingContainerSpec {
   readonly volumes?: { readonly [path: string]: string };
   /** Written once, before the container first starts. */
   readonly files?: readonly ContainerFile[];
+  /** The TCP ports that tasks connect to. A cluster forwards no others. */
+  readonly listens?: readonly number[];
   /** TCP ports to publish. Without `hostPort`, the daemon picks a free one. */
-  readonly ports?: readonly { port: number; address: string; hostPort?: number }[];
+  readonly ports?: readonly PublishedPort[];
+}
+
+interface PublishedPort {
+  readonly port: number;
+  readonly address: string;
+  readonly hostPort?: number;
 }
 
 /** A running backing container. Its methods throw `BackingError`. */
@@ -65,35 +74,80 @@ export interface BackingContainer {
       | readonly { readonly HostIp: string; readonly HostPort: string }[]
       | null;
   };
-  run(command: readonly string[], options?: CommandOptions): Promise<CommandResult>;
+  /** Why its volumes last only as long as it does, if that is so. */
+  readonly whyTransient?: string | undefined;
+  /** A host that replaces a lost container repeats the last command with `isSetup`. */
+  run(
+    command: readonly string[],
+    options?: CommandOptions & { readonly isSetup?: true },
+  ): Promise<CommandResult>;
   write(files: readonly ContainerFile[]): Promise<void>;
   isRunning(): Promise<boolean>;
   readLog(lines: number): Promise<readonly string[]>;
 }
 
 /** Something that is unavailable on this machine. It says nothing about the template. */
-export class BackingError extends Error {}
+export class BackingError extends Error {
+  /** An instruction, if another image would not help. */
+  readonly hint: string | undefined;
+
+  constructor(message: string, options?: ErrorOptions & { readonly hint?: string }) {
+    super(message, options);
+    this.hint = options?.hint;
+  }
+}
+
+/** The network interface of a task. In bridge mode, each container has its own. */
+export interface TaskInterface {
+  readonly task: TaskId;
+  readonly container?: string;
+}
+
+export interface HostEntry {
+  readonly hostname: string;
+  readonly address: string;
+}
+
+/** What a cluster needs in addition, because it has no DNS for our names and no common disk. */
+export interface ClusterBacking {
+  /** Lists the aliases of backing containers, and the names that `ensureName` has provided. */
+  listHosts(): Promise<readonly HostEntry[]>;
+  /** Provides an address that leads to these and earlier ports of the tasks that have the alias. */
+  ensureName(key: string, alias: string, ports: readonly number[]): Promise<void>;
+  /** Returns a read-only volume with the files, by their base names. */
+  shareFiles(key: string, files: readonly ContainerFile[]): Promise<string>;
+  /** Returns the command that publishes a container's port while this tool does not run. */
+  formatForwardCommand(key: string, port: Required<PublishedPort>): string;
+  /** Returns the command that removes a volume, if `removeUnneeded` has kept one. */
+  formatRemoveCommand(key: string): string | undefined;
+}
 
 /**
- * Creates the Docker objects of backing services by key. Every method is idempotent, and throws
- * `BackingError` if the daemon rejects it.
+ * Creates the objects of backing services by key. Every method is idempotent, and throws
+ * `BackingError` if the engine rejects it.
  */
 export interface BackingHost {
   /** Aborted when the command exits. */
   readonly closing: AbortSignal;
+  /** Undefined if all containers run on one machine. */
+  readonly cluster?: ClusterBacking;
   /** Resolves when the calls made so far have ended. After `closing`, no others begin. */
   settle(): Promise<void>;
-  /** Returns the Docker name of the shared network. */
+  /** Returns the name of the shared network. */
   ensureNetwork(): Promise<string>;
   /** Returns the address of the daemon's host in the shared network. */
   findGateway(): Promise<string | undefined>;
-  /** Returns the Docker name. */
-  ensureVolume(key: string): Promise<string>;
-  /** Returns the Docker name of a volume that shows a directory of an existing volume. */
+  /**
+   * Returns the engine's reference to the volume.
+   *
+   * @param images - overrides from `--image`, for a container that prepares it
+   */
+  ensureVolume(key: string, images?: { readonly [from: string]: string }): Promise<string>;
+  /** Returns the reference to a volume that shows a directory of an existing volume. */
   ensureDirectory(directory: VolumeDirectory): Promise<string>;
   ensureContainer(spec: BackingContainerSpec): Promise<BackingContainer>;
-  /** Returns a container's address in the shared network, or undefined if it is not running. */
-  findAddress(container: string): Promise<string | undefined>;
+  /** Returns a task's address in the shared network, or undefined if it is not running. */
+  findAddress(of: TaskInterface): Promise<string | undefined>;
   /** Removes every object that is not listed. It also works after `closing`. */
   removeUnneeded(needed: NeededObjects): Promise<void>;
 }

@@ -1,9 +1,10 @@
 import type { EnvironmentKey } from '../../../base/index.ts';
 import type { ContainerTask, TaskDependencies, UnavailableDependency } from '../state.ts';
+import type { HostEntry } from './host.ts';
 
 /**
  * A local replacement for something that AWS provides to tasks, such as a database or a load
- * balancer. It lasts for one command, while its Docker objects last until nothing needs them.
+ * balancer. It lasts for one command, while its objects last until nothing needs them.
  */
 export interface BackingService {
   /**
@@ -36,12 +37,12 @@ export interface TaskAdditions extends Partial<TaskDependencies> {
   /** Text to replace in a container's variables and command, such as the origin of a URL. */
   readonly replacements?: readonly { container: string; from: string; to: string }[];
   /** Entries for `/etc/hosts`. The first service that lists a name decides its address. */
-  readonly hosts?: readonly { readonly hostname: string; readonly address: string }[];
+  readonly hosts?: readonly HostEntry[];
   /** DNS names of the task in the shared network. */
   readonly aliases?: readonly string[];
-  /** Docker volume names by task definition volume, in place of an empty volume. */
+  /** Volumes of the host by task definition volume, in place of an empty volume. */
   readonly volumes?: { readonly [volume: string]: string };
-  /** Docker volume names by the path at which every container mounts them read-only. */
+  /** Volumes of the host by the path at which every container mounts them read-only. */
   readonly mounts?: { readonly [path: string]: string };
   /** What the task needs. Whatever no service provides is unavailable. */
   readonly required?: readonly RequiredDependency[];

@@ -7,6 +7,8 @@ import {
   createBackingLabels,
   LABEL,
   toBackingName,
+  toContainerName,
+  toPauseName,
 } from '../../containers/index.ts';
 import { createContainer, inspectContainer, removeContainer } from '../client/containers.ts';
 import { isConnectionLost, parseDaemonError } from '../client/errors.ts';
@@ -60,8 +62,10 @@ export function createBackingHost(context: HostContext, closing: AbortSignal): B
       serialize(directory.parent, () => createDirectoryVolume(context, directory, closing)),
     ensureContainer: (spec) => serialize(spec.key, () => startContainer(context, host, spec)),
     removeUnneeded: (needed) => removeUnneededObjects(context, needed),
-    findAddress: (container) =>
-      serialize(container, async () => {
+    findAddress({ task, container: name }) {
+      const container =
+        name === undefined ? toPauseName(home, task) : toContainerName(home, task, name);
+      return serialize(container, async () => {
         const inspected = await inspectContainer(daemon, container);
         if (inspected?.isRunning !== true) return undefined;
         if (network in inspected.addresses) return inspected.addresses[network];
@@ -70,7 +74,8 @@ export function createBackingHost(context: HostContext, closing: AbortSignal): B
           .getNetwork(await host.ensureNetwork())
           .connect({ Container: container });
         return (await inspectContainer(daemon, container))?.addresses[network];
-      }),
+      });
+    },
   };
   return host;
 }

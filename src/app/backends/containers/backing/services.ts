@@ -6,12 +6,14 @@ import { createDatabaseService } from './data/databases.ts';
 import { createFileSystemService } from './data/file-systems.ts';
 import { createDataVolumeService } from './data/volumes.ts';
 import { createLoadBalancerService } from './load-balancers/service.ts';
+import { createClusterNameService } from './names/cluster-names.ts';
 import { createNameService } from './names/service.ts';
 import { createRequirementService } from './requirements.ts';
 
 /** The local replacements for what AWS provides to tasks. */
 const FACTORIES: readonly ((context: BackingContext) => BackingService)[] = [
   createNameService, // First, so that it can block the hosts of the others.
+  createClusterNameService,
   createDatabaseService,
   createFileSystemService,
   createDataVolumeService,

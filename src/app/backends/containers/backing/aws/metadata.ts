@@ -41,7 +41,8 @@ export function createMetadataService({ world, host }: BackingContext): BackingS
     if (failure !== undefined) throw failure; // Later tasks do not wait for the pull again.
     const tasks = listTasks();
     const images = Object.assign({}, ...tasks.map(({ owner }) => owner.images));
-    return (await runner.apply({ key: KEY, images, ...buildMetadataConfig(tasks) })).address;
+    const spec = { key: KEY, images, listens: [PORT], ...buildMetadataConfig(tasks) };
+    return (await runner.apply(spec)).address;
   };
   return {
     async prepareTask({ spec }) {
@@ -56,7 +57,7 @@ export function createMetadataService({ world, host }: BackingContext): BackingS
       } catch (error) {
         if (!(error instanceof BackingError)) throw error;
         failure = error;
-        return describeMissingMetadata(spec, error.message);
+        return describeMissingMetadata(spec, error);
       }
     },
     listNeeded: () => (listTasks().length > 0 ? [KEY] : []),
@@ -65,9 +66,8 @@ export function createMetadataService({ world, host }: BackingContext): BackingS
 
 function describeMissingMetadata(
   { containers }: ContainerTask['spec'],
-  reason: string,
+  { message: reason, hint = `Pull ${HAPROXY_IMAGE}, or replace it with --image.` }: BackingError,
 ): TaskAdditions {
-  const hint = `Pull ${HAPROXY_IMAGE}, or replace it with --image.`;
   const readers = containers.filter((one) => JSON.stringify(one).includes(VERSION_3_VARIABLE));
   return {
     assumed: [`Containers do not need ${VARIABLE} (${reason})`],

@@ -30,6 +30,7 @@ export async function startMoto(
       'MOTO_DISABLE_GLOBAL_CORS=true', // Otherwise any web page could read the secrets.
     ],
     aliases: [key],
+    listens: [PORT],
     ports: [{ port: PORT, address: '127.0.0.1' }],
   });
   const local = `http://127.0.0.1:${container.ports[`${PORT}/tcp`]?.[0]?.HostPort}`;

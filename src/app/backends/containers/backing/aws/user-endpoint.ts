@@ -26,6 +26,8 @@ export async function connectToUserEndpoint(
   const url = new URL(endpoint);
   const loopback = await findLoopbackAddress(url.hostname);
   if (loopback === undefined) return { local: endpoint, remote: endpoint };
+  if (host.cluster !== undefined)
+    throw new BackingError(`pods cannot reach ${endpoint}, which is a loopback address`);
   const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
   const gateway = await host.findGateway();
   const status = gateway === undefined ? 'foreign' : await checkAddress(gateway, port);

@@ -10,8 +10,9 @@ interface LocalServer {
   /** The image before `--image` was applied. */
   readonly official: string;
   readonly address: string;
-  /** The Docker volume with the local certificate authority, if the server has TLS. */
+  /** The volume with the local certificate authority, if the server has TLS. */
   readonly trust: string | undefined;
+  readonly whyTransient?: string | undefined;
 }
 
 const OTHER_RUNTIME_HINT = 'Deploy with --runtime simulation.';
@@ -43,7 +44,7 @@ export function describeAccess(
   task: ContainerTask,
   reference: DataReference,
   server: DataServer,
-  { name, image, official, address, trust }: LocalServer,
+  { name, image, official, address, trust, whyTransient }: LocalServer,
 ): TaskAdditions {
   const { container, endpoint, port = endpoint.ports[0] ?? server.port } = reference;
   if (port !== server.port && endpoint.ports.includes(port)) {
@@ -82,6 +83,9 @@ export function describeAccess(
     ...(trust !== undefined && isTrusted && { environment: { [container]: TRUST_VARIABLES } }),
     assumed: [
       `${name} runs locally as one ${image} server with default parameters`,
+      ...(whyTransient
+        ? [`The data of ${name} lasts only as long as its pod: ${whyTransient}`]
+        : []),
       ...(mayBeReader ? [`${endpoint.host} accepts writes locally, even if it is a reader`] : []),
       ...(official === server.image
         ? []

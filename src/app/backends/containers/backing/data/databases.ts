@@ -18,12 +18,21 @@ import type { Credentials } from './engines.ts';
 import { type DataReference, listDataReferences } from './references.ts';
 import { type DataServer, describeServer } from './servers.ts';
 import { listMissingSetup } from './setup.ts';
-import { type ServerLaunch, startServer, TRUST_VOLUME } from './start-server.ts';
+import { listTrustFiles, type ServerLaunch, startServer, TRUST_VOLUME } from './start-server.ts';
 import { claimVolume, toDataKey } from './volumes.ts';
 
 /** Runs a server for each database and cache that a task refers to. */
 export function createDatabaseService(context: BackingContext): BackingService {
-  const launch = createLauncher(context);
+  const { home, host } = context;
+  let authority: Promise<Certificate> | undefined;
+  const getAuthority = () => {
+    authority ??= loadAuthority(home.folder);
+    return authority;
+  };
+  const launch = createLauncher(context, getAuthority);
+  const ensureTrust = async () =>
+    host.cluster?.shareFiles(TRUST_VOLUME, listTrustFiles(await getAuthority())) ??
+    host.ensureVolume(TRUST_VOLUME);
 
   const provide = async (
     task: ContainerTask,
@@ -51,11 +60,10 @@ export function createDatabaseService(context: BackingContext): BackingService {
     const names = listNames(ecs, server);
     try {
       const request = { key, server: { ...server, image: official }, image, credentials, names };
-      const { address } = await launch(request, volume.name);
+      const { address, whyTransient } = await launch(request, volume.name);
       volume.image = official;
-      const trustVolume = () => context.host.ensureVolume(TRUST_VOLUME);
-      const trust = server.tls === 'off' ? undefined : await trustVolume();
-      const local = { name: volume.name, image, official, address, trust };
+      const trust = server.tls === 'off' ? undefined : await ensureTrust();
+      const local = { name: volume.name, image, official, address, trust, whyTransient };
       const setup = listMissingSetup(listAllStacks(context.worlds), server);
       return describeAccess(
         task,
@@ -66,7 +74,7 @@ export function createDatabaseService(context: BackingContext): BackingService {
     } catch (error) {
       if (!(error instanceof BackingError)) throw error;
       const hint = `Pull ${image}, or replace it with --image ${official}=<image>.`;
-      return describeUnavailable(reference, error.message, hint);
+      return describeUnavailable(reference, error.message, error.hint ?? hint);
     }
   };
 
@@ -94,15 +102,15 @@ export function createDatabaseService(context: BackingContext): BackingService {
 }
 
 /** Starts each server once per command, and again if its settings change or it has stopped. */
-function createLauncher({ home, host, progress }: BackingContext) {
+function createLauncher(
+  { host, progress }: BackingContext,
+  getAuthority: () => Promise<Certificate>,
+) {
   const latest = new Map<string, { settings: string; result: Promise<BackingContainer> }>();
-  let authority: Promise<Certificate> | undefined;
   const start = async (request: Omit<ServerLaunch, 'authority'>, name: string) => {
     progress.note?.(`Preparing ${request.image} for ${name}`);
-    if (request.server.tls === 'off')
-      return startServer(host, { ...request, authority: undefined });
-    authority ??= loadAuthority(home.folder);
-    return startServer(host, { ...request, authority: await authority });
+    const authority = request.server.tls === 'off' ? undefined : await getAuthority();
+    return startServer(host, { ...request, authority });
   };
   return (request: Omit<ServerLaunch, 'authority'>, name: string): Promise<BackingContainer> => {
     const previous = latest.get(request.key);

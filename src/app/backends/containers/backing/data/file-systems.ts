@@ -15,6 +15,7 @@ import {
 import {
   BackingError,
   type BackingService,
+  type ContainerStackOptions,
   mergeTaskAdditions,
   type TaskAdditions,
   toBackingKey,
@@ -36,6 +37,7 @@ export function createFileSystemService(context: BackingContext): BackingService
     store: ResourceStore,
     name: string,
     efs: JsonObject,
+    { images }: ContainerStackOptions,
   ): Promise<TaskAdditions> => {
     const id = String(efs['fileSystemId'] ?? efs['filesystemId']);
     if (findResource(store, FILE_SYSTEM, id) === undefined) return {};
@@ -44,7 +46,7 @@ export function createFileSystemService(context: BackingContext): BackingService
     const { name: logicalId } = claimVolume(context, env, parent, resource);
     const directory = findMountedDirectory(store, efs);
     try {
-      const whole = await host.ensureVolume(parent);
+      const whole = await host.ensureVolume(parent, images);
       if (directory === undefined) return { volumes: { [name]: whole } };
       const key = toBackingKey('directory', `${parent} ${directory.path}`);
       const created = directories.get(key) ?? host.ensureDirectory({ ...directory, key, parent });
@@ -52,7 +54,7 @@ export function createFileSystemService(context: BackingContext): BackingService
       return { volumes: { [name]: await created } };
     } catch (error) {
       if (!(error instanceof BackingError)) throw error;
-      const hint = 'Check "docker info" and the daemon log.';
+      const hint = error.hint ?? 'Check "docker info" and the daemon log.';
       return {
         unavailable: [{ name: `the file system ${logicalId}`, reason: error.message, hint }],
       };
@@ -60,14 +62,14 @@ export function createFileSystemService(context: BackingContext): BackingService
   };
 
   return {
-    async prepareTask({ spec }, env) {
+    async prepareTask({ spec, owner }, env) {
       if (spec.volumes.length === 0) return {};
       const { account, state } = mergeAccounts(context, env);
       const volumes = state.taskDefinitions[spec.taskDefinition]?.request['volumes'];
       const all = (Array.isArray(volumes) ? volumes : []).flatMap((volume) => {
         const efs = getMember(volume, 'efsVolumeConfiguration');
         const name = String(getMember(volume, 'name'));
-        return isObject(efs) ? [provide(env, account.other, name, efs)] : [];
+        return isObject(efs) ? [provide(env, account.other, name, efs, owner)] : [];
       });
       return mergeTaskAdditions(await Promise.all(all));
     },

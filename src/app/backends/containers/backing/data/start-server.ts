@@ -5,6 +5,7 @@ import {
   BackingError,
   type BackingHost,
   type Certificate,
+  type ContainerFile,
   issueCertificate,
 } from '../../../../../runtime/containers/index.ts';
 import {
@@ -63,6 +64,7 @@ export async function startServer(
   const { key, server, image, credentials, authority } = launch;
   const engine = ENGINES[server.engine];
   const { command, environment, files } = engine.describeStart(server, randomUUID());
+  const trust = authority === undefined || host.cluster ? [] : listTrustFiles(authority);
   const container = await host.ensureContainer({
     key,
     image,
@@ -71,10 +73,12 @@ export async function startServer(
     command,
     environment,
     aliases: launch.names,
-    volumes: { [VOLUME_PATH]: key, ...(authority && { [TRUST_PATH]: TRUST_VOLUME }) },
+    listens: [server.port],
+    volumes: { [VOLUME_PATH]: key, ...(trust.length > 0 && { [TRUST_PATH]: TRUST_VOLUME }) },
     files: [
       ...Object.entries(files).map(([path, content]) => ({ path, content })),
       ...(authority === undefined ? [] : await createTlsFiles(authority, launch.names)),
+      ...trust,
     ],
   });
   const { script, variables } = engine.configure(server, credentials, container.address);
@@ -88,7 +92,7 @@ touch ${READY_MARKER}
 ${script}`;
   const values = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
   const { exitCode, lines } = await container
-    .run(['sh', '-c', steps], { environment: values })
+    .run(['sh', '-c', steps], { environment: values, isSetup: true })
     .catch(async (error) => {
       if (!(error instanceof BackingError) || (await container.isRunning())) throw error;
       return { exitCode: KILLED, lines: [] };
@@ -110,6 +114,11 @@ async function createTlsFiles(authority: Certificate, names: readonly string[]) 
     // RDS also sends the chain, which decides the error that a client without the CA reports.
     { path: SERVER_CERTIFICATE, content: `${certificate}${authority.certificate}` },
     { path: SERVER_KEY, content: key, mode: 0o600 },
+  ];
+}
+
+export function listTrustFiles(authority: Certificate): readonly ContainerFile[] {
+  return [
     { path: `${TRUST_PATH}/ca.pem`, content: authority.certificate },
     { path: `${TRUST_PATH}/${AUTHORITY_HASH_NAME}`, content: authority.certificate },
   ];

@@ -13,7 +13,9 @@ import type { BackingContext } from '../context.ts';
 import { mergeAccounts, type Worlds } from './account.ts';
 import { listHosts } from './servers.ts';
 
-type VolumeContext = Worlds & Pick<BackingContext, 'home' | 'progress' | 'save' | 'isEphemeral'>;
+type VolumeContext = Worlds &
+  Pick<BackingContext, 'home' | 'progress' | 'save' | 'isEphemeral'> &
+  Partial<Pick<BackingContext, 'host'>>;
 
 /** A resource that reuses the name of a deleted one has another host name, and so another key. */
 export function toDataKey(store: ResourceStore, { type, id }: ResourceReference): string {
@@ -86,8 +88,13 @@ export function hasReleasedVolumes(context: Worlds): boolean {
 
 /** Keeps the volumes of databases, caches and file systems as their policies say. */
 export function createDataVolumeService(context: VolumeContext): BackingService {
+  const cluster = context.host?.cluster;
   return {
-    listNeeded: () => [],
+    // A pod can hold the data itself, so it stays while no task uses it.
+    listNeeded: () =>
+      cluster === undefined
+        ? []
+        : listVolumes(context).flatMap(({ key, status }) => (status === 'in-stack' ? key : [])),
     listNeededVolumes: () =>
       listVolumes(context).flatMap(({ key, status }) => (status === 'deleted' ? [] : key)),
     finish() {
@@ -96,20 +103,23 @@ export function createDataVolumeService(context: VolumeContext): BackingService 
         else if (status === 'in-stack') delete volume.isKept;
         else if (!volume.isKept) {
           volume.isKept = true;
-          const name = toBackingName(context.home, key);
-          if (!context.isEphemeral)
-            context.progress.note?.(describeKeptVolume(volume, name, status));
+          const command = cluster
+            ? cluster.formatRemoveCommand(key)
+            : `docker volume rm ${toBackingName(context.home, key)}`;
+          if (command === undefined) delete records[key];
+          else if (!context.isEphemeral)
+            context.progress.note?.(describeKeptVolume(volume, command, status));
         }
       }
     },
   };
 }
 
-function describeKeptVolume(volume: DataVolume, name: string, status: VolumeStatus): string {
+function describeKeptVolume(volume: DataVolume, command: string, status: VolumeStatus): string {
   const isRds = volume.resource.type.startsWith('AWS::RDS::');
   const reason =
     status === 'retained'
       ? 'it was retained'
       : `its policy is Snapshot${isRds ? ', the default DeletionPolicy for RDS' : ''}`;
-  return `Kept the data of ${volume.name} because ${reason}. To remove it, run "docker volume rm ${name}".`;
+  return `Kept the data of ${volume.name} because ${reason}. To remove it, run "${command}".`;
 }

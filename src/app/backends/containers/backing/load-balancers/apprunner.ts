@@ -1,7 +1,7 @@
 import { describeServiceRouting } from '../../../../../aws/apprunner/index.ts';
 import type { LoadBalancerRouting } from '../../../../../aws/elbv2/index.ts';
 import type { EnvironmentKey } from '../../../../../base/index.ts';
-import { toBackingKey, toPauseName } from '../../../../../runtime/containers/index.ts';
+import { toBackingKey } from '../../../../../runtime/containers/index.ts';
 import { getAccount } from '../../../../core/contexts.ts';
 import { findServiceStack, getContainerSettings } from '../../../../core/stacks.ts';
 import type { BackingContext } from '../context.ts';
@@ -37,7 +37,7 @@ export function planAppRunnerProxies({ world, home }: BackingContext): readonly 
         env,
         seed: `${home.folder} ${stack?.stackName ?? env} ${logicalId ?? name}`,
         hostnames,
-        healthy: serving.map((id) => ({ group: arn, container: toPauseName(home, id), port })),
+        healthy: serving.map((task) => ({ group: arn, at: { task }, port })),
       };
     });
   });

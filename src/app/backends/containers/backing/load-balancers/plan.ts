@@ -13,9 +13,8 @@ import {
 } from '../../../../../base/index.ts';
 import {
   type ContainerTask,
+  type TaskInterface,
   toBackingKey,
-  toContainerName,
-  toPauseName,
 } from '../../../../../runtime/containers/index.ts';
 import type { ContainerSettings } from '../../../../../world/index.ts';
 import { getAccount } from '../../../../core/contexts.ts';
@@ -40,8 +39,7 @@ export interface ProxyPlan
 
 interface PlannedTarget {
   readonly group: string;
-  /** The Docker container that has the target's network interface. */
-  readonly container: string;
+  readonly at: TaskInterface;
   readonly port: number;
 }
 
@@ -121,22 +119,21 @@ function listHealthyTargets(
     Object.entries(targets[group] ?? {}).flatMap(([id, target]) => {
       const task = context.world.docker[env]?.tasks[id as TaskId];
       if (task?.phase !== 'up' || target.standing.state !== 'healthy') return [];
-      const container = findNetworkContainer(context, task, target.container);
-      if (container === undefined) omitted.add('targets in host network mode');
-      return container === undefined ? [] : { group, container, port: target.port };
+      const at = findInterface(task, target.container);
+      if (at === undefined) omitted.add('targets in host network mode');
+      return at === undefined ? [] : { group, at, port: target.port };
     }),
   );
   return { healthy, omitted: [...omitted] };
 }
 
 /** Returns undefined if the task has no address in the shared network. */
-export function findNetworkContainer(
-  { home }: BackingContext,
+export function findInterface(
   { spec: { task, networkMode } }: ContainerTask,
   container: string,
-): string | undefined {
-  if (networkMode === 'awsvpc') return toPauseName(home, task);
-  return networkMode === 'bridge' ? toContainerName(home, task, container) : undefined;
+): TaskInterface | undefined {
+  if (networkMode === 'awsvpc') return { task };
+  return networkMode === 'bridge' ? { task, container } : undefined;
 }
 
 function listHostnames(store: ResourceStore, dnsName: string | undefined): readonly string[] {

@@ -20,7 +20,7 @@ import { planAppRunnerProxies, REQUEST_TIMEOUT_SECONDS } from './apprunner.ts';
 import { waitForConnections } from './draining.ts';
 import { buildProxyConfig } from './haproxy-config.ts';
 import { chooseHostPort } from './host-ports.ts';
-import { findNetworkContainer, type ProxyPlan, planProxies } from './plan.ts';
+import { findInterface, type ProxyPlan, planProxies } from './plan.ts';
 
 interface Proxy {
   readonly plan: ProxyPlan;
@@ -33,7 +33,7 @@ interface ProxyContext extends BackingContext {
   /** By key. */
   readonly proxies: Map<string, Proxy>;
   readonly takenPorts: Set<number>;
-  /** Target addresses by Docker container. */
+  /** Target addresses by task. */
   readonly addresses: Map<string, string>;
 }
 
@@ -101,7 +101,12 @@ async function applyPlan(context: ProxyContext, plan: ProxyPlan): Proxy['outcome
       ].toSorted((a, b) => a.name.localeCompare(b.name)),
     );
   // Saved first, so that the command after a killed one does not mistake its ports for another's.
-  save({ listeners: listeners.map(({ rules, ...listener }) => listener) });
+  save({
+    listeners: listeners.map(({ rules, ...listener }) => {
+      const command = context.host.cluster?.formatForwardCommand(key, { ...listener, address });
+      return { ...listener, ...(command && { forwardCommand: command }) };
+    }),
+  });
   try {
     const targets = await resolveTargets(context, plan);
     const ports = listeners.map(({ port, hostPort }) => ({ port, hostPort, address }));
@@ -136,12 +141,12 @@ function saveLoadBalancers(
 
 async function resolveTargets({ host, addresses }: ProxyContext, { healthy }: ProxyPlan) {
   const targets: { [group: string]: string[] } = {};
-  for (const { group, container, port } of healthy) {
+  for (const { group, at, port } of healthy) {
     // The pause container keeps its address, but a container in bridge mode can restart.
-    const isFixed = container.endsWith('.pause');
-    const address = addresses.get(container) ?? (await host.findAddress(container));
+    const isFixed = at.container === undefined;
+    const address = addresses.get(at.task) ?? (await host.findAddress(at));
     if (address === undefined) continue;
-    if (isFixed) addresses.set(container, address);
+    if (isFixed) addresses.set(at.task, address);
     targets[group] = [...(targets[group] ?? []), `${address}:${port}`];
   }
   return targets;
@@ -164,7 +169,7 @@ async function prepareClient(
     for (const host of hostnames) {
       const needsTls = hasOnlyTls || ['https', 'wss'].some((s) => text.includes(`${s}://${host}`));
       if (outcome instanceof BackingError)
-        unavailable.push({ name: host, reason: outcome.message, hint: PROXY_HINT });
+        unavailable.push({ name: host, reason: outcome.message, hint: outcome.hint ?? PROXY_HINT });
       else if (needsTls) unavailable.push({ name: host, ...NO_TLS });
       else provided.push(host);
     }
@@ -181,14 +186,14 @@ async function drainTarget(
   const { host, proxies, progress } = context;
   if (task.because?.kind !== 'asked-to-stop') return;
   for (const { group, name, getLimitMs } of listDrainingTargets(context, task, env)) {
-    const container = findNetworkContainer(context, task, name);
-    if (container === undefined) continue;
+    const at = findInterface(task, name);
+    if (at === undefined) continue;
     for (const { plan, outcome } of [...proxies.values()].filter(
       (one) => group in one.plan.groups,
     )) {
       const proxy = await outcome;
       if (proxy instanceof BackingError) continue;
-      const address = await host.findAddress(container);
+      const address = await host.findAddress(at);
       if (address === undefined) continue;
       const onWait = (seconds: number) =>
         progress.note?.(

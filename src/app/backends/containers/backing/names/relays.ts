@@ -4,9 +4,8 @@ import {
   type ContainerTask,
   createHaproxyRunner,
   type NameRelay,
+  type TaskInterface,
   toBackingKey,
-  toContainerName,
-  toPauseName,
 } from '../../../../../runtime/containers/index.ts';
 import { createEcsContext } from '../../../../core/contexts.ts';
 import type { BackingContext } from '../context.ts';
@@ -25,7 +24,7 @@ export interface RelayUse {
 }
 
 /** Returns a function that starts or updates a relay and resolves to its address. */
-export function createRelayUpdater({ world, home, host }: BackingContext) {
+export function createRelayUpdater({ world, host }: BackingContext) {
   const runner = createHaproxyRunner(host);
   const addresses = new Map<string, string>();
   const listAddresses = async (task: ContainerTask | undefined, only?: string) => {
@@ -34,14 +33,15 @@ export function createRelayUpdater({ world, home, host }: BackingContext) {
     const bridged = containers.filter(
       ({ name }) => networkMode === 'bridge' && (only ?? name) === name,
     );
-    const names =
+    const interfaces: TaskInterface[] =
       networkMode === 'awsvpc'
-        ? [toPauseName(home, id)]
-        : bridged.map(({ name }) => toContainerName(home, id, name));
+        ? [{ task: id }]
+        : bridged.map(({ name }) => ({ task: id, container: name }));
     const startTimes = Object.values(task.containers).map(({ startedAtMs }) => startedAtMs);
-    const found = names.map(async (name) => {
-      const key = `${name} ${startTimes}`; // A restarted container may have another address.
-      const address = addresses.get(key) ?? (await host.findAddress(name));
+    const found = interfaces.map(async (at) => {
+      // A restarted container may have another address.
+      const key = `${id} ${at.container} ${startTimes}`;
+      const address = addresses.get(key) ?? (await host.findAddress(at));
       if (address !== undefined) addresses.set(key, address);
       return address ?? [];
     });
@@ -73,15 +73,17 @@ export function createRelayUpdater({ world, home, host }: BackingContext) {
     const { env, relay, clients } = use;
     const allowed = relay.isGuarded ? listAllowed(use) : [];
     const sources = await Promise.all(allowed.map(({ task }) => listAddresses(task)));
+    const known = (await host.cluster?.listHosts())?.find((one) => one.hostname === relay.host);
     const listeners =
       relay.namespace === undefined
         ? [...new Set(allowed.flatMap(({ ports }) => ports))].map((port) => {
-            return { port, isHttp: false, servers: [{ host: relay.host, port }] };
+            return { port, isHttp: false, servers: [{ host: known?.address ?? relay.host, port }] };
           })
         : await listConnectListeners(env, relay.namespace, relay.host);
     const config = formatRelayConfig(listeners, relay.isGuarded ? sources.flat() : undefined);
     const images = clients[0]?.owner.images ?? {};
-    return (await runner.apply({ key: toRelayKey(env, relay), images, config })).address;
+    const listens = listeners.map(({ port }) => port);
+    return (await runner.apply({ key: toRelayKey(env, relay), images, config, listens })).address;
   };
   // Updates run in order, so that an older view of the world cannot overwrite a newer one.
   const latest = new Map<string, Promise<string>>();
