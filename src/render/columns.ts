@@ -16,6 +16,8 @@ export const COLUMNS = {
     statusColumn('StackStatus'),
     textColumn('CreationTime'),
     textColumn('LastUpdatedTime'),
+    textColumn('KubeContext'),
+    textColumn('KubeNamespace'),
     textColumn('StackStatusReason'),
   ],
   events: [

@@ -1,5 +1,6 @@
 import type { LoadBalancingContext } from '../../aws/elbv2/index.ts';
 import type { EnvironmentKey, EpochMs, TaskId } from '../../base/index.ts';
+import type { CompiledTemplate } from '../../language/index.ts';
 import type { ClusterLocation } from '../../result/index.ts';
 import type { CommandStreams } from '../../runtime/containers/index.ts';
 import type { TaskRuntime } from '../../runtime/contract/index.ts';
@@ -57,6 +58,8 @@ export interface Backend extends RuntimeTraits {
      * @throws UserError if it does not respond, or if the world has objects in another place
      */
     locate?(world: World, options: KubernetesOptions): Promise<ClusterLocation>;
+    /** @throws UserError if it would refuse to run the tasks of these stacks */
+    validateTasks?(stacks: readonly CompiledTemplate[], allowsPrivileged: boolean): Promise<void>;
     /** Builds the images that it lacks, and returns the results by image reference. */
     build?(
       builds: readonly NamedBuild[],
@@ -95,6 +98,8 @@ export interface NamedBuild extends ImageBuild {
 
 export interface BuildOptions extends Pick<Progress, 'note'> {
   readonly signal: AbortSignal;
+  /** The repository prefix, for a server that pulls what this machine builds. */
+  readonly registry?: string | undefined;
 }
 
 export interface ConnectOptions {

@@ -99,6 +99,21 @@ export async function placeWorld(
   return world.cluster;
 }
 
+/** @throws UserError if the stack's runtime would refuse to run its tasks */
+export async function validateTasks(
+  context: DeployContext,
+  kind: RuntimeKind,
+  plan: StackPlan,
+  pending: PendingOutputs,
+): Promise<void> {
+  const { server } = requireBackend(context.tx.workspace.backends, kind);
+  await server?.validateTasks?.(
+    listPlannedTree(context, plan, pending).map(({ compiled }) => compiled),
+    context.request.allowPrivileged ??
+      resolveSettings(context, plan.target).containers?.allowsPrivileged === true,
+  );
+}
+
 /** Includes nested stacks. */
 function listModels(context: DeployContext, planned: StackPlan, pending: PendingOutputs) {
   return listPlannedTree(context, planned, pending).map(({ compiled }) => compiled.model);

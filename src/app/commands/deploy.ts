@@ -75,6 +75,7 @@ import {
   placeWorld,
   selectRuntime,
   validateRuntime,
+  validateTasks,
 } from './deploy-runtime.ts';
 
 export async function runDeploy(
@@ -234,7 +235,7 @@ async function deployTargets(
     const cluster = await placeWorld(context, selectContainerRuntime(kinds));
     reportRuntime(choice);
     if (cluster !== undefined) request.note?.(`cluster: ${formatCluster(cluster)}`);
-    noteIgnoredOptions(context, choice.kind, first);
+    noteIgnoredOptions(context, cluster ? 'kubernetes' : choice.kind, first);
     for (const target of targets) noteIgnoredTiming(context, target);
     const mayFallBack = request.runtime === 'auto' && !importRuntime && sessions.length === 0;
     return await buildAndDeploy(context, { targets, first, choice, mayFallBack }, runner);
@@ -269,6 +270,7 @@ async function buildAndDeploy(
   const getPlanKind = ({ target }: StackPlan) => getKind(context, target, choice);
   const inContainers = first.all.filter((plan) => isRealTime({ kind: getPlanKind(plan) }));
   const [kind = choice.kind] = inContainers.map(getPlanKind);
+  for (const plan of inContainers) await validateTasks(context, kind, plan, first.pending);
   const builds = listImageBuilds(context, { ...first, all: inContainers });
   const prepared =
     builds.length === 0 ? { targets } : await prepareImages(context, kind, targets, builds, runner);
@@ -377,7 +379,7 @@ async function addPredictionsAndFixes(
   planned: readonly StackPlan[],
   done: readonly StackOutcome[],
 ): Promise<readonly StackOutcome[]> {
-  const realTime = done.some(({ world }) => isRealTime(world));
+  const realTime = done.find(({ world }) => isRealTime(world))?.world.kind;
   const finished = done.flatMap((outcome) => outcome.ended ?? []);
   const tx = await prepareReplay(realTime, before, after, finished);
   const rerun: DeployContext = { ...context, defaultRuntime: 'simulation' };

@@ -58,7 +58,7 @@ export function queryStacks(workspace: Workspace, options: CommonOptions): Listi
   const reader = openReader(workspace, options);
   const { worlds, environments } = reader;
   return toListing([
-    ...listLiveStacks(reader).map((stack) => describeStack(stack, toRfc3339)),
+    ...listLiveStacks(reader).map((stack) => describeWithCluster(reader, stack)),
     ...describeReviewStacks(worlds, environments),
   ]);
 }
@@ -68,7 +68,16 @@ export function queryStack(workspace: Workspace, options: CommonOptions, name: s
   const reviewed = describeReviewStacks(reader.worlds, reader.environments).find(
     ({ StackName, StackId }) => StackName === name || StackId === name,
   );
-  return toListing([reviewed ?? describeStack(requireStack(reader, name), toRfc3339)]);
+  return toListing([reviewed ?? describeWithCluster(reader, requireStack(reader, name))]);
+}
+
+function describeWithCluster({ worlds }: StateReader, stack: Stack): JsonObject {
+  const { cluster } = worlds.find(({ engine }) => engine.stacks[stack.stackId] === stack) ?? {};
+  const description = describeStack(stack, toRfc3339);
+  // The world may have moved since a stack was deleted.
+  if (cluster === undefined || stack.deletedAtMs !== null) return description;
+  const { context, namespace, server } = cluster;
+  return { ...description, KubeContext: context, KubeNamespace: namespace, KubeServer: server };
 }
 
 export function queryEvents(workspace: Workspace, options: CommonOptions, name?: string): Listing {

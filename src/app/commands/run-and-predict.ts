@@ -1,7 +1,8 @@
 import type { Timing } from '../../aws/ecs/index.ts';
 import type { Stack } from '../../engine/index.ts';
 import type { GeneratedPlaceholder } from '../../language/index.ts';
-import { isRealTime } from '../backends/backends.ts';
+import { selectContainerRuntime } from '../backends/backends.ts';
+import { formatCluster } from '../backends/kubernetes/options.ts';
 import { buildResultDocument } from '../documents/result-document.ts';
 import {
   createRunner,
@@ -61,9 +62,11 @@ export async function runAndPredict(
   options: RunnerOptions & Progress,
   { sessions, cancel = [], run, repeat }: OperationSteps,
 ): Promise<{ outcomes: readonly OperationOutcome[]; interrupted: boolean }> {
+  const realTime = selectContainerRuntime(sessions.map(({ world }) => world.kind));
+  const { cluster } = sessions.find(({ world }) => world.kind === realTime)?.world ?? {};
+  if (cluster !== undefined) options.note?.(`cluster: ${formatCluster(cluster)}`);
   const runner = createRunner(tx, options, { hidden: {}, secrets: {} }, options);
   try {
-    const realTime = sessions.filter(({ world }) => isRealTime(world));
     const resumed: OperationOutcome[] = [];
     for (const session of sessions) {
       resumed.push(...(await runner.resume(session, (stack) => cancel.includes(stack))));
@@ -73,7 +76,7 @@ export async function runAndPredict(
     for (const session of sessions) session.commit();
     let outcomes = addConnectionLoss(finished, runner.lost);
     if (before !== undefined && !isAborted(runner)) {
-      const start = await prepareReplay(realTime.length > 0, before, tx, finished);
+      const start = await prepareReplay(realTime, before, tx, finished);
       outcomes = addPredictions(outcomes, await predictOperation(start, repeat));
     }
     return { outcomes, interrupted: runner.interrupted };

@@ -28,8 +28,11 @@ export async function prepareImages(
 ): Promise<PreparedImages> {
   const { tx, request } = context;
   const { server } = requireBackend(tx.workspace.backends, kind);
+  const registry =
+    request.registry ??
+    targets.map((target) => resolveSettings(context, target).containers?.registry).find(Boolean);
   const results = await runner.runCancelable('canceling the image builds', async (signal) =>
-    server?.build?.(builds, { signal, ...(request.note && { note: request.note }) }),
+    server?.build?.(builds, { signal, registry, ...(request.note && { note: request.note }) }),
   );
   if (runner.interrupted) {
     const stacks = targets.map(({ stackName }) => toUnbuiltResult(stackName, 'undetermined'));
@@ -91,7 +94,7 @@ function toUnbuiltResult(stackName: string, verdict: 'failed' | 'undetermined'):
 }
 
 function buildDocument(
-  { request }: DeployContext,
+  { request, tx }: DeployContext,
   runtime: RuntimeKind,
   stacks: readonly StackResult[],
   failed: readonly FailedBuild[],
@@ -99,6 +102,7 @@ function buildDocument(
   return buildResultDocument({
     seed: request.seed ?? 0,
     runtime,
+    cluster: tx.worlds.find(({ kind }) => kind === runtime)?.cluster,
     deterministic: false,
     stacks,
     findings: failed.flatMap(describeFailedBuild),

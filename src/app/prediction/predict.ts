@@ -7,7 +7,7 @@ import {
   type Prediction,
   type StackResult,
 } from '../../result/index.ts';
-import type { World } from '../../world/index.ts';
+import type { RuntimeKind, World } from '../../world/index.ts';
 import { deployStacks } from '../execution/deploy-stacks.ts';
 import { createRunner, type OperationRunner } from '../execution/run-operation.ts';
 import type { StackTarget } from '../inputs/targets.ts';
@@ -73,14 +73,14 @@ function toPredictedRun({ worlds }: Transaction, done: readonly StackReport[]): 
  * simulations.
  */
 export async function prepareReplay(
-  realTime: boolean,
+  realTime: RuntimeKind | undefined,
   before: Transaction,
   after: Transaction,
   outcomes: readonly OperationOutcome[],
 ): Promise<Transaction> {
-  if (!realTime) return before;
+  if (realTime === undefined) return before;
   const { forkAsSimulation } = await import('./to-simulation.ts');
-  return forkAsSimulation(before, after, outcomes);
+  return forkAsSimulation(before, after, outcomes, realTime);
 }
 
 /** Predicted times are unrelated to those of the local containers. */

@@ -13,6 +13,7 @@ import type { Scenario } from '../../scenario/index.ts';
 import {
   forkWorld,
   type ObservedImages,
+  type RuntimeKind,
   toQualifiedStackName,
   type World,
 } from '../../world/index.ts';
@@ -31,18 +32,25 @@ import { forkTransaction, type Transaction } from '../workspace/transaction.ts';
 
 type Operations = readonly Pick<OperationOutcome, 'stack' | 'record'>[];
 
-/** Forks the state from before real-time operations so that they can be repeated in simulation. */
+/**
+ * Forks the state from before real-time operations so that they can be repeated in simulation.
+ *
+ * @param kind - The runtime of the operations, if there were any
+ */
 export function forkAsSimulation(
   before: Transaction,
   after: Transaction,
   operations: Operations,
+  kind: RuntimeKind | undefined = after.worlds.find(isRealTime)?.kind,
 ): Transaction {
-  const now = assertDefined(after.worlds.find(isRealTime), 'a real-time world exists');
+  const isOwn = (world: World) => world.kind === kind;
+  const now = assertDefined(after.worlds.find(isOwn), 'a real-time world exists');
   // The converted world comes first, so that new stacks are created in it.
-  const others = before.worlds.filter((world) => !isRealTime(world));
-  const worlds = [...before.worlds.filter(isRealTime), ...others];
+  const others = before.worlds.filter((world) => !isOwn(world));
+  const worlds = [...before.worlds.filter(isOwn), ...others];
   return forkTransaction({ worlds }, (world) => {
-    if (!isRealTime(world)) return forkWorld(world);
+    if (!isOwn(world))
+      return isRealTime(world) ? toSimulatedWorld(world, world, []) : forkWorld(world);
     const copy = toSimulatedWorld(world, now, operations);
     const family = operations.flatMap(({ stack }) => listStackTree(now.engine, stack));
     return others.reduce((known, other) => mergeReferenced(known, forkWorld(other), family), copy);
@@ -77,8 +85,9 @@ function mergeReferenced(world: World, other: World, stacks: readonly Stack[]): 
 
 /** Running services keep running, and new tasks behave as their containers did in `after`. */
 export function toSimulatedWorld(before: World, after: World, operations: Operations): World {
+  const { cluster, ...forked } = forkWorld(before);
   const copy: World = {
-    ...forkWorld(before),
+    ...forked,
     kind: 'simulation',
     home: null,
     docker: {},

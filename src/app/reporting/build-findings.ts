@@ -40,8 +40,8 @@ export function addStaleImageWarnings(outcome: StackOutcome, target: StackTarget
   if (target.builtImages === undefined) return outcome;
   const { builtImages, place, stackName } = target;
   const family = [outcome.result, ...(outcome.nested ?? [])].map((stack) => stack.stackName);
-  // Only `--build` images are known by their ID. The name of an asset changes with its content.
-  const isRebuildable = (image: string) => builtImages[image]?.startsWith('sha256:');
+  // Only `--build` images are known by their ID or digest. The name of an asset changes with its content.
+  const isRebuildable = (image: string) => builtImages[image]?.includes('sha256:');
   const stale = Object.values(outcome.world.docker[toEnvironmentKey(place)]?.tasks ?? {})
     .filter(({ owner, phase }) => phase === 'up' && family.includes(owner.stackName))
     .flatMap(({ spec, owner }) =>

@@ -89,6 +89,7 @@ export { hasRegisteredTasks } from './service-registries.ts';
 export { switchToAwsTiming } from './services.ts';
 export { createEcsState } from './state.ts';
 export { findTaskDefinition } from './task-definition-operations.ts';
+export { parseTaskContents } from './task-definition-registration.ts';
 export type { AccountServices, TaskStartFailure } from './task-start/index.ts';
 export {
   checkContainerSecrets,

@@ -12,6 +12,7 @@ import type {
   NetworkMode,
   Platform,
   PortMapping,
+  WorkloadSpec,
 } from '../../runtime/contract/index.ts';
 import { type EcsContext, recordEcsAssumption } from './context.ts';
 import { EcsException, toRequestFailure } from './exception.ts';
@@ -141,6 +142,17 @@ export function formatTaskDefinitionArn(
   revision: number,
 ): TaskDefinitionArn {
   return formatArn('ecs', env, `task-definition/${family}:${revision}`) as TaskDefinitionArn;
+}
+
+/** Reads what a registration request would run, without validating or registering it. */
+export function parseTaskContents(
+  request: JsonObject,
+): Pick<WorkloadSpec, 'containers' | 'volumes' | 'networkMode'> {
+  return {
+    containers: list(request['containerDefinitions']).map(parseContainer),
+    volumes: parseTaskVolumes(request),
+    networkMode: parseNetworkMode(request),
+  };
 }
 
 function parseNetworkMode(request: JsonObject): NetworkMode {

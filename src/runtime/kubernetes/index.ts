@@ -5,3 +5,4 @@ export { hasStatus, parseClusterOutage, toClusterUserError } from './client/erro
 export { selectContext } from './client/kubeconfig.ts';
 export { toDnsLabel, toPodName } from './names.ts';
 export { isOrphan, listOwnedObjects, removeAtOnce } from './orphans.ts';
+export { findRefusal } from './pods/refusals.ts';

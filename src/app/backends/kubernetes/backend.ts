@@ -15,6 +15,9 @@ export const kubernetesBackend: Backend = {
   open: rejectUnimplemented,
   server: {
     name: 'Kubernetes cluster',
+    validateTasks: async (stacks, allows) => (await load()).validateTasks(stacks, allows),
+    build: async (builds, options) =>
+      (await import('./publish-images.ts')).publishImages(builds, options),
     locate: async (world, options) => (await load()).locateWorld(world, options),
     refresh: async () => undefined,
     openContainers: async (world, stateDir) => (await load()).openContainers(world, stateDir),

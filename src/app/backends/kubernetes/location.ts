@@ -36,7 +36,10 @@ export async function locateWorld(
 
 function selectLocation(world: World, options: KubernetesOptions): ClusterLocation {
   const { cluster: stored } = world;
-  const contents = describeContents(world);
+  const contents = describeContents(
+    world,
+    (options.kubeContext ?? options.namespace) !== undefined,
+  );
   if (stored === undefined || contents === undefined) {
     const requested = { context: options.kubeContext, namespace: options.namespace };
     const { context, namespace, server } = selectContext({ ...requested, env: process.env });
@@ -50,8 +53,12 @@ function selectLocation(world: World, options: KubernetesOptions): ClusterLocati
   });
 }
 
-/** Returns what ties the world to its namespace, if anything does. */
-function describeContents(world: World): string | undefined {
+/**
+ * Returns what ties the world to its namespace, if anything does.
+ *
+ * @param isExplicit - The user named a place, which may leave retained data behind
+ */
+function describeContents(world: World, isExplicit: boolean): string | undefined {
   const stacks = Object.values(world.engine.stacks).filter(
     ({ deletedAtMs }) => deletedAtMs === null,
   );
@@ -62,7 +69,11 @@ function describeContents(world: World): string | undefined {
     return 'a change set';
   if (listContainerTasks(world).size > 0) return 'tasks';
   const states = Object.values(world.docker);
-  if (states.some(({ dataVolumes = {} }) => Object.keys(dataVolumes).length > 0))
-    return 'retained data';
+  if (
+    states.some(({ dataVolumes = {} }) =>
+      Object.values(dataVolumes).some(({ isKept }) => !(isKept && isExplicit)),
+    )
+  )
+    return 'data volumes';
   return world.isCleanupPending && 'objects that are yet to be removed';
 }

@@ -3,3 +3,4 @@
 export { cleanUpObjects, removeWorldObjects } from './cleanup.ts';
 export { openContainers } from './containers.ts';
 export { locateWorld } from './location.ts';
+export { validateTasks } from './refusals.ts';
