@@ -55,6 +55,8 @@ export interface TrackedTask {
 export interface ContainerStepContext {
   readonly state: ContainerRuntimeState;
   readonly nowMs: EpochMs;
+  /** For messages. Docker by default. */
+  readonly runtimeName?: string;
   getStackOptions(owner: WorkloadOwner | null): ContainerStackOptions;
   /** Queues an effect, which starts after the current iteration. */
   request(effect: ContainerEffect): void;

@@ -47,6 +47,7 @@ export {
   type HostPort,
   hasPortConflict,
   isHeldByTask,
+  listStaticHostPorts,
   parsePortConflict,
 } from './host-ports.ts';
 export {

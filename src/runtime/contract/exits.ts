@@ -18,3 +18,7 @@ export function shouldRestart(
   const { ignoredExitCodes, attemptPeriodMs } = restartPolicy;
   return !ignoredExitCodes.includes(exitCode) && nowMs - startedAtMs >= attemptPeriodMs;
 }
+
+export function formatPortInUseError(container: string, port: number): string {
+  return `CannotStartContainerError: Error response from daemon: driver failed programming external connectivity on endpoint ${container}: Bind for 0.0.0.0:${port} failed: port is already allocated`;
+}

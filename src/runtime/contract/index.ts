@@ -18,7 +18,13 @@ export {
   formatDependencyError,
   iterateUnblocked,
 } from './dependencies.ts';
-export { OUT_OF_MEMORY, SIGKILL_EXIT_CODE, SIGTERM_EXIT_CODE, shouldRestart } from './exits.ts';
+export {
+  formatPortInUseError,
+  OUT_OF_MEMORY,
+  SIGKILL_EXIT_CODE,
+  SIGTERM_EXIT_CODE,
+  shouldRestart,
+} from './exits.ts';
 export { computeTaskHealth, type HealthStatus } from './health.ts';
 export { drainQueue, type ObservationState, reportAssumption } from './observations.ts';
 export { groupByStopOrder, STOP_TIMEOUT_SECONDS } from './stop-waves.ts';

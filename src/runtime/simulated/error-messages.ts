@@ -15,10 +15,6 @@ export function formatPullError(image: string, answer: Exclude<PullResult, 'ok'>
 }
 
 /** Docker's wording for a host port conflict (ECS rule 5.29). */
-export function formatPortInUseError(container: string, port: number): string {
-  return `CannotStartContainerError: Error response from daemon: driver failed programming external connectivity on endpoint ${container}: Bind for 0.0.0.0:${port} failed: port is already allocated`;
-}
-
 /** Docker's wording for an executable that is not in the image, or for no command at all. */
 export function formatMissingExecutableError(program: string): string {
   if (program === '')

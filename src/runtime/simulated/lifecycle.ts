@@ -6,6 +6,7 @@ import {
   type FailedDependency,
   findWaitingDependents,
   formatDependencyError,
+  formatPortInUseError,
   iterateUnblocked,
   OUT_OF_MEMORY,
   SIGTERM_EXIT_CODE,
@@ -17,11 +18,7 @@ import { predictExit, stopContainers } from './container-exits.ts';
 import { scheduleHealth } from './container-health.ts';
 import { toSimulatedContainerViews } from './container-views.ts';
 import { getTaskContainers, type SimulatedRuntimeContext } from './context.ts';
-import {
-  formatMissingExecutableError,
-  formatPortInUseError,
-  formatPullError,
-} from './error-messages.ts';
+import { formatMissingExecutableError, formatPullError } from './error-messages.ts';
 import { acquireHostPorts, releaseHostPorts } from './host-ports.ts';
 import { resolveBehavior, simulatePull } from './images.ts';
 import type { RuntimeTimer, SimulatedTask } from './state.ts';

@@ -193,6 +193,7 @@ export function createStepContext(
   return bindToWorld(world, {
     state,
     request,
+    ...(world.cluster && { runtimeName: 'Kubernetes' }),
     getStackOptions: (service: ServiceArn | null) => findTaskOwner(world, service),
   });
 }

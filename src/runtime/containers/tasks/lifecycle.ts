@@ -29,7 +29,8 @@ export function startContainerTask(context: ContainerStepContext, spec: Workload
     because: null,
     ...(interruptedRounds > 0 && { interruptedRounds }),
   };
-  for (const text of listAssumptions(spec)) reportAssumption(context.state, text);
+  for (const text of listAssumptions(spec, context.runtimeName))
+    reportAssumption(context.state, text);
   context.request({ type: 'prepare', task: spec.task, isRetry: false });
 }
 
@@ -89,11 +90,14 @@ export function isStillUp(context: ContainerStepContext, id: TaskId): boolean | 
 }
 
 /** Lists the parts of the spec that this runtime ignores. */
-function listAssumptions({ unread, containers }: WorkloadSpec): readonly string[] {
+function listAssumptions(
+  { unread, containers }: WorkloadSpec,
+  runtime = 'Docker',
+): readonly string[] {
   return [
-    ...unread.map((field) => `Task definition field ${field} is ignored with Docker`),
+    ...unread.map((field) => `Task definition field ${field} is ignored with ${runtime}`),
     ...containers.flatMap(({ name, unread: fields }) =>
-      fields.map((field) => `Field ${field} of container ${name} is ignored with Docker`),
+      fields.map((field) => `Field ${field} of container ${name} is ignored with ${runtime}`),
     ),
   ];
 }

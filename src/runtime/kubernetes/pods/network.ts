@@ -91,6 +91,12 @@ function addNetworkModeDifferences(
   { networkMode, containers }: WorkloadSpec,
   differences: Differences,
 ): void {
+  const hasStaticPort = containers.some((one) => one.portMappings.some(({ hostPort }) => hostPort));
+  if (networkMode === 'bridge' && hasStaticPort) {
+    differences.assumed.push(
+      'Nothing connects to the host ports of tasks (they are checked for conflicts, but not opened on the nodes)',
+    );
+  }
   if (networkMode === 'host') {
     addUnavailable(differences, {
       name: 'the network of its container instance',

@@ -45,6 +45,8 @@ export interface TaskPod extends Differences {
 /** Without requests, Kubernetes would reserve the limits, which most tasks are far from using. */
 const REQUESTED_MILLICORES = 10;
 const REQUESTED_MEBIBYTES = 16;
+/** Eviction is the only sign of a lost node in a pod that was not ready. The default is 300 s. */
+const LOST_NODE_SECONDS = 5;
 
 /** @throws ContainerStartError with a local problem if the task is refused */
 export function buildPod(input: PodInput): TaskPod {
@@ -180,6 +182,12 @@ function toPlacement({ home, task: { spec } }: PodInput, { assumed }: Difference
   const preference = { matchExpressions: [{ key: 'kubernetes.io/arch', operator: 'In', values }] };
   return {
     nodeSelector: { 'kubernetes.io/os': 'linux' },
+    tolerations: ['not-ready', 'unreachable'].map((condition) => ({
+      key: `node.kubernetes.io/${condition}`,
+      operator: 'Exists',
+      effect: 'NoExecute',
+      tolerationSeconds: LOST_NODE_SECONDS,
+    })),
     affinity: {
       nodeAffinity: {
         preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }],
@@ -214,7 +222,10 @@ function toProcessControl(
     if (wantsInit(definition) && !hasInit)
       lacks('an init process', 'a pod has one for all containers or for none');
     if (ulimits.length > 0)
-      lacks(`its ulimits for ${ulimits.map(({ name }) => name).join(', ')}`, 'the node sets them');
+      lacks(
+        `its limit on ${ulimits.map(({ name }) => name).join(', ')}`,
+        'a pod has the ulimits of its node',
+      );
     if (getTimeout(definition) < graceSeconds) {
       differences.assumed.push(
         `Container ${container} has ${graceSeconds} s to stop instead of ${getTimeout(definition)} s (a pod has one stop timeout)`,

@@ -22,7 +22,7 @@ export function listMounts(
   for (const { sourceContainer } of settings.volumesFrom ?? []) {
     addUnavailable(differences, {
       container,
-      name: `the volumes that the image of container ${sourceContainer} declares`,
+      name: `any volume that the image of container ${sourceContainer} declares`,
       reason: 'the containers of a pod share only task volumes',
       canPreventStart: true,
     });
@@ -38,7 +38,7 @@ export function listMounts(
     } else {
       addUnavailable(differences, {
         container,
-        name: `the files and permissions that its image has at ${mountPath}`,
+        name: `the content of its image at ${mountPath}`,
         reason: `volume ${name} starts empty and writable for every user`,
         canPreventStart: true,
       });
