@@ -4,9 +4,10 @@
 #   run         runs now and prints its output as it comes
 #   download    joins the background queue
 #   overlap     joins the background queue at the lowest priority; the command must be a program
-#   drain       waits for the queue and prints the output of its stages
+#   beside      starts now in the background, outside the queue
+#   wait_for    takes only the name of a background stage, waits for it, and prints its output
 #   exit_if_failed
-#   finish      drains the queue, prints a summary, and exits with code 1 if any stage failed
+#   finish      waits for all background stages, prints a summary, and exits with code 1 if any stage failed
 #
 # The queue runs one stage at a time, so its stages can use apt-get. A failure does not stop later
 # stages. Each stage has its own process group, which is stopped when the stage or the script ends.
@@ -16,7 +17,7 @@ STOP_SECONDS=90 # with-docker.sh needs time to remove its containers.
 stage_dir=$(mktemp -d)
 stage_names=()
 stage_groups=() # Indexed like stage_names. An entry is removed when its stage has been reported.
-queue=()
+queue_end='' # The process of the last stage in the queue.
 summary=()
 failures=0
 
@@ -33,23 +34,30 @@ run() {
 }
 
 download() {
-  local index=${#stage_names[@]} previous=''
-  ((${#queue[@]} == 0)) || previous=${stage_groups[queue[-1]]}
-  start_stage "$previous" "$@" &>"$stage_dir/$index.log"
-  queue+=("$index")
+  local index=${#stage_names[@]}
+  start_stage "$queue_end" "$@" &>"$stage_dir/$index.log"
+  queue_end=${stage_groups[index]}
 }
 
 overlap() {
   download "$1" nice -n 19 "${@:2}"
 }
 
-drain() {
+beside() {
+  start_stage '' "$@" &>"$stage_dir/${#stage_names[@]}.log"
+}
+
+wait_for() {
   local index
-  for index in "${queue[@]}"; do
-    echo "=== ${stage_names[index]} (background)"
+  for index in "${!stage_groups[@]}"; do
+    [[ ${stage_names[index]} == "$1" ]] || continue
+    echo "=== $1 (background)"
+    [[ ${stage_groups[index]} != "$queue_end" ]] || queue_end=''
     await_stage "$index"
+    return
   done
-  queue=()
+  echo "No background stage is named $1" >&2
+  exit 2
 }
 
 exit_if_failed() {
@@ -57,7 +65,8 @@ exit_if_failed() {
 }
 
 finish() {
-  drain
+  local index
+  for index in "${!stage_groups[@]}"; do wait_for "${stage_names[index]}"; done
   print_summary_and_exit
 }
 

@@ -48,9 +48,32 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
     assert.equal(output.split('=== Summary')[1]?.match(/ passed$/gm)?.length, 3);
   });
 
+  test('a stage runs beside the queue, and wait_for waits for only the named stage', async (t) => {
+    const { code, output } = await runStages(
+      t,
+      `side() { await_file started; echo aside; }
+      download slow await_file released
+      beside side side
+      run start sh -c 'echo 1 >started'
+      wait_for side
+      run release sh -c 'echo 1 >released'
+      wait_for slow
+      download last true
+      finish`,
+    );
+    assert.equal(code, 0, output);
+    assert.match(output, /=== side \(background\)\naside\n.*=== release\n/s);
+    assert.equal(output.split('=== Summary')[1]?.match(/ passed$/gm)?.length, 5);
+  });
+
+  test('wait_for rejects an unknown name', async (t) => {
+    assert.equal((await runStages(t, 'wait_for typo; finish')).code, 2);
+  });
+
   for (const [stage, outcome] of [
     ['run bad sh -c "exit 3"', '3'],
     ['overlap bad sh -c "exit 3"', '3'],
+    ['beside bad sh -c "exit 3"', '3'],
     ['download bad no-such-program', '127'],
     ['steps() { false; true; }; run bad steps', '1'],
     ['download bad kill -KILL 0', 'killed'],

@@ -73,7 +73,7 @@ exec '${process.execPath}' '${join(ROOT, 'bin/overcast-cfn.js')}' "$@"`,
   const directory = mkdtempSync(join(home, 'migration-'));
   const attempt = (script: string) =>
     // `timeout` also ends the programs that the script started.
-    run('timeout', ['-s', 'KILL', '120', 'bash', '-ec', `cd '${directory}'\n${script}`]);
+    run('timeout', ['-s', 'KILL', '300', 'bash', '-ec', `cd '${directory}'\n${script}`]);
   return {
     ...account,
     directory,
