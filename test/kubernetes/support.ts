@@ -25,6 +25,7 @@ export const REGISTRY = requireEnv('OVERCAST_TEST_REGISTRY');
 
 // Every task gets a metadata server. docker-cli.ts has built its image.
 await mirrorImages(HAPROXY_IMAGE);
+await pullOnNodes(HAPROXY_IMAGE);
 
 export interface Namespace {
   readonly namespace: string;
@@ -135,6 +136,18 @@ export async function mirrorImages(...references: readonly string[]): Promise<vo
     if (status >= 400) throw new Error(`Cannot tag ${reference}: ${text}`);
     await pushImage(`${repo}:${tag}`);
   }
+}
+
+/** The layer that all stand-ins share is large. No test should spend its time limit on that pull. */
+async function pullOnNodes(image: string): Promise<void> {
+  if ((await kubectl('get pods --output name')).includes('pod/pull-')) return;
+  for (const nodeName of ['node-1', 'node-2']) {
+    const overrides = JSON.stringify({ spec: { nodeName } });
+    await kubectl(
+      `run pull-${nodeName} --image ${image} --restart Never --overrides ${overrides} --command -- true`,
+    );
+  }
+  await kubectl('wait pods --all --for jsonpath={.status.phase}=Succeeded --timeout 10m');
 }
 
 /** Ends all processes of a node at once. The cluster notices after about 20 seconds. */
