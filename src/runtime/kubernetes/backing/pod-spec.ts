@@ -63,6 +63,13 @@ export function buildBackingPod(
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 5,
+      // A pod that is still starting shows a lost node only by its eviction.
+      tolerations: ['not-ready', 'unreachable'].map((taint) => ({
+        key: `node.kubernetes.io/${taint}`,
+        operator: 'Exists',
+        effect: 'NoExecute',
+        tolerationSeconds: 30,
+      })),
       nodeSelector: { 'kubernetes.io/os': 'linux' },
       ...(placement?.affinity && { affinity: placement.affinity }),
       securityContext: {

@@ -1,6 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { MINUTE_MS, SECOND_MS } from '../../../base/index.ts';
 import { BackingError } from '../../containers/index.ts';
+import { findClusterProblem } from '../cluster-problems.ts';
 import { toObjectName } from '../names.ts';
 import { ensureClaim, NoStorageError, removeUnboundClaim } from './claims.ts';
 import { CLUSTER_HINT, type HostContext, waitForPod } from './context.ts';
@@ -13,22 +14,12 @@ const PULL_FAILURE = /^(ErrImage|ImagePullBackOff|InvalidImageName)/;
 
 /** Whether the cluster has taken the pod away, which differs from an exit of its container. */
 export function isTakenAway(pod: V1Pod | undefined): boolean {
-  if (pod === undefined || pod.metadata?.deletionTimestamp || isOnLostNode(pod)) return true;
-  const { phase, reason } = pod.status ?? {};
-  return (phase === 'Failed' && Boolean(reason)) || hasCondition(pod, 'DisruptionTarget', 'True');
+  const problem = pod && findClusterProblem(pod);
+  return pod === undefined || (problem !== undefined && !problem.isPersistent);
 }
 
 export function isPodRunning(pod: V1Pod | undefined): pod is V1Pod {
   return pod?.status?.phase === 'Running' && !isTakenAway(pod);
-}
-
-/** Only the node controller makes a pod unready while its containers are ready. */
-function isOnLostNode(pod: V1Pod): boolean {
-  return hasCondition(pod, 'Ready', 'False') && hasCondition(pod, 'ContainersReady', 'True');
-}
-
-function hasCondition({ status }: V1Pod, type: string, value: string): boolean {
-  return status?.conditions?.some((one) => one.type === type && one.status === value) === true;
 }
 
 export interface StartedPod {
@@ -128,7 +119,9 @@ async function removePod(context: HostContext, pod: V1Pod): Promise<void> {
   const { name = '', uid } = pod.metadata ?? {};
   const waitUntilGone = () =>
     waitForPod(context, name, (one) => one?.metadata?.uid !== uid || undefined, STOP_MS);
-  if (!isOnLostNode(pod)) {
+  // The node controller, unlike the kubelet, gives no reason for a pod that is not ready.
+  const ready = pod.status?.conditions?.find(({ type }) => type === 'Ready');
+  if (ready?.status !== 'False' || ready.reason) {
     await context.cluster.remove('pods', pod);
     if (await waitUntilGone()) return;
   }
