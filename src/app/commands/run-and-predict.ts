@@ -69,7 +69,9 @@ export async function runAndPredict(
   try {
     const resumed: OperationOutcome[] = [];
     for (const session of sessions) {
-      resumed.push(...(await runner.resume(session, (stack) => cancel.includes(stack))));
+      // Deleting one stack may be what frees the cluster for another.
+      const isCanceled = (stack: Stack) => cancel.includes(stack);
+      resumed.push(...(await runner.resume(session, isCanceled, { skipsBlocked: true })));
     }
     const before = options.predict ? forkTransaction(tx) : undefined;
     const finished = isAborted(runner) ? resumed : await run(runner);

@@ -330,6 +330,8 @@ async function removeOne(
   runner: OperationRunner,
 ): Promise<StackOutcome> {
   const stack = getLiveStack(done);
+  if (runner.isBlocked && stack?.operation)
+    await runner.resume(tx.session(done.world.kind), (active) => active === stack);
   if (stack === undefined || stack.operation !== null || runner.lost !== undefined) return done;
   const blocker = findDeleteBlocker(tx.worlds, stack);
   if (blocker !== undefined) return mergeRejectedRemoval(done, blocker);

@@ -1,7 +1,7 @@
 import { assertDefined } from '../../base/index.ts';
 import { createDaemonLostFinding } from '../../diagnosis/index.ts';
 import { listStackTree, type Stack } from '../../engine/index.ts';
-import { type StackResult, toFindingResult } from '../../result/index.ts';
+import { type Finding, type StackResult, toFindingResult } from '../../result/index.ts';
 import { isRealTime } from '../backends/backends.ts';
 import { listStackAssumptions } from '../reporting/findings.ts';
 import type { OperationOutcome } from '../reporting/stack-outcome.ts';
@@ -23,6 +23,8 @@ interface EndedOperation {
   readonly changes: number;
   /** Why the runtime connection was lost before the operation finished. */
   readonly lost?: string | undefined;
+  /** The problems of the cluster that kept the operation from finishing. */
+  readonly blocks?: readonly Finding[];
   readonly cost?: CostWatch | undefined;
 }
 
@@ -30,7 +32,7 @@ interface EndedOperation {
 export async function reportOperation(
   session: Session,
   config: ControllerConfig,
-  { stack, model, changes, lost, cost }: EndedOperation,
+  { stack, model, changes, lost, blocks = [], cost }: EndedOperation,
 ): Promise<OperationOutcome> {
   const { world } = session;
   const operation =
@@ -64,6 +66,7 @@ export async function reportOperation(
       ...(lost === undefined
         ? []
         : [toFindingResult(createDaemonLostFinding(lost), stack.stackName)]),
+      ...blocks,
       ...outcomes.flatMap(({ findings }) => findings),
       ...later,
       ...(cost?.listFindings() ?? []),

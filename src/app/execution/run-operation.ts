@@ -1,4 +1,4 @@
-import type { LogicalId } from '../../base/index.ts';
+import { addMs, type LogicalId } from '../../base/index.ts';
 import {
   type CreateRequest,
   createStack,
@@ -34,6 +34,7 @@ import {
   openFunctions,
 } from '../scenario/run-functions.ts';
 import type { Session, Transaction } from '../workspace/transaction.ts';
+import { findClusterBlocks } from './cluster-blocks.ts';
 import { type ControllerConfig, createEngineContext } from './controllers.ts';
 import { createProgressReporter } from './progress.ts';
 import { reportOperation } from './report-operation.ts';
@@ -123,12 +124,15 @@ export interface OperationRunner {
   resume(
     session: Session,
     shouldCancel: (stack: Stack) => boolean,
+    options?: { readonly skipsBlocked: boolean },
   ): Promise<readonly OperationOutcome[]>;
   /** Keeps a real-time world running until Ctrl-C. */
   follow(session: Session, effect: string): Promise<void>;
   /** Runs work outside a stack operation. Ctrl-C aborts its signal. */
   runCancelable<T>(effect: string, work: (signal: AbortSignal) => Promise<T>): Promise<T>;
   readonly interrupted: boolean;
+  /** Whether an operation is left in progress because the cluster cannot run its tasks. */
+  readonly isBlocked: boolean;
   /** The function results so far, for predictions to replay. */
   readonly functions: FunctionRunner | undefined;
   /** The reason a runtime connection was lost, if one was. */
@@ -138,8 +142,8 @@ export interface OperationRunner {
 }
 
 /** An aborted command starts no further operations. */
-export function isAborted({ interrupted, lost }: OperationRunner): boolean {
-  return interrupted || lost !== undefined;
+export function isAborted({ interrupted, isBlocked, lost }: OperationRunner): boolean {
+  return interrupted || isBlocked || lost !== undefined;
 }
 
 export function createRunner(
@@ -156,6 +160,7 @@ export function createRunner(
   const connections = new Set<RuntimeConnection>();
   const findLoss = () => [...connections].find(({ lost }) => lost !== undefined)?.lost;
   let interrupted = false;
+  let isBlocked = false;
   let watches = 0;
   let isWatchCanceled = false;
   const listen = (effect: string) =>
@@ -212,7 +217,10 @@ export function createRunner(
         listen(defaultEffect);
       },
     };
-    return { ...shared, watching, abandonsOnInterrupt: options.ephemeral === true };
+    const onBlocked = () => {
+      isBlocked = true;
+    };
+    return { ...shared, watching, onBlocked, abandonsOnInterrupt: options.ephemeral === true };
   };
   const loop = createWorldLoop(progress, options.hasManyStacks);
   /** @param start - Starts the operation and returns the stack and its number of changes */
@@ -235,6 +243,9 @@ export function createRunner(
   return {
     get interrupted() {
       return interrupted;
+    },
+    get isBlocked() {
+      return isBlocked;
     },
     get functions() {
       return functions?.replay();
@@ -278,7 +289,7 @@ export function createRunner(
         release();
       }
     },
-    async resume(session, shouldCancel) {
+    async resume(session, shouldCancel, { skipsBlocked } = { skipsBlocked: false }) {
       const outcomes: OperationOutcome[] = [];
       for (const stack of listActiveStacks(session.world.engine)) {
         if (findLoss() !== undefined) break;
@@ -292,6 +303,7 @@ export function createRunner(
           await awaitOperation(session, context, loop, stack, Object.keys(stack.resources).length),
         );
       }
+      if (skipsBlocked) isBlocked = false;
       return outcomes;
     },
     async follow(session, effect) {
@@ -360,14 +372,20 @@ async function awaitOperation(
   const { world } = session;
   const { connection } = context;
   const { model } = stack;
+  const sinceMs = addMs(world.nowMs, 1); // A canceled operation has the chance to roll back.
+  const findBlocks = () =>
+    stack.operation === null ? [] : findClusterBlocks(world, stack, sinceMs);
   const isOver = () =>
     connection.lost !== undefined ||
+    findBlocks().length > 0 ||
     (context.abandonsOnInterrupt === true && context.isInterrupted()) ||
     isStackSettled(world, stack, context.isInterrupted());
   const wakeAtMs = () => getSettleDeadlineMs(stack);
   await loop.until({ session, context, stack, isOver, wakeAtMs, observe: cost?.observe });
+  const blocks = findBlocks();
+  if (blocks.length > 0) context.onBlocked?.();
   await watchTasks(session, context, loop, stack);
   if (!context.isInterrupted()) await connection.flush?.();
   const lost = stack.operation === null ? undefined : connection.lost;
-  return reportOperation(session, context.config, { stack, model, changes, lost, cost });
+  return reportOperation(session, context.config, { stack, model, changes, lost, blocks, cost });
 }

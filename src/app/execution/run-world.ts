@@ -25,6 +25,8 @@ export interface RunContext {
   /** After Ctrl-C, do not wait for the operation to end. */
   readonly abandonsOnInterrupt?: boolean;
   isInterrupted(): boolean;
+  /** Called when the cluster keeps an operation from finishing. */
+  onBlocked?(): void;
 }
 
 /** Controls how containers without health checks are watched after their operation. */

@@ -25,6 +25,7 @@ import { diagnoseLocalProblems, listStackAssumptions } from '../reporting/findin
 import { getLocalListeners, listListenerAssumptions } from '../reporting/local-listeners.ts';
 import { listLiveMembers, type StackMember } from '../reporting/stack-results.ts';
 import type { Session } from '../workspace/transaction.ts';
+import { findClusterBlocks } from './cluster-blocks.ts';
 import type { ControllerConfig } from './controllers.ts';
 import { isAtRest, type RunContext } from './run-world.ts';
 import type { WorldLoop } from './world-loop.ts';
@@ -49,31 +50,41 @@ export async function settleServices(
   const { world } = session;
   const { connection, config, inbox } = context;
   const { limitMs, isSet } = config.stabilizing;
-  const until = addMs(world.nowMs, limitMs);
+  const sinceMs = world.nowMs;
   const ecs = createEcs(createEcsContext(world, toEnvironmentKey(stack.place)));
   const members = listLiveMembers(world, stack);
-  for (const { physicalId } of members.flatMap((member) => listServices(member.stack))) {
-    ecs.resetFailureStreaks(physicalId as ServiceArn);
-  }
+  const services = members
+    .flatMap((member) => listServices(member.stack))
+    .map(({ physicalId }) => physicalId as ServiceArn);
+  for (const service of services) ecs.resetFailureStreaks(service);
+  const getDeadlineMs = () =>
+    addMs(sinceMs, limitMs + Math.max(0, ...services.map((service) => ecs.getDelayMs(service))));
   const findDownServices = (member: StackMember) =>
     listServices(member.stack).flatMap((resource) => checkService(ecs, resource, config) ?? []);
   const isOver = () =>
     connection.lost !== undefined ||
     context.isInterrupted() ||
-    world.nowMs >= until ||
+    world.nowMs >= getDeadlineMs() ||
+    findClusterBlocks(world, stack, sinceMs).length > 0 ||
     // Exits from before this command may still be in the inbox.
     (inbox.isEmpty &&
       !connection.isBusy() &&
       isAtRest(world, stack) &&
       members.flatMap(findDownServices).every(({ cause }) => cause.hang !== undefined));
   // External work can finish without an event.
-  const wakeAtMs = () => (connection.isBusy() ? addMs(world.nowMs, BUSY_POLL_MS) : until);
+  const wakeAtMs = () => (connection.isBusy() ? addMs(world.nowMs, BUSY_POLL_MS) : getDeadlineMs());
   await loop.until({ session, context, stack, isOver, wakeAtMs });
   if (!context.isInterrupted()) await connection.flush?.();
 
   const lost = connection.lost;
-  const down = new Map(members.map((member) => [member.stack.stackId, findDownServices(member)]));
-  const outcomes = members.map((member) => buildMemberResult(world, member, down, { isSet, lost }));
+  const blocks = findClusterBlocks(world, stack, sinceMs);
+  const isBlocked = blocks.length > 0;
+  if (isBlocked) context.onBlocked?.();
+  const down = new Map(
+    isBlocked ? [] : members.map((member) => [member.stack.stackId, findDownServices(member)]),
+  );
+  const isCutOff = isBlocked || lost !== undefined;
+  const outcomes = members.map((member) => buildMemberResult(world, member, down, { isSet, isCutOff }));
   const [root, ...nested] = outcomes;
   return {
     result: assertDefined(root, 'the root stack is the first member').result,
@@ -82,6 +93,7 @@ export async function settleServices(
       ...(lost === undefined
         ? []
         : [toFindingResult(createDaemonLostFinding(lost), stack.stackName)]),
+      ...blocks,
       ...outcomes.flatMap(({ findings }) => findings),
     ],
     assumptions: [
@@ -95,7 +107,7 @@ function buildMemberResult(
   world: World,
   { stack, paths }: StackMember,
   down: ReadonlyMap<StackId, readonly DownService[]>,
-  { isSet, lost }: { readonly isSet: boolean; readonly lost: string | undefined },
+  { isSet, isCutOff }: { readonly isSet: boolean; readonly isCutOff: boolean },
 ) {
   const { record, nowMs } = world;
   const currentServices = getCurrentServices(world, stack);
@@ -132,7 +144,7 @@ function buildMemberResult(
   });
   const result = { ...unchanged, ...getLocalListeners(world, stack) };
   return {
-    result: lost === undefined ? result : { ...result, verdict: 'undetermined' as const },
+    result: isCutOff ? { ...result, verdict: 'undetermined' as const } : result,
     findings: [...(verdict === 'undetermined' ? diagnoseLocalProblems(world, stack) : []), ...own],
   };
 }

@@ -42,6 +42,7 @@ import {
 } from './task-definition-registration.ts';
 import { checkServicePreconditions } from './task-start/index.ts';
 import { includeReportedDeployment, toServiceView } from './views/snapshots.ts';
+import { getDelayMs } from './tasks/interrupted-tasks.ts';
 import { getTaskSetStatus } from './views/task-set-views.ts';
 
 /**
@@ -88,6 +89,8 @@ export interface Ecs {
   /** Excludes past failures from hang detection, because a missing dependency may now exist. */
   resetFailureStreaks(service: ServiceArn): void;
   getRolloutStatus(watched: Rollout): RolloutStatus;
+  /** Returns the time lost to the cluster that runs the tasks, which extends a timeout. */
+  getDelayMs(service: ServiceArn): number;
   /** Lists the problems that would prevent the next task from starting on AWS. */
   checkPreconditions(service: ServiceArn): readonly PreconditionFailure[];
   /**
@@ -178,6 +181,7 @@ export function createEcs(context: EcsContext): Ecs {
         deployment.alikeFailures = NO_FAILURES;
       }
     },
+    getDelayMs: (arn) => getDelayMs(state.services[arn]?.delay, context.nowMs),
     getRolloutStatus: (watched) =>
       getRolloutStatus(findService(context, { service: watched.service }), watched),
     checkPreconditions: (arn) => {

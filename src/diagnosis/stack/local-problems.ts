@@ -23,6 +23,24 @@ export function createLocalProblemFinding(
   };
 }
 
+/** Reports a problem of the cluster that replacing the tasks does not solve. */
+export function createClusterProblemFinding(
+  { text, hint }: Pick<LocalProblemEvent, 'text' | 'hint'>,
+  atMs: LocalProblemEvent['atMs'],
+  logicalId: LogicalId,
+  source: SourceSpan | undefined,
+): RawFinding {
+  return {
+    code: 'ONLY-HERE',
+    severity: 'error',
+    logicalId,
+    title: `The cluster cannot run the tasks of ${logicalId}`,
+    where: locateResource(source, logicalId),
+    evidence: [{ source: 'task', atMs, text }],
+    hint: `${hint} Then run the command again. It resumes where it stopped.`,
+  };
+}
+
 /** Reports that the Docker daemon stopped responding, or kept failing, during an operation. */
 export function createDaemonLostFinding(reason: string): RawFinding {
   return {

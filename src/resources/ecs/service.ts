@@ -110,7 +110,7 @@ function stabilize(
 ): ProgressEvent {
   const status = ecs.getRolloutStatus(watched);
   const { state } = status;
-  const remainingMs = startedAtMs + options.limitMs - nowMs;
+  const remainingMs = startedAtMs + options.limitMs + ecs.getDelayMs(watched.service) - nowMs;
   const isPending = state === 'in-progress' || state === 'rolling-back';
   const hang = isPending ? findTerminalHang(status, options) : undefined;
   if (isPending && remainingMs > 0 && hang === undefined)

@@ -120,7 +120,7 @@ function stabilize(
   const service = getTaskSetServiceArn(model, env);
   const status = ecs.getTaskSetStatus(service, id);
   if (status.state === 'steady') return { status: 'SUCCESS', model };
-  const remainingMs = startedAtMs + options.limitMs - nowMs;
+  const remainingMs = startedAtMs + options.limitMs + ecs.getDelayMs(service) - nowMs;
   const isPending = status.state === 'in-progress';
   const hang = isPending ? findTerminalHang(status, options) : undefined;
   if (isPending && remainingMs > 0 && hang === undefined) {

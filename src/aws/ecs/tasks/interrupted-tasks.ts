@@ -37,7 +37,7 @@ function addDelay(service: ServiceState, fromMs: EpochMs, toMs: EpochMs, isOpen?
 }
 
 /** Returns the time that the cluster has cost a service since its last steady state. */
-export function getDelayMs({ delay }: ServiceState, nowMs: EpochMs): number {
+export function getDelayMs(delay: ServiceState['delay'], nowMs: EpochMs): number {
   if (delay === undefined) return 0;
   return delay.totalMs + (delay.isOpen ? Math.max(0, nowMs - delay.untilMs) : 0);
 }
