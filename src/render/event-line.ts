@@ -148,7 +148,7 @@ function describeExit({ container, exitCode }: NonNullable<TaskStoppedEvent['ess
 }
 
 function isFailedStop({ stopCode }: TaskStoppedEvent): boolean {
-  return stopCode === 'TaskFailedToStart' || stopCode === 'EssentialContainerExited';
+  return stopCode !== 'UserInitiated' && stopCode !== 'ServiceSchedulerInitiated';
 }
 
 function identity(text: string): string {

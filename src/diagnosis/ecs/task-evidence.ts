@@ -43,7 +43,7 @@ function isAlreadyReported({ stoppedReason }: TaskView, serviceReason: string): 
 function hasFailed({ containers, stopCode }: TaskView): boolean {
   const isStopped =
     containers.length > 0 && containers.every((container) => container.lastStatus === 'STOPPED');
-  return isStopped && stopCode !== 'ServiceSchedulerInitiated';
+  return isStopped && stopCode !== 'ServiceSchedulerInitiated' && stopCode !== 'TerminationNotice';
 }
 
 /** The view lists only a sample of the stopped tasks, each with the size of its group. */

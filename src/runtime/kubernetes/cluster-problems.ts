@@ -68,7 +68,7 @@ function findMemoryProblem(pod: V1Pod): Interruption | undefined {
 
 /** Something that a pod waits for, and the problem that it becomes after `limitMs`. */
 export interface ClusterWait {
-  readonly stage: 'scheduling' | 'node' | 'sandbox' | 'containers';
+  readonly stage: 'scheduling' | 'node' | 'containers';
   readonly limitMs: number;
   readonly problem: Interruption;
 }
@@ -97,10 +97,9 @@ export function findClusterWait(pod: V1Pod): ClusterWait | undefined {
   if (!containerStatuses.every(({ state }) => state?.waiting?.reason === 'ContainerCreating'))
     return undefined;
   const events = 'Find the cause with "kubectl get events".';
-  // The kubelet may not update this condition until it has pulled the images.
-  const stage = pod.status?.podIP ? 'containers' : 'sandbox';
-  const what = stage === 'sandbox' ? 'got no sandbox, volumes or images' : 'got no images';
-  return wait(stage, 240, `stayed in ContainerCreating and ${what} within %`, events);
+  // The status does not tell these causes apart, and reading events would take another permission.
+  const what = 'stayed in ContainerCreating for %, waiting for its sandbox, a volume or an image';
+  return wait('containers', 240, what, events);
 }
 
 const QUOTA = /exceeded quota|status unknown for quota/;
@@ -115,7 +114,8 @@ const POLICIES: readonly (readonly [pattern: RegExp, name: string, hint: string]
 /** Describes why a task's pod or Secret was not created. Undefined if the error is no rejection. */
 export function describeRejection(error: unknown): Interruption | undefined {
   if (!(error instanceof ClusterError)) return undefined;
-  const { status = 0, message } = error;
+  const { status = 0 } = error;
+  const message = error.message.replace(/^\w+ "[^"]+" is forbidden: /, '');
   const elsewhere = ', or choose another namespace with --namespace.';
   if (QUOTA.test(message)) {
     const text = `The namespace's quota does not allow another task${toDetail(message)}`;
@@ -139,8 +139,9 @@ function findCondition(pod: V1Pod, type: string): V1PodCondition | undefined {
   return pod.status?.conditions?.find((condition) => condition.type === type);
 }
 
-function describePod({ metadata, spec }: V1Pod): string {
-  return `Pod ${metadata?.name}${spec?.nodeName ? ` on node ${spec.nodeName}` : ''}`;
+/** Omits the pod's name, so that tasks with the same problem are listed together. */
+function describePod({ spec }: V1Pod): string {
+  return `The task's pod${spec?.nodeName ? ` on node ${spec.nodeName}` : ''}`;
 }
 
 function toDetail(message: string | undefined): string {

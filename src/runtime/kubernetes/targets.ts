@@ -94,7 +94,7 @@ async function sendCheck(
   if (signal.aborted) return { type: 'timeout' };
   if (typeof outcome === 'object') {
     throw new TaskInterruptedError({
-      text: `The API server cannot reach pod ${pod} for a load balancer health check: ${outcome.unreachable}`,
+      text: `The API server cannot reach the task's pod for a load balancer health check: ${outcome.unreachable}`,
       hint: `Check the nodes with "kubectl get nodes", and allow traffic from the control plane to port ${port} of the pods in firewalls and network policies.`,
     });
   }
