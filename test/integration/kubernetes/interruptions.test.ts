@@ -131,8 +131,8 @@ function createRun(t: TestContext, template: string) {
   };
 }
 
-function summarize({ verdict, stacks: [stack], findings }: ResultDocument) {
-  const errors = findings.filter(({ severity }) => severity === 'error').map(({ code }) => code);
+function summarize({ verdict, stacks: [stack], diagnosis }: ResultDocument) {
+  const errors = diagnosis.filter(({ severity }) => severity === 'error').map(({ code }) => code);
   return [verdict, stack?.status, stack?.failure, ...errors];
 }
 
@@ -154,7 +154,7 @@ for (const [name, template, count] of [
     cluster.decide = () => ({ rejected: QUOTA });
     const { result } = await deploy();
     assert.deepEqual(summarize(result), ['undetermined', 'CREATE_IN_PROGRESS', null, 'ONLY-HERE']);
-    assert.equal(result.findings[0]?.evidence[0]?.text, QUOTA.text);
+    assert.equal(result.diagnosis[0]?.evidence[0]?.text, QUOTA.text);
     assert.equal(result.stacks[0]?.onAws, undefined);
     wait(HOUR_MS);
     cluster.decide = () => 0;
@@ -193,5 +193,5 @@ test('an interruption does not hide a crash', async (t) => {
   cluster.decide = (index) => (index === 0 ? { lost: EVICTED } : 'crash');
   const { result } = await deploy({ predict: false });
   assert.equal(result.verdict, 'failed');
-  assert.doesNotMatch(JSON.stringify([result.findings, result.stacks[0]?.failure]), /evicted/);
+  assert.doesNotMatch(JSON.stringify([result.diagnosis, result.stacks[0]?.failure]), /evicted/);
 });
