@@ -12,7 +12,11 @@ export { suggestDeleteFixes } from './fixes/failed-delete.ts';
 export { replacePhysicalIds } from './logical-names.ts';
 export { diagnose } from './stack/diagnose.ts';
 export { createServiceDownFinding } from './stack/failure-finding.ts';
-export { createDaemonLostFinding, createClusterProblemFinding, createLocalProblemFinding } from './stack/local-problems.ts';
+export {
+  createClusterProblemFinding,
+  createDaemonLostFinding,
+  createLocalProblemFinding,
+} from './stack/local-problems.ts';
 export { diagnoseReplacementConflict } from './stack/name-conflict.ts';
 export { createNotSimulatedFinding, type UnsupportedResource } from './stack/not-simulated.ts';
 export {

@@ -41,7 +41,9 @@ export async function waitForPods(
   isReached: (names: readonly string[]) => boolean,
 ): Promise<readonly string[]> {
   for (;;) {
-    const running = (await listTaskPods(namespace)).filter((pod) => pod.status?.phase === 'Running');
+    const running = (await listTaskPods(namespace)).filter(
+      (pod) => pod.status?.phase === 'Running',
+    );
     const names = running.map(({ metadata }) => metadata?.name ?? '');
     if (isReached(names)) return names;
     if (child.exitCode !== null) assert.fail((await ended).stderr);

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { buildBalancedTemplate, DEPLOY, listTaskPods, SERVES, waitForPods } from './fault-support.ts';
+import {
+  buildBalancedTemplate,
+  DEPLOY,
+  listTaskPods,
+  SERVES,
+  waitForPods,
+} from './fault-support.ts';
 import { createKubernetesCli } from './support.ts';
 
 describe('problems of the cluster and of targets', { concurrency: true }, () => {
@@ -12,7 +18,11 @@ describe('problems of the cluster and of targets', { concurrency: true }, () => 
     while (!(await cli.kubectl('get quota small --output yaml')).includes('used')) await sleep(100);
     const { result, code, stderr } = await cli.json(DEPLOY);
     const [stack] = result.stacks;
-    assert.deepEqual([code, stack?.status, stack?.failure], [5, 'CREATE_IN_PROGRESS', null], stderr);
+    assert.deepEqual(
+      [code, stack?.status, stack?.failure],
+      [5, 'CREATE_IN_PROGRESS', null],
+      stderr,
+    );
     assert.match(result.diagnosis[0]?.evidence[0]?.text ?? '', /exceeded quota: small/);
 
     await cli.kubectl('delete quota small');
@@ -23,7 +33,11 @@ describe('problems of the cluster and of targets', { concurrency: true }, () => 
     const path = `/api/v1/namespaces/${cli.namespace}/pods/${evicted}/eviction`;
     await cli.kubectl(`create --raw ${path} -f -`, JSON.stringify(eviction));
     await resumed.waitFor(/was evicted/);
-    await waitForPods(cli, resumed, (names) => names.length === 2 && !names.includes(evicted ?? ''));
+    await waitForPods(
+      cli,
+      resumed,
+      (names) => names.length === 2 && !names.includes(evicted ?? ''),
+    );
     await resumed.waitFor(/(registered \d targets[\s\S]*)was evicted[\s\S]*registered/);
     const listIds = async () => (await listTaskPods(cli)).map(({ metadata }) => metadata?.uid);
     const before = await listIds();
@@ -38,7 +52,12 @@ describe('problems of the cluster and of targets', { concurrency: true }, () => 
   });
 
   const rows = [
-    ['a loopback listener', SERVES.replace('8080', '127.0.0.1:8080'), '/health', /only on localhost/],
+    [
+      'a loopback listener',
+      SERVES.replace('8080', '127.0.0.1:8080'),
+      '/health',
+      /only on localhost/,
+    ],
     ['a wrong path', SERVES, '/missing', /404/],
     ['a redirect', SERVES, '/directory', /302/],
   ] as const;

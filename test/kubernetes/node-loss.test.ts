@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildBalancedTemplate, DEPLOY, listTaskPods, SERVES, waitForPods } from './fault-support.ts';
+import {
+  buildBalancedTemplate,
+  DEPLOY,
+  listTaskPods,
+  SERVES,
+  waitForPods,
+} from './fault-support.ts';
 import { createKubernetesCli, startNode, stopNode } from './support.ts';
 
 // The files of this suite run one after another, so no other test uses the node meanwhile.
@@ -10,7 +16,8 @@ test('a stack stabilizes although a node is lost during its rollout', async (t) 
   cli.write('web.yml', buildBalancedTemplate(`sleep 4; ${SERVES}`, { count: 4 }));
   const deployment = cli.begin(`${DEPLOY} --output json`);
   t.after(() => deployment.child.kill('SIGKILL'));
-  const listNodes = async () => new Set((await listTaskPods(cli)).map(({ spec }) => spec?.nodeName));
+  const listNodes = async () =>
+    new Set((await listTaskPods(cli)).map(({ spec }) => spec?.nodeName));
   await waitForPods(cli, deployment, (names) => names.length === 4);
   assert.deepEqual(await listNodes(), new Set(['node-1', 'node-2']));
   await stopNode('node-2');

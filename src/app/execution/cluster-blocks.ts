@@ -13,7 +13,11 @@ const REMOVING = /^(DELETE|ROLLBACK)_/;
  *
  * @param sinceMs - When the command began to wait for the stack
  */
-export function findClusterBlocks(world: World, stack: Stack, sinceMs: EpochMs): readonly Finding[] {
+export function findClusterBlocks(
+  world: World,
+  stack: Stack,
+  sinceMs: EpochMs,
+): readonly Finding[] {
   const streaks = world.docker[toEnvironmentKey(stack.place)]?.interruptions;
   if (streaks === undefined || REMOVING.test(stack.status)) return [];
   return listStackTree(world.engine, stack).flatMap(({ stackName, resources, model }) =>

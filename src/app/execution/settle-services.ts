@@ -84,7 +84,9 @@ export async function settleServices(
     isBlocked ? [] : members.map((member) => [member.stack.stackId, findDownServices(member)]),
   );
   const isCutOff = isBlocked || lost !== undefined;
-  const outcomes = members.map((member) => buildMemberResult(world, member, down, { isSet, isCutOff }));
+  const outcomes = members.map((member) =>
+    buildMemberResult(world, member, down, { isSet, isCutOff }),
+  );
   const [root, ...nested] = outcomes;
   return {
     result: assertDefined(root, 'the root stack is the first member').result,

@@ -41,8 +41,8 @@ import {
   registerTaskDefinition,
 } from './task-definition-registration.ts';
 import { checkServicePreconditions } from './task-start/index.ts';
-import { includeReportedDeployment, toServiceView } from './views/snapshots.ts';
 import { getDelayMs } from './tasks/interrupted-tasks.ts';
+import { includeReportedDeployment, toServiceView } from './views/snapshots.ts';
 import { getTaskSetStatus } from './views/task-set-views.ts';
 
 /**

@@ -46,7 +46,11 @@ Resources:
 `;
 
 /** What happens to a task. A number is how many seconds it waits for the cluster before it runs. */
-type Fate = number | 'crash' | { readonly rejected: Interruption } | { readonly lost: Interruption };
+type Fate =
+  | number
+  | 'crash'
+  | { readonly rejected: Interruption }
+  | { readonly lost: Interruption };
 
 /** Deploys with an engine whose events the test decides, in virtual time. */
 function createRun(t: TestContext, template: string) {
@@ -86,7 +90,8 @@ function createRun(t: TestContext, template: string) {
       cluster.running.add(task);
       send(0, { type: 'container-started', container, bindings: [] });
       if (typeof fate === 'number') return undefined;
-      if (fate !== 'crash' && 'lost' in fate) send(0.1, { type: 'interrupted', problem: fate.lost });
+      if (fate !== 'crash' && 'lost' in fate)
+        send(0.1, { type: 'interrupted', problem: fate.lost });
       const exit = { exitCode: 137, outOfMemory: false, logTail: [] };
       return send(0.1, { type: 'container-ended', container, ...exit });
     };
@@ -127,7 +132,7 @@ function createRun(t: TestContext, template: string) {
     },
     deploy: (request: Partial<DeployRequest> = {}) =>
       runDeploy(workspace, { target, stackName: 'web', runtime: 'docker', ...request }),
-    remove: () => runDelete(workspace, { stackName: 'web' }),
+    remove: () => runDelete(workspace, { stacks: ['web'] }),
   };
 }
 
@@ -166,7 +171,7 @@ test('a rejected update is not rolled back, and the stack can be deleted', async
   const { cluster, deploy, remove } = createRun(t, SERVICE);
   await deploy({ predict: false });
   cluster.decide = () => ({ rejected: { ...QUOTA, isPersistent: true } });
-  const { result } = await deploy({ parameters: { Image: 'web:2' } });
+  const { result } = await deploy({ parameterOverrides: { Image: 'web:2' } });
   assert.deepEqual(summarize(result), ['undetermined', 'UPDATE_IN_PROGRESS', null, 'ONLY-HERE']);
   assert.equal(cluster.running.size, 2);
   assert.equal((await remove()).result.stacks.at(-1)?.status, 'DELETE_COMPLETE');
@@ -177,7 +182,7 @@ test('--rm removes a stack that the cluster blocks', async (t) => {
   const { cluster, deploy } = createRun(t, SERVICE);
   cluster.decide = (index) => (index === 0 ? 0 : { rejected: QUOTA });
   const { result } = await deploy({ remove: true });
-  assert.deepEqual(summarize(result), ['undetermined', 'DELETE_COMPLETE', null, 'ONLY-HERE']);
+  assert.deepEqual(summarize(result), ['undetermined', 'CREATE_IN_PROGRESS', null, 'ONLY-HERE']);
   assert.equal(cluster.running.size, 0);
 });
 

@@ -30,14 +30,20 @@ const outOfMemory = (limits: object, defaults = '') => ({
 test('only what the cluster does to a pod is its problem', () => {
   const memory = { memory: '64Mi' };
   const rows: readonly (readonly [object, RegExp])[] = [
-    [{ status: { phase: 'Failed', reason: 'Evicted', message: 'Low on memory. ' } }, /: Low on memory$/],
+    [
+      { status: { phase: 'Failed', reason: 'Evicted', message: 'Low on memory. ' } },
+      /: Low on memory$/,
+    ],
     [{ status: { phase: 'Failed', reason: 'OutOfcpu' } }, /by its node \(OutOfcpu\)/],
     [withCondition('DisruptionTarget', 'True', 'PreemptionByScheduler'), /preempted/],
     [withCondition('DisruptionTarget', 'True', 'TerminationByKubelet'), /ended by the cluster/],
     [{ metadata: { deletionTimestamp: new Date(0) } }, /deleted/],
     [withCondition('Ready', 'False'), /lost its node/],
     [outOfMemory({}), /because its node did/],
-    [outOfMemory(memory, 'LimitRanger plugin set: cpu, memory limit for container app'), /default limit of 64Mi/],
+    [
+      outOfMemory(memory, 'LimitRanger plugin set: cpu, memory limit for container app'),
+      /default limit of 64Mi/,
+    ],
     [outOfMemory(memory, 'LimitRanger plugin set: cpu limit for container app'), /^none$/],
     [withCondition('DisruptionTarget', 'False'), /^none$/],
     [withCondition('Ready', 'False', 'ContainersNotReady'), /^none$/],
@@ -59,7 +65,8 @@ test('a rejection names its policy, and an outage is no rejection', () => {
     [503, 'etcd is unavailable', /^none$/],
   ] as const;
   for (const [status, message, expected] of rows) {
-    const { text = 'none', isPersistent } = describeRejection(new ClusterError(message, status)) ?? {};
+    const { text = 'none', isPersistent } =
+      describeRejection(new ClusterError(message, status)) ?? {};
     assert.match(`${text}${isPersistent ? ' persists' : ''}`, expected);
   }
 });
