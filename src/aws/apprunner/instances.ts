@@ -8,12 +8,7 @@ import {
   type TaskId,
 } from '../../base/index.ts';
 import { append } from '../../events/index.ts';
-import {
-  REPLACEMENT_DELAY_MS,
-  type TaskObservation,
-  type TaskRuntime,
-  type TaskStopCause,
-} from '../../runtime/contract/index.ts';
+import type { TaskObservation, TaskRuntime, TaskStopCause } from '../../runtime/contract/index.ts';
 import type { TargetProbe } from '../elbv2/index.ts';
 import { type AppRunnerContext, recordServiceEvent } from './context.ts';
 import { apprunnerFailures } from './failures.ts';
@@ -87,7 +82,7 @@ export function recordFailure(
 }
 
 export function applyObservation(context: ControllerContext, observation: TaskObservation): void {
-  if (observation.type === 'assumed' || observation.type === 'delayed') return;
+  if (observation.type === 'assumed') return;
   const { state, nowMs } = context;
   const found = findInstance(state, observation.task);
   if (found === undefined) return;
@@ -127,8 +122,7 @@ function applyEnd(
   if (instance.status !== 'stopping') {
     instance.status = 'stopping';
     instance.checkAtMs = null;
-    if (because.kind === 'interrupted')
-      service.startsAtMs = addMs(context.nowMs, REPLACEMENT_DELAY_MS);
+    if (because.kind === 'interrupted') service.startsAtMs = addMs(context.nowMs, because.retryMs);
     else if (because.kind !== 'asked-to-stop')
       recordFailure(context, service, instance, describeEnd(because));
   }

@@ -31,10 +31,10 @@ export function applyTaskObservation(
   const task = context.state.tasks[observation.task];
   if (task === undefined) return; // It stopped before the observation arrived.
   updateDelay(context, task, observation.type === 'delayed');
-  if (observation.type === 'delayed') return;
   task.containers = observation.containers.map(truncateReason);
   switch (observation.type) {
     case 'changed':
+    case 'delayed':
       return;
     case 'status':
       task.lastStatus = observation.lastStatus;
@@ -130,7 +130,7 @@ function handleServiceTaskEnd(
   const deployment = getDeployment(service, task.deployment);
   if (requestedStop === null) deregisterExitedTask(context, service, task);
   if (because.kind === 'interrupted')
-    return replaceInterruptedTask(context, service, deployment, task, because.onlyHere);
+    return replaceInterruptedTask(context, service, deployment, task, because);
   const kind = classifyFailure(task, because, requestedStop, context.getRules(service));
   if (kind !== undefined || mayHaveLocalCause(task, requestedStop))
     recordLocalProblem(context, service, task, because);

@@ -28,14 +28,13 @@ export {
 export { computeTaskHealth, type HealthStatus } from './health.ts';
 export { drainQueue, type ObservationState, reportAssumption } from './observations.ts';
 export { groupByStopOrder, STOP_TIMEOUT_SECONDS } from './stop-waves.ts';
-export {
-  type Interruption,
-  type LocalProblem,
-  REPLACEMENT_DELAY_MS,
-  type TaskObservation,
-  type TaskRuntime,
-  type TaskStopCause,
-  type WorkloadGroup,
+export type {
+  Interruption,
+  LocalProblem,
+  TaskObservation,
+  TaskRuntime,
+  TaskStopCause,
+  WorkloadGroup,
 } from './task-runtime.ts';
 export type {
   StartRetryTimes,

@@ -18,7 +18,7 @@ export type TaskObservation =
   | (TaskReport & { readonly type: 'ending'; readonly because: TaskStopCause })
   | (TaskReport & { readonly type: 'stopped'; readonly because: TaskStopCause })
   /** The task is waiting for the cluster. This time does not count toward a timeout. */
-  | { readonly type: 'delayed'; readonly task: TaskId }
+  | (TaskReport & { readonly type: 'delayed' })
   /** An assumption that the runtime made in the user's favor. */
   | { readonly type: 'assumed'; readonly text: string };
 
@@ -49,8 +49,8 @@ export type TaskStopCause =
     }
   /** `onlyHere` is set if a local problem may have caused failed health checks. */
   | { readonly kind: 'asked-to-stop'; readonly onlyHere?: LocalProblem }
-  /** The cluster ended or rejected the task, which is no failure. It is replaced. */
-  | { readonly kind: 'interrupted'; readonly onlyHere: Interruption };
+  /** The cluster ended or rejected the task, which is no failure. It is replaced after `retryMs`. */
+  | { readonly kind: 'interrupted'; readonly onlyHere: Interruption; readonly retryMs: number };
 
 /** A problem of the cluster that runs the tasks, such as an eviction or a quota. */
 export interface Interruption extends LocalProblem {
@@ -59,9 +59,6 @@ export interface Interruption extends LocalProblem {
   /** Set if the problem can end when another task stops. */
   readonly needsCapacity?: true;
 }
-
-/** How long a scheduler waits before it replaces an interrupted task. */
-export const REPLACEMENT_DELAY_MS = 2_000;
 
 /** A problem on this machine that would not occur on AWS. Persisted under the key `onlyHere`. */
 export interface LocalProblem {

@@ -132,7 +132,7 @@ function createRun(t: TestContext, template: string) {
     },
     deploy: (request: Partial<DeployRequest> = {}) =>
       runDeploy(workspace, { target, stackName: 'web', runtime: 'docker', ...request }),
-    remove: () => runDelete(workspace, { stacks: ['web'] }),
+    remove: () => runDelete(workspace, { stackNames: ['web'] }),
   };
 }
 

@@ -1,6 +1,6 @@
 /** What the cluster that runs the tasks does to them is no failure, and does not use up a timeout. */
 import { addMs, type EpochMs, SECOND_MS } from '../../../base/index.ts';
-import { type Interruption, REPLACEMENT_DELAY_MS } from '../../../runtime/contract/index.ts';
+import type { TaskStopCause } from '../../../runtime/contract/index.ts';
 import type { DeploymentState, ServiceState, TaskState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
 import { findOwningService, scheduleVisit } from '../state.ts';
@@ -10,11 +10,11 @@ export function replaceInterruptedTask(
   service: ServiceState,
   deployment: DeploymentState,
   task: TaskState,
-  { isPersistent }: Interruption,
+  { onlyHere: { isPersistent }, retryMs }: Extract<TaskStopCause, { kind: 'interrupted' }>,
 ): void {
-  const untilMs = addMs(context.nowMs, REPLACEMENT_DELAY_MS);
+  const untilMs = addMs(context.nowMs, retryMs);
   deployment.blockedUntilMs = Math.max(deployment.blockedUntilMs ?? 0, untilMs) as EpochMs;
-  scheduleVisit(context, service, REPLACEMENT_DELAY_MS);
+  scheduleVisit(context, service, retryMs);
   addDelay(service, task.hasCounted ? context.nowMs : task.createdAtMs, untilMs, isPersistent);
 }
 

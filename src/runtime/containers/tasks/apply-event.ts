@@ -37,11 +37,9 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
     case 'liveness-checked':
       task.look = 'up';
       return;
-    case 'interrupted': {
+    case 'interrupted':
       if (task.phase === 'ending') return;
-      const onlyHere = recordInterruption(context, task, event.problem);
-      return beginTaskShutdown(context, task, { kind: 'interrupted', onlyHere });
-    }
+      return beginTaskShutdown(context, task, recordInterruption(context, task, event.problem));
     case 'delayed':
       return reportDelay(context, task);
     case 'target-answered': {

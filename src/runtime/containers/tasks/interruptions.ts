@@ -1,7 +1,8 @@
 import { enqueue, MINUTE_MS } from '../../../base/index.ts';
-import type { Interruption, WorkloadSpec } from '../../contract/index.ts';
+import type { Interruption, TaskStopCause, WorkloadSpec } from '../../contract/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import type { ContainerTask } from '../state.ts';
+import { toTaskContainerViews } from './container-views.ts';
 
 /** Thrown by an engine that loses or cannot create a task for a reason of its own. */
 export class TaskInterruptedError extends Error {
@@ -16,6 +17,7 @@ export class TaskInterruptedError extends Error {
 /** A problem persists if it interrupts this many generations of a service's tasks in a row. */
 const PERSISTENT_ROUNDS = 5;
 const STREAK_GAP_MS = MINUTE_MS;
+const RETRY_MS = 2_000;
 
 /** Returns how many generations were interrupted just before a task that starts now. */
 export function countInterruptedRounds(
@@ -31,9 +33,10 @@ export function recordInterruption(
   context: ContainerStepContext,
   { spec, interruptedRounds = 0 }: ContainerTask,
   problem: Interruption,
-): Interruption {
+): TaskStopCause {
   const { state, nowMs } = context;
-  if (spec.owner === null) return problem;
+  const because = { kind: 'interrupted', onlyHere: problem, retryMs: RETRY_MS } as const;
+  if (spec.owner === null) return because;
   // A task that is stopping is about to release its share of a quota.
   const awaitsRelease =
     problem.needsCapacity === true &&
@@ -44,9 +47,10 @@ export function recordInterruption(
     own >= PERSISTENT_ROUNDS ? { ...problem, isPersistent: true } : problem;
   const streak = { rounds, atMs: nowMs, problem: judged };
   state.interruptions = { ...state.interruptions, [spec.owner]: streak };
-  return judged;
+  return { ...because, onlyHere: judged };
 }
 
-export function reportDelay({ state }: ContainerStepContext, { spec }: ContainerTask): void {
-  enqueue(state.seen, { type: 'delayed', task: spec.task });
+export function reportDelay({ state }: ContainerStepContext, task: ContainerTask): void {
+  const containers = toTaskContainerViews(task);
+  enqueue(state.seen, { type: 'delayed', task: task.spec.task, containers });
 }
