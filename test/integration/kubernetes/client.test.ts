@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -155,7 +156,28 @@ describe('Kubernetes client: objects', () => {
     );
   });
 
-  it("tells a pod's response from the proxy's", async (t) => {
+  it('retries a command only until its connection opens', async (t) => {
+    const api = await startApiServer(t);
+    const cluster = await api.connect();
+    const accept = ({ request: { headers, socket } }: ApiCall) => {
+      const key = `${headers['sec-websocket-key']}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
+      const lines = [
+        'HTTP/1.1 101 Switching Protocols',
+        'Upgrade: websocket',
+        'Connection: Upgrade',
+        'Sec-WebSocket-Protocol: v5.channel.k8s.io',
+        `Sec-WebSocket-Accept: ${createHash('sha1').update(key).digest('base64')}`,
+      ];
+      socket.end(`${lines.join('\r\n')}\r\n\r\n`);
+    };
+    api.script((call) => call.fail(401), reset, accept);
+    const running = cluster.run({ pod: 'a', container: 'b' }, ['ls'], { environment: [`A=${TOKEN}`] });
+    await assert.rejects(running, /closed before the command exited/);
+    assert.equal(api.calls.length, 3);
+    assert.ok(api.calls.every(({ line }) => line.endsWith('command=ls') && !line.includes(TOKEN)));
+  });
+
+  it("distinguishes a pod's response from the proxy's", async (t) => {
     const api = await startApiServer(t);
     const cluster = await api.connect();
     const check = (path = '/') => cluster.proxy({ pod: 'a', port: 80, isTls: true, path }, NEVER);

@@ -19,7 +19,7 @@ export type WebSocketClass = new (url: string, protocols: string[], options: obj
 export interface ChannelRequest {
   readonly path: string;
   readonly protocols: readonly string[];
-  readonly signal: AbortSignal | undefined;
+  readonly signal: AbortSignal;
   onOpen(channels: Channels): void;
   onData(channel: number, data: Buffer, channels: Channels): void;
 }
@@ -36,29 +36,39 @@ export interface Channels {
   end(): void;
 }
 
+/** Short, because a lost node also causes status 500. */
+const RETRY_FOR_MS = 2_000;
+
 /** Resolves when the connection closes. */
 export type ChannelOpener = (request: ChannelRequest) => Promise<void>;
 
 export function createChannelOpener(transport: Transport, Socket: WebSocketClass): ChannelOpener {
-  return async ({ path, protocols, signal: own, onOpen, onData }) => {
+  const open: ChannelOpener = async ({ path, protocols, signal: own, onOpen, onData }) => {
     const credentials = await transport.authenticate();
-    const signals = [transport.closing, own ?? transport.closing];
+    const signals = [transport.closing, own];
     for (const signal of signals) signal.throwIfAborted();
     const options = { ...credentials, handshakeTimeout: transport.timing.timeoutMs };
     const socket = new Socket(transport.url.replace('http', 'ws') + path, [...protocols], options);
     const channels = toChannels(socket);
     let abort = () => {};
+    let isOpen = false;
     try {
       await new Promise<void>((resolve, reject) => {
         abort = () => reject(signals.find(({ aborted }) => aborted)?.reason);
         for (const signal of signals) signal.addEventListener('abort', abort);
         socket
-          .on('open', () => onOpen(channels))
+          .on('open', () => {
+isOpen = true;
+onOpen(channels);
+})
           .on('message', (data: Buffer) => onData(data[0] ?? -1, data.subarray(1), channels))
           .on('unexpected-response', (_, response: IncomingMessage) =>
             readFailure(response).then(reject, reject),
           )
-          .on('error', (cause: Error) => reject(new ClusterError(cause.message, undefined)))
+          .on('error', (cause: Error) => {
+  // An open connection closes next, and must not be retried: its command may have run.
+  if (!isOpen) reject(new ClusterError(cause.message, undefined, { cause }));
+})
           .on('close', () => resolve());
       });
     } finally {
@@ -66,6 +76,8 @@ export function createChannelOpener(transport: Transport, Socket: WebSocketClass
       socket.terminate();
     }
   };
+  return (request) =>
+    transport.retry({ retryForMs: RETRY_FOR_MS, signal: request.signal }, () => open(request));
 }
 
 function toChannels(socket: WebSocket): Channels {

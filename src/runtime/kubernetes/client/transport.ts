@@ -33,6 +33,11 @@ export interface Transport {
   readonly closing: AbortSignal;
   /** Returns the headers and TLS options of the context's user. */
   authenticate(): Promise<RequestOptions>;
+  /** Repeats an action with backoff while it throws a transient `ClusterError`. */
+  retry<T>(
+    limits: Pick<ApiRequest, 'retryForMs' | 'signal'>,
+    action: (delayAtLeast: (minimumMs: number) => void) => Promise<T>,
+  ): Promise<T>;
   /** The timeout ends when `read` returns. After that, only the signal and `close` end a stream. */
   send<T>(request: ApiRequest, read: (response: IncomingMessage) => Promise<T>): Promise<T>;
   close(): void;
@@ -128,29 +133,38 @@ export function createTransport(
     }
   }
 
+  const retry: Transport['retry'] = async ({ retryForMs, signal }, action) => {
+    const deadlineMs = Date.now() + (retryForMs ?? timing.retryForMs);
+    for (let count = 0; ; count += 1) {
+      let delayMs = timing.backoffMs * 2 ** Math.min(count, 4) * (1 + Math.random() / 4);
+      try {
+        return await action((minimumMs) => {
+          delayMs = Math.max(delayMs, minimumMs);
+        });
+      } catch (error) {
+        if (!(error instanceof ClusterError)) throw error;
+        if (error.status === 401) credentials = undefined; // They may have expired.
+        const isRetried = error.status === 401 ? count === 0 : isTransient(error);
+        if (!isRetried || Date.now() + delayMs > deadlineMs) throw error;
+      }
+      const stopping = AbortSignal.any([closing.signal, signal ?? closing.signal]);
+      await sleep(delayMs, undefined, { signal: stopping });
+    }
+  };
+
   return {
     url,
     timing,
     closing: closing.signal,
     authenticate,
-    async send(request, read) {
-      const deadlineMs = Date.now() + (request.retryForMs ?? timing.retryForMs);
-      for (let count = 0; ; count += 1) {
-        let delayMs = timing.backoffMs * 2 ** Math.min(count, 4) * (1 + Math.random() / 4);
-        try {
-          return await attempt(request, (response) => {
-            delayMs = Math.max(delayMs, 1000 * Number(response.headers['retry-after']) || 0);
-            return read(response);
-          });
-        } catch (error) {
-          if (!(error instanceof ClusterError)) throw error;
-          if (error.status === 401) credentials = undefined; // They may have expired.
-          const isRetried = error.status === 401 ? count === 0 : isTransient(error);
-          if (!isRetried || Date.now() + delayMs > deadlineMs) throw error;
-        }
-        const signal = AbortSignal.any([closing.signal, request.signal ?? closing.signal]);
-        await sleep(delayMs, undefined, { signal });
-      }
+    retry,
+    send(request, read) {
+      return retry(request, (delayAtLeast) =>
+        attempt(request, (response) => {
+          delayAtLeast(1000 * Number(response.headers['retry-after']) || 0);
+          return read(response);
+        }),
+      );
     },
     close() {
       closing.abort();
@@ -160,7 +174,7 @@ export function createTransport(
 }
 
 function isTransient({ status, message, cause }: ClusterError): boolean {
-  if (status === undefined) return !TLS_FAILURE.test((cause as NodeJS.ErrnoException).code ?? '');
+  if (status === undefined) return !TLS_FAILURE.test((cause as NodeJS.ErrnoException)?.code ?? '');
   // Concurrent requests conflict when they update the usage of a quota.
   return status === 429 || status >= 500 || (status === 409 && message.includes('resourcequotas'));
 }
