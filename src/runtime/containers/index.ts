@@ -80,7 +80,7 @@ export {
 } from './state.ts';
 export type { CommandStreams } from './streams.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
-export { getContainerDefinition } from './tasks/container-views.ts';
+export { getContainerDefinition, getContainerState } from './tasks/container-views.ts';
 export { EXEC_FORMAT, hasMemoryLimit, isCheckedOnWrongPort, readExitLog } from './tasks/exits.ts';
 export { TaskInterruptedError } from './tasks/interruptions.ts';
 export { resumeTasks } from './tasks/lifecycle.ts';

@@ -13,15 +13,12 @@ const CHECK_INTERVAL_MS = SECOND_MS;
  * interruption precedes the exits that it causes.
  */
 export function watchClusterProblems(tracker: TaskTracker, pods: PodWatch): void {
-  const inherited = new Set(pods.all().map(({ metadata }) => metadata?.uid));
   /** Waits count from when this command first saw them. The cluster's clock may differ. */
   const waits = new WeakMap<object, { stage: ClusterWait['stage']; sinceMs: number }>();
   const check = (pod: V1Pod, isDeleted: boolean, reportsDelay = false) => {
     const task = readLabel(pod, LABEL.task) as TaskId;
     const tracked = tracker.find(task);
     if (tracked === undefined || tracked.task.phase === 'ending') return;
-    // A task that starts over deletes the pod of the earlier command.
-    if (tracked.task.phase === 'preparing' && inherited.has(pod.metadata?.uid)) return;
     let problem = findClusterProblem(pod, isDeleted);
     const wait = findClusterWait(pod);
     if (problem === undefined && wait !== undefined) {

@@ -1,18 +1,11 @@
-import { UserError } from '../../../base/index.ts';
 import type { Backend } from '../backend.ts';
 import { createContainerTraits } from '../containers/traits.ts';
 
 const load = () => import('./operations.ts');
 
-async function rejectUnimplemented(): Promise<never> {
-  throw new UserError('NotAvailable', 'The kubernetes runtime does not support this command', {
-    hint: 'Use kubectl.',
-  });
-}
-
 export const kubernetesBackend: Backend = {
   ...createContainerTraits('kubernetes'),
-  open: rejectUnimplemented,
+  open: async (options) => (await load()).openKubernetes(options),
   server: {
     name: 'Kubernetes cluster',
     validateTasks: async (stacks, allows) => (await load()).validateTasks(stacks, allows),
