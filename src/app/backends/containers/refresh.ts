@@ -28,8 +28,8 @@ const LOG_LINES_SHOWN = 1_000;
 
 /** Read-only access to an engine's containers. */
 export interface ContainerReader {
-  /** Returns undefined if the container still runs. */
-  findExit(task: ContainerTask, container: string): Promise<ContainerTaskEvent | undefined>;
+  /** @param running - the containers that were running when the state was saved */
+  findExits(task: ContainerTask, running: readonly string[]): Promise<ContainerTaskEvent[]>;
   readLog(task: TaskId, container: string, lines: number): Promise<readonly string[]>;
   /** Converts the error of an unavailable engine to a `UserError`, and returns others as is. */
   toUserError(error: unknown): unknown;
@@ -65,12 +65,12 @@ async function findMissedExits(
   reader: ContainerReader,
   tasks: readonly ContainerTask[],
 ): Promise<ContainerTaskEvent[]> {
-  const events = tasks.flatMap((task) =>
-    Object.entries(task.containers)
-      .filter(([, { status }]) => status === 'running')
-      .map(([container]) => reader.findExit(task, container)),
-  );
-  return (await Promise.all(events)).filter((event) => event !== undefined);
+  const events = tasks.map(async (task) => {
+    const { containers } = task;
+    const running = Object.keys(containers).filter((name) => containers[name]?.status === 'running');
+    return running.length === 0 ? [] : reader.findExits(task, running);
+  });
+  return (await Promise.all(events)).flat();
 }
 
 function applyEvents(

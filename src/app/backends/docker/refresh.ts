@@ -17,10 +17,13 @@ export function refreshContainers(world: World, options: RefreshOptions): Promis
     const home = toStateIdentity(world, options.stateDir);
     const daemon = await connectToDaemon(process.env);
     return {
-      async findExit(task, container) {
-        const name = toContainerName(home, task.spec.task, container);
-        if ((await inspectContainer(daemon, name))?.isRunning === true) return undefined;
-        return createExitEvent({ daemon, home }, task, container);
+      async findExits(task, running) {
+        const events = running.map(async (container) => {
+          const name = toContainerName(home, task.spec.task, container);
+          if ((await inspectContainer(daemon, name))?.isRunning === true) return [];
+          return [await createExitEvent({ daemon, home }, task, container)];
+        });
+        return (await Promise.all(events)).flat();
       },
       readLog: (task, container, lines) =>
         readLogTail(daemon, toContainerName(home, task, container), lines),
