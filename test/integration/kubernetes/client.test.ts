@@ -171,7 +171,9 @@ describe('Kubernetes client: objects', () => {
       socket.end(`${lines.join('\r\n')}\r\n\r\n`);
     };
     api.script((call) => call.fail(401), reset, accept);
-    const running = cluster.run({ pod: 'a', container: 'b' }, ['ls'], { environment: [`A=${TOKEN}`] });
+    const running = cluster.run({ pod: 'a', container: 'b' }, ['ls'], {
+      environment: [`A=${TOKEN}`],
+    });
     await assert.rejects(running, /closed before the command exited/);
     assert.equal(api.calls.length, 3);
     assert.ok(api.calls.every(({ line }) => line.endsWith('command=ls') && !line.includes(TOKEN)));

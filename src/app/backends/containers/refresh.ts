@@ -67,7 +67,9 @@ async function findMissedExits(
 ): Promise<ContainerTaskEvent[]> {
   const events = tasks.map(async (task) => {
     const { containers } = task;
-    const running = Object.keys(containers).filter((name) => containers[name]?.status === 'running');
+    const running = Object.keys(containers).filter(
+      (name) => containers[name]?.status === 'running',
+    );
     return running.length === 0 ? [] : reader.findExits(task, running);
   });
   return (await Promise.all(events)).flat();

@@ -12,7 +12,7 @@ export const kubernetesBackend: Backend = {
     build: async (builds, options) =>
       (await import('./publish-images.ts')).publishImages(builds, options),
     locate: async (world, options) => (await load()).locateWorld(world, options),
-    refresh: async () => undefined,
+    refresh: async (world, options) => (await load()).refreshPods(world, options),
     openContainers: async (world, stateDir) => (await load()).openContainers(world, stateDir),
     removeAll: async (world) => (await load()).removeWorldObjects(world),
     cleanUp: async (options) => (await load()).cleanUpObjects(options),

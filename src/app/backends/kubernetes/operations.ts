@@ -4,4 +4,5 @@ export { cleanUpObjects, removeWorldObjects } from './cleanup.ts';
 export { openKubernetes } from './connection.ts';
 export { openContainers } from './containers.ts';
 export { locateWorld } from './location.ts';
+export { refreshPods } from './refresh.ts';
 export { validateTasks } from './refusals.ts';

@@ -58,17 +58,17 @@ export function createChannelOpener(transport: Transport, Socket: WebSocketClass
         for (const signal of signals) signal.addEventListener('abort', abort);
         socket
           .on('open', () => {
-isOpen = true;
-onOpen(channels);
-})
+            isOpen = true;
+            onOpen(channels);
+          })
           .on('message', (data: Buffer) => onData(data[0] ?? -1, data.subarray(1), channels))
           .on('unexpected-response', (_, response: IncomingMessage) =>
             readFailure(response).then(reject, reject),
           )
           .on('error', (cause: Error) => {
-  // An open connection closes next, and must not be retried: its command may have run.
-  if (!isOpen) reject(new ClusterError(cause.message, undefined, { cause }));
-})
+            // An open connection closes next, and must not be retried: its command may have run.
+            if (!isOpen) reject(new ClusterError(cause.message, undefined, { cause }));
+          })
           .on('close', () => resolve());
       });
     } finally {
