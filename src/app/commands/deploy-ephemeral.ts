@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { forgetInputs, UserError } from '../../base/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { isRealTime } from '../backends/backends.ts';
+import { formatCluster } from '../backends/cluster-options.ts';
 import { buildRejectedOutcome } from '../documents/rejection.ts';
 import {
   type BaseRequest,
@@ -140,16 +141,20 @@ async function discardWorkspace(
   { store, backends, stateDir }: Workspace,
   { note, interruptible }: Progress,
 ): Promise<void> {
+  let remedy = 'Run "overcast-cfn doctor --clean" later.';
   try {
     for (const { kind, server } of backends) {
       const world = server?.removeAll && store.readWorld(kind);
       if (world === undefined) continue;
+      // No state is left from which `doctor` could learn the namespace.
+      if (world.cluster !== undefined)
+        remedy = `Delete the objects with the label overcast-cfn.state-id=${world.home} in ${formatCluster(world.cluster)}.`;
       interruptible?.(() => undefined, 'removing the containers');
       await server?.removeAll?.(world);
     }
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    note?.(`Containers may remain: ${error.message}. Run "overcast-cfn doctor --clean" later.`);
+    note?.(`Containers may remain: ${error.message}. ${remedy}`);
   } finally {
     rmSync(stateDir, { recursive: true, force: true });
     forgetInputs(stateDir);

@@ -2,7 +2,7 @@ import { UserError } from '../../base/index.ts';
 import type { ClusterLocation } from '../../result/index.ts';
 import type { RuntimeKind } from '../../world/index.ts';
 import { isRealTime, requireBackend } from '../backends/backends.ts';
-import { listKubernetesOptions } from '../backends/kubernetes/options.ts';
+import { listKubernetesOptions } from '../backends/cluster-options.ts';
 import type { StackTarget } from '../inputs/targets.ts';
 import {
   chooseRuntime,

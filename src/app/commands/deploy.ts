@@ -2,7 +2,7 @@ import { toEnvironmentKey, UserError } from '../../base/index.ts';
 import { buildUndeployedResult, type Finding } from '../../result/index.ts';
 import type { RuntimeKind, World } from '../../world/index.ts';
 import { isRealTime, selectContainerRuntime } from '../backends/backends.ts';
-import { formatCluster, validateKubernetesOptions } from '../backends/kubernetes/options.ts';
+import { formatCluster, validateKubernetesOptions } from '../backends/cluster-options.ts';
 import { buildRejectedOutcome } from '../documents/rejection.ts';
 import { buildResultDocument } from '../documents/result-document.ts';
 import { deployStacks } from '../execution/deploy-stacks.ts';
@@ -307,7 +307,7 @@ async function resumePending(
   if (!isAborted(runner)) return undefined;
   session.commit();
   const done = resumed.map((outcome) => toResumedOutcome(context, session.world, outcome));
-  const outcomes = addConnectionLoss(done, runner.lost);
+  const outcomes = addConnectionLoss(done, runner.lost, session.world.kind);
   return { result: buildDocument(context, outcomes), interrupted: runner.interrupted };
 }
 

@@ -2,7 +2,7 @@ import type { Timing } from '../../aws/ecs/index.ts';
 import type { Stack } from '../../engine/index.ts';
 import type { GeneratedPlaceholder } from '../../language/index.ts';
 import { selectContainerRuntime } from '../backends/backends.ts';
-import { formatCluster } from '../backends/kubernetes/options.ts';
+import { formatCluster } from '../backends/cluster-options.ts';
 import { buildResultDocument } from '../documents/result-document.ts';
 import {
   createRunner,
@@ -76,7 +76,7 @@ export async function runAndPredict(
     const before = options.predict ? forkTransaction(tx) : undefined;
     const finished = isAborted(runner) ? resumed : await run(runner);
     for (const session of sessions) session.commit();
-    let outcomes = addConnectionLoss(finished, runner.lost);
+    let outcomes = addConnectionLoss(finished, runner.lost, realTime);
     if (before !== undefined && !isAborted(runner)) {
       const start = await prepareReplay(realTime, before, tx, finished);
       outcomes = addPredictions(outcomes, await predictOperation(start, repeat));

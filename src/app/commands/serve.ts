@@ -1,10 +1,7 @@
 import { UserError } from '../../base/index.ts';
 import { startServer } from '../../server/index.ts';
 import { BACKENDS, isRealTime } from '../backends/backends.ts';
-import {
-  listKubernetesOptions,
-  validateKubernetesOptions,
-} from '../backends/kubernetes/options.ts';
+import { listKubernetesOptions, validateKubernetesOptions } from '../backends/cluster-options.ts';
 import { readScenario, resolveEnvironment } from '../inputs/targets.ts';
 import { type ApiServer, DEFAULTS, type ServeRequest, type WorkspaceRequest } from '../requests.ts';
 import { createHandlers } from '../serve/handlers.ts';

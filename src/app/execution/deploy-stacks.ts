@@ -83,7 +83,8 @@ export async function deployStacks(
   if (context.request.remove) context.beforeRemoval?.();
   const outcomes = context.request.remove ? await removeAll(context, done, runner) : done;
   for (const { world } of outcomes) context.tx.session(world.kind).commit();
-  return addConnectionLoss(outcomes, runner.lost);
+  const kind = outcomes.find(({ world }) => isRealTime(world))?.world.kind;
+  return addConnectionLoss(outcomes, runner.lost, kind);
 }
 
 interface PendingStack {

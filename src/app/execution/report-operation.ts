@@ -65,7 +65,7 @@ export async function reportOperation(
     findings: [
       ...(lost === undefined
         ? []
-        : [toFindingResult(createDaemonLostFinding(lost), stack.stackName)]),
+        : [toFindingResult(createDaemonLostFinding(lost, world.kind), stack.stackName)]),
       ...blocks,
       ...outcomes.flatMap(({ findings }) => findings),
       ...later,

@@ -50,6 +50,8 @@ import { watchTasks } from './watch-tasks.ts';
 import { createWorldLoop, type WorldLoop } from './world-loop.ts';
 
 export interface RunnerOptions {
+  /** The runtime that a deployment requests. With another one, it contacts no cluster to clean up. */
+  readonly runtime?: string;
   readonly stabilizeTimeoutMs?: number;
   readonly failFast?: boolean;
   /** Whether progress output should name the stack. */
@@ -338,8 +340,14 @@ export function createRunner(
     async close() {
       functions?.close();
       for (const connection of connections) await connection.close();
-      for (const { kind } of tx.worlds.filter((world) => isRealTime(world) && !opening.has(world)))
-        await requireBackend(backends, kind).server?.removeUnused?.(toOptions(tx.session(kind)));
+      for (const { kind } of tx.worlds.filter(
+        (world) => isRealTime(world) && !opening.has(world),
+      )) {
+        const { server } = requireBackend(backends, kind);
+        const isRequested = (options.runtime ?? kind) === kind;
+        if (isRequested || server?.probe !== undefined)
+          await server?.removeUnused?.(toOptions(tx.session(kind)));
+      }
     },
   };
 }

@@ -94,7 +94,7 @@ export async function settleServices(
     findings: [
       ...(lost === undefined
         ? []
-        : [toFindingResult(createDaemonLostFinding(lost), stack.stackName)]),
+        : [toFindingResult(createDaemonLostFinding(lost, world.kind), stack.stackName)]),
       ...blocks,
       ...outcomes.flatMap(({ findings }) => findings),
     ],

@@ -45,7 +45,7 @@ export function listStackAssumptions(world: World, stack: Stack): readonly strin
   return texts.map((text) => replacePhysicalIds(names, text));
 }
 
-export function diagnoseLocalProblems({ record }: World, stack: Stack): readonly Finding[] {
+export function diagnoseLocalProblems({ record, kind }: World, stack: Stack): readonly Finding[] {
   return record.entries.flatMap((event) => {
     if (event.type !== 'only-here') return [];
     const resource = Object.values(stack.resources).find(
@@ -55,7 +55,7 @@ export function diagnoseLocalProblems({ record }: World, stack: Stack): readonly
     const source = stack.model.resources[resource.logicalId]?.source;
     return [
       toFindingResult(
-        createLocalProblemFinding(event, resource.logicalId, source),
+        createLocalProblemFinding(event, resource.logicalId, source, kind),
         stack.stackName,
       ),
     ];

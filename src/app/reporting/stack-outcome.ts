@@ -122,6 +122,7 @@ export function mergeRejectedRemoval(done: StackOutcome, error: UserError): Stac
 export function addConnectionLoss<T extends Pick<OperationOutcome, 'result' | 'findings'>>(
   all: readonly T[],
   why: string | undefined,
+  kind: RuntimeKind | undefined,
 ): readonly T[] {
   const isReported = all.some(({ findings }) =>
     findings.some(({ code }) => code === 'ENGINE-LOST'),
@@ -132,7 +133,7 @@ export function addConnectionLoss<T extends Pick<OperationOutcome, 'result' | 'f
   const updated: T = {
     ...last,
     result: { ...result, verdict: getWorstVerdict([result.verdict, 'undetermined']) },
-    findings: [toFindingResult(createDaemonLostFinding(why), result.stackName), ...findings],
+    findings: [toFindingResult(createDaemonLostFinding(why, kind), result.stackName), ...findings],
   };
   return [...all.slice(0, -1), updated];
 }

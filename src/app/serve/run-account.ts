@@ -3,7 +3,7 @@ import { createRecord } from '../../events/index.ts';
 import { ApiError } from '../../server/index.ts';
 import type { Unlock } from '../../store/index.ts';
 import { getTraits, isRealTime, requireBackend } from '../backends/backends.ts';
-import { formatCluster } from '../backends/kubernetes/options.ts';
+import { formatCluster } from '../backends/cluster-options.ts';
 import type { ControllerConfig } from '../execution/controllers.ts';
 import { resolveStabilization } from '../execution/run-operation.ts';
 import type { SensitiveValues } from '../inputs/secret-values.ts';

@@ -8,12 +8,14 @@ export function createLocalProblemFinding(
   { text, hint, reason, atMs, hasRun, errors = [] }: LocalProblemEvent,
   logicalId: LogicalId,
   source: SourceSpan | undefined,
+  runtime?: string,
 ): RawFinding {
+  const place = runtime === 'kubernetes' ? 'in this cluster' : 'on this machine';
   return {
     code: 'ONLY-HERE',
     severity: 'error',
     logicalId,
-    title: `${logicalId} cannot ${hasRun ? 'keep running' : 'start'} on this machine`,
+    title: `${logicalId} cannot ${hasRun ? 'keep running' : 'start'} ${place}`,
     where: locateResource(source, logicalId),
     evidence: [
       { source: 'task', atMs, text: reason },
@@ -41,15 +43,19 @@ export function createClusterProblemFinding(
   };
 }
 
-/** Reports that the Docker daemon stopped responding, or kept failing, during an operation. */
-export function createDaemonLostFinding(reason: string): RawFinding {
+/** Reports that the Docker daemon or the API server stopped responding, or kept failing. */
+export function createDaemonLostFinding(reason: string, runtime?: string): RawFinding {
+  const [server, remedy] =
+    runtime === 'kubernetes'
+      ? ['Kubernetes API server', 'Check the connection with "kubectl get pods"']
+      : ['Docker daemon', 'Restart Docker'];
   return {
     code: 'ENGINE-LOST',
     severity: 'error',
     logicalId: null,
-    title: `The Docker daemon failed or stopped responding: ${reason}`,
+    title: `The ${server} failed or stopped responding: ${reason}`,
     where: null,
     evidence: [],
-    hint: 'Restart Docker and run the command again. It resumes where it stopped.',
+    hint: `${remedy} and run the command again. It resumes where it stopped.`,
   };
 }

@@ -8,8 +8,8 @@ import {
 import type { World } from '../../../world/index.ts';
 import type { KubernetesOptions } from '../../requests.ts';
 import { isChangeSetCurrent } from '../../workspace/review-stacks.ts';
+import { formatCluster } from '../cluster-options.ts';
 import { listContainerTasks, toStateIdentity } from '../containers/connection.ts';
-import { formatCluster } from './options.ts';
 
 /**
  * Connects to the world's namespace, whatever the current context is. The caller closes the cluster.

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { listImports } from '../../../support/imports.ts';
 import { ROOT } from '../../../support/root.ts';
 
-test('importing the library loads only the descriptor and state of the Docker runtime', () => {
+test('importing the library loads only the descriptors and state of the container runtimes', () => {
   const loaded = new Set(['src/index.ts']);
   for (const file of loaded) {
     for (const { kind, specifier } of listImports(readFileSync(join(ROOT, file), 'utf8'))) {
@@ -15,6 +15,10 @@ test('importing the library loads only the descriptor and state of the Docker ru
   }
   assert.deepEqual(
     [...loaded].filter((file) => /\/(docker|kubernetes|runtime\/containers)\//.test(file)).sort(),
-    ['src/app/backends/docker/backend.ts', 'src/runtime/containers/state.ts'],
+    [
+      'src/app/backends/docker/backend.ts',
+      'src/app/backends/kubernetes/backend.ts',
+      'src/runtime/containers/state.ts',
+    ],
   );
 });

@@ -1,6 +1,6 @@
-import { UserError } from '../../../base/index.ts';
-import type { ClusterLocation } from '../../../result/index.ts';
-import type { DeployRequest, KubernetesOptions } from '../../requests.ts';
+import { UserError } from '../../base/index.ts';
+import type { ClusterLocation } from '../../result/index.ts';
+import type { DeployRequest, KubernetesOptions } from '../requests.ts';
 
 type Options = KubernetesOptions & Pick<DeployRequest, 'registry'>;
 
