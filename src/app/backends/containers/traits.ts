@@ -1,6 +1,6 @@
 import { MINUTE_MS } from '../../../base/index.ts';
 import { createContainerRuntimeState } from '../../../runtime/containers/state.ts';
-import { createContainerWorld, type RuntimeKind } from '../../../world/index.ts';
+import { createContainerWorld, type RuntimeKind, type World } from '../../../world/index.ts';
 import type { RuntimeTraits } from '../backend.ts';
 
 /** What the runtimes that run real containers have in common. */
@@ -32,4 +32,9 @@ export function createContainerTraits(kind: Exclude<RuntimeKind, 'simulation'>):
               Object.values(containers).some(({ status }) => status === 'starting')),
         ),
   };
+}
+
+/** A quick test, so that most commands load no code for the cleanup. */
+export function mayHaveUnusedObjects({ isCleanupPending, docker }: World): boolean {
+  return isCleanupPending === true || Object.values(docker).some(({ dataVolumes }) => dataVolumes);
 }

@@ -1,5 +1,5 @@
 import type { Backend } from '../backend.ts';
-import { createContainerTraits } from '../containers/traits.ts';
+import { createContainerTraits, mayHaveUnusedObjects } from '../containers/traits.ts';
 
 const load = () => import('./operations.ts');
 
@@ -13,9 +13,7 @@ export const dockerBackend: Backend = {
     refresh: async (world, options) => (await load()).refreshContainers(world, options),
     openContainers: async (world, stateDir) => (await load()).openContainers(world, stateDir),
     async removeUnused(options) {
-      const { isCleanupPending, docker } = options.world;
-      if (isCleanupPending || Object.values(docker).some(({ dataVolumes }) => dataVolumes))
-        await (await load()).removeUnusedObjects(options);
+      if (mayHaveUnusedObjects(options.world)) await (await load()).removeUnusedObjects(options);
     },
     removeAll: async (world) => (await load()).removeWorldObjects(world),
     cleanUp: async (options) => (await load()).cleanUpContainers(options),

@@ -1,5 +1,5 @@
 import type { Backend } from '../backend.ts';
-import { createContainerTraits } from '../containers/traits.ts';
+import { createContainerTraits, mayHaveUnusedObjects } from '../containers/traits.ts';
 
 const load = () => import('./operations.ts');
 
@@ -14,6 +14,9 @@ export const kubernetesBackend: Backend = {
     locate: async (world, options) => (await load()).locateWorld(world, options),
     refresh: async (world, options) => (await load()).refreshPods(world, options),
     openContainers: async (world, stateDir) => (await load()).openContainers(world, stateDir),
+    async removeUnused(options) {
+      if (mayHaveUnusedObjects(options.world)) await (await load()).removeUnusedObjects(options);
+    },
     removeAll: async (world) => (await load()).removeWorldObjects(world),
     cleanUp: async (options) => (await load()).cleanUpObjects(options),
   },

@@ -1,21 +1,23 @@
 import {
+  type Cluster,
   createKubernetesDriver,
   parseClusterOutage,
   toClusterUserError,
 } from '../../../runtime/kubernetes/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
+import { hasReleasedVolumes } from '../containers/backing/data/volumes.ts';
 import { createBackingServices } from '../containers/backing/services.ts';
-import { createDriverContext, resumeWorld } from '../containers/connection.ts';
+import {
+  createDriverContext,
+  removeUnneededBacking,
+  resumeWorld,
+} from '../containers/connection.ts';
 import { connectToWorld } from './location.ts';
 
 export async function openKubernetes(options: ConnectOptions): Promise<RuntimeConnection> {
   const cluster = await connectToWorld(options.world, options.stateDir);
-  const context = { ...createDriverContext(options), cluster };
-  const { home, values } = context;
   try {
-    const driver = await createKubernetesDriver(context, (host) =>
-      createBackingServices({ ...options, home, values, host }),
-    );
+    const driver = await createDriver(options, cluster);
     const connection = await resumeWorld(options, driver, parseClusterOutage);
     const { close } = connection;
     return Object.assign(connection, { close: () => close().finally(() => cluster.close()) });
@@ -23,4 +25,26 @@ export async function openKubernetes(options: ConnectOptions): Promise<RuntimeCo
     cluster.close();
     throw toClusterUserError(error);
   }
+}
+
+/** Cleans up after a killed command, and after a simulated stack whose database ran in the cluster. */
+export async function removeUnusedObjects(options: ConnectOptions): Promise<void> {
+  const { world, stateDir } = options;
+  if (!world.isCleanupPending && !hasReleasedVolumes(options)) return;
+  let cluster: Cluster | undefined;
+  const connect = async () => {
+    cluster = await connectToWorld(world, stateDir);
+    const driver = await createDriver(options, cluster);
+    driver.close();
+    return driver.backing;
+  };
+  await removeUnneededBacking(options, connect, parseClusterOutage).finally(() => cluster?.close());
+}
+
+function createDriver(options: ConnectOptions, cluster: Cluster) {
+  const context = { ...createDriverContext(options), cluster };
+  const { home, values } = context;
+  return createKubernetesDriver(context, (host) =>
+    createBackingServices({ ...options, home, values, host }),
+  );
 }

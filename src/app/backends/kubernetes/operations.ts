@@ -1,7 +1,7 @@
 /** The lazily loaded part of the Kubernetes backend. */
 
 export { cleanUpObjects, removeWorldObjects } from './cleanup.ts';
-export { openKubernetes } from './connection.ts';
+export { openKubernetes, removeUnusedObjects } from './connection.ts';
 export { openContainers } from './containers.ts';
 export { locateWorld } from './location.ts';
 export { refreshPods } from './refresh.ts';
