@@ -4,24 +4,25 @@ import { LABEL } from '../../src/runtime/containers/index.ts';
 import { buildTemplate, type RunningCommand } from '../docker/docker-cli.ts';
 import { type Namespace, publishImage } from './support.ts';
 
-export const DEPLOY = 'deploy web.yml --runtime kubernetes --progress plain';
+export const DEPLOY = 'deploy web.yml --runtime kubernetes --progress events';
 export const SERVES = 'httpd -f -p 8080 -h /tmp & wait';
 
 const image = await publishImage('true');
 
 /** Builds a load-balanced service whose circuit breaker rolls it back after three failures. */
-export function buildBalancedTemplate(program: string, { count = 1, path = '/health' }): string {
+export function buildBalancedTemplate(program: string, { count = 1, path = '/health', graceSeconds = 0 }): string {
   const line = `trap 'exit 0' TERM; mkdir -p /tmp/directory; echo >/tmp/health; ${program}`;
   return buildTemplate(image, {
     desiredCount: count,
     container: `Command: [/bin/sh, -c, "${line}"], PortMappings: [{ ContainerPort: 8080 }]`,
     more: `LoadBalancers: [{ ContainerName: app, ContainerPort: 8080, TargetGroupArn: !Ref Group }],
+      HealthCheckGracePeriodSeconds: ${graceSeconds},
       DeploymentConfiguration: { DeploymentCircuitBreaker: { Enable: true, Rollback: true } }`,
     resources: `    DependsOn: Listener
   Group:
     Type: AWS::ElasticLoadBalancingV2::TargetGroup
     Properties: { Port: 80, Protocol: HTTP, TargetType: ip, VpcId: vpc-0aa1, HealthCheckPath: ${path},
-      HealthCheckIntervalSeconds: 5, HealthCheckTimeoutSeconds: 2 }
+      HealthCheckIntervalSeconds: 5, HealthCheckTimeoutSeconds: 2, UnhealthyThresholdCount: 3 }
   Listener:
     Type: AWS::ElasticLoadBalancingV2::Listener
     Properties:

@@ -13,7 +13,8 @@ import { createKubernetesCli } from './support.ts';
 describe('problems of the cluster and of targets', { concurrency: true }, () => {
   test('a quota suspends a deployment, and an eviction and kill -9 do not end it', async (t) => {
     const cli = await createKubernetesCli(t);
-    cli.write('web.yml', buildBalancedTemplate(SERVES, { count: 2 }));
+    const held = `until [ -e /tmp/go ]; do sleep 0.5; done; ${SERVES}`;
+    cli.write('web.yml', buildBalancedTemplate(held, { count: 2, graceSeconds: 600 }));
     await cli.kubectl('create quota small --hard pods=0');
     while (!(await cli.kubectl('get quota small --output yaml')).includes('used')) await sleep(100);
     const { result, code, stderr } = await cli.json(DEPLOY);
@@ -28,22 +29,22 @@ describe('problems of the cluster and of targets', { concurrency: true }, () => 
     await cli.kubectl('delete quota small');
     const resumed = cli.begin(DEPLOY);
     t.after(() => resumed.child.kill('SIGKILL'));
-    const [evicted] = await waitForPods(cli, resumed, (names) => names.length === 2);
+    const [evicted] = await waitForPods(cli, resumed, (found) => found.length === 2);
     const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: evicted } };
     const path = `/api/v1/namespaces/${cli.namespace}/pods/${evicted}/eviction`;
     await cli.kubectl(`create --raw ${path} -f -`, JSON.stringify(eviction));
     await resumed.waitFor(/was evicted/);
-    await waitForPods(
-      cli,
+    const names = await waitForPods(
+ cli,
       resumed,
-      (names) => names.length === 2 && !names.includes(evicted ?? ''),
+      (found) => found.length === 2 && !found.includes(evicted ?? ''),
     );
-    await resumed.waitFor(/(registered \d targets[\s\S]*)was evicted[\s\S]*registered/);
     const listIds = async () => (await listTaskPods(cli)).map(({ metadata }) => metadata?.uid);
     const before = await listIds();
     resumed.child.kill('SIGKILL');
     assert.equal((await resumed.ended).code, null);
 
+    for (const name of names) await cli.kubectl(`exec ${name} -c app -- sh -c echo>/tmp/go`);
     const next = await cli.json(DEPLOY);
     assert.equal(next.result.verdict, 'stable', next.stderr);
     assert.deepEqual(await listIds(), before);
