@@ -1,5 +1,5 @@
 import type { DriverContext } from '../containers/index.ts';
-import type { LocalProblem } from '../contract/index.ts';
+import type { OutageFinder } from './backing/outages.ts';
 import type { Cluster, PodWatch } from './client/cluster.ts';
 
 export interface KubernetesContext extends DriverContext {
@@ -9,5 +9,5 @@ export interface KubernetesContext extends DriverContext {
 export interface EngineContext extends KubernetesContext {
   readonly pods: PodWatch;
   /** Returns a problem of the backing services that can explain a failure. */
-  findOutage(): Promise<LocalProblem | undefined>;
+  readonly findOutage: OutageFinder['find'];
 }

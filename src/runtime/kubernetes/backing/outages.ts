@@ -1,8 +1,8 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { MINUTE_MS, SECOND_MS } from '../../../base/index.ts';
+import { MINUTE_MS, SECOND_MS, type TaskId } from '../../../base/index.ts';
 import type { LocalProblem } from '../../contract/index.ts';
 import { ClusterError } from '../client/cluster.ts';
-import { toObjectName } from '../names.ts';
+import { toObjectName, toPodName } from '../names.ts';
 import type { AddressBook } from './addresses.ts';
 import type { HostContext } from './context.ts';
 import { CONTAINER } from './pod-spec.ts';
@@ -23,7 +23,7 @@ export interface OutageFinder {
    * Returns what the cluster has kept from a failing task: a backing pod that was lost, or a host
    * name that is newer than the task's pod.
    */
-  find(pod?: V1Pod, logTail?: readonly string[]): Promise<LocalProblem | undefined>;
+  find(task?: TaskId, logTail?: readonly string[]): Promise<LocalProblem | undefined>;
 }
 
 export function createOutageFinder(context: HostContext, addresses: AddressBook): OutageFinder {
@@ -52,7 +52,8 @@ export function createOutageFinder(context: HostContext, addresses: AddressBook)
   let probing: Promise<void> | undefined;
   return {
     record,
-    async find(pod, logTail = []) {
+    async find(task, logTail = []) {
+      const pod = task && pods.find(toPodName(home, task));
       probing ??= probe().finally(() => {
         probing = undefined;
       });

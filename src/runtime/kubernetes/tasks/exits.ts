@@ -44,7 +44,7 @@ export async function completeEvent(
   const onlyHere = exit.logTail.some((line) => EXEC_FORMAT.test(line))
     ? describePlatformProblem(task, getContainerDefinition(task, container))
     : (findLocalCause(container, exit, task) ??
-      (outOfMemory ? undefined : await reader.findOutage?.()));
+      (outOfMemory ? undefined : await reader.findOutage?.(task.spec.task, exit.logTail)));
   return { ...exit, ...(onlyHere && { onlyHere }) };
 }
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { V1PodStatus } from '@kubernetes/client-node';
 import fc from 'fast-check';
+import type { TaskId } from '../../../../src/base/index.ts';
 import { BackingError } from '../../../../src/runtime/containers/index.ts';
 import { createKubernetesHost } from '../../../../src/runtime/kubernetes/backing/host.ts';
 import { formatFileScript } from '../../../../src/runtime/kubernetes/backing/pod-spec.ts';
@@ -99,12 +100,14 @@ test('an unreachable node and a name that is newer than the pod excuse a failure
     host.ensureContainer({ ...SPEC, listens: [5432], aliases: ['db.rds.amazonaws.com'] }),
     host.cluster?.ensureName('name', 'api.shop.test', [80]),
   ]);
-  const pod = { spec: { containers: [] } };
+  const task = 'task' as TaskId;
+  await cluster.create('pods', { metadata: { name: 'overcast-home-task' } });
   const lookup = ['Name or service not known'];
-  assert.match((await host.findOutage(pod, lookup))?.text ?? '', /api\.shop\.test does not/);
-  assert.equal(await host.findOutage(pod, ['KeyError']), undefined);
+  assert.match((await host.findOutage(task, lookup))?.text ?? '', /api\.shop\.test does not/);
+  assert.equal(await host.findOutage(task, ['KeyError']), undefined);
   const hostAliases = [{ ip: '10.0.0.1', hostnames: ['api.shop.test'] }];
-  assert.equal(await host.findOutage({ spec: { ...pod.spec, hostAliases } }, lookup), undefined);
+  cluster.updatePod('overcast-home-task', { spec: { containers: [], hostAliases } });
+  assert.equal(await host.findOutage(task, lookup), undefined);
   cluster.run = () => Promise.reject(new ClusterError('error dialing backend', 500));
   assert.match((await host.findOutage())?.text ?? '', /lost the pod/);
 });
