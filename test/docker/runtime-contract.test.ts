@@ -4,34 +4,17 @@ import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { after, describe } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import type { EnvironmentKey, EpochMs, TaskId } from '../../src/base/index.ts';
-import { assertDefined } from '../../src/base/index.ts';
-import {
-  type ContainerRuntimeState,
-  type ContainerStepContext,
-  type ContainerTaskEvent,
-  createContainerRuntime,
-  createContainerRuntimeState,
-  type OutputLine,
-  type StateIdentity,
-  stepContainerRuntime,
-  toContainerName,
-} from '../../src/runtime/containers/index.ts';
-import {
-  connectToDaemon,
-  createDockerDriver,
-  type DockerContext,
-} from '../../src/runtime/docker/index.ts';
+import { assertDefined, type TaskId } from '../../src/base/index.ts';
+import { type StateIdentity, toContainerName } from '../../src/runtime/containers/index.ts';
+import { connectToDaemon, createDockerDriver } from '../../src/runtime/docker/index.ts';
+import { buildScript, type ContainerSubject, ENV, getLocalProblem, openContainerSubject } from '../support/container-subject.ts';
 import { buildPauseProgram } from '../../src/runtime/docker/pause-image.ts';
 import {
   createRuntimeTest,
   getLastContainer,
-  getLastReport,
   has,
   hasLine,
   hasStopped,
-  type Observations,
-  type RuntimeSubject,
   start,
   stopRunning,
   summarizeTask,
@@ -40,15 +23,8 @@ import {
 } from '../support/runtime-contract.ts';
 import { buildImage, callDaemon, loadImage, pushImage, removeImage } from './images.ts';
 
-const ENV = '000000000000/us-east-1' as EnvironmentKey;
-const LIMIT_MS = 60_000; // longer than the default stop timeout
-const ROUND_MS = 20;
-
 /** A Docker runtime with a unique state ID. */
-interface DockerSubject extends RuntimeSubject {
-  readonly home: StateIdentity;
-  readonly state: ContainerRuntimeState;
-  readonly output: readonly OutputLine[];
+interface DockerSubject extends ContainerSubject {
   /** One entry per pull. */
   readonly pulls: readonly string[];
   listed(): Promise<readonly ListedContainer[]>;
@@ -446,102 +422,27 @@ describe('Docker-specific behavior', { concurrency: 6 }, () => {
 });
 
 async function openDocker(): Promise<DockerSubject> {
-  const home: StateIdentity = {
-    id: randomUUID().replaceAll('-', ''),
-    folder: '/nowhere/.overcast-cfn',
-  };
-  const state = createContainerRuntimeState();
-  const seen: Observations[number][] = [];
-  const events: ContainerTaskEvent[] = [];
-  const effects: Parameters<ContainerStepContext['request']>[0][] = [];
-  const output: OutputLine[] = [];
+  const daemon = await connectToDaemon(process.env);
   const pulls: string[] = [];
-  const errors: unknown[] = [];
-  const context: DockerContext = {
-    daemon: await connectToDaemon(process.env),
-    home,
-    journal: () => undefined,
-    values: {
-      reveal: (_, text) => text.replaceAll('<password>', 'hunter2'),
-      secret: (_, from) => (from === 'arn:unknown' ? { unknown: from } : `secret of ${from}`),
-    },
-    emit: (_, item) => events.push(item),
-    onLost: (why) => errors.push(new Error(why)),
-    onDefect: (error) => errors.push(error),
-    onPull: (image, progress) => progress === 'begun' && pulls.push(image),
-    onOutput: (line) => output.push(line),
-  };
-  const driver = await createDockerDriver(context);
-  const stepContext: ContainerStepContext = {
-    state,
-    get nowMs() {
-      return Date.now() as EpochMs;
-    },
-    getStackOptions: () => ({ stackName: 'demo', publish: '127.0.0.1', images: {} }),
-    request: (effect) => effects.push(effect),
-  };
-  const runtime = createContainerRuntime(stepContext);
-
-  function round(): void {
-    stepContainerRuntime(stepContext, events.splice(0));
-    seen.push(...runtime.observations());
-    for (const effect of effects.splice(0)) {
-      const task = assertDefined(state.tasks[effect.task], 'every effect has a task');
-      driver.perform(ENV, effect, task);
-    }
-    if (errors.length > 0) throw errors[0];
-  }
-
-  async function rounds(until: () => boolean): Promise<Observations> {
-    const endMs = Date.now() + LIMIT_MS;
-    for (;;) {
-      round();
-      if (until()) return [...seen];
-      if (Date.now() > endMs) throw new Error(`Timed out: ${JSON.stringify(seen)}`);
-      await setTimeout(ROUND_MS);
-    }
-  }
+  const subject = await openContainerSubject({
+    createDriver: (context) =>
+      createDockerDriver({
+        ...context,
+        daemon,
+        journal: () => undefined,
+        onPull: (image, progress) => progress === 'begun' && pulls.push(image),
+      }),
+    listLabels: async () => (await listed()).map(({ Labels }) => Labels),
+  });
 
   async function listed(): Promise<readonly ListedContainer[]> {
-    const filters = JSON.stringify({ label: [`overcast-cfn.state-id=${home.id}`] });
+    const filters = JSON.stringify({ label: [`overcast-cfn.state-id=${subject.home.id}`] });
     const query = new URLSearchParams({ all: '1', filters });
     return (await callDaemon('GET', `/containers/json?${query}`))
       .json as readonly ListedContainer[];
   }
 
-  return {
-    home,
-    state,
-    output,
-    pulls,
-    listed,
-    image: getImage,
-    freeHostPort,
-    start: (spec) => runtime.start(spec),
-    stop: (task) => runtime.stop(task),
-    observe: (until) => rounds(() => until(seen)),
-    pass(ms) {
-      const endMs = Date.now() + ms;
-      return rounds(() => Date.now() >= endMs);
-    },
-    async gotGoing(task) {
-      const { containers } = assertDefined(state.tasks[task], 'the task is in flight');
-      const up = Object.keys(containers).filter((name) => containers[name]?.status === 'running');
-      const printed = (name: string) =>
-        output.some((line) => line.task === task && line.container === name);
-      await rounds(() => up.every(printed));
-    },
-    async close() {
-      const left = await listed();
-      await driver.removeUnknown(new Set(), []);
-      await driver.backing.removeUnneeded(false);
-      driver.close();
-      const behind = left.filter(({ Labels }) =>
-        hasStopped(Labels['overcast-cfn.task'] as TaskId)(seen),
-      );
-      assert.deepEqual(behind, [], 'nothing is left of a task that has stopped');
-    },
-  };
+  return { ...subject, pulls, listed, image: getImage, freeHostPort };
 }
 
 async function getVolumeName(home: StateIdentity, task: TaskId): Promise<string> {
@@ -587,23 +488,6 @@ async function createMissingTag(): Promise<string> {
   return (await createRemoteImage()).replace(/:v1$/, ':v2');
 }
 
-/** A shell handles signals during `wait`, but not during a foreground command. */
-function buildScript({
-  prints = ['up'],
-  exits,
-  outgrowsMemory,
-  ignoresSigterm,
-}: TestImageBehavior): string {
-  const { afterMs, code } = exits ?? { afterMs: 3_600_000, code: 0 };
-  return [
-    ignoresSigterm === true ? "trap '' TERM" : "trap 'exit 143' TERM",
-    ...prints.map((line) => `echo '${line}'`),
-    ...(outgrowsMemory === true ? ['exec tail /dev/zero'] : []), // buffers an endless line
-    ...(afterMs === 0 ? [] : [`sleep ${afterMs / 1_000} & wait`]),
-    `exit ${code}`,
-  ].join('\n');
-}
-
 function serveHello(port: number): readonly string[] {
   return ['sh', '-c', `echo hello >/tmp/index.html; exec httpd -f -p ${port} -h /tmp`];
 }
@@ -618,13 +502,6 @@ async function fetchWithRetry(port: number): Promise<string> {
       await setTimeout(50);
     }
   }
-}
-
-/** Returns an empty string unless a local problem prevented the start. */
-function getLocalProblem(seen: Observations, task: TaskId): string {
-  const last = getLastReport(seen, task);
-  const because = last.type === 'stopped' ? last.because : undefined;
-  return because?.kind === 'failed-to-start' ? (because.onlyHere?.text ?? '') : '';
 }
 
 async function freeHostPort(): Promise<number> {

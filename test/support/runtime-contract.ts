@@ -236,8 +236,12 @@ function after(
 }
 
 /** Tests the contract that every task runtime must meet. */
-export function testRuntimeContract(name: string, open: () => Promise<RuntimeSubject>): void {
-  describe(`tasks ${name}`, { concurrency: 6 }, () => {
+export function testRuntimeContract(
+  name: string,
+  open: () => Promise<RuntimeSubject>,
+  { concurrency = 6, canRestart = true } = {},
+): void {
+  describe(`tasks ${name}`, { concurrency }, () => {
     const runtimeTest = createRuntimeTest(open);
     for (const taskCase of TASK_CASES) {
       runtimeTest(`${taskCase.when}: ${taskCase.then.at(-1)}`, (subject) =>
@@ -248,7 +252,7 @@ export function testRuntimeContract(name: string, open: () => Promise<RuntimeSub
     testIsolation(runtimeTest);
     testStartOrder(runtimeTest);
     testHealthChecks(runtimeTest);
-    testRestarts(runtimeTest);
+    testRestarts(runtimeTest, canRestart);
   });
 }
 
@@ -489,10 +493,12 @@ function testHealthChecks(runtimeTest: RuntimeTest<RuntimeSubject>): void {
   });
 }
 
-function testRestarts(runtimeTest: RuntimeTest<RuntimeSubject>): void {
+function testRestarts(runtimeTest: RuntimeTest<RuntimeSubject>, canRestart: boolean): void {
   const policy = { ignoredExitCodes: [3], attemptPeriodMs: 800 };
   for (const { what, image, then } of [
-    { what: 'restarts', image: exits(1_200, 1), then: [] },
+    canRestart
+      ? { what: 'restarts', image: exits(1_200, 1), then: [] }
+      : { what: 'stops, and the policy is named', image: exits(1_200, 1), then: ['app STOPPED 1'] },
     { what: 'stops on an ignored exit code', image: exits(1_200, 3), then: ['app STOPPED 3'] },
     {
       what: 'stops if it exits within the attempt period',
@@ -503,7 +509,9 @@ function testRestarts(runtimeTest: RuntimeTest<RuntimeSubject>): void {
     runtimeTest(`6.40, 6.41: a container with a restart policy ${what}`, async (subject) => {
       const task = await start(subject, { app: { image, restartPolicy: policy } });
       await subject.observe(has('running', task));
-      const last = getLastReport(await subject.pass(4_000), task);
+      const seen = then.length === 0 ? subject.pass(4_000) : subject.observe(hasStopped(task));
+      const last = getLastReport(await seen, task);
+      if (!canRestart) assert.match(JSON.stringify(await seen), /its restart policy/);
       assert.deepEqual(last.type === 'stopped' ? last.containers.map(formatContainer) : [], then);
     });
   }
