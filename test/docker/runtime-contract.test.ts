@@ -7,8 +7,14 @@ import { setTimeout } from 'node:timers/promises';
 import { assertDefined, type TaskId } from '../../src/base/index.ts';
 import { type StateIdentity, toContainerName } from '../../src/runtime/containers/index.ts';
 import { connectToDaemon, createDockerDriver } from '../../src/runtime/docker/index.ts';
-import { buildScript, type ContainerSubject, ENV, getLocalProblem, openContainerSubject } from '../support/container-subject.ts';
 import { buildPauseProgram } from '../../src/runtime/docker/pause-image.ts';
+import {
+  buildScript,
+  type ContainerSubject,
+  ENV,
+  getLocalProblem,
+  openContainerSubject,
+} from '../support/container-subject.ts';
 import {
   createRuntimeTest,
   getLastContainer,

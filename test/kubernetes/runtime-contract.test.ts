@@ -66,7 +66,10 @@ describe('Kubernetes-specific behavior', { concurrency: CONCURRENCY }, () => {
     });
     await stopRunning(subject, task);
     const seen = await subject.observe(hasStopped(task));
-    assert.equal(summarizeTask(seen, task).at(-1), 'stopped, asked-to-stop: db STOPPED 0, app STOPPED 0');
+    assert.equal(
+      summarizeTask(seen, task).at(-1),
+      'stopped, asked-to-stop: db STOPPED 0, app STOPPED 0',
+    );
     assert.deepEqual(getLastContainer(seen, task, 'app').logTail, ['up', 'gone']);
     const lines = subject.output.map(({ text }) => text).filter((text) => text !== 'up');
     assert.deepEqual(lines, ['gone', 'stopping']);
@@ -96,7 +99,10 @@ describe('Kubernetes-specific behavior', { concurrency: CONCURRENCY }, () => {
     const image = '127.0.0.1:1/web:v1';
     const task = await start(subject, { app: { image } });
     const seen = await subject.observe(hasStopped(task));
-    assert.match(getLastContainer(seen, task, 'app').reason ?? '', /^CannotPullContainerError: .*refused/);
+    assert.match(
+      getLastContainer(seen, task, 'app').reason ?? '',
+      /^CannotPullContainerError: .*refused/,
+    );
     assert(getLocalProblem(seen, task).startsWith(`The cluster cannot pull image ${image}: `));
   });
 
@@ -119,7 +125,9 @@ describe('Kubernetes-specific behavior', { concurrency: CONCURRENCY }, () => {
     let uids = await listUids(subject);
     for (; uids.length === 0; uids = await listUids(subject)) await subject.pass(200);
     await subject.restart();
-    await subject.observe(() => subject.state.tasks[task]?.containers['app']?.status === 'starting');
+    await subject.observe(
+      () => subject.state.tasks[task]?.containers['app']?.status === 'starting',
+    );
     await subject.restart();
     await subject.observe(has('running', task));
     await subject.gotGoing(task);
@@ -130,25 +138,31 @@ describe('Kubernetes-specific behavior', { concurrency: CONCURRENCY }, () => {
     await subject.pass(100);
     await subject.restart();
     const seen = await subject.observe(hasStopped(task));
-    assert.equal(summarizeTask(seen, task).at(-1), 'stopped, asked-to-stop: init STOPPED 0, app STOPPED 143');
+    assert.equal(
+      summarizeTask(seen, task).at(-1),
+      'stopped, asked-to-stop: init STOPPED 0, app STOPPED 143',
+    );
     assert.deepEqual(getLastContainer(seen, task, 'app').logTail, ['up']);
   });
 
-  runtimeTest('the next command removes what no task owns, and misses a deleted pod', async (subject) => {
-    const secrets = [{ name: 'TOKEN', valueFrom: 'arn:token' }];
-    const task = await start(subject, { app: {} });
-    const forgotten = await start(subject, { app: { secrets } });
-    await subject.observe((seen) => [task, forgotten].every((one) => has('running', one)(seen)));
-    const cluster = subject.getCluster();
-    await subject.restart(async () => {
-      delete subject.state.tasks[forgotten];
-      for (const pod of await cluster.list('pods', `overcast-cfn.task=${task}`))
-        await cluster.remove('pods', pod, 0);
-    });
-    const seen = await subject.observe(hasStopped(task));
-    assert.equal(summarizeTask(seen, task).at(-1), 'stopped, interrupted: app STOPPED');
-    assert.deepEqual([await listUids(subject), await cluster.list('secrets')], [[], []]);
-  });
+  runtimeTest(
+    'the next command removes what no task owns, and misses a deleted pod',
+    async (subject) => {
+      const secrets = [{ name: 'TOKEN', valueFrom: 'arn:token' }];
+      const task = await start(subject, { app: {} });
+      const forgotten = await start(subject, { app: { secrets } });
+      await subject.observe((seen) => [task, forgotten].every((one) => has('running', one)(seen)));
+      const cluster = subject.getCluster();
+      await subject.restart(async () => {
+        delete subject.state.tasks[forgotten];
+        for (const pod of await cluster.list('pods', `overcast-cfn.task=${task}`))
+          await cluster.remove('pods', pod, 0);
+      });
+      const seen = await subject.observe(hasStopped(task));
+      assert.equal(summarizeTask(seen, task).at(-1), 'stopped, interrupted: app STOPPED');
+      assert.deepEqual([await listUids(subject), await cluster.list('secrets')], [[], []]);
+    },
+  );
 });
 
 /** One image serves all cases. A behavior becomes the command of its container. */
@@ -168,7 +182,11 @@ async function openPods(): Promise<PodSubject> {
   const resolve = (container: ContainerDefinition): ContainerDefinition => {
     const { image, command } = container;
     if (!scripts.has(image)) return container;
-    return { ...container, image: IMAGE, command: command.length > 0 ? command : ['sh', '-c', image] };
+    return {
+      ...container,
+      image: IMAGE,
+      command: command.length > 0 ? command : ['sh', '-c', image],
+    };
   };
   return {
     ...subject,

@@ -1,12 +1,33 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import { assertDefined, type EnvironmentKey, type EpochMs, type TaskId } from '../../src/base/index.ts';
 import {
-  type ContainerDriver, type ContainerRuntimeState, type ContainerStepContext, type ContainerTaskEvent, createContainerRuntime,
-  createContainerRuntimeState, type DriverContext, type Labels, type OutputLine, resumeTasks, type StateIdentity, stepContainerRuntime,
+  assertDefined,
+  type EnvironmentKey,
+  type EpochMs,
+  type TaskId,
+} from '../../src/base/index.ts';
+import {
+  type ContainerDriver,
+  type ContainerRuntimeState,
+  type ContainerStepContext,
+  type ContainerTaskEvent,
+  createContainerRuntime,
+  createContainerRuntimeState,
+  type DriverContext,
+  type Labels,
+  type OutputLine,
+  resumeTasks,
+  type StateIdentity,
+  stepContainerRuntime,
 } from '../../src/runtime/containers/index.ts';
-import { getLastReport, hasStopped, type Observations, type RuntimeSubject, type TestImageBehavior } from './runtime-contract.ts';
+import {
+  getLastReport,
+  hasStopped,
+  type Observations,
+  type RuntimeSubject,
+  type TestImageBehavior,
+} from './runtime-contract.ts';
 
 export const ENV = '000000000000/us-east-1' as EnvironmentKey;
 const LIMIT_MS = 120_000; // longer than the default stop timeout, also on a busy machine
@@ -28,7 +49,9 @@ interface EngineUnderTest {
   listLabels(): Promise<readonly Labels[]>;
 }
 
-export async function openContainerSubject(engine: EngineUnderTest): Promise<Omit<ContainerSubject, 'image' | 'freeHostPort'>> {
+export async function openContainerSubject(
+  engine: EngineUnderTest,
+): Promise<Omit<ContainerSubject, 'image' | 'freeHostPort'>> {
   const home: StateIdentity = {
     id: randomUUID().replaceAll('-', ''),
     folder: '/nowhere/.overcast-cfn',
@@ -94,7 +117,10 @@ export async function openContainerSubject(engine: EngineUnderTest): Promise<Omi
       driver = await engine.createDriver(context);
       await driver.removeUnknown(new Set(Object.keys(state.tasks) as TaskId[]), []);
       resumeTasks(stepContext);
-      await driver.adopt(ENV, Object.values(state.tasks).filter(({ phase }) => phase === 'up'));
+      await driver.adopt(
+        ENV,
+        Object.values(state.tasks).filter(({ phase }) => phase === 'up'),
+      );
     },
     isStillUp: (task) => runtime.isStillUp(task),
     start: (spec) => runtime.start(spec),
@@ -147,4 +173,3 @@ export function getLocalProblem(seen: Observations, task: TaskId): string {
   const because = last.type === 'stopped' ? last.because : undefined;
   return because?.kind === 'failed-to-start' ? (because.onlyHere?.text ?? '') : '';
 }
-

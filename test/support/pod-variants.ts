@@ -275,7 +275,7 @@ export const VARIANTS: { readonly [title: string]: Variant } = {
       ],
     },
     expected: { shareProcessNamespace: undefined },
-    lacks: ['its restart policy', 'an init process', 'its limit on nofile'],
+    lacks: ['an init process', 'its limit on nofile'],
   },
   'privileged mode': {
     spec: withSettings({ privileged: true }),

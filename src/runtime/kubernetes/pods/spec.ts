@@ -218,7 +218,11 @@ function toProcessControl(
     const { name: container, restartPolicy, settings: { ulimits = [] } = {} } = definition;
     const lacks = (name: string, reason: string) =>
       addUnavailable(differences, { container, name, reason });
-    if (restartPolicy) lacks('its restart policy', 'a pod cannot restart only one container');
+    if (restartPolicy) {
+      differences.assumed.push(
+        `Container ${container} does not need its restart policy (a pod cannot restart only one container)`,
+      );
+    }
     if (wantsInit(definition) && !hasInit)
       lacks('an init process', 'a pod has one for all containers or for none');
     if (ulimits.length > 0)

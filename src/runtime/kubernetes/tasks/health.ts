@@ -25,7 +25,7 @@ export async function runHealthCheck(
   of: PodContainer,
   { timeoutMs }: HealthCheck,
   signal: AbortSignal,
-): Promise<ContainerHealth | undefined> {
+): Promise<(ContainerHealth & { readonly timedOut?: true }) | undefined> {
   const command = readProbeCommand(pod.spec?.containers.find(({ name }) => name === of.container));
   if (command === undefined) return undefined;
   const run = async (words: readonly string[], limitMs: number) => {
@@ -53,5 +53,5 @@ export async function runHealthCheck(
   if (result !== 'timeout' && tookMs - (performance.now() - controlMs) <= timeoutMs)
     return undefined;
   const output = `Health check exceeded timeout (${timeoutMs / SECOND_MS}s)`;
-  return { status: 'UNHEALTHY', output };
+  return { status: 'UNHEALTHY', output, timedOut: true };
 }

@@ -93,6 +93,8 @@ async function watchHealth(
   const { healthStatus, startedAtMs } = getContainerState(task, container);
   const usedMs = Math.max(0, Date.now() - (startedAtMs ?? Date.now())); // by an earlier command
   let waitMs = healthStatus === 'HEALTHY' ? 0 : getUnhealthyAfterMs(check) - usedMs;
+  // ECS counts each interval from the end of a check, so checks that time out take longer to fail.
+  let extraMs = check.retries * check.timeoutMs;
   for (;;) {
     await waitForPod(context.pods, of.pod, isReady, signal, Math.max(0, waitMs));
     await waitForPod(context.pods, of.pod, (pod) => !isReady(pod), signal);
@@ -100,8 +102,20 @@ async function watchHealth(
     if (signal.aborted || pod === undefined || hasExited(pod, container)) return;
     const health = await runHealthCheck(context.cluster, pod, of, check, signal);
     if (signal.aborted) return;
-    if (health !== undefined && !isReady(context.pods.find(of.pod)))
-      context.emit(env, { type: 'container-health', task: task.spec.task, container, ...health });
+    if (health?.timedOut && extraMs > 0) {
+      [waitMs, extraMs] = [extraMs, 0];
+      continue;
+    }
+    if (health !== undefined && !isReady(context.pods.find(of.pod))) {
+      const { status, output } = health;
+      context.emit(env, {
+        type: 'container-health',
+        task: task.spec.task,
+        container,
+        status,
+        output,
+      });
+    }
     if (health?.status === 'UNHEALTHY') await waitForPod(context.pods, of.pod, isReady, signal);
     waitMs = check.intervalMs * (health === undefined ? 1 : check.retries);
   }

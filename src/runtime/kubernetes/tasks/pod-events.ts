@@ -1,7 +1,12 @@
 import type { V1Pod } from '@kubernetes/client-node';
+import type { EpochMs } from '../../../base/index.ts';
 import type { NetworkBinding } from '../../../events/index.ts';
 import type { ContainerExit, ContainerTask, ContainerTaskEvent } from '../../containers/index.ts';
-import { type ContainerDefinition, SIGKILL_EXIT_CODE } from '../../contract/index.ts';
+import {
+  type ContainerDefinition,
+  SIGKILL_EXIT_CODE,
+  shouldRestart,
+} from '../../contract/index.ts';
 import { findClusterProblem } from '../cluster-problems.ts';
 import { toDnsLabel } from '../names.ts';
 import { findStatus, hasExited, hasStarted } from './pod-status.ts';
@@ -59,6 +64,7 @@ export function listPodEvents(task: ContainerTask, pod: V1Pod | undefined): Cont
           type: 'container-ended',
           ...about(one),
           ...toExit(pod, one.name),
+          ...describeMissedRestart(pod, one),
           isFinal: true,
         }),
       ),
@@ -71,6 +77,29 @@ export function toExit(pod: V1Pod, container: string): ContainerExit {
     findStatus(pod, container)?.state?.terminated ?? {};
   // The reason is also set if the kernel killed only a child process.
   return { exitCode, outOfMemory: reason === 'OOMKilled' && exitCode !== 0, logTail: [] };
+}
+
+/** An exit after which ECS would restart the container does not show that the task fails. */
+function describeMissedRestart(
+  pod: V1Pod,
+  definition: ContainerDefinition,
+): Pick<ContainerExit, 'onlyHere'> {
+  const {
+    exitCode = 0,
+    startedAt,
+    finishedAt,
+  } = findStatus(pod, definition.name)?.state?.terminated ?? {};
+  if (
+    !shouldRestart(
+      definition,
+      exitCode,
+      Number(startedAt) as EpochMs,
+      Number(finishedAt) as EpochMs,
+    )
+  )
+    return {};
+  const text = `Container ${definition.name} exited with code ${exitCode}. ECS would restart it, but a pod cannot restart only one container`;
+  return { onlyHere: { text, hint: 'Run the stack with --runtime docker.' } };
 }
 
 function hasProbe(pod: V1Pod, container: string): boolean {
