@@ -1,20 +1,8 @@
-import type { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Readable, Writable } from 'node:stream';
 import { ClusterError } from './cluster.ts';
+import type { WebSocket, WebSocketClass } from './package.ts';
 import { readFailure, type Transport } from './transport.ts';
-
-/** The part of the `ws` package that is used. */
-interface WebSocket extends EventEmitter {
-  readonly protocol: string;
-  send(data: Buffer, onSent?: () => void): void;
-  pause(): void;
-  resume(): void;
-  close(): void;
-  terminate(): void;
-}
-
-export type WebSocketClass = new (url: string, protocols: string[], options: object) => WebSocket;
 
 export interface ChannelRequest {
   readonly path: string;

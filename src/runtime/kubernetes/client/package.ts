@@ -1,10 +1,22 @@
+import type { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { isError, UserError } from '../../../base/index.ts';
-import type { WebSocketClass } from './channels.ts';
 
 const PACKAGE = '@kubernetes/client-node';
 const INSTALL = `npm install --save-dev ${PACKAGE}@1.4.0`;
+
+/** The part of the `ws` package that is used. */
+export interface WebSocket extends EventEmitter {
+  readonly protocol: string;
+  send(data: Buffer, onSent?: () => void): void;
+  pause(): void;
+  resume(): void;
+  close(): void;
+  terminate(): void;
+}
+
+export type WebSocketClass = new (url: string, protocols: string[], options: object) => WebSocket;
 
 export interface ClientPackage {
   readonly KubeConfig: typeof KubeConfig;
