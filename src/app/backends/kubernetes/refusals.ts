@@ -23,7 +23,7 @@ export function validateTasks(
       const index = task.containers.findIndex(({ name }) => name === refusal.container);
       const path = ['Resources', logicalId, 'Properties', 'ContainerDefinitions', index];
       throw new UserError('NotAvailable', refusal.text, {
-        hint: `${refusal.hint} Nothing was changed.`,
+        hint: refusal.hint,
         span: template.locate(path),
       });
     }
