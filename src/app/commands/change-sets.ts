@@ -3,6 +3,7 @@ import { findStack } from '../../engine/index.ts';
 import type { CompiledTemplate } from '../../language/index.ts';
 import type { ChangeSet } from '../../world/index.ts';
 import { findLocation } from '../core/locations.ts';
+import { isChangeSetCurrent } from '../core/stacks.ts';
 import { buildRejectedOutcome } from '../documents/rejection.ts';
 import { isAborted, type OperationRunner } from '../execution/run-operation.ts';
 import { applyProtection } from '../inputs/protection.ts';
@@ -24,7 +25,6 @@ import {
   type ResolvedExecute,
   type WorkspaceRequest,
 } from '../requests.ts';
-import { isChangeSetCurrent } from '../workspace/review-stacks.ts';
 import { findStackEnvironment } from '../workspace/stack-environment.ts';
 import { saveResults } from '../workspace/stored-results.ts';
 import { runTransaction, type Session, type Transaction } from '../workspace/transaction.ts';

@@ -1,6 +1,12 @@
 import type { ServiceArn } from '../../base/index.ts';
 import { listPhysicalResources, type Stack } from '../../engine/index.ts';
-import type { ContainerSettings, StackSettings, World } from '../../world/index.ts';
+import {
+  type ChangeSet,
+  type ContainerSettings,
+  countOperations,
+  type StackSettings,
+  type World,
+} from '../../world/index.ts';
 
 /** Nested stacks use the settings of their root stack. */
 export function getStackSettings(
@@ -35,4 +41,12 @@ export function listAllStacks(worlds: readonly World[]): Stack[] {
 
 export function isUndeleted({ status }: { readonly status: string }): boolean {
   return status !== 'DELETE_COMPLETE' && status !== 'DELETE_SKIPPED';
+}
+
+/** Any operation on a stack makes its change sets obsolete (CloudFormation rule C4). */
+export function isChangeSetCurrent(
+  world: World,
+  { place, stackName, madeAfter }: ChangeSet,
+): boolean {
+  return countOperations(world, place, stackName) === madeAfter;
 }

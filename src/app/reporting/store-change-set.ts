@@ -1,10 +1,10 @@
 import { toEnvironmentKey } from '../../base/index.ts';
 import type { CompiledTemplate } from '../../language/index.ts';
 import { type ChangeSet, countOperations, type World } from '../../world/index.ts';
+import { isChangeSetCurrent } from '../core/stacks.ts';
 import { readProtection } from '../inputs/protection.ts';
 import { type StackPlan, toChangeSetType, toCreateRequest } from '../planning/plan-deploy.ts';
 import type { ResolvedDeploy } from '../requests.ts';
-import { isChangeSetCurrent } from '../workspace/review-stacks.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { lintPlannedStack } from './failure-locations.ts';
 import { collectPlanWarnings } from './plan-warnings.ts';

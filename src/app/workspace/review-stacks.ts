@@ -7,16 +7,9 @@ import {
 } from '../../base/index.ts';
 import { findStack } from '../../engine/index.ts';
 import { buildPrediction, buildUndeployedResult, type StackResult } from '../../result/index.ts';
-import { type ChangeSet, countOperations, type World } from '../../world/index.ts';
+import type { ChangeSet, World } from '../../world/index.ts';
+import { isChangeSetCurrent } from '../core/stacks.ts';
 import type { Transaction } from './transaction.ts';
-
-/** Any operation on a stack makes its change sets obsolete (CloudFormation rule C4). */
-export function isChangeSetCurrent(
-  world: World,
-  { place, stackName, madeAfter }: ChangeSet,
-): boolean {
-  return countOperations(world, place, stackName) === madeAfter;
-}
 
 /** Returns the newest change set of each stack that does not exist yet. */
 export function listCreateChangeSets(world: World, env: Environment): readonly ChangeSet[] {

@@ -32,7 +32,7 @@ function createService(container: JsonObject): JsonObject {
 }
 
 /** The container runtimes can run only stacks without tasks, and the daemon has every image. */
-function disconnect(backend: Backend): Backend {
+function disconnect(backend: Backend, lost?: string): Backend {
   const { server, realTime } = backend;
   if (!realTime || server === undefined) return backend;
   const driver = {
@@ -43,12 +43,15 @@ function disconnect(backend: Backend): Backend {
   const probe = async () => ({ usable: true, why: 'it has the images' }) as const;
   return {
     ...backend,
-    open: async () => createContainerConnection(driver),
+    async open({ inbox }) {
+      if (lost !== undefined) inbox.write({ type: 'engine-lost', why: lost });
+      return createContainerConnection(driver);
+    },
     server: { ...server, ...(server.probe && { probe }) },
   };
 }
 
-async function setUp(t: TestContext) {
+async function setUp(t: TestContext, lost?: string) {
   const api = await startApiServer(t);
   const kubeconfig = writeKubeconfig(t, formatKubeconfig(api.url));
   const directory = mkdtempSync(join(tmpdir(), 'overcast-build-'));
@@ -56,7 +59,9 @@ async function setUp(t: TestContext) {
   writeFileSync(join(directory, 'Dockerfile'), 'FROM scratch\n');
   process.env['KUBECONFIG'] = kubeconfig;
   process.env['DOCKER_HOST'] = `unix://${join(directory, 'no-daemon')}`;
-  const workspace = createWorkspace({ backends: BACKENDS.map(disconnect) });
+  const workspace = createWorkspace({
+    backends: BACKENDS.map((backend) => disconnect(backend, lost)),
+  });
   const notes: string[] = [];
   const deploy = (
     stackName: string,
@@ -155,6 +160,13 @@ it('refuses privileged containers and images that cannot be built, before anythi
   await deploy('web', { allowPrivileged: true, execute: false }, privileged);
   const [changeSet] = workspace.store.readWorld('kubernetes')?.changeSets ?? [];
   assert.equal(changeSet?.settings.containers?.allowsPrivileged, true);
+});
+
+it('names a lost API server, and reaches no verdict', async (t) => {
+  const { deploy } = await setUp(t, 'connection reset');
+  const outcome = await deploy('one');
+  assert.equal(outcome.result.verdict, 'undetermined');
+  assert.match(getError(outcome), /^The Kubernetes API server .*connection reset.*kubectl/);
 });
 
 it('validates the options', async () => {

@@ -6,8 +6,8 @@ import {
   selectContext,
 } from '../../../runtime/kubernetes/index.ts';
 import type { World } from '../../../world/index.ts';
+import { isChangeSetCurrent } from '../../core/stacks.ts';
 import type { KubernetesOptions } from '../../requests.ts';
-import { isChangeSetCurrent } from '../../workspace/review-stacks.ts';
 import { formatCluster } from '../cluster-options.ts';
 import { listContainerTasks, toStateIdentity } from '../containers/connection.ts';
 
