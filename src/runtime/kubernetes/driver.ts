@@ -17,9 +17,10 @@ import { parseClusterOutage } from './client/errors.ts';
 import type { EngineContext, KubernetesContext } from './context.ts';
 import { readLabel } from './names.ts';
 import { createTargetAccess } from './targets.ts';
+import { readCurrentPod } from './tasks/liveness.ts';
 import { monitorTask, type TaskMonitor } from './tasks/monitor.ts';
 import { prepareTask, releaseContainer } from './tasks/start.ts';
-import { stopAndRemoveTask, toTaskSelector } from './tasks/stop.ts';
+import { stopAndRemoveTask } from './tasks/stop.ts';
 import { watchClusterProblems } from './watch-problems.ts';
 
 /** Starts the command's watch. The caller closes the cluster after the driver. */
@@ -62,8 +63,7 @@ function createEngine(
       await releaseContainer(context, tracked, container);
     },
     async checkLiveness(tracked) {
-      // A watch that has silently lost its connection would confirm any task.
-      const [pod] = await cluster.list('pods', toTaskSelector(tracked));
+      const pod = await readCurrentPod(context, tracked);
       await getMonitor(tracked).sync({ pod });
       if (!tracked.ending.signal.aborted)
         context.emit(tracked.env, { type: 'liveness-checked', task: tracked.task.spec.task });
