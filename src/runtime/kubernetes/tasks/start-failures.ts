@@ -1,5 +1,4 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { parseDaemonRejection } from '../../../events/index.ts';
 import {
   type ContainerStartFailure,
   type ContainerTask,
@@ -16,6 +15,8 @@ const PULL_REASON =
 const THROTTLED = /pull QPS exceeded/;
 /** A gate is closed, or the kubelet has not seen a new Secret yet. */
 const AWAITS_SECRET = /^secret "[^"]+" not found|failed to sync secret cache/;
+/** The runtime rejects the container's program, user, directory or memory, as it would on ECS. */
+const DEFINITION_ERROR = /unable to start container process|no command specified|no users found/;
 /** Failures of the node's disk, mounts, cgroups or security settings. */
 const NODE_ERROR = /no space left on device|error mounting|cgroup|apparmor|selinux|seccomp/i;
 /** What the kubelet and containerd add to the error that ECS reports. */
@@ -50,7 +51,7 @@ export function findStartFailure(
     return undefined;
   const text = `Cannot${isCreate ? 'Create' : 'Start'}ContainerError: Error response from daemon: ${message}`;
   if (EXEC_FORMAT.test(message)) return fail(text, describePlatformProblem(task, definition));
-  if (parseDaemonRejection(text) !== undefined && !NODE_ERROR.test(message.replace(/".*"/s, '')))
+  if (DEFINITION_ERROR.test(message) && !NODE_ERROR.test(message.replace(/".*"/s, '')))
     return fail(text, findLocalCause(definition.name, MISSING_PROGRAM, task));
   return fail(text, {
     text: `The cluster cannot run container ${definition.name}: ${message}`,
