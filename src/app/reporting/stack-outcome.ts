@@ -122,7 +122,7 @@ export function mergeRejectedRemoval(done: StackOutcome, error: UserError): Stac
 export function addConnectionLoss<T extends Pick<OperationOutcome, 'result' | 'findings'>>(
   all: readonly T[],
   why: string | undefined,
-  kind: RuntimeKind | undefined,
+  kind?: RuntimeKind,
 ): readonly T[] {
   const isReported = all.some(({ findings }) =>
     findings.some(({ code }) => code === 'ENGINE-LOST'),
