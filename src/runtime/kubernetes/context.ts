@@ -8,6 +8,5 @@ export interface KubernetesContext extends DriverContext {
 
 export interface EngineContext extends KubernetesContext {
   readonly pods: PodWatch;
-  /** Returns a problem of the backing services that can explain a failure. */
-  readonly findOutage: OutageFinder['find'];
+  readonly outages: OutageFinder;
 }

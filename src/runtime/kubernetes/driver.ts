@@ -33,7 +33,7 @@ export async function createKubernetesDriver(
   watchClusterProblems(tracker, pods);
   const host = createKubernetesHost(tracker.context, pods, tracker.closing);
   const backing = createBackingCoordinator(host, createServices(host), tracker.fail);
-  const context = { ...tracker.context, pods, findOutage: host.findOutage };
+  const context = { ...tracker.context, pods, outages: host.outages };
   return createContainerDriver(tracker, createEngine(context, tracker, backing), backing);
 }
 

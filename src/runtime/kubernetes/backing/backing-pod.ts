@@ -1,5 +1,4 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { SECOND_MS } from '../../../base/index.ts';
 import {
   type BackingContainer,
   BackingError,
@@ -10,7 +9,7 @@ import {
 import { type Cluster, ClusterError, type PortForward } from '../client/cluster.ts';
 import { toLabelValue, toObjectName } from '../names.ts';
 import type { AddressBook } from './addresses.ts';
-import { CLUSTER_HINT, type HostContext, waitForPod } from './context.ts';
+import { CLUSTER_HINT, type HostContext, NODE_LOSS_MS, waitForPod } from './context.ts';
 import {
   type BackingPodSpec,
   buildRevisionPatch,
@@ -20,9 +19,6 @@ import {
   toRevision,
 } from './pod-spec.ts';
 import { isPodRunning, isTakenAway, startPod } from './start-pod.ts';
-
-/** Kubernetes notices a lost node after about 50 seconds. */
-const NODE_LOSS_MS = 75 * SECOND_MS;
 
 type RunOptions = Parameters<Cluster['run']>[2];
 

@@ -1,3 +1,4 @@
+import { SECOND_MS } from '../../../base/index.ts';
 import { BackingError, type StateIdentity } from '../../containers/index.ts';
 import { type Cluster, ClusterError, type PodWatch } from '../client/cluster.ts';
 import { parseClusterOutage } from '../client/errors.ts';
@@ -8,6 +9,9 @@ export interface HostContext {
   readonly pods: PodWatch;
   readonly closing: AbortSignal;
 }
+
+/** Kubernetes notices a lost node after about 50 seconds. */
+export const NODE_LOSS_MS = 75 * SECOND_MS;
 
 export const CLUSTER_HINT =
   "Check the namespace's quotas, policies and nodes, or choose another one with --namespace.";

@@ -20,7 +20,7 @@ import { createOutageFinder, type OutageFinder } from './outages.ts';
 import { type BackingPodSpec, formatFileScript, toBackingMetadata } from './pod-spec.ts';
 
 export interface KubernetesHost extends BackingHost {
-  readonly findOutage: OutageFinder['find'];
+  readonly outages: OutageFinder;
 }
 
 /** Runs backing containers as pods, each behind a Service, with claims for their volumes. */
@@ -32,7 +32,8 @@ export function createKubernetesHost(
   const latest = new Map<string, Promise<unknown>>();
   const base = { cluster, home, pods, closing };
   const addresses = createAddressBook(base);
-  const outages = createOutageFinder(base, addresses);
+  const settle = async () => void (await Promise.allSettled(latest.values()));
+  const outages = createOutageFinder(base, addresses, settle);
   const context: BackingPodContext = {
     ...base,
     addresses,
@@ -56,11 +57,11 @@ export function createKubernetesHost(
   return {
     closing,
     cluster: createClusterBacking(context, (key) => keptVolumes.includes(key)),
-    settle: async () => void (await Promise.allSettled(latest.values())),
+    settle,
     ensureNetwork: async () => cluster.namespace,
     findGateway: async () => undefined,
     findAddress: async ({ task }) => pods.find(toPodName(home, task))?.status?.podIP,
-    findOutage: outages.find,
+    outages,
     ensureContainer,
     ...createFileSystems(context, ensureContainer),
     async removeUnneeded(needed) {

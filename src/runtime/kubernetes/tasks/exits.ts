@@ -19,7 +19,7 @@ import { describePlatformProblem } from './start-failures.ts';
 export interface PodReader extends Pick<KubernetesContext, 'cluster' | 'home'> {
   /** Without it, the messages of start failures are withheld. */
   readonly values?: KubernetesContext['values'];
-  readonly findOutage?: EngineContext['findOutage'];
+  readonly outages?: EngineContext['outages'];
 }
 
 /** Returns the events of `listPodEvents` with their logs and local causes. Changes nothing. */
@@ -41,10 +41,16 @@ export async function completeEvent(
   const { container, exitCode, outOfMemory } = event;
   const exit = { ...event, logTail: await readLogTail(reader, task, container) };
   if (exitCode === 0) return exit;
+  const outages = outOfMemory ? undefined : reader.outages;
+  const problem = await outages?.findLoss(event.task);
+  if (problem !== undefined) {
+    await outages?.waitForRepair(); // Until then, a replacement would fail too.
+    return { type: 'interrupted', task: event.task, problem };
+  }
   const onlyHere = exit.logTail.some((line) => EXEC_FORMAT.test(line))
     ? describePlatformProblem(task, getContainerDefinition(task, container))
     : (findLocalCause(container, exit, task) ??
-      (outOfMemory ? undefined : await reader.findOutage?.(task.spec.task, exit.logTail)));
+      (await outages?.findLateName(event.task, exit.logTail)));
   return { ...exit, ...(onlyHere && { onlyHere }) };
 }
 

@@ -75,8 +75,9 @@ async function stopPod(
     const graceSeconds = outcome === 'refused' ? getGraceSeconds(pod) : 1;
     await removePod(context, tracked, last, isLost ? 0 : graceSeconds);
     const mayBeUnhealthy = task.because?.kind === 'asked-to-stop' && running.length > 0;
+    const { findLoss, findLateName } = context.outages;
     const outage = mayBeUnhealthy
-      ? await context.findOutage(task.spec.task, logs.flat())
+      ? ((await findLoss(task.spec.task)) ?? (await findLateName(task.spec.task, logs.flat())))
       : undefined;
     const exits = running.map((name, index) => {
       const exit = { ...toExit(last, name), logTail: logs[index] ?? [] };

@@ -10,11 +10,12 @@ import type { TaskId } from '../../../../src/base/index.ts';
 import { BackingError } from '../../../../src/runtime/containers/index.ts';
 import { createKubernetesHost } from '../../../../src/runtime/kubernetes/backing/host.ts';
 import { formatFileScript } from '../../../../src/runtime/kubernetes/backing/pod-spec.ts';
-import { ClusterError } from '../../../../src/runtime/kubernetes/index.ts';
+import { type Cluster, ClusterError } from '../../../../src/runtime/kubernetes/index.ts';
 import { createFakeCluster } from '../../../support/fake-cluster.ts';
 
 const home = { id: 'home', folder: '/state' };
 const POD = 'overcast-home-db';
+const [task, later] = ['task', 'later'] as [TaskId, TaskId];
 const SPEC = {
   key: 'db',
   image: 'postgres:16',
@@ -23,6 +24,9 @@ const SPEC = {
   environment: ['PASSWORD=hunter2'],
   files: [{ path: '/etc/db/key', content: 'private' }],
 };
+
+const createTaskPod = (cluster: Cluster, id: TaskId) =>
+  cluster.create('pods', { metadata: { name: `overcast-home-${id}` } });
 
 /** Every new pod gets `status`. */
 async function setUp(t: TestContext, status: V1PodStatus = { phase: 'Running' }) {
@@ -63,14 +67,17 @@ for (const [name, status] of Object.entries(LOSSES)) {
   test(`after ${name}, a new pod gets the files and setup, and failures are excused`, async (t) => {
     const { cluster, host, commands } = await setUp(t);
     const container = await host.ensureContainer(SPEC);
+    await createTaskPod(cluster, task);
     await container.run(['configure'], { isSetup: true });
     await container.write([{ path: '/etc/db/key', content: 'rotated' }]);
-    assert.equal(await host.findOutage(), undefined);
+    assert.equal(await host.outages.findLoss(task), undefined);
     commands.length = 0;
     cluster.updatePod(POD, { status });
     await container.run(['query']);
     assert.match(commands.join('|'), /^sh .*'rotated'.*\|configure \|query $/s);
-    assert.match((await host.findOutage())?.text ?? '', /lost the pod overcast-home-db/);
+    assert.match((await host.outages.findLoss(task))?.text ?? '', /lost the pod overcast-home-db/);
+    await createTaskPod(cluster, later);
+    assert.equal(await host.outages.findLoss(later), undefined);
   });
 }
 
@@ -100,16 +107,18 @@ test('an unreachable node and a name that is newer than the pod excuse a failure
     host.ensureContainer({ ...SPEC, listens: [5432], aliases: ['db.rds.amazonaws.com'] }),
     host.cluster?.ensureName('name', 'api.shop.test', [80]),
   ]);
-  const task = 'task' as TaskId;
-  await cluster.create('pods', { metadata: { name: 'overcast-home-task' } });
+  await createTaskPod(cluster, task);
   const lookup = ['Name or service not known'];
-  assert.match((await host.findOutage(task, lookup))?.text ?? '', /api\.shop\.test does not/);
-  assert.equal(await host.findOutage(task, ['KeyError']), undefined);
+  assert.match(
+    (await host.outages.findLateName(task, lookup))?.text ?? '',
+    /api\.shop\.test does not/,
+  );
+  assert.equal(await host.outages.findLateName(task, ['KeyError']), undefined);
   const hostAliases = [{ ip: '10.0.0.1', hostnames: ['api.shop.test'] }];
   cluster.updatePod('overcast-home-task', { spec: { containers: [], hostAliases } });
-  assert.equal(await host.findOutage(task, lookup), undefined);
+  assert.equal(await host.outages.findLateName(task, lookup), undefined);
   cluster.run = () => Promise.reject(new ClusterError('error dialing backend', 500));
-  assert.match((await host.findOutage())?.text ?? '', /lost the pod/);
+  assert.match((await host.outages.findLoss(task))?.text ?? '', /lost the pod/);
 });
 
 test('the script for files writes any bytes to any name', (t) => {
