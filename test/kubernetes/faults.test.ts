@@ -69,7 +69,7 @@ describe('problems of the cluster and of targets', { concurrency: true }, () => 
       const { result, stderr } = await cli.json(DEPLOY);
       assert.equal(result.verdict, 'failed', stderr);
       const cause = result.diagnosis.find(({ code }) => code === 'TARGET-UNHEALTHY');
-      assert.match(JSON.stringify([cause?.title, cause?.evidence]), title);
+      assert.match(cause?.title ?? JSON.stringify(result.diagnosis), title);
     });
   }
 });
