@@ -24,6 +24,8 @@ supervise() {
       "$0" "$number" --boot 8</proc/self/ns/net
     ip link delete "$name" 2>/dev/null || true # The kernel may have removed it already.
     read -r <"$home/start"
+    # A kubelet spends seconds on each cgroup of a container that no longer exists.
+    find /sys/fs/cgroup -depth -type d -path "*/$cgroup/*" -exec rmdir {} + || true
   done
 }
 

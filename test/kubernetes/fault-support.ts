@@ -10,7 +10,10 @@ export const SERVES = 'httpd -f -p 8080 -h /tmp & wait';
 const image = await publishImage('true');
 
 /** Builds a load-balanced service whose circuit breaker rolls it back after three failures. */
-export function buildBalancedTemplate(program: string, { count = 1, path = '/health', graceSeconds = 0 }): string {
+export function buildBalancedTemplate(
+  program: string,
+  { count = 1, path = '/health', graceSeconds = 0 },
+): string {
   const line = `trap 'exit 0' TERM; mkdir -p /tmp/directory; echo >/tmp/health; ${program}`;
   return buildTemplate(image, {
     desiredCount: count,

@@ -35,7 +35,7 @@ describe('problems of the cluster and of targets', { concurrency: true }, () => 
     await cli.kubectl(`create --raw ${path} -f -`, JSON.stringify(eviction));
     await resumed.waitFor(/was evicted/);
     const names = await waitForPods(
- cli,
+      cli,
       resumed,
       (found) => found.length === 2 && !found.includes(evicted ?? ''),
     );
