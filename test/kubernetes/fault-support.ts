@@ -4,10 +4,11 @@ import { LABEL } from '../../src/runtime/containers/index.ts';
 import { buildTemplate, type RunningCommand } from '../docker/docker-cli.ts';
 import { type Namespace, publishImage } from './support.ts';
 
-export const DEPLOY = 'deploy web.yml --runtime kubernetes --progress events';
 export const SERVES = 'httpd -f -p 8080 -h /tmp & wait';
 
-const image = await publishImage('true');
+/** The template cannot name the test registry, which AWS could not reach. */
+const IMAGE = 'web:1';
+export const DEPLOY = `deploy web.yml --runtime kubernetes --progress events --image ${IMAGE}=${await publishImage('true')}`;
 
 /** Builds a load-balanced service whose circuit breaker rolls it back after three failures. */
 export function buildBalancedTemplate(
@@ -15,7 +16,7 @@ export function buildBalancedTemplate(
   { count = 1, path = '/health', graceSeconds = 0 },
 ): string {
   const line = `trap 'exit 0' TERM; mkdir -p /tmp/directory; echo >/tmp/health; ${program}`;
-  return buildTemplate(image, {
+  return buildTemplate(IMAGE, {
     desiredCount: count,
     container: `Command: [/bin/sh, -c, "${line}"], PortMappings: [{ ContainerPort: 8080 }]`,
     more: `LoadBalancers: [{ ContainerName: app, ContainerPort: 8080, TargetGroupArn: !Ref Group }],
