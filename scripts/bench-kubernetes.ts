@@ -97,7 +97,7 @@ async function countCalls(cli: KubernetesCli, tasks: number): Promise<Map<string
   const counts = new Map<string, number>();
   await deployThroughRelay(cli, tasks, ({ method, url = '' }) => {
     const [path = '', query = ''] = url.split('?');
-    const [kind = path, name, part] = path.split('/').slice(5);
+    const [kind = 'namespace', name, part] = path.split('/').slice(5);
     const read = query.includes('watch=') ? 'WATCH' : name === undefined ? 'LIST' : 'GET';
     const call = `${method === 'GET' ? read : method} ${kind}${part ? `/${part}` : ''}`;
     for (const key of ['all', call]) counts.set(key, (counts.get(key) ?? 0) + 1);
