@@ -251,14 +251,15 @@ export function observeDeployments(
 function hasLocalProblem(
   { entries }: EventRecord,
   service: ServiceArn,
-  { stoppedReason, startedAtMs }: TaskView,
+  { stoppedReason, stopCode, startedAtMs }: TaskView,
 ): boolean {
   const hasNotRun = stoppedReason === null && startedAtMs === null;
+  // A local problem of any service ends the operation, and a job may not have finished by then.
+  const isCutShort = startedAtMs === null && stopCode === 'ServiceSchedulerInitiated';
   return entries.some(
     (item) =>
       item.type === 'only-here' &&
-      item.service === service &&
-      (hasNotRun || item.reason === stoppedReason),
+      (isCutShort || (item.service === service && (hasNotRun || item.reason === stoppedReason))),
   );
 }
 

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { selectRepresentativeTasks } from '../../../../src/app/reporting/observed-images.ts';
+import {
+  observeDeployments,
+  selectRepresentativeTasks,
+} from '../../../../src/app/reporting/observed-images.ts';
 import type { EpochMs } from '../../../../src/base/index.ts';
-import type { DeploymentView, TaskView } from '../../../../src/events/index.ts';
+import type {
+  DeploymentView,
+  EventRecord,
+  ServiceView,
+  TaskView,
+} from '../../../../src/events/index.ts';
 
 /** From the second of its start to that of its end; one without an end runs. */
 type Life = readonly [from: number, to?: number, why?: 'replaced'];
@@ -87,3 +95,17 @@ for (const { when, lives, seenAt, tell } of rows) {
     );
   });
 }
+
+test("a task that another service's local problem stopped before it started is no evidence", () => {
+  const task = { deployment: 'd', startedAtMs: null, stopCode: 'ServiceSchedulerInitiated' };
+  const view = {
+    serviceArn: 'api',
+    deployments: [],
+    definitions: { d: { containers: [] } },
+    tasks: [task],
+  } as unknown as ServiceView;
+  const observe = (entries: readonly object[]) =>
+    observeDeployments(view, { entries, folds: {} } as unknown as EventRecord, [])[0]?.tasks;
+  assert.deepEqual(observe([]), [task]);
+  assert.deepEqual(observe([{ type: 'only-here', service: 'worker' }]), []);
+});
