@@ -17,6 +17,9 @@ const DISRUPTIONS: { readonly [reason: string]: readonly [what: string, hint: st
 /** The kubelet's wording if a pod exceeds a storage limit, which only the cluster can have set. */
 const STORAGE_LIMIT = /exceed(s|ed) .*limit/;
 
+/** The reasons of containerd and the kubelet for an exit that they did not observe. */
+const LOST_CONTAINER = /^(ContainerStatus)?Unknown$/;
+
 /**
  * Returns why the cluster has ended a pod, if it has. The exits of its containers then say nothing
  * about the task. Do not call it for a pod that this tool is deleting.
@@ -43,6 +46,16 @@ export function findClusterProblem(pod: V1Pod, isDeleted = false): Interruption 
   const ready = findCondition(pod, 'Ready');
   if (reason === 'NodeLost' || (ready?.status === 'False' && !ready.reason))
     return describe('lost its node', CHECK_NODES);
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  // A task has no init containers, so an admission webhook has added them.
+  const init = initContainerStatuses.find(({ state }) => state?.terminated?.exitCode);
+  const hasNotRun = containerStatuses.every(({ state }) => !state?.terminated?.containerID);
+  if (init !== undefined && phase === 'Failed' && hasNotRun) {
+    const what = `failed in the init container ${init.name}, which the cluster added`;
+    return { ...describe(what, 'Choose another namespace with --namespace.'), isPersistent: true };
+  }
+  if (containerStatuses.some(({ state }) => LOST_CONTAINER.test(state?.terminated?.reason ?? '')))
+    return describe('lost a container, as when its node restarts', CHECK_NODES);
   return findMemoryProblem(pod);
 }
 
@@ -94,11 +107,13 @@ export function findClusterWait(pod: V1Pod): ClusterWait | undefined {
   }
   if (containerStatuses.length === 0)
     return wait('node', 45, 'was not accepted by its node within %', CHECK_NODES);
-  if (!containerStatuses.every(({ state }) => state?.waiting?.reason === 'ContainerCreating'))
-    return undefined;
+  const reason = ['ContainerCreating', 'PodInitializing'].find((one) =>
+    containerStatuses.every(({ state }) => state?.waiting?.reason === one),
+  );
+  if (reason === undefined) return undefined;
   const events = 'Find the cause with "kubectl get events".';
   // The status does not tell these causes apart, and reading events would take another permission.
-  const what = 'stayed in ContainerCreating for %, waiting for its sandbox, a volume or an image';
+  const what = `stayed in ${reason} for %, waiting for its sandbox, a volume or an image`;
   return wait('containers', 240, what, events);
 }
 

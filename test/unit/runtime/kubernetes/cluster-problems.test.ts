@@ -13,6 +13,7 @@ import { ClusterError } from '../../../../src/runtime/kubernetes/client/cluster.
 import {
   describeRejection,
   findClusterProblem,
+  findClusterWait,
 } from '../../../../src/runtime/kubernetes/cluster-problems.ts';
 import { watchClusterProblems } from '../../../../src/runtime/kubernetes/watch-problems.ts';
 import { createFakeCluster } from '../../../support/fake-cluster.ts';
@@ -101,4 +102,32 @@ test('each stage of a waiting pod has its own limit', async (t) => {
     assert.equal(event.problem.isPersistent, isPersistent);
   }
   tracker.close();
+});
+
+test("a container that a restarted node has lost is the cluster's problem", () => {
+  const find = (reason: string) => {
+    const containerStatuses = [{ name: 'app', state: { terminated: { exitCode: 255, reason } } }];
+    return findClusterProblem({ status: { phase: 'Failed', containerStatuses } } as V1Pod);
+  };
+  assert.match(find('Unknown')?.text ?? '', /lost a container/);
+  assert.match(find('ContainerStatusUnknown')?.text ?? '', /lost a container/);
+  assert.equal(find('Error'), undefined);
+});
+
+test("an injected init container that hangs or fails is the cluster's problem", () => {
+  const toPod = (phase: string, state: object) =>
+    ({
+      spec: { nodeName: 'node-1' },
+      status: {
+        phase,
+        initContainerStatuses: [{ name: 'mesh-init', state }],
+        containerStatuses: [{ name: 'app', state: { waiting: { reason: 'PodInitializing' } } }],
+      },
+    }) as V1Pod;
+  const hanging = toPod('Pending', { running: {} });
+  assert.equal(findClusterProblem(hanging), undefined);
+  assert.match(findClusterWait(hanging)?.problem.text ?? '', /PodInitializing/);
+  const problem = findClusterProblem(toPod('Failed', { terminated: { exitCode: 1 } }));
+  assert.match(problem?.text ?? '', /mesh-init/);
+  assert.equal(problem?.isPersistent, true);
 });
