@@ -12,7 +12,7 @@ rules:
     verbs: [create, get, list, watch, patch, delete]
   - apiGroups: ['']
     resources: [secrets, services, persistentvolumeclaims]
-    verbs: [create, get, list, delete]
+    verbs: [create, list, delete]
   - apiGroups: ['']
     resources: [services]
     verbs: [patch]
