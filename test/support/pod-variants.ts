@@ -243,6 +243,25 @@ export const VARIANTS: { readonly [title: string]: Variant } = {
     lacks: ['a network interface for each container', 'the host name my_db', 'the hostname two'],
     assumes: /host ports/,
   },
+  'a linked container on a low port without a mapping': {
+    spec: {
+      networkMode: 'bridge',
+      containers: [container('web'), container('app', { settings: { links: ['web'] } })],
+    },
+    expected: { 'securityContext.sysctls.0.value': '0' },
+    lacks: ['a network interface for each container'],
+    assumes: /apply to the whole pod/,
+  },
+  'a low port in awsvpc mode': {
+    spec: { networkMode: 'awsvpc', ...withContainer({ portMappings: [HTTP] }) },
+    expected: { 'securityContext.sysctls.0.value': '0' },
+    assumes: /app may listen on port 80/,
+  },
+  'a task memory limit for two containers': {
+    spec: { memoryMebibytes: 512, containers: [container('agent'), container('app')] },
+    expected: { 'c.resources.limits.memory': '512Mi' },
+    assumes: /together use at most 512 MiB/,
+  },
   'host mode': {
     spec: { networkMode: 'host', unread: ['pidMode'] },
     expected: { hostNetwork: undefined, hostPID: undefined },

@@ -14,13 +14,14 @@ const NAMES_SHOWN = 3;
 export function findMissingDependency(
   container: string,
   { exitCode, outOfMemory, logTail = [] }: Omit<ContainerExit, 'logTail'> & Partial<ContainerExit>,
-  { dependencies }: Pick<ContainerTask, 'dependencies'>,
+  { dependencies, containers }: Pick<ContainerTask, 'dependencies'> & Partial<ContainerTask>,
 ): LocalProblem | undefined {
+  const outputs = [logTail.join('\n'), containers?.[container]?.healthOutput || []].flat();
   const [first, ...rest] = (dependencies?.unavailable ?? []).filter(
     ({ container: affected = container, symptom = '', canPreventStart }) =>
       affected === container &&
       (canPreventStart || !MISSING_PROGRAM_CODES.includes(exitCode)) &&
-      new RegExp(symptom, 'i').test(logTail.join('\n')),
+      outputs.some((output) => new RegExp(symptom, 'i').test(output)),
   );
   if (first === undefined || outOfMemory) return undefined;
   const others = [...new Set(rest.map(({ name }) => name))].filter((name) => name !== first.name);

@@ -165,7 +165,7 @@ export interface UnavailableDependency {
   readonly reason: string;
   /** A sentence with an instruction. */
   readonly hint: string;
-  /** A regular expression. If set, the dependency explains only an exit whose log matches it. */
+  /** A regular expression. If set, the dependency explains only a log or health output that matches. */
   readonly symptom?: string;
   /** Whether it can also explain a program that is missing or not executable. */
   readonly canPreventStart?: true;

@@ -14,7 +14,6 @@ export function formatPullError(image: string, answer: Exclude<PullResult, 'ok'>
   }
 }
 
-/** Docker's wording for a host port conflict (ECS rule 5.29). */
 /** Docker's wording for an executable that is not in the image, or for no command at all. */
 export function formatMissingExecutableError(program: string): string {
   if (program === '')

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
 import type { V1HostAlias, V1PodSpec, V1Sysctl } from '@kubernetes/client-node';
-import type { ContainerSettings, WorkloadSpec } from '../../contract/index.ts';
+import type { ContainerSettings, PortMapping, WorkloadSpec } from '../../contract/index.ts';
 import { addUnavailable, type Differences } from './differences.ts';
+import { HOST_NETWORK_SYMPTOM } from './symptoms.ts';
 
 const DNS_NAME = /^(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 const MAX_NAME_SERVERS = 3;
@@ -18,6 +19,7 @@ export function toNetworkSettings(
   differences: Differences,
 ): Partial<V1PodSpec> {
   addNetworkModeDifferences(spec, differences);
+  differences.assumed.push(...listLenientSettings(spec));
   const all = spec.containers.map(({ settings = {} }) => settings);
   const keep = <T>(
     values: readonly T[],
@@ -75,16 +77,43 @@ function listHosts({ links = [], extraHosts = [] }: ContainerSettings): V1HostAl
 }
 
 /** Docker lets every user listen on low ports, but containerd does so only since version 2. */
-function listSysctls({ containers }: WorkloadSpec): V1Sysctl[] {
+function listSysctls({ containers, networkMode }: WorkloadSpec): V1Sysctl[] {
   const ports = containers.flatMap(({ portMappings }) => portMappings);
   const values = new Map<string, string>();
-  if (ports.some(({ containerPort }) => containerPort < 1024))
-    values.set(UNPRIVILEGED_PORT_START, '0');
+  if (networkMode === 'bridge' || ports.some(isLowPort)) values.set(UNPRIVILEGED_PORT_START, '0');
   for (const { namespace, value } of containers.flatMap(
     (one) => one.settings?.systemControls ?? [],
   ))
     values.set(namespace, value);
   return [...values].map(([name, value]) => ({ name, value }));
+}
+
+function isLowPort({ containerPort }: PortMapping): boolean {
+  return containerPort > 0 && containerPort < 1024;
+}
+
+/** Names what works in a pod, but may fail on ECS. */
+function listLenientSettings({ networkMode, containers }: WorkloadSpec): string[] {
+  const hasOwnNames = containers.some(
+    ({ settings = {} }) =>
+      listHosts(settings).length > 0 ||
+      settings.dnsServers?.length ||
+      settings.dnsSearchDomains?.length,
+  );
+  const names =
+    "No container needs another's links, extra hosts or DNS settings (they apply to the whole pod)";
+  const ports = containers.flatMap(({ name, portMappings }) =>
+    portMappings
+      .filter(isLowPort)
+      .map(
+        ({ containerPort }) =>
+          `The user of container ${name} may listen on port ${containerPort} (in a pod, every user may)`,
+      ),
+  );
+  return [
+    ...(hasOwnNames && containers.length > 1 ? [names] : []),
+    ...(networkMode === 'bridge' ? [] : ports),
+  ];
 }
 
 function addNetworkModeDifferences(
@@ -101,6 +130,7 @@ function addNetworkModeDifferences(
     addUnavailable(differences, {
       name: 'the network of its container instance',
       reason: 'its pod has a network of its own',
+      symptom: HOST_NETWORK_SYMPTOM,
     });
   } else if (networkMode === 'none') {
     differences.assumed.push('Tasks with network mode none need no network (their pods have one)');

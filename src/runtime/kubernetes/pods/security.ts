@@ -1,6 +1,7 @@
 import type { V1SecurityContext } from '@kubernetes/client-node';
 import type { ContainerDefinition } from '../../contract/index.ts';
 import { addUnavailable, type Differences } from './differences.ts';
+import { USER_SYMPTOM } from './symptoms.ts';
 
 const MAX_ID = 2 ** 31 - 1;
 
@@ -40,6 +41,7 @@ function toUser(
       name: `the user ${user}`,
       reason: 'Kubernetes accepts only numeric user and group IDs',
       hint: 'Set User to numeric IDs, such as 1000:1000, or run the stack with --runtime docker.',
+      symptom: USER_SYMPTOM,
       canPreventStart: true,
     });
   }

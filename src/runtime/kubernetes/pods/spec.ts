@@ -22,6 +22,7 @@ import { toNetworkSettings } from './network.ts';
 import { type SecretWriter, toProcess } from './process.ts';
 import { findRefusal, type Refusal } from './refusals.ts';
 import { toSecurityContext } from './security.ts';
+import { INIT_SYMPTOM, toLimitSymptom } from './symptoms.ts';
 import { listMounts } from './volumes.ts';
 
 interface TaskIdentity {
@@ -178,6 +179,15 @@ function toPlacement({ home, task: { spec } }: PodInput, { assumed }: Difference
     assumed.push(`Images support ${platform} (a pod can run on a node of another platform)`);
   if (spec.containers.some((one) => one.cpuUnits || one.memoryReservationMebibytes))
     assumed.push('The CPU units and memory reservations of containers are ignored with Kubernetes');
+  const totalMebibytes = spec.containers.reduce(
+    (sum, one) => sum + (one.memoryMebibytes ?? spec.memoryMebibytes ?? 0),
+    0,
+  );
+  if (spec.memoryMebibytes && totalMebibytes > spec.memoryMebibytes) {
+    assumed.push(
+      `The containers of a task together use at most ${spec.memoryMebibytes} MiB (a pod limits each container separately)`,
+    );
+  }
   const values = platform.split('/').slice(1);
   const preference = { matchExpressions: [{ key: 'kubernetes.io/arch', operator: 'In', values }] };
   return {
@@ -216,19 +226,20 @@ function toProcessControl(
   const graceSeconds = Math.max(...containers.map(getTimeout));
   for (const definition of containers) {
     const { name: container, restartPolicy, settings: { ulimits = [] } = {} } = definition;
-    const lacks = (name: string, reason: string) =>
-      addUnavailable(differences, { container, name, reason });
+    const lacks = (name: string, reason: string, symptom: string | undefined) =>
+      addUnavailable(differences, { container, name, reason, symptom });
     if (restartPolicy) {
       differences.assumed.push(
         `Container ${container} does not need its restart policy (a pod cannot restart only one container)`,
       );
     }
     if (wantsInit(definition) && !hasInit)
-      lacks('an init process', 'a pod has one for all containers or for none');
+      lacks('an init process', 'a pod has one for all containers or for none', INIT_SYMPTOM);
     if (ulimits.length > 0)
       lacks(
         `its limit on ${ulimits.map(({ name }) => name).join(', ')}`,
         'a pod has the ulimits of its node',
+        toLimitSymptom(ulimits.map(({ name }) => name)),
       );
     if (getTimeout(definition) < graceSeconds) {
       differences.assumed.push(

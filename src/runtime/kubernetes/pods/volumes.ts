@@ -4,6 +4,7 @@ import type { ContainerDefinition, WorkloadSpec } from '../../contract/index.ts'
 import { toPodVolume } from '../backing/attachments.ts';
 import { toDnsLabel } from '../names.ts';
 import { addUnavailable, type Differences } from './differences.ts';
+import { toVolumeSymptom } from './symptoms.ts';
 
 export interface Mount extends Omit<V1VolumeMount, 'name'> {
   readonly volume: V1Volume;
@@ -40,6 +41,7 @@ export function listMounts(
         container,
         name: `the content of its image at ${mountPath}`,
         reason: `volume ${name} starts empty and writable for every user`,
+        symptom: toVolumeSymptom(mountPath),
         canPreventStart: true,
       });
     }

@@ -24,7 +24,7 @@ const WRAPPERS =
   /^Back-off pulling image "[^"]*": \w+: |rpc error: code = \w+ desc = |"?\b[0-9a-f]{64}" ?/g;
 
 /** A volume that hides files of the image can explain it. */
-const MISSING_PROGRAM = { exitCode: 127, outOfMemory: false, logTail: [] };
+const MISSING_PROGRAM = { exitCode: 127, outOfMemory: false };
 
 /** Returns why a container cannot start, in the words of ECS. The text is not redacted. */
 export function findStartFailure(
@@ -52,7 +52,10 @@ export function findStartFailure(
   const text = `Cannot${isCreate ? 'Create' : 'Start'}ContainerError: Error response from daemon: ${message}`;
   if (EXEC_FORMAT.test(message)) return fail(text, describePlatformProblem(task, definition));
   if (DEFINITION_ERROR.test(message) && !NODE_ERROR.test(message.replace(/".*"/s, '')))
-    return fail(text, findLocalCause(definition.name, MISSING_PROGRAM, task));
+    return fail(
+      text,
+      findLocalCause(definition.name, { ...MISSING_PROGRAM, logTail: [message] }, task),
+    );
   return fail(text, {
     text: `The cluster cannot run container ${definition.name}: ${message}`,
     hint: 'Check the events of the namespace with "kubectl get events", and deploy again.',

@@ -8,10 +8,12 @@ import {
   type HostPort,
   type TrackedTask,
 } from '../../../../src/runtime/containers/index.ts';
+import type { TaskContainer } from '../../../../src/runtime/containers/state.ts';
 import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
 import { requireHostPorts } from '../../../../src/runtime/kubernetes/pods/host-ports.ts';
 import { readProbeCommand } from '../../../../src/runtime/kubernetes/pods/process.ts';
 import {
+  linux,
   mountAt,
   PLACEHOLDER,
   readPath,
@@ -79,11 +81,12 @@ test('refuses a secret in an image name, unless the image is replaced', () => {
 });
 
 test('attributes an exit to a difference only if the difference can explain it', () => {
-  const isLocal = (spec: Partial<WorkloadSpec>, exitCode: number, line = '') => {
+  const isLocal = (spec: Partial<WorkloadSpec>, exitCode: number, line = '', healthOutput = '') => {
     const { unavailable } = translate(spec);
     const dependencies = { provided: [], emulated: [], relays: [], unavailable };
     const exit = { exitCode, outOfMemory: false, logTail: [line] };
-    return findLocalCause('app', exit, { ...taskOf(spec), dependencies }) !== undefined;
+    const containers = { app: { healthOutput } as TaskContainer };
+    return findLocalCause('app', exit, { ...taskOf(spec), containers, dependencies }) !== undefined;
   };
   const bridge = { networkMode: 'bridge', containers: [container('app'), container('b')] } as const;
   assert.equal(isLocal({}, 1), false);
@@ -95,6 +98,34 @@ test('attributes an exit to a difference only if the difference can explain it',
   );
   assert.equal(isLocal({ networkMode: 'host' }, 1), true);
   assert.equal(isLocal({ networkMode: 'host' }, 127), false);
+
+  const volumeAt = (path: string) => ({
+    volumes: [{ name: 'Data_1' }],
+    ...withSettings(mountAt(path)),
+  });
+  const limit = (name: string) => withSettings({ ulimits: [{ name, softLimit: 1, hardLimit: 1 }] });
+  const user = withContainer({ user: 'app' });
+  const init = container('app', { settings: linux({ initProcessEnabled: true }) });
+  const explained: readonly (readonly [Partial<WorkloadSpec>, ...string[]])[] = [
+    [limit('nofile'), 'EMFILE: too many open files', 'max file descriptors [4096] is too low'],
+    [limit('memlock'), 'memory locking requested for process but memory is not locked'],
+    [volumeAt('/tmp'), '', 'sh: /tmp/start.sh: not found'],
+    [volumeAt('/var/log/'), 'open() "error.log" failed (2: No such file or directory)'],
+    [volumeAt('/srv/(a/cache'), 'Please provide a valid cache path'],
+    [user, '', 'EACCES', 'must not be run as root', "No module named 'flask'"],
+    [{ networkMode: 'host' }, 'connect ECONNREFUSED 127.0.0.1:8126', 'waiting for the agent'],
+    [{ containers: [init, container('b')] }, 'must not run as PID 1'],
+  ];
+  for (const [spec, ...lines] of explained) {
+    for (const line of lines) assert.equal(isLocal(spec, 1, line), true, line);
+    assert.equal(isLocal(spec, 1, 'Error: API_KEY is required'), false, lines.join());
+  }
+  assert.equal(isLocal(limit('nofile'), 1), false);
+  assert.equal(isLocal(limit('stack'), 139), true);
+  assert.equal(isLocal(volumeAt('/tmp'), 127, 'sh: serve: not found'), false);
+  // The volume can hide a file that sets the variable.
+  assert.equal(isLocal(volumeAt('/app/config'), 1, 'Error: API_KEY is required'), true);
+  assert.equal(isLocal(user, 143, 'Started', 'cat: /ready: Permission denied'), true);
 });
 
 test('a static host port belongs to the first task on a container instance', () => {
