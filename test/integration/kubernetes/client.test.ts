@@ -179,6 +179,16 @@ describe('Kubernetes client: objects', () => {
     assert.ok(api.calls.every(({ line }) => line.endsWith('command=ls') && !line.includes(TOKEN)));
   });
 
+  it('limits the time of a command that also has a signal', { timeout: 10_000 }, async (t) => {
+    const api = await startApiServer(t);
+    const cluster = await api.connect();
+    const limit = new AbortController();
+    t.mock.method(AbortSignal, 'timeout', () => limit.signal);
+    api.script(() => limit.abort());
+    const running = cluster.run({ pod: 'a', container: 'b' }, ['ls'], { signal: NEVER });
+    await assert.rejects(running, /a command in the pod a timed out/);
+  });
+
   it("distinguishes a pod's response from the proxy's", async (t) => {
     const api = await startApiServer(t);
     const cluster = await api.connect();

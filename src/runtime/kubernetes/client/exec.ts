@@ -29,10 +29,11 @@ export function createExecMethods(open: ChannelOpener): Pick<Cluster, 'run' | 'a
       ];
       const stdin = parts.length > 0 && { stdin: Readable.from(parts) };
       const words = hasVariables ? ['sh', '-c', READ_VARIABLES, 'sh', ...command] : command;
-      const limit = signal ?? AbortSignal.timeout(RUN_TIMEOUT_MS);
+      const timeout = AbortSignal.timeout(RUN_TIMEOUT_MS);
+      const limit = AbortSignal.any([timeout, ...(signal ? [signal] : [])]);
       const streams = { ...stdin, stdout: output, stderr: output, tty: false };
       const exitCode = await execute(open, of, words, streams, limit).catch((error) => {
-        if (signal !== undefined || !limit.aborted) throw error;
+        if (signal?.aborted || !timeout.aborted) throw error;
         throw new ClusterError(`a command in the pod ${of.pod} timed out`, 504);
       });
       return { exitCode, lines: splitLines(Buffer.concat(chunks).toString()) };
