@@ -19,7 +19,7 @@ import { CLUSTER_HINT, type HostContext, translateError } from './context.ts';
 import { createOutageFinder, type OutageFinder } from './outages.ts';
 import { type BackingPodSpec, formatFileScript, toBackingMetadata } from './pod-spec.ts';
 
-export interface KubernetesHost extends BackingHost {
+interface KubernetesHost extends BackingHost {
   readonly outages: OutageFinder;
 }
 

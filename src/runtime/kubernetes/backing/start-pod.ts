@@ -22,7 +22,7 @@ export function isPodRunning(pod: V1Pod | undefined): pod is V1Pod {
   return pod?.status?.phase === 'Running' && !isTakenAway(pod);
 }
 
-export interface StartedPod {
+interface StartedPod {
   readonly pod: V1Pod;
   /** Why the pod has no claims. */
   readonly whyTransient?: string;
