@@ -132,7 +132,7 @@ function handleServiceTaskEnd(
   if (because.kind === 'interrupted')
     return replaceInterruptedTask(context, service, deployment, task, because);
   const kind = classifyFailure(task, because, requestedStop, context.getRules(service));
-  if (kind !== undefined || mayHaveLocalCause(task, requestedStop))
+  if (kind !== undefined || mayHaveLocalCause(task, { requestedStop, because }))
     recordLocalProblem(context, service, task, because);
   if (kind === undefined) return;
   if (because.kind === 'failed-to-start') {
@@ -164,9 +164,13 @@ function classifyFailure(
 }
 
 /** Whether the task was stopped before it started, or for failing a plausible health check. */
-function mayHaveLocalCause(task: TaskState, requestedStop: TaskStop | null): boolean {
+function mayHaveLocalCause(
+  task: TaskState,
+  { requestedStop, because }: Pick<TaskEnd, 'requestedStop' | 'because'>,
+): boolean {
   if (requestedStop === null) return false;
-  return requestedStop.isFailure ? !isCheckMisconfigured(task) : task.startedAtMs === null;
+  if (!requestedStop.isFailure) return task.startedAtMs === null;
+  return because.onlyHere?.explainsAnyCheck === true || !isCheckMisconfigured(task);
 }
 
 const NON_SERVER_ERROR = /codes: \[[234]/;

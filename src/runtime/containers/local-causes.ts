@@ -31,6 +31,7 @@ export function findMissingDependency(
   return {
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
     hint: first.hint,
+    ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };
 }
 

@@ -169,6 +169,8 @@ export interface UnavailableDependency {
   readonly symptom?: string;
   /** Whether it can also explain a program that is missing or not executable. */
   readonly canPreventStart?: true;
+  /** See `LocalProblem`. */
+  readonly explainsAnyCheck?: true;
 }
 
 export interface TaskContainer {

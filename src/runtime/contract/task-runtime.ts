@@ -64,6 +64,8 @@ export interface Interruption extends LocalProblem {
 export interface LocalProblem {
   readonly text: string;
   readonly hint: string;
+  /** Whether it also explains a health check that finds no page, program or port. */
+  readonly explainsAnyCheck?: true;
 }
 
 /** A set of identical tasks, such as those of one deployment. */

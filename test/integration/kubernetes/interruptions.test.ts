@@ -17,7 +17,7 @@ import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
 import { type EpochMs, HOUR_MS, SECOND_MS, virtualClock } from '../../../src/base/index.ts';
 import type { ResultDocument } from '../../../src/result/index.ts';
 import type { ContainerDriver, ContainerTaskEvent } from '../../../src/runtime/containers/index.ts';
-import type { Interruption } from '../../../src/runtime/contract/index.ts';
+import type { Interruption, LocalProblem } from '../../../src/runtime/contract/index.ts';
 
 const EVICTED: Interruption = { text: 'The pod was evicted', hint: 'Wait.' };
 const QUOTA: Interruption = { text: 'The quota is used up', hint: 'Raise it.' };
@@ -49,6 +49,7 @@ Resources:
 type Fate =
   | number
   | 'crash'
+  | { readonly unhealthy: LocalProblem }
   | { readonly rejected: Interruption }
   | { readonly lost: Interruption };
 
@@ -83,13 +84,19 @@ function createRun(t: TestContext, template: string) {
       if (effect.type === 'look') return send(0, { type: 'liveness-checked' });
       if (effect.type === 'end') {
         cluster.running.delete(task);
-        return send(0, { type: 'task-gone', stopped: {} });
+        const onlyHere = typeof fate === 'object' && 'unhealthy' in fate && fate.unhealthy;
+        const app = { exitCode: 143, outOfMemory: false, logTail: [], onlyHere };
+        return send(0, { type: 'task-gone', stopped: onlyHere ? { app } : {} });
       }
       if (effect.type !== 'start-container') return assert.fail('no port is published');
       const { container } = effect;
       cluster.running.add(task);
       send(0, { type: 'container-started', container, bindings: [] });
       if (typeof fate === 'number') return undefined;
+      if (fate !== 'crash' && 'unhealthy' in fate) {
+        const output = 'sh: /app/check: not found';
+        return send(0.1, { type: 'container-health', container, status: 'UNHEALTHY', output });
+      }
       if (fate !== 'crash' && 'lost' in fate)
         send(0.1, { type: 'interrupted', problem: fate.lost });
       const exit = { exitCode: 137, outOfMemory: false, logTail: [] };
@@ -199,4 +206,16 @@ test('an interruption does not hide a crash', async (t) => {
   const { result } = await deploy({ predict: false });
   assert.equal(result.verdict, 'failed');
   assert.doesNotMatch(JSON.stringify([result.diagnosis, result.stacks[0]?.failure]), /evicted/);
+});
+
+test('a health check that finds no file fails the stack, unless a volume can hide the file', async (t) => {
+  const check = 'Image: !Ref Image, HealthCheck: { Command: [CMD-SHELL, /app/check] }';
+  const judge = async (unhealthy: LocalProblem) => {
+    const { cluster, deploy } = createRun(t, SERVICE.replace('Image: !Ref Image', check));
+    cluster.decide = () => ({ unhealthy });
+    return (await deploy({ predict: false })).result.verdict;
+  };
+  const problem = { text: 'Something is missing', hint: 'Use Docker.' };
+  assert.equal(await judge(problem), 'failed');
+  assert.equal(await judge({ ...problem, explainsAnyCheck: true }), 'undetermined');
 });

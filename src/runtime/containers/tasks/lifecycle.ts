@@ -172,13 +172,14 @@ function resolveStopCause(context: ContainerStepContext, task: ContainerTask): T
       ? ({ name }: ContainerDefinition) => because.reason.includes(` dependency [${name}] `)
       : createBlockerFilter(context, task);
   const relevant = task.spec.containers.filter(isRelevant);
-  const onlyHere = relevant.map(({ name }) => getContainerState(task, name).onlyHere).find(Boolean);
+  const problems = relevant.flatMap(({ name }) => getContainerState(task, name).onlyHere ?? []);
+  const onlyHere = problems.find((one) => one.explainsAnyCheck) ?? problems[0];
   return onlyHere === undefined ? because : { ...because, onlyHere };
 }
 
 /**
  * Matches containers that may have kept a task from becoming healthy: a pending dependency, or an
- * essential container that was not seen listening.
+ * essential container that was not seen listening or may lack its content.
  */
 function createBlockerFilter({ state }: ContainerStepContext, { spec, containers }: ContainerTask) {
   const waiting = spec.containers.filter(({ name }) => containers[name]?.startedAtMs === null);
@@ -186,5 +187,7 @@ function createBlockerFilter({ state }: ContainerStepContext, { spec, containers
     dependsOn.map((dependency) => dependency.containerName),
   );
   return ({ name, image, essential }: ContainerDefinition) =>
-    awaited.includes(name) || (essential && !state.images?.[image]?.listens);
+    awaited.includes(name) ||
+    (essential &&
+      (!state.images?.[image]?.listens || containers[name]?.onlyHere?.explainsAnyCheck));
 }

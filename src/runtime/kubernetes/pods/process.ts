@@ -106,6 +106,8 @@ function toProbeCommand(
       container,
       name: 'a health check that runs directly',
       reason: 'the check contains a secret value, which a probe can read only with /bin/sh',
+      symptom: '/bin/sh"',
+      explainsAnyCheck: true,
       hint: 'Add /bin/sh to the image, or run the stack with --runtime docker.',
     });
   }

@@ -25,6 +25,7 @@ export function listMounts(
       container,
       name: `any volume that the image of container ${sourceContainer} declares`,
       reason: 'the containers of a pod share only task volumes',
+      explainsAnyCheck: true,
       canPreventStart: true,
     });
   }
@@ -37,11 +38,12 @@ export function listMounts(
       const content = path === undefined ? 'is empty locally' : "is the node's path";
       differences.assumed.push(`Volume ${name} ${content} and does not contain ${holds}`);
     } else {
+      const symptom = toVolumeSymptom(mountPath);
       addUnavailable(differences, {
         container,
         name: `the content of its image at ${mountPath}`,
         reason: `volume ${name} starts empty and writable for every user`,
-        symptom: toVolumeSymptom(mountPath),
+        ...(symptom === undefined ? { explainsAnyCheck: true } : { symptom }),
         canPreventStart: true,
       });
     }

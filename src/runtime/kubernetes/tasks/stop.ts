@@ -81,7 +81,8 @@ async function stopPod(
       : undefined;
     const exits = running.map((name, index) => {
       const exit = { ...toExit(last, name), logTail: logs[index] ?? [] };
-      const onlyHere = isMisconfigured ? undefined : (findLocalCause(name, exit, task) ?? outage);
+      const cause = findLocalCause(name, exit, task) ?? outage;
+      const onlyHere = isMisconfigured && !cause?.explainsAnyCheck ? undefined : cause;
       return [name, { ...exit, ...(onlyHere && { onlyHere }) }];
     });
     return Object.fromEntries(exits);

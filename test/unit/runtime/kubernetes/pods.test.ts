@@ -128,6 +128,20 @@ test('attributes an exit to a difference only if the difference can explain it',
   assert.equal(isLocal(user, 143, 'Started', 'cat: /ready: Permission denied'), true);
 });
 
+test('a volume that can hide content explains even a check that looks misconfigured', () => {
+  const explains = (more: Partial<WorkloadSpec>, line: string) => {
+    const spec = { volumes: [{ name: 'Data_1' }], ...more };
+    const dependencies = { provided: [], emulated: [], relays: [], ...translate(spec) };
+    const exit = { exitCode: 143, outOfMemory: false, logTail: [line] };
+    return findLocalCause('app', exit, { ...taskOf(spec), dependencies })?.explainsAnyCheck;
+  };
+  assert.equal(explains(withSettings(mountAt('/var/www')), 'GET / 404'), true);
+  assert.equal(explains(withSettings(mountAt('/tmp')), ''), undefined);
+  const probe = withContainer({ healthCheck: { ...CHECK, command: ['CMD', 'ping', PLACEHOLDER] } });
+  assert.equal(explains(probe, 'exec: "/bin/sh": stat /bin/sh: no such file or directory'), true);
+  assert.equal(explains(probe, 'ping: not found'), undefined);
+});
+
 test('a static host port belongs to the first task on a container instance', () => {
   const all: TrackedTask[] = [];
   const start = (host: string, hostPort: number) => {
