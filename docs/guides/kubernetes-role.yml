@@ -7,18 +7,18 @@ kind: Role
 metadata:
   name: overcast-cfn
 rules:
-  - apiGroups: ['']
+  - apiGroups: [""]
     resources: [pods]
     verbs: [create, get, list, watch, patch, delete]
-  - apiGroups: ['']
+  - apiGroups: [""]
     resources: [secrets, services, persistentvolumeclaims]
     verbs: [create, list, delete]
-  - apiGroups: ['']
+  - apiGroups: [""]
     resources: [services]
     verbs: [patch]
-  - apiGroups: ['']
+  - apiGroups: [""]
     resources: [pods/log, pods/proxy]
     verbs: [get]
-  - apiGroups: ['']
+  - apiGroups: [""]
     resources: [pods/exec, pods/portforward]
     verbs: [create, get]
