@@ -37,8 +37,9 @@ const OWNER = 'eu-west-1:111122223333';
 const DEFINITION = `arn:aws:ecs:${OWNER}:task-definition/api:1`;
 export const toStackId = (name: string) => `arn:aws:cloudformation:${OWNER}:stack/${name}/5f0c9a10`;
 export const toServiceArn = (name: string) => `arn:aws:ecs:${OWNER}:service/shop/${name}`;
-/** The operation started five minutes ago. */
-const START = Math.floor(Date.now() / 1000) - 300;
+const getStart = () => Math.floor(Date.now() / 1000) - 300;
+/** Five minutes before the latest account started. An older operation would count as stalled. */
+let start = getStart();
 
 export interface StubStack {
   /** `[logical ID, status, physical ID, other members]`, oldest first. The stack's own last event is its status. */
@@ -58,10 +59,10 @@ export function createStoppedTask(id: number, second: number): JsonObject {
     desiredStatus: 'STOPPED',
     stopCode: 'EssentialContainerExited',
     stoppedReason: 'Essential container in task exited',
-    createdAt: START + second,
-    startedAt: START + second + 10,
-    stoppingAt: START + second + 12,
-    stoppedAt: START + second + 20,
+    createdAt: start + second,
+    startedAt: start + second + 10,
+    stoppingAt: start + second + 12,
+    stoppedAt: start + second + 20,
     containers: [
       {
         name: 'api',
@@ -83,7 +84,7 @@ function toEvents(name: string, { events }: StubStack): JsonObject[] {
       StackId: toStackId(name),
       StackName: name,
       EventId: `${name}-${index}`,
-      Timestamp: START + index,
+      Timestamp: start + index,
       LogicalResourceId: id,
       PhysicalResourceId: physicalId,
       ResourceType: physicalId.includes(':stack/')
@@ -98,6 +99,7 @@ function toEvents(name: string, { events }: StubStack): JsonObject[] {
 /** Serves stack `web`, whose creation waits for a service that runs out of memory. Tests change `state`. */
 export async function startStubAccount(t: TestContext) {
   isolateAwsEnvironment(t);
+  start = getStart();
   const state = {
     stacks: {
       web: {
@@ -130,7 +132,7 @@ export async function startStubAccount(t: TestContext) {
     status: 'PRIMARY',
     taskDefinition: DEFINITION,
     desiredCount: 1,
-    createdAt: START + 1,
+    createdAt: start + 1,
     rolloutState: 'IN_PROGRESS',
   };
   const handlers: ApiHandlers = {
@@ -208,7 +210,7 @@ export async function startStubAccount(t: TestContext) {
     logs: {
       // The first page is empty, as it can be on AWS.
       GetLogEvents: ({ nextToken }) => ({
-        events: nextToken ? [{ timestamp: START * 1000, message: state.output }] : [],
+        events: nextToken ? [{ timestamp: start * 1000, message: state.output }] : [],
         nextBackwardToken: 'b/1',
       }),
     },
