@@ -1,4 +1,4 @@
-// Builds and runs tests: `npm test -- [files or directories] [--except=<path>…] [options of node --test]`.
+// Builds and runs tests: `npm test -- [files or directories] [options of node --test]`.
 // Without paths, runs every test that needs only Node.js.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,11 +12,7 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const EXTERNAL = /^test[/\\](ci|clients|docker|kubernetes|sam|browser|terraform)[/\\]/;
 
 const args = process.argv.slice(2);
-const EXCEPT = '--except=';
-const excluded = args
-  .filter((arg) => arg.startsWith(EXCEPT))
-  .map((arg) => normalize(arg.slice(EXCEPT.length)));
-const options = args.filter((arg) => arg.startsWith('--') && !arg.startsWith(EXCEPT));
+const options = args.filter((arg) => arg.startsWith('--'));
 const paths = args.filter((arg) => !arg.startsWith('--')).map(normalize);
 const files = readdirSync('test', { recursive: true })
   .map((name) => join('test', name))
@@ -24,7 +20,6 @@ const files = readdirSync('test', { recursive: true })
   .filter((file) =>
     paths.length > 0 ? paths.some((path) => file.startsWith(path)) : !EXTERNAL.test(file),
   )
-  .filter((file) => !excluded.some((path) => file.startsWith(path)))
   .sort();
 if (files.length === 0) throw new Error(`No test files match ${paths.join(' ')}`);
 
