@@ -23,6 +23,10 @@ const USER = 'overcast-cfn';
 /** The same address works for the Docker daemon and for both nodes. */
 export const REGISTRY = requireEnv('OVERCAST_TEST_REGISTRY');
 
+const BUSYBOX = `${REGISTRY}/library/busybox:1`;
+await buildImage(BUSYBOX, {}, { cmd: ['/bin/sh'] });
+await pushImage(BUSYBOX);
+
 // Every task gets a metadata server. docker-cli.ts has built its image.
 await mirrorImages(HAPROXY_IMAGE);
 await pullOnNodes(HAPROXY_IMAGE);
