@@ -60,6 +60,7 @@ const VALUE_FORMATS: { readonly [field: string]: readonly [isValid: RegExp, hint
     'Use one host name of up to 128 characters, without a scheme, port or path.',
   ],
   'path-pattern': [/^\S+$/, 'Remove or percent-encode the spaces.'],
+  'http-header': [/^.{1,128}$/su, 'Use at most 128 characters.'],
   'http-request-method': [
     /^[A-Z_-]{1,40}$/,
     'Use the name of a method in uppercase, without wildcards.',
@@ -68,6 +69,9 @@ const VALUE_FORMATS: { readonly [field: string]: readonly [isValid: RegExp, hint
 };
 
 const MAX_WEIGHT = 999;
+const MAX_STICKINESS_SECONDS = 604_800;
+/** A token of RFC 7230 without the wildcard, of up to 40 characters. */
+const HEADER_NAME = /^[\w!#$%&'+.^`|~-]{1,40}$/;
 
 function warnIf(
   condition: boolean,
@@ -146,6 +150,7 @@ function checkForward(
   const groups = listEntries(getMember(ForwardConfig, 'TargetGroups'));
   const count = groups.filter(([, group]) => isGiven(group)).length;
   const stickiness = getMember(ForwardConfig, 'TargetGroupStickinessConfig');
+  const duration = toKnownNumber(getMember(stickiness, 'DurationSeconds')) ?? 1;
   return [
     ...warnIf(
       count > 1 &&
@@ -172,6 +177,13 @@ function checkForward(
       [...at, 'TargetGroupStickinessConfig'],
       'Add DurationSeconds.',
     ),
+    ...warnIf(
+      isTrueValue(getMember(stickiness, 'Enabled')) &&
+        (duration < 1 || duration > MAX_STICKINESS_SECONDS),
+      `Target group stickiness lasts ${duration} seconds`,
+      [...at, 'TargetGroupStickinessConfig', 'DurationSeconds'],
+      `Use 1 to ${MAX_STICKINESS_SECONDS}.`,
+    ),
   ];
 }
 
@@ -181,6 +193,7 @@ export function checkConditions({ Conditions }: JsonObject): readonly RuleViolat
     if (!isObject(condition) || !Object.hasOwn(CONDITION_SETTINGS, field)) return [];
     const own = CONDITION_SETTINGS[field] ?? '';
     const at = ['Conditions', index];
+    const header = readString(condition[own], 'HttpHeaderName');
     return [
       ...[['Values'], [own, 'Values']].flatMap((path) =>
         listEntries(getAtPath(condition, path)).flatMap(([item, value]) =>
@@ -202,7 +215,13 @@ export function checkConditions({ Conditions }: JsonObject): readonly RuleViolat
         `Put the values in ${own}. Only host-header and path-pattern conditions accept Values directly.`,
       ),
       ...warnIf(
-        readString(condition[own], 'HttpHeaderName')?.toLowerCase() === 'host',
+        header !== undefined && !HEADER_NAME.test(header),
+        'HttpHeaderName does not have the documented format',
+        [...at, own, 'HttpHeaderName'],
+        'Use a header name of up to 40 characters, without spaces, colons or wildcards.',
+      ),
+      ...warnIf(
+        header?.toLowerCase() === 'host',
         'An http-header condition names the Host header',
         [...at, own, 'HttpHeaderName'],
         'Use a host-header condition.',

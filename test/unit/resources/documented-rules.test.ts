@@ -80,6 +80,36 @@ const ROWS: readonly (readonly [type: string, properties: JsonObject, path?: str
     ...attribute('HTTP', 'stickiness.lb_cookie.duration_seconds', '604801'),
     'TargetGroupAttributes/0',
   ],
+  ...[
+    ['load_balancing.algorithm.anomaly_mitigation', 'on', 'true'],
+    ['load_balancing.cross_zone.enabled', 'use_load_balancer_configuration', 'on'],
+    ['target_group_health.dns_failover.minimum_healthy_targets.count', 'off', '0'],
+    ['target_group_health.dns_failover.minimum_healthy_targets.percentage', '100', '101'],
+    ['target_group_health.unhealthy_state_routing.minimum_healthy_targets.count', '1', 'off'],
+    ['target_group_health.unhealthy_state_routing.minimum_healthy_targets.percentage', 'off', '0'],
+    ['target_health_state.unhealthy.draining_interval_seconds', '0', '360001'],
+  ].flatMap(([key = '', valid = '', invalid = '']) => [
+    attribute('TCP', key, valid),
+    [...attribute('TCP', key, invalid), 'TargetGroupAttributes/0'] as const,
+  ]),
+  ['TargetGroup', { HealthCheckPort: 'traffic-port', ProtocolVersion: 'gRPC' }],
+  ['TargetGroup', { HealthCheckPort: { Ref: 'Port' }, ProtocolVersion: '' }],
+  ['TargetGroup', { HealthCheckPort: 'http' }, 'HealthCheckPort'],
+  ['TargetGroup', { ProtocolVersion: 'HTTP1.1' }, 'ProtocolVersion'],
+  [...condition('http-header', { HttpHeaderConfig: { HttpHeaderName: 'X-Origin_1' } })],
+  [
+    ...condition('http-header', { HttpHeaderConfig: { HttpHeaderName: 'X-Origin:' } }),
+    'Conditions/0/HttpHeaderConfig/HttpHeaderName',
+  ],
+  [
+    ...condition('http-header', { HttpHeaderConfig: { Values: ['a'.repeat(129)] } }),
+    'Conditions/0/HttpHeaderConfig/Values/0',
+  ],
+  [...action(forward({ TargetGroupStickinessConfig: { Enabled: false, DurationSeconds: 0 } }))],
+  [
+    ...action(forward({ TargetGroupStickinessConfig: { Enabled: true, DurationSeconds: 604801 } })),
+    'Actions/0/ForwardConfig/TargetGroupStickinessConfig/DurationSeconds',
+  ],
   [
     'LoadBalancer',
     { Scheme: 'internal', IpAddressType: 'dualstack-without-public-ipv4' },

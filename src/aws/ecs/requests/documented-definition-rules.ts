@@ -233,8 +233,15 @@ function checkNetworkMode(request: JsonObject): readonly EcsRequestError[] {
 function checkVolume(volume: JsonObject, at: Path): readonly EcsRequestError[] {
   const { efsVolumeConfiguration: efs, s3FilesVolumeConfiguration: files } = volume;
   const id = isObject(efs) && 'fileSystemId' in efs ? 'fileSystemId' : 'filesystemId';
+  const port = toKnownNumber(getMember(efs, 'transitEncryptionPort')) ?? 0;
   return [
     ...requireMembers(volume, ['name'], at),
+    ...errorIf(
+      port < 0 || port > 65_535,
+      `The TransitEncryptionPort of a volume is ${port}`,
+      [...at, 'efsVolumeConfiguration', 'transitEncryptionPort'],
+      'Use a port up to 65535, or remove the property to let ECS choose one.',
+    ),
     ...(isObject(efs) ? requireMembers(efs, [id], [...at, 'efsVolumeConfiguration']) : []),
     ...errorIf(
       isSpecified(getMember(files, 'accessPointArn')) &&

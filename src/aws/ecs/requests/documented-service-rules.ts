@@ -2,6 +2,7 @@
 // been observed (ECS rule 1.206). They are accepted and reported as warnings.
 
 import { isObject, type JsonObject } from '../../../base/index.ts';
+import { toKnownNumber } from '../../resources/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import {
   asResolvedString,
@@ -22,6 +23,7 @@ export function findForbiddenServiceSettings(
 ): readonly EcsRequestError[] {
   return [
     ...checkStrategy(request),
+    ...checkEarlySuccess(request),
     ...checkServiceConnect(request, definition),
     ...checkVolumes(request),
   ];
@@ -40,6 +42,20 @@ function checkStrategy({
       `The API reference allows it only with ${needed}. Remove it, or set Strategy to ${needed}.`,
     );
   });
+}
+
+function checkEarlySuccess({
+  deploymentConfiguration: settings,
+}: JsonObject): readonly EcsRequestError[] {
+  const criteria = getMember(settings, 'earlySuccessCriteria');
+  const percent = toKnownNumber(getMember(criteria, 'healthyPercent')) ?? 100;
+  const minimum = toKnownNumber(getMember(settings, 'minimumHealthyPercent')) ?? 0;
+  return errorIf(
+    String(getMember(criteria, 'enable')) === 'true' && percent < minimum,
+    `The HealthyPercent of the early success criteria is below the MinimumHealthyPercent of ${minimum}`,
+    ['deploymentConfiguration', 'earlySuccessCriteria', 'healthyPercent'],
+    `The API reference requires at least that value. Set HealthyPercent to ${minimum} or more.`,
+  );
 }
 
 function checkServiceConnect(

@@ -106,6 +106,21 @@ const WARNED: readonly (readonly [string, JsonObject, string])[] = [
     ),
     'volumes/0/s3FilesVolumeConfiguration/rootDirectory',
   ],
+  [
+    '1.205',
+    define(
+      {},
+      {
+        volumes: [
+          {
+            name: 'data',
+            efsVolumeConfiguration: { filesystemId: 'fs-1', transitEncryptionPort: 65536 },
+          },
+        ],
+      },
+    ),
+    'volumes/0/efsVolumeConfiguration/transitEncryptionPort',
+  ],
 ];
 
 for (const [index, [rule, request, path]] of WARNED.entries()) {
@@ -120,7 +135,9 @@ test('1.206: service settings that need another setting get warnings only withou
     const service = {
       deploymentConfiguration: {
         canaryConfiguration: { canaryPercent: 5 },
-        ...when({ strategy: 'CANARY' }),
+        earlySuccessCriteria: { enable: true, healthyPercent: 50 },
+        minimumHealthyPercent: 75,
+        ...when({ strategy: 'CANARY', minimumHealthyPercent: 50 }),
       },
       serviceConnectConfiguration: {
         accessLogConfiguration: { format: 'JSON' },
@@ -138,6 +155,7 @@ test('1.206: service settings that need another setting get warnings only withou
   };
   assert.deepEqual(check(false), [
     'canaryConfiguration',
+    'healthyPercent',
     'accessLogConfiguration',
     'perRequestTimeoutSeconds',
     'volumeInitializationRate',
