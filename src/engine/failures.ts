@@ -78,7 +78,7 @@ export const ENGINE_FAILURES = {
   ),
   deniedByPolicy: defineFailure(
     'stack-policy',
-    'Action denied by stack policy: Statement [#{number}] does not allow [{action}] for resource [LogicalResourceId/{logicalId}];',
+    'Action denied by stack policy: Statement [#{number}] does not allow [{action}] for resource [{resource}];',
     { variants: /^Action denied by stack policy/, hint: STACK_POLICY_HINT },
   ),
   notAllowedByPolicy: defineFailure('stack-policy', 'Action not allowed by stack policy', {

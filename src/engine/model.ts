@@ -162,7 +162,7 @@ export interface Operation {
   readonly policy?: JsonObject;
   /** A rollback deletes new resources whose policy is Retain (CloudFormation rule A5). */
   readonly retainExceptOnCreate?: true;
-  /** The rollback skipped resources (CloudFormation rule L39). */
+  /** ForceRollback skipped resources, which the last event reports (CloudFormation rule L39). */
   hasSkipped?: true;
   /** Nested stacks whose cleanup must finish before this operation ends. */
   waitsFor?: readonly StackId[];

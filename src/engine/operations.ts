@@ -128,7 +128,10 @@ export function rollBackUpdate(
   { skip, ...options }: RollbackRequest,
 ): void {
   const operation = beginOperation(context, stack, 'UPDATE', { onFailure: 'ROLLBACK', ...options });
-  setStackStatus(context, stack, 'UPDATE_ROLLBACK_IN_PROGRESS', { statusReason: 'User Initiated' });
+  const isRollbackStack = stack.status === 'UPDATE_FAILED' && !options.parentDecides;
+  setStackStatus(context, stack, 'UPDATE_ROLLBACK_IN_PROGRESS', {
+    statusReason: isRollbackStack ? 'User Initiated Rollback' : 'User Initiated',
+  });
   const { done, before } = getStackUpdate(stack);
   for (const logicalId of skip) {
     const [resource, previous] = [stack.resources[logicalId], before.resources[logicalId]];
@@ -136,7 +139,6 @@ export function rollBackUpdate(
     resource.properties = previous.properties;
     const statusReason = 'Resource skipped during UpdateRollback';
     setResourceStatus(context, stack, resource, 'UPDATE_COMPLETE', { statusReason });
-    operation.hasSkipped = true;
     delete done[logicalId];
   }
   beginRestoring({ context, stack, operation });

@@ -13,12 +13,22 @@ export function checkStackPolicy(
   if (policy === null) return undefined;
   const statements = wrapInArray(policy['Statement']).filter(isObject);
   const applying = statements.filter((statement) => applies(statement, action, resource));
-  const denying = applying.find(({ Effect }) => Effect === 'Deny');
+  const denying = applying.find(isDeny);
   if (denying !== undefined) {
-    const number = statements.indexOf(denying); // CloudFormation counts from zero.
-    return ENGINE_FAILURES.deniedByPolicy.create({ number, action, logicalId: resource.logicalId });
+    // On AWS, the first Deny is #1 with or without an Allow before it, and its patterns are quoted.
+    const quote = (patterns: JsonValue | undefined, text: string) =>
+      String(wrapInArray(patterns).find((pattern) => matchesAny(pattern, text)) ?? text);
+    return ENGINE_FAILURES.deniedByPolicy.create({
+      number: statements.filter(isDeny).indexOf(denying) + 1,
+      action: quote(denying['Action'], action),
+      resource: quote(denying['Resource'], `LogicalResourceId/${resource.logicalId}`),
+    });
   }
   return applying.length > 0 ? undefined : ENGINE_FAILURES.notAllowedByPolicy.create();
+}
+
+function isDeny({ Effect }: JsonObject): boolean {
+  return Effect === 'Deny';
 }
 
 function applies(

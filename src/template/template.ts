@@ -59,9 +59,12 @@ export function parseTemplate(text: string, file: string): Template {
     throw createSyntaxError(format, problem, createLineIndex(content, file).spanAt(offset));
   }
   const result = format === 'json' ? readJson(content, file) : readYaml(content, file, 'template');
-  // CloudFormation reads truncated JSON as YAML (CloudFormation rule T14).
-  const reported = content.trimEnd().endsWith('}') ? format : 'yaml';
-  if ('problem' in result) throw createSyntaxError(reported, result.problem, result.span);
+  if ('problem' in result) {
+    const isTruncated = format === 'json' && !content.trimEnd().endsWith('}');
+    throw isTruncated
+      ? createTruncationError(content, result.problem, result.span)
+      : createSyntaxError(format, result.problem, result.span);
+  }
   const isWrapped = isGetTemplateOutput(result.body);
   const body = isWrapped ? getMember(result.body, TEMPLATE_BODY) : result.body;
   // `--query TemplateBody` prints only the quoted string.
@@ -180,6 +183,16 @@ function createSyntaxError(format: 'yaml' | 'json', problem: string, span: Sourc
     hint: problem,
     span,
   });
+}
+
+/**
+ * CloudFormation reads truncated JSON as YAML and reports that position (CloudFormation rule T14).
+ * The hint and the location remain those of the JSON error.
+ */
+function createTruncationError(content: string, hint: string, span: SourceSpan): UserError {
+  const yaml = content.length <= MAX_YAML_LENGTH && readYaml(content, span.file, 'template');
+  const { message } = createSyntaxError('yaml', hint, yaml && 'span' in yaml ? yaml.span : span);
+  return new UserError('ValidationError', message, { hint, span });
 }
 
 function stripByteOrderMark(text: string): string {

@@ -140,3 +140,13 @@ export function verify(
 export function assertIncludes(list: readonly string[], item: string) {
   assert.ok(list.includes(item), `${item}\nis not in\n${list.join('\n')}`);
 }
+
+/** Formats names of the suite's `cloudformation` folder, separated by white space, as sources. */
+export function cite(names: string) {
+  return names.replace(/\s+/g, ', ').replace(/\w+/g, 'cloudformation/$&');
+}
+
+/** Returns one row for each item, with the values of the given members. */
+export function pick(items: readonly Loose[], ...members: string[]): Loose[][] {
+  return items.map((item) => members.map((member) => item[member]));
+}

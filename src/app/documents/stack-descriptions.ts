@@ -32,11 +32,15 @@ export function describeStack(stack: Stack, formatTime: TimeFormat): JsonObject 
   };
 }
 
+/** Lists are trimmed, and an SSM type has a name and a value (CloudFormation rules P13, P15). */
 export function describeParameters({ parameters }: StackModel): JsonObject[] {
-  return Object.entries(parameters).map(([key, { shown }]) => ({
-    ParameterKey: key,
-    ParameterValue: shown,
-  }));
+  return Object.entries(parameters).map(([ParameterKey, { type, shown, value, noEcho }]) => {
+    if (noEcho) return { ParameterKey, ParameterValue: shown };
+    const text = [value].flat().join(',');
+    return type.startsWith('AWS::SSM::Parameter::Value<')
+      ? { ParameterKey, ParameterValue: shown, ResolvedValue: text }
+      : { ParameterKey, ParameterValue: text };
+  });
 }
 
 export function describeTags({ tags }: Pick<Stack, 'tags'>): JsonObject[] {

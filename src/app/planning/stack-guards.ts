@@ -60,12 +60,12 @@ export function findDeleteBlocker(
   deletedFirst: readonly Stack[] = [],
 ): UserError | undefined {
   return stack.enableTerminationProtection
-    ? createProtectionError(stack)
+    ? createProtectionError(stack.stackName)
     : findExportInUse(worlds, stack, deletedFirst);
 }
 
-function createProtectionError({ stackName }: Stack): UserError {
-  const message = `Stack [${stackName}] cannot be deleted while TerminationProtection is enabled`;
+export function createProtectionError(nameOrId: string): UserError {
+  const message = `Stack [${nameOrId}] cannot be deleted while TerminationProtection is enabled`;
   return new UserError('ValidationError', message, {
     hint: 'Deploy the stack with --termination-protection off first.',
   });

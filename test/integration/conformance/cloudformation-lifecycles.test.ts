@@ -355,7 +355,10 @@ describe('Verified on AWS: recovering from a failure', () => {
   );
 
   for (const [source, cancels] of [
-    ['cloudformation/stack_continue_update_rollback_lifecycle', false],
+    [
+      'cloudformation/stack_continue_update_rollback_lifecycle, cloudformation/continue_update_rollback_on_stable_stack_fails',
+      false,
+    ],
     ['cloudformation/stack_update_cancel_then_continue_rollback', true],
   ] as const) {
     verify(

@@ -432,7 +432,9 @@ describe('Verified on AWS: rollbacks', () => {
         );
         assert.equal(
           (await cfn.listHistory()).at(-1),
-          'UPDATE_ROLLBACK_COMPLETE: One or more resources were skipped during UpdateRollback. These resources were not rolled back and may have drifted from the template. Run drift detection (DetectStackDrift) to review their current state before your next update.',
+          'ForceRollback' in request
+            ? 'UPDATE_ROLLBACK_COMPLETE: One or more resources were skipped during UpdateRollback. These resources were not rolled back and may have drifted from the template. Run drift detection (DetectStackDrift) to review their current state before your next update.'
+            : 'UPDATE_ROLLBACK_COMPLETE',
         );
       },
       'world: { functions: { Jobs: { responds: { Update: failed } } } }',

@@ -19,8 +19,7 @@ const rows: readonly { name: string; statements: JsonObject[] | null; expected: 
     {
       name: 'a Deny overrides an Allow, and the message names its statement',
       statements: [ALL, deny({ Action: ['Update:Replace', 'Update:Delete'] })],
-      expected:
-        /Statement \[#1\] does not allow \[Update:Replace\] for resource \[LogicalResourceId\/Db\];$/,
+      expected: /Statement \[#1\] does not allow \[Update:Replace\] for resource \[\*\];$/,
     },
     {
       name: 'ignores a Deny for another action',
@@ -75,7 +74,7 @@ test('C30: removing a protected resource rolls back the update', () => {
   engine.update(stack, { Topic: {} });
   engine.run();
   assert.deepEqual(summarizeEvents(engine.events()).slice(-3), [
-    '0 UPDATE_ROLLBACK_IN_PROGRESS demo Action denied by stack policy: Statement [#1] does not allow [Update:Delete] for resource [LogicalResourceId/Db];',
+    '0 UPDATE_ROLLBACK_IN_PROGRESS demo Action denied by stack policy: Statement [#1] does not allow [Update:Delete] for resource [*];',
     '0 UPDATE_ROLLBACK_COMPLETE_CLEANUP_IN_PROGRESS demo',
     '0 UPDATE_ROLLBACK_COMPLETE demo',
   ]);

@@ -70,6 +70,7 @@ export function startCall(
     ...started,
     ...(policy && { policy }),
     ...(deletesNew && { retainExceptOnCreate: true }),
+    ...(input['ForceRollback'] === true && { hasSkipped: true }),
   };
   const token = getString(input, 'ClientRequestToken');
   const call: StackCall = {

@@ -34,6 +34,11 @@ export function getEnum<const Value extends string>(
   throw createConstraintError(member, value, `satisfy enum value set: [${values.join(', ')}]`);
 }
 
+/** CloudFormation returns templates and tag values with `?` for each character outside ASCII. */
+export function toAscii(text: string): string {
+  return text.replace(/\P{ASCII}/gu, '?');
+}
+
 const PAGE_SIZE = 100;
 
 /** Returns one page as the output member `member`. */

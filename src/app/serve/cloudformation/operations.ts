@@ -4,6 +4,7 @@ import { ApiError } from '../../../server/index.ts';
 import { createStatusError } from '../../planning/plan-deploy.ts';
 import { chooseRollback, validateContinueRollback } from '../../planning/rollback-guards.ts';
 import {
+  createProtectionError,
   findExportInUse,
   validateDeletable,
   validateRetainedResources,
@@ -99,7 +100,8 @@ export function deleteStack(scope: CallScope): JsonObject {
   const parent = stack.parentId && scope.world.engine.stacks[stack.parentId];
   if (parent && parent.deletedAtMs === null) rejectNested(stack);
   const retain = [...toStrings(input['RetainResources']), ...listForcedResources(input, stack)];
-  const inUse = stack.enableTerminationProtection ? undefined : findExportInUse(tx.worlds, stack);
+  if (stack.enableTerminationProtection) throw createProtectionError(name);
+  const inUse = findExportInUse(tx.worlds, stack);
   if (inUse !== undefined) {
     // AWS accepts the request and then cancels the deletion (CloudFormation rule C12).
     cancelDeletion(scope.world, stack, inUse.message);

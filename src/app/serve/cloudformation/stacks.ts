@@ -10,6 +10,7 @@ import {
   createValidationError,
   getString,
   requireString,
+  toAscii,
   toPage,
 } from './input.ts';
 import {
@@ -38,6 +39,7 @@ function describe({ world, formatTime }: CallScope, stack: Stack): JsonObject {
     DriftInformation: NOT_CHECKED,
     ...options,
     ...own,
+    Tags: Object.entries(stack.tags).map(([Key, value]) => ({ Key, Value: toAscii(value) })),
     ...(isExpressMode(options) && { StackStatusReason: toExpressReason(stack) }),
     ...(Object.keys(stack.outputs).length > 0 && { Outputs: outputs }),
     ...(Object.keys(stack.model.parameters).length > 0 && { Parameters: parameters }),

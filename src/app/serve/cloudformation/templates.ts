@@ -10,6 +10,7 @@ import {
   getEnum,
   getString,
   requireString,
+  toAscii,
 } from './input.ts';
 import { type CallScope, findReviewStack, requireStack } from './scope.ts';
 
@@ -60,11 +61,9 @@ export function getTemplate(scope: CallScope): JsonObject {
   const source = findTemplateOwner(scope);
   if (source === undefined) return { TemplateBody: '', StagesAvailable: stages };
   const { original, processed } = requireBody(source);
-  // CloudFormation returns only ASCII.
-  const body = (
-    stage === 'Original' || processed === undefined ? original : omitTransform(processed)
-  ).replace(/\P{ASCII}/gu, '?');
-  return { TemplateBody: body, StagesAvailable: stages };
+  const body =
+    stage === 'Original' || processed === undefined ? original : omitTransform(processed);
+  return { TemplateBody: toAscii(body), StagesAvailable: stages };
 }
 
 function omitTransform(processed: string): string {
@@ -92,6 +91,10 @@ export function validateTemplate(scope: CallScope): JsonObject {
   return summarize(scope, readTemplate(scope));
 }
 
+function quoteScalar(_key: string, value: unknown): unknown {
+  return typeof value === 'object' ? value : String(value);
+}
+
 /** Returns the members of both GetTemplateSummary and ValidateTemplate. */
 function summarize({ session: { registry } }: CallScope, template: Template): JsonObject {
   const { parameters, capabilities, transforms, resources } = summarizeTemplate(template, {
@@ -112,7 +115,7 @@ function summarize({ session: { registry } }: CallScope, template: Template): Js
     })),
     Description: Description ?? null,
     Version: String(version ?? '2010-09-09'),
-    Metadata: isObject(Metadata) ? JSON.stringify(Metadata) : null,
+    Metadata: isObject(Metadata) ? JSON.stringify(Metadata, quoteScalar) : null,
     ...(capabilities.length > 0 && { Capabilities: [...capabilities] }),
     ...(iam.length > 0 && {
       CapabilitiesReason: `The following resource(s) require capabilities: [${iam.join(', ')}]`,
