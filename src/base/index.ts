@@ -75,7 +75,11 @@ export {
 export { escapeLogCommands } from './log-commands.ts';
 export type { NetworkHop } from './network-hop.ts';
 export { listPipelineTokens, replacePipelineTokens } from './pipeline-tokens.ts';
-export { containsPlaceholder, PLACEHOLDER_REGISTRY } from './placeholders.ts';
+export {
+  containsPlaceholder,
+  PLACEHOLDER_IPV6_BLOCK,
+  PLACEHOLDER_REGISTRY,
+} from './placeholders.ts';
 export type { Queue } from './queue.ts';
 export { createQueue, dequeue, enqueue, getNextWakeMs } from './queue.ts';
 export type { RandomState } from './random.ts';

@@ -16,3 +16,6 @@ export function containsPlaceholder(
 
 /** The host of generated image references. It stands for any registry, including Amazon ECR. */
 export const PLACEHOLDER_REGISTRY = 'invented.example.com';
+
+/** Stands for the IPv6 block that AWS chooses for a VPC. */
+export const PLACEHOLDER_IPV6_BLOCK = '2001:db8:1234:1a00::/56';

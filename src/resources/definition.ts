@@ -187,7 +187,7 @@ export interface ResourceConflict extends Partial<ResourceFailure> {
 }
 
 /** Finds a conflict within a region. `isKnown` is false for values derived from placeholders. */
-type ConflictFinder = (
+export type ConflictFinder = (
   properties: JsonObject,
   store: ResourceStore,
   isKnown: (value: string) => boolean,

@@ -1,6 +1,7 @@
 /** The read operations that the CDK's context providers call. */
 
 import {
+  DEFAULT_VPC,
   describeAvailabilityZones,
   describeRouteTables,
   describeSecurityGroups,
@@ -100,6 +101,7 @@ const LISTINGS: { readonly [name: string]: Listing } = {
     filters: {
       ...OWNED,
       cidr: 'CidrBlock',
+      'cidr-block': 'CidrBlock',
       'cidr-block-association.cidr-block': 'CidrBlockAssociationSet.CidrBlock',
       'is-default': 'IsDefault',
       state: 'State',
@@ -179,8 +181,9 @@ function selectNamed(
   const named = keys.flatMap((key) =>
     toArray(input[`${key}s`]).map((value) => {
       const found = all.find((resource) => resource[key] === value);
-      if (found === undefined) throw new ApiError(code, `The ${subject} '${value}' does not exist`);
-      return found;
+      if (found !== undefined) return found;
+      const place = key === 'GroupName' ? ` in default VPC '${DEFAULT_VPC.id}'` : '';
+      throw new ApiError(code, `The ${subject} '${value}' does not exist${place}`);
     }),
   );
   return named.length > 0 ? [...new Set(named)] : all;

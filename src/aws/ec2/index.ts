@@ -1,6 +1,7 @@
 /** VPC reachability: routes, endpoints, security groups and network ACLs. */
 
 export { checkConnection, findConnectionProblem } from './connections.ts';
+export { DEFAULT_VPC } from './default-vpc.ts';
 export { isPrivateName } from './dns.ts';
 export type { EgressDestination, NetworkInterface } from './egress.ts';
 export { checkEgress } from './egress.ts';
@@ -9,6 +10,7 @@ export { listNetworkHops } from './network-path.ts';
 export { instanceHasPublicIp, isFetchedByFargate } from './platform.ts';
 export type { NetworkBlocker, Reachability } from './reachability.ts';
 export { hasRouteToOtherNetwork, isPublicSubnet } from './routes.ts';
+export { toPortRange } from './rule-matching.ts';
 export { checkExternalIngress, checkSecurityGroups } from './security-groups.ts';
 export type { Ec2State, SubnetKind } from './state.ts';
 export { createEc2State, enforceIsolatedSubnets } from './state.ts';

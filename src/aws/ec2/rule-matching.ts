@@ -82,6 +82,20 @@ function getPrefixList(rule: JsonObject): JsonValue | undefined {
   return rule['SourcePrefixListId'] ?? rule['DestinationPrefixListId'];
 }
 
+/** Returns a rule's protocol and ports as EC2 stores them. Only TCP, UDP and ICMP have ports. */
+export function toPortRange({
+  IpProtocol,
+  FromPort = null,
+  ToPort = null,
+}: JsonObject): JsonObject {
+  const protocol = String(IpProtocol).toLowerCase();
+  const hasPorts = /^(tcp|udp|icmp|icmpv6|1|6|17|58)$/.test(protocol);
+  return {
+    IpProtocol: protocol === 'all' ? '-1' : protocol,
+    ...(hasPorts && { FromPort, ToPort }),
+  };
+}
+
 export function ruleIncludesPort(rule: JsonObject, port: number): boolean {
   return includesTcpPort(rule['IpProtocol'], rule['FromPort'], rule['ToPort'], port);
 }

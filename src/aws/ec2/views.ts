@@ -1,8 +1,16 @@
 /** The default VPC and the networks of stacks, as the Describe operations of the API return them. */
 
-import { type Environment, formatArn, type JsonObject } from '../../base/index.ts';
+import {
+  type Environment,
+  formatArn,
+  type JsonObject,
+  type JsonValue,
+  PLACEHOLDER_IPV6_BLOCK,
+  toArray,
+} from '../../base/index.ts';
 import { listResourcesOfType, toKnownString } from '../resources/index.ts';
 import { DEFAULT_SUBNETS, DEFAULT_VPC } from './default-vpc.ts';
+import { toPortRange } from './rule-matching.ts';
 import { listRules, type TrafficDirection } from './security-groups.ts';
 import { isTrue, type NetworkTopology } from './topology.ts';
 import { listAvailabilityZones, toZoneId } from './zones.ts';
@@ -26,10 +34,7 @@ export function describeVpcs(topology: NetworkTopology): JsonObject[] {
     IsDefault: false,
     ...vpc,
     State: 'available',
-    CidrBlockAssociationSet: listVpcBlocks(topology, vpc).map((CidrBlock) => ({
-      CidrBlock,
-      CidrBlockState: { State: 'associated' },
-    })),
+    ...toAssociationSets(listVpcBlocks(topology, vpc)),
   }));
 }
 
@@ -48,6 +53,8 @@ export function describeSubnets(topology: NetworkTopology, env: Environment): Js
     DefaultForAz: false,
     ...subnet,
     MapPublicIpOnLaunch: isTrue(subnet.MapPublicIpOnLaunch),
+    ...toAssociationSets(listSubnetIpv6Blocks(topology, subnet)),
+    ...('Ipv6Native' in subnet && isTrue(subnet['Ipv6Native']) && { CidrBlock: null }),
     SubnetArn: formatArn('ec2', env, `subnet/${subnet.SubnetId}`),
     State: 'available',
   }));
@@ -59,8 +66,8 @@ export function describeRouteTables(topology: NetworkTopology): JsonObject[] {
   const associations = listModels(topology, 'SubnetRouteTableAssociation');
   const listRoutes = (vpcId: unknown, routes: readonly JsonObject[]): JsonObject[] => {
     const vpc = vpcs.find(({ VpcId }) => VpcId === vpcId);
-    const local = (vpc ? listVpcBlocks(topology, vpc) : []).map((DestinationCidrBlock) => ({
-      DestinationCidrBlock,
+    const local = (vpc ? listVpcBlocks(topology, vpc) : []).map(({ block }) => ({
+      [isIpv6(block) ? 'DestinationIpv6CidrBlock' : 'DestinationCidrBlock']: block,
       GatewayId: 'local',
       Origin: 'CreateRouteTable',
     }));
@@ -137,13 +144,9 @@ function listPermissions(
 ): JsonObject[] {
   const peer = direction === 'in' ? { SourceSecurityGroupId: id } : { CidrIp: '0.0.0.0/0' };
   const rules = listRules(topology, id, direction) ?? [{ IpProtocol: '-1', ...peer }];
-  const toRange = ({ IpProtocol, FromPort = null, ToPort = null }: JsonObject): JsonObject => {
-    const protocol = String(IpProtocol).toLowerCase();
-    return { IpProtocol: protocol, ...(protocol !== '-1' && { FromPort, ToPort }) };
-  };
-  const toKey = (rule: JsonObject): string => Object.values(toRange(rule)).join();
+  const toKey = (rule: JsonObject): string => Object.values(toPortRange(rule)).join();
   const side = direction === 'in' ? 'Source' : 'Destination';
-  return [...new Map(rules.map((rule) => [toKey(rule), toRange(rule)]))].map(([key, range]) => {
+  return [...new Map(rules.map((rule) => [toKey(rule), toPortRange(rule)]))].map(([key, range]) => {
     const listPeers = (property: string, member = property): JsonObject[] => {
       const own = rules.filter((rule) => toKey(rule) === key && rule[property] !== undefined);
       return [...new Map(own.map((rule) => [rule[property] ?? null, rule]))].map(
@@ -168,9 +171,55 @@ function listVpcs(topology: NetworkTopology): JsonObject[] {
   ];
 }
 
-function listVpcBlocks(topology: NetworkTopology, vpc: JsonObject): string[] {
+interface BlockAssociation {
+  readonly id: string;
+  readonly block: string;
+}
+
+const isIpv6 = (block: string): boolean => block.includes(':');
+
+/** Omits a set that is empty. */
+function toAssociationSets(all: readonly BlockAssociation[]): JsonObject {
+  const sets = ['CidrBlock', 'Ipv6CidrBlock'].map((member) => {
+    const set = all
+      .filter(({ block }) => isIpv6(block) === (member === 'Ipv6CidrBlock'))
+      .map(({ id, block }) => ({
+        AssociationId: id,
+        [member]: block,
+        [`${member}State`]: { State: 'associated' },
+      }));
+    return set.length === 0 ? [] : [[`${member}AssociationSet`, set]];
+  });
+  return Object.fromEntries(sets.flat());
+}
+
+function toAssociations(id: unknown, value: JsonValue | undefined): BlockAssociation[] {
+  const block = toKnownString(value);
+  return block === undefined ? [] : [{ id: String(id), block }];
+}
+
+function listVpcBlocks(topology: NetworkTopology, vpc: JsonObject): BlockAssociation[] {
+  const [ownId = String(vpc['VpcId']).replace('vpc', 'vpc-cidr-assoc')] = toArray(
+    vpc['CidrBlockAssociations'],
+  );
   const added = listModels(topology, 'VPCCidrBlock').filter(({ VpcId }) => VpcId === vpc['VpcId']);
-  return [vpc, ...added].flatMap(({ CidrBlock }) => toKnownString(CidrBlock) ?? []);
+  return [
+    ...toAssociations(ownId, vpc['CidrBlock']),
+    ...added.flatMap(({ Id, CidrBlock, Ipv6CidrBlock, AmazonProvidedIpv6CidrBlock }) =>
+      toAssociations(
+        Id,
+        isTrue(AmazonProvidedIpv6CidrBlock) ? PLACEHOLDER_IPV6_BLOCK : (CidrBlock ?? Ipv6CidrBlock),
+      ),
+    ),
+  ];
+}
+
+function listSubnetIpv6Blocks(topology: NetworkTopology, subnet: JsonObject): BlockAssociation[] {
+  const own = { ...subnet, Id: String(subnet['SubnetId']).replace('-', '-cidr-assoc-') };
+  const all: JsonObject[] = [own, ...listModels(topology, 'SubnetCidrBlock')];
+  return all
+    .filter(({ SubnetId }) => SubnetId === subnet['SubnetId'])
+    .flatMap(({ Id, Ipv6CidrBlock }) => toAssociations(Id, Ipv6CidrBlock));
 }
 
 function listModels({ store }: NetworkTopology, type: string): JsonObject[] {

@@ -10,16 +10,16 @@ import {
   nextString,
   type RandomState,
 } from '../../base/index.ts';
-import type { Precondition, ResourceDefinition, RuleViolation } from '../definition.ts';
+import type { Precondition, ResourceDefinition } from '../definition.ts';
 import { randomHexId, randomPublicIp } from '../generic/random-values.ts';
 import { SECURITY_GROUP_ID, SUBNET_ID, VPC_ID } from '../generic/references.ts';
-import { isTrueValue, rejectIf } from '../generic/rules.ts';
+import { isTrueValue } from '../generic/rules.ts';
+import { validateAddedBlock } from './ipv6-blocks.ts';
+import { networkAclDefinitions } from './network-acl.ts';
 import { HAS_DEPENDENCIES, listGatewayAttachments } from './networking.ts';
 import { routeTableAssociationChecks } from './route.ts';
 import { validatePermission } from './security-group.ts';
 import { pickSubnetAddress } from './subnet.ts';
-
-const IPV6_PREFIXES = ['/44', '/48', '/52', '/56', '/60', '/64'];
 
 const GATEWAY_ALREADY_ATTACHED = defineFailure(
   'gateway-already-attached',
@@ -40,26 +40,6 @@ const checkNotAttached: Precondition = (attachment, store) => {
   if (other === undefined) return undefined;
   return GATEWAY_ALREADY_ATTACHED.create({ gateway, vpcId: String(other['VpcId']) });
 };
-
-function validateIpv6Prefix({ Ipv6CidrBlock }: JsonObject): readonly RuleViolation[] {
-  const block = toKnownString(Ipv6CidrBlock) ?? '';
-  const prefix = /^[\da-f]*:[\da-f:]+(\/\d+)$/i.exec(block)?.[1];
-  return rejectIf(
-    prefix !== undefined && !IPV6_PREFIXES.includes(prefix),
-    `The CIDR '${block}' must be one of ${IPV6_PREFIXES.join(', ')}`,
-    ['Ipv6CidrBlock'],
-    'Use one of these prefix lengths. In Fn::Cidr, 64 bits give a /64.',
-  );
-}
-
-function validateAclEntry(entry: JsonObject): readonly RuleViolation[] {
-  return rejectIf(
-    Boolean(toKnownString(entry['CidrBlock']) && toKnownString(entry['Ipv6CidrBlock'])),
-    'The parameter cidrBlock cannot be used with the parameter ipv6CidrBlock',
-    ['Ipv6CidrBlock'],
-    'Move Ipv6CidrBlock to a second entry with its own RuleNumber.',
-  );
-}
 
 /** For a key that it generates, EC2 reports the SHA-256 (ED25519) or the SHA-1 (RSA). */
 function generateFingerprint(
@@ -101,8 +81,7 @@ export const ec2Definitions: readonly ResourceDefinition[] = [
     idPrefix: 'key',
     attributes: ({ desired, random }) => ({ KeyFingerprint: generateFingerprint(desired, random) }),
   },
-  { type: 'AWS::EC2::NetworkAcl', idPrefix: 'acl', references: { VpcId: VPC_ID } },
-  { type: 'AWS::EC2::NetworkAclEntry', requestRules: [validateAclEntry] },
+  ...networkAclDefinitions,
   {
     type: 'AWS::EC2::NetworkInterface',
     idPrefix: 'eni',
@@ -138,7 +117,7 @@ export const ec2Definitions: readonly ResourceDefinition[] = [
   {
     type: 'AWS::EC2::SubnetCidrBlock',
     idPrefix: 'subnet-cidr-assoc',
-    requestRules: [validateIpv6Prefix],
+    requestRules: [validateAddedBlock],
   },
   {
     type: 'AWS::EC2::SubnetNetworkAclAssociation',

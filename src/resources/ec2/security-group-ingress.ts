@@ -1,3 +1,4 @@
+import { toPortRange } from '../../aws/ec2/index.ts';
 import {
   containsUnresolved,
   findResource,
@@ -20,7 +21,6 @@ const PEERS = [
   'SourceSecurityGroupName',
   'SourcePrefixListId',
 ];
-const RULE_IDENTITY = ['IpProtocol', 'FromPort', 'ToPort', ...PEERS];
 
 const DUPLICATE_RULE = defineFailure(
   'duplicate-resource',
@@ -58,7 +58,12 @@ function revokeInlineRule(store: ResourceStore, deleted: JsonObject, logicalId: 
 }
 
 function isSameRule(rule: JsonObject, other: JsonObject): boolean {
-  return RULE_IDENTITY.every((name) => toKnownString(rule[name]) === toKnownString(other[name]));
+  const toIdentity = (model: JsonObject): string =>
+    [
+      ...Object.values(toPortRange(model)),
+      ...PEERS.map((name) => toKnownString(model[name])),
+    ].join();
+  return toIdentity(rule) === toIdentity(other);
 }
 
 export const ec2SecurityGroupIngress: ResourceDefinition = {

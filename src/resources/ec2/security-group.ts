@@ -13,7 +13,7 @@ import { SECURITY_GROUP_ID, VPC_ID } from '../generic/references.ts';
 import { formatProperty, IN_USE_HINT, readString, rejectIf, uniqueBy } from '../generic/rules.ts';
 
 const DESCRIPTION = /^[a-zA-Z0-9. _\-:/()#,@[\]+=&;{}!$*]{0,255}$/;
-const PROTOCOL = /^(-1|all|tcp|udp|icmp|icmpv6|\d{1,3})$/i;
+const PROTOCOL = /^(-1|all|tcp|udp|icmp|icmpv6|[01]?\d{1,2}|2[0-4]\d|25[0-5])$/i;
 const IPV4_BITS = 32;
 const SOURCES = [
   'CidrIp',
@@ -92,6 +92,15 @@ export function validatePermission(rule: JsonValue, path: Path): readonly RuleVi
       [...path, 'FromPort'],
       'Set FromPort to the lower port.',
     ),
+    ...rejectIf(
+      /^(icmpv6|58)$/i.test(protocol) &&
+        readString(rule, 'CidrIp') !== undefined &&
+        isKnown &&
+        (low !== -1 || high !== -1),
+      'When protocol is 58 and remote-ip-range is specified, port range must either not be specified or must be specified as from=-1 and to=-1.',
+      [...path, 'IpProtocol'],
+      'Use icmp with CidrIp, or icmpv6 with CidrIpv6.',
+    ),
     ...validateCidr(rule, path),
     ...rejectIf(
       !DESCRIPTION.test(readString(rule, 'Description') ?? ''),
@@ -143,6 +152,7 @@ export const ec2SecurityGroup: ResourceDefinition = {
     by: {
       'AWS::AppRunner::VpcConnector': ['SecurityGroups'],
       'AWS::EC2::Instance': ['SecurityGroupIds'],
+      'AWS::EC2::NetworkInterface': ['GroupSet'],
       'AWS::EC2::SecurityGroup': [
         'SecurityGroupIngress.SourceSecurityGroupId',
         'SecurityGroupEgress.DestinationSecurityGroupId',

@@ -26,6 +26,8 @@ import type {
 import { wrapHandlers } from '../generic/handlers.ts';
 import { randomHexId, randomPrivateIp } from '../generic/random-values.ts';
 import { VPC_ID } from '../generic/references.ts';
+import { isTrueValue } from '../generic/rules.ts';
+import { checkVpcHasIpv6, findIpv6Conflict, IPV6_FAILURES } from './ipv6-blocks.ts';
 import { HAS_DEPENDENCIES } from './networking.ts';
 
 /** A range of IPv4 addresses, both ends included. */
@@ -38,6 +40,7 @@ const SUBNET_USERS: ReferencePaths = {
   'AWS::AutoScaling::AutoScalingGroup': ['VPCZoneIdentifier'],
   'AWS::EC2::Instance': ['SubnetId', 'NetworkInterfaces.SubnetId'],
   'AWS::EC2::NatGateway': ['SubnetId'],
+  'AWS::EC2::NetworkInterface': ['SubnetId'],
   'AWS::EC2::VPCEndpoint': ['SubnetIds'],
   'AWS::EFS::MountTarget': ['SubnetId'],
   'AWS::Lambda::Function': ['VpcConfig.SubnetIds'],
@@ -93,8 +96,10 @@ function findCidrConflict(
     const detail = { kind: 'invalid-request', path: ['CidrBlock'], hint };
     return { name, message: `The CIDR '${name}' is invalid.`, detail };
   }
+  // The CidrBlock of an IPv6-only subnet is only a generated attribute.
   const others = listResourcesOfType(store, 'AWS::EC2::Subnet').filter(
-    ([identifier, { VpcId }]) => identifier !== ownId && VpcId === vpc,
+    ([identifier, { VpcId, Ipv6Native }]) =>
+      identifier !== ownId && VpcId === vpc && !isTrueValue(Ipv6Native),
   );
   const [by] =
     others.find(
@@ -179,12 +184,12 @@ export const ec2Subnet: ResourceDefinition = {
     OutpostArn: '',
   }),
   references: { VpcId: VPC_ID },
-  preconditions: [checkZoneRegion],
-  unique: findCidrConflict,
+  preconditions: [checkZoneRegion, checkVpcHasIpv6],
+  unique: (...request) => findCidrConflict(...request) ?? findIpv6Conflict(...request),
   dependents: {
     by: SUBNET_USERS,
     failure: (id) => HAS_DEPENDENCIES.create({ resource: 'subnet', id }),
   },
   provider: withZoneTracking,
-  failures: [ZONE_NOT_IN_REGION, CIDR_CONFLICT, HAS_DEPENDENCIES],
+  failures: [ZONE_NOT_IN_REGION, ...IPV6_FAILURES, CIDR_CONFLICT, HAS_DEPENDENCIES],
 };
