@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../../src/base/index.ts';
-import { ec2, ref, subnet } from '../../support/network-rows.ts';
+import { ec2, getAtt, ref, subnet } from '../../support/network-rows.ts';
 import {
   assertApiError,
   assertMembers,
@@ -219,6 +219,30 @@ test('ec2/security_group_all_protocols_ingress_revokes_across_port_forms: deleti
   assert.equal((await updateStack(toTemplate({ Group }))).status, 'UPDATE_COMPLETE');
   const [{ IpPermissions }] = await list('SecurityGroups', { GroupIds: [ids.Group] });
   assert.deepEqual(IpPermissions, []);
+});
+
+test('ec2/security_group_authorize_revoke_ingress: a separate rule is described until it is deleted', async () => {
+  const Rule = ec2('SecurityGroupIngress', { GroupId: ref('Group'), ...rule('tcp') });
+  const { ids, list, updateStack } = await deploy({ Group: group(), Rule });
+  const read = async () =>
+    listRanges((await list('SecurityGroups', { GroupIds: [ids.Group] }))[0].IpPermissions);
+  assert.deepEqual(await read(), ['tcp 0 0']);
+  await updateStack(toTemplate({ Group: group() }));
+  assert.deepEqual(await read(), []);
+});
+
+test('ec2/launch_template_version_management: a change adds a version, and a name is used once', async () => {
+  const launch = (InstanceType: string) =>
+    ec2('LaunchTemplate', { LaunchTemplateName: 'hosts', LaunchTemplateData: { InstanceType } });
+  const template = (type: string) => ({
+    Resources: { Launch: launch(type) },
+    Outputs: { Latest: { Value: getAtt('Launch', 'LatestVersionNumber') } },
+  });
+  const { createStack, updateStack } = await openServiceAccount();
+  assert.equal((await createStack(template('m5.large'))).outputs.Latest, '1');
+  assert.equal((await updateStack(template('m5.xlarge'))).outputs.Latest, '2');
+  const { reason } = await createStack(template('m5.large'), { StackName: 'copy' });
+  assert.match(reason, /Launch template name already in use\./);
 });
 
 test('ec2/security_group_name_notfound_error: a missing group name is reported for the default VPC', async () => {
