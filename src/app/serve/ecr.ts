@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Account } from '../../aws/account/index.ts';
 import { findResource, listResourcesOfType } from '../../aws/resources/index.ts';
-import { filterObjects, type JsonObject } from '../../base/index.ts';
+import { filterObjects, getMember, type JsonObject } from '../../base/index.ts';
 import { ApiError, getPage, type ServiceHandlers } from '../../server/index.ts';
 import { readEnvironment } from './account-view.ts';
 import type { LiveAccount } from './live-account.ts';
@@ -67,6 +67,9 @@ function describeRepository({ other }: Account, registryId: string, name: string
     repositoryArn: properties['Arn'] ?? null,
     repositoryUri: properties['RepositoryUri'] ?? null,
     imageTagMutability: properties['ImageTagMutability'] ?? 'MUTABLE',
+    imageScanningConfiguration: {
+      scanOnPush: getMember(properties['ImageScanningConfiguration'], 'ScanOnPush') === true,
+    },
   };
 }
 

@@ -11,12 +11,7 @@ import { omitNullish } from './views/responses.ts';
 
 /** Overwrites existing keys. */
 export function tagResource(context: EcsContext, request: JsonObject): JsonObject {
-  const isTarget = ({ arn }: Cluster) => arn === request['resourceArn'];
-  if (Object.values(context.state.clusters).find(isTarget)?.status === 'INACTIVE') {
-    throw invalidParameter(
-      'The specified cluster is inactive. Specify an active cluster and try again.',
-    );
-  }
+  rejectInactiveCluster(context, request);
   const resource = requireTaggable(context, request);
   const input = parseValidTags(request);
   const others = resource.tags.filter(({ key }) => input.every((tag) => tag.key !== key));
@@ -37,7 +32,17 @@ export function untagResource(context: EcsContext, request: JsonObject): JsonObj
 }
 
 export function listTagsForResource(context: EcsContext, request: JsonObject): JsonObject {
+  rejectInactiveCluster(context, request);
   return { tags: toTagsResponse(requireTaggable(context, request).tags) };
+}
+
+function rejectInactiveCluster({ state }: EcsContext, { resourceArn }: JsonObject): void {
+  const isTarget = ({ arn }: Cluster) => arn === resourceArn;
+  if (Object.values(state.clusters).find(isTarget)?.status === 'INACTIVE') {
+    throw invalidParameter(
+      'The specified cluster is inactive. Specify an active cluster and try again.',
+    );
+  }
 }
 
 /** Throws if the tags exceed a limit (ECS rule 9.5). */

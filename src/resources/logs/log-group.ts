@@ -2,7 +2,7 @@ import { getIamSnapshot, isAllowedByResourcePolicy } from '../../aws/iam/index.t
 import { defineFailure, type JsonObject } from '../../base/index.ts';
 import type { ResourceDefinition } from '../definition.ts';
 import { buildResourceArn } from '../generic/attributes.ts';
-import { withHandlerMessage } from '../generic/handler-messages.ts';
+import { withHandlerMessage, withSdkDetails } from '../generic/handler-messages.ts';
 import { PROTECTION_HINT, protectedBy, readNumber, rejectIf } from '../generic/rules.ts';
 import { type KeyRule, withKeyCheck } from '../kms/encryption.ts';
 
@@ -62,6 +62,8 @@ const withLogGroupMessages = withHandlerMessage(({ message, errorCode }) => {
   return message.replace(/identifier '(.*)'/, `identifier '{"/properties/LogGroupName":"$1"}'`);
 });
 
+const withRetentionDetails = withSdkDetails('CloudWatchLogs', { only: /^Invalid retention value/ });
+
 export const logsLogGroup: ResourceDefinition = {
   type: TYPE,
   attributes: (context) => ({ Arn: `${buildResourceArn(context)}:*` }),
@@ -72,6 +74,6 @@ export const logsLogGroup: ResourceDefinition = {
     desired === before ? [] : ['/LogGroupClass'],
   requestRules: [validateRetention],
   provider: withKeyCheck(checkLogGroupKey),
-  outerProvider: withLogGroupMessages,
+  outerProvider: (base) => withRetentionDetails(withLogGroupMessages(base)),
   failures: [PROTECTED, KMS_KEY_NOT_ALLOWED],
 };

@@ -78,8 +78,8 @@ test('7.41 an unknown task fails alone (ecs/update_task_protection_batch_partial
     tasks: [task, `${ECS_ARN}:task/shop/${id}`],
   });
   assert.deepEqual(failures, [{ arn: `${ECS_ARN}:task/${id}`, reason: 'MISSING' }]);
-  assert.deepEqual(protectedTasks, [await read()]);
-  assertMembers(await read(), { taskArn: task.replace('/shop', ''), protectionEnabled: true });
+  assert.deepEqual(protectedTasks, [{ ...(await read()), taskArn: task.replace('/shop', '') }]);
+  assertMembers(await read(), { taskArn: task, protectionEnabled: true });
 });
 
 test('7.41 a task of another cluster is rejected (ecs/update_task_protection_cluster_mismatch_rejected)', async () => {

@@ -3,7 +3,13 @@ import { listAppRunnerLogStreams } from '../../../aws/apprunner/index.ts';
 import { type LogStream, listLogStreams } from '../../../aws/ecs/index.ts';
 import { getLogGroupStatus } from '../../../aws/logs/index.ts';
 import { findResource, listResourcesOfType } from '../../../aws/resources/index.ts';
-import { asString, formatArn, type JsonObject, toEnvironmentKey } from '../../../base/index.ts';
+import {
+  asString,
+  type Environment,
+  formatArn,
+  type JsonObject,
+  toEnvironmentKey,
+} from '../../../base/index.ts';
 import { maskNoEcho, maskNoEchoDeep } from '../../../language/index.ts';
 import { ApiError, type ApiRequest, getPage, type ServiceHandlers } from '../../../server/index.ts';
 import { forkWorld, getAccount, type World } from '../../../world/index.ts';
@@ -11,6 +17,7 @@ import { readEnvironment } from '../account-view.ts';
 import type { LiveAccount } from '../live-account.ts';
 import { parsePageSize } from '../page-size.ts';
 import { parseFilterPattern } from './filter-pattern.ts';
+import { frameEvents } from './framing.ts';
 
 const LOG_GROUP = 'AWS::Logs::LogGroup';
 const INVALID = 'InvalidParameterException';
@@ -23,7 +30,11 @@ export function createLogsHandlers(live: LiveAccount): ServiceHandlers {
     CreateLogGroup: (input, request) => createLogGroup(live, input, request),
     DescribeLogGroups: (input, request) => describeLogGroups(live, input, request),
     DescribeLogStreams: async (input, request) =>
-      describeLogStreams(await readStreams(live, input, request), input),
+      describeLogStreams(
+        await readStreams(live, input, request),
+        input,
+        live.getEnvironment(request),
+      ),
     GetLogEvents: async (input, request) =>
       getLogEvents(await readStreams(live, input, request), input),
     FilterLogEvents: async (input, request) =>
@@ -117,7 +128,7 @@ async function readStreams(
     .map((stream) => ({
       ...stream,
       name: maskNoEcho(stream.name),
-      lines: stream.lines.map(maskNoEcho),
+      lines: frameEvents({ ...stream, lines: stream.lines.map(maskNoEcho) }),
       atMs: live.toWallMs(stream.atMs),
       lineTimesMs: stream.lineTimesMs?.map((atMs) => live.toWallMs(atMs)) ?? [],
     }));
@@ -138,13 +149,18 @@ async function readContainerOutput(live: LiveAccount): Promise<World> {
   return copy;
 }
 
-function describeLogStreams(streams: readonly LogStream[], input: JsonObject): JsonObject {
+function describeLogStreams(
+  streams: readonly LogStream[],
+  input: JsonObject,
+  env: Environment,
+): JsonObject {
   const chosen = filterByPrefix(streams, input);
   if (input['orderBy'] !== 'LastEventTime') chosen.sort((a, b) => (a.name < b.name ? -1 : 1));
   if (input['descending'] === true) chosen.reverse();
   const { items, nextToken = null } = selectPage(chosen, input, MAX_LISTED);
-  const logStreams = items.map(({ name, atMs, lines, lineTimesMs }) => ({
+  const logStreams = items.map(({ group, name, atMs, lines, lineTimesMs }) => ({
     logStreamName: name,
+    arn: formatArn('logs', env, `log-group:${maskNoEcho(group)}:log-stream:${name}`),
     creationTime: Math.round(atMs),
     ...(lines.length > 0 && {
       firstEventTimestamp: Math.round(atMs),

@@ -1,6 +1,7 @@
 import {
   addMs,
   asNumber,
+  asText,
   extractName,
   formatArn,
   type JsonObject,
@@ -11,6 +12,7 @@ import { getRequestClusterName } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { invalidParameter } from '../exception.ts';
 import type { ServiceState, TaskState } from '../model.ts';
+import { asStringList } from '../requests/request-values.ts';
 import { findOwningService, findTask, markDirty, scheduleVisit } from '../state.ts';
 import {
   CLUSTER_MISMATCH,
@@ -25,12 +27,19 @@ const MAX_MINUTES = 2880;
 const MAX_UPDATED = 10;
 const MAX_DESCRIBED = 100;
 
-/** Protects service tasks from scale-in and deployments, or ends that (ECS rules 7.40, 7.41). */
+/**
+ * Protects service tasks from scale-in and deployments, or ends that (ECS rules 7.40, 7.41).
+ * As on AWS, the ARNs in the response have no cluster.
+ */
 export function updateTaskProtection(context: EcsContext, request: JsonObject): JsonObject {
   const minutes = asNumber(request['expiresInMinutes']) ?? DEFAULT_MINUTES;
   if (minutes < 1) throw invalidParameter('expiresInMinutes must be at least 1');
   if (minutes > MAX_MINUTES)
     throw invalidParameter(`expiresInMinutes must be at most ${MAX_MINUTES}`);
+  // The tasks' ARNs are compared with the cluster before the cluster is looked up.
+  const cluster = extractName(asText(request['cluster']) ?? 'default');
+  for (const name of asStringList(request['tasks']))
+    parseNameInCluster(cluster, name, CLUSTER_MISMATCH);
   for (const { id, service } of findRequestedTasks(context, request, MAX_UPDATED)) {
     if (service === undefined) continue;
     const others = Object.entries(service.protectedUntilMs ?? {}).filter(
@@ -43,15 +52,22 @@ export function updateTaskProtection(context: EcsContext, request: JsonObject): 
     }
     markDirty(context.state, service);
   }
-  return getTaskProtection(context, request);
+  return describeProtection(context, request, 'task');
 }
 
-/** As on AWS, the ARNs in the response have no cluster. */
 export function getTaskProtection(context: EcsContext, request: JsonObject): JsonObject {
+  return describeProtection(context, request, `task/${getRequestClusterName(context, request)}`);
+}
+
+function describeProtection(
+  context: EcsContext,
+  request: JsonObject,
+  arnPrefix: string,
+): JsonObject {
   const protectedTasks: JsonObject[] = [];
   const failures: JsonObject[] = [];
   for (const { id, exists, service } of findRequestedTasks(context, request, MAX_DESCRIBED)) {
-    const taskArn = formatArn('ecs', context.env, `task/${id}`);
+    const taskArn = formatArn('ecs', context.env, `${arnPrefix}/${id}`);
     if (service === undefined) {
       failures.push(toApiFailure(taskArn, exists ? 'TASK_NOT_VALID' : 'MISSING'));
       continue;

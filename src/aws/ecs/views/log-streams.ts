@@ -10,6 +10,11 @@ export interface LogStream {
   /** When the task started. Its lines have no time of their own. */
   readonly atMs: EpochMs;
   readonly lines: readonly string[];
+  /** The options that make the driver join lines. Absent for a log that it does not write. */
+  readonly driver?: {
+    readonly multilinePattern: string | undefined;
+    readonly datetimeFormat: string | undefined;
+  };
   /** The time of each line, for a log that AWS itself writes. */
   readonly lineTimesMs?: readonly EpochMs[];
 }
@@ -39,6 +44,10 @@ function listTaskStreams(state: EcsState, task: TaskState, { region }: Environme
       name: prefix === undefined ? `${task.id}-${name}` : `${prefix}/${name}/${task.id}`,
       atMs: task.startedAtMs ?? task.createdAtMs,
       lines: logTail,
+      driver: {
+        multilinePattern: getOption('multiline-pattern'),
+        datetimeFormat: getOption('datetime-format'),
+      },
     };
   });
 }

@@ -89,6 +89,7 @@ function describeTaskInterface(
   const privateIpv4Address = [24, 16, 8, 0].map((shift) => (host >>> shift) & 255).join('.');
   details.push(
     { name: 'networkInterfaceId', value: `eni-${nextString(random, 17, HEX)}` },
+    { name: 'macAddress', value: `02${nextString(random, 10, HEX).replace(/../g, ':$&')}` },
     { name: 'privateIPv4Address', value: privateIpv4Address },
   );
   const status = lastStatus === 'STOPPED' ? 'DELETED' : 'ATTACHED';
