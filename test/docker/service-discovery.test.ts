@@ -154,7 +154,7 @@ async function expectFromWeb(cli: DockerCli, url: string, expected: RegExp): Pro
 describe('service discovery', { concurrency: true }, () => {
   before(() => Promise.all([buildStandIn('node', NODE), buildStandIn('haproxy', HAPROXY_IMAGE)]));
 
-  test('names follow security group rules and replaced tasks', async (t) => {
+  test('names follow security group rules and replaced tasks (ecs__logs/ecs_service_connect_client_task_reaches_the_server_service_by_its_discovery_name)', async (t) => {
     const cli = createCli(t);
     const closed = await deploy(cli, { isOpen: false });
     assert.deepEqual(

@@ -51,9 +51,11 @@ describe('the ledger of tests that were verified on AWS', () => {
     assert.deepEqual(unexplained, []);
   });
 
-  it('counts a match only if a test here cites it', () => {
-    const files = readdirSync(DIRECTORY).filter((name) => name.endsWith('.test.ts'));
-    const words = new Set(files.flatMap((name) => read(join(DIRECTORY, name)).split(/\W+/)));
+  it('counts a match only if a test here or a Docker test cites it', () => {
+    const files = [DIRECTORY, join(ROOT, 'test/docker')]
+      .flatMap((directory) => readdirSync(directory).map((name) => join(directory, name)))
+      .filter((path) => path.endsWith('.test.ts'));
+    const words = new Set(files.flatMap((path) => read(path).split(/\W+/)));
     const uncited = rows.filter(
       ({ name, status }) => status === 'match' && !words.has(name.split('/')[1] ?? ''),
     );
