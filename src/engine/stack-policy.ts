@@ -18,11 +18,13 @@ export function checkStackPolicy(
     // On AWS, the first Deny is #1 with or without an Allow before it, and its patterns are quoted.
     const quote = (patterns: JsonValue | undefined, text: string) =>
       String(wrapInArray(patterns).find((pattern) => matchesAny(pattern, text)) ?? text);
-    return ENGINE_FAILURES.deniedByPolicy.create({
+    const { logicalId } = resource;
+    const { message, detail } = ENGINE_FAILURES.deniedByPolicy.create({
       number: statements.filter(isDeny).indexOf(denying) + 1,
       action: quote(denying['Action'], action),
-      resource: quote(denying['Resource'], `LogicalResourceId/${resource.logicalId}`),
+      resource: quote(denying['Resource'], `LogicalResourceId/${logicalId}`),
     });
+    return { message, detail: { ...detail, values: { ...detail.values, logicalId } } };
   }
   return applying.length > 0 ? undefined : ENGINE_FAILURES.notAllowedByPolicy.create();
 }

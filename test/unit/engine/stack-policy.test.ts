@@ -66,6 +66,13 @@ for (const { name, statements, expected } of rows) {
   });
 }
 
+test('C30: a denial quotes the patterns, and its detail has the logical ID', () => {
+  const resource = { logicalId: 'Db', type: 'AWS::RDS::DBInstance' };
+  const denial = checkStackPolicy({ Statement: [deny({})] }, 'Update:Modify', resource);
+  const values = { number: '1', action: 'Update:*', resource: '*', logicalId: 'Db' };
+  assert.deepEqual(denial?.detail?.values, values);
+});
+
 test('C30: removing a protected resource rolls back the update', () => {
   const engine = createEngineRun({ resources: { Db: {}, Topic: {} } });
   const stack = engine.create({});
