@@ -12,6 +12,8 @@ import type { CheckedResource, LintResource } from '../../check-resources.ts';
 import { toPropertyPath, toRequestProblem } from '../../problems.ts';
 import type { LintProblem, LintRule } from '../../rule.ts';
 
+const RANGE_HINT = "Choose a range within the VPC's CidrBlock that no other subnet uses.";
+
 /**
  * When two resources claim the same name, port or address range, the second one to be created fails.
  * Also catches subnets outside their VPC. Placeholder values match only by chance and are ignored.
@@ -37,7 +39,7 @@ export const nameConflictRule: LintRule = {
       const names = getKnownValues(listIdentifyingProperties(facts), desired, placeholders);
       const key = [type, ...names].join('|');
       const owner = owners.get(key);
-      const conflict =
+      const conflict: ReturnType<typeof findResourceConflict> =
         owner === undefined
           ? findResourceConflict(type, { desired, placeholders }, () => [store])
           : { name: names.at(-1) ?? '', by: owner };
@@ -46,8 +48,8 @@ export const nameConflictRule: LintRule = {
       if (conflict === undefined) return [];
       const { name, by, message } = conflict;
       if (by !== undefined) return describeConflict(resource, stripSubSyntax(by), name, message);
-      const hint = "Choose a range within the VPC's CidrBlock that no other subnet uses.";
-      return toRequestProblem(logicalId, { message: message ?? '', path: ['CidrBlock'], hint });
+      const { path = ['CidrBlock'], hint = RANGE_HINT } = conflict.detail ?? {};
+      return toRequestProblem(logicalId, { message: message ?? '', path, hint });
     });
   },
 };
