@@ -72,7 +72,8 @@ export function getDefaultClusterOptions({
   return value === undefined ? {} : { settings: [{ name, value }] };
 }
 
-function parseSetting(request: JsonObject): [name: string, value: string] {
+/** @throws EcsException if the setting has no such value */
+export function parseSetting(request: JsonObject): [name: string, value: string] {
   const [name, value] = [asText(request['name']) ?? '', asText(request['value']) ?? ''];
   if (!(VALUES.get(name) ?? SWITCH).includes(value)) {
     throw invalidParameter("Invalid setting 'value'");

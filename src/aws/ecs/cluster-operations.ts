@@ -5,6 +5,7 @@ import {
   jsonEquals,
   withBlockers,
 } from '../../base/index.ts';
+import { parseSetting } from './account-settings.ts';
 import { assertDefaultNamespace, describeConnectDefaults } from './cluster-namespace.ts';
 import {
   assertClusterName,
@@ -76,8 +77,13 @@ export function updateCluster(context: EcsContext, request: JsonObject): JsonObj
 
 /** Merges settings by name. */
 export function updateClusterSettings(context: EcsContext, request: JsonObject): JsonObject {
+  const known = context.state.clusters[extractName(asText(request['cluster']) ?? 'default')];
+  if (known?.status === 'INACTIVE') {
+    throw new EcsException('ClientException', `Cluster ${known.name} is not in ACTIVE state`);
+  }
   const cluster = getRequestedCluster(context, request);
   const input = list(request['settings']);
+  for (const setting of input) parseSetting(setting);
   const others = getSettings(cluster).filter((setting) =>
     input.every(({ name }) => name !== setting['name']),
   );

@@ -24,9 +24,9 @@ export function assertDirectRequest(
   operation: string,
   request: JsonObject,
 ): void {
-  if ((asNumber(request['maxResults']) ?? 1) < 1) {
-    throw invalidParameter('Max results can not be lesser than 1');
-  }
+  const pageSize = asNumber(request['maxResults']) ?? 1;
+  if (pageSize < 1) throw invalidParameter('Max results can not be lesser than 1');
+  if (pageSize > 100) throw invalidParameter('Max results can not be greater than 100');
   for (const value of ARN_MEMBERS.flatMap((member) => request[member] ?? [])) {
     assertOwnArn(context, asText(value) ?? '');
   }

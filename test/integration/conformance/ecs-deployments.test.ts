@@ -232,7 +232,10 @@ async function openPaused(...stages: string[]) {
   const lifecycleHooks = stages.map((stage) => ({ targetType: 'PAUSE', lifecycleStages: [stage] }));
   await account.create({ deploymentConfiguration: { strategy: 'BLUE_GREEN', lifecycleHooks } });
   const { serviceDeploymentArn } = await account.describeDeployment();
-  const findHook = async () => (await account.describeDeployment()).lifecycleHookDetails?.[0];
+  const findHook = async () =>
+    (await account.describeDeployment()).lifecycleHookDetails?.find(
+      (hook: JsonObject) => hook['status'] === 'AWAITING_ACTION',
+    );
   const resume = async (hookId: string) => {
     await account.call('ecs', 'ContinueServiceDeployment', { serviceDeploymentArn, hookId });
     await account.wait(3);

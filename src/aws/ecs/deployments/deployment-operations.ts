@@ -84,6 +84,7 @@ export function continueServiceDeployment(context: EcsContext, request: JsonObje
   }
   const action = request['action'] === 'ROLLBACK' ? 'ROLLBACK' : 'CONTINUE';
   entry.continuedHooks = [...continuedHooks, hookId];
+  if (action === 'CONTINUE') entry.succeededHooks = [...(entry.succeededHooks ?? []), hookId];
   hook.answer = { action, atMs: context.nowMs };
   markDirty(context.state, service);
   return arn;

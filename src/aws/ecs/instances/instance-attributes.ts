@@ -36,13 +36,15 @@ export function putAttributes(context: EcsContext, request: JsonObject): JsonObj
   return { attributes: input.map(describeChange) };
 }
 
-/** An attribute with a value is deleted only if the value matches. */
 export function deleteAttributes(context: EcsContext, request: JsonObject): JsonObject {
   const cluster = getRequestClusterName(context, request);
-  const deleted = parseAttributes(context, cluster, request).filter(({ instance, name, value }) => {
-    const current = getInstanceAttribute(instance, name);
-    return current !== undefined && (value === undefined || value === current);
-  });
+  const input = parseAttributes(context, cluster, request);
+  if (input.some(({ value }) => value !== undefined)) {
+    throw invalidParameter('Attribute values are not an accepted for this request');
+  }
+  const deleted = input.filter(
+    ({ instance, name }) => getInstanceAttribute(instance, name) !== undefined,
+  );
   for (const { instance, name } of deleted) delete instance.attributes[name];
   notifyInstancesChanged(context.state, cluster);
   return { attributes: deleted.map(describeChange) };

@@ -11,7 +11,7 @@ import { setTaskDraining } from '../tasks/task-queues.ts';
 import { parseNameInCluster, requireNames, toInstanceFailure } from '../views/responses.ts';
 import { describeInstances } from './instance-operations.ts';
 import { notifyInstancesChanged } from './instances.ts';
-import { findContainerInstance } from './task-placement.ts';
+import { findContainerInstance, findDeregisteredInstance } from './task-placement.ts';
 
 const MAX_BATCH_SIZE = 10;
 
@@ -29,10 +29,10 @@ export function updateContainerInstancesState(
   if (status !== 'ACTIVE' && status !== 'DRAINING') {
     throw invalidParameter('Container instances status should be one of [ACTIVE,DRAINING]');
   }
-  const found = requireNames(request, 'containerInstances', MAX_BATCH_SIZE).map((input) => ({
-    given: input,
-    instance: findContainerInstance(state, cluster, parseNameInCluster(cluster, input)),
-  }));
+  const found = requireNames(request, 'containerInstances', MAX_BATCH_SIZE).map((input) => {
+    const id = parseNameInCluster(cluster, input);
+    return { id, instance: findContainerInstance(state, cluster, id) };
+  });
   const instances = found.flatMap(({ instance }) => instance ?? []);
   for (const instance of instances) instance.status = status;
   for (const task of findTasksOn(state, instances))
@@ -42,7 +42,10 @@ export function updateContainerInstancesState(
     containerInstances: describeInstances(context, instances),
     failures: found
       .filter(({ instance }) => instance === undefined)
-      .map(({ given: input }) => toInstanceFailure(context, input, 'MISSING')),
+      .map(({ id }) => {
+        const reason = findDeregisteredInstance(state, cluster, id)?.status ?? 'MISSING';
+        return toInstanceFailure(context, id, reason);
+      }),
   };
 }
 

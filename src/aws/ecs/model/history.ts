@@ -29,6 +29,8 @@ export interface ServiceDeployment {
   lacksRollbackTarget?: true;
   /** The IDs of the hooks that ContinueServiceDeployment has ended. */
   continuedHooks?: readonly string[];
+  /** Those of `continuedHooks` whose action was CONTINUE. */
+  succeededHooks?: readonly string[];
   breaker: MonitorStatus;
   failureCount: number;
   threshold: number;

@@ -11,7 +11,9 @@ import type { ContainerView } from '../../../events/index.ts';
 import type { ContainerDefinition } from '../../../runtime/contract/index.ts';
 import { getReadableClusterName } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
+import { invalidParameter } from '../exception.ts';
 import type { StoppedTask, TaskState } from '../model.ts';
+import { asStringList } from '../requests/request-values.ts';
 import { requireService } from '../services.ts';
 import { toTagsResponse } from '../tags.ts';
 import { type DescribeOptions, describePlatformFamily } from './describe-services.ts';
@@ -23,7 +25,6 @@ import {
   omitNullish,
   paginate,
   parseNameInCluster,
-  requireNames,
   toEpochSeconds,
 } from './responses.ts';
 import { formatTaskArn } from './snapshots.ts';
@@ -36,10 +37,17 @@ const RETENTION_MS = HOUR_MS; // ECS rule 6.5
 export function describeTasks(reader: EcsContext, request: JsonObject): JsonObject {
   const cluster = getReadableClusterName(reader, request);
   const withTags = isIncluded(request, 'TAGS');
-  const ids = requireNames(request, 'tasks', MAX_BATCH_SIZE).map((name) =>
-    parseNameInCluster(cluster, name),
+  const names = asStringList(request['tasks']);
+  if (names.length === 0) throw invalidParameter('Tasks cannot be empty.');
+  if (names.length > MAX_BATCH_SIZE) {
+    throw invalidParameter(`taskIds can have at most ${MAX_BATCH_SIZE} items.`);
+  }
+  // The failure for an unknown ID has an ARN without the cluster.
+  const arns = names.map((name) =>
+    parseNameInCluster(cluster, name) === name
+      ? formatArn('ecs', reader.env, `task/${name}`)
+      : name,
   );
-  const arns = ids.map((id) => formatTaskArn(cluster, id as TaskId, reader.env));
   return describeEach('tasks', arns, (arn) => {
     const task = findTaskInCluster(reader, cluster, extractName(arn) as TaskId);
     return task && describeApiTask(reader, task, { withTags });

@@ -138,7 +138,7 @@ function describeEntry(
     lifecycleStage: entry.lifecycleStage,
     sourceServiceRevisions: entry.sources.map((id) => summarizeRevision(service, entry, id, env)),
     targetServiceRevision: summarizeRevision(service, entry, entry.deployment, env),
-    ...describePendingHooks(findDeployment(service, entry.deployment)),
+    ...describeHooks(entry, findDeployment(service, entry.deployment)),
     deploymentCircuitBreaker: {
       status: entry.breaker,
       failureCount: entry.failureCount,
@@ -219,10 +219,15 @@ function describeTraffic(green: DeploymentState | undefined, id: DeploymentId): 
   return id === blue ? weights(100 - productionPercent, 100 - testPercent) : {};
 }
 
-/** A PAUSE hook waits for ContinueServiceDeployment (ECS rule 4.47). */
-function describePendingHooks(green: DeploymentState | undefined): JsonObject {
-  const pending = green?.lifecycle?.pending ?? [];
-  if (pending.length === 0) return {};
+/** Lists the pending hooks, then the pauses that a request has continued (ECS rule 4.47). */
+function describeHooks(
+  { succeededHooks = [] }: ServiceDeployment,
+  green: DeploymentState | undefined,
+): JsonObject {
+  const pending = (green?.lifecycle?.pending ?? []).filter(
+    ({ id }) => !succeededHooks.includes(id),
+  );
+  if (pending.length + succeededHooks.length === 0) return {};
   const details = pending.map(({ id, targetType, targetArn, untilMs, onTimeout }) => ({
     hookId: id,
     targetType,
@@ -231,7 +236,12 @@ function describePendingHooks(green: DeploymentState | undefined): JsonObject {
     expiresAt: toEpochSeconds(untilMs),
     timeoutAction: onTimeout,
   }));
-  return { lifecycleHookDetails: details };
+  const ended = succeededHooks.map((hookId) => ({
+    hookId,
+    targetType: 'PAUSE',
+    status: 'SUCCEEDED',
+  }));
+  return { lifecycleHookDetails: [...details, ...ended] };
 }
 
 function describeRevision(

@@ -301,7 +301,7 @@ test("2.3, 6.3: service tasks have the service's group, and ListTasks filters by
 
 test('1.8: DescribeTasks reports an unknown task as MISSING, and StopTask rejects it', () => {
   const { api } = withJob();
-  const arn = 'arn:aws:ecs:us-east-1:000000000000:task/default/none';
+  const arn = 'arn:aws:ecs:us-east-1:000000000000:task/none';
   assert.deepEqual(api.describeTasks({ tasks: ['none'] }), {
     tasks: [],
     failures: [{ arn, reason: 'MISSING' }],
