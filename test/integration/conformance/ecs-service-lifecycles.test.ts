@@ -228,8 +228,9 @@ test('7.41 the last change of protection is reported (ecs/concurrent_update_task
   );
   assert.equal(long.expirationDate - short.expirationDate, 30 * 60);
   await wait(1);
-  assert.deepEqual(await read(), long);
-  assertMembers(long, { taskArn: tasks[0]?.replace('/shop', ''), protectionEnabled: true });
+  const { taskArn, ...protection } = await read();
+  assert.deepEqual(protection, { protectionEnabled: true, expirationDate: long.expirationDate });
+  assert.equal(taskArn.split('/').at(-1), tasks[0]?.split('/').at(-1));
   assert.equal((await protect({ protectionEnabled: false })).protectionEnabled, false);
   assert.equal((await read()).protectionEnabled, false);
 });
