@@ -29,6 +29,11 @@ export function isValidatedEarly(typeName: string): boolean {
   return getExemptions().types[service]?.includes(name) !== true;
 }
 
+/** Returns the name that validation looks up for a type whose identifier is an ARN, if it does. */
+export function findValidatedName(typeName: string): string | undefined {
+  return typeName === 'AWS::IAM::ManagedPolicy' ? 'ManagedPolicyName' : undefined;
+}
+
 /** The keywords that were observed to fail validation. */
 const KEYWORDS: ReadonlySet<string> = new Set([
   'additionalProperties',

@@ -10,7 +10,7 @@ export {
   summarizeViolation,
   VALUE_KEYWORDS,
 } from './corrections.ts';
-export { findEarlyViolations, isValidatedEarly } from './early-violations.ts';
+export { findEarlyViolations, findValidatedName, isValidatedEarly } from './early-violations.ts';
 export { containsNewName } from './new-properties.ts';
 export { findPropertySchemas, isListAttribute, listAttributeFields } from './property-schemas.ts';
 export { formatPropertyFailure, formatPropertyWarning, isIgnoredViolation } from './reason.ts';

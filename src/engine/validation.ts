@@ -1,6 +1,11 @@
 /** Pre-deployment validation (CloudFormation rules R40 to R43). */
 import { type Environment, type JsonObject, toPointer, withDetail } from '../base/index.ts';
-import { findEarlyViolations, isUnresolvedValue, isValidatedEarly } from '../check/index.ts';
+import {
+  findEarlyViolations,
+  findValidatedName,
+  isUnresolvedValue,
+  isValidatedEarly,
+} from '../check/index.ts';
 import { NAME_CONFLICT, type ValidationError } from '../events/index.ts';
 import type { ResourceModel, StackModel } from '../language/index.ts';
 import { getPrimaryIdentifier, type Registry, type TypeFacts } from '../registry/index.ts';
@@ -64,27 +69,31 @@ function findPropertyErrors(
   }));
 }
 
-/** Only an identifier that the template spells out can be looked up, which rules out ARNs and URLs. */
+/** Only a name or identifier that the template spells out is looked up. */
 function findNameConflict(
   { logicalId, type, properties }: ResourceModel,
   facts: TypeFacts,
   { state, place, resources, imports, exists }: ValidationInput,
 ): ValidationError | undefined {
-  const parts = facts.primaryIdentifier;
+  const nameProperty = findValidatedName(type);
+  const parts = nameProperty ? [nameProperty] : facts.primaryIdentifier;
   const isKnown = (part: string) =>
     typeof properties[part] === 'string' &&
     !isUnresolvedValue(properties[part]) &&
     !facts.readOnly.includes(part);
   if (parts.length === 0 || !parts.every(isKnown) || imports?.[logicalId]) return undefined;
   const identifier = Object.fromEntries(parts.map((part) => [part, String(properties[part])]));
-  const name = getPrimaryIdentifier(facts, identifier);
+  const name = nameProperty
+    ? String(properties[nameProperty])
+    : getPrimaryIdentifier(facts, identifier);
   const hasName = ({ model }: { readonly model: JsonObject }) =>
     parts.every((part) => model[part] === identifier[part]);
   // The name of a replacement is left to the handler.
   const current = resources[logicalId];
-  if ((current && (hasName(current) || current.physicalId !== null)) || !exists(type, name))
-    return undefined;
+  if (current && (hasName(current) || current.physicalId !== null)) return undefined;
+  if (!nameProperty && !exists(type, name)) return undefined;
   const owned = listOwnedResources(state, place, type).find(({ resource }) => hasName(resource));
+  if (nameProperty && !exists(type, owned?.resource.physicalId ?? '')) return undefined;
   const { message, detail } = withDetail(NAME_CONFLICT.create({ type, name }), {
     path: parts.slice(-1),
     templatePath: ['Resources', logicalId, 'Properties', ...parts.slice(-1)],

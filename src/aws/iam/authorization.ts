@@ -214,6 +214,7 @@ function findExplicitDeny(
   { id }: IamRole,
   { action, resource }: ApiCall,
 ): DenialCause | undefined {
+  const boundaryArn = boundaryDenies.policy?.holder?.id;
   const kinds = [
     { policyType: 'an identity-based policy', label: `policy ${denies.policy?.name}`, ...denies },
     {
@@ -222,7 +223,7 @@ function findExplicitDeny(
       ...resourceDenies,
     },
     {
-      policyType: 'a permissions boundary',
+      policyType: `a permissions boundary${boundaryArn ? `: ${boundaryArn}` : ''}`,
       label: `the permissions boundary ${boundaryDenies.policy?.name}`,
       ...boundaryDenies,
     },

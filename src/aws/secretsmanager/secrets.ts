@@ -112,12 +112,12 @@ export function findSecretArn(store: ResourceStore, id: string): string | undefi
 
 function findSecret(store: ResourceStore, id: string): readonly [string, JsonObject] | undefined {
   const secrets = listResourcesOfType(store, 'AWS::SecretsManager::Secret');
-  return (
-    secrets.find(([arn]) => arn === id) ??
-    listSecretNameCandidates(id).flatMap((name) =>
-      secrets.filter(([, model]) => model['Name'] === name),
-    )[0]
-  );
+  const exact = secrets.find(([arn]) => arn === id);
+  // A new secret of the same name has another suffix.
+  if (exact || wasDeleted(store, 'AWS::SecretsManager::Secret', (arn) => arn === id)) return exact;
+  return listSecretNameCandidates(id).flatMap((name) =>
+    secrets.filter(([, model]) => model['Name'] === name),
+  )[0];
 }
 
 const PASSWORD_LENGTH = 32;

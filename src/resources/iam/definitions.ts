@@ -3,6 +3,7 @@ import type { ResourceDefinition } from '../definition.ts';
 import { useNameAsId } from '../generic/attributes.ts';
 import { randomUppercase } from '../generic/random-values.ts';
 import { IDENTITY, uniqueIamName } from './identity.ts';
+import { validateInlinePolicySize } from './role-policies.ts';
 
 export const iamDefinitions: readonly ResourceDefinition[] = [
   {
@@ -17,7 +18,11 @@ export const iamDefinitions: readonly ResourceDefinition[] = [
     maxNameLength: 128,
     unique: uniqueIamName('InstanceProfileName'),
   },
-  { type: 'AWS::IAM::RolePolicy', ...IDENTITY },
+  {
+    type: 'AWS::IAM::RolePolicy',
+    ...IDENTITY,
+    requestRules: [...IDENTITY.requestRules, validateInlinePolicySize],
+  },
   { type: 'AWS::IAM::User', maxNameLength: 64, ...IDENTITY, unique: uniqueIamName('UserName') },
   { type: 'AWS::IAM::UserPolicy', ...IDENTITY },
   { type: 'AWS::IAM::UserToGroupAddition', attributes: useNameAsId },

@@ -3,6 +3,7 @@ import type { ResourceDefinition, RuleViolation } from '../definition.ts';
 import { randomUppercase } from '../generic/random-values.ts';
 import { rejectIf } from '../generic/rules.ts';
 import { IDENTITY, measurePolicy, uniqueIamName } from './identity.ts';
+import { validateModifiableRoles } from './role-policies.ts';
 
 const MANAGED_MAX = 6144;
 
@@ -32,13 +33,13 @@ export const iamManagedPolicy: ResourceDefinition = {
     DefaultVersionId: 'v1',
     IsAttachable: true,
   }),
-  requestRules: [...IDENTITY.requestRules, validateManagedPolicySize],
+  requestRules: [...IDENTITY.requestRules, validateManagedPolicySize, validateModifiableRoles],
   preconditions: IDENTITY.preconditions,
   unique: uniqueIamName('ManagedPolicyName'),
   dependents: {
     by: {
       'AWS::IAM::Group': ['ManagedPolicyArns'],
-      'AWS::IAM::Role': ['ManagedPolicyArns'],
+      'AWS::IAM::Role': ['ManagedPolicyArns', 'PermissionsBoundary'],
       'AWS::IAM::User': ['ManagedPolicyArns'],
     },
     failure: () => POLICY_ATTACHED.create(),

@@ -10,6 +10,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
+  parseObject,
   toArray,
 } from '../../base/index.ts';
 import type { RuleViolation } from '../definition.ts';
@@ -18,6 +19,8 @@ import { readString, rejectIf } from '../generic/rules.ts';
 /** Required and prohibited statement elements, each with the service's error message. */
 interface PolicyGrammar {
   readonly empty: string;
+  /** The error for a document in a string that is not JSON, if it is known. */
+  readonly unparsable?: string;
   readonly hasUniqueIds: boolean;
   readonly required: { readonly [element: string]: string };
   readonly prohibited: { readonly [element: string]: string };
@@ -33,6 +36,7 @@ const UNEXPECTED_PRINCIPAL = 'Policy document should not specify a principal.';
 
 const IDENTITY_POLICY: PolicyGrammar = {
   empty: SYNTAX_ERROR,
+  unparsable: SYNTAX_ERROR,
   hasUniqueIds: true,
   required: {
     Action: 'Policy statement must contain actions.',
@@ -42,7 +46,8 @@ const IDENTITY_POLICY: PolicyGrammar = {
 };
 
 const TRUST_POLICY: PolicyGrammar = {
-  empty: SYNTAX_ERROR,
+  empty: 'Policy has no statements',
+  unparsable: 'This policy contains invalid Json',
   hasUniqueIds: true,
   required: {
     Principal: 'Missing required field Principal',
@@ -77,13 +82,31 @@ const TRUST_ACTION =
  * Source: IAM user guide, "Grammar of the IAM JSON policy language" and the pages of its elements.
  */
 export function validateIdentityPolicy(properties: JsonObject): readonly RuleViolation[] {
-  const { PolicyDocument: own, Policies: inline } = properties;
   return [
-    ...validateDocument(own, ['PolicyDocument'], IDENTITY_POLICY),
-    ...listEntries(inline).flatMap(([index, policy]) => {
-      const path = ['Policies', index, 'PolicyDocument'];
-      return validateDocument(getMember(policy, 'PolicyDocument'), path, IDENTITY_POLICY);
-    }),
+    ...validateNamedPolicy(properties, []),
+    ...listEntries(properties['Policies']).flatMap(([index, policy]) =>
+      validateNamedPolicy(policy, ['Policies', index]),
+    ),
+  ];
+}
+
+function validateNamedPolicy(policy: JsonValue, path: Path): readonly RuleViolation[] {
+  const document = getMember(policy, 'PolicyDocument');
+  const statements = getMember(document, 'Statement');
+  return [
+    ...rejectIf(
+      /[^\w+=,.@-]/.test(readString(policy, 'PolicyName') ?? ''),
+      'The specified value for policyName is invalid. It must contain only alphanumeric characters and/or the following: +=,.@_-',
+      [...path, 'PolicyName'],
+      'Remove spaces and other unsupported characters.',
+    ),
+    ...rejectIf(
+      Array.isArray(statements) && statements.length === 0,
+      SYNTAX_ERROR,
+      [...path, 'PolicyDocument', 'Statement'],
+      'Add a statement, or omit the policy when it has none.',
+    ),
+    ...validateDocument(document, [...path, 'PolicyDocument'], IDENTITY_POLICY),
   ];
 }
 
@@ -97,12 +120,16 @@ export function validateBucketPolicy({ PolicyDocument: document }: JsonObject) {
   return validateDocument(document, ['PolicyDocument'], BUCKET_POLICY);
 }
 
-/** Skips documents that are strings or unresolved. */
+/** A document in a string is only parsed. */
 function validateDocument(
   document: JsonValue | undefined,
   path: Path,
   grammar: PolicyGrammar,
 ): readonly RuleViolation[] {
+  const text = toKnownString(document);
+  if (grammar.unparsable && text?.trimStart().startsWith('{') && !parseObject(text)) {
+    return [{ message: grammar.unparsable, path, hint: 'Correct the JSON syntax of the policy.' }];
+  }
   if (!isObject(document) || isDeferredValue(document)) return [];
   const { Version: version, Statement: statement } = document;
   if (statement === undefined) {

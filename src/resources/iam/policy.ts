@@ -9,8 +9,9 @@ import { extractName, type JsonObject } from '../../base/index.ts';
 import type { ResourceDefinition, RuleViolation } from '../definition.ts';
 import { useNameAsId } from '../generic/attributes.ts';
 import { afterDelete } from '../generic/handlers.ts';
-import { rejectIf } from '../generic/rules.ts';
+import { isNonEmptyList, rejectIf } from '../generic/rules.ts';
 import { IDENTITY } from './identity.ts';
+import { validateInlinePolicySize, validateModifiableRoles } from './role-policies.ts';
 
 const ATTACHMENTS = ['Groups', 'Roles', 'Users'] as const;
 
@@ -55,7 +56,12 @@ export const iamPolicy: ResourceDefinition = {
   ...IDENTITY,
   maxNameLength: 128,
   attributes: useNameAsId,
-  requestRules: [validateAttachments, ...IDENTITY.requestRules],
+  requestRules: [
+    validateAttachments,
+    ...IDENTITY.requestRules,
+    validateModifiableRoles,
+    (policy) => (isNonEmptyList(policy['Roles']) ? validateInlinePolicySize(policy) : []),
+  ],
   // A role has one inline policy per name, so deleting this one also removes its namesakes.
   // Source: IAM API reference, PutRolePolicy ("adds or updates") and DeleteRolePolicy.
   provider: afterDelete(revokeSharedPolicies),

@@ -1,20 +1,17 @@
-import { toKnownString } from '../../aws/resources/index.ts';
+import { listEntries, toKnownString } from '../../aws/resources/index.ts';
 import {
   collectAtPath,
   defineFailure,
-  getMember,
   type JsonObject,
   parseServiceHost,
-  toArray,
 } from '../../base/index.ts';
 import type { ResourceDefinition, RuleViolation } from '../definition.ts';
 import { withSdkDetails } from '../generic/handler-messages.ts';
 import { randomUppercase } from '../generic/random-values.ts';
-import { rejectIf } from '../generic/rules.ts';
-import { IDENTITY, measurePolicy, uniqueIamName } from './identity.ts';
+import { readString, rejectIf } from '../generic/rules.ts';
+import { IDENTITY, uniqueIamName } from './identity.ts';
 import { validateTrustPolicy } from './policy-grammar.ts';
-
-const INLINE_MAX = 10_240;
+import { validateInlinePolicySize } from './role-policies.ts';
 
 const MISSPELLINGS: readonly (readonly [wrong: RegExp, right: string])[] = [
   [/^ecs[-_.]?tasks?$/, 'ecs-tasks'],
@@ -35,15 +32,29 @@ const INVALID_PRINCIPAL = defineFailure(
   'Invalid principal in policy: "AWS":"{arn}"',
 );
 
-function validateInlinePolicySize(properties: JsonObject): readonly RuleViolation[] {
-  const { Policies: inline, RoleName: name = 'of this name' } = properties;
-  const sizes = toArray(inline).map((policy) => measurePolicy(getMember(policy, 'PolicyDocument')));
-  return rejectIf(
-    sizes.reduce((sum, size) => sum + size, 0) > INLINE_MAX,
-    `Maximum policy size of ${INLINE_MAX} bytes exceeded for role ${String(name)}`,
-    ['Policies'],
-    `A role's inline policies are limited to ${INLINE_MAX} characters in total. Use * in resource ARNs, or move statements to managed policies.`,
-  );
+/**
+ * Only service-linked roles can use the policies under `aws-service-role/`.
+ * Source: verified on AWS for a boundary; https://github.com/aws/aws-cdk/issues/6131
+ */
+function validateReservedPolicies(role: JsonObject): readonly RuleViolation[] {
+  const isReserved = (arn = '') => arn.includes(':iam::aws:policy/aws-service-role/');
+  const hint = 'This policy is reserved for a service-linked role. Use a different policy.';
+  return [
+    ...rejectIf(
+      isReserved(readString(role, 'PermissionsBoundary')),
+      'Cannot attach AWS reserved policy to an IAM role.',
+      ['PermissionsBoundary'],
+      hint,
+    ),
+    ...listEntries(role['ManagedPolicyArns']).flatMap(([index, arn]) =>
+      rejectIf(
+        isReserved(toKnownString(arn)),
+        'Cannot attach a Service Role Policy to a Customer Role.',
+        ['ManagedPolicyArns', index],
+        hint,
+      ),
+    ),
+  ];
 }
 
 /**
@@ -105,6 +116,7 @@ export const iamRole: ResourceDefinition = {
     validateAccountPrincipal,
     ...IDENTITY.requestRules,
     validateInlinePolicySize,
+    validateReservedPolicies,
   ],
   preconditions: IDENTITY.preconditions,
   unique: uniqueIamName('RoleName'),

@@ -31,6 +31,10 @@ const withEcsLinkedRole: ProviderDecorator = (base, { ecs: { state } }) => {
 
 export const iamServiceLinkedRole: ResourceDefinition = {
   type: 'AWS::IAM::ServiceLinkedRole',
+  attributes: ({ desired: { AWSServiceName, CustomSuffix } }) =>
+    AWSServiceName === 'autoscaling.amazonaws.com' && typeof CustomSuffix === 'string'
+      ? { RoleName: `AWSServiceRoleForAutoScaling_${CustomSuffix}` }
+      : {},
   provider: withEcsLinkedRole,
   failures: [LINKED_ROLE_EXISTS],
 };

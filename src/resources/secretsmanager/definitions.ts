@@ -1,4 +1,5 @@
-import { getMember, type JsonObject } from '../../base/index.ts';
+import { isDeferredValue } from '../../aws/resources/index.ts';
+import { getMember, isObject, type JsonObject, type JsonValue } from '../../base/index.ts';
 import type { ResourceDefinition, RuleViolation } from '../definition.ts';
 import { withSdkDetails } from '../generic/handler-messages.ts';
 import { isTrueValue, readString, rejectIf } from '../generic/rules.ts';
@@ -14,14 +15,21 @@ function validateRotationRules({ RotationRules: rules }: JsonObject): readonly R
   );
 }
 
-/** Any condition is assumed to restrict the access. The message is verified on AWS. */
+/** `aws:Referer` does not restrict the access (verified on AWS). Other keys are assumed to. */
+function isRestricted(condition: JsonValue | undefined): boolean {
+  if (!isObject(condition) || isDeferredValue(condition)) return condition !== undefined;
+  const keys = Object.values(condition).flatMap((values) => Object.keys(values ?? {}));
+  return keys.some((key) => key.toLowerCase() !== 'aws:referer');
+}
+
+/** The message is verified on AWS. */
 function validatePublicAccess(policy: JsonObject): readonly RuleViolation[] {
   if (!isTrueValue(policy['BlockPublicPolicy'])) return [];
   return listResolvedStatements(policy['ResourcePolicy'], ['ResourcePolicy']).flatMap(
     ({ value: { Effect, Principal, Condition }, path }) =>
       rejectIf(
         Effect === 'Allow' &&
-          Condition === undefined &&
+          !isRestricted(Condition) &&
           [Principal, getMember(Principal, 'AWS')].flat().includes('*'),
         'You can not attach a resource policy that grants Public access to your secret.',
         [...path, 'Principal'],

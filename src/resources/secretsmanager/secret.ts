@@ -1,4 +1,4 @@
-import { toKnownString } from '../../aws/resources/index.ts';
+import { containsUnresolved, toKnownString } from '../../aws/resources/index.ts';
 import {
   ALPHANUMERIC,
   defineFailure,
@@ -10,7 +10,14 @@ import {
 } from '../../base/index.ts';
 import type { ResourceDefinition, RuleViolation } from '../definition.ts';
 import { withSdkDetails } from '../generic/handler-messages.ts';
-import { formatProperty, readNumber, rejectIf, uniqueBy } from '../generic/rules.ts';
+import {
+  formatProperty,
+  isTrueValue,
+  readNumber,
+  readString,
+  rejectIf,
+  uniqueBy,
+} from '../generic/rules.ts';
 import { type KeyRule, withKeyCheck } from '../kms/encryption.ts';
 
 const MAX_PASSWORD_LENGTH = 4096;
@@ -69,6 +76,38 @@ function validateSecret(secret: JsonObject): readonly RuleViolation[] {
   ];
 }
 
+/** The characters that each option excludes. */
+const CHARACTER_TYPES = {
+  ExcludeUppercase: 'ABCDEFGHIJKLMNOPQRSTUVWXYZ',
+  ExcludeLowercase: 'abcdefghijklmnopqrstuvwxyz',
+  ExcludeNumbers: '0123456789',
+  ExcludePunctuation: '!"#$%&\'()*+,-./:;<=>?@[\\]^_`{|}~',
+};
+
+/** The handler calls GetRandomPassword, whose errors are verified on AWS. */
+function validateAlphabet({ GenerateSecretString: options }: JsonObject): readonly RuleViolation[] {
+  if (containsUnresolved(options)) return [];
+  const isSet = (name: string) => isTrueValue(getMember(options, name));
+  const excluded = readString(options, 'ExcludeCharacters') ?? '';
+  const included = Object.entries(CHARACTER_TYPES).filter(([option]) => !isSet(option));
+  const [emptied] = included.find(([, all]) => [...all].every((c) => excluded.includes(c))) ?? [];
+  const requiresEach = String(getMember(options, 'RequireEachIncludedType')) !== 'false';
+  return [
+    ...rejectIf(
+      included.length === 0 && !isSet('IncludeSpace'),
+      'All characters have been excluded from selection.',
+      ['GenerateSecretString'],
+      'Allow at least one type of character.',
+    ),
+    ...rejectIf(
+      requiresEach && emptied !== undefined,
+      'All characters of the desired type have been excluded.',
+      ['GenerateSecretString', 'ExcludeCharacters'],
+      `To exclude a whole type of character, set ${emptied} to true.`,
+    ),
+  ];
+}
+
 const checkSecretKey: KeyRule = ({ isEnabled }, model) => {
   const hasValue =
     model['SecretString'] !== undefined || model['GenerateSecretString'] !== undefined;
@@ -81,7 +120,7 @@ export const secretsmanagerSecret: ResourceDefinition = {
   attributes: ({ env, name, random }) => ({
     Id: formatArn('secretsmanager', env, `secret:${name}-${nextString(random, 6, ALPHANUMERIC)}`),
   }),
-  requestRules: [validateSecret],
+  requestRules: [validateSecret, validateAlphabet],
   unique: {
     ...uniqueBy('region', 'Name'),
     failure: (secret) => DUPLICATE_NAME.create({ name: formatProperty(secret, 'Name') }),

@@ -69,7 +69,7 @@ function checkFile(task: TaskStartContext, request: S3File): readonly TaskStartF
   const failures = [
     ...checkTaskEgress(task, 's3', step, reads),
     ...checkReadPermissions(task, calls, step),
-    ...checkKeyEnabled(task, key, step, `KMS.DisabledException: ${key} is disabled.`),
+    ...checkKeyEnabled(task, key, step, (arn) => `KMS.DisabledException: ${arn} is disabled.`),
   ];
   if (failures.length > 0) return failures.slice(0, 1);
   const claim = `S3 object ${file} exists`;

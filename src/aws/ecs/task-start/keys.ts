@@ -21,13 +21,13 @@ export function checkKeyEnabled(
   { account, caller }: TaskStartContext,
   keyId: string | undefined,
   step: StartStep,
-  error: string,
+  formatError: (keyArn: string) => string,
 ): readonly TaskStartFailure[] {
   const key = keyId === undefined ? undefined : findKey(account.other, keyId);
   if (key === undefined || key.isEnabled) return [];
   return [
     createMissingFailure(step, {
-      reason: step.formatReason(error),
+      reason: step.formatReason(formatError(key.arn)),
       title: `KMS key ${key.id} is disabled`,
       text: `The ${caller ? 'instance' : 'task'} needs key ${key.id} ${step.purpose}`,
       hint: 'Set Enabled to true on the key, or encrypt with a different key.',

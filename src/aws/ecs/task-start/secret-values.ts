@@ -1,6 +1,7 @@
 import { formatArn, formatChoices, type Path } from '../../../base/index.ts';
 import { toSecretSubject } from '../../actors/index.ts';
 import { listSecretCalls } from '../../iam/index.ts';
+import { listResourcesOfType } from '../../resources/index.ts';
 import {
   ANY_SUFFIX,
   findAttachedDatabase,
@@ -21,14 +22,18 @@ import { checkTaskEgress } from './network.ts';
 import { checkExecutionRole } from './permissions.ts';
 import { createSecretFailure } from './secret-names.ts';
 
-/** The error for a key that is disabled or pending deletion. */
-const DECRYPTION_FAILURE =
-  "DecryptionFailure: Secrets Manager can't decrypt the protected secret text using the provided KMS key.";
+const formatDecryptionFailure = (keyArn: string) =>
+  `DecryptionFailure: Secrets Manager can't decrypt the secret value: ${keyArn} is disabled.`;
+const NO_VERSION =
+  "ResourceNotFoundException: Secrets Manager can't find the specified secret value for staging label:";
+const MIN_VERSION_ID_LENGTH = 32;
 
 export interface RequiredSecret {
   readonly container: string;
   /** ARN or name. */
   readonly secret: string;
+  /** The staging label and version ID, each of which may be empty. */
+  readonly version?: { readonly stage: string; readonly id: string };
   /** Describes the consumer, such as "PASSWORD in container app". */
   readonly use: string;
   /** The property that references the secret. */
@@ -66,7 +71,7 @@ export function checkSecretAccess(
   const failures = [
     ...checkTaskEgress(task, 'secretsmanager', step, calls.slice(0, 1)), // KMS is called indirectly.
     ...checkExecutionRole(task, calls, step),
-    ...checkKeyEnabled(task, encrypted?.key, step, DECRYPTION_FAILURE),
+    ...checkKeyEnabled(task, encrypted?.key, step, formatDecryptionFailure),
     ...validateSecretValue(task, required),
   ].slice(0, 1);
   return failures.flatMap((failure) => explainPartialArn(task, required, step, failure));
@@ -106,7 +111,7 @@ function validateSecretValue(
   task: TaskStartContext,
   required: RequiredSecret,
 ): readonly TaskStartFailure[] {
-  const problem = findProblem(task, required);
+  const problem = findVersionProblem(task, required) ?? findProblem(task, required);
   if (problem === undefined) return [];
   const subject = toSecretSubject(task.account.secrets, task.account.other, required.secret);
   const claim = `Secret ${required.secret.split(':')[6] ?? required.secret} has the required contents`;
@@ -126,6 +131,25 @@ interface SecretProblem {
   /** The property to change, if it is not the reference to the secret. */
   readonly at?: TaskStartFailure['at'];
   readonly isEmptySecret?: true;
+}
+
+/** Versions are not stored, so this finds only those that no stack can give its secret. */
+function findVersionProblem(
+  { account: { other } }: TaskStartContext,
+  { secret, version, formatReason }: RequiredSecret,
+): SecretProblem | undefined {
+  if (version === undefined || findSecretArn(other, secret) === undefined) return undefined;
+  const { stage, id } = version;
+  const hint =
+    'The fields after the ARN are :<JSON key>:<staging label>:<version ID>. Leave the last two empty for the current version.';
+  if (id !== '' && id.length < MIN_VERSION_ID_LENGTH) {
+    const error = `ValidationException: 1 validation error detected: Value '${id}' at 'versionId' failed to satisfy constraint: Member must have length greater than or equal to ${MIN_VERSION_ID_LENGTH}`;
+    return { reason: formatReason(error), cause: `${id} is not the ID of a secret version`, hint };
+  }
+  const isRotated = listResourcesOfType(other, 'AWS::SecretsManager::RotationSchedule').length > 0;
+  if (isRotated || ['', 'AWSCURRENT', 'AWSPREVIOUS'].includes(stage)) return undefined;
+  const cause = `Secret ${secret.split(':')[6]} has no version with the staging label ${stage}`;
+  return { reason: formatReason(`${NO_VERSION} ${stage}`), cause, hint };
 }
 
 function findProblem(
@@ -150,9 +174,7 @@ function findProblem(
   }
   if (keys === 'no-value') {
     return {
-      reason: required.formatReason(
-        "ResourceNotFoundException: Secrets Manager can't find the specified secret value for staging label: AWSCURRENT",
-      ),
+      reason: required.formatReason(`${NO_VERSION} AWSCURRENT`),
       cause: `Secret ${name} has no value`,
       isEmptySecret: true,
       hint: 'Store a value in the secret before the service starts.',

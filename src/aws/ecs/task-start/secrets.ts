@@ -68,6 +68,7 @@ function toRequiredSecret({ valueFrom, ...reference }: SecretUsage): RequiredSec
   return {
     ...reference,
     secret,
+    version: { stage: parts[8] ?? '', id: parts[9] ?? '' },
     findMissingKey: (keys) => (key === '' || keys.includes(key) ? undefined : key),
     formatReason: (error) =>
       `${NO_SECRET} failed to fetch secret ${secret} from secrets manager: ${error}`,
