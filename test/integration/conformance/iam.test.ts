@@ -136,7 +136,7 @@ for (const [sources, reason, bad, good] of [
     toRole({ ManagedPolicyArns: [READ_ONLY] }),
   ],
   [
-    'non_attachable_policy_boundary_rejected, put_role_permissions_boundary_with_service_role_policy_rejected',
+    'non_attachable_policy_boundary_rejected, put_role_permissions_boundary_with_service_role_policy_rejected, put_role_permissions_boundary_non_attachable_rejected',
     'Cannot attach AWS reserved policy to an IAM role.',
     toRole({ PermissionsBoundary: RESERVED }),
     toRole({ PermissionsBoundary: READ_ONLY }),
@@ -225,7 +225,7 @@ const SHARED_POLICY = toManaged(GRANT, { ManagedPolicyName: 'shared' });
 
 for (const [source, Item, User, reason] of [
   [
-    'delete_policy_while_attached',
+    'delete_policy_while_attached, delete_policy_conflict_while_attached_rejected',
     SHARED_POLICY,
     toRole({ ManagedPolicyArns: [SHARED] }),
     ATTACHED,
@@ -331,6 +331,7 @@ const trusting = (Service: string) =>
       AssumeRolePolicyDocument: toTrust({ Principal: { Service } }),
     }),
   });
+const PLAINTEXT = { Condition: { Bool: { 'aws:SecureTransport': 'false' } } };
 const OTHER = { Action: 'secretsmanager:PutSecretValue' };
 
 for (const [title, sources, ...steps] of [
@@ -344,7 +345,8 @@ for (const [title, sources, ...steps] of [
   ],
   [
     'a deny overrides an allow for its action only',
-    cite('simulate_explicit_deny_overrides_allow'),
+    cite('simulate_explicit_deny_overrides_allow, op_contract_simulate_custom_policy'),
+    [granting(allow(OTHER)), IMPLICIT],
     [granting(allow({ Action: 'secretsmanager:*' }), deny()), EXPLICIT],
     [granting(allow({ Action: 'secretsmanager:*' }), deny(OTHER)), RUNNING],
   ],
@@ -374,7 +376,9 @@ for (const [title, sources, ...steps] of [
   ],
   [
     'a permissions boundary limits access and grants none',
-    cite('simulate_custom_policy_permissions_boundary_intersection'),
+    cite(
+      'simulate_custom_policy_permissions_boundary_intersection, simulate_principal_policy_attached_boundary_caps_allow',
+    ),
     [bounding(allow(), allow()), RUNNING],
     [bounding(allow(), allow(OTHER)), `because no permissions boundary allows the ${READ} action`],
     [bounding(allow(OTHER), allow()), IMPLICIT],
@@ -404,6 +408,18 @@ for (const [title, sources, ...steps] of [
     cite('abac_resource_tag_must_match_principal_tag_on_a_real_signed_call'),
     [tagging('shop'), RUNNING],
     [tagging('billing'), IMPLICIT],
+  ],
+  [
+    'a managed policy grants only its actions',
+    cite('deploy_iam_managed_policy_via_cloudformation_attaches_and_enforces'),
+    [attaching(toManaged(GRANT, { Roles: ROLES })), RUNNING],
+    [attaching(toManaged(toDocument(allow(OTHER)), { Roles: ROLES })), IMPLICIT],
+  ],
+  [
+    'calls use TLS',
+    cite('sep_policy_composition_securetransport_condition_denied_when_policy_requires_plaintext'),
+    [granting(allow(PLAINTEXT)), IMPLICIT],
+    [granting(allow(), deny(PLAINTEXT)), RUNNING],
   ],
   [
     'a new trust policy applies to the same role',

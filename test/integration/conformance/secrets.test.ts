@@ -58,6 +58,12 @@ for (const [sources, reason, bad, good] of [
     toGenerated({ ExcludeCharacters: PUNCTUATION, ExcludePunctuation: true }),
   ],
   [
+    'put_resource_policy_public_policy_rejected, resource_policy_public_policy_blocked',
+    'You can not attach a resource policy that grants Public access to your secret.',
+    toPolicy(allow({ Principal: '*' })),
+    toPolicy(allow({ Principal: ROOT })),
+  ],
+  [
     'block_public_policy_false_attaches_the_policy_that_true_refuses',
     'You can not attach a resource policy that grants Public access to your secret.',
     toPolicy(REFERRED),
@@ -177,6 +183,14 @@ const encrypting = (Enabled: boolean, ...statements: object[]) =>
     },
     Secret: toSecret({ KmsKeyId: { Ref: 'Key' } }),
   });
+const rekeying = (used: string, disabled: string) =>
+  toTaskStack({
+    ...Object.fromEntries(
+      ['Old', 'New'].map((id) => [id, toResource('KMS::Key', { Enabled: id !== disabled })]),
+    ),
+    Role: toReader(toInline(allow({ Action: [READ, 'kms:Decrypt'] }))),
+    Secret: toSecret({ KmsKeyId: { Ref: used } }),
+  });
 const FOR_ROLE = { Principal: { AWS: ROLE_ARN } };
 const DECRYPT = allow({ ...FOR_ROLE, Action: 'kms:Decrypt' });
 const IN_ACCOUNT = { StringEquals: { 'aws:PrincipalAccount': '123456789012' } };
@@ -232,6 +246,20 @@ for (const [title, sources, ...steps] of [
       encrypting(false, DECRYPT),
       "DecryptionFailure: Secrets Manager can't decrypt the secret value: arn:aws:kms:us-east-1:123456789012:key/",
     ],
+  ],
+  [
+    'a secret needs only its current key',
+    cite('update_secret_kms_key_change_re_encrypts_so_the_old_key_is_no_longer_needed'),
+    [rekeying('Old', ''), RUNNING],
+    [rekeying('New', ''), RUNNING],
+    [rekeying('New', 'Old'), RUNNING],
+    [rekeying('New', 'New'), 'DecryptionFailure'],
+  ],
+  [
+    'a resource policy denies everyone one action',
+    cite('resource_policy_deny_blocks_get_secret_value'),
+    [guarding(deny({ Principal: '*', Resource: { Ref: 'Secret' } })), RESOURCE_DENY],
+    [guarding(deny({ Principal: '*', Action: 'secretsmanager:DescribeSecret' })), RUNNING],
   ],
   [
     'a secret without a value stops a task',

@@ -531,7 +531,12 @@ const otherPolicies: readonly Row[] = [
     at: 'ManagedPolicyArns/0',
   },
   { rule: 'a trust policy', ...trust({ Statement: [TRUST] }) },
-  { rule: 'an empty document', ...trust({}), expected: SYNTAX, at: 'AssumeRolePolicyDocument' },
+  {
+    rule: 'an empty document',
+    ...trust({}),
+    expected: 'Policy has no statements',
+    at: 'AssumeRolePolicyDocument',
+  },
   {
     rule: 'a resource of a trust policy',
     ...trust({ Statement: [{ ...TRUST, Resource: '*' }] }),
