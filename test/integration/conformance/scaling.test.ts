@@ -6,54 +6,19 @@ import {
   toResource,
   verifyRejection,
 } from '../../support/resource-rejections.ts';
+import {
+  AFTER_SERVICE,
+  SCALED,
+  SERVICE,
+  toTarget,
+  toTracking,
+  withAction,
+  withGroup,
+  withPolicy,
+  withTarget,
+} from '../../support/scaling-templates.ts';
 import { verify } from '../../support/stepped-stacks.ts';
 
-const SCALED = {
-  ServiceNamespace: 'ecs',
-  ResourceId: 'service/shop/web',
-  ScalableDimension: 'ecs:service:DesiredCount',
-};
-const SERVICE = {
-  Cluster: toResource('ECS::Cluster', { ClusterName: 'shop' }),
-  Definition: toResource('ECS::TaskDefinition', {
-    ContainerDefinitions: [{ Name: 'app', Image: 'web:1', Memory: 64 }],
-  }),
-  Service: toResource('ECS::Service', {
-    Cluster: { Ref: 'Cluster' },
-    ServiceName: 'web',
-    TaskDefinition: { Ref: 'Definition' },
-    DesiredCount: 0,
-  }),
-};
-const AFTER_SERVICE = { DependsOn: 'Service' };
-
-const toTarget = (more = {}) =>
-  toResource(
-    'ApplicationAutoScaling::ScalableTarget',
-    { ...SCALED, MinCapacity: 0, MaxCapacity: 6, ...more },
-    AFTER_SERVICE,
-  );
-const withTarget = (more = {}) => ({ ...SERVICE, Item: toTarget(more) });
-const withAction = (more = {}) =>
-  withTarget({
-    ScheduledActions: [
-      {
-        ScheduledActionName: 'night',
-        Schedule: 'cron(15 22 ? * MON-FRI *)',
-        ScalableTargetAction: { MaxCapacity: 1 },
-        ...more,
-      },
-    ],
-  });
-const withPolicy = (more: object) => ({
-  ...SERVICE,
-  Target: toTarget(),
-  Item: toResource('ApplicationAutoScaling::ScalingPolicy', {
-    PolicyName: 'load',
-    ScalingTargetId: { Ref: 'Target' },
-    ...more,
-  }),
-});
 const toSteps = (...bounds: (number | undefined)[][]) => ({
   PolicyType: 'StepScaling',
   StepScalingPolicyConfiguration: {
@@ -67,21 +32,13 @@ const toSteps = (...bounds: (number | undefined)[][]) => ({
     }),
   },
 });
-const toTracking = (PredefinedMetricType = 'ECSServiceAverageCPUUtilization') => ({
-  PolicyType: 'TargetTrackingScaling',
-  TargetTrackingScalingPolicyConfiguration: {
-    TargetValue: 40,
-    PredefinedMetricSpecification: { PredefinedMetricType },
-  },
-});
-
 const API = 'application-autoscaling';
 const INVERTED = 'Maximum capacity cannot be less than minimum capacity';
 const [JUNE, JULY] = ['2040-06-01T00:00:00Z', '2040-07-01T00:00:00Z'];
 
 for (const [source, reason, bad, good] of [
   [
-    `${API}/deploy_cloudformation_scalable_target_min_above_max_rejected`,
+    `${API}/deploy_cloudformation_scalable_target_min_above_max_rejected, register_scalable_target_min_greater_than_max_rejected`,
     toHandlerReason(INVERTED, 'ApplicationAutoScaling'),
     withTarget({ MinCapacity: 7 }),
     withTarget(),
@@ -135,7 +92,7 @@ for (const [source, reason, bad, good] of [
     withPolicy(toTracking()),
   ],
   [
-    `${API}/put_scaling_policy_without_target_rejected`,
+    `${API}/put_scaling_policy_without_target_rejected, put_scaling_policy_rejects_unregistered_target`,
     'No scalable target registered for service namespace: ecs, resource ID: service/shop/web, scalable dimension: ecs:service:DesiredCount',
     {
       ...SERVICE,
@@ -217,18 +174,6 @@ verify(
   },
 );
 
-const withGroup = (more = {}, logicalId = 'Item') => ({
-  Launch: toResource('EC2::LaunchTemplate', {
-    LaunchTemplateData: { ImageId: 'ami-0123456789abcdef0', InstanceType: 't3.small' },
-  }),
-  [logicalId]: toResource('AutoScaling::AutoScalingGroup', {
-    LaunchTemplate: { LaunchTemplateId: { Ref: 'Launch' }, Version: '1' },
-    MinSize: '0',
-    MaxSize: '1',
-    VPCZoneIdentifier: ['subnet-0a1b2c3d'],
-    ...more,
-  }),
-});
 const withPool = (PoolState: string) => ({
   ...withGroup({}, 'Group'),
   Item: toResource('AutoScaling::WarmPool', { AutoScalingGroupName: { Ref: 'Group' }, PoolState }),
@@ -240,7 +185,7 @@ const ONE_SOURCE =
 
 for (const [source, reason, bad, good = withGroup()] of [
   [
-    'autoscaling/asg_min_size_exceeds_max_size_rejected',
+    'autoscaling/asg_min_size_exceeds_max_size_rejected, asg_minsize_greater_than_maxsize_rejected, capacity_min_exceeds_max_rejected, create_auto_scaling_group_min_exceeds_max_rejected',
     'Max bound, 1, must be greater than or equal to min bound, 4',
     withGroup({ MinSize: '4' }),
   ],

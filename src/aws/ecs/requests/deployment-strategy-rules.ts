@@ -1,6 +1,18 @@
-import { asText, type JsonObject, type JsonValue, type Path } from '../../../base/index.ts';
+import {
+  asText,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+} from '../../../base/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
-import { asStringList, getMember, isSpecified, list } from './request-values.ts';
+import {
+  asStringList,
+  getMember,
+  isSpecified,
+  isUnresolvedIntrinsic,
+  list,
+} from './request-values.ts';
 
 const CONFIGURATION = 'deploymentConfiguration';
 
@@ -28,6 +40,21 @@ export function validateDeploymentStrategy(request: JsonObject): readonly EcsReq
     ...list(getMember(configuration, 'lifecycleHooks')).flatMap(validateHook),
     ...validateAlternateTargetGroups(request),
   ];
+}
+
+/** Checks one request, since a service keeps the settings of its earlier strategy (ECS rule 1.206). */
+export function validateLinearSettings(request: JsonObject): readonly EcsRequestError[] {
+  const linear = getMember(request[CONFIGURATION], 'linearConfiguration');
+  const strategy = asText(getMember(request[CONFIGURATION], 'strategy'));
+  return errorIf(
+    isObject(linear) &&
+      !isUnresolvedIntrinsic(linear) &&
+      usesTrafficShifting(request) &&
+      strategy !== 'LINEAR',
+    'Linear configuration can only be present with LINEAR deployment strategy',
+    [CONFIGURATION, 'linearConfiguration'],
+    'Remove LinearConfiguration, or set Strategy to LINEAR.',
+  );
 }
 
 /** Whether ECS shifts the service's traffic between two target groups (ECS rule 4.44). */

@@ -3,6 +3,7 @@
 
 import { isObject, type JsonObject } from '../../../base/index.ts';
 import { toKnownNumber } from '../../resources/index.ts';
+import { validateLinearSettings } from './deployment-strategy-rules.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import {
   asResolvedString,
@@ -22,8 +23,8 @@ export function findForbiddenServiceSettings(
   definition: JsonObject | undefined,
 ): readonly EcsRequestError[] {
   return [
-    ...checkStrategy(request),
     ...checkEarlySuccess(request),
+    ...(validateLinearSettings(request).length > 0 ? [] : checkStrategy(request)),
     ...checkServiceConnect(request, definition),
     ...checkVolumes(request),
   ];

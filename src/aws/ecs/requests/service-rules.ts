@@ -1,6 +1,6 @@
 import { asNumber, isObject, type JsonObject } from '../../../base/index.ts';
 import { ecsFailures } from '../failures.ts';
-import { validateDeploymentStrategy } from './deployment-strategy-rules.ts';
+import { validateDeploymentStrategy, validateLinearSettings } from './deployment-strategy-rules.ts';
 import { validateListSizes } from './list-size-rules.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import {
@@ -103,6 +103,7 @@ export function validateServiceRequest(request: JsonObject): readonly EcsRequest
     ...validateServiceName(request),
     ...validateLaunchType(request),
     ...validateServiceSettings(request),
+    ...validateLinearSettings(request),
     ...validateDisabledAlarms(request),
     ...validateRoleHasLoadBalancer(request),
     ...validateRoleWithMultipleTargets(request),

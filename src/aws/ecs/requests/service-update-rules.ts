@@ -6,6 +6,7 @@ import {
   jsonEquals,
 } from '../../../base/index.ts';
 import { ecsFailures } from '../failures.ts';
+import { validateLinearSettings } from './deployment-strategy-rules.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { isSpecified } from './request-values.ts';
 import { REVISION_FIELDS } from './service-request.ts';
@@ -32,6 +33,7 @@ export function validateServiceUpdate(
     ...(changesController ? validateNewController : validateForController)(current, requested),
     ...validateStrategyUpdate(current, requested),
     ...validateMoveToFargate(current, requested),
+    ...validateLinearSettings(requested),
   ];
 }
 
