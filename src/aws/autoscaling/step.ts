@@ -1,6 +1,7 @@
 import {
   addMs,
   type EpochMs,
+  filterObjects,
   type JsonObject,
   MINUTE_MS,
   SECOND_MS,
@@ -13,6 +14,7 @@ import {
   countNeededInstances,
   countSpareInstances,
   type EcsContext,
+  hasTerminationProtection,
   type InstanceSpec,
   registerInstances,
   removeInstances,
@@ -20,7 +22,11 @@ import {
 } from '../ecs/index.ts';
 import { findResource, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 import { type ClusterRegistration, checkAgentConnectivity } from './agent-connectivity.ts';
-import { resolveGroupLaunchSource, resolveInstanceLaunchSource } from './launch.ts';
+import {
+  type LaunchSource,
+  resolveGroupLaunchSource,
+  resolveInstanceLaunchSource,
+} from './launch.ts';
 import {
   type AgentRegistration,
   isSameRegistration,
@@ -101,7 +107,7 @@ function syncFleet(
   const source = resolveSource(context.store, model);
   const registration = source && resolveRegistration(source, metadata);
   if (source === undefined || registration === undefined || metadata.isReplaced) return;
-  const sizes = readSizes(model, source.weight);
+  const sizes = readSizes(model, source);
   const existing = context.state.fleets[name];
   if (existing === undefined) {
     const zones = resolveZones(context, model);
@@ -123,7 +129,11 @@ function syncFleet(
   if (keepsInstances && getCluster(registration) !== before)
     reportNotReplaced(context.ecs, existing, before);
   const { min, max, desired = Math.min(Math.max(existing.size, min), max) } = sizes;
-  if (isResized) resizeFleet(context, existing, desired);
+  // With managed termination protection, ECS removes the protection of idle instances.
+  const isProtected =
+    String(model['NewInstancesProtectedFromScaleIn']) === 'true' &&
+    !hasTerminationProtection(context.ecs.state, name);
+  if (isResized) resizeFleet(context, existing, Math.max(desired, isProtected ? existing.size : 0));
   // Without an update policy, the change affects only new instances.
   if (isChanged && metadata.replacesInstances)
     launchInstances(context, existing, existing.size, true);
@@ -275,12 +285,28 @@ function tryRegister(
     return false;
   }
   for (const text of new Set(connectivity?.assumed)) assume(ecs, text);
+  if (joins && hasLaunchHook(store, name))
+    assume(ecs, `The launch lifecycle hooks of ${name} are completed before they time out`);
   fleet.starting = fleet.starting.filter((entry) => !booted.includes(entry));
   for (const { count, replaces } of booted) {
     if (replaces) removeInstances(ecs, name, count, 'oldest');
     if (joins) addToCluster(ecs, fleet, joins, count, connectivity?.interfaces ?? []);
   }
   return true;
+}
+
+/** Whether a hook terminates new instances if it times out. Hooks are not run. */
+function hasLaunchHook(store: ResourceStore, group: string): boolean {
+  const inline = filterObjects(
+    findResource(store, GROUP, group)?.['LifecycleHookSpecificationList'],
+  );
+  const separate = listResourcesOfType(store, 'AWS::AutoScaling::LifecycleHook').flatMap(
+    ([, hook]) => (hook['AutoScalingGroupName'] === group ? [hook] : []),
+  );
+  return [...inline, ...separate].some(
+    ({ LifecycleTransition: transition, DefaultResult: result }) =>
+      transition === 'autoscaling:EC2_INSTANCE_LAUNCHING' && result !== 'CONTINUE',
+  );
 }
 
 /** Skips external clusters, which are assumed to have unlimited capacity. */
@@ -308,7 +334,15 @@ function terminateFleet({ state, ecs }: AutoScalingContext, { name, size }: Flee
   delete ecs.state.groups[name];
 }
 
-function readSizes(model: JsonObject, weight: number): FleetSizes {
+/** Returns the capacity units that one instance contributes to its group. */
+function getWeight({ DesiredCapacityType: unit }: JsonObject, source: LaunchSource): number {
+  const { instanceType, weight } = source;
+  if (unit === 'vcpu') return instanceType?.vcpus ?? weight;
+  return unit === 'memory-mib' ? (instanceType?.memoryMebibytes ?? weight) : weight;
+}
+
+function readSizes(model: JsonObject, source: LaunchSource): FleetSizes {
+  const weight = getWeight(model, source);
   const toInstanceCount = (property: string) =>
     Math.ceil(Number(model[property] ?? weight) / weight) || 0;
   return {

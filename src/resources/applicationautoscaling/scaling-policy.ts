@@ -1,14 +1,22 @@
-import { isDeferredValue, toKnownString } from '../../aws/resources/index.ts';
+import {
+  containsUnresolved,
+  isDeferredValue,
+  listResourcesOfType,
+  toKnownString,
+} from '../../aws/resources/index.ts';
 import {
   asString,
   defineFailure,
   formatArn,
+  getAtPath,
   getMember,
   type JsonObject,
+  jsonEquals,
   nextUuid,
 } from '../../base/index.ts';
 import type { AttributeContext } from '../context.ts';
 import type {
+  Precondition,
   ProviderDecorator,
   ResourceDefinition,
   RuleViolation,
@@ -27,6 +35,9 @@ const CONFIGURATIONS: { readonly [policyType: string]: string } = {
   TargetTrackingScaling: 'TargetTrackingScalingPolicyConfiguration',
 };
 
+const TYPE = 'AWS::ApplicationAutoScaling::ScalingPolicy';
+const TRACKING = 'TargetTrackingScalingPolicyConfiguration';
+const METRIC = [TRACKING, 'PredefinedMetricSpecification'];
 const REQUEST_COUNT = 'ALBRequestCountPerTarget';
 
 const SERVICE_DIMENSION = 'ecs:service:DesiredCount';
@@ -42,6 +53,14 @@ const POLICY_TYPE_CHANGED = defineFailure(
   'invalid-request',
   'You cannot change a StepScaling policy to a non StepScaling policy, or vice versa.',
   { path: ['PolicyType'], hint: 'Also change PolicyName, so that the policy is replaced.' },
+);
+const METRIC_ALREADY_TRACKED = defineFailure(
+  'invalid-request',
+  'Only one TargetTrackingScaling policy for a given metric specification is allowed.',
+  {
+    path: METRIC,
+    hint: 'Keep one policy for this metric. A renamed policy is created before the old one is deleted, so restore its PolicyName (in the CDK, its construct ID), or remove the old policy in an earlier deployment.',
+  },
 );
 const INVALID_RESOURCE_LABEL = defineFailure(
   'invalid-resource-label',
@@ -86,15 +105,21 @@ function validateScalingPolicy(policy: JsonObject): readonly RuleViolation[] {
       [other ?? ''],
       hint,
     ),
+    ...rejectIf(
+      ['PredefinedMetricSpecification', 'CustomizedMetricSpecification']
+        .map((name) => getMember(policy[TRACKING], name))
+        .every((metric) => metric !== undefined && !isDeferredValue(metric)),
+      'Only one of PredefinedMetricSpecification or CustomizedMetricSpecification can be set for target tracking scaling.',
+      [TRACKING, 'CustomizedMetricSpecification'],
+      'Remove one of them, or move it to a second policy.',
+    ),
     ...validatePredefinedMetric(policy),
   ];
 }
 
 /** Source: Application Auto Scaling API, PredefinedMetricSpecification. */
 function validatePredefinedMetric(policy: JsonObject): readonly RuleViolation[] {
-  const at = ['TargetTrackingScalingPolicyConfiguration', 'PredefinedMetricSpecification'];
-  const [tracking = '', metric = ''] = at;
-  const specification = getMember(policy[tracking], metric);
+  const specification = getAtPath(policy, METRIC);
   const type = readString(specification, 'PredefinedMetricType');
   if (type === undefined) return [];
   if (type !== REQUEST_COUNT) {
@@ -104,7 +129,7 @@ function validatePredefinedMetric(policy: JsonObject): readonly RuleViolation[] 
     return rejectIf(
       dimension === SERVICE_DIMENSION && !type.startsWith('ECSService'),
       `Scalable dimension ${dimension} only supports the following predefined metric types: ${SERVICE_METRICS.join(', ')}`,
-      [...at, 'PredefinedMetricType'],
+      [...METRIC, 'PredefinedMetricType'],
       'Use one of these metrics, or a CustomizedMetricSpecification.',
     );
   }
@@ -116,7 +141,7 @@ function validatePredefinedMetric(policy: JsonObject): readonly RuleViolation[] 
     label === undefined
       ? `Resource label should be specified for predefined metric type ${REQUEST_COUNT}`
       : INVALID_RESOURCE_LABEL.create({ label: String(label), metric: REQUEST_COUNT }),
-    [...at, ...(label === undefined ? [] : ['ResourceLabel'])],
+    [...METRIC, ...(label === undefined ? [] : ['ResourceLabel'])],
     hint,
   );
 }
@@ -144,20 +169,48 @@ const withTargetCheck: ProviderDecorator = (base, { account, connectEcs }) =>
     return failAfterRetry(request, failure);
   });
 
+/** Returns the resource ID and dimension of the policy's target, if they are resolved. */
+function getTargetKey(policy: JsonObject): string | undefined {
+  const [
+    id = readString(policy, 'ResourceId'),
+    dimension = readString(policy, 'ScalableDimension'),
+  ] = readString(policy, 'ScalingTargetId')?.split('|') ?? [];
+  return id && dimension ? `${id}|${dimension}` : undefined;
+}
+
+/**
+ * A request with the same name overwrites the other policy instead.
+ * @see https://github.com/aws/aws-cdk/issues/17956
+ */
+const checkMetricUntracked: Precondition = (policy, store) => {
+  const [target, name] = [getTargetKey(policy), readString(policy, 'PolicyName')];
+  const metric = getAtPath(policy, METRIC);
+  if (!(target && name && metric) || containsUnresolved(metric)) return undefined;
+  const isTracked = listResourcesOfType(store, TYPE).some(
+    ([, other]) =>
+      (readString(other, 'PolicyName') ?? name) !== name &&
+      getTargetKey(other) === target &&
+      jsonEquals(getAtPath(other, METRIC), metric),
+  );
+  // The same update may be giving the other policy another metric.
+  return isTracked ? { ...METRIC_ALREADY_TRACKED.create(), isRace: true } : undefined;
+};
+
 const checkPolicyType: UpdateRule = ({ PolicyType: before }, { PolicyType: desired }) =>
   desired !== undefined && (before === 'StepScaling') !== (desired === 'StepScaling')
     ? POLICY_TYPE_CHANGED.create()
     : undefined;
 
 export const appScalingScalingPolicy: ResourceDefinition = {
-  type: 'AWS::ApplicationAutoScaling::ScalingPolicy',
+  type: TYPE,
   attributes: generateAttributes,
   requestRules: [validateScalingPolicy, validateStepAdjustments],
   updateRule: checkPolicyType,
-  preconditions: [checkTargetGroupRouted],
+  preconditions: [checkTargetGroupRouted, checkMetricUntracked],
   provider: withTargetCheck,
   failures: [
     INVALID_RESOURCE_LABEL,
+    METRIC_ALREADY_TRACKED,
     POLICY_TYPE_CHANGED,
     TARGET_GROUP_NOT_ROUTED,
     TARGET_NOT_REGISTERED,

@@ -1,3 +1,4 @@
+import { formatStandardMessage } from '../../aws/models/index.ts';
 import { listEntries } from '../../aws/resources/index.ts';
 import { getMember, type JsonObject, type JsonValue, type Path } from '../../base/index.ts';
 import type { RuleViolation } from '../definition.ts';
@@ -7,6 +8,7 @@ import { withSource } from '../generic/sources.ts';
 const SCHEDULE = /^(rate\(\s*\d+\s*(minute|hour|day)s?\s*\)|(cron|at)\(.+\))$/is;
 const SCHEDULE_SYNTAX =
   "Schedule expressions must have the following syntax: rate(<number>\\s?(minutes?|hours?|days?)), cron(<cron_expression>) or at(yyyy-MM-dd'T'HH:mm:ss).";
+const NAME_PATTERN = String.raw`(?!((^[ ]+.*)|(.*([\u0000-\u001f]|[\u007f-\u009f]|[:/|])+.*)|(.*[ ]+$))).+`;
 
 /** Validates the limits of a scalable target or of a scheduled action. */
 export function validateCapacityRange(
@@ -29,6 +31,7 @@ export function validateScheduledActions(target: JsonObject): readonly RuleViola
     const readTime = (name: string) => Date.parse(readString(action, name) ?? '');
     const limits = 'ScalableTargetAction';
     return [
+      ...validateName(readString(action, 'ScheduledActionName') ?? '', path),
       ...validateSchedule(readString(action, 'Schedule'), [...path, 'Schedule']),
       ...validateTimezone(readString(action, 'Timezone'), [...path, 'Timezone']),
       ...validateCapacityRange(getMember(action, limits), [...path, limits]),
@@ -40,6 +43,16 @@ export function validateScheduledActions(target: JsonObject): readonly RuleViola
       ),
     ];
   });
+}
+
+function validateName(name: string, action: Path): readonly RuleViolation[] {
+  const property = 'ScheduledActionName';
+  return rejectIf(
+    /^ | $|[:/|\p{Cc}]/u.test(name),
+    formatStandardMessage({ kind: 'pattern', pattern: NAME_PATTERN }, name, [property]),
+    [...action, property],
+    'Remove colons, slashes, vertical bars, control characters, and spaces at either end.',
+  );
 }
 
 /** The number of cron fields is not checked, because it is not verified which ones AWS accepts. */

@@ -2,9 +2,11 @@ import { findGroupInOtherVpc } from '../../aws/ec2/index.ts';
 import {
   findResource,
   isDeferredValue,
+  listKnownStrings,
   type ResourceStore,
   toKnownNumber,
   toKnownString,
+  wasDeleted,
 } from '../../aws/resources/index.ts';
 import {
   defineFailure,
@@ -25,8 +27,10 @@ import type {
 } from '../definition.ts';
 import { hasContent, listLaunchSecurityGroups } from '../ec2/launch.ts';
 import { VPC_MISMATCH_HINT } from '../ec2/networking.ts';
+import { isZoneOutsideRegion } from '../ec2/subnet.ts';
 import { withSdkDetails } from '../generic/handler-messages.ts';
 import { pollAfter, toFailedEvent, withCheck } from '../generic/handlers.ts';
+import { defineArnFormat, defineIdFormat } from '../generic/references.ts';
 import { findReferenced, PROTECTION_HINT, rejectIf } from '../generic/rules.ts';
 import {
   GROUP_SIGNALS_MISSING,
@@ -34,7 +38,13 @@ import {
   SIGNALS_MISSING,
   withSignalWait,
 } from '../generic/signals.ts';
+import {
+  validateMaintenancePolicy,
+  validateMetricsCollection,
+  validateOverrides,
+} from './group-settings.ts';
 
+const TARGET_GROUP = 'AWS::ElasticLoadBalancingV2::TargetGroup';
 const PLACEMENTS = ['AvailabilityZones', 'AvailabilityZoneIds', 'VPCZoneIdentifier', 'InstanceId'];
 
 const LAUNCH_SOURCES = [
@@ -82,6 +92,16 @@ const GROUP_NAMES_WITH_SUBNETS = defineFailure(
     path: ['LaunchTemplate'],
     hint: 'SecurityGroups takes group names in the default VPC. Use SecurityGroupIds in the launch template.',
   },
+);
+const ZONE_NOT_IN_REGION = defineFailure(
+  'zone-not-in-region',
+  'You must use a valid fully-formed launch template. Invalid availability zone: [{zone}]',
+  { path: ['AvailabilityZones'], hint: 'Use zones of the stack\'s region, such as !GetAZs "".' },
+);
+const TARGET_GROUP_DELETED = defineFailure(
+  'invalid-request',
+  'Provided Target Groups may not be valid. Please ensure they exist and try again.',
+  { path: ['TargetGroupARNs'], hint: 'A target group was deleted. Remove or replace its ARN.' },
 );
 
 /** Source: Auto Scaling API, CreateAutoScalingGroup. */
@@ -147,6 +167,23 @@ const checkLaunchTemplate: Precondition = (group, store) => {
   return usesNames ? GROUP_NAMES_WITH_SUBNETS.create() : undefined;
 };
 
+const checkZones: Precondition = (group, _store, _ownId, env) => {
+  if (group['LaunchTemplate'] === undefined || hasContent(group['VPCZoneIdentifier']))
+    return undefined;
+  const zones = listKnownStrings(group['AvailabilityZones']);
+  const zone = zones.find((name) => isZoneOutsideRegion(name, env?.region));
+  return zone === undefined ? undefined : ZONE_NOT_IN_REGION.create({ zone });
+};
+
+/** An update attaches target groups with another operation. */
+const checkTargetGroups: Precondition = (group, store, ownId) => {
+  const isDeleted = (arn: string) =>
+    !findResource(store, TARGET_GROUP, arn) && wasDeleted(store, TARGET_GROUP, (id) => id === arn);
+  const isRejected =
+    ownId === undefined && listKnownStrings(group['TargetGroupARNs']).some(isDeleted);
+  return isRejected ? TARGET_GROUP_DELETED.create() : undefined;
+};
+
 /**
  * To delete a group, CloudFormation scales it to 0. Instances that are protected from scale-in
  * remain, so the handler waits until it times out (ECS rule 7.25).
@@ -171,8 +208,20 @@ export const autoscalingAutoScalingGroup: ResourceDefinition = {
       `autoScalingGroup:${nextUuid(random)}:autoScalingGroupName/${name}`,
     ),
   }),
-  requestRules: [validateScalingGroup],
-  preconditions: [checkLaunchTemplate, checkSecurityGroups],
+  requestRules: [
+    validateScalingGroup,
+    validateMaintenancePolicy,
+    validateOverrides,
+    validateMetricsCollection,
+  ],
+  references: {
+    'LaunchTemplate.LaunchTemplateId': defineIdFormat(
+      'lt-',
+      (text) => `Malformed launch template Id: ${text}`,
+    ),
+    'NotificationConfigurations.TopicARN': defineArnFormat((text) => `Invalid TopicARN: ${text}`),
+  },
+  preconditions: [checkLaunchTemplate, checkSecurityGroups, checkZones, checkTargetGroups],
   holdsReferences: ({ DesiredCapacity, MinSize }) =>
     toKnownString(DesiredCapacity ?? MinSize) !== '0',
   deletionProtection: {
@@ -188,6 +237,8 @@ export const autoscalingAutoScalingGroup: ResourceDefinition = {
     GROUPS_WITH_INTERFACES,
     GROUP_NAMES_WITH_SUBNETS,
     VPC_MISMATCH,
+    ZONE_NOT_IN_REGION,
+    TARGET_GROUP_DELETED,
     INSTANCES_PROTECTED,
     PROTECTED,
     GROUP_SIGNALS_MISSING,

@@ -3,6 +3,7 @@ import type { ResourceDefinition } from '../definition.ts';
 import { validateBlockDevices } from '../ec2/volume.ts';
 import { checkTargetGroupRouted, TARGET_GROUP_NOT_ROUTED } from '../elbv2/forwarding.ts';
 import { withSdkDetails } from '../generic/handler-messages.ts';
+import { validateGroupAction, validateGroupPolicy } from './scaling-rules.ts';
 
 export const autoscalingDefinitions: readonly ResourceDefinition[] = [
   {
@@ -17,9 +18,11 @@ export const autoscalingDefinitions: readonly ResourceDefinition[] = [
       const path = `scalingPolicy:${nextUuid(random)}:autoScalingGroupName/${group}`;
       return { PolicyName: name, Arn: formatArn('autoscaling', env, `${path}:policyName/${name}`) };
     },
+    requestRules: [validateGroupPolicy],
     preconditions: [checkTargetGroupRouted],
     failures: [TARGET_GROUP_NOT_ROUTED],
   },
+  { type: 'AWS::AutoScaling::ScheduledAction', requestRules: [validateGroupAction] },
   {
     type: 'AWS::AutoScaling::WarmPool',
     outerProvider: withSdkDetails('AutoScaling', { prefix: 'Invalid request provided: ' }),

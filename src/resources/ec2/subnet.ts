@@ -66,13 +66,18 @@ const CIDR_CONFLICT = defineFailure(
   },
 );
 
+/** The default region may stand for any other, so it accepts every zone. */
+export function isZoneOutsideRegion(zone: string, region: string = DEFAULT_REGION): boolean {
+  // A CDK app without lookup context uses zones such as `dummy1a`.
+  const isZoneName = /^[a-z]{2,4}-.+\d[a-z]$/.test(zone);
+  return isZoneName && region !== DEFAULT_REGION && !zone.startsWith(region);
+}
+
 /** Source: EC2 API, CreateSubnet: AvailabilityZone; message observed on AWS. */
 const checkZoneRegion: Precondition = (subnet, _store, _ownId, env) => {
   const zone = toKnownString(subnet['AvailabilityZone']);
   const region = env?.region ?? DEFAULT_REGION;
-  // A CDK app without lookup context uses zones such as `dummy1a`.
-  if (zone === undefined || !/^[a-z]{2,4}-.+\d[a-z]$/.test(zone)) return undefined;
-  if (region === DEFAULT_REGION || zone.startsWith(region)) return undefined;
+  if (zone === undefined || !isZoneOutsideRegion(zone, region)) return undefined;
   const zones = ['a', 'b', 'c'].map((letter) => `${region}${letter}`).join(', ');
   return ZONE_NOT_IN_REGION.create({ zone, zones });
 };

@@ -24,6 +24,12 @@ interface ValueAtPath {
 const GROWING =
   /(Version|Runtime|Kernel|(Instance|Node|Compute|Volume)Type|AcceleratorName)s?(\/\*)?$/;
 
+/** Messages that depart from the standard wording, by type and property. */
+const MESSAGES: { readonly [property: string]: string } = {
+  'AWS::AutoScaling::ScalingPolicy.AdjustmentType':
+    'Valid adjustment types are: [PercentChangeInCapacity, ChangeInCapacity, ExactCapacity].',
+};
+
 /**
  * Validates enum values, which services compare case-sensitively, and the other constraints of the
  * API model if it is bundled. Placeholders are skipped.
@@ -94,6 +100,7 @@ function rejectValue(
   const name = String(path.findLast((step) => typeof step === 'string'));
   const message = typeName.startsWith('AWS::EC2::')
     ? `Value (${value}) for parameter ${name.charAt(0).toLowerCase()}${name.slice(1)} is invalid.`
-    : formatStandardMessage({ kind: 'enum', values }, value, path);
+    : (MESSAGES[`${typeName}.${name}`] ??
+      formatStandardMessage({ kind: 'enum', values }, value, path));
   return { message, path, ...suggestAllowedValue(value, values) };
 }

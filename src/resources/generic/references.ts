@@ -1,6 +1,9 @@
 import type { ReferenceFormat } from '../definition.ts';
 
-const defineIdFormat = (prefix: string, message: ReferenceFormat['message']): ReferenceFormat => ({
+export const defineIdFormat = (
+  prefix: string,
+  message: ReferenceFormat['message'],
+): ReferenceFormat => ({
   prefix,
   message,
   hint: `Use an ID that starts with ${prefix}.`,
