@@ -14,7 +14,11 @@ export function validateGroupPolicy(policy: JsonObject): readonly RuleViolation[
   return [
     ...rejectIf(
       cooldown < 0,
-      formatStandardMessage({ kind: 'min', unit: 'value', limit: 0 }, `${cooldown}`, ['Cooldown']),
+      formatStandardMessage(
+        { kind: 'min', unit: 'value', limit: 0, actual: cooldown },
+        `${cooldown}`,
+        ['Cooldown'],
+      ),
       ['Cooldown'],
       'Use 0 or more seconds.',
     ),

@@ -379,3 +379,15 @@ for (const [title, sources, steps] of SIZES) {
     }
   });
 }
+
+verify(
+  'deletion protection keeps the instances of a group',
+  'autoscaling/deep_autoscaling_2_asg_enforce_prevent_all_deletion_rejects_plain_and_force_delete',
+  async (cfn) => {
+    const Resources = withHosts({ MinSize: '2', DeletionProtection: 'prevent-all-deletion' });
+    await cfn.create({ Resources });
+    assert.equal((await cfn.run('DeleteStack')).StackStatus, 'DELETE_FAILED');
+    assert.match((await listFailures(cfn)).join(), /protection is set to prevent-all-deletion/);
+    assert.equal(await countInstances(cfn), 2);
+  },
+);
