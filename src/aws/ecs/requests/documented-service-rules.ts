@@ -23,8 +23,8 @@ export function findForbiddenServiceSettings(
   definition: JsonObject | undefined,
 ): readonly EcsRequestError[] {
   return [
-    ...checkEarlySuccess(request),
     ...(validateLinearSettings(request).length > 0 ? [] : checkStrategy(request)),
+    ...checkEarlySuccess(request),
     ...checkServiceConnect(request, definition),
     ...checkVolumes(request),
   ];
