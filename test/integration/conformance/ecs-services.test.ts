@@ -176,6 +176,7 @@ test('services are listed by Service Connect namespace (ecs/list_services_by_nam
   assert.deepEqual((await list('spare')).serviceArns, []);
   const missing = ['NamespaceNotFoundException', 'Failed to retrieve namespace for other'];
   await assertApiError(list('other'), missing);
+  // ecs/invalid_parameter_daemon_taskdef_and_namespace
   const malformed = 'Namespace (a b) must match ^[!-~&&[^<>/"]]{1,1024}$.';
   await assertApiError(list('a b'), [INVALID, malformed]);
 });

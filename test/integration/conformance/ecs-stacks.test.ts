@@ -523,3 +523,54 @@ test('6.157 a device permission must be read, write or mknod', async () => {
   const { reason } = await createStack({ Resources: { Task } });
   assert.match(reason, /Invalid permission: rw for device \/dev\/fuse/);
 });
+
+test('a provider with managed scaling has the instance of its group (cloudformation__ecs/cdk_l2_ecs_asg_capacity_provider_managed_scaling_reaches_the_ecs_api)', async () => {
+  const { call, createStack, wait } = await openServiceAccount();
+  const UserData = btoa('#!/bin/bash\necho ECS_CLUSTER=pooled >> /etc/ecs/ecs.config');
+  const { status, reason } = await createStack({
+    Resources: {
+      Cluster: toResource('ECS::Cluster', { ClusterName: 'pooled' }),
+      ...toGroup({ DesiredCapacity: '1' }),
+      Launch: toResource('EC2::LaunchTemplate', {
+        LaunchTemplateData: {
+          ImageId: 'ami-0123456789abcdef0',
+          InstanceType: 't3.small',
+          IamInstanceProfile: { Name: 'ecsInstanceRole' },
+          UserData,
+        },
+      }),
+      Provider: toProvider({
+        ManagedDraining: 'ENABLED',
+        ManagedTerminationProtection: 'DISABLED',
+        ManagedScaling: { Status: 'ENABLED', TargetCapacity: 100 },
+      }),
+      Association: toResource('ECS::ClusterCapacityProviderAssociations', {
+        Cluster: { Ref: 'Cluster' },
+        CapacityProviders: [{ Ref: 'Provider' }],
+        DefaultCapacityProviderStrategy: [],
+      }),
+    },
+  });
+  assert.equal(status, 'CREATE_COMPLETE', reason);
+  const ecs = (operation: string, input: JsonObject) => call('ecs', operation, input);
+  const [provider] = (await ecs('DescribeCapacityProviders', { capacityProviders: ['pool'] }))
+    .capacityProviders;
+  const { autoScalingGroupProvider: settings } = provider;
+  assert.equal(provider.status, 'ACTIVE');
+  assert.match(settings.autoScalingGroupArn, /^arn:.*\/hosts$/);
+  assertMembers(settings, { managedDraining: 'ENABLED', managedTerminationProtection: 'DISABLED' });
+  assertMembers(settings.managedScaling, { status: 'ENABLED', targetCapacity: 100 });
+  await wait(5);
+  const cluster = 'pooled';
+  const { containerInstanceArns: containerInstances } = await ecs('ListContainerInstances', {
+    cluster,
+    status: 'ACTIVE',
+  });
+  assert.equal(containerInstances.length, 1);
+  const [instance] = (await ecs('DescribeContainerInstances', { cluster, containerInstances }))
+    .containerInstances;
+  for (const name of ['CPU', 'MEMORY'])
+    assert(
+      instance.registeredResources.find((one: JsonObject) => one['name'] === name).integerValue > 0,
+    );
+});
