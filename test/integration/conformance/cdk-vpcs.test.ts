@@ -4,13 +4,12 @@ import { type TestContext, test } from 'node:test';
 import type { VpcProps } from 'aws-cdk-lib/aws-ec2';
 import type { JsonObject } from '../../../src/base/index.ts';
 import { createTempDir } from '../../support/command.ts';
-import { openServiceAccount, pluck } from '../../support/service-account.ts';
+import { assertApiError, openServiceAccount, pluck } from '../../support/service-account.ts';
 
-/** Returns the zone and the kind of default route of each subnet, and the NAT gateways in use. */
-async function deployVpc(t: TestContext, props: VpcProps) {
+async function createVpc(t: TestContext, props: VpcProps) {
   const { App, Stack } = await import('aws-cdk-lib/core');
   const { Vpc } = await import('aws-cdk-lib/aws-ec2');
-  const { call, createStack } = await openServiceAccount();
+  const { call, createStack, deleteStack } = await openServiceAccount();
   const { AvailabilityZones } = await call('ec2', 'DescribeAvailabilityZones', {});
   const zones = pluck(AvailabilityZones, 'ZoneName');
   const env = { account: '123456789012', region: 'us-east-1' };
@@ -27,6 +26,12 @@ async function deployVpc(t: TestContext, props: VpcProps) {
 
   const { Vpcs } = await call('ec2', 'DescribeVpcs', {});
   const { VpcId } = Vpcs.find(({ IsDefault }: JsonObject) => !IsDefault);
+  return { call, deleteStack, zones, VpcId };
+}
+
+/** Returns the zone and the kind of default route of each subnet, and the NAT gateways in use. */
+async function deployVpc(t: TestContext, props: VpcProps) {
+  const { call, zones, VpcId } = await createVpc(t, props);
   const inVpc = { Filters: [{ Name: 'vpc-id', Values: [VpcId] }] };
   const { Subnets } = await call('ec2', 'DescribeSubnets', inVpc);
   const { RouteTables } = await call('ec2', 'DescribeRouteTables', inVpc);
@@ -68,3 +73,25 @@ for (const [name, props, natGateways] of [
     assert.deepEqual(actual, { subnets, natGateways });
   });
 }
+
+test('ec2/deploy_cdk_vpc_public_and_isolated_subnets_route_differently: only public subnets have a default route, and the VPC is deleted with the stack', async (t) => {
+  const { call, deleteStack, VpcId } = await createVpc(t, { maxAzs: 2, natGateways: 0 });
+  const filter = (Name: string, value: string) => ({ Filters: [{ Name, Values: [value] }] });
+  const { Subnets } = await call('ec2', 'DescribeSubnets', filter('vpc-id', VpcId));
+  assert.deepEqual(pluck(Subnets, 'MapPublicIpOnLaunch').sort(), [false, false, true, true]);
+  for (const { SubnetId, MapPublicIpOnLaunch } of Subnets) {
+    const bySubnet = filter('association.subnet-id', SubnetId);
+    const [table] = (await call('ec2', 'DescribeRouteTables', bySubnet)).RouteTables;
+    assert.deepEqual(pluck(table.Associations, 'SubnetId'), [SubnetId]);
+    const route = table.Routes.find(
+      ({ DestinationCidrBlock }: JsonObject) => DestinationCidrBlock === '0.0.0.0/0',
+    );
+    if (MapPublicIpOnLaunch) assert.match(route.GatewayId, /^igw-/);
+    else assert.equal(route, undefined);
+  }
+  await deleteStack();
+  await assertApiError(call('ec2', 'DescribeVpcs', { VpcIds: [VpcId] }), [
+    'InvalidVpcID.NotFound',
+    `The vpc ID '${VpcId}' does not exist`,
+  ]);
+});

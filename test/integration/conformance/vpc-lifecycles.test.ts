@@ -270,6 +270,30 @@ test('ec2/cdk_availability_zones_provider_matches_describe_availability_zones, e
   assert.deepEqual(await list('VpnGateways', attached), []);
 });
 
+test('ec2/describe_catalog_filters_exclude_non_matching_entries: the ID or name of a zone selects only that zone', async () => {
+  const { list } = await deploy();
+  const [, zone] = await list('AvailabilityZones', filter({ state: 'available' }));
+  assert.equal(zone.RegionName, 'us-east-1');
+  assert.deepEqual(await list('AvailabilityZones', filter({ 'zone-id': zone.ZoneId })), [zone]);
+  assert.deepEqual(await list('AvailabilityZones', filter({ 'zone-name': zone.ZoneName })), [zone]);
+});
+
+const INTERNET = {
+  Gateway: ec2('InternetGateway'),
+  Attachment: inVpc('VPCGatewayAttachment', { InternetGatewayId: ref('Gateway') }),
+};
+
+test('ec2/nat_gateway_create_available_delete_lifecycle: a public NAT gateway is created and deleted', async () => {
+  const network = { ...INTERNET, A: subnet(0), Address: ec2('EIP') };
+  const properties = { SubnetId: ref('A'), AllocationId: getAtt('Address', 'AllocationId') };
+  const Nat = ec2('NatGateway', properties, { DependsOn: 'Attachment' });
+  const { ids, cfn, updateStack } = await deploy({ ...network, Nat });
+  assert.equal((await updateStack(toTemplate(network))).status, 'UPDATE_COMPLETE');
+  const { StackEvents } = await cfn('DescribeStackEvents');
+  const last = StackEvents.find((event: JsonObject) => event['LogicalResourceId'] === 'Nat');
+  assertMembers(last, { PhysicalResourceId: ids.Nat, ResourceStatus: 'DELETE_COMPLETE' });
+});
+
 const retain = (resource: JsonObject) => ({ ...resource, DeletionPolicy: 'Retain' });
 const hasDependencies = (type: string) => `The ${type} '<id>' has dependencies and cannot be`;
 const HAS_DEPENDENT = 'resource <id> has a dependent object';
