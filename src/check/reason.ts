@@ -2,6 +2,22 @@ import { type LogicalId, toPointer } from '../base/index.ts';
 import type { TypeFacts } from '../registry/index.ts';
 import type { SchemaViolation } from './violation.ts';
 
+/** Violations that the handler passes on, so the service words them (CloudFormation rule R23). */
+const SERVICE_REFUSALS: {
+  readonly [typeName: string]: readonly (readonly [violation: RegExp, message: string])[];
+} = {
+  'AWS::EC2::SecurityGroup': [
+    [
+      /^#: required key \[GroupDescription\]/,
+      'The request must contain the parameter GroupDescription',
+    ],
+    [
+      /^#\/SecurityGroupEgress\/\d+: required key \[IpProtocol\]/,
+      "Invalid value 'null' for protocol. VPC security group rules must specify protocols explicitly.",
+    ],
+  ],
+};
+
 /**
  * Lenient types ignore unknown keys with a warning (CloudFormation rule R23). A key that may be
  * newer than the schema is assumed to be valid, and an unconfirmed constraint not to be enforced.
@@ -29,6 +45,11 @@ export function formatPropertyFailure(
   const fatal = violations.filter((violation) => !isIgnoredViolation(facts, violation));
   if (fatal.length === 0) return undefined;
   const lines = fatal.map(({ message }) => message);
+  const [, refusal] =
+    SERVICE_REFUSALS[facts.typeName]?.find(([pattern]) =>
+      lines.every((line) => pattern.test(line)),
+    ) ?? [];
+  if (refusal !== undefined) return refusal;
   switch (facts.refusal) {
     case 'listed':
       return `Property validation failure: [${lines.join(', ')}]`;

@@ -11,11 +11,13 @@ import {
   generateServiceDefault,
   getResourceAttribute,
   isAttributeUnset,
+  isIpv6BlockList,
+  listIpv6Blocks,
   type Registry,
 } from '../registry/index.ts';
 import { getTypeFacts } from './context.ts';
 import { ENGINE_FAILURES, ResolutionError } from './failures.ts';
-import type { Stack } from './model.ts';
+import type { Stack, StackResource } from './model.ts';
 
 /** Properties that Fn::GetAtt cannot read, by `<type>.<property>` (CloudFormation rule F11). */
 const WRITE_ONLY: { readonly [attribute: string]: readonly [message: string, hint: string] } = {
@@ -39,6 +41,7 @@ export function createLateReferences(stack: Stack, registry: Registry): Referenc
       const { type, model, physicalId } = getResource(logicalId);
       const [refusal, alternative = ''] = WRITE_ONLY[`${type}.${attribute}`] ?? [];
       if (refusal !== undefined) throw new ResolutionError({ message: refusal }, alternative);
+      if (isIpv6BlockList(type, attribute)) return readIpv6Blocks(stack, getResource(logicalId));
       const facts = getTypeFacts(registry, type);
       const value =
         getResourceAttribute(facts, model, attribute) ??
@@ -88,6 +91,19 @@ export function createLateReferences(stack: Stack, registry: Registry): Referenc
       return properties[attribute.split('.')[0] ?? ''] === undefined;
     },
   };
+}
+
+/** @throws ResolutionError for a subnet without a block (CloudFormation rule F11). */
+function readIpv6Blocks({ model, resources }: Stack, owner: StackResource): JsonValue {
+  const dependents = Object.values(model.resources)
+    .filter(({ dependsOn }) => dependsOn.includes(owner.logicalId))
+    .map(({ logicalId, type }) => ({ type, properties: resources[logicalId]?.properties ?? {} }));
+  const blocks = listIpv6Blocks(owner, dependents);
+  if (blocks !== undefined) return blocks;
+  throw new ResolutionError(
+    { message: "Attribute 'Ipv6CidrBlocks' does not exist" },
+    `${owner.logicalId} has no IPv6 block. Remove the reference, or give the VPC and the subnet one.`,
+  );
 }
 
 /**

@@ -8,6 +8,7 @@ export {
   isAttributeUnset,
   listAttributeNames,
 } from './identity.ts';
+export { isIpv6BlockList, listIpv6Blocks } from './ipv6-blocks.ts';
 export type { PackEntry } from './pack.ts';
 export { formatIndex, getValidatorFile, PACK_FILES } from './pack.ts';
 export { openRegistry } from './registry.ts';

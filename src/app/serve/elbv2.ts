@@ -98,7 +98,12 @@ function filterByLoadBalancer(
 
 function getTargetHealth({ other, balancing, ecs }: Account, input: JsonObject): JsonObject {
   const arn = input['TargetGroupArn'];
-  const group = requireResource('TargetGroup', describeTargetGroups(other, balancing), 'Arn', arn);
+  const group = describeTargetGroups(other, balancing).find(
+    ({ TargetGroupArn }) => TargetGroupArn === arn,
+  );
+  if (group === undefined) {
+    throw new ApiError('TargetGroupNotFoundException', `Target groups '${arn}' not found`);
+  }
   const getTargetId = (task: TaskId): string =>
     (group['TargetType'] === 'instance' ? ecs.tasks[task]?.placement.instance : null) ??
     toPlaceholderAddress(task);

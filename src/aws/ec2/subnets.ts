@@ -3,6 +3,7 @@ import {
   findResource,
   isZoneUnknown,
   listKnownStrings,
+  listResourcesOfType,
   type ResourceStore,
   toKnownString,
 } from '../resources/index.ts';
@@ -36,11 +37,20 @@ export function findGroupInOtherVpc(
       .filter((group) => {
         const model = findResource(store, 'AWS::EC2::SecurityGroup', group);
         const isKnown = isOwnVpc || toKnownString(model?.['VpcId']) !== undefined;
-        return model !== undefined && isKnown && model['VpcId'] !== vpc;
+        return (
+          model !== undefined && isKnown && model['VpcId'] !== vpc && !isShared(store, group, vpc)
+        );
       })
       .map((group) => ({ group, subnet, vpc }));
   });
   return mismatches[0];
+}
+
+/** A group can be used in each VPC that it is associated with. */
+function isShared(store: ResourceStore, group: string, vpc: string): boolean {
+  return listResourcesOfType(store, 'AWS::EC2::SecurityGroupVpcAssociation').some(
+    ([, { GroupId, VpcId }]) => GroupId === group && VpcId === vpc,
+  );
 }
 
 const NETWORK_PROPERTY = /subnet|securitygroup|^group(id|set|s)$/i;

@@ -93,6 +93,9 @@ export function describeRouteTables(topology: NetworkTopology): JsonObject[] {
   });
   const created = listCreated(topology, 'RouteTable', 'RouteTableId').map((table) => ({
     ...table,
+    PropagatingVgws: listModels(topology, 'VPNGatewayRoutePropagation')
+      .filter(({ RouteTableIds }) => toArray(RouteTableIds).includes(String(table['RouteTableId'])))
+      .map(({ VpnGatewayId = null }) => ({ GatewayId: VpnGatewayId })),
     Routes: listRoutes(table['VpcId'], topology.routes.get(String(table['RouteTableId'])) ?? []),
     Associations: associations
       .filter(({ RouteTableId }) => RouteTableId === table['RouteTableId'])

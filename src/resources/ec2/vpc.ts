@@ -8,8 +8,8 @@ export const ec2Vpc: ResourceDefinition = {
     CidrBlockAssociations: [randomHexId('vpc-cidr-assoc', random)],
     DefaultNetworkAcl: randomHexId('acl', random),
     DefaultSecurityGroup: randomHexId('sg', random),
-    // Always present, because a separate resource may add the IPv6 block.
-    Ipv6CidrBlocks: ['2001:db8:1234:1a00::/56'],
+    // Fn::GetAtt derives the list from the resources that add a block.
+    Ipv6CidrBlocks: [],
   }),
   dependents: {
     by: {

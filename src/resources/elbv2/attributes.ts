@@ -97,9 +97,14 @@ export function validateLoadBalancerAttributes(loadBalancer: JsonObject): readon
 
 function validateIdleTimeout(attribute: Attribute): readonly RuleViolation[] {
   const hint = 'Use an idle timeout of 1 to 4000 seconds.';
-  if ((toKnownNumber(attribute.value) ?? 1) >= 1) return validateRange(attribute, 1, 4000, hint);
+  const { value = '', valuePath } = attribute;
+  // The CDK synthesizes a dummy value before its first lookup.
+  if (value.trim() && toKnownNumber(value) === undefined && !value.includes('dummy-value-for-')) {
+    return [{ message: `The value of '${IDLE}' must be a valid integer`, path: valuePath, hint }];
+  }
+  if ((toKnownNumber(value) ?? 1) >= 1) return validateRange(attribute, 1, 4000, hint);
   const message = `The value of '${IDLE}' cannot be less than 1 characters`;
-  return [{ message, path: attribute.valuePath, hint }];
+  return [{ message, path: valuePath, hint }];
 }
 
 export function validateListenerAttributes(listener: JsonObject): readonly RuleViolation[] {

@@ -42,6 +42,7 @@ const CALLS: { readonly [namespace: string]: ServiceCalls } = {
       TargetGroup: [
         'CreateTargetGroup',
         ['ModifyTargetGroupAttributes', 'TargetGroupAttributes', 'Attributes'],
+        ['RegisterTargets', 'Targets', 'Targets'],
       ],
       TrustStoreRevocation: ['AddTrustStoreRevocations'],
     },

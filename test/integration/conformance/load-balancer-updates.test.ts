@@ -72,7 +72,7 @@ const protect = (isEnabled: boolean) => ({
   }),
 });
 
-test('elbv2/deletion_protection_blocks_delete, elbv2/delete_load_balancer_with_deletion_protection_rejected: a load balancer is deleted once its protection is off', async () => {
+test('elbv2/deletion_protection_blocks_delete, elbv2/delete_load_balancer_with_deletion_protection_rejected, elbv2/op_contract_delete_load_balancer: a load balancer is deleted once its protection is off', async () => {
   const { ids, change, deleteStack, describeBalancer } = await openBalancerAccount(protect(true));
   await change(protect(false));
   await deleteStack();
@@ -81,7 +81,7 @@ test('elbv2/deletion_protection_blocks_delete, elbv2/delete_load_balancer_with_d
   });
 });
 
-test('elbv2/deletion_protection_blocks_delete, elbv2/deploy_elbv2_1_rule_update_tg_replace_deletion_protection: a protected load balancer fails the deletion of its stack', async () => {
+test('elbv2/deletion_protection_blocks_delete, elbv2/deploy_elbv2_1_rule_update_tg_replace_deletion_protection, elbv2/op_contract_delete_load_balancer: a protected load balancer fails the deletion of its stack', async () => {
   const { ids, change, cfn, wait, describeBalancer } = await openBalancerAccount(protect(false));
   assert.deepEqual((await change(protect(true))).outputs, ids);
   await cfn('DeleteStack');

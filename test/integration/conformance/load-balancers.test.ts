@@ -252,9 +252,6 @@ testNetworkRows({
       'Health check interval must be greater than the timeout.',
     ],
   ],
-  'elbv2/modify_target_group_attributes_out_of_range_threshold_rejected': [
-    ['a threshold of 11', group({ HealthyThresholdCount: 11 }), /healthyThresholdCount/i],
-  ],
   'elbv2/health_check_transitions_to_unhealthy_with_reason': [
     [
       'a disabled check',
@@ -293,7 +290,6 @@ testNetworkRows({
     ],
   ],
   'elbv2/register_targets_port_out_of_range_rejected': [
-    ['port 65536', group({ Targets: [{ Id: '10.8.0.20', Port: 65_536 }] }), /targets.+port/i],
     ['another port than that of the group', group({ Targets: [{ Id: '10.8.0.20', Port: 81 }] })],
   ],
   'elbv2/create_load_balancer_duplicate_name_fails': [

@@ -45,8 +45,8 @@ const OPEN = {
   }),
 };
 
-async function startService() {
-  const account = await openBalancerAccount(OPEN);
+async function startService(resources: JsonObject = {}) {
+  const account = await openBalancerAccount({ ...OPEN, ...resources });
   const { ids, elbv2 } = account;
   const { Subnets } = await account.call('ec2', 'DescribeSubnets', {});
   const { SubnetId } = Subnets.find(({ CidrBlock }: JsonObject) => CidrBlock === '10.8.0.0/24');
@@ -78,7 +78,7 @@ test('elbv2/target_initial_health_after_registration, elbv2/register_targets_ini
   );
 });
 
-test('ec2__elbv2/xsvc_elbv2_3_target_security_group_ingress_revoked_health_times_out_until_reauthorized: a target times out while its ingress rule is gone', async () => {
+test('ec2__elbv2/xsvc_elbv2_3_target_security_group_ingress_revoked_health_times_out_until_reauthorized, elbv2/elbv2_target_reaches_healthy: a target times out while its ingress rule is gone', async () => {
   const { sampleUntil, change } = await startService();
   await sampleUntil('healthy');
   await change(CLOSED);
@@ -93,4 +93,21 @@ test('elbv2/target_draining_after_deregister, elbv2/modify_target_group_attribut
   await update({ desiredCount: 0 });
   const draining = (await sampleUntil(undefined)).filter(({ State }) => State === 'draining');
   assert(Math.abs(draining.length - DELAY_SECONDS) <= 2, `${draining.length} s`);
+});
+
+test('elbv2/deregister_targets_draining_before_removal, elbv2/deregister_targets_transitions_state, elbv2/target_removed_after_deregistration_delay: a target drains for 300 s by default, and not with a delay of 0', async () => {
+  const noDelay = toAttributes({ 'deregistration_delay.timeout_seconds': '0' });
+  for (const [TargetGroupAttributes, seconds] of [
+    [[], 300],
+    [noDelay, 0],
+  ] as [JsonObject[], number][]) {
+    const Group = targetGroup({ TargetGroupAttributes });
+    const { sampleUntil, update, wait } = await startService({ Group });
+    await wait();
+    await update({ desiredCount: 0 });
+    const draining = (await sampleUntil(undefined)).filter(
+      ({ State, Reason }) => State === 'draining' && Reason === 'Target.DeregistrationInProgress',
+    );
+    assert(Math.abs(draining.length - seconds) <= 2, `${draining.length} s`);
+  }
 });

@@ -107,12 +107,12 @@ testNetworkRows({
     [
       'no description',
       { Subject: ec2('SecurityGroup', { VpcId: ref('Vpc') }) },
-      'GroupDescription',
+      'The request must contain the parameter GroupDescription',
     ],
     [
       'no protocol',
       { Subject: group({ SecurityGroupEgress: [{ CidrIp: '10.8.0.0/16' }] }) },
-      /protocol/i,
+      "Invalid value 'null' for protocol. VPC security group rules must specify protocols explicitly.",
     ],
     ['an unknown property', { Subject: group({ Color: 'red' }) }],
     ['a number as the description', { Subject: group({ GroupDescription: 7 }) }],

@@ -38,6 +38,7 @@ Outputs: {Name: {Value: !GetAtt Group.GroupName}}`,
     when: 'an address is selected from a list that the service generates',
     yaml: `Resources:
   Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.0.0.0/16}}
+  Ipv6: {Type: AWS::EC2::VPCCidrBlock, Properties: {VpcId: !Ref Vpc, AmazonProvidedIpv6CidrBlock: true}}
   Net: {Type: AWS::EC2::NetworkInterface, Properties: {SubnetId: subnet-0aa1}}
 Outputs:
   Second: {Value: !Select [1, !GetAtt Net.SecondaryPrivateIpAddresses]}

@@ -53,8 +53,8 @@ test('attributes have the types in their schema', () => {
   assert(isObject(create('AWS::RDS::DBInstance')['Endpoint']));
 });
 
-test('a VPC has an IPv6 block for its subnets', () => {
-  assert.deepEqual(create('AWS::EC2::VPC')['Ipv6CidrBlocks'], ['2001:db8:1234:1a00::/56']);
+test('a new VPC has no IPv6 block, and a subnet has the one that it was given', () => {
+  assert.deepEqual(create('AWS::EC2::VPC')['Ipv6CidrBlocks'], []);
   const Ipv6CidrBlock = '2001:db8:1234:1a01::/64';
   const subnet = create('AWS::EC2::Subnet', { Ipv6CidrBlock });
   assert.deepEqual(subnet['Ipv6CidrBlocks'], [Ipv6CidrBlock]);
