@@ -62,6 +62,7 @@ import { lambdaEventSourceMapping } from './lambda/event-source-mapping.ts';
 import { lambdaFunction } from './lambda/function.ts';
 import { lambdaVersion } from './lambda/version.ts';
 import { logsLogGroup } from './logs/log-group.ts';
+import { logsLogStream } from './logs/log-stream.ts';
 import { logsMetricFilter } from './logs/metric-filter.ts';
 import { logsSubscriptionFilter } from './logs/subscription-filter.ts';
 import { opensearchserviceDomain } from './opensearchservice/domain.ts';
@@ -154,6 +155,7 @@ export const DEFINITIONS: readonly ResourceDefinition[] = [
   lambdaVersion,
   logsLogGroup,
   logsMetricFilter,
+  logsLogStream,
   logsSubscriptionFilter,
   opensearchserviceDomain,
   ...otherServices,

@@ -29,6 +29,9 @@ import type { StackTarget } from '../inputs/targets.ts';
 import { ensureEnvironment } from '../workspace/environments.ts';
 import { readStackToNest } from './stack-to-nest.ts';
 
+/** A resource is missing or has an owner. AWS accepts the request, and fails the change set. */
+export class ImportLookupError extends UserError {}
+
 interface ImportInput {
   readonly target: StackTarget;
   readonly compiled: CompiledTemplate;
@@ -194,7 +197,7 @@ function findImportable(
   if (response.status !== 'FAILED')
     return requireUnownedId(world, registry, target, resource, response);
   const { logicalId, type } = resource;
-  throw new UserError('ValidationError', response.message, {
+  throw new ImportLookupError('ValidationError', response.message, {
     hint:
       type === NESTED_STACK
         ? `For ${logicalId}, choose a stack in CREATE_COMPLETE or UPDATE_COMPLETE that has no nested stacks.`
@@ -217,7 +220,7 @@ function requireUnownedId(
     name: physicalId,
     stackId: owner.stackId,
   });
-  throw new UserError('ValidationError', message, {
+  throw new ImportLookupError('ValidationError', message, {
     hint:
       owner.stackName === stackName
         ? 'The stack already manages this resource under another logical ID. Remove it from the import.'

@@ -15,6 +15,9 @@ export interface SsmParameter {
   readonly versions: readonly [string, ...string[]]; // oldest first
 }
 
+/** The longest value of the standard tier, in characters. */
+export const STANDARD_MAX_LENGTH = 4096;
+
 export function createSsmState(): SsmState {
   return { parameters: {}, assumesOthers: true };
 }
@@ -42,6 +45,12 @@ export function getParameter(
   const value =
     version === undefined ? parameter.versions.at(-1) : parameter.versions[Number(version) - 1];
   return value === undefined ? undefined : { type: parameter.type, value };
+}
+
+export function getLatestVersion({ parameters, replacedValues }: SsmState, name: string): number {
+  const described = Object.hasOwn(parameters, name) ? parameters[name] : undefined;
+  const earlier = toStrings(getOwnMember(replacedValues, stripSlash(name)));
+  return described?.versions.length ?? earlier.length + 1;
 }
 
 /** Records that an update of a stack's parameter replaced `value`. Without one, the parameter is new. */

@@ -1,8 +1,11 @@
 import { getIamSnapshot, isAllowedByResourcePolicy } from '../../aws/iam/index.ts';
+import { findKey } from '../../aws/kms/index.ts';
+import { recordGroupCreation } from '../../aws/logs/index.ts';
 import { defineFailure, type JsonObject } from '../../base/index.ts';
-import type { ResourceDefinition } from '../definition.ts';
+import type { ProviderDecorator, ResourceDefinition } from '../definition.ts';
 import { buildResourceArn } from '../generic/attributes.ts';
 import { withHandlerMessage, withSdkDetails } from '../generic/handler-messages.ts';
+import { toFailedEvent, withCheck, wrapHandlers } from '../generic/handlers.ts';
 import { PROTECTION_HINT, protectedBy, readNumber, rejectIf } from '../generic/rules.ts';
 import { type KeyRule, withKeyCheck } from '../kms/encryption.ts';
 
@@ -24,6 +27,11 @@ const KMS_KEY_NOT_ALLOWED = defineFailure(
     hint: 'Enable the key, and allow kms:Encrypt*, kms:Decrypt*, kms:ReEncrypt*, kms:GenerateDataKey* and kms:Describe* for logs.<region>.amazonaws.com in its KeyPolicy. Role policies cannot grant this access.',
   },
 );
+const KMS_KEY_DISABLED = defineFailure(
+  'kms-key-not-allowed',
+  'The specified KMS key is marked as disabled.',
+  { hint: 'Enable the key before you set it as KmsKeyId.' },
+);
 
 /** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/encrypt-log-data-kms.html */
 const checkLogGroupKey: KeyRule = (key, model, account, env) => {
@@ -36,6 +44,23 @@ const checkLogGroupKey: KeyRule = (key, model, account, env) => {
     isAllowedByResourcePolicy(iam, service, { action, resource: key.arn, context }),
   );
   return key.isEnabled && isAllowed ? undefined : KMS_KEY_NOT_ALLOWED.create({ group });
+};
+
+/** An update calls AssociateKmsKey, which has its own message for a disabled key. */
+const withKeyAndCreationTime: ProviderDecorator = (base, context) => {
+  const { logs, other } = context.account;
+  const keyed = withKeyCheck(checkLogGroupKey)(base, context);
+  const checked = withCheck(keyed, ['update'], ({ previous, desired: { KmsKeyId: id } }) =>
+    id !== previous?.['KmsKeyId'] && findKey(other, String(id))?.isEnabled === false
+      ? toFailedEvent(KMS_KEY_DISABLED.create())
+      : undefined,
+  );
+  return wrapHandlers(checked, ['create'], ({ nowMs }, next) => {
+    const event = next();
+    if (event.status === 'SUCCESS')
+      recordGroupCreation(logs, String(event.model?.['LogGroupName']), nowMs);
+    return event;
+  });
 };
 
 const RETENTION_DAYS = [
@@ -73,7 +98,7 @@ export const logsLogGroup: ResourceDefinition = {
   immutable: ({ LogGroupClass: before = 'STANDARD' }, { LogGroupClass: desired = before }) =>
     desired === before ? [] : ['/LogGroupClass'],
   requestRules: [validateRetention],
-  provider: withKeyCheck(checkLogGroupKey),
+  provider: withKeyAndCreationTime,
   outerProvider: (base) => withRetentionDetails(withLogGroupMessages(base)),
-  failures: [PROTECTED, KMS_KEY_NOT_ALLOWED],
+  failures: [PROTECTED, KMS_KEY_NOT_ALLOWED, KMS_KEY_DISABLED],
 };

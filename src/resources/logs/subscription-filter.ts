@@ -1,7 +1,7 @@
 import { toKnownString } from '../../aws/resources/index.ts';
 import { defineFailure } from '../../base/index.ts';
 import type { Precondition, ResourceDefinition } from '../definition.ts';
-import { ANY_ARN } from '../generic/references.ts';
+import { ANY_ARN, defineArnFormat } from '../generic/references.ts';
 import { canServiceInvoke } from '../lambda/function.ts';
 
 const INVOKE_DENIED = defineFailure(
@@ -22,7 +22,12 @@ const checkInvokePermission: Precondition = (filter, store) => {
 
 export const logsSubscriptionFilter: ResourceDefinition = {
   type: 'AWS::Logs::SubscriptionFilter',
-  references: { DestinationArn: ANY_ARN, RoleArn: ANY_ARN },
+  references: {
+    DestinationArn: defineArnFormat(
+      (text) => `1 validation error detected: Unable to parse destinationArn ${text}`,
+    ),
+    RoleArn: ANY_ARN,
+  },
   preconditions: [checkInvokePermission],
   failures: [INVOKE_DENIED],
 };

@@ -10,6 +10,7 @@ import type { Stack } from '../../../engine/index.ts';
 import { ApiError } from '../../../server/index.ts';
 import type { ChangeSet } from '../../../world/index.ts';
 import { validateFailedStack } from '../../planning/plan-deploy.ts';
+import { ImportLookupError } from '../../planning/plan-import.ts';
 import { storeChangeSet } from '../../planning/store-change-set.ts';
 import { formatChangeSetFailure, validatePlan } from '../../planning/validate-plan.ts';
 import { findRepeatedCall, startCall } from './calls.ts';
@@ -76,14 +77,17 @@ export function createChangeSet(scope: CallScope): JsonObject {
     );
   }
   const options = { changeSet: name, execute: false, onFailure };
-  const request = planRequest(scope, stackName, stack, options);
+  const { request, importFailure } = planImports(scope, (own) =>
+    planRequest(own, stackName, stack, options),
+  );
   const createId = (own: string) =>
     formatArn('cloudformation', env, `changeSet/${own}/${randomUUID()}`);
   const id = createId(name);
-  const validationErrors = request.changeSet.disableValidation
-    ? []
-    : validatePlan(world, scope.session.registry, request.planned);
-  const failure = findFailure(request) ?? formatChangeSetFailure(validationErrors);
+  const validationErrors =
+    request.changeSet.disableValidation || importFailure
+      ? []
+      : validatePlan(world, scope.session.registry, request.planned);
+  const failure = importFailure ?? findFailure(request) ?? formatChangeSetFailure(validationErrors);
   const isNested = input['IncludeNestedStacks'] === true && failure === undefined;
   const call = {
     id,
@@ -105,6 +109,17 @@ export function createChangeSet(scope: CallScope): JsonObject {
     ...(failure && { failure, validationErrors }),
   };
   return toIds(storeChangeSet(world, changeSet));
+}
+
+/** A change set whose import fails is still created, so it is planned without its imports. */
+function planImports(scope: CallScope, plan: (scope: CallScope) => PlannedRequest) {
+  try {
+    return { request: plan(scope) };
+  } catch (error) {
+    if (!(error instanceof ImportLookupError)) throw error;
+    const input = { ...scope.input, ResourcesToImport: [], ImportExistingResources: false };
+    return { request: plan({ ...scope, input }), importFailure: error.message };
+  }
 }
 
 function toIds(changeSet: ChangeSet): JsonObject {

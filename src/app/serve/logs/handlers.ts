@@ -1,7 +1,13 @@
 import type { Account } from '../../../aws/account/index.ts';
 import { listAppRunnerLogStreams } from '../../../aws/apprunner/index.ts';
 import { type LogStream, listLogStreams } from '../../../aws/ecs/index.ts';
-import { getLogGroupStatus } from '../../../aws/logs/index.ts';
+import {
+  GROUP_NOT_FOUND,
+  getLogGroupStatus,
+  isInfrequentAccessGroup,
+  recordGroupCreation,
+  STANDARD_CLASS_ONLY,
+} from '../../../aws/logs/index.ts';
 import { findResource, listResourcesOfType } from '../../../aws/resources/index.ts';
 import {
   asString,
@@ -9,6 +15,7 @@ import {
   formatArn,
   type JsonObject,
   toEnvironmentKey,
+  toStrings,
 } from '../../../base/index.ts';
 import { maskNoEcho, maskNoEchoDeep } from '../../../language/index.ts';
 import { ApiError, type ApiRequest, getPage, type ServiceHandlers } from '../../../server/index.ts';
@@ -21,6 +28,7 @@ import { frameEvents } from './framing.ts';
 
 const LOG_GROUP = 'AWS::Logs::LogGroup';
 const INVALID = 'InvalidParameterException';
+const MAX_NAME_LENGTH = 512;
 const MAX_LISTED = 50;
 const MAX_EVENTS = 10_000;
 
@@ -31,22 +39,27 @@ export function createLogsHandlers(live: LiveAccount): ServiceHandlers {
     DescribeLogGroups: (input, request) => describeLogGroups(live, input, request),
     DescribeLogStreams: async (input, request) =>
       describeLogStreams(
-        await readStreams(live, input, request),
+        await readStreams(live, input, request, 'names'),
         input,
         live.getEnvironment(request),
       ),
     GetLogEvents: async (input, request) =>
-      getLogEvents(await readStreams(live, input, request), input),
+      getLogEvents(await readStreams(live, input, request, 'events'), input),
     FilterLogEvents: async (input, request) =>
-      filterLogEvents(await readStreams(live, input, request), input),
+      filterLogEvents(await readStreams(live, input, request, 'events'), input),
   };
 }
 
 function createLogGroup(live: LiveAccount, input: JsonObject, request: ApiRequest) {
   const name = getText(input, 'logGroupName');
-  if (!/^[\w./#-]{1,512}$/.test(name)) {
-    throw new ApiError(INVALID, 'logGroupName must match the pattern [\\.\\-_/#A-Za-z0-9]{1,512}');
-  }
+  refuseIf(
+    name.length > MAX_NAME_LENGTH,
+    `Invalid LogGroup or LogStream, both must have length less than or equal to ${MAX_NAME_LENGTH}.`,
+  );
+  refuseIf(
+    !/^[\w./#-]+$/.test(name),
+    "1 validation error detected: Value at 'logGroupName' failed to satisfy constraint: Member must satisfy regular expression pattern: [\\.\\-_/#A-Za-z0-9]+",
+  );
   const key = toEnvironmentKey(live.getEnvironment(request));
   return live.write(({ world }) => {
     const { logs, other } = getAccount(world, key);
@@ -57,6 +70,7 @@ function createLogGroup(live: LiveAccount, input: JsonObject, request: ApiReques
       );
     }
     logs.groups[name] = true;
+    recordGroupCreation(logs, name, world.nowMs);
     return {};
   });
 }
@@ -78,11 +92,22 @@ function listGroupNames({ logs, other }: Account, streams: readonly LogStream[])
 
 function describeLogGroups(live: LiveAccount, input: JsonObject, request: ApiRequest): JsonObject {
   const env = live.getEnvironment(request);
+  const [prefix, pattern] = [
+    getText(input, 'logGroupNamePrefix'),
+    getText(input, 'logGroupNamePattern'),
+  ];
+  const wanted = toStrings(input['logGroupIdentifiers']).map(toGroupName);
+  refuseIf(
+    wanted.length > 0 && prefix + pattern !== '',
+    'No other input filter parameter can be provided with LogGroupIdentifiers',
+  );
+  refuseIf(
+    prefix !== '' && pattern !== '',
+    'LogGroup name prefix and LogGroup name pattern are mutually exclusive parameters.',
+  );
   return readEnvironment(live, request, (account) => {
-    const names = listGroupNames(account, listLogStreams(account.ecs, env)).filter(
-      (name) =>
-        name.startsWith(getText(input, 'logGroupNamePrefix')) &&
-        name.includes(getText(input, 'logGroupNamePattern')),
+    const names = listGroupNames(account, listLogStreams(account.ecs, env)).filter((name) =>
+      wanted.length > 0 ? wanted.includes(name) : name.startsWith(prefix) && name.includes(pattern),
     );
     const { items, nextToken = null } = selectPage(names, input, MAX_LISTED);
     const logGroups = items.map((logGroupName) => {
@@ -91,6 +116,7 @@ function describeLogGroups(live: LiveAccount, input: JsonObject, request: ApiReq
       const { RetentionInDays: days, LogGroupClass: logGroupClass = 'STANDARD' } = group;
       const deletionProtectionEnabled = group['DeletionProtectionEnabled'] === true;
       const retention = typeof days === 'number' && { retentionInDays: days };
+      const createdAtMs = account.logs.createdAtMs?.[logGroupName];
       return {
         logGroupName,
         logGroupArn,
@@ -98,6 +124,10 @@ function describeLogGroups(live: LiveAccount, input: JsonObject, request: ApiReq
         logGroupClass,
         deletionProtectionEnabled,
         ...retention,
+        ...(typeof createdAtMs === 'number' && {
+          creationTime: Math.round(live.toWallMs(createdAtMs)),
+        }),
+        ...(group['KmsKeyId'] !== undefined && { kmsKeyId: group['KmsKeyId'] }),
       };
     });
     return maskNoEchoDeep({ logGroups, nextToken });
@@ -109,10 +139,11 @@ async function readStreams(
   live: LiveAccount,
   input: JsonObject,
   request: ApiRequest,
+  purpose: 'names' | 'events',
 ): Promise<LogStream[]> {
   const identifier = getText(input, 'logGroupName') || getText(input, 'logGroupIdentifier');
   if (identifier === '') throw new ApiError(INVALID, 'Specify logGroupName or logGroupIdentifier.');
-  const group = /:log-group:([^:]+)/.exec(identifier)?.[1] ?? identifier;
+  const group = toGroupName(identifier);
   const env = live.getEnvironment(request);
   const account = getAccount(await readContainerOutput(live), toEnvironmentKey(env));
   const streams = [
@@ -120,7 +151,10 @@ async function readStreams(
     ...listAppRunnerLogStreams(account.apprunner),
   ];
   if (!listGroupNames(account, streams).includes(group)) {
-    throw new ApiError('ResourceNotFoundException', 'The specified log group does not exist.');
+    throw new ApiError('ResourceNotFoundException', GROUP_NOT_FOUND);
+  }
+  if (purpose === 'events' && isInfrequentAccessGroup(account.other, group)) {
+    throw new ApiError('ValidationException', STANDARD_CLASS_ONLY);
   }
   return streams
     .filter((stream) => stream.group === group)
@@ -154,6 +188,10 @@ function describeLogStreams(
   input: JsonObject,
   env: Environment,
 ): JsonObject {
+  refuseIf(
+    input['orderBy'] === 'LastEventTime' && getText(input, 'logStreamNamePrefix') !== '',
+    'Cannot order by LastEventTime with a logStreamNamePrefix.',
+  );
   const chosen = filterByPrefix(streams, input);
   if (input['orderBy'] !== 'LastEventTime') chosen.sort((a, b) => (a.name < b.name ? -1 : 1));
   if (input['descending'] === true) chosen.reverse();
@@ -165,6 +203,7 @@ function describeLogStreams(
     ...(lines.length > 0 && {
       firstEventTimestamp: Math.round(atMs),
       lastEventTimestamp: Math.round(lineTimesMs?.at(-1) ?? atMs),
+      lastIngestionTime: Math.round(lineTimesMs?.at(-1) ?? atMs),
     }),
   }));
   return { logStreams, nextToken };
@@ -176,7 +215,10 @@ function getLogEvents(streams: readonly LogStream[], input: JsonObject): JsonObj
   if (stream === undefined) {
     throw new ApiError('ResourceNotFoundException', 'The specified log stream does not exist.');
   }
-  const events = listEvents(stream, input);
+  // Unlike in FilterLogEvents, the end is exclusive.
+  const events = listEvents(stream, input).filter(
+    ({ timestamp }) => timestamp !== input['endTime'],
+  );
   const start = input['startFromHead'] === true ? 'f/0' : `b/${events.length}`;
   const [, direction, index] =
     /^([fb])\/(\d{1,9})$/.exec(getText(input, 'nextToken') || start) ?? [];
@@ -194,10 +236,15 @@ function getLogEvents(streams: readonly LogStream[], input: JsonObject): JsonObj
 function filterLogEvents(streams: readonly LogStream[], input: JsonObject): JsonObject {
   const matches = parseFilterPattern(getText(input, 'filterPattern'));
   const names = input['logStreamNames'];
+  refuseIf(
+    toStrings(names).length > 0 && getText(input, 'logStreamNamePrefix') !== '',
+    'Cannot call FilterLogEvents with both logStreamNames and logStreamNamePrefix',
+  );
   const events = filterByPrefix(streams, input)
     .filter(({ name }) => !Array.isArray(names) || names.includes(name))
     .flatMap((stream) => listEvents(stream, input))
-    .filter(({ message }) => matches(message));
+    .filter(({ message }) => matches(message))
+    .sort((a, b) => a.timestamp - b.timestamp);
   const { items, nextToken = null } = selectPage(events, input, MAX_EVENTS);
   return { events: items, searchedLogStreams: [], nextToken };
 }
@@ -219,6 +266,15 @@ function filterByPrefix(streams: readonly LogStream[], input: JsonObject): LogSt
 function selectPage<Item>(items: readonly Item[], { nextToken, limit }: JsonObject, max: number) {
   const size = parsePageSize(limit, max, INVALID);
   return getPage(items, { token: nextToken, size, errorCode: INVALID });
+}
+
+/** Accepts a name or an ARN. */
+function toGroupName(identifier: string): string {
+  return /:log-group:([^:]+)/.exec(identifier)?.[1] ?? identifier;
+}
+
+function refuseIf(isInvalid: boolean, message: string): void {
+  if (isInvalid) throw new ApiError(INVALID, message);
 }
 
 function getText(input: JsonObject, member: string): string {
