@@ -214,7 +214,6 @@ function findExplicitDeny(
   { id }: IamRole,
   { action, resource }: ApiCall,
 ): DenialCause | undefined {
-  const boundaryArn = boundaryDenies.policy?.holder?.id;
   const kinds = [
     { policyType: 'an identity-based policy', label: `policy ${denies.policy?.name}`, ...denies },
     {
@@ -223,7 +222,7 @@ function findExplicitDeny(
       ...resourceDenies,
     },
     {
-      policyType: `a permissions boundary${boundaryArn ? `: ${boundaryArn}` : ''}`,
+      policyType: 'a permissions boundary',
       label: `the permissions boundary ${boundaryDenies.policy?.name}`,
       ...boundaryDenies,
     },
@@ -232,7 +231,7 @@ function findExplicitDeny(
   if (found === undefined) return undefined;
   const text = `${found.label} denies ${action} to role ${id}`;
   const { policy, statement } = found;
-  const awsSuffix = `with an explicit deny in ${found.policyType}`;
+  const awsSuffix = `with an explicit deny in ${found.policyType}${policy?.arn ? `: ${policy.arn}` : ''}`;
   return { by: 'deny', awsSuffix, text, policy, statement };
 }
 

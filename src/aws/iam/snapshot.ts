@@ -29,6 +29,8 @@ export interface PolicyOwner {
 
 export interface IamPolicy {
   readonly name: string;
+  /** Only managed policies have an ARN. */
+  readonly arn?: string;
   /** Null for AWS managed policies and other external policies. */
   readonly holder: PolicyOwner | null;
   /** Location of the document in the owner's properties. */
@@ -180,7 +182,8 @@ function indexAttachedPolicies(store: ResourceStore): ReadonlyMap<string, readon
   for (const type of ['AWS::IAM::Policy', 'AWS::IAM::RolePolicy', 'AWS::IAM::ManagedPolicy']) {
     for (const [id, model] of listResourcesOfType(store, type)) {
       const name = String(model['PolicyName'] ?? model['ManagedPolicyName'] ?? id);
-      const policy = parseIamPolicy(name, { type, id }, model);
+      const arn = type === 'AWS::IAM::ManagedPolicy' ? { arn: id } : {};
+      const policy = { ...parseIamPolicy(name, { type, id }, model), ...arn };
       const removed = getPolicyRevokers(model);
       for (const role of toPolicyValues(model['Roles'] ?? model['RoleName']).map(extractName)) {
         const removedWith = removed[role];
@@ -198,9 +201,9 @@ function resolveManagedPolicy(store: ResourceStore, arn: string): IamPolicy {
   const type = 'AWS::IAM::ManagedPolicy';
   const local = findResource(store, type, arn);
   const name = extractName(arn);
-  if (local !== undefined) return parseIamPolicy(name, { type, id: arn }, local);
+  if (local !== undefined) return { ...parseIamPolicy(name, { type, id: arn }, local), arn };
   const statements = arn.includes(':iam::aws:') ? findManagedStatements(name) : undefined;
-  return { name, holder: null, path: [], statements };
+  return { name, arn, holder: null, path: [], statements };
 }
 
 export function parseIamPolicy(

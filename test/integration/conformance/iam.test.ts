@@ -124,7 +124,7 @@ for (const [sources, reason, bad, good] of [
   ],
   // The schema refuses the next two and the role's bounds before IAM is called.
   [
-    'instance_profile_single_role_constraint',
+    'instance_profile_single_role_constraint, limit_exceeded_on_add_and_attach_operations',
     '#/Roles: expected maximum item count: 1, found: 2',
     toProfile([...ROLES, 'other']),
     toProfile(),
@@ -136,7 +136,7 @@ for (const [sources, reason, bad, good] of [
     toRole({ ManagedPolicyArns: [READ_ONLY] }),
   ],
   [
-    'non_attachable_policy_boundary_rejected, put_role_permissions_boundary_with_service_role_policy_rejected, put_role_permissions_boundary_non_attachable_rejected',
+    'non_attachable_policy_boundary_rejected, put_role_permissions_boundary_with_service_role_policy_rejected, put_role_permissions_boundary_non_attachable_rejected, permissions_boundary_non_attachable_policy_rejected',
     'Cannot attach AWS reserved policy to an IAM role.',
     toRole({ PermissionsBoundary: RESERVED }),
     toRole({ PermissionsBoundary: READ_ONLY }),
@@ -190,7 +190,9 @@ for (const build of [
 ]) {
   verify(
     `the name of an ${build('').Type} is taken in any case until it is deleted`,
-    cite('iam_entity_names_case_insensitive_unique, create_duplicate_role'),
+    cite(
+      'iam_entity_names_case_insensitive_unique, create_duplicate_role, duplicate_create_returns_entityalreadyexists',
+    ),
     async (cfn) => {
       const create = async (StackName: string, name: string) =>
         (await cfn.create({ Resources: { Item: build(name) } }, { ...NAMED_IAM, StackName }))
@@ -331,6 +333,21 @@ const trusting = (Service: string) =>
       AssumeRolePolicyDocument: toTrust({ Principal: { Service } }),
     }),
   });
+const requiringTeam = (Value: string) =>
+  toTaskStack({
+    Role: toReader({
+      Tags: [{ Key: 'team', Value }],
+      ...toInline(allow({ Condition: { StringEquals: { 'aws:PrincipalTag/team': 'shop' } } })),
+    }),
+  });
+const combining = (more = {}) =>
+  toTaskStack({ Role: toReader(more), Item: toManaged(GRANT, { Roles: ROLES }) });
+const scoping = (Ref: string) =>
+  toTaskStack({
+    Other: toSecret({ Name: 'api' }),
+    Role: toReader(toInline(allow({ Resource: { Ref } }))),
+  });
+const DENY_ALL = 'arn:aws:iam::aws:policy/AWSDenyAll';
 const PLAINTEXT = { Condition: { Bool: { 'aws:SecureTransport': 'false' } } };
 const OTHER = { Action: 'secretsmanager:PutSecretValue' };
 
@@ -345,7 +362,9 @@ for (const [title, sources, ...steps] of [
   ],
   [
     'a deny overrides an allow for its action only',
-    cite('simulate_explicit_deny_overrides_allow, op_contract_simulate_custom_policy'),
+    cite(
+      'simulate_explicit_deny_overrides_allow, op_contract_simulate_custom_policy, simulate_custom_policy, simulate_allow_agrees_with_a_real_signed_call, policy_simulation_explicit_deny_overrides_allow',
+    ),
     [granting(allow(OTHER)), IMPLICIT],
     [granting(allow({ Action: 'secretsmanager:*' }), deny()), EXPLICIT],
     [granting(allow({ Action: 'secretsmanager:*' }), deny(OTHER)), RUNNING],
@@ -353,10 +372,14 @@ for (const [title, sources, ...steps] of [
   [
     'NotAction and NotResource match the complement',
     cite(
-      'simulate_notaction_and_wildcard_matching, deny_notaction_complement_enforced_on_a_real_signed_call',
+      'simulate_notaction_and_wildcard_matching, deny_notaction_complement_enforced_on_a_real_signed_call, sep_policy_composition_allow_notaction_grants_complement_on_named_resource_only_denied_elsewhere',
     ),
     [granting(allow({ Action: undefined, NotAction: 'iam:*' })), RUNNING],
     [granting(allow({ Action: undefined, NotAction: 'secretsmanager:*' })), IMPLICIT],
+    [
+      granting(allow({ Action: undefined, NotAction: 'iam:*', Resource: toArn('api-*') })),
+      IMPLICIT,
+    ],
     [granting(allow(), deny({ Action: undefined, NotAction: READ })), RUNNING],
     [granting(allow(), deny({ Action: undefined, NotAction: 'iam:*' })), EXPLICIT],
     [granting(allow(), deny({ Resource: undefined, NotResource: toArn('db-*') })), RUNNING],
@@ -365,11 +388,12 @@ for (const [title, sources, ...steps] of [
   [
     'wildcards match actions in any case, and resources',
     cite(
-      'sep_policy_composition_action_wildcards_match_exactly_the_documented_set_denied_outside, simulate_notaction_and_wildcard_matching, op_contract_simulate_principal_policy',
+      'sep_policy_composition_action_wildcards_match_exactly_the_documented_set_denied_outside, simulate_notaction_and_wildcard_matching, op_contract_simulate_principal_policy, action_wildcard_prefix_match_enforced_on_a_real_signed_call',
     ),
     [granting(allow({ Action: 'secretsmanager:GetSecretValu?' })), RUNNING],
     [granting(allow({ Action: 'secretsmanager:GetSecret?' })), IMPLICIT],
     [granting(allow({ Action: 'secretsmanager:Get*Value', Resource: toArn('db-*') })), RUNNING],
+    [granting(allow({ Action: 'secretsmanager:Get*' })), RUNNING],
     [granting(allow({ Action: 'secretsmanager:Put*' })), IMPLICIT],
     [granting(allow({ Action: READ.toUpperCase() })), RUNNING],
     [granting(allow({ Resource: toArn('api-*') })), IMPLICIT],
@@ -377,10 +401,11 @@ for (const [title, sources, ...steps] of [
   [
     'a permissions boundary limits access and grants none',
     cite(
-      'simulate_custom_policy_permissions_boundary_intersection, simulate_principal_policy_attached_boundary_caps_allow',
+      'simulate_custom_policy_permissions_boundary_intersection, simulate_principal_policy_attached_boundary_caps_allow, permissions_boundary_alone_never_grants_a_real_signed_call, permissions_boundary_caps_a_real_signed_call, sep_policy_composition_boundary_caps_identity_allow_denied_by_simulator_and_real_call',
     ),
     [bounding(allow(), allow()), RUNNING],
     [bounding(allow(), allow(OTHER)), `because no permissions boundary allows the ${READ} action`],
+    [granting(allow()), RUNNING],
     [bounding(allow(OTHER), allow()), IMPLICIT],
   ],
   [
@@ -423,10 +448,56 @@ for (const [title, sources, ...steps] of [
   ],
   [
     'a new trust policy applies to the same role',
-    cite('deploy_iam_role_cloudformation_stack_update_changes_trust_policy'),
+    cite(
+      'deploy_iam_role_cloudformation_stack_update_changes_trust_policy, trust_policy_denies_assume_role_for_an_unnamed_principal',
+    ),
     [trusting('ec2.amazonaws.com'), 'unable to assume the role'],
     [trusting('ecs-tasks.amazonaws.com'), RUNNING],
+  ],
+  [
+    'an inline deny overrides a managed policy until it is removed',
+    cite('iam_simulate_principal_policy, explicit_deny_blocks_a_real_signed_call_and_is_scoped'),
+    [combining(toInline(deny(OTHER))), RUNNING],
+    [combining(toInline(deny())), EXPLICIT],
+    [combining(), RUNNING],
+    [toTaskStack({ Role: toReader() }), IMPLICIT],
+  ],
+  [
+    'a denial names the managed policy that causes it',
+    cite('assumed_role_session_is_authorized_by_the_role_policy'),
+    [granting(allow()), RUNNING],
+    [combining({ ManagedPolicyArns: [DENY_ALL] }), `${EXPLICIT}: ${DENY_ALL}`],
+  ],
+  [
+    'an ARN without wildcards grants access to one resource',
+    cite('resource_level_arn_scoping_enforced_on_a_real_call'),
+    [scoping('Secret'), RUNNING],
+    [scoping('Other'), IMPLICIT],
+  ],
+  [
+    'a condition tests the current tags of the role',
+    cite(
+      'sep_policy_composition_principal_tag_condition_simulated_with_real_tags_denied_on_mismatch',
+    ),
+    [requiringTeam('shop'), RUNNING],
+    [requiringTeam('billing'), IMPLICIT],
+    [requiringTeam('shop'), RUNNING],
   ],
 ] as const) {
   verify(title, sources, (cfn) => assertTasks(cfn, ...steps));
 }
+
+verify(
+  'a document that is too large rolls back the update of a managed policy',
+  cite('iam_bound_deep_iam_3_managed_policy_version_over_6144_significant_chars_rejected'),
+  async (cfn) => {
+    const build = (size: number) => ({ Resources: { Item: toManaged(toSized(size)) } });
+    await cfn.create(build(200), NAMED_IAM);
+    assert.equal((await cfn.update(build(6144), NAMED_IAM)).StackStatus, 'UPDATE_COMPLETE');
+    assert.equal(
+      (await cfn.update(build(6145), NAMED_IAM)).StackStatus,
+      'UPDATE_ROLLBACK_COMPLETE',
+    );
+    assert.match((await listFailures(cfn))[0] ?? '', /Cannot exceed quota for PolicySize: 6144/);
+  },
+);

@@ -161,8 +161,8 @@ const RUNNING = 'RUNNING';
 const IMPLICIT = `because no identity-based policy allows the ${READ} action`;
 const RESOURCE_DENY = 'with an explicit deny in a resource-based policy';
 const NOT_FOUND = "ResourceNotFoundException: Secrets Manager can't find the specified secret";
-const guarding = (statement: object, more = {}) =>
-  toTaskStack({ Policy: { ...toPolicy(statement), DependsOn: 'Role' }, ...more });
+const guarding = (statement: object, more = {}, reference?: string) =>
+  toTaskStack({ Policy: { ...toPolicy(statement), DependsOn: 'Role' }, ...more }, reference);
 const exempting = (arn: string) =>
   guarding(deny({ Principal: '*', Condition: { StringNotEquals: { 'aws:PrincipalArn': arn } } }));
 const tagging = (...Tags: object[]) =>
@@ -198,8 +198,12 @@ const IN_ACCOUNT = { StringEquals: { 'aws:PrincipalAccount': '123456789012' } };
 for (const [title, sources, ...steps] of [
   [
     'a resource policy denies the account until an update removes it',
-    `secretsmanager/deploy_cfn_resource_policy_attached_enforced, ${STACKS}/deploy_secretsmanager_resourcepolicy_attached_then_removed_by_stack_update`,
+    `${cite('deploy_cfn_resource_policy_attached_enforced, get_secret_value_access_denied_by_resource_policy, server_side_resource_policy_enforced_on_access')}, ${STACKS}/deploy_secretsmanager_resourcepolicy_attached_then_removed_by_stack_update`,
     [guarding(deny({ Principal: ROOT })), RESOURCE_DENY],
+    [
+      guarding(deny({ Principal: ROOT }), { Other: toSecret({ Name: 'api' }) }, `\${Other}`),
+      RUNNING,
+    ],
     [toTaskStack({}), RUNNING],
   ],
   [
@@ -288,9 +292,34 @@ for (const [title, sources, ...steps] of [
       "ValidationException: 1 validation error detected: Value 'AWSCURRENT' at 'versionId' failed to satisfy constraint: Member must have length greater than or equal to 32",
     ],
   ],
+  [
+    'a role loses access with the resource policy that granted it',
+    cite('e2e_resource_policy_attach_detach_consequence'),
+    [guarding(allow(FOR_ROLE), { Role: toReader() }), RUNNING],
+    [toTaskStack({ Role: toReader() }), IMPLICIT],
+  ],
+  [
+    'a resource policy denies one role',
+    cite('server_side_resource_policy_blocks_get_secret_value'),
+    [guarding(deny({ ...FOR_ROLE, Resource: { Ref: 'Secret' } })), RESOURCE_DENY],
+    [toTaskStack({}), RUNNING],
+  ],
 ] as const) {
   verify(title, sources, (cfn) => assertTasks(cfn, ...steps));
 }
+
+verify(
+  'a tag key of more than 128 characters fails a create',
+  cite('tag_resource_invalid_tag_key_format_rejected'),
+  async (cfn) => {
+    const create = async (StackName: string, length: number) => {
+      const Tags = [{ Key: 'x'.repeat(length), Value: 'shop' }];
+      return (await cfn.create(only(toSecret({ Tags })), { StackName })).StackStatus;
+    };
+    assert.equal(await create('long', 129), 'ROLLBACK_COMPLETE');
+    assert.equal(await create('short', 128), 'CREATE_COMPLETE');
+  },
+);
 
 verify(
   'the ARN of a deleted secret does not find a new one of the same name',
