@@ -102,7 +102,9 @@ function drawConfiguration(random: RandomState): JsonObject {
     bakeTimeInMinutes: nextInt(random, 3),
     lifecycleHooks,
     ...(strategy === 'ROLLING' ? pick(random, PERCENTS) : {}),
-    linearConfiguration: { stepPercent: 50, stepBakeTimeInMinutes: 1 },
+    ...(strategy === 'LINEAR' && {
+      linearConfiguration: { stepPercent: 50, stepBakeTimeInMinutes: 1 },
+    }),
     canaryConfiguration: { canaryPercent: 10, canaryBakeTimeInMinutes: 1 },
     deploymentCircuitBreaker: {
       enable: nextInt(random, 2) === 0,

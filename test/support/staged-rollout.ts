@@ -84,10 +84,13 @@ function drawConfiguration(random: RandomState): JsonObject {
     },
   }));
   const strategies = ['ROLLING', 'BLUE_GREEN', 'LINEAR', 'CANARY'];
+  const strategy = strategies[nextInt(random, strategies.length)] ?? '';
+  const bakeTimeInMinutes = minutes();
+  const linearConfiguration = { stepPercent: 20 + nextInt(random, 80), stepBakeTimeInMinutes: 1 };
   return {
-    strategy: strategies[nextInt(random, strategies.length)] ?? '',
-    bakeTimeInMinutes: minutes(),
-    linearConfiguration: { stepPercent: 20 + nextInt(random, 80), stepBakeTimeInMinutes: 1 },
+    strategy,
+    bakeTimeInMinutes,
+    ...(strategy === 'LINEAR' && { linearConfiguration }),
     canaryConfiguration: { canaryPercent: 10, canaryBakeTimeInMinutes: minutes() },
     lifecycleHooks: hooks,
     deploymentCircuitBreaker: {

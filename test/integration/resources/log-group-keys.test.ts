@@ -39,5 +39,5 @@ test('adding a disabled key to a log group fails', async () => {
   await deployText(session, template('Enabled: true', 'RetentionInDays: 7'));
   const given = template('Enabled: false', 'KmsKeyId: !GetAtt Key.Arn');
   const { result } = await deployText(session, given);
-  assert.match(result.failure?.reason ?? '', /KMS key does not exist or is not allowed/);
+  assert.match(result.failure?.reason ?? '', /KMS key is marked as disabled/);
 });
