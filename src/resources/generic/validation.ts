@@ -21,6 +21,7 @@ import type {
   RuleViolation,
   UnmetPrecondition,
 } from '../definition.ts';
+import { findDisputedEc2Tags } from '../ec2/tags.ts';
 import { getResourceDefinition } from '../registry.ts';
 import { listReferrers } from './rules.ts';
 import { selectFailures, selectWarnings } from './sources.ts';
@@ -34,10 +35,12 @@ export function findDisputedValues(
   placeholders: readonly string[] = [],
 ): readonly RuleViolation[] {
   const { disputedRule, requestRules = [] } = getResourceDefinition(typeName);
-  if (disputedRule === undefined && requestRules.length === 0) return [];
+  const isEc2 = typeName.startsWith('AWS::EC2::');
+  if (!isEc2 && disputedRule === undefined && requestRules.length === 0) return [];
   const masked = maskPlaceholders(properties, placeholders) as JsonObject;
   return [
     ...(disputedRule?.(masked) ?? []),
+    ...(isEc2 ? findDisputedEc2Tags(masked) : []),
     ...selectWarnings(requestRules.flatMap((rule) => rule(masked))),
   ];
 }

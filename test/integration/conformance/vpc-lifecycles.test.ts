@@ -278,6 +278,72 @@ test('ec2/describe_catalog_filters_exclude_non_matching_entries: the ID or name 
   assert.deepEqual(await list('AvailabilityZones', filter({ 'zone-name': zone.ZoneName })), [zone]);
 });
 
+/** Deploys and updates a stack. `ids` are from before the update, and `updated` from after it. */
+async function update(before: JsonObject, after: JsonObject) {
+  const account = await deploy(before);
+  const { status, reason, outputs } = await account.updateStack(toTemplate(after));
+  assert.equal(status, 'UPDATE_COMPLETE', reason);
+  return { ...account, updated: outputs };
+}
+
+test('ec2/op_contract_modify_subnet_attribute: MapPublicIpOnLaunch changes in place', async () => {
+  const { ids, list } = await update(
+    { A: subnet(0) },
+    { A: subnet(0, { MapPublicIpOnLaunch: true }) },
+  );
+  assertMembers((await list('Subnets', { SubnetIds: [ids.A] }))[0], { MapPublicIpOnLaunch: true });
+});
+
+test('ec2/op_contract_replace_route: a route changes its target', async () => {
+  const network = (target: string) => ({
+    A: subnet(0),
+    Old: ec2('NetworkInterface', { SubnetId: ref('A') }),
+    New: ec2('NetworkInterface', { SubnetId: ref('A') }),
+    Table: inVpc('RouteTable'),
+    Route: ec2('Route', {
+      RouteTableId: ref('Table'),
+      DestinationCidrBlock: '10.30.0.0/16',
+      NetworkInterfaceId: ref(target),
+    }),
+  });
+  const { ids, list } = await update(network('Old'), network('New'));
+  const [{ Routes }] = await list('RouteTables', { RouteTableIds: [ids.Table] });
+  assert.deepEqual(pluck(Routes.slice(1), 'NetworkInterfaceId'), [ids.New]);
+});
+
+test('ec2/op_contract_replace_route_table_association: a subnet moves under a new association ID', async () => {
+  const network = (table: string) => ({
+    A: subnet(0),
+    Old: inVpc('RouteTable'),
+    New: inVpc('RouteTable'),
+    Link: ec2('SubnetRouteTableAssociation', { SubnetId: ref('A'), RouteTableId: ref(table) }),
+  });
+  const { ids, updated, list } = await update(network('Old'), network('New'));
+  const [{ Associations }] = await list('RouteTables', { RouteTableIds: [ids.New] });
+  assert.notEqual(updated.Link, ids.Link);
+  assert.deepEqual(pluck(Associations, 'RouteTableAssociationId'), [updated.Link]);
+});
+
+for (const [source, type, member] of [
+  ['ec2/op_contract_revoke_security_group_ingress', 'SecurityGroupIngress', 'IpPermissions'],
+  ['ec2/op_contract_revoke_security_group_egress', 'SecurityGroupEgress', 'IpPermissionsEgress'],
+] as const) {
+  test(`${source}: a rule that an update removes is revoked`, async () => {
+    const { ids, list } = await update(
+      { Group: group({ [type]: [rule('tcp'), rule('udp')] }) },
+      { Group: group({ [type]: [rule('udp')] }) },
+    );
+    const [found] = await list('SecurityGroups', { GroupIds: [ids.Group] });
+    assert.deepEqual(listRanges(found[member]), ['udp 0 0']);
+  });
+}
+
+test('ec2/security_group_all_protocols_egress_in_another_port_form_rejected_as_duplicate: a rule for all protocols is described without ports', async () => {
+  const { ids, list } = await deploy({ Group: group({ SecurityGroupEgress: [rule('-1')] }) });
+  const [found] = await list('SecurityGroups', { GroupIds: [ids.Group] });
+  assert.deepEqual(listRanges(found.IpPermissionsEgress), ['-1']);
+});
+
 const INTERNET = {
   Gateway: ec2('InternetGateway'),
   Attachment: inVpc('VPCGatewayAttachment', { InternetGatewayId: ref('Gateway') }),
