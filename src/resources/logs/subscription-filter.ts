@@ -1,6 +1,8 @@
+import { authorizeAssumeRole, getIamSnapshot } from '../../aws/iam/index.ts';
 import { toKnownString } from '../../aws/resources/index.ts';
 import { defineFailure } from '../../base/index.ts';
-import type { Precondition, ResourceDefinition } from '../definition.ts';
+import type { Precondition, ProviderDecorator, ResourceDefinition } from '../definition.ts';
+import { toFailedEvent, withCheck } from '../generic/handlers.ts';
 import { ANY_ARN, defineArnFormat } from '../generic/references.ts';
 import { canServiceInvoke } from '../lambda/function.ts';
 
@@ -13,6 +15,25 @@ const INVOKE_DENIED = defineFailure(
     hint: 'Create an AWS::Lambda::Permission for logs.amazonaws.com, and add it to DependsOn.',
   },
 );
+const STREAM_ROLE_UNTRUSTED = defineFailure(
+  'subscription-role-untrusted',
+  'Could not deliver test message to specified Kinesis stream. Check if the given Kinesis stream is in ACTIVE state.',
+  {
+    path: ['RoleArn'],
+    hint: "Add logs.amazonaws.com as a Service principal in the role's AssumeRolePolicyDocument, and allow it kinesis:PutRecord on the stream.",
+  },
+);
+
+/** CloudWatch Logs assumes the role to send a test message. This is verified on AWS for Kinesis. */
+const withTrustCheck: ProviderDecorator = (base, { account, ecs }) =>
+  withCheck(base, ['create', 'update'], ({ desired }) => {
+    const role = toKnownString(desired['RoleArn']);
+    const isStream = /^arn:[^:]+:kinesis:/.test(toKnownString(desired['DestinationArn']) ?? '');
+    if (!role || !isStream) return undefined;
+    const iam = getIamSnapshot(account, ecs.env);
+    const { allowed } = authorizeAssumeRole(iam, role, 'logs.amazonaws.com');
+    return allowed ? undefined : toFailedEvent(STREAM_ROLE_UNTRUSTED.create());
+  });
 
 /** Source: CloudWatch Logs user guide, "Log group-level subscription filters": Lambda. */
 const checkInvokePermission: Precondition = (filter, store) => {
@@ -29,5 +50,6 @@ export const logsSubscriptionFilter: ResourceDefinition = {
     RoleArn: ANY_ARN,
   },
   preconditions: [checkInvokePermission],
-  failures: [INVOKE_DENIED],
+  provider: withTrustCheck,
+  failures: [INVOKE_DENIED, STREAM_ROLE_UNTRUSTED],
 };

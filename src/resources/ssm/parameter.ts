@@ -23,6 +23,7 @@ function validateParameter({ Name, Value, Tier, Policies }: JsonObject): readonl
   const isStandard = (Tier ?? 'Standard') === 'Standard';
   const { length } = toKnownString(Value) ?? '';
   const name = toKnownString(Name) ?? '';
+  const policies = toKnownString(Policies) ?? '';
   const [message, hint] = findNameError(name) ?? [];
   return [
     ...rejectIf(message !== undefined, message ?? '', ['Name'], hint ?? ''),
@@ -40,10 +41,16 @@ function validateParameter({ Name, Value, Tier, Policies }: JsonObject): readonl
       'Split the value into several parameters, or store it in Amazon S3.',
     ),
     ...rejectIf(
-      isStandard && toKnownString(Policies)?.includes('"Type"') === true,
+      isStandard && policies.includes('"Type"'),
       `You can't assign parameter policies to a standard-parameter tier. You must upgrade the parameter to use the advanced-parameter tier. ${SEE_TIERS}`,
       ['Tier'],
       USE_ADVANCED,
+    ),
+    ...rejectIf(
+      policies.includes('"ExpirationNotification"') && !/"Expiration"/i.test(policies),
+      'Expiration notification policies are missing expiration policy',
+      ['Policies'],
+      'Remove the ExpirationNotification policy, or add an Expiration policy, which deletes the parameter when it expires.',
     ),
   ];
 }

@@ -39,6 +39,27 @@ const withSubscription = (DestinationArn: string) => ({
   }),
 });
 
+function withStreamRole(Service: string, more = {}) {
+  const Statement = [
+    { Effect: 'Allow', Action: 'sts:AssumeRole', Principal: { Service }, ...more },
+  ];
+  const write = { Effect: 'Allow', Action: 'kinesis:PutRecord', Resource: '*' };
+  return {
+    Group: toGroup(),
+    Stream: toResource('Kinesis::Stream', { ShardCount: 1 }),
+    Role: toResource('IAM::Role', {
+      AssumeRolePolicyDocument: { Statement },
+      Policies: [{ PolicyName: 'write', PolicyDocument: { Statement: [write] } }],
+    }),
+    Item: toResource('Logs::SubscriptionFilter', {
+      LogGroupName: { Ref: 'Group' },
+      FilterPattern: '',
+      DestinationArn: { 'Fn::GetAtt': ['Stream', 'Arn'] },
+      RoleArn: { 'Fn::GetAtt': ['Role', 'Arn'] },
+    }),
+  };
+}
+
 /** @param group - The only group that CloudWatch Logs may encrypt with the key */
 function withKey(group: string, { Enabled = true, isUsed = true } = {}) {
   const grant = { Effect: 'Allow', Action: 'kms:*', Resource: '*' };
@@ -135,12 +156,23 @@ for (const [source, reason, bad, good] of [
     withSubscription('shipper'),
     withSubscription('arn:aws:lambda:us-east-1:123456789012:function:shipper'),
   ],
+  [
+    'e2e_subscription_filter_invalid_role_rejected',
+    'Could not deliver test message to specified Kinesis stream. Check if the given Kinesis stream is in ACTIVE state.',
+    withStreamRole('ecs-tasks.amazonaws.com'),
+    withStreamRole('logs.us-east-1.amazonaws.com', {
+      Condition: { StringLike: { 'aws:SourceArn': 'arn:aws:logs:us-east-1:123456789012:*' } },
+    }),
+  ],
 ] as const) {
   verifyRejection(`logs/${source}`, reason, bad, good);
 }
 
 for (const [source, Item] of [
-  ['put_metric_filter_nonexistent_group_fails', toFilter('500', 'web')],
+  [
+    'put_metric_filter_nonexistent_group_fails, logs/put_metric_filter_nonexistent_log_group_rejected',
+    toFilter('500', 'web'),
+  ],
   [
     'deploy_log_stream_cfn_into_missing_group_rejected',
     toResource('Logs::LogStream', { LogGroupName: 'web' }),
@@ -189,6 +221,47 @@ verify('a key must be an ARN', 'logs/associate_kms_key_malformed_arn_rejected', 
   const { StackStatus } = await cfn.update(only({ KmsKeyId: 'logs-key' }));
   assert.equal(StackStatus, 'UPDATE_ROLLBACK_COMPLETE');
   assert.equal((await listGroups(cfn))[0].kmsKeyId, undefined);
+});
+
+verify(
+  'a rejected retention keeps the old one',
+  'logs/put_retention_policy_invalid_value_fails',
+  async (cfn) => {
+    await cfn.create(only({ RetentionInDays: 14 }));
+    const { StackStatus } = await cfn.update(only({ RetentionInDays: 10 }));
+    assert.equal(StackStatus, 'UPDATE_ROLLBACK_COMPLETE');
+    assert.match((await listFailures(cfn))[0] ?? '', /Invalid retention value\. Valid values are/);
+    assert.equal((await listGroups(cfn))[0].retentionInDays, 14);
+  },
+);
+
+verify(
+  'protection blocks the deletion of its own group until it is turned off',
+  'logs/create_time_protection_blocks_delete_until_cleared_by_arn, logs/put_log_group_deletion_protection_blocks_delete, logs/op_contract_put_log_group_deletion_protection_blocks_delete_rejected',
+  async (cfn) => {
+    const listFlags = async () => pluck(await listGroups(cfn), 'deletionProtectionEnabled');
+    const protectedGroup = toGroup({ DeletionProtectionEnabled: true });
+    await cfn.create({
+      Resources: { Item: protectedGroup, Api: toGroup({ LogGroupName: 'api' }) },
+    });
+    assert.deepEqual(await listFlags(), [false, true]);
+    await cfn.update(only({ DeletionProtectionEnabled: false }));
+    assert.deepEqual(await listFlags(), [false]);
+    await cfn.run('DeleteStack');
+    assert.deepEqual(await listFlags(), []);
+    await cfn.create(only());
+    await cfn.update({ Resources: { Item: protectedGroup } });
+    assert.equal((await cfn.run('DeleteStack')).StackStatus, 'DELETE_FAILED');
+    assert.deepEqual(await listFlags(), [true]);
+  },
+);
+
+verify('groups are paged', 'logs/describe_log_groups_pagination_no_duplicates', async (cfn) => {
+  for (const logGroupName of ['web', 'api']) await call(cfn, 'CreateLogGroup', { logGroupName });
+  const first = await call(cfn, 'DescribeLogGroups', { limit: 1 });
+  const last = await call(cfn, 'DescribeLogGroups', { limit: 1, nextToken: first.nextToken });
+  assert.deepEqual(pluck([...first.logGroups, ...last.logGroups], 'logGroupName'), ['api', 'web']);
+  assert.equal(last.nextToken, undefined);
 });
 
 verify('a key is removed in place', 'logs/deploy_logs_1_kms_log_group', async (cfn) => {
@@ -267,7 +340,7 @@ for (const [source, action, input, message, code = INVALID] of [
     "1 validation error detected: Value at 'logGroupName' failed to satisfy constraint: Member must satisfy regular expression pattern: [\\.\\-_/#A-Za-z0-9]+",
   ],
   [
-    'create_log_group_name_exceeds_max_length_rejected',
+    'create_log_group_name_exceeds_max_length_rejected, logs/create_log_group_name_exceeds_length_limit_rejected',
     'CreateLogGroup',
     { logGroupName: 'w'.repeat(513) },
     'Invalid LogGroup or LogStream, both must have length less than or equal to 512.',
@@ -363,7 +436,7 @@ verify(
 
 verify(
   'a filter pattern has terms, phrases, exclusions and alternatives',
-  'logs/filter_log_events_unstructured_pattern_grammar',
+  'logs/filter_log_events_unstructured_pattern_grammar, logs/filter_log_events_matches_pattern',
   async (cfn) => {
     const { first, read } = await writeLogs(cfn);
     for (const [filterPattern, indexes] of [
@@ -383,7 +456,7 @@ verify(
 
 verify(
   'GetLogEvents returns each event once, and repeats its token at the end',
-  'logs/get_log_events_pagination_token_exactness',
+  'logs/get_log_events_pagination_token_exactness, logs/get_log_events_forward_order',
   async (cfn) => {
     const { first, read } = await writeLogs(cfn);
     const getPage = (more: object) =>

@@ -8,6 +8,8 @@ import { assertIncludes, type SteppedStacks, verify } from '../../support/steppe
 const NOT_FOUND = { code: 'ParameterNotFound', message: '' };
 const EXPIRY =
   '[{"Type":"Expiration","Version":"1.0","Attributes":{"Timestamp":"2099-01-01T00:00:00.000Z"}}]';
+const NOTICE =
+  '{"Type":"ExpirationNotification","Version":"1.0","Attributes":{"Before":"2","Unit":"Days"}}';
 
 const toParameter = (more = {}, attributes = {}) =>
   toResource('SSM::Parameter', { Name: '/url', Type: 'String', Value: 'a', ...more }, attributes);
@@ -95,6 +97,41 @@ verify('an advanced parameter cannot become a standard one', TIERS, async (cfn) 
   await cfn.update(only({ Tier: 'Advanced', Value: 'b' }));
   assertMembers((await list(cfn))[0], { Tier: 'Advanced', Version: 2 });
 });
+
+verify(
+  'a notification of expiry needs an expiry',
+  'ssm/expiration_notification_requires_expiration_policy',
+  async (cfn) => {
+    const build = (Value: string, Policies: string) => only({ Tier: 'Advanced', Value, Policies });
+    const reason = /Expiration notification policies are missing expiration policy/;
+    assert.equal((await cfn.create(build('a', `[${NOTICE}]`))).StackStatus, 'ROLLBACK_COMPLETE');
+    assert.match((await listFailures(cfn))[0] ?? '', reason);
+    await assert.rejects(get(cfn, '/url'), NOT_FOUND);
+    await cfn.run('DeleteStack');
+    await cfn.create(build('a', EXPIRY.replace(']', `,${NOTICE}]`)));
+    await cfn.update(build('b', EXPIRY.replace(']', `,${NOTICE},${NOTICE.replace('2', '1')}]`)));
+    const { StackStatus } = await cfn.update(build('c', `[${NOTICE}]`));
+    assert.equal(StackStatus, 'UPDATE_ROLLBACK_COMPLETE');
+    assertMembers(await get(cfn, '/url'), { Value: 'b', Version: 2 });
+  },
+);
+
+verify(
+  'each value is the next version, and a deleted name is free again',
+  'ssm/put_parameter_overwrite_increments_version, ssm/delete_parameter_then_get_fails, ssm/get_nonexistent_parameter_fails',
+  async (cfn) => {
+    for (const [index, Value] of ['a', 'b', 'c'].entries()) {
+      await (index === 0 ? cfn.create(only({ Value })) : cfn.update(only({ Value })));
+      assertMembers(await get(cfn, '/url'), { Value, Version: index + 1 });
+    }
+    await cfn.run('DeleteStack');
+    await assert.rejects(get(cfn, '/url'), NOT_FOUND);
+    const ParameterFilters = [{ Key: 'Name', Values: ['/url'] }];
+    assert.deepEqual((await call(cfn, 'DescribeParameters', { ParameterFilters })).Parameters, []);
+    await cfn.create(only({ Value: 'd' }));
+    assert.equal(await cfn.readParameter('/url'), 'd');
+  },
+);
 
 verify('Intelligent-Tiering chooses the tier by size', TIERS, async (cfn) => {
   const sized = (length: number) => ({
