@@ -1,0 +1,3 @@
+/** Finds what a repository deploys. */
+
+export type * from './model.ts';

@@ -1,0 +1,100 @@
+// What a repository deploys, as plain data. Discovery and `overcast-cfn.yml` both produce a
+// `Project`, and `check` runs it. Paths are relative to the project's directory and use `/`.
+
+import type { Template } from '../template/index.ts';
+
+export type NamedValues = { readonly [name: string]: string };
+
+export interface Project {
+  /** Relative to the working directory, or absolute. */
+  readonly directory: string;
+  readonly apps: readonly ProjectApp[];
+  /** A stack follows those that it depends on. */
+  readonly stacks: readonly ProjectStack[];
+  readonly images: readonly ProjectImage[];
+  readonly scenario?: string;
+  readonly account?: string;
+  readonly region?: string;
+  /** The codes of warnings to suppress. */
+  readonly ignore: readonly string[];
+  readonly choices: readonly ProjectChoice[];
+}
+
+/** A CDK app, or only its assembly. */
+export interface ProjectApp {
+  /** The directory of `cdk.json`, or of the assembly if `isAssembly` is set. */
+  readonly directory: string;
+  readonly isAssembly?: true;
+  readonly context?: NamedValues;
+  /** Selects stacks as `deploy` does. By default, all are checked. */
+  readonly stacks?: readonly string[];
+  readonly parameters?: NamedValues;
+}
+
+/** A stack from a CloudFormation or SAM template. */
+export interface ProjectStack {
+  /** Unique in the project. */
+  readonly name: string;
+  readonly template: string;
+  readonly parametersFile?: string;
+  /** These override the file. */
+  readonly parameters?: NamedValues;
+  /** Parameters that take an output of another stack. */
+  readonly parameterSources?: { readonly [parameter: string]: StackOutputName };
+  /** The names of the stacks that must be deployed first, in the same account. */
+  readonly dependsOn?: readonly string[];
+  readonly account?: string;
+  readonly region?: string;
+}
+
+export interface StackOutputName {
+  readonly stack: string;
+  readonly output: string;
+}
+
+/** How an image of the project is built. */
+export interface ProjectImage {
+  /** An image or a container name, as in `--dockerfile`. */
+  readonly image: string;
+  /** Limits the entry to one stack. */
+  readonly stack?: string;
+  readonly dockerfile: string;
+  /** The build context. By default, the directory of the Dockerfile. */
+  readonly context?: string;
+  readonly target?: string;
+  readonly buildArgs?: NamedValues;
+}
+
+/** A decision that discovery made, or declined to make. It never holds a parameter's value. */
+export interface ProjectChoice {
+  readonly kind: 'configuration' | 'app' | 'template' | 'parameters' | 'dependency' | 'dockerfile';
+  /** The file, stack, import or container that the decision is about. */
+  readonly subject: string;
+  /** Null if the subject was skipped, or if several candidates fit and none was used. */
+  readonly chosen: string | null;
+  /** The other candidates. */
+  readonly alternatives?: readonly string[];
+  /** A short phrase. */
+  readonly reason: string;
+}
+
+/** The files of a project that Git does not ignore. */
+export interface ProjectFiles {
+  readonly directory: string;
+  /** Sorted. */
+  readonly paths: readonly string[];
+  /** Returns the decoded text, or undefined if the file is missing, too large or unreadable. */
+  read(path: string): string | undefined;
+}
+
+/** A stack whose template could be parsed. */
+export interface ParsedStack {
+  readonly stack: ProjectStack;
+  readonly template: Template;
+  /** All known parameter values, including those of the file. */
+  readonly parameters: NamedValues;
+  /** Whether it, or a stack nested in it, has a container service. */
+  readonly hasService: boolean;
+  /** Whether the name was only derived from the path, so that another name is as likely. */
+  readonly isNameDerived: boolean;
+}
