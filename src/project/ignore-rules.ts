@@ -1,0 +1,71 @@
+import ignore, { type Ignore } from 'ignore';
+
+/** The patterns of one `.gitignore` file. Paths are relative to the repository's root. */
+export interface IgnoreRules {
+  /** The file's directory with a trailing slash, or empty. */
+  readonly base: string;
+  readonly matcher: Ignore;
+  /** Matches every name that a pattern could match, much faster than `matcher`. */
+  readonly names: RegExp;
+  /** Matches the directories in which a pattern such as `logs/*` could match any name. */
+  readonly folders: RegExp;
+}
+
+export function parseIgnoreRules(text: string, base: string): IgnoreRules {
+  const names: string[] = [];
+  const folders: string[] = [];
+  // The package cannot compile a pattern with an unclosed bracket, which matches nothing in Git.
+  const lines = text.split(/\r?\n/).filter((line) => !/^#|^\s*$|(?<!\\)\[[^\]]*$/.test(line));
+  for (const line of lines) {
+    const segments = line.trimEnd().replace(/^!/, '').split('/').filter(Boolean);
+    const last = segments.findLastIndex((segment) => !/^\*+$/.test(segment));
+    const expression = toLooseExpression(segments[last] ?? '*');
+    (last >= 0 && last === segments.length - 1 ? names : folders).push(expression);
+  }
+  return {
+    base,
+    matcher: createMatcher().add(lines),
+    names: new RegExp(`^(?:${names.join('|') || '(?!)'})$`, 's'),
+    folders: new RegExp(`(?:^|/)(?:${folders.join('|') || '(?!)'})(?:/|$)`, 's'),
+  };
+}
+
+function createMatcher(): Ignore {
+  return ignore({ ignorecase: false, allowRelativePaths: true });
+}
+
+/** Accepts at least what a segment matches. It has one wildcard at most, so it cannot be slow. */
+function toLooseExpression(segment: string): string {
+  const plain = segment.replace(/\[\w[\w-]*\]/g, '?');
+  if (/[\\[]/.test(plain)) return '.*';
+  const escaped = plain.replace(/[.+^${}()|\]]/g, '\\$&').replaceAll('?', '.');
+  const [, start, middle, end] = /^([^*]*)\*([^*]+)\*([^*]*)$/.exec(escaped) ?? [];
+  return middle ? `(?=.*${middle})${start}.*${end}` : escaped.replace(/\*(.*\*)?/, '.*');
+}
+
+/**
+ * Returns a test for the entries of a directory. Later rules take precedence.
+ *
+ * @param folder - with a trailing slash, or empty
+ */
+export function createIgnoreTest(
+  rules: readonly IgnoreRules[],
+  folder: string,
+): (name: string, isDirectory: boolean) => boolean {
+  const levels = rules.toReversed().map(({ base, matcher, names, folders }) => {
+    const prefix = folder.slice(base.length);
+    // A deeper file included this directory again, which the matcher has to know.
+    if (prefix !== '' && matcher.ignores(prefix)) {
+      matcher.add(`!/${prefix.replace(/[\\*?[\]]/g, '\\$&')}`);
+    }
+    return { prefix, matcher, names, isOpen: folders.test(prefix) };
+  });
+  return (name, isDirectory) => {
+    for (const { prefix, matcher, names, isOpen } of levels) {
+      if (!isOpen && !names.test(name)) continue;
+      const { ignored, unignored } = matcher.test(`${prefix}${name}${isDirectory ? '/' : ''}`);
+      if (ignored || unignored) return ignored;
+    }
+    return false;
+  };
+}
