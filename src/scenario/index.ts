@@ -3,6 +3,21 @@
  */
 export { findImageBehavior, pickImageProperties, type ServiceImages } from './image-behavior.ts';
 export { parseScenario } from './parse-scenario.ts';
+export {
+  createScenarioError,
+  defineParser,
+  documented,
+  listOf,
+  mapOf,
+  orEmpty,
+  orNone,
+  type ScenarioNode,
+  shape,
+  stringMatching,
+  text,
+  type ValueParser,
+} from './parsers.ts';
 export { listScenarioReferences, type ScenarioReference } from './references.ts';
 export type { ImageBehavior, ProcessBehavior, PullResult, Scenario } from './scenario.ts';
 export { serializeScenario } from './serialize-scenario.ts';
+export { account, parameterValue, region } from './setting-parsers.ts';

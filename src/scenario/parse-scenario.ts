@@ -2,21 +2,18 @@ import { isObject, type JsonObject } from '../base/index.ts';
 import { parseYamlDocument } from '../template/index.ts';
 import { parseImageBehavior } from './parse-image.ts';
 import {
-  createScenarioError,
   defineParser,
   documented,
-  getItemNodes,
   mapOf,
   normalizeEmpty,
   orEmpty,
   orNone,
-  type ScenarioNode,
   shape,
-  stringMatching,
   type ValueParser,
 } from './parsers.ts';
 import { redactScenarioSecrets } from './redact-secrets.ts';
 import type { Scenario } from './scenario.ts';
+import { account, parameterValue, region } from './setting-parsers.ts';
 import { WORLD_PARSERS } from './world-parsers.ts';
 
 /**
@@ -39,50 +36,6 @@ export function parseScenario(source: string, file: string): Scenario {
 }
 
 const anyValue = defineParser({}, () => undefined);
-
-const accountText = stringMatching(/^\d{12}$/, 'an account ID with 12 digits', "'111122223333'");
-const account = defineParser(accountText.schema, (node) => {
-  if (typeof node.value === 'number') {
-    const quoted = `'${String(node.value).padStart(12, '0')}'`;
-    throw createScenarioError(
-      node,
-      'must be a string, but is a number',
-      `Put the value in quotes: ${quoted}.`,
-    );
-  }
-  return accountText(node);
-});
-
-const region = stringMatching(/^[a-z]{2,}(-[a-z]+)+-\d+$/, 'a region', 'eu-west-1');
-
-/** Parameter values become strings. Lists are joined with commas. */
-const SCALAR = { type: ['string', 'number', 'boolean'] };
-const parameterValue = defineParser(
-  { anyOf: [SCALAR, { type: 'array', items: SCALAR }] },
-  (node) =>
-    Array.isArray(node.value) ? getItemNodes(node).map(parseScalar).join(',') : parseScalar(node),
-);
-
-function parseScalar(node: ScenarioNode): string {
-  const { value } = node;
-  if (typeof value === 'string') return value;
-  if (typeof value === 'boolean') return String(value);
-  if (typeof value === 'number') return readNumberLiteral(node, value);
-  throw createScenarioError(
-    node,
-    'must be a string',
-    "Specify a single value, a list of values, or '' for an empty string.",
-  );
-}
-
-/** Preserves literals such as `1.10` and `0123`, which would become 1.1 and 123. */
-function readNumberLiteral({ path, locate }: ScenarioNode, value: number): string {
-  const { lineText, column } = locate(path); // points at a list item, or at a member's key
-  const from = lineText.slice(column - 1);
-  const text = typeof path.at(-1) === 'number' ? from : from.replace(/^.*?:\s+/, '');
-  const written = /^[-+.\w]+(?=[\s,\]}]|$)/.exec(text)?.[0];
-  return written !== undefined && Number(written) === value ? written : String(value);
-}
 
 const parameters = orNone(mapOf(parameterValue));
 const images = orNone(mapOf(parseImageBehavior));

@@ -14,6 +14,8 @@ export interface ScenarioNode {
   readonly value: JsonValue;
   readonly path: Path;
   readonly locate: (path: Path) => SourceSpan;
+  /** What messages call the whole file. @default 'scenario' */
+  readonly noun?: string;
 }
 
 /** Validates and converts a value. Throws `InvalidScenario` with its location. */
@@ -36,11 +38,11 @@ export function documented<T>(description: string, parser: ValueParser<T>): Valu
 }
 
 export function createScenarioError(
-  { path, locate }: ScenarioNode,
+  { path, locate, noun = 'scenario' }: ScenarioNode,
   problem: string,
   hint: string,
 ): UserError {
-  const subject = path.length === 0 ? 'The scenario' : formatPath(path);
+  const subject = path.length === 0 ? `The ${noun}` : formatPath(path);
   return new UserError('InvalidScenario', `${subject} ${problem}`, {
     hint,
     span: locate(path),
@@ -54,7 +56,7 @@ function formatPath(path: Path): string {
     if (typeof step === 'number') return `[${step}]`;
     return plain(step) ? `.${step}` : `[${JSON.stringify(step)}]`;
   });
-  return path.length === 0 ? 'the scenario' : steps.join('').replace(/^\./, '');
+  return steps.join('').replace(/^\./, '');
 }
 
 function describeValue(value: JsonValue): string {
@@ -238,7 +240,8 @@ function createUnknownKeyError(
   key: string,
   parsers: ParsersByKey,
 ): UserError {
-  return new UserError('InvalidScenario', `Unknown key "${key}" in ${formatPath(parent.path)}`, {
+  const place = formatPath(parent.path) || `the ${parent.noun ?? 'scenario'}`;
+  return new UserError('InvalidScenario', `Unknown key "${key}" in ${place}`, {
     hint: suggestKey(key, parsers),
     span: child.locate(child.path),
   });
