@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import type { Path } from '../base/index.ts';
 import { readBuildOptions } from './build-options.ts';
 import {
@@ -49,7 +49,7 @@ function readFileAsset(document: AssemblyDocument, folder: string, hash: string)
     throw createAssemblyError(document, [...source, 'packaging'], 'must be "file" or "zip"');
   }
   const path = readSourcePath(document, source, 'path');
-  return { hash, packaging, ...(path !== undefined && { path: join(folder, path) }) };
+  return { hash, packaging, ...(path !== undefined && { path: locateSource(folder, path) }) };
 }
 
 function readImageSource(
@@ -66,7 +66,7 @@ function readImageSource(
   return {
     ...(name !== undefined && { name }),
     ...(platform !== undefined && { platform }),
-    ...(directory !== undefined && { directory: join(folder, directory) }),
+    ...(directory !== undefined && { directory: locateSource(folder, directory) }),
     dockerFile,
     ...(target !== undefined && { target }),
     buildArgs: getStringMapAt(document, [...source, 'dockerBuildArgs']),
@@ -80,4 +80,9 @@ function readSourcePath(document: AssemblyDocument, source: Path, key: string): 
   const hasExecutable = getKeysAt(document, source).includes('executable');
   if ((found === undefined) === hasExecutable) return found;
   throw createAssemblyError(document, source, `must have either "${key}" or "executable"`);
+}
+
+/** The path is absolute if the app was synthesized without staging. */
+function locateSource(folder: string, path: string): string {
+  return isAbsolute(path) ? path : join(folder, path);
 }

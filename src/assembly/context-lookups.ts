@@ -51,9 +51,9 @@ export const DUMMY_VALUES: readonly string[] = [
   '1234abcd-12ab-34cd-56ef-1234567890ab',
 ];
 
-/** Reads `cdk.context.json` next to the assembly directory, or else in the working directory. */
+/** Reads `cdk.context.json` in or next to the directory, or else in the working directory. */
 export function readContextSubnets(folder: string): ContextSubnets {
-  const files = [join(dirname(resolve(folder)), CONTEXT_FILE), CONTEXT_FILE];
+  const files = [folder, dirname(resolve(folder)), '.'].map((path) => join(path, CONTEXT_FILE));
   const file = files.find((path) => existsSync(path));
   const context = file === undefined ? {} : readContext(file);
   const groups = Object.entries(context).flatMap(([key, vpc]) =>

@@ -12,3 +12,4 @@ export type {
   StackArtifact,
 } from './model.ts';
 export { matchesStack, selectStacks } from './select.ts';
+export { readSynthesisProblems } from './synthesis-problems.ts';

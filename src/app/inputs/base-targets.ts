@@ -62,7 +62,8 @@ export async function openBase(
   if (isProject) {
     const { runCdkApp } = await import('./cdk-app.ts');
     mkdirSync(outdir, { recursive: true, mode: 0o700 }); // The app writes with its own modes.
-    runCdkApp(app, outdir, resolveEnvironment(request, scenario), base);
+    const { accountId: account, region } = resolveEnvironment(request, scenario);
+    await runCdkApp({ app, directory: base, outdir, account, region });
   }
   const { stacks } = await openApp(
     {

@@ -168,7 +168,8 @@ export async function openApp(
 ): Promise<Targets> {
   if (options.app !== undefined) {
     const { runCdkApp } = await import('./cdk-app.ts'); // Most commands start no process.
-    runCdkApp(options.app, options.target, resolveEnvironment(options, scenario));
+    const { accountId: account, region } = resolveEnvironment(options, scenario);
+    await runCdkApp({ app: options.app, directory: '.', outdir: options.target, account, region });
   }
   const { stacks, notes } = openTargets(options, scenario);
   return {

@@ -1,0 +1,116 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { stripVTControlCharacters } from 'node:util';
+
+export interface CommandOptions {
+  readonly directory: string;
+  readonly variables: NodeJS.ProcessEnv;
+  readonly timeoutMs?: number | undefined;
+  /** Also copies the output to standard error. */
+  readonly showsOutput?: boolean | undefined;
+}
+
+export interface CommandFailure {
+  /** For example, `exit code 1`. */
+  readonly reason: string;
+  readonly isTimeout: boolean;
+  /** The end of the output, without secrets from the environment. */
+  readonly lines: readonly string[];
+}
+
+const KEPT_CHARACTERS = 256_000;
+/** A build daemon that the command started can keep the output open. */
+const CLOSE_WAIT_MS = 500;
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const SECRET_NAME = /SECRET|TOKEN|PASSW|CREDENTIAL|_KEY/i;
+const SECRET_LENGTH_MIN = 8;
+const IS_WINDOWS = process.platform === 'win32';
+
+/** Runs a shell command without input. Returns undefined if it succeeds. */
+export async function runShellCommand(
+  command: string,
+  { directory, variables, timeoutMs, showsOutput }: CommandOptions,
+): Promise<CommandFailure | undefined> {
+  // In its own process group, the command can be stopped with all that it started.
+  const child = spawn(command, {
+    cwd: directory,
+    env: variables,
+    shell: true,
+    detached: !IS_WINDOWS,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output = (output + text).slice(-KEPT_CHARACTERS);
+      if (showsOutput) process.stderr.write(text);
+    });
+  }
+  let isTimeout = false;
+  const expire = () => {
+    isTimeout = true;
+    killTree(child);
+  };
+  const timer = timeoutMs === undefined ? undefined : setTimeout(expire, timeoutMs);
+  const stopForwarding = killWithThisProcess(child);
+  const reason = await waitForEnd(child);
+  clearTimeout(timer);
+  stopForwarding();
+  if (reason === undefined) return undefined;
+  const lines = maskSecrets(stripVTControlCharacters(output), variables).split(/\r?\n/);
+  return { reason, isTimeout, lines: lines.filter((line) => line.trim() !== '') };
+}
+
+function waitForEnd(child: ChildProcess): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    child.once('error', ({ message }) => resolve(message));
+    child.once('exit', () => {
+      const close = () => {
+        for (const stream of [child.stdout, child.stderr]) stream?.destroy();
+      };
+      setTimeout(close, CLOSE_WAIT_MS).unref();
+    });
+    child.once('close', (status, signal) => {
+      if (status === 0) resolve(undefined);
+      else resolve(signal === null ? `exit code ${status}` : `signal ${signal}`);
+    });
+  });
+}
+
+/** The terminal's signals do not reach another process group. Returns a function that undoes it. */
+function killWithThisProcess(child: ChildProcess): () => void {
+  const onExit = () => killTree(child);
+  const onSignal = (signal: NodeJS.Signals) => {
+    remove();
+    killTree(child);
+    // A listener replaces the default action, which ends this process.
+    if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+  };
+  const remove = () => {
+    process.off('exit', onExit);
+    for (const signal of SIGNALS) process.off(signal, onSignal);
+  };
+  process.on('exit', onExit);
+  for (const signal of SIGNALS) process.prependListener(signal, onSignal);
+  return remove;
+}
+
+function killTree({ pid }: ChildProcess): void {
+  if (pid === undefined) return;
+  try {
+    if (IS_WINDOWS) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+    else process.kill(-pid, 'SIGKILL');
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'ESRCH' && code !== 'EPERM') throw error; // Both mean that the group has ended.
+  }
+}
+
+function maskSecrets(text: string, variables: NodeJS.ProcessEnv): string {
+  return Object.entries(variables).reduce(
+    (masked, [name, value = '']) =>
+      SECRET_NAME.test(name) && value.length >= SECRET_LENGTH_MIN
+        ? masked.replaceAll(value, '****')
+        : masked,
+    text,
+  );
+}

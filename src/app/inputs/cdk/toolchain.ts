@@ -1,0 +1,59 @@
+// Finds the programs that a project installed, as npm scripts and an activated environment do.
+
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { delimiter, dirname, join, resolve } from 'node:path';
+
+const IS_WINDOWS = process.platform === 'win32';
+
+/** Lists a directory and its parents, up to the root of its Git repository if it has one. */
+export function listProjectDirectories(directory: string): readonly string[] {
+  const path = resolve(directory);
+  const isLast = dirname(path) === path || existsSync(join(path, '.git'));
+  return isLast ? [path] : [path, ...listProjectDirectories(dirname(path))];
+}
+
+/** Adds the project's Node.js programs and its Python environment, unless one is active. */
+export function addProjectTools(variables: NodeJS.ProcessEnv, directory: string) {
+  const directories = listProjectDirectories(directory);
+  const venv = variables['VIRTUAL_ENV']
+    ? undefined
+    : directories.flatMap((path) => [join(path, '.venv'), join(path, 'venv')]).find(hasCdkLibrary);
+  const name = getPathName(variables);
+  const paths = [
+    ...(venv === undefined ? [] : [join(venv, IS_WINDOWS ? 'Scripts' : 'bin')]),
+    ...directories.map((path) => join(path, 'node_modules', '.bin')).filter(existsSync),
+    ...(variables[name] ? [variables[name]] : []),
+    dirname(process.execPath), // Apps in other languages also need Node.js.
+  ];
+  return { ...variables, ...(venv && { VIRTUAL_ENV: venv }), [name]: paths.join(delimiter) };
+}
+
+/** `cdk init` creates an empty environment, which must not hide a global installation. */
+function hasCdkLibrary(venv: string): boolean {
+  const lib = join(venv, IS_WINDOWS ? 'Lib' : 'lib');
+  if (!existsSync(lib) || !statSync(lib).isDirectory()) return false;
+  const versions = IS_WINDOWS ? [''] : readdirSync(lib);
+  return versions.some((version) => existsSync(join(lib, version, 'site-packages', 'aws_cdk')));
+}
+
+/** Windows usually spells the variable `Path`. */
+function getPathName(variables: NodeJS.ProcessEnv): string {
+  const name = IS_WINDOWS && Object.keys(variables).find((key) => key.toUpperCase() === 'PATH');
+  return name || 'PATH';
+}
+
+/** Runs a script with Node.js, as the CDK does, and `python` as `python3` if only that exists. */
+export function toShellCommand(
+  command: string,
+  directory: string,
+  variables: NodeJS.ProcessEnv,
+): string {
+  const [program = ''] = command.split(' ', 1);
+  if (/\.[cm]?js$/.test(program) && existsSync(resolve(directory, program))) {
+    return `"${process.execPath}" ${command}`;
+  }
+  const paths = (variables['PATH'] ?? '').split(delimiter);
+  const isInstalled = (name: string) => paths.some((path) => existsSync(join(path, name)));
+  const isRenamed = program === 'python' && !isInstalled('python') && isInstalled('python3');
+  return isRenamed ? command.replace('python', 'python3') : command;
+}
