@@ -63,6 +63,10 @@ export interface ProjectImage {
   readonly context?: string;
   readonly target?: string;
   readonly buildArgs?: NamedValues;
+  /** Further build arguments, whose values are unknown. */
+  readonly unknownArgs?: readonly string[];
+  /** Set by discovery: whether a file of the project states that this build produces the image. */
+  readonly match?: 'stated' | 'guessed';
 }
 
 /** A decision that discovery made, or declined to make. It never holds a parameter's value. */

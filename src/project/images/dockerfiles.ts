@@ -1,0 +1,70 @@
+import { posix } from 'node:path';
+import type { ProjectFiles } from '../model.ts';
+import { isSidecarName, listKeywords, splitWords } from './names.ts';
+
+const FILE_NAME = /^(?:(?:docker|container)file(?:[._-](.+))?|(.+)[._-]dockerfile)$/i;
+const OTHER_FILE =
+  /\.(dockerignore|md|txt|sh|py|[jt]s|go|json|ya?ml|bak|old|orig|j2|tpl|template)$/i;
+const NOT_DEPLOYED =
+  /^(dev|develop|development|devcontainer|local|debug|tests?|tester|testing|e2e|cypress|playwright|fixtures?|mocks?|ci|github|circleci|gitpod|codebuild|lambdas?|examples?|scripts|tools|vendor)$/;
+const OTHER_RUNTIME =
+  /^\s*FROM\s.*(ecr\.aws\/lambda\/|amazon\/aws-lambda-|\/devcontainers\/)|awslambdaric|aws-lambda-ric/im;
+
+export function isDockerfile(path: string): boolean {
+  return FILE_NAME.test(path.slice(path.lastIndexOf('/') + 1)) && !OTHER_FILE.test(path);
+}
+
+/** Whether a name says that something is for development, tests, CI or Lambda. */
+export function isAuxiliaryName(name: string): boolean {
+  return splitWords(name).some((word) => NOT_DEPLOYED.test(word));
+}
+
+/** Counts the directories that two paths start with. */
+export function countSharedDirectories(a: string, b: string): number {
+  const others = b.split('/').slice(0, -1);
+  const own = a.split('/').slice(0, -1);
+  const index = own.findIndex((segment, position) => segment !== others[position]);
+  return index < 0 ? own.length : index;
+}
+
+/** Whether a Dockerfile can be that of a service. Directories that also hold the template say nothing. */
+export function isDeployable(files: ProjectFiles, dockerfile: string, template: string): boolean {
+  const path = dockerfile.split('/').slice(countSharedDirectories(dockerfile, template)).join('/');
+  if (isAuxiliaryName(path) || isSidecarName(path)) return false;
+  const text = files.read(dockerfile) ?? '';
+  return /^\s*FROM\s/im.test(text) && !OTHER_RUNTIME.test(text);
+}
+
+/** Returns the name of the stage that is built by default, or an empty string. */
+export function findLastStage(files: ProjectFiles, dockerfile: string): string {
+  const from = files.read(dockerfile)?.match(/^[ \t]*FROM\s.*/gim) ?? [];
+  return /\sAS\s+(\S+)/i.exec(from.at(-1) ?? '')?.[1] ?? '';
+}
+
+/** The keywords of `x` in `Dockerfile.x` or `x.Dockerfile`, or else of the nearest directory with any. */
+export function listDockerfileKeywords(dockerfile: string): readonly string[] {
+  const [name = '', ...directories] = dockerfile.split('/').reverse();
+  const [, suffix, prefix] = FILE_NAME.exec(name) ?? [];
+  const names = [suffix ?? prefix ?? '', ...directories];
+  return names.map(listKeywords).find((words) => words.length > 0) ?? [];
+}
+
+/** Returns the nearest directory, from the Dockerfile's upward, with the most files that it copies. */
+export function inferContext(files: ProjectFiles, dockerfile: string): string {
+  const copies = files.read(dockerfile)?.match(/^[ \t]*(COPY|ADD)\s(?!.*--from).*/gim) ?? [];
+  const sources = copies
+    .flatMap((line) => line.match(/[^\s"[\],]+/g)?.slice(1, -1) ?? [])
+    .filter((source) => !/^(--|\.\/?$)/.test(source))
+    .map((source) => source.replace(/\/?(\*.*)?$/, ''));
+  const countFound = (directory: string): number =>
+    sources.filter((source) => {
+      const prefix = posix.join(directory, source);
+      return files.paths.some((path) => path.startsWith(prefix));
+    }).length;
+  let best = posix.dirname(dockerfile);
+  for (let directory = best; directory !== '.'; ) {
+    directory = posix.dirname(directory);
+    if (countFound(directory) > countFound(best)) best = directory;
+  }
+  return best;
+}

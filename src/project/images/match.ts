@@ -1,0 +1,219 @@
+import type { ProjectFiles } from '../model.ts';
+import type { DescribedBuild } from './build-commands.ts';
+import type { StackContainer } from './containers.ts';
+import {
+  countSharedDirectories,
+  findLastStage,
+  isAuxiliaryName,
+  isDeployable,
+  listDockerfileKeywords,
+} from './dockerfiles.ts';
+import { classifyImage, isKnown, listKeywords, splitImageName } from './names.ts';
+
+/** A Dockerfile and stage, with the builds of the project that use them. */
+export interface Candidate {
+  readonly dockerfile: string;
+  readonly target: string | undefined;
+  readonly builds: readonly DescribedBuild[];
+}
+
+export interface ImageMatch {
+  /** If there are several, none is used. */
+  readonly candidates: readonly Candidate[];
+  readonly reason: string;
+  /** Whether a file of the project states that this build produces the image. */
+  readonly isCertain?: boolean;
+}
+
+export interface ImageEvidence {
+  readonly files: ProjectFiles;
+  readonly dockerfiles: readonly string[];
+  readonly builds: readonly DescribedBuild[];
+  /** The containers of all stacks. */
+  readonly containers: readonly StackContainer[];
+}
+
+/** Too common to identify an image as a part of a longer name. */
+const GENERIC_WORD = /^(app|application|server|deploy|deployment|infra|infrastructure|build|aws)$/;
+
+/** Finds the Dockerfiles that fit a container by the strongest evidence that there is. */
+export function matchImage(
+  container: StackContainer,
+  evidence: ImageEvidence,
+): ImageMatch | undefined {
+  const kind = classifyImage(container);
+  if (kind !== 'private' && kind !== 'public') return undefined;
+  const candidates = listCandidates(container, evidence);
+  const tagged = matchRepository(container, candidates, evidence);
+  // A published image can be older than the Dockerfile.
+  if (kind === 'public') return tagged && { ...tagged, isCertain: false };
+  return (
+    tagged ??
+    matchImageDefinition(container, candidates, evidence) ??
+    matchNames(container, candidates) ??
+    matchOnlyImage(container, candidates, evidence)
+  );
+}
+
+function listCandidates(
+  { template }: StackContainer,
+  { files, dockerfiles, builds }: ImageEvidence,
+): readonly Candidate[] {
+  return dockerfiles
+    .filter((dockerfile) => isDeployable(files, dockerfile, template))
+    .flatMap((dockerfile) => {
+      const lastStage = findLastStage(files, dockerfile);
+      const own = builds.filter(
+        (build) =>
+          build.dockerfile === dockerfile &&
+          !isAuxiliaryName(build.target ?? '') &&
+          !(build.service !== undefined && isAuxiliaryName(`${build.file} ${build.service}`)),
+      );
+      const toTarget = ({ target }: DescribedBuild) => (target === lastStage ? undefined : target);
+      const targets = own.length === 0 ? [undefined] : [...new Set(own.map(toTarget))];
+      return targets
+        .filter((target) => (target === undefined ? !isAuxiliaryName(lastStage) : isKnown(target)))
+        .map((target) => ({
+          dockerfile,
+          target,
+          builds: own.filter((build) => toTarget(build) === target),
+        }));
+    });
+}
+
+/** Keeps the candidates that have such a build, with only those builds. */
+function selectBuilds(
+  candidates: readonly Candidate[],
+  isSelected: (build: DescribedBuild) => boolean,
+): readonly Candidate[] {
+  return candidates
+    .map((candidate) => ({ ...candidate, builds: candidate.builds.filter(isSelected) }))
+    .filter(({ builds }) => builds.length > 0);
+}
+
+/** Compose files often describe only a development setup, so other builds take precedence. */
+function preferCommands(candidates: readonly Candidate[]): readonly Candidate[] {
+  const built = selectBuilds(candidates, ({ service }) => service === undefined);
+  return built.length > 0 ? built : candidates;
+}
+
+function matchRepository(
+  { image }: StackContainer,
+  all: readonly Candidate[],
+  { containers }: ImageEvidence,
+): ImageMatch | undefined {
+  const { repository, tag } = splitImageName(image.text);
+  if (!isKnown(repository)) return undefined;
+  const select = (isTag: (other: string) => boolean) =>
+    selectBuilds(all, ({ tags }) =>
+      tags.map(splitImageName).some((name) => name.repository === repository && isTag(name.tag)),
+    );
+  // One repository can hold different images under different tags.
+  const isShared = containers
+    .map((other) => splitImageName(other.image.text))
+    .some((other) => other.repository === repository && other.tag !== tag);
+  const exact = select((other) => isKnown(tag) && other === tag);
+  const candidates = preferCommands(exact.length > 0 || isShared ? exact : select(() => true));
+  const build = candidates[0]?.builds[0];
+  if (build === undefined) return undefined;
+  const isCertain = candidates.some(({ builds }) =>
+    builds.some(({ service, tags }) => service === undefined || tags[0]?.includes('.dkr.ecr.')),
+  );
+  return { candidates, reason: `${build.file} builds it under the image's name`, isCertain };
+}
+
+/** A build spec that writes `imagedefinitions.json` names the container of the image that it builds. */
+function matchImageDefinition(
+  { name }: StackContainer,
+  all: readonly Candidate[],
+  { files, builds }: ImageEvidence,
+): ImageMatch | undefined {
+  const candidates = selectBuilds(all, ({ file }) => {
+    const text = files.read(file) ?? '';
+    const names = [...text.matchAll(/"name\\?": ?\\?"([^"\\]*)\\?", ?\\?"imageUri/g)];
+    const isOnly = names.length === 1 && builds.filter((build) => build.file === file).length === 1;
+    return isOnly && names[0]?.[1] === name;
+  });
+  const file = candidates[0]?.builds[0]?.file;
+  return file === undefined
+    ? undefined
+    : { candidates, reason: `${file} builds it for a container of this name` };
+}
+
+function matchNames(container: StackContainer, all: readonly Candidate[]): ImageMatch | undefined {
+  const { repository, tag } = splitImageName(container.image.text);
+  const names = [
+    ['image name', [repository, repository.split('/').at(-1) ?? '', tag]],
+    ['image parameter', container.image.sources],
+    ['container name', [container.name]],
+    ['name of the task definition, service or stack', container.owners],
+  ] as const;
+  for (const [label, texts] of names) {
+    for (const words of texts.map(listKeywords).filter((list) => list.length > 0)) {
+      const composed = selectBuilds(
+        all,
+        ({ service = '' }) => listKeywords(service).join('') === words.join(''),
+      );
+      const file = composed[0]?.builds[0]?.file;
+      const named = selectBest(all, ({ dockerfile }) =>
+        scoreName(listDockerfileKeywords(dockerfile), words),
+      );
+      const fitting = file === undefined ? named : addVariants(composed, all);
+      if (fitting.length === 0) continue;
+      const nearest = selectBest(
+        fitting,
+        ({ dockerfile }) => 1 + countSharedDirectories(dockerfile, container.template),
+      );
+      const subject = file === undefined ? 'its path' : `its service in ${file}`;
+      return { candidates: preferCommands(nearest), reason: `${subject} matches the ${label}` };
+    }
+  }
+  return undefined;
+}
+
+/** Compose may use `api/Dockerfile` while `api/Dockerfile.prod` is deployed. */
+function addVariants(composed: readonly Candidate[], all: readonly Candidate[]): Candidate[] {
+  const toLabel = ({ dockerfile }: Candidate) =>
+    `${dockerfile.replace(/[^/]*$/, '')} ${listDockerfileKeywords(dockerfile)}`;
+  const labels = composed.map(toLabel);
+  return all.flatMap((candidate) => {
+    const { dockerfile, target, builds } = candidate;
+    const same = composed.filter((other) => other.dockerfile === dockerfile);
+    if (same.length > 0) return same.some((other) => other.target === target) ? candidate : [];
+    const isOtherService = builds.some(({ service }) => service !== undefined);
+    return labels.includes(toLabel(candidate)) && !isOtherService ? candidate : [];
+  });
+}
+
+/** An equal name scores highest, then the longest that the other name contains. */
+function scoreName(own: readonly string[], other: readonly string[]): number {
+  if (own.join('') === other.join('')) return Number.POSITIVE_INFINITY;
+  const isContained = ` ${other.join(' ')} `.includes(` ${own.join(' ')} `);
+  return isContained && !own.every((word) => GENERIC_WORD.test(word)) ? own.length : 0;
+}
+
+function selectBest(
+  candidates: readonly Candidate[],
+  score: (candidate: Candidate) => number,
+): readonly Candidate[] {
+  const best = Math.max(1, ...candidates.map(score));
+  return candidates.filter((candidate) => score(candidate) === best);
+}
+
+function matchOnlyImage(
+  container: StackContainer,
+  all: readonly Candidate[],
+  { containers }: ImageEvidence,
+): ImageMatch | undefined {
+  const toIdentity = ({ image: { text, sources } }: StackContainer) => {
+    const words = [splitImageName(text).repository, ...(isKnown(text) ? [] : sources)];
+    return [...new Set(words.flatMap(listKeywords))].join(' ');
+  };
+  const isOnly = containers.every((other) => {
+    const kind = classifyImage(other);
+    return kind !== 'asset' && (kind !== 'private' || toIdentity(other) === toIdentity(container));
+  });
+  if (!isOnly || all.length === 0) return undefined;
+  const subject = all.length > 1 ? 'the only Dockerfile that is built' : 'the only Dockerfile';
+  return { candidates: preferCommands(all), reason: `${subject}, for the only private image` };
+}
