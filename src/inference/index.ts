@@ -13,11 +13,14 @@ export type { ContainerSpec, InferredFault } from './container.ts';
 export { hasUnknownPortVariable, toFaultFacts } from './container.ts';
 export type { DockerfileInstruction } from './dockerfile.ts';
 export {
+  findContainerKey,
   findImageProfile,
+  findProfileKey,
   type ImageProfile,
   type ImageProfiles,
   toStoredValue,
 } from './profile.ts';
+export { parseScript, UNKNOWN } from './shell.ts';
 export { type ContainerInference, inferContainers, inferTaskDefinition } from './task.ts';
 export { createVariableReader, type VariableReader } from './variable-sources.ts';
 

@@ -5,6 +5,8 @@ export interface ImageProfile {
   readonly source: 'dockerfile' | 'registry' | 'catalog';
   /** Names the evidence in messages: `api/Dockerfile`, `the registry`. */
   readonly origin: string;
+  /** How `check` chose the Dockerfile. What follows from a `guessed` one is never proven. */
+  readonly match?: 'configured' | 'stated' | 'guessed';
   /** False if the registry reports that the tag does not exist. */
   readonly exists?: boolean;
   /** The registry refuses a pull without credentials, which a Fargate task of the stack makes. */
@@ -70,6 +72,24 @@ export function findProfileKey(keys: readonly string[], image: string): string |
     });
 }
 
+/**
+ * Returns the key of a container's Dockerfile. Flags and assets take precedence over the project's
+ * configuration, and that over discovery. A container name can stand for an unresolved image.
+ */
+export function findContainerKey(
+  profiles: ImageProfiles | undefined,
+  name: string,
+  image: string,
+): string | undefined {
+  const entries = Object.entries(profiles ?? {}).filter(([, item]) => item.source === 'dockerfile');
+  for (const match of [undefined, 'configured', 'stated', 'guessed']) {
+    const keys = entries.flatMap(([key, profile]) => (profile.match === match ? key : []));
+    const key = keys.includes(name) ? name : findProfileKey(keys, image);
+    if (key !== undefined) return key;
+  }
+  return undefined;
+}
+
 /** Returns what the command's inputs say about an image. */
 export function findImageProfile(
   profiles: ImageProfiles | undefined,
@@ -79,7 +99,8 @@ export function findImageProfile(
   const keys = Object.keys(profiles ?? {}).filter(
     (name) => name === image || profiles?.[name]?.source !== 'registry',
   );
-  const key = findProfileKey(keys, image);
+  const given = keys.filter((name) => profiles?.[name]?.match === undefined);
+  const key = findProfileKey(given, image) ?? findProfileKey(keys, image);
   return key === undefined ? undefined : profiles?.[key];
 }
 

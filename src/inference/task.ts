@@ -6,7 +6,7 @@ import { type ContainerSpec, type InferredFault, readContainerSpec } from './con
 import { findHealthCheckFault, type HealthCheckFault } from './health-check.ts';
 import { findListener, runsStockServer } from './listener.ts';
 import { findMainProcess } from './process.ts';
-import type { ImageProfiles } from './profile.ts';
+import { findContainerKey, type ImageProfiles } from './profile.ts';
 import { UNKNOWN } from './shell.ts';
 import { findStartFault, type StartFault } from './start-faults.ts';
 
@@ -29,14 +29,43 @@ export interface TaskContext extends ConfigurationContext {
 export function inferContainers(
   specs: readonly ContainerSpec[],
   networkMode: string,
+  context: TaskContext,
+): readonly ContainerInference[] {
+  const inferences = inferFromProfiles(specs, networkMode, context);
+  if (!inferences.some(({ spec }) => spec.profile?.match === 'guessed')) return inferences;
+  const known = Object.entries(context.profiles ?? {}).filter(
+    ([, { match }]) => match !== 'guessed',
+  );
+  const profiles = Object.fromEntries(known);
+  const certain = inferFromProfiles(specs, networkMode, { ...context, profiles });
+  return inferences.map((guessed, index) => ({
+    ...guessed,
+    start: limitProof(guessed.start, certain[index]?.start),
+    healthCheck: limitProof(guessed.healthCheck, certain[index]?.healthCheck),
+    servesOnlyIndex: certain[index]?.servesOnlyIndex === true,
+    checkTarget: (port) => limitProof(guessed.checkTarget(port), certain[index]?.checkTarget(port)),
+  }));
+}
+
+/** A fault is proven only if it also follows without the Dockerfiles that were guessed. */
+function limitProof<Fault extends InferredFault>(
+  guessed: Fault | undefined,
+  certain: Fault | undefined,
+): Fault | undefined {
+  return certain?.isProven ? certain : guessed && { ...guessed, isProven: false };
+}
+
+function inferFromProfiles(
+  specs: readonly ContainerSpec[],
+  networkMode: string,
   { profiles, invented = [], readVariable }: TaskContext,
 ): readonly ContainerInference[] {
   const containers = specs.map((given): ResolvedContainer => {
     const spec = maskInvented(given, invented);
-    // A container name can stand for an image that is unresolved before deployment.
-    const named = profiles?.[spec.name];
-    const profile =
-      named?.source === 'dockerfile' ? named : resolveImageProfile(profiles, spec.image);
+    const key = findContainerKey(profiles, spec.name, spec.image);
+    const named = key === undefined ? undefined : profiles?.[key];
+    const isPreferred = named !== undefined && (key === spec.name || named.match !== undefined);
+    const profile = isPreferred ? named : resolveImageProfile(profiles, spec.image);
     const container = { ...spec, profile };
     const process = findMainProcess(container);
     return { ...container, process, listener: findListener(container, process) };

@@ -35,17 +35,23 @@ export async function prepareImages(
   );
   if (runner.interrupted)
     return { reports: targets.map(({ stackName }) => reportUnbuilt(stackName, [])) };
-  const built: { [reference: string]: string } = {};
+  const built: { readonly build: PlannedBuild; readonly image: string }[] = [];
   const failed: FailedBuild[] = [];
   for (const build of builds) {
     const result = results?.get(build.reference);
     if (result === undefined) continue;
-    if ('image' in result) built[build.reference] = result.image;
+    if ('image' in result) built.push({ build, image: result.image });
     else failed.push({ ...result, build });
   }
   const [first] = failed;
+  const selectBuilt = ({ stackName }: StackTarget): BuiltImages =>
+    Object.fromEntries(
+      built
+        .filter(({ build }) => build.ownImage === undefined || build.owner.stackName === stackName)
+        .map(({ build, image }) => [build.ownImage ?? build.reference, image]),
+    );
   if (first === undefined)
-    return { targets: targets.map((target) => addBuiltImages(context, target, built)) };
+    return { targets: targets.map((item) => addBuiltImages(context, item, selectBuilt(item))) };
   const reports = [...new Set(failed.map(({ build }) => build.owner.stackName))].map((name) =>
     reportUnbuilt(
       name,

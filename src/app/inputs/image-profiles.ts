@@ -56,7 +56,7 @@ async function readGivenDockerfiles(paths: {
     const file = isFile(join(path, 'Dockerfile')) ? join(path, 'Dockerfile') : path;
     const text = readText(file, DOCKERFILE_HINT);
     const parse = await loadDockerfileParser();
-    const profile = parse({ text, origin: file, readFile: createReader(dirname(file)) });
+    const profile = parse({ text, origin: file, readFile: createContextReader(dirname(file)) });
     if (profile !== undefined) return [image, profile] as const;
     throw new UserError('InvalidOption', `${file} has no FROM instruction`, {
       hint: DOCKERFILE_HINT,
@@ -70,7 +70,7 @@ async function readAssetDockerfiles({ imageAssets = {} }: ProfiledStack): Promis
   const entries = Object.entries(imageAssets).map(async ([tag, asset]) => {
     const { directory, dockerFile, name, target, buildArgs } = asset;
     if (directory === undefined) return [];
-    const readFile = createReader(directory);
+    const readFile = createContextReader(directory);
     const text = readFile(dockerFile);
     if (text === undefined) return [];
     const origin =
@@ -83,7 +83,7 @@ async function readAssetDockerfiles({ imageAssets = {} }: ProfiledStack): Promis
   return Object.fromEntries((await Promise.all(entries)).flat());
 }
 
-function createReader(directory: string) {
+export function createContextReader(directory: string) {
   return (path: string): string | undefined => {
     const file = join(directory, path);
     return isFile(file)

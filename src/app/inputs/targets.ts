@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { basename, dirname, extname, isAbsolute, join, relative } from 'node:path';
 import {
   type ContextSubnets,
+  type ImageAsset,
   matchesStack,
   openAssembly,
   readContextSubnets,
@@ -60,6 +61,8 @@ export interface StackTarget {
   readonly lookedUp?: ContextSubnets;
   readonly builds?: ImageBuilds;
   readonly imageAssets?: StackArtifact['images'];
+  /** How `check` builds the project's images, by their key in `profiles`. */
+  readonly projectBuilds?: { readonly [key: string]: ProjectBuild };
   /** The local names of the images that were built for the stack. */
   readonly builtImages?: { readonly [image: string]: string };
   /** What Dockerfiles and registries say about the stack's images. */
@@ -85,6 +88,9 @@ export interface StackTarget {
   /** Environment fields that `--invent` chose. */
   readonly inventions?: readonly GeneratedPlaceholder[];
 }
+
+export type ProjectBuild = Required<Pick<ImageAsset, 'name' | 'directory'>> &
+  Pick<ImageAsset, 'dockerFile' | 'target' | 'buildArgs'>;
 
 export type TargetOptions = WithDefaults<
   DiffRequest,

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../base/index.ts';
+import { findContainerKey } from '../../inference/index.ts';
 import { expandExpressServices } from '../../resources/index.ts';
 import type { NamedBuild } from '../backends/backend.ts';
 import type { StackTarget } from '../inputs/targets.ts';
@@ -13,6 +14,8 @@ export interface PlannedBuild extends NamedBuild {
   /** The template of the task definition, and the name of its root stack. */
   readonly owner: Pick<StackTarget, 'template' | 'stackName'>;
   readonly logicalId: string;
+  /** Set for a project's build, which applies only to its owner: the template's name for the image. */
+  readonly ownImage?: string;
 }
 
 /** @throws UserError if a directory of `--build` has no Dockerfile */
@@ -28,14 +31,17 @@ export function validateBuildDirectories({ builds = {} }: ResolvedDeploy): void 
   }
 }
 
-/** Lists the CDK assets and `--build` images that services run, including those of nested stacks. */
+/** Lists the CDK assets, `--build` images and project images that services run, in nested stacks too. */
 export function listImageBuilds(
   context: DeployContext,
   { all, pending }: DeployPlan,
 ): readonly PlannedBuild[] {
   const { images: replaced, builds: directories = {} } = context.request;
   const assets = new Map(all.flatMap(({ target }) => Object.entries(target.imageAssets ?? {})));
-  if (assets.size === 0 && Object.keys(directories).length === 0) return [];
+  // A project's images are built only if a runtime for containers was requested.
+  const usesProject =
+    context.request.runtime !== 'auto' && all.some(({ target }) => target.projectBuilds);
+  if (assets.size === 0 && Object.keys(directories).length === 0 && !usesProject) return [];
   const findSource = (reference: string, platform: string): NamedBuild | undefined => {
     const directory = Object.hasOwn(directories, reference) ? directories[reference] : undefined;
     if (directory !== undefined) {
@@ -50,6 +56,7 @@ export function listImageBuilds(
   const stacks = all.flatMap((plan) =>
     listPlannedTree(context, plan, pending).map(({ target: { template }, compiled }) => ({
       owner: { template, stackName: plan.target.stackName },
+      root: plan.target,
       compiled,
     })),
   );
@@ -58,17 +65,33 @@ export function listImageBuilds(
   const isUsed = (image: string): boolean =>
     used.some((item) => 'unknown' in item || item.reference === image);
   const builds = new Map<string, PlannedBuild>();
-  for (const { owner, compiled } of stacks) {
+  for (const { owner, root, compiled } of stacks) {
     for (const { type, logicalId, properties } of expandExpressServices(
       Object.values(compiled.model.resources),
     )) {
-      for (const { Image: image } of listContainers({ type, properties })) {
+      for (const { Image: image, Name: name } of listContainers({ type, properties })) {
         if (typeof image !== 'string' || builds.has(image)) continue;
-        const source = findSource(image, formatTaskPlatform(properties['RuntimePlatform']));
+        const platform = formatTaskPlatform(properties['RuntimePlatform']);
+        const source =
+          findSource(image, platform) ??
+          (usesProject ? findProjectBuild(root, String(name), image, platform) : undefined);
         if (source !== undefined && isUsed(image) && !Object.hasOwn(replaced, image))
-          builds.set(image, { ...source, owner, logicalId });
+          builds.set(source.reference, { ...source, owner, logicalId });
       }
     }
   }
   return [...builds.values()];
+}
+
+/** Two stacks can have the same invented image and different Dockerfiles, so the reference has both. */
+function findProjectBuild(
+  { stackName, profiles, projectBuilds = {} }: StackTarget,
+  container: string,
+  image: string,
+  platform: string,
+): Omit<PlannedBuild, 'owner' | 'logicalId'> | undefined {
+  const key = findContainerKey(profiles, container, image);
+  const build = Object.entries(projectBuilds).find(([name]) => name === key)?.[1];
+  const reference = `${stackName.toLowerCase()}/${image}`;
+  return build && { ...build, platform, reference, ownImage: image };
 }

@@ -69,7 +69,8 @@ function listUnpinnedBuilds({ world, plan }: StackOutcome, stack: Stack): readon
         item.startsWith('--platform'),
       ) ||
       findImageBehavior(known, image, [], container).behavior.platforms !== undefined;
-    if (profile?.source !== 'dockerfile' || isPinned) return [];
+    // A project's own pipeline builds its images, on a platform that is not this machine's.
+    if (profile?.source !== 'dockerfile' || profile.match !== undefined || isPinned) return [];
     return { ...use, stack, name: profile.origin, isAsset: asset !== undefined };
   });
 }
