@@ -22,6 +22,7 @@ export { parseIntrinsic } from './intrinsics/functions.ts';
 export { findLateReferences, type LateReference } from './intrinsics/late-references.ts';
 export { KNOWN_AFTER_APPLY } from './intrinsics/no-value.ts';
 export { hasLateReference, resolve } from './intrinsics/resolve.ts';
+export { parseSub, parseSubArgument } from './intrinsics/sub-parser.ts';
 export { packageLocalPaths } from './local-paths.ts';
 export type {
   OutputModel,
@@ -30,6 +31,8 @@ export type {
   ResourceModel,
   StackModel,
 } from './model.ts';
+export { findConstraintViolation } from './parameters/constraints.ts';
+export { type ParameterDeclaration, readParameters } from './parameters/declarations.ts';
 export type { NoEchoValues } from './parameters/no-echo.ts';
 export {
   createPendingToken,

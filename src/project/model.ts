@@ -43,6 +43,11 @@ export interface ProjectStack {
   readonly parameterSources?: { readonly [parameter: string]: StackOutputName };
   /** The names of the stacks that must be deployed first, in the same account. */
   readonly dependsOn?: readonly string[];
+  /**
+   * Separates linked stacks that cannot exist together. Each group has an account of its own, with
+   * its stacks and all that they depend on. A stack is reported only from its own group.
+   */
+  readonly group?: string;
   readonly account?: string;
   readonly region?: string;
 }
