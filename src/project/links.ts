@@ -80,7 +80,8 @@ function findDependencies(all: readonly StackInterface[], variables: Variables) 
     // A stack that depends on the consumer would close a cycle.
     const excluded = new Set(listInOrder([consumer], dependents));
     const candidates = all.filter((stack) => !excluded.has(stack) && isNearby(stack, consumer));
-    const selection = selectProviders({ consumer, candidates, variables }, bindings);
+    const related = new Set(listInOrder([...excluded], dependencies));
+    const selection = selectProviders({ consumer, candidates, related, variables }, bindings);
     const declared = all.filter(({ parsed }) =>
       consumer.parsed.stack.dependsOn?.includes(parsed.stack.name),
     );

@@ -16,17 +16,31 @@ export interface Selection {
 interface SelectionContext {
   readonly consumer: StackInterface;
   readonly candidates: readonly StackInterface[];
+  /** The stacks that will be deployed with the consumer in any case. */
+  readonly related: ReadonlySet<StackInterface>;
   readonly variables: Variables;
 }
 
 interface Preference {
   readonly reason: string;
-  score(match: Match, context: SelectionContext): number;
+  score(match: Match, context: SelectionContext, needs: readonly SharedName[]): number;
 }
 
 /** The first preference that tells the candidates apart decides. */
 const PREFERENCES: readonly Preference[] = [
+  {
+    reason: 'is in the same directory',
+    score: ({ provider, covered }, { consumer }, needs) =>
+      Number(
+        covered.length * 2 > needs.length &&
+          posix.dirname(getPath(provider)) === posix.dirname(getPath(consumer)),
+      ),
+  },
   { reason: 'provides the most imports', score: ({ covered }) => covered.length },
+  {
+    reason: 'is already used by a linked stack',
+    score: ({ provider }, { related }) => Number(related.has(provider)),
+  },
   {
     reason: 'is in the closest directory',
     score: ({ provider }, { consumer }) => scoreDirectory(getPath(consumer), getPath(provider)),
@@ -35,11 +49,27 @@ const PREFERENCES: readonly Preference[] = [
   { reason: 'has the closest file name', score: scoreFileName },
 ];
 
+/** A real security group does not admit an invented load balancer, and the reverse. */
+const INBOUND_PATH = /\b(?:listener|(?:target ?group|security ?group|sg)s?)\b/;
+
 export function selectProviders(context: SelectionContext, initial: Bindings): Selection {
   let selection: Selection = { matches: [], bindings: initial, choices: [] };
-  for (const needs of groupNeeds(context, initial))
-    selection = selectForGroup(needs, selection, context);
-  return selection;
+  const groups = groupNeeds(context, initial);
+  for (const needs of groups) selection = selectForGroup(needs, selection, context);
+  const covered = selection.matches.flatMap((match) => match.covered);
+  const inbound = groups
+    .flat()
+    .filter(({ pattern }) => INBOUND_PATH.test(splitWords(pattern).join(' ')));
+  const missing = inbound.filter((need) => !covered.includes(need));
+  if (missing.length === 0 || missing.length === inbound.length) return selection;
+  const declined: ProjectChoice = {
+    kind: 'dependency',
+    subject: getPath(context.consumer),
+    chosen: null,
+    alternatives: [...new Set(selection.matches.map(({ provider }) => getPath(provider)))],
+    reason: 'only a part of its load balancing and security groups was found, so all is invented',
+  };
+  return { matches: [], bindings: initial, choices: [declined] };
 }
 
 /** Names that are built from the same parameters belong together. The largest group is first. */
@@ -73,8 +103,8 @@ function selectForGroup(
       return matchProvider(open, provider, { variables, bindings, replacesDefaults }) ?? [];
     });
     const used = [...before.matches, ...matches].map(({ provider }) => provider);
-    const certain = found.filter(({ provider, cost }) => cost === 0 && used.includes(provider));
-    const { best, reason } = rank(certain.length > 0 ? certain.slice(0, 1) : found, context);
+    const contenders = listContenders(found, used, context);
+    const { best, reason } = rank(contenders, context, open);
     const [match] = best;
     if (match === undefined) break;
     open = open.filter((need) => !match.covered.includes(need));
@@ -85,9 +115,7 @@ function selectForGroup(
       undecided.push({ ...choice, chosen: null, alternatives: listPaths(best), reason: tie });
       continue;
     }
-    const rivals = found.filter(
-      (other) => other !== match && other.covered.some((need) => match.covered.includes(need)),
-    );
+    const rivals = contenders.filter((other) => other !== match);
     if (!used.includes(match.provider)) {
       const alternatives = rivals.length > 0 && { alternatives: listPaths(rivals) };
       const why = alternatives ? reason : 'provides its imports';
@@ -108,12 +136,34 @@ function selectForGroup(
   };
 }
 
-function rank(matches: readonly Match[], context: SelectionContext) {
+/** Lists the match that covers the most, and those that provide some of the same names. */
+function listContenders(
+  found: readonly Match[],
+  used: readonly StackInterface[],
+  { consumer, variables }: SelectionContext,
+): readonly Match[] {
+  const certain = found.find(({ provider, cost }) => cost === 0 && used.includes(provider));
+  if (certain !== undefined) return [certain];
+  const possible = found.filter(({ provider, bindings }) => {
+    const listNames = ({ claims }: StackInterface) =>
+      claims.flatMap(({ what, pattern, isName }) =>
+        isName && pattern ? [`${what} ${resolvePattern(pattern, variables, bindings)}`] : [],
+      );
+    const taken = new Set(
+      [consumer, ...used].filter((stack) => stack !== provider).flatMap(listNames),
+    );
+    return !listNames(provider).some((name) => taken.has(name));
+  });
+  const [largest] = possible.sort((a, b) => b.covered.length - a.covered.length);
+  return possible.filter(({ covered }) => covered.some((need) => largest?.covered.includes(need)));
+}
+
+function rank(matches: readonly Match[], context: SelectionContext, needs: readonly SharedName[]) {
   let best = matches;
   let reason = 'provides its imports';
   for (const preference of PREFERENCES) {
     if (best.length < 2) break;
-    const scores = best.map((match) => preference.score(match, context));
+    const scores = best.map((match) => preference.score(match, context, needs));
     const highest = Math.max(...scores);
     best = best.filter((_, index) => scores[index] === highest);
     reason = preference.reason;

@@ -17,6 +17,8 @@ export interface SharedName {
 /** Something that only one stack of an account can have. Without a pattern, it can be any value. */
 export interface Claim {
   readonly what: string;
+  /** False for a number that is unique only within a listener or a load balancer. */
+  readonly isName: boolean;
   readonly pattern: Pattern | undefined;
 }
 
@@ -44,7 +46,7 @@ type References = ReadonlyMap<string, Pattern | undefined>;
 
 const MAX_NESTED_STACKS = 200;
 const SSM_REFERENCE = /\{\{resolve:ssm:((?:\$\{[^{}]*\}|[\w./-])+)/g;
-const NAME_PROPERTY = /^(?!DBName$|DatabaseName$)\w*(?:Name|Identifier)$|^(?:Domain|RouteKey)$/;
+const NAME_PROPERTY = /^(\w*?)(?:Name|Identifier|Id)$/;
 const NUMBER_PROPERTIES: ReadonlyMap<JsonValue | undefined, string> = new Map([
   ['AWS::ElasticLoadBalancingV2::ListenerRule', 'Priority'],
   ['AWS::ElasticLoadBalancingV2::Listener', 'Port'],
@@ -111,7 +113,7 @@ function readTemplate(
   for (const output of outputs) {
     const pattern = evaluator.toName(getMember(getMember(output, 'Export'), 'Name'));
     add(found.offers, 'export', pattern);
-    if (pattern !== undefined) found.claims.push({ what: 'export name', pattern });
+    if (pattern !== undefined) found.claims.push({ what: 'export name', isName: true, pattern });
   }
   return resources.flatMap((resource) => {
     readResource(resource, evaluator, found);
@@ -130,8 +132,10 @@ function readResource(resource: JsonValue, { toName }: Evaluator, found: StackIn
   if (type === 'AWS::SSM::Parameter') add(found.offers, 'ssm', toName(properties['Name']));
   for (const [key, value] of Object.entries(properties)) {
     const isNumber = NUMBER_PROPERTIES.get(type) === key;
-    if (!isNumber && !NAME_PROPERTY.test(key)) continue;
-    const claim = { what: `${key} of ${type}`, pattern: toName(value) };
+    const noun = NAME_PROPERTY.exec(key)?.[1];
+    const isName = noun !== undefined && type.endsWith(noun);
+    if (!isNumber && !isName) continue;
+    const claim = { what: `${key} of ${type}`, isName, pattern: toName(value) };
     if (isNumber || claim.pattern !== undefined) found.claims.push(claim);
   }
 }
