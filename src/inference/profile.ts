@@ -84,7 +84,9 @@ export function findContainerKey(
   const entries = Object.entries(profiles ?? {}).filter(([, item]) => item.source === 'dockerfile');
   for (const match of [undefined, 'configured', 'stated', 'guessed']) {
     const keys = entries.flatMap(([key, profile]) => (profile.match === match ? key : []));
-    const key = keys.includes(name) ? name : findProfileKey(keys, image);
+    // The key of a project's image can also be a pattern for a name with invented parts.
+    const pattern = match && findProfileKey(keys, name);
+    const key = keys.includes(name) ? name : (findProfileKey(keys, image) ?? pattern);
     if (key !== undefined) return key;
   }
   return undefined;

@@ -78,15 +78,20 @@ function chooseKey(
   const { text } = container.image;
   const { repository, tag } = splitImageName(text);
   const isNamed = /[a-z]/.test(repository) && !isImageToken(repository.replaceAll(UNKNOWN, 'x'));
+  // A name that is entirely unknown may turn out to be anything.
+  const isDistinct = others.every(({ name }) => /[a-z]/i.test(name));
   const keys = [
     ...(isKnown(container.name) ? [container.name] : []),
     ...(isNamed ? [repository, `${repository}:${tag}`] : []),
+    ...(isDistinct && /[a-z]/i.test(container.name) ? [container.name] : []),
     ...(isComplete ? [UNKNOWN] : []),
   ];
   return keys
     .map((key) => key.replaceAll(UNKNOWN, '*'))
     .find((key) =>
-      others.every(({ name, image }) => name !== key && !findProfileKey([key], image.text)),
+      others.every(
+        ({ name, image }) => !findProfileKey([key], name) && !findProfileKey([key], image.text),
+      ),
     );
 }
 

@@ -41,7 +41,10 @@ export async function prepareImages(
     const result = results?.get(build.reference);
     if (result === undefined) continue;
     if ('image' in result) built.push({ build, image: result.image });
-    else failed.push({ ...result, build });
+    else {
+      const failure = { ...result.failure, ...(build.isDiscovered && { isLocal: true }) };
+      failed.push({ ...result, failure, build });
+    }
   }
   const [first] = failed;
   const selectBuilt = ({ stackName }: StackTarget): BuiltImages =>

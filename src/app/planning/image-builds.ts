@@ -16,6 +16,8 @@ export interface PlannedBuild extends NamedBuild {
   readonly logicalId: string;
   /** Set for a project's build, which applies only to its owner: the template's name for the image. */
   readonly ownImage?: string;
+  /** The build was found in the project, and may need steps before it that were not run. */
+  readonly isDiscovered?: boolean;
 }
 
 /** @throws UserError if a directory of `--build` has no Dockerfile */
@@ -93,5 +95,6 @@ function findProjectBuild(
   const key = findContainerKey(profiles, container, image);
   const build = Object.entries(projectBuilds).find(([name]) => name === key)?.[1];
   const reference = `${stackName.toLowerCase()}/${image}`;
-  return build && { ...build, platform, reference, ownImage: image };
+  const isDiscovered = profiles?.[key ?? '']?.match !== 'configured';
+  return build && { ...build, platform, reference, ownImage: image, isDiscovered };
 }

@@ -58,10 +58,9 @@ const NESTED_STACKS_MAX = 500;
 export function listStackContainers(files: ProjectFiles, stack: ImageStack): StackContainers {
   const containers: StackContainer[] = [];
   let isComplete = true;
-  const given = Object.entries(stack.parameters).map(([name, text]) => [
-    name,
-    { text, sources: [] },
-  ]);
+  const given = Object.entries({ ...stack.parameters, 'AWS::StackName': stack.name }).map(
+    ([name, text]) => [name, { text, sources: [] }],
+  );
   const root = relative(files.directory, resolve(stack.template.file)).replaceAll(sep, '/');
   const { body } = stack.template;
   const visits: Visit[] = [

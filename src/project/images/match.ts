@@ -36,6 +36,10 @@ export interface ImageEvidence {
 /** Too common to identify an image as a part of a longer name. */
 const GENERIC_WORD = /^(app|application|server|deploy|deployment|infra|infrastructure|build|aws)$/;
 
+/** Servers whose public image is often copied to a private registry. */
+const STOCK_IMAGE =
+  /(^|\/)(nginx|httpd|haproxy|traefik|redis|valkey|memcached|postgres(ql)?|mysql|mariadb|mongo(db)?|rabbitmq)$/i;
+
 /** Finds the Dockerfiles that fit a container by the strongest evidence that there is. */
 export function matchImage(
   container: StackContainer,
@@ -50,7 +54,7 @@ export function matchImage(
   return (
     tagged ??
     matchImageDefinition(container, candidates, evidence) ??
-    matchNames(container, candidates) ??
+    matchNames(container, candidates, evidence) ??
     matchOnlyImage(container, candidates, evidence)
   );
 }
@@ -119,7 +123,11 @@ function matchRepository(
   const isCertain = candidates.some(({ builds }) =>
     builds.some(({ service, tags }) => service === undefined || tags[0]?.includes('.dkr.ecr.')),
   );
-  return { candidates, reason: `${build.file} builds it under the image's name`, isCertain };
+  const hasVariant = all.some(
+    (other) => other.dockerfile !== build.dockerfile && toLabel(other) === toLabel(build),
+  );
+  const reason = `${build.file} builds it under the image's name`;
+  return { candidates, reason, isCertain: isCertain && !hasVariant };
 }
 
 /** A build spec that writes `imagedefinitions.json` names the container of the image that it builds. */
@@ -140,13 +148,26 @@ function matchImageDefinition(
     : { candidates, reason: `${file} builds it for a container of this name` };
 }
 
-function matchNames(container: StackContainer, all: readonly Candidate[]): ImageMatch | undefined {
+function matchNames(
+  container: StackContainer,
+  all: readonly Candidate[],
+  { containers }: ImageEvidence,
+): ImageMatch | undefined {
+  const neighbors = containers.filter(
+    (other) =>
+      other.template === container.template &&
+      classifyImage(other) === 'private' &&
+      toIdentity(other) !== toIdentity(container),
+  );
+  const owners = container.owners.filter((name) =>
+    neighbors.every((other) => !other.owners.includes(name)),
+  );
   const { repository, tag } = splitImageName(container.image.text);
   const names = [
     ['image name', [repository, repository.split('/').at(-1) ?? '', tag]],
     ['image parameter', container.image.sources],
     ['container name', [container.name]],
-    ['name of the task definition, service or stack', container.owners],
+    ['name of the task definition, service or stack', owners],
   ] as const;
   for (const [label, texts] of names) {
     for (const words of texts.map(listKeywords).filter((list) => list.length > 0)) {
@@ -171,10 +192,13 @@ function matchNames(container: StackContainer, all: readonly Candidate[]): Image
   return undefined;
 }
 
+/** Is equal for variants of one Dockerfile, such as `api/Dockerfile` and `api/Dockerfile.prod`. */
+function toLabel({ dockerfile }: Pick<Candidate, 'dockerfile'>): string {
+  return `${dockerfile.replace(/[^/]*$/, '')} ${listDockerfileKeywords(dockerfile)}`;
+}
+
 /** Compose may use `api/Dockerfile` while `api/Dockerfile.prod` is deployed. */
 function addVariants(composed: readonly Candidate[], all: readonly Candidate[]): Candidate[] {
-  const toLabel = ({ dockerfile }: Candidate) =>
-    `${dockerfile.replace(/[^/]*$/, '')} ${listDockerfileKeywords(dockerfile)}`;
   const labels = composed.map(toLabel);
   return all.flatMap((candidate) => {
     const { dockerfile, target, builds } = candidate;
@@ -200,20 +224,30 @@ function selectBest(
   return candidates.filter((candidate) => score(candidate) === best);
 }
 
+/** Is equal for containers that appear to run the same image. */
+function toIdentity({ image: { text, sources } }: StackContainer): string {
+  const names = [splitImageName(text).repository, ...(isKnown(text) ? [] : sources)];
+  return [...new Set(names.flatMap(listKeywords))].join(' ');
+}
+
 function matchOnlyImage(
   container: StackContainer,
   all: readonly Candidate[],
   { containers }: ImageEvidence,
 ): ImageMatch | undefined {
-  const toIdentity = ({ image: { text, sources } }: StackContainer) => {
-    const words = [splitImageName(text).repository, ...(isKnown(text) ? [] : sources)];
-    return [...new Set(words.flatMap(listKeywords))].join(' ');
-  };
-  const isOnly = containers.every((other) => {
-    const kind = classifyImage(other);
-    return kind !== 'asset' && (kind !== 'private' || toIdentity(other) === toIdentity(container));
-  });
-  if (!isOnly || all.length === 0) return undefined;
+  const own = containers.filter((other) => classifyImage(other) === 'private');
+  const isOnly =
+    own.every((other) => toIdentity(other) === toIdentity(container)) &&
+    containers.every((other) => classifyImage(other) !== 'asset');
+  const names = [container.name, splitImageName(container.image.text).repository];
+  if (!isOnly || names.some((name) => STOCK_IMAGE.test(name))) return undefined;
+  // Several templates with one kind of parameter can take different images from other repositories.
+  const isShared = own.some(({ template }) => template !== container.template);
+  const candidates = preferCommands(all);
+  const isSpecific = candidates.some(({ dockerfile }) =>
+    listDockerfileKeywords(dockerfile).some((word) => !GENERIC_WORD.test(word)),
+  );
+  if (candidates.length === 0 || (isShared && isSpecific)) return undefined;
   const subject = all.length > 1 ? 'the only Dockerfile that is built' : 'the only Dockerfile';
-  return { candidates: preferCommands(all), reason: `${subject}, for the only private image` };
+  return { candidates, reason: `${subject}, for the only private image` };
 }

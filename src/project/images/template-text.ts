@@ -103,6 +103,7 @@ function evaluateReference(reference: string, scope: TemplateScope, depth: numbe
     const { text, sources } = given ?? evaluateText(fallback, scope, depth + 1);
     return { text, sources: [...sources, name] };
   }
+  if (name === 'AWS::StackName') return parameters[name] ?? toUnknown();
   const resource = toObject(getAtPath(body, ['Resources', name]));
   if (resource['Type'] !== 'AWS::ECR::Repository')
     return name.startsWith('AWS::') ? toUnknown() : toUnknown(attribute.at(-1) ?? name);
