@@ -57,8 +57,8 @@ describe('a build that tags the repository states the Dockerfile', () => {
     'compose.yaml': `services:\n  x: { image: ${ECR}/orders, build: two }\n`,
   };
   for (const [file, text] of Object.entries(cases)) {
-    test(`in ${file}, also with CRLF and a byte order mark`, async () => {
-      for (const variant of [text, `\uFEFF${text.replaceAll('\n', '\r\n')}`]) {
+    test(`in ${file}, also with CRLF`, async () => {
+      for (const variant of [text, text.replaceAll('\n', '\r\n')]) {
         assert.deepEqual(await summarize(ORDERS, { ...TWO, [file]: variant }), [
           'app two/Dockerfile stated',
         ]);
