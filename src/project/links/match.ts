@@ -36,7 +36,7 @@ export function matchProvider(
   context: MatchContext,
 ): Match | undefined {
   const { variables } = context;
-  const offers = provider.offers.filter(({ kind }) => needs.some((need) => need.kind === kind));
+  const offers = provider.offers.filter(({ kind, pattern }) => needs.some((need) => need.kind === kind && mayUnify(need.pattern, pattern)));
   if (offers.length === 0) return undefined;
   let best: Match | undefined;
   for (const { bindings, cost } of proposeBindings(needs, { ...provider, offers }, context)) {
@@ -45,6 +45,7 @@ export function matchProvider(
     const offered = new Set(offers.map(toKey));
     const covered = needs.filter((need) => offered.has(toKey(need)));
     if (covered.length <= (best?.covered.length ?? 0)) continue;
+    if (cost > 0 && completeBindings(variables, bindings) === undefined) continue;
     best = { provider, covered, bindings, cost };
     if (covered.length === needs.length) break;
   }
@@ -69,16 +70,14 @@ function* proposeBindings(
       const key = JSON.stringify([...(found ?? [])]);
       if (found === undefined || tried.has(key)) continue;
       tried.add(key);
-      const merged = new Map([...bindings, ...found]);
-      if (completeBindings(variables, merged)) yield { bindings: merged, cost: 1 };
+      yield { bindings: new Map([...bindings, ...found]), cost: 1 };
     }
   }
   if (!replacesDefaults) return;
   for (const symbol of new Set(needs.flatMap(({ pattern }) => listVariables(pattern)))) {
     if (bindings.has(symbol) || getDeclaration(variables, symbol)?.defaultValue === undefined)
       continue;
-    const merged = new Map(bindings).set(symbol, provider.name);
-    if (completeBindings(variables, merged)) yield { bindings: merged, cost: 2 };
+    yield { bindings: new Map(bindings).set(symbol, provider.name), cost: 2 };
   }
 }
 

@@ -42,15 +42,17 @@ export function substitute(
 
 /** Compares only the text before the first and after the last variable. */
 export function mayUnify(a: Pattern, b: Pattern): boolean {
-  const agrees = (step: (index: number) => number) => {
-    for (let index = 0; index < Math.min(a.length, b.length); index++) {
-      const [left, right] = [a.at(step(index)), b.at(step(index))];
-      if (isVariable(left) || isVariable(right)) return true;
-      if (left !== right) return false;
-    }
-    return a.length === b.length;
-  };
-  return agrees((index) => -1 - index) && agrees((index) => index);
+  return agreesFrom(a, b, -1, -1) && agreesFrom(a, b, 0, 1);
+}
+
+function agreesFrom(a: Pattern, b: Pattern, start: number, step: number): boolean {
+  for (let index = start; ; index += step) {
+    const left = a.at(index);
+    const right = b.at(index);
+    if (isVariable(left) || isVariable(right)) return true;
+    if (left !== right) return false;
+    if (left === undefined) return true;
+  }
 }
 
 /** Finds the shortest values that make two patterns equal. No value is empty. */
