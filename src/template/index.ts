@@ -2,6 +2,12 @@
 export { parseData, parseResponse } from './data-document.ts';
 export { createUnifiedDiff, editTemplate, matchesDiff, type TemplateEdit } from './edit.ts';
 export { formatExcerpt } from './excerpt.ts';
+export {
+  describeNestedMismatch,
+  listClosestFiles,
+  listNestedReferences,
+  type NestedReference,
+} from './nested-templates.ts';
 export { omitSecrets } from './redact-lines.ts';
 export type { StringMembers } from './set-strings.ts';
 export { stringifyTemplate } from './stringify.ts';

@@ -12,6 +12,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   yaml: ['template', 'scenario', 'project'],
   'js-yaml': ['template', 'inference'],
   ignore: ['project'],
+  'smol-toml': ['project'],
   ajv: ['registry', 'check'],
   commander: ['cli'],
   chokidar: ['cli'],

@@ -79,3 +79,4 @@ function read(path: string): Exclude<IncludedFile, string> {
     });
   }
 }
+X

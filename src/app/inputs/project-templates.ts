@@ -1,8 +1,7 @@
 import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { decodeText, getMember, toObject } from '../../base/index.ts';
-import { NESTED_STACK } from '../../resources/index.ts';
-import type { Template } from '../../template/index.ts';
+import { decodeText } from '../../base/index.ts';
+import { listNestedReferences, type Template } from '../../template/index.ts';
 
 const ENTRIES_MAX = 20_000;
 /** CloudFormation's limit for a template in S3. */
@@ -21,8 +20,8 @@ export function listProjectTemplates(
   folder: string,
   invent: boolean,
 ): readonly string[] {
-  const isNeeded = listNestedLocations(template).some(
-    (location) => invent || typeof location !== 'string' || location.includes('://'),
+  const isNeeded = listNestedReferences(template.body).some(
+    ({ location }) => invent || typeof location !== 'string' || location.includes('://'),
   );
   const hasInclude = invent && JSON.stringify(template.body).includes('"AWS::Include"');
   if (!isNeeded && !hasInclude) return [];
@@ -38,15 +37,6 @@ export function listProjectTemplates(
   const isCandidate = (file: string) =>
     hasInclude ? TEMPLATE_NAME.test(file) : resemblesTemplate(file);
   return files.filter((file) => file !== own && isCandidate(file)).sort();
-}
-
-function listNestedLocations({ body }: Template): readonly unknown[] {
-  return Object.values(toObject(body['Resources'])).flatMap((resource) => {
-    const type = getMember(resource, 'Type');
-    const { TemplateURL: url, Location: location } = toObject(getMember(resource, 'Properties'));
-    if (type === NESTED_STACK) return [url];
-    return type === 'AWS::Serverless::Application' ? [location] : [];
-  });
 }
 
 /** Returns a folder and its parents up to the repository's root, or else the working directory. */

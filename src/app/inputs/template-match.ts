@@ -1,8 +1,8 @@
-import { resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
-import { getMember, toObject, UserError } from '../../base/index.ts';
+import { UserError } from '../../base/index.ts';
 import type { StackModel } from '../../language/index.ts';
-import { parseTemplate } from '../../template/index.ts';
+import { describeNestedMismatch, listClosestFiles, parseTemplate } from '../../template/index.ts';
 import { readText } from './read-text.ts';
 
 export type TemplateMatch =
@@ -47,34 +47,10 @@ export function matchTemplate(
   return file && problem ? { kind: 'unusable', file, problem } : { kind: 'none' };
 }
 
-/** Lists the files that share the most trailing segments with a URL, and at least the file name. */
-export function listClosestFiles(
-  urls: readonly string[],
-  files: readonly string[],
-): readonly string[] {
-  const scores = files.map((file) => Math.max(...urls.map((url) => countShared(url, file))));
-  const best = Math.max(1, ...scores);
-  return files.filter((_, index) => scores[index] === best);
-}
-
-function countShared(url: string, file: string): number {
-  const wanted = url.split(/\/+/).reverse();
-  const segments = file.split(sep).reverse();
-  const index = segments.findIndex((segment, position) => segment !== wanted[position]);
-  return index < 0 ? segments.length : index;
-}
-
 function findProblem(file: string, parameters: readonly string[]): string | undefined {
   try {
     const { body } = parseTemplate(readText(file, 'Restore the file.'), file);
-    if (body['Resources'] === undefined) return 'is not a template';
-    const declared = toObject(body['Parameters']);
-    const undeclared = parameters.filter((name) => !Object.hasOwn(declared, name));
-    if (undeclared.length > 0) return `does not declare ${undeclared.join(', ')}`;
-    const missing = Object.keys(declared).filter(
-      (name) => !parameters.includes(name) && getMember(declared[name], 'Default') === undefined,
-    );
-    return missing.length === 0 ? undefined : `also requires ${missing.join(', ')}`;
+    return describeNestedMismatch(body, parameters);
   } catch (error) {
     if (error instanceof UserError) return 'cannot be read as a template';
     throw error;
