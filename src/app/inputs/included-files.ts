@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { decodeText, isObject, type JsonObject, reportInput, UserError } from '../../base/index.ts';
 import type { IncludedFile, Substitutions } from '../../language/index.ts';
+import { listClosestFiles } from '../../template/index.ts';
 import type { StackSettings } from '../../world/index.ts';
-import { listClosestFiles } from './template-match.ts';
 
 /** Sources of the files that a template refers to. */
 export interface TemplateFiles {
@@ -79,4 +79,3 @@ function read(path: string): Exclude<IncludedFile, string> {
     });
   }
 }
-X

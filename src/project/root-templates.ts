@@ -1,0 +1,67 @@
+import type { FoundTemplate } from './find-templates.ts';
+import type { ProjectChoice } from './model.ts';
+import { findChildren } from './nested-children.ts';
+
+export interface RootTemplate extends Pick<FoundTemplate, 'path' | 'template'> {
+  /** Whether it is checked for its own sake, and not only as a dependency. */
+  readonly isChecked: boolean;
+}
+
+const SECONDARY_PATH =
+  /(^|\/)[._]?(deprecated|archived?|old|obsolete|backups?|vendor|third[-_]?party|submodules)\/|(^|[/._-])(packaged|old|bak|backup)\.[^/]+$|(^|\/)packaged[-_.][^/]+$/i;
+
+/** Selects the templates that are deployed as stacks of their own. */
+export function selectRoots(
+  found: readonly FoundTemplate[],
+  hasCdkApp: boolean,
+): { roots: RootTemplate[]; choices: ProjectChoice[] } {
+  const choices: ProjectChoice[] = [];
+  const note = (subject: string, chosen: string | null, reason: string) =>
+    choices.push({ kind: 'template', subject, chosen, reason });
+  const usable = found.filter(({ skipReason }) => skipReason === undefined);
+  const descendants = mapDescendants(usable);
+  const has = (item: FoundTemplate, key: 'hasService' | 'hasTaskDefinition') =>
+    item[key] || [...(descendants.get(item) ?? [])].some((child) => child[key]);
+
+  const primary = usable.filter(({ path }) => !SECONDARY_PATH.test(path));
+  const hasPrimary = hasCdkApp || primary.some((item) => has(item, 'hasService'));
+  const candidates = new Set(hasPrimary ? primary : usable);
+  const parents = new Map<FoundTemplate, FoundTemplate>();
+  for (const parent of candidates) {
+    // Templates that nest each other stay roots, so that the cycle is reported.
+    for (const child of descendants.get(parent) ?? []) {
+      if (!descendants.get(child)?.has(parent)) parents.set(child, parent);
+    }
+  }
+  for (const item of found.filter(({ hasService }) => hasService)) {
+    const parent = parents.get(item);
+    if (item.skipReason !== undefined) note(item.path, null, item.skipReason);
+    else if (parent) note(item.path, parent.path, 'checked as a nested stack');
+    else if (!candidates.has(item)) note(item.path, null, 'an old, packaged or third-party copy');
+  }
+
+  const tops = [...candidates].filter((item) => !parents.has(item));
+  const hasService = hasCdkApp || tops.some((item) => has(item, 'hasService'));
+  const roots = tops.map((item) => {
+    const isChecked = has(item, hasService ? 'hasService' : 'hasTaskDefinition');
+    if (isChecked && !hasService) {
+      note(item.path, item.path, 'it has a task definition, and the project has no service');
+    }
+    return { path: item.path, template: item.template, isChecked };
+  });
+  return { roots, choices };
+}
+
+function mapDescendants(
+  templates: readonly FoundTemplate[],
+): ReadonlyMap<FoundTemplate, ReadonlySet<FoundTemplate>> {
+  const byPath = new Map(templates.map((item) => [item.path, item]));
+  const children = new Map(templates.map((item) => [item, findChildren(item, byPath)]));
+  return new Map(
+    templates.map((item) => {
+      const reached = new Set(children.get(item));
+      for (const child of reached) for (const next of children.get(child) ?? []) reached.add(next);
+      return [item, reached];
+    }),
+  );
+}

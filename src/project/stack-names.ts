@@ -1,0 +1,40 @@
+import { getStem, listFolders, listOwnWords } from './path-words.ts';
+
+const STACK_NAME = /^[a-zA-Z][-a-zA-Z0-9]{0,127}$/;
+/** Leaves half of the 32 characters of a load balancer's or target group's name to the template. */
+const DERIVED_LENGTH_MAX = 16;
+/** Names of capacity providers, SSM parameters and other resources cannot start with these. */
+const RESERVED_START = /^(aws|amazon|ecs|fargate|ssm|internal$|sg$|\d)/;
+
+/** Gives each template a unique stack name. Earlier templates and configured names come first. */
+export function nameStacks(
+  stacks: readonly { readonly path: string; readonly stackName?: string | undefined }[],
+): readonly string[] {
+  const taken = new Set<string>();
+  const take = (name: string | undefined) => {
+    if (name === undefined || !STACK_NAME.test(name) || taken.has(name)) return undefined;
+    taken.add(name);
+    return name;
+  };
+  const configured = stacks.map(({ stackName }) => take(stackName));
+  return stacks.map(({ path }, index) => {
+    const [own = [], ...folders] = [getStem(path), ...listFolders(path).toReversed()]
+      .map(listOwnWords)
+      .filter((words) => words.length > 0);
+    const candidates = [own, ...folders.map((words) => [...words, ...own])];
+    let name = configured[index];
+    for (const words of candidates) name ??= take(joinWords(words, DERIVED_LENGTH_MAX));
+    for (let count = 2; name === undefined; count++) {
+      name = take(`${joinWords(own, DERIVED_LENGTH_MAX - `-${count}`.length)}-${count}`);
+    }
+    return name;
+  });
+}
+
+function joinWords(words: readonly string[], lengthMax: number): string {
+  const start = words.findIndex((word) => !RESERVED_START.test(word));
+  const name = (start < 0 ? ['app', ...words] : words.slice(start)).join('-');
+  if (name.length <= lengthMax) return name;
+  const end = name.lastIndexOf('-', lengthMax);
+  return name.slice(0, end > 0 ? end : lengthMax);
+}

@@ -1,0 +1,46 @@
+// The account and Region of a stack. ARNs in its parameters are valid only in their own.
+
+import type { NamedValues, ProjectStack } from './model.ts';
+
+type Place = Pick<ProjectStack, 'account' | 'region'>;
+
+const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
+const ZONE = /^([a-z]{2}(?:-[a-z]+)+-\d)[a-z]$/;
+/** Resources that a stack can use only in its own account, and apart from roles in its Region. */
+const LOCAL_ARN =
+  /^arn:aws[\w-]*:(?:acm|ecs|elasticloadbalancing|iam|logs|secretsmanager|servicediscovery|ssm):([\w-]*):(\d{12}):/;
+
+/** Uses the account and Region that all ARNs and Availability Zones of the values agree on. */
+export function inferPlace(values: NamedValues, configuredRegion: string | undefined): Place {
+  const parts = Object.values(values).flatMap((value) => value.split(/\s*,\s*/));
+  const matches = parts.map((part) => LOCAL_ARN.exec(part) ?? ZONE.exec(part));
+  const regions = matches.map((match) => match?.[1]);
+  // CloudFront's certificates are in us-east-1 wherever the stack is.
+  const region = REGION.test(configuredRegion ?? '')
+    ? configuredRegion
+    : (getOnly(regions) ?? getOnly(regions.filter((name) => name !== 'us-east-1')));
+  return toPlace(getOnly(matches.map((match) => match?.[2])), region);
+}
+
+/** Gives a stack without an account or Region those of the stacks that it is linked with. */
+export function sharePlaces(stacks: readonly ProjectStack[]): ProjectStack[] {
+  const groups = new Map(stacks.map((stack) => [stack.name, [stack]]));
+  for (const { name, dependsOn = [] } of stacks) {
+    const merged = [...new Set([name, ...dependsOn].flatMap((member) => groups.get(member) ?? []))];
+    for (const member of merged) groups.set(member.name, merged);
+  }
+  return stacks.map((stack) => {
+    const group = groups.get(stack.name) ?? [];
+    const accounts = group.map(({ account }) => account);
+    return { ...toPlace(getOnly(accounts), getOnly(group.map(({ region }) => region))), ...stack };
+  });
+}
+
+function toPlace(account: string | undefined, region: string | undefined): Place {
+  return { ...(account && { account }), ...(region && { region }) };
+}
+
+function getOnly(values: readonly (string | undefined)[]): string | undefined {
+  const distinct = new Set(values.filter(Boolean));
+  return distinct.size === 1 ? [...distinct][0] : undefined;
+}

@@ -1,0 +1,28 @@
+import { posix } from 'node:path';
+import { asNonEmptyString, toObject } from '../base/index.ts';
+import type { ProjectFiles } from './model.ts';
+import { parseSettingsFile, type StackSettings, toEntries } from './parameter-values.ts';
+
+/** Reads the parameters of each test in `.taskcat.yml` files. */
+export function readTaskcatConfigs(files: ProjectFiles): readonly StackSettings[] {
+  return files.paths
+    .filter((path) => path.endsWith('.taskcat.yml'))
+    .flatMap((path) => {
+      const { project, tests } = toObject(parseSettingsFile(path, files.read(path) ?? ''));
+      const shared = toObject(project);
+      return Object.entries(toObject(tests)).flatMap(([name, test]): StackSettings[] => {
+        const { template: own, parameters } = toObject(test);
+        const template = asNonEmptyString(own ?? shared['template']);
+        if (template === undefined) return [];
+        return [
+          {
+            template: posix.join(posix.dirname(path), template),
+            source: `${path} [${name}]`,
+            label: name,
+            entries: new Map([...toEntries(shared['parameters']), ...toEntries(parameters)]),
+            match: 'taskcat',
+          },
+        ];
+      });
+    });
+}
