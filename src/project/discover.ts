@@ -4,7 +4,7 @@ import { findTemplates } from './find-templates.ts';
 import { linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
 import { matchParameterFiles } from './parameter-files.ts';
-import { type RootTemplate, selectRoots } from './root-templates.ts';
+import { omitOtherEnvironments, type RootTemplate, selectRoots } from './root-templates.ts';
 import { readSamConfigs } from './sam-config.ts';
 import { scanFiles } from './scan-files.ts';
 import { nameStacks } from './stack-names.ts';
@@ -24,8 +24,9 @@ export function discoverProject(
   const { apps, choices: appChoices } = findApps(files);
   const scan = scanFiles(files);
   const templates = findTemplates(files, scan.paths, apps.length > 0);
-  const { roots, choices: rootChoices } = selectRoots(templates, apps.length > 0);
-  const choices = [...appChoices, ...scan.choices, ...rootChoices];
+  const all = selectRoots(templates, apps.length > 0);
+  const { roots, choices: omitted } = omitOtherEnvironments(all.roots, environment);
+  const choices = [...appChoices, ...scan.choices, ...all.choices, ...omitted];
   const project = { directory: files.directory, apps, images: [], ignore: [] };
   if (!roots.some(({ isChecked }) => isChecked)) return { ...project, stacks: [], choices };
 

@@ -17,7 +17,9 @@ export interface FoundTemplate {
 const RESOURCE_TYPE = /\bType["']?\s*:\s*["']?\w+::\w/;
 const SERVICE_TYPE =
   /^[^#\n]*?\bType["']?\s*:\s*["']?AWS::(ECS::(Service|ExpressGatewayService|Daemon)|AppRunner::Service)\b/m;
-const TOP_LEVEL_RESOURCES = /^["']?Resources["']?\s*:|^\s*["']?AWSTemplateFormatVersion/m;
+const TOP_LEVEL_RESOURCES = /^["']?Resources["']?\s*:|^[ \t]*["']?AWSTemplateFormatVersion/m;
+/** CodeDeploy's file also has `Resources` of the type `AWS::ECS::Service`. */
+const APP_SPEC = /\bResources"?\s*:\s*(-|\[\s*\{)\s*"?TargetService\b/;
 const SYNTHESIZED = /AWS::CDK::Metadata|aws:cdk:path|\/cdk-bootstrap\//;
 const SERVERLESS_VARIABLE = /^[^#\n]*\$\{(self:|opt:|sls:|file\()/m;
 const RAIN_DIRECTIVE = /^[^#\n]*!Rain::/m;
@@ -33,7 +35,7 @@ export function findTemplates(
 ): readonly FoundTemplate[] {
   return paths.flatMap((path): FoundTemplate[] => {
     const text = files.read(path) ?? '';
-    if (!RESOURCE_TYPE.test(text)) return [];
+    if (!RESOURCE_TYPE.test(text) || APP_SPEC.test(text)) return [];
     const mentionsService = /::(ECS|AppRunner)::/.test(text) && SERVICE_TYPE.test(text);
     const skip = (skipReason: string) => [
       {

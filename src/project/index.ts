@@ -2,8 +2,8 @@
 
 export { applyProjectConfig } from './apply-config.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
-export { findImages } from './images.ts';
 export { discoverProject } from './discover.ts';
 export { listProjectFiles } from './files.ts';
+export { findImages } from './images.ts';
 export type * from './model.ts';
 export { writeProjectConfig } from './write-config.ts';

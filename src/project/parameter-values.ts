@@ -36,6 +36,9 @@ export const MATCH_KINDS = ['samconfig', 'git-sync', 'name', 'place', 'keys', 't
 const UNFILLED =
   /^\s*$|^[*?.-]{3,}$|^\[[A-Za-z][\w -]*\]$|\$\[|\$\{|<[^<>]+>|x{4}|\.\.\.|(^|[^a-z])(your|x{3}|todo|tbd|fixme|placeholder|(change|replace|fill)[-_ ]?(me|this|with|in))([^a-z]|$)|^(enter|insert|replace)[-_ ]|[-_ ]here$/i;
 
+/** Capitals that say what belongs there, such as `AWS_CLUSTER_NAME`, unlike `FARGATE_SPOT`. */
+const DESCRIPTION = /[A-Z]_(NAME|GROUP|KEY|PASSWORD|SECRET|TOKEN|DOMAIN|EMAIL|BUCKET)(?![A-Za-z])/;
+
 /** Returns undefined if the text is malformed. */
 export function parseSettingsFile(path: string, text: string): JsonValue | undefined {
   if (path.endsWith('.toml')) {
@@ -107,7 +110,7 @@ export function unquote(text: string): string {
 
 /** Whether a person or a pipeline would have to replace the value before a deployment. */
 export function isUnfilled(value: string): boolean {
-  return UNFILLED.test(value) || listPipelineTokens(value).length > 0;
+  return UNFILLED.test(value) || DESCRIPTION.test(value) || listPipelineTokens(value).length > 0;
 }
 
 /** Keeps the filled values of declared parameters, and names the other entries. */

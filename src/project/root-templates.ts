@@ -1,6 +1,7 @@
 import type { FoundTemplate } from './find-templates.ts';
 import type { ProjectChoice } from './model.ts';
 import { findChildren } from './nested-children.ts';
+import { namesEnvironment, rankEnvironment, splitWords } from './path-words.ts';
 
 export interface RootTemplate extends Pick<FoundTemplate, 'path' | 'template'> {
   /** Whether it is checked for its own sake, and not only as a dependency. */
@@ -8,7 +9,7 @@ export interface RootTemplate extends Pick<FoundTemplate, 'path' | 'template'> {
 }
 
 const SECONDARY_PATH =
-  /(^|\/)[._]?(deprecated|archived?|old|obsolete|backups?|vendor|third[-_]?party|submodules)\/|(^|[/._-])(packaged|old|bak|backup)\.[^/]+$|(^|\/)packaged[-_.][^/]+$/i;
+  /(^|\/)[._]?(deprecated|archived?|old|obsolete|vendor|third[-_]?party|submodules)\/|(^|[/._-])(packaged|old|bak)\.[^/]+$|(^|\/)packaged[-_.][^/]+$/i;
 
 /** Selects the templates that are deployed as stacks of their own. */
 export function selectRoots(
@@ -50,6 +51,27 @@ export function selectRoots(
     return { path: item.path, template: item.template, isChecked };
   });
   return { roots, choices };
+}
+
+/** If some templates are for the environment, omits those whose path names only another one. */
+export function omitOtherEnvironments(
+  roots: readonly RootTemplate[],
+  environment: string | undefined,
+): { roots: readonly RootTemplate[]; choices: readonly ProjectChoice[] } {
+  const isSelected = ({ path }: RootTemplate) => namesEnvironment(path, environment ?? '');
+  if (environment === undefined || !roots.some((root) => root.isChecked && isSelected(root))) {
+    return { roots, choices: [] };
+  }
+  const others = roots.filter(
+    (root) => !isSelected(root) && splitWords(root.path).some((word) => rankEnvironment(word) >= 0),
+  );
+  const reason = `it is not for ${environment}`;
+  return {
+    roots: roots.filter((root) => !others.includes(root)),
+    choices: others
+      .filter(({ isChecked }) => isChecked)
+      .map(({ path }) => ({ kind: 'template', subject: path, chosen: null, reason })),
+  };
 }
 
 function mapDescendants(

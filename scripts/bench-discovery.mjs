@@ -1,0 +1,59 @@
+// Measures project discovery among 100,000 files. Run `node scripts/bench-discovery.mjs [runs]`
+// after a build.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { discoverProject, listProjectFiles } from '../dist/lib/src/project/index.js';
+
+const RUNS = Number(process.argv[2] ?? 5);
+const FOLDERS = 2000;
+const FILES_PER_FOLDER = 50;
+const MIXES = {
+  'source files, 20% JSON and YAML': [
+    'ts',
+    'ts',
+    'py',
+    'md',
+    'json',
+    'js',
+    'png',
+    'yml',
+    'go',
+    'c',
+  ],
+  'only JSON and YAML': ['json', 'yml'],
+};
+
+function writeProject(root, extensions) {
+  for (let index = 0; index < FOLDERS; index++) {
+    const folder = join(root, `package${index % 20}`, `module${index}`);
+    mkdirSync(folder, { recursive: true });
+    for (let file = 0; file < FILES_PER_FOLDER; file++) {
+      writeFileSync(join(folder, `${file}.${extensions[file % extensions.length]}`), '{"a": 1}');
+    }
+  }
+  const patterns = Array.from({ length: 100 }, (_, index) => `*.log${index}\nout${index}/\n`);
+  writeFileSync(join(root, '.gitignore'), patterns.join(''));
+  writeFileSync(join(root, 'web.yml'), 'Resources:\n  Web:\n    Type: AWS::ECS::Service\n');
+}
+
+function measure(root) {
+  const [start, cpu] = [performance.now(), process.cpuUsage()];
+  const { stacks } = discoverProject(listProjectFiles(root));
+  if (stacks.length !== 1) throw new Error(`Expected 1 stack, but found ${stacks.length}`);
+  const { user, system } = process.cpuUsage(cpu);
+  return { wallMs: performance.now() - start, cpuMs: (user + system) / 1000 };
+}
+
+for (const [title, extensions] of Object.entries(MIXES)) {
+  const root = mkdtempSync(join(tmpdir(), 'overcast-bench-'));
+  try {
+    writeProject(root, extensions);
+    const runs = Array.from({ length: RUNS }, () => measure(root));
+    const median = (key) =>
+      Math.round(runs.map((run) => run[key]).sort((a, b) => a - b)[RUNS >> 1]);
+    console.log(`Discovery, ${title}: ${median('wallMs')} ms (${median('cpuMs')} ms of CPU)`);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+}
