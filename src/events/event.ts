@@ -232,7 +232,19 @@ export interface AssumptionEvent {
   readonly type: 'assumption';
   readonly atMs: EpochMs;
   readonly text: string;
+  /** Absent if no kind applies, and in the records of earlier releases. */
+  readonly kind?: AssumptionKind;
 }
+
+/** What an assumption is about. A `dependency` is something outside the stacks that tasks need. */
+export type AssumptionKind =
+  | 'container-start'
+  | 'health'
+  | 'permissions'
+  | 'network'
+  | 'capacity'
+  | 'dependency'
+  | 'custom-resource';
 
 /** A task failed because of a problem on this machine, which says nothing about AWS. */
 export interface LocalProblemEvent {

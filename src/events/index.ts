@@ -21,6 +21,7 @@ export type {
 } from './connections.ts';
 export type {
   AppRunnerEndedEvent,
+  AssumptionKind,
   ChangedResource,
   InstanceCapacity,
   InstancesStartedEvent,

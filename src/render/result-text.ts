@@ -4,6 +4,7 @@ import { formatAppRunnerSummary } from './apprunner-text.ts';
 import { listConstructNames } from './constructs.ts';
 import { renderFindings } from './finding-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
+import { describeCoverage, describeNextStep, foldRepeats } from './proof-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
@@ -240,17 +241,26 @@ function renderResources(stack: StackResult, page: RenderContext): string[] {
 
 function renderFooter(result: ResultDocument, options: TextOptions): string[] {
   const paint = createPaint(options.color);
+  const { assumptions } = result;
   const placeholders = result.inventions.map(
     ({ kind, name, value }) => `${kind} ${name} = ${value}`,
   );
   const lines = [
-    ...renderList('Assumed', result.assumptions, options),
+    ...describeCoverage(result.proof).flatMap(({ label, items }) =>
+      renderList(label, items, { ...options, verbose: true }),
+    ),
+    ...renderList('Assumed', options.verbose ? assumptions : foldRepeats(assumptions), options),
     ...renderList('Placeholders', placeholders, options),
   ];
   if (options.verbose) {
     const { seed, deterministic } = result.runtime;
     const repeatable = deterministic ? `Seed ${seed}` : 'Not deterministic';
     lines.push(paint.faint(`${repeatable}, took ${result.wallSeconds} s`));
+  }
+  if (result.proof?.next !== undefined) {
+    const { lead, code } = describeNextStep(result.proof.next);
+    // The command is never wrapped, so that it can be copied.
+    lines.push(...renderList('Next   ', [lead], options), `         ${code}`);
   }
   return lines.length === 0 ? [] : ['', ...lines];
 }

@@ -2,6 +2,7 @@ import type { NetworkHop } from '../base/index.ts';
 import { quoteShellWord } from '../base/index.ts';
 import type { DetailedStatus, NetworkBinding } from '../events/index.ts';
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../findings/index.ts';
+import type { Proof } from './proof.ts';
 
 /**
  * The output of a command that changes or checks stacks. See `docs/reference/result-document.md`
@@ -17,8 +18,10 @@ export interface ResultDocument {
   readonly runtime: RuntimeSummary;
   /** The real time that the command took. */
   readonly wallSeconds: number;
-  /** Facts that could not be checked and were assumed. */
+  /** Facts that could not be checked and were assumed, riskiest first. */
   readonly assumptions: readonly string[];
+  /** What the run checked. Present if stacks were deployed and the verdict is `stable`. */
+  readonly proof?: Proof;
   /** Placeholder values generated for missing inputs. */
   readonly inventions: readonly InventionSummary[];
   /** Nested stacks have their own entries, after their parent. */

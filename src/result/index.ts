@@ -54,4 +54,11 @@ export { formatParameterOverrides } from './document.ts';
 export { fromFindingResult, toFindingResult } from './findings.ts';
 export { buildListenerResults } from './listeners.ts';
 export { buildPrediction } from './prediction.ts';
+export {
+  type AreaCoverage,
+  combineCoverage,
+  type NextStep,
+  type Proof,
+  type ProofArea,
+} from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';

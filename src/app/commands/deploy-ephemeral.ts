@@ -104,7 +104,7 @@ async function deployOnBase(
       ({ stackName }) =>
         `Stack ${stackName} is only in the base and stays deployed, as it does after cdk deploy`,
     );
-  const assumptions = [...shared, ...removed, ...result.assumptions];
+  const assumptions = [...result.assumptions, ...shared, ...removed];
   return { interrupted, result: { ...result, assumptions, base: { target, deployed: true } } };
 }
 

@@ -74,8 +74,8 @@ export async function deployOnFacts(
     runtimeReason: 'a local copy of the AWS account; nothing is deployed to AWS',
   });
   const assumptions = [
-    ...pairs.flatMap(({ stack, deployed }) => listBaseAssumptions(stack, deployed)),
     ...result.assumptions,
+    ...pairs.flatMap(({ stack, deployed }) => listBaseAssumptions(stack, deployed)),
   ];
   const summary = pairs.length > 0 && { base: { target, deployed: true } };
   return { interrupted, result: { ...result, assumptions, ...summary } };

@@ -235,6 +235,10 @@ async function buildAndDeploy(
   { targets, first, choice, mayFallBack }: ChosenDeploy,
   runner: OperationRunner,
 ): Promise<Outcome> {
+  const simulate = async (fallback: RuntimeChoice['fallback']) => {
+    const simulated = { ...context, lacksImages: fallback !== undefined };
+    return markFallback(await deployAll(simulated, targets, first.all, runner), fallback);
+  };
   const { tx, request } = context;
   const getPlanKind = ({ target }: StackPlan) => getKind(context, target, choice);
   const inContainers = first.all.filter((plan) => isRealTime({ kind: getPlanKind(plan) }));
@@ -256,10 +260,9 @@ async function buildAndDeploy(
       return { result, interrupted: runner.interrupted };
     }
     request.note?.(`runtime: simulation (${why})`);
-    return markFallback(await deployAll(context, targets, first.all, runner), 'build-unavailable');
+    return simulate('build-unavailable');
   }
-  if (!isRealTime(choice) && builds.length === 0)
-    return markFallback(await deployAll(context, targets, first.all, runner), choice.fallback);
+  if (!isRealTime(choice) && builds.length === 0) return simulate(choice.fallback);
   // The first plan only served to choose the runtime. Plan again in that runtime's world.
   const chosen: PredictedContext = {
     ...context,

@@ -1,6 +1,8 @@
+import { maskNoEchoDeep } from '../../language/index.ts';
 import type { ResultDocument, SkippedStack } from '../../result/index.ts';
 import { getStackSettings, type StackSettings, type World } from '../../world/index.ts';
 import { isRealTime } from '../backends/backends.ts';
+import { buildProof } from '../documents/proof.ts';
 import {
   buildResultDocument,
   type StackReport,
@@ -18,6 +20,7 @@ import {
   predictDeploy,
   prepareReplay,
 } from '../prediction/predict.ts';
+import { suggestNextStep } from '../reporting/next-step.ts';
 import { completeFindings, type ReportOptions } from '../reporting/pipeline.ts';
 import { addConnectionLoss, type StackOutcome } from '../reporting/stack-outcome.ts';
 import type { Outcome } from '../requests.ts';
@@ -26,6 +29,8 @@ import { forkTransaction, type Session, type Transaction } from '../workspace/tr
 export interface PredictedContext extends DeployContext {
   /** The AWS prediction, if choosing placeholders has already made it. */
   readonly prediction?: PredictedRun | undefined;
+  /** Set if Docker is available but an image is not. */
+  readonly lacksImages?: boolean;
 }
 
 /** Deploys planned stacks, predicts their outcome on AWS and tries fixes. */
@@ -61,7 +66,11 @@ export async function runPlans(
       : await addPredictionsAndFixes(rerun, { before, after }, targets, planned, done);
   const run = { worlds: done.map(({ world }) => world), settings: done[0]?.settings, omit };
   const result = await buildDeployResult(context, targets, outcomes, { ...run, skippedStacks });
-  return { result, interrupted: runner.interrupted };
+  const proof = runner.interrupted ? undefined : buildProof(result, outcomes);
+  if (proof === undefined) return { result, interrupted: runner.interrupted };
+  const next = suggestNextStep(context, targets, outcomes);
+  const proven = { ...result, proof: maskNoEchoDeep({ ...proof, ...(next && { next }) }) };
+  return { result: proven, interrupted: false };
 }
 
 /** `before` is the state before the command; `after` is its final state, ahead of `--rm`. */

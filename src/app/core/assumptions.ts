@@ -1,4 +1,4 @@
-import { append } from '../../events/index.ts';
+import { type AssumptionKind, append } from '../../events/index.ts';
 import type { World } from '../../world/index.ts';
 
 export function recordAssumptions(world: World, assumptions: readonly string[]): void {
@@ -8,9 +8,13 @@ export function recordAssumptions(world: World, assumptions: readonly string[]):
 }
 
 /** Avoids duplicates when a create, its rollback and later polls assume the same thing. */
-export function recordAssumptionOnce({ record, nowMs }: World, text: string): void {
+export function recordAssumptionOnce(
+  { record, nowMs }: World,
+  text: string,
+  kind?: AssumptionKind,
+): void {
   const isRecorded = record.entries.some(
     (event) => event.type === 'assumption' && event.text === text,
   );
-  if (!isRecorded) append(record, { type: 'assumption', atMs: nowMs, text });
+  if (!isRecorded) append(record, { type: 'assumption', atMs: nowMs, text, ...(kind && { kind }) });
 }

@@ -1,3 +1,4 @@
+import type { AssumptionKind } from '../../events/index.ts';
 import type { Finding } from '../../findings/index.ts';
 import {
   type CompiledTemplate,
@@ -17,6 +18,7 @@ import {
 import type { RuntimeKind, World } from '../../world/index.ts';
 import { isRealTime } from '../backends/backends.ts';
 import type { WarningOptions } from '../requests.ts';
+import { orderByRisk, type StackCoverage } from './proof.ts';
 
 function listPredictionAssumptions({ runtime, stacks }: DocumentParts): readonly string[] {
   if (runtime === 'aws') return [];
@@ -40,6 +42,10 @@ export interface StackReport {
   readonly nested?: readonly StackResult[];
   readonly findings: readonly Finding[];
   readonly assumptions: readonly string[];
+  /** The kind of each assumption that has one, by its text. */
+  readonly assumptionKinds?: ReadonlyMap<string, AssumptionKind>;
+  /** What is known about each service of a deployed stack and its nested stacks. */
+  readonly coverage?: StackCoverage;
   /** The requested template, unless it was rejected or the operation takes none. */
   readonly compiled?: Pick<CompiledTemplate, 'template' | 'model' | 'inventions'>;
   /** The models of nested stacks that no world holds, by stack name. */
@@ -80,7 +86,7 @@ export function summarizeRuns(
     stacks: flattenResults(reports),
     findings: reports.flatMap(({ findings }) => findings),
     suppressed: reports.flatMap(({ suppressed = [] }) => suppressed),
-    assumptions: reports.flatMap(({ assumptions }) => assumptions),
+    assumptions: orderByRisk(reports),
     inventions: reports.flatMap(({ compiled }) => compiled?.inventions ?? []),
   };
 }

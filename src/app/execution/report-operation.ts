@@ -5,7 +5,7 @@ import { assignToStack, type Finding } from '../../findings/index.ts';
 import type { StackResult } from '../../result/index.ts';
 import { isRealTime } from '../backends/backends.ts';
 import type { CostWatch } from '../impact/update-cost/watch.ts';
-import { listStackAssumptions } from '../reporting/findings.ts';
+import { readStackAssumptions } from '../reporting/findings.ts';
 import type { OperationOutcome } from '../reporting/stack-outcome.ts';
 import { filterRecord, listUpdatedStackIds, toReportedStack } from '../reporting/stack-record.ts';
 import {
@@ -58,6 +58,7 @@ export async function reportOperation(
   const isUpdated = result.verdict === 'stable' && result.status === 'UPDATE_COMPLETE';
   const later =
     isUpdated && !isRealTime(world) ? await findPostDeploymentProblems(world, config, stack) : [];
+  const recorded = readStackAssumptions(world, stack);
   return {
     stack,
     record,
@@ -72,10 +73,8 @@ export async function reportOperation(
       ...later,
       ...(cost?.listFindings() ?? []),
     ],
-    assumptions: [
-      ...listStackAssumptions(world, stack),
-      ...outcomes.flatMap(({ assumptions }) => assumptions),
-    ],
+    assumptionKinds: recorded.assumptionKinds,
+    assumptions: [...recorded.assumptions, ...outcomes.flatMap(({ assumptions }) => assumptions)],
   };
 }
 

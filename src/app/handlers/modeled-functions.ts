@@ -42,6 +42,7 @@ export function createModeledFunctions(
         recordAssumptionOnce(
           world,
           `Custom resource ${logicalId} changes nothing outside its stack (${step.because} locally)`,
+          'custom-resource',
         );
         return fallback.invoke(request);
       }

@@ -24,6 +24,7 @@ export interface PredictedRun {
   readonly findings: readonly Finding[];
   /** Set only if image behavior was observed in containers. */
   readonly assumptions?: readonly string[];
+  readonly assumptionKinds?: StackReport['assumptionKinds'];
   /** IDs of resources that the container run had to assume but this run found. */
   readonly elsewhere?: readonly string[];
 }
@@ -63,7 +64,10 @@ function toPredictedRun({ worlds }: Transaction, done: readonly StackReport[]): 
     findings: done.flatMap(({ findings }) =>
       isObserved ? findings.map(stripTimestamps) : findings,
     ),
-    ...(isObserved && { assumptions: done.flatMap(({ assumptions }) => assumptions) }),
+    ...(isObserved && {
+      assumptions: done.flatMap(({ assumptions }) => assumptions),
+      assumptionKinds: new Map(done.flatMap(({ assumptionKinds = [] }) => [...assumptionKinds])),
+    }),
     elsewhere: worlds.flatMap(({ seen }) => seen?.elsewhere ?? []),
   };
 }
@@ -136,7 +140,13 @@ function omitLocalLimits(request: ResolvedDeploy): ResolvedDeploy {
  */
 export function addPredictions<T extends StackReport>(
   reports: readonly T[],
-  { results, findings, assumptions = [], elsewhere = [] }: PredictedRun,
+  {
+    results,
+    findings,
+    assumptions = [],
+    assumptionKinds = new Map(),
+    elsewhere = [],
+  }: PredictedRun,
 ): readonly T[] {
   const predicted = new Map(results.map((result) => [toStablePath(result, results), result]));
   const names = new Map<string, string>(); // Predicted stack name to local stack name.
@@ -157,8 +167,12 @@ export function addPredictions<T extends StackReport>(
   const found = findings.map((finding) => localizeFinding(names, finding));
   const foundElsewhere = new Set(elsewhere);
   const added = assumptions.map((text) => replaceNames(names, text));
+  const kinds = [...assumptionKinds].map(
+    ([text, kind]) => [replaceNames(names, text), kind] as const,
+  );
   return merged.map((item, index) => ({
     ...item,
+    ...(index === 0 && { assumptionKinds: new Map([...(item.assumptionKinds ?? []), ...kinds]) }),
     findings: addAwsOnlyErrors(item, found),
     assumptions: [
       ...item.assumptions.filter(

@@ -31,12 +31,18 @@ import {
 } from './diagnosis-context.ts';
 
 export function listStackAssumptions(world: World, stack: Stack): readonly string[] {
-  const texts = world.record.entries.flatMap((event) =>
-    event.type === 'assumption' ? [event.text] : [],
-  );
-  if (texts.length === 0) return texts;
-  const names = inspect(() => mapLogicalIds(world, stack));
-  return texts.map((text) => replacePhysicalIds(names, text));
+  return readStackAssumptions(world, stack).assumptions;
+}
+
+/** Returns the recorded assumptions with logical IDs, and their kinds. */
+export function readStackAssumptions(world: World, stack: Stack) {
+  const events = world.record.entries.filter((event) => event.type === 'assumption');
+  const names = events.length === 0 ? new Map() : inspect(() => mapLogicalIds(world, stack));
+  const named = events.map(({ text, kind }) => ({ text: replacePhysicalIds(names, text), kind }));
+  return {
+    assumptions: named.map(({ text }) => text),
+    assumptionKinds: new Map(named.flatMap(({ text, kind }) => (kind ? [[text, kind]] : []))),
+  };
 }
 
 export function diagnoseLocalProblems({ record, kind }: World, stack: Stack): readonly Finding[] {

@@ -12,6 +12,7 @@ import { checkBuildPlatforms } from './build-platforms.ts';
 import { addCacheWarnings } from './cache-warnings.ts';
 import { toCdkTerms } from './cdk-terms.ts';
 import { addConnectionWarnings } from './connections.ts';
+import { addCoverage } from './coverage.ts';
 import { mergeSharedCauses } from './deduplicate.ts';
 import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
 import { locateFindings } from './failure-locations.ts';
@@ -64,6 +65,7 @@ const PIPELINE = {
     'account-assumptions': (all) => all.map(addAccountAssumptions),
     connections: addConnectionWarnings,
     'idle-services': addIdleServiceWarnings,
+    coverage: addCoverage,
   } satisfies Record<string, InspectionStage>,
   // The caller adds the AWS prediction and verified fixes here, because they run deployments.
   report: {

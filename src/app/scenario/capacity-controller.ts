@@ -158,5 +158,5 @@ function listPhysicalIds({ engine }: World, root: Stack): ReadonlySet<string | n
 function assumeCapacity(world: World, key: EnvironmentKey, cluster: string, why: string): void {
   untrackClusterInstances(createEcsContext(world, key), cluster);
   const text = `The instances of cluster ${cluster} have capacity for all of its tasks (${why})`;
-  recordAssumptionOnce(world, text);
+  recordAssumptionOnce(world, text, 'capacity');
 }

@@ -49,7 +49,7 @@ export function createScenarioFunctions(world: World, stack: Stack): FunctionRun
         return { type: 'never', because };
       }
       if (configured === undefined) {
-        recordAssumptionOnce(world, describeAssumption(stack, request, name));
+        recordAssumptionOnce(world, describeAssumption(stack, request, name), 'custom-resource');
       }
       const { responds = 'success', afterMs } = configured ?? {};
       if (responds === 'never') {

@@ -152,7 +152,11 @@ export function createLocalFunctions(
       const end =
         typeof invocation === 'string' ? toUnusable(invocation) : functions.poll(invocation);
       if (end?.type !== 'unusable') return toResponse(resource, end);
-      recordAssumptionOnce(world, `Function ${resource.logicalId} is not run: ${end.why}`);
+      recordAssumptionOnce(
+        world,
+        `Function ${resource.logicalId} is not run: ${end.why}`,
+        'custom-resource',
+      );
       return fallback.invoke(request);
     },
   };

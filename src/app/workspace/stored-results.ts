@@ -12,6 +12,8 @@ export function saveResults(
   command?: readonly string[],
 ): Outcome {
   const { result } = outcome;
+  // The proof describes the whole command, and its next step depends on the state at that time.
+  const { proof: _, ...saved } = result;
   for (const member of result.stacks) {
     // Nested stacks are saved with their root. Unchanged stacks had no operation.
     if (member.parent !== null || member.startedAt === null) continue;
@@ -22,7 +24,7 @@ export function saveResults(
     if (operation === undefined) continue;
     const args = command?.map((arg) => maskArgument(arg, tx));
     const stored: StoredResult = {
-      result: filterDocument(result, member),
+      result: filterDocument(saved, member),
       ...(args && { command: args }),
     };
     tx.workspace.store.saveResult(operation.id, stored);

@@ -1,3 +1,4 @@
+import type { AssumptionKind } from '../../events/index.ts';
 import type { FailureDetail } from '../../base/index.ts';
 import { type AppRunnerEvent, append } from '../../events/index.ts';
 import type { EcsContext } from '../ecs/index.ts';
@@ -55,6 +56,10 @@ export function recordServiceEvent(
   append(record, { type: 'apprunner-service', ...event, ...(detail && { detail }) });
 }
 
-export function recordAssumption({ record, nowMs }: AppRunnerContext, text: string): void {
-  append(record, { type: 'assumption', atMs: nowMs, text });
+export function recordAssumption(
+  { record, nowMs }: AppRunnerContext,
+  text: string,
+  kind: AssumptionKind,
+): void {
+  append(record, { type: 'assumption', atMs: nowMs, text, kind });
 }

@@ -63,7 +63,11 @@ function applyResult(
     instance.failed = 0;
     if (instance.passed >= healthyThreshold) instance.status = 'healthy';
     if (answer.type === 'code' && answer.code >= 300) {
-      recordAssumption(context, `App Runner accepts status ${answer.code} from ${path} as healthy`);
+      recordAssumption(
+        context,
+        `App Runner accepts status ${answer.code} from ${path} as healthy`,
+        'health',
+      );
     }
   } else {
     instance.passed = 0;

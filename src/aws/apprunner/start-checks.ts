@@ -45,7 +45,8 @@ export function requireTrustedRoles(context: AppRunnerContext, settings: JsonObj
         const hint = `${path.at(-1)} needs the ARN of the role, and Ref returns its name. Use Fn::GetAtt with the Arn attribute.`;
         throw invalidRequest(`${role} is not a role ARN.`, { kind: 'invalid-request', path, hint });
       }
-      if (decision.assumed !== undefined) recordAssumption(context, decision.assumed);
+      if (decision.assumed !== undefined)
+        recordAssumption(context, decision.assumed, 'permissions');
       continue;
     }
     const { text, policy } = decision.denial;
@@ -105,7 +106,7 @@ export function checkInstanceStart(
         path: toServicePath(inDefinition),
       }),
       isNew: (type, id) => wasCreatedInOperation(record, type, id),
-      assume: (text) => recordAssumption(context, text),
+      assume: (text, kind = 'dependency') => recordAssumption(context, text, kind),
     };
   };
   const describe = (problem: string) => (failure: TaskStartFailure) => {

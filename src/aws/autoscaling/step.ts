@@ -117,7 +117,12 @@ function syncFleet(
     if (metadata.trunkedBy !== undefined)
       assume(context.ecs, formatActorAssumption('ENI trunking is turned on', metadata.trunkedBy));
     if (source.instanceType === null) assumeCapacity(context.ecs, name, source.typeName);
-    if (model['LaunchConfigurationName'] !== undefined) assume(context.ecs, OLD_ACCOUNT);
+    if (model['LaunchConfigurationName'] !== undefined)
+      append(context.ecs.record, {
+        type: 'assumption',
+        atMs: context.ecs.nowMs,
+        text: OLD_ACCOUNT,
+      });
     return launchInstances(context, fleet, sizes.desired ?? sizes.min);
   }
   const isChanged = !isSameRegistration(existing.registration, registration);
@@ -162,7 +167,7 @@ function assumeCapacity(context: EcsContext, name: string, typeName: string | nu
 }
 
 function assume({ record, nowMs }: EcsContext, text: string): void {
-  append(record, { type: 'assumption', atMs: nowMs, text });
+  append(record, { type: 'assumption', atMs: nowMs, text, kind: 'capacity' });
 }
 
 function reportCluster(context: EcsContext, { type, name, registration }: Fleet): void {

@@ -1,5 +1,5 @@
 import type { Environment, EpochMs, RandomState } from '../../base/index.ts';
-import { append, type EventRecord } from '../../events/index.ts';
+import { type AssumptionKind, append, type EventRecord } from '../../events/index.ts';
 import type { EcsState, Timing } from './model.ts';
 import type { AccountServices } from './task-start/context.ts';
 
@@ -16,6 +16,10 @@ export interface EcsContext {
   readonly timing: Timing;
 }
 
-export function recordEcsAssumption({ record, nowMs }: EcsContext, text: string): void {
-  append(record, { type: 'assumption', atMs: nowMs, text });
+export function recordEcsAssumption(
+  { record, nowMs }: EcsContext,
+  text: string,
+  kind?: AssumptionKind,
+): void {
+  append(record, { type: 'assumption', atMs: nowMs, text, ...(kind && { kind }) });
 }

@@ -25,7 +25,7 @@ export function applyTaskObservation(
   observation: TaskObservation,
 ): void {
   if (observation.type === 'assumed') {
-    recordEcsAssumption(context, observation.text);
+    recordEcsAssumption(context, observation.text, observation.kind);
     return;
   }
   const task = context.state.tasks[observation.task];

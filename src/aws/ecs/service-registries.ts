@@ -26,6 +26,7 @@ export function assertServiceRegistry(
     return recordEcsAssumption(
       context,
       `Cloud Map service ${extractName(arn)} exists (defined outside the template)`,
+      'dependency',
     );
   }
   const { name, recordTypes, hasHealthCheck } = found;
@@ -33,6 +34,7 @@ export function assertServiceRegistry(
     recordEcsAssumption(
       context,
       `Tasks in Cloud Map service ${name} pass their Route 53 health checks`,
+      'health',
     );
   if (definition === undefined || definition.assumed) return;
   throwIfInvalid(validateRegistryRecords(registry, recordTypes, definition.networkMode));

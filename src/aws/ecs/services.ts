@@ -125,6 +125,7 @@ function recordServiceAssumptions(context: EcsContext, service: ServiceState): v
       service.desiredCount > 1
         ? `Cluster ${service.cluster} has ${service.desiredCount} instances with enough capacity for service ${service.name}`
         : `EC2 tasks in cluster ${service.cluster} share one host with enough capacity for all of them`,
+      'capacity',
     );
   }
 }

@@ -84,6 +84,7 @@ export function resolveTaskDefinition(context: EcsContext, name: string): TaskDe
   recordEcsAssumption(
     context,
     `Task definition ${short} exists and has one working container (defined outside the template)`,
+    'container-start',
   );
   const image = family.toLowerCase().replaceAll(/^[_-]+|[_-]+$/g, ''); // A valid repository name.
   const containerDefinitions = [{ name: family, image }];

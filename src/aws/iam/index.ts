@@ -23,6 +23,6 @@ export { type LogWriter, mayAllowLogDelivery } from './log-delivery.ts';
 export { matchesGlob, matchPolicyPattern } from './patterns.ts';
 export { evaluateEndpointPolicy, isAllowedByResourcePolicy } from './resource-policies.ts';
 export type { IamSnapshot, RegionalStores } from './snapshot.ts';
-export { countStoreChanges, findProfileRole, getIamSnapshot } from './snapshot.ts';
+export { countStoreChanges, findProfileRole, findRole, getIamSnapshot } from './snapshot.ts';
 export { hasAuthorizationTags } from './tags.ts';
 export { authorizeAssumeRole } from './trust-policies.ts';

@@ -7,6 +7,7 @@ import type {
 } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 import { type FixText, formatFix } from '../fix-text.ts';
+import { describeNextStep, summarizeProof } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
@@ -74,8 +75,19 @@ export function renderHtmlReport(result: ResultDocument): string {
       ({ stackName, why }) =>
         `<header class="warning"><h2><span class="warning">skipped</span> ${escapeMarkup(stackName)}</h2><p>${escapeMarkup(why)}</p></header>`,
     ),
+    ...renderProof(result),
     renderCollapsible('Assumptions', renderList(result.assumptions)),
   ]);
+}
+
+function renderProof(result: ResultDocument): readonly string[] {
+  if (result.proof === undefined) return [];
+  const next = result.proof.next && describeNextStep(result.proof.next);
+  return [
+    '<h2>What this proves</h2>',
+    renderList(summarizeProof(result).map(({ label, text }) => `${label}: ${text}`)),
+    ...(next ? [`<p>${escapeMarkup(next.lead)}</p><pre>${escapeMarkup(next.code)}</pre>`] : []),
+  ];
 }
 
 export function renderPage(title: string, body: readonly string[]): string {

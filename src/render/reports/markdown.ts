@@ -1,6 +1,7 @@
 import type { FindingResult, ResultDocument, Verdict } from '../../result/index.ts';
 import { groupResources } from '../constructs.ts';
 import { formatFix } from '../fix-text.ts';
+import { describeNextStep, summarizeProof } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText } from '../text.ts';
@@ -51,7 +52,20 @@ export function renderMarkdownReport(result: ResultDocument): string {
   }
   const assumed = result.assumptions.map((text) => `- ${escapeMarkdown(sanitizeText(text))}`);
   const closing = assumed.length === 0 ? [] : [renderCollapsible('Assumptions', assumed)];
-  return `${[...sections, ...closing].join('\n\n')}\n`;
+  return `${[...sections, ...renderProof(result), ...closing].join('\n\n')}\n`;
+}
+
+function renderProof(result: ResultDocument): readonly string[] {
+  if (result.proof === undefined) return [];
+  const items = summarizeProof(result).map(
+    ({ label, text }) => `- **${label}:** ${escapeMarkdown(sanitizeText(text))}`,
+  );
+  const next = result.proof.next && describeNextStep(result.proof.next);
+  return [
+    '## What this proves',
+    items.join('\n'),
+    ...(next ? [escapeMarkdown(next.lead), toCodeBlock([next.code], 'sh').join('\n')] : []),
+  ];
 }
 
 function renderStack(

@@ -20,6 +20,7 @@ export function requestTargetCheck(
     reportAssumption(
       context.state,
       `Targets in ${group} pass health checks (port ${port} is not published locally)`,
+      'health',
     );
     return { answer: { type: 'answers' }, untilMs: null };
   }

@@ -1,4 +1,5 @@
 import { dequeue, enqueue, type Queue } from '../../base/index.ts';
+import type { AssumptionKind } from '../../events/index.ts';
 import type { TaskObservation } from './task-runtime.ts';
 
 /** The state that every runtime persists in order to report observations. */
@@ -10,10 +11,14 @@ export interface ObservationState {
 }
 
 /** Reports an assumption made in the user's favor, once per operation. */
-export function reportAssumption(state: ObservationState, text: string): void {
+export function reportAssumption(
+  state: ObservationState,
+  text: string,
+  kind?: AssumptionKind,
+): void {
   if (state.assumed[text] === true) return;
   state.assumed[text] = true;
-  enqueue(state.seen, { type: 'assumed', text });
+  enqueue(state.seen, { type: 'assumed', text, ...(kind && { kind }) });
 }
 
 export function drainQueue<Item>(queue: Queue<Item>): readonly Item[] {

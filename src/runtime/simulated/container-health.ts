@@ -22,6 +22,7 @@ export function scheduleHealth(
     reportAssumption(
       context.state,
       `The health check of container ${name} passes (not specified in a scenario)`,
+      'health',
     );
   }
   const status = result === 'fail' ? 'UNHEALTHY' : 'HEALTHY';

@@ -17,7 +17,7 @@ export function resolveBehavior(
   container: ContainerDefinition,
 ): SimulatedBehavior {
   const { behavior, assumption } = lookUpBehavior(context, task, container);
-  if (assumption !== undefined) reportAssumption(context.state, assumption);
+  if (assumption !== undefined) reportAssumption(context.state, assumption, 'container-start');
   return behavior;
 }
 

@@ -51,6 +51,7 @@ function assumeHealthy(
   reportAssumption(
     context.state,
     `${subject ?? `Targets in ${group}`} pass health checks (not specified in a scenario)`,
+    'health',
   );
 }
 

@@ -53,7 +53,7 @@ function countInstances(context: SchedulerContext, daemon: Daemon, provider: str
   }
   if (daemon.desiredCount === 0) {
     const text = `Capacity provider ${provider} has one instance, with room for daemon ${daemon.name}`;
-    recordEcsAssumption(context, text);
+    recordEcsAssumption(context, text, 'capacity');
   }
   return 1;
 }

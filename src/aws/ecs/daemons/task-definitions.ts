@@ -109,6 +109,7 @@ export function resolveDaemonDefinition(context: EcsContext, name: string): Task
   recordEcsAssumption(
     context,
     `Daemon task definition ${extractName(name)} exists and has one working container (defined outside the template)`,
+    'container-start',
   );
   const image = family.toLowerCase().replaceAll(/^[_-]+|[_-]+$/g, ''); // A valid repository name.
   const request = { containerDefinitions: [{ name: family, image }] };

@@ -45,5 +45,9 @@ export function assertInfrastructureRole(context: EcsContext, role: string): voi
     if (!decision.allowed && decision.denial.policy === null)
       throw invalidParameter(NOT_ALLOWED.create({ role, action }));
   }
-  recordEcsAssumption(context, `Role ${role} allows the other calls that an Express service needs`);
+  recordEcsAssumption(
+    context,
+    `Role ${role} allows the other calls that an Express service needs`,
+    'permissions',
+  );
 }

@@ -38,7 +38,11 @@ export function resolveExpressNetwork(context: EcsContext, request: JsonObject):
   const { other, ec2 } = context.account;
   const subnets = asStringList(getMember(request['networkConfiguration'], 'subnets'));
   if (subnets.length === 0) {
-    recordEcsAssumption(context, 'The default VPC has public subnets in two Availability Zones');
+    recordEcsAssumption(
+      context,
+      'The default VPC has public subnets in two Availability Zones',
+      'network',
+    );
     for (const subnet of DEFAULT_SUBNETS) ec2.subnets[subnet] = 'public';
     return { subnets: DEFAULT_SUBNETS, vpc: undefined, isPublic: true };
   }
@@ -54,7 +58,11 @@ export function resolveExpressNetwork(context: EcsContext, request: JsonObject):
   const kinds = { public: select(true), private: select(false) };
   if (kinds.public && kinds.private) throw invalidParameter(MIXED_SUBNETS.create(kinds));
   if (select(undefined)) {
-    recordEcsAssumption(context, `Subnets ${subnets.join(', ')} are all public or all private`);
+    recordEcsAssumption(
+      context,
+      `Subnets ${subnets.join(', ')} are all public or all private`,
+      'network',
+    );
   }
   return { subnets, vpc: [...vpcs][0], isPublic: !kinds.private };
 }

@@ -59,7 +59,11 @@ export function assumeProviderExists(context: EcsContext, name: string): void {
     const hint = `Capacity provider ${name} was deleted. Create it again, or remove it from the list.`;
     throw invalidParameter(withDetail(ecsFailures.capacityProviderNotFound.create(), { hint }));
   }
-  recordEcsAssumption(context, `Capacity provider ${name} exists (defined outside the template)`);
+  recordEcsAssumption(
+    context,
+    `Capacity provider ${name} exists (defined outside the template)`,
+    'capacity',
+  );
   state.capacityProviders[name] = existing ?? createProviderState(context, name, true);
 }
 

@@ -134,7 +134,7 @@ export function reservePlacement(
     return isProviderEmpty ? { ...failure, in: 'capacity provider' } : failure;
   }
   const assumed = describeAssumedEligibility(placed.instance, requirements, rules);
-  if (assumed !== undefined) recordEcsAssumption(context, assumed);
+  if (assumed !== undefined) recordEcsAssumption(context, assumed, 'capacity');
   reserveResources(placed.instance, requirements, group);
   return { capacityProvider, subnet, instance: placed.instance.id, byHostPort };
 }
@@ -171,6 +171,7 @@ function assumeScaleOut(
   recordEcsAssumption(
     context,
     `Capacity provider ${capacityProvider} launches enough instances in cluster ${cluster} (its Auto Scaling group is defined outside the template)`,
+    'capacity',
   );
   return true;
 }

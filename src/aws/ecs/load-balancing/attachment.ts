@@ -42,6 +42,7 @@ export function assertLoadBalancersAttached(
     recordEcsAssumption(
       context,
       `Target group ${name} has a load balancer (defined outside the template)`,
+      'network',
     );
   }
 }

@@ -83,25 +83,32 @@ export function recordTargetAssumptions(
   revision: ServiceRevision,
 ): void {
   const { other } = context.account;
-  const assume = (text: string) => recordEcsAssumption(context, text);
+  const assume = (text: string, kind: 'health' | 'network') =>
+    recordEcsAssumption(context, text, kind);
   const targets = listNamedPortTargets(context, service, revision);
   for (const { targetGroupArn } of list(revision.settings['vpcLatticeConfigurations'])) {
     const group = asText(targetGroupArn) ?? '';
     const name = `VPC Lattice target group ${extractName(group)}`;
     if (findLatticeCheck(other, group) === 'disabled') continue;
     if (targets[group] === undefined)
-      assume(`Tasks pass the health checks of ${name} (its settings or their port are unknown)`);
+      assume(
+        `Tasks pass the health checks of ${name} (its settings or their port are unknown)`,
+        'health',
+      );
     else if (!hasLatticeListener(other, group))
-      assume(`A listener outside the template uses ${name}, so its health checks run`);
+      assume(`A listener outside the template uses ${name}, so its health checks run`, 'health');
   }
   for (const { healthCheck } of list(revision.settings['gatewayConnectors'])) {
     const name = `gateway of service ${service.name}`;
     if (targets[toGatewayGroup(service.arn)] === undefined) {
-      assume(`Tasks pass the health checks of the ${name} (their port is unknown)`);
+      assume(`Tasks pass the health checks of the ${name} (their port is unknown)`, 'health');
       continue;
     }
-    assume(`The ${name} reaches its tasks through a security group rule that ECS adds`);
+    assume(`The ${name} reaches its tasks through a security group rule that ECS adds`, 'network');
     if (getMember(healthCheck, 'healthCheckPath') === undefined)
-      assume(`Tasks that accept a connection pass the default health check of the ${name}`);
+      assume(
+        `Tasks that accept a connection pass the default health check of the ${name}`,
+        'health',
+      );
   }
 }

@@ -233,7 +233,8 @@ function findRecordedRoute(
   const declared = findRoute({ account }, loadBalancer, target);
   if (declared.reaches) return declared;
   const route = findRoute(context, loadBalancer, target);
-  for (const text of route.reaches ? route.assumed : []) recordEcsAssumption(context, text);
+  for (const text of route.reaches ? route.assumed : [])
+    recordEcsAssumption(context, text, 'network');
   return route;
 }
 

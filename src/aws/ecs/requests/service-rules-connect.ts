@@ -154,7 +154,11 @@ function checkNamespaceExists(context: EcsContext, namespace: string): boolean {
   if (isClusterDefault) return true;
   const status = getNamespaceStatus(account.discovery, account.other, namespace);
   if (status === 'outside') {
-    recordEcsAssumption(context, `Cloud Map namespace ${namespace} exists outside the template`);
+    recordEcsAssumption(
+      context,
+      `Cloud Map namespace ${namespace} exists outside the template`,
+      'dependency',
+    );
   }
   return status === 'there' || status === 'outside';
 }

@@ -1,5 +1,5 @@
 import type { Environment, JsonObject, JsonValue, Path, ServiceArn } from '../../../base/index.ts';
-import type { PreconditionFailure } from '../../../events/index.ts';
+import type { AssumptionKind, PreconditionFailure } from '../../../events/index.ts';
 import { type ActorLookup, type ActorSubject, formatActorAssumption } from '../../actors/index.ts';
 import type { Ec2State, NetworkInterface, NetworkTopology } from '../../ec2/index.ts';
 import type { RegionalStores } from '../../iam/index.ts';
@@ -55,8 +55,8 @@ export interface TaskStartContext {
   locate?(path: Path): PreconditionFailure['at'];
   /** Whether the current operation created the resource, so that it is still empty. */
   isNew(resourceType: string, physicalId: string): boolean;
-  /** Records an optimistic assumption. */
-  assume(text: string): void;
+  /** Records an optimistic assumption, by default about a `dependency`. */
+  assume(text: string, kind?: AssumptionKind): void;
 }
 
 /** A role and the AWS managed policy that roles of its kind usually have. */

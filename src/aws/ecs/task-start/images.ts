@@ -53,14 +53,17 @@ export function checkImageRegistries(task: TaskStartContext): readonly TaskStart
       return [describeLocalRegistry(task, image, pull, [...path, 'Image'])];
     }
     if (PRIVATE_HOST.test(image) || LOCAL_HOST.test(image)) {
-      task.assume(`The registry of ${image} is reachable`);
+      task.assume(`The registry of ${image} is reachable`, 'network');
       return [];
     }
     if (repository === '') {
       const failures = checkTaskEgress(task, 'internet', pull);
       if (failures.length === 0 || mayBeInEcr(task, image, pull)) return [];
       if (!mayBePrivateRegistry(task, image)) return failures;
-      task.assume(`The registry of ${image} is on a private network that the task can reach`);
+      task.assume(
+        `The registry of ${image} is on a private network that the task can reach`,
+        'network',
+      );
       return [];
     }
     const login: StartStep = {

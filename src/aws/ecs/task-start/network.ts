@@ -35,7 +35,7 @@ export function checkTaskEgress(
     to === 'internet' ? { internet: true } : { service: to, calls },
   );
   if (result.reaches) {
-    for (const text of result.assumed) assume(text);
+    for (const text of result.assumed) assume(text, 'network');
     return [];
   }
   const [service = '', part] = to.split('.'); // `ecr.api` has the host `api.ecr.…`

@@ -106,7 +106,7 @@ function checkCalls(
   const [first] = denials;
   if (first !== undefined) return [describeDenial(first, denials, caller, step)];
   for (const result of decisions) {
-    if (result.allowed && result.assumed !== undefined) assume(result.assumed);
+    if (result.allowed && result.assumed !== undefined) assume(result.assumed, 'permissions');
   }
   return [];
 }

@@ -69,6 +69,9 @@ export function checkPullThroughCache(
 function assumeRegistryPolicy({ account, assume }: TaskStartContext): boolean {
   const exists = listResourcesOfType(account.other, 'AWS::ECR::RegistryPolicy').length > 0;
   if (exists)
-    assume('The ECR registry policy grants the permissions that the execution role needs');
+    assume(
+      'The ECR registry policy grants the permissions that the execution role needs',
+      'permissions',
+    );
   return exists;
 }

@@ -91,7 +91,7 @@ function checkTrust(
   });
   const decision = applyActorGrants(trust, account.findActor);
   if (decision.allowed) {
-    if (decision.assumed !== undefined) assume(decision.assumed);
+    if (decision.assumed !== undefined) assume(decision.assumed, 'permissions');
     return [];
   }
   const { text, role: holder, policy } = decision.denial;

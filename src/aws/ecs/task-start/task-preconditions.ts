@@ -86,7 +86,7 @@ export function checkTaskPreconditions(
     definition: definition.request,
     definitionArn: definition.arn,
     isNew: (resourceType, physicalId) => wasCreatedInOperation(record, resourceType, physicalId),
-    assume: (text) => recordEcsAssumption(context, text),
+    assume: (text, kind = 'dependency') => recordEcsAssumption(context, text, kind),
   };
   const failures = CHECKS.flatMap((check) => check(task));
   cache.set(key, { failures, actors: getActors(failures) });

@@ -58,7 +58,8 @@ function checkMountTargets(task: TaskStartContext, id: string): TaskStartFailure
     return checkConnection(network, side, destination, NFS_PORT);
   });
   const [first] = paths;
-  for (const text of paths.flatMap((path) => (path.reaches ? path.assumed : []))) assume(text);
+  for (const text of paths.flatMap((path) => (path.reaches ? path.assumed : [])))
+    assume(text, 'network');
   if (first === undefined || first.reaches || paths.some(({ reaches }) => reaches))
     return undefined;
   const { blocker } = first;

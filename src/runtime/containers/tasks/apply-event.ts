@@ -45,7 +45,7 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
     case 'target-answered': {
       if (task.because?.kind === 'interrupted') return;
       const { type: _, healthyPath, listener, assumed, ...answered } = event;
-      if (assumed !== undefined) reportAssumption(context.state, assumed);
+      if (assumed !== undefined) reportAssumption(context.state, assumed, 'health');
       if (healthyPath !== undefined) {
         recordImageFacts(context, getContainerDefinition(task, healthyPath.container).image, {
           page: healthyPath.path,

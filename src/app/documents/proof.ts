@@ -1,0 +1,90 @@
+import type { AssumptionKind } from '../../events/index.ts';
+import {
+  type AreaCoverage,
+  combineCoverage,
+  type Proof,
+  type ProofArea,
+  type ResultDocument,
+  type StackResult,
+} from '../../result/index.ts';
+
+/** What the account shows about a deployed stack and its nested stacks. */
+export interface StackCoverage {
+  readonly areas: readonly AreaCoverage[];
+  /** The images of its services that did not run and that no scenario describes. */
+  readonly unknownImages: readonly UnknownImage[];
+  /** Whether a role, a network or instances are outside the stacks. */
+  readonly usesExternalResources: boolean;
+  readonly isRealTime: boolean;
+}
+
+export interface UnknownImage {
+  readonly image: string;
+  /** `private` images need credentials, and `invented` ones exist in no registry. */
+  readonly source: 'build' | 'public' | 'private' | 'invented';
+  readonly hasDockerfile: boolean;
+  readonly isLinux: boolean;
+}
+
+interface CoveredReport {
+  readonly result: StackResult;
+  readonly assumptions: readonly string[];
+  readonly assumptionKinds?: ReadonlyMap<string, AssumptionKind>;
+  readonly coverage?: StackCoverage;
+}
+
+/** Riskiest first. Most custom resources are the CDK's own, and rarely fail. */
+const RISK_ORDER: readonly (AssumptionKind | undefined)[] = [
+  'container-start',
+  'health',
+  'permissions',
+  'network',
+  'capacity',
+  'dependency',
+  undefined,
+  'custom-resource',
+];
+
+/** With containers, only the AWS prediction evaluates these. */
+const PREDICTED_AREAS: readonly ProofArea[] = ['permissions', 'network'];
+
+export function orderByRisk(reports: readonly CoveredReport[]): readonly string[] {
+  const kinds = mapKinds(reports);
+  const getRank = (text: string) => RISK_ORDER.indexOf(kinds.get(text));
+  return reports.flatMap(({ assumptions }) => assumptions).sort((a, b) => getRank(a) - getRank(b));
+}
+
+/** Returns undefined unless the result is stable. */
+export function buildProof(
+  { verdict, inventions }: ResultDocument,
+  reports: readonly CoveredReport[],
+): Proof | undefined {
+  if (verdict !== 'stable' || reports.length === 0) return undefined;
+  const kinds = mapKinds(reports);
+  const assumed = new Set<string | undefined>(
+    reports.flatMap(({ assumptions }) => assumptions.map((text) => kinds.get(text))),
+  );
+  const areas = combineCoverage(reports.flatMap(listAreas)).map((item): AreaCoverage => {
+    const { area, status, reasons } = item;
+    if (status === 'unchecked' && reasons.length === 0) return { ...item, reasons: ['no service'] };
+    if (status !== 'checked') return item;
+    if (area === 'requests' && inventions.length > 0)
+      return { area, status: 'partial', reasons: ['with placeholder values'] };
+    return assumed.has(area) ? { area, status: 'partial', reasons: ['with assumptions'] } : item;
+  });
+  return { areas };
+}
+
+function listAreas({ coverage, result }: CoveredReport): readonly AreaCoverage[] {
+  const { areas = [], isRealTime = false } = coverage ?? {};
+  if (!isRealTime || result.onAws !== undefined) return areas;
+  return areas.map((item) =>
+    PREDICTED_AREAS.includes(item.area)
+      ? { area: item.area, status: 'unchecked', reasons: ['no AWS prediction'] }
+      : item,
+  );
+}
+
+function mapKinds(reports: readonly CoveredReport[]): ReadonlyMap<string, AssumptionKind> {
+  return new Map(reports.flatMap(({ assumptionKinds = [] }) => [...assumptionKinds]));
+}
