@@ -105,7 +105,9 @@ function assessPlaces(context: EcsContext, places: readonly Place[]): Level {
     const hasFacts = isDescribed || models.length + knownGroups.length > 0;
     return (hasFacts ? partial : unchecked)('subnets outside the template');
   }
-  if (!models.every((model) => isKnown(context, 'AWS::EC2::VPC', String(getMember(model, 'VpcId')))))
+  if (
+    !models.every((model) => isKnown(context, 'AWS::EC2::VPC', String(getMember(model, 'VpcId'))))
+  )
     return partial('VPC outside the template');
   return knownGroups.length < groups.length
     ? partial('security group outside the template')
@@ -117,7 +119,7 @@ function areBalancersKnown(context: EcsContext): boolean {
     context.account.other,
     'AWS::ElasticLoadBalancingV2::LoadBalancer',
   ).every(([, model]) => {
- const { subnets, securityGroups } = toPlace(model, 'Subnets', 'SecurityGroups');
+    const { subnets, securityGroups } = toPlace(model, 'Subnets', 'SecurityGroups');
     const mapped = filterObjects(model['SubnetMappings']).map(({ SubnetId: id }) => String(id));
     return (
       assessPlaces(context, [{ subnets: [...subnets, ...mapped], securityGroups }]) === CHECKED

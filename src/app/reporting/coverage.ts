@@ -71,6 +71,10 @@ function assessStack(
   };
 }
 
+function limit(level: Level, reason: string): Level {
+  return level.status === 'checked' ? partial(reason) : level;
+}
+
 function withLevel(level: Level): ServiceCoverage {
   return { levels: Object.fromEntries(SERVICE_AREAS.map((area) => [area, level])) };
 }
@@ -103,8 +107,10 @@ function assessEcsService(
   if (!own.some(({ createdAtMs, startedAtMs }) => createdAtMs >= sinceMs && startedAtMs !== null)) {
     // Only the preconditions of the next task were evaluated.
     const reason = service.desiredCount === 0 ? 'desired count of 0' : 'no new task was started';
-    const limit = (level: Level) => (level.status === 'checked' ? partial(reason) : level);
-    const tried = { permissions: limit(account.permissions), network: limit(account.network) };
+    const tried = {
+      permissions: limit(account.permissions, reason),
+      network: limit(account.network, reason),
+    };
     return { levels: { ...withLevel(unchecked(reason)).levels, ...tried }, usesExternalResources };
   }
   const containers = definition.containerDefinitions;
@@ -123,14 +129,20 @@ function assessEcsService(
       const targets = revision?.settings[key];
       return Array.isArray(targets) && targets.length > 0;
     });
-  const { hasExternalTargets, ...levels } = account;
+  const { hasExternalTargets, permissions, network, capacity } = account;
+  // The registry decides which permissions and which route a pull needs.
+  const isRegistryKnown = unknownImages.every(({ source }) => source !== 'invented');
+  const toPullLevel = (level: Level) =>
+    isRegistryKnown ? level : limit(level, 'placeholder image');
   const known =
     hasExternalTargets && health.status === 'checked'
       ? partial('target group outside the template')
       : health;
   return {
     levels: {
-      ...levels,
+      permissions: toPullLevel(permissions),
+      network: toPullLevel(network),
+      capacity,
       'container-start': start,
       health: hasHealthCheck ? known : unchecked('a service has no health check'),
     },

@@ -1,5 +1,5 @@
-import type { AssumptionKind } from '../../events/index.ts';
 import type { FailureDetail } from '../../base/index.ts';
+import type { AssumptionKind } from '../../events/index.ts';
 import { type AppRunnerEvent, append } from '../../events/index.ts';
 import type { EcsContext } from '../ecs/index.ts';
 import type { AppRunnerService, AppRunnerState } from './model.ts';
