@@ -1,3 +1,5 @@
+import type { AssumptionKind } from '../events/index.ts';
+
 const PROOF_AREAS = [
   'requests',
   'permissions',
@@ -14,6 +16,8 @@ export type ProofArea = (typeof PROOF_AREAS)[number];
 export interface Proof {
   /** One entry for each area. */
   readonly areas: readonly AreaCoverage[];
+  /** What each assumption is about, by its text. Some have no kind. */
+  readonly assumptionKinds: { readonly [text: string]: AssumptionKind };
   /** Absent if no command would remove an unknown. */
   readonly next?: NextStep;
 }

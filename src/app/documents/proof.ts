@@ -49,9 +49,40 @@ const RISK_ORDER: readonly (AssumptionKind | undefined)[] = [
 const PREDICTED_AREAS: readonly ProofArea[] = ['permissions', 'network'];
 
 export function orderByRisk(reports: readonly CoveredReport[]): readonly string[] {
-  const kinds = mapKinds(reports);
+  return sortByKind(
+    reports.flatMap(({ assumptions }) => assumptions),
+    mapKinds(reports),
+  );
+}
+
+function sortByKind(texts: readonly string[], kinds: ReadonlyMap<string, AssumptionKind>) {
   const getRank = (text: string) => RISK_ORDER.indexOf(kinds.get(text));
-  return reports.flatMap(({ assumptions }) => assumptions).sort((a, b) => getRank(a) - getRank(b));
+  return texts.toSorted((a, b) => getRank(a) - getRank(b));
+}
+
+/** Combines the assumptions and proofs of deployments that `check` made in separate accounts. */
+export function mergeProofs(
+  results: readonly ResultDocument[],
+): Pick<ResultDocument, 'assumptions' | 'proof'> {
+  const proofs = results.flatMap(({ proof }) => proof ?? []);
+  const kinds = new Map(proofs.flatMap(({ assumptionKinds }) => Object.entries(assumptionKinds)));
+  const assumptions = sortByKind([...new Set(results.flatMap((one) => one.assumptions))], kinds);
+  if (proofs.length === 0 || proofs.length < results.length) return { assumptions };
+  // `check` can only change the runtime, and does so for every account that runs something.
+  const steps = results
+    .filter(({ stacks }) => stacks.some(runsContainers))
+    .map(({ proof }) => proof?.next);
+  const isShared = steps.every((step) => step?.options[0] === '--runtime');
+  const next = steps.find((step) => step?.command === undefined) ?? steps[0];
+  const areas = combineCoverage(proofs.flatMap((proof) => proof.areas));
+  return {
+    assumptions,
+    proof: { areas, assumptionKinds: Object.fromEntries(kinds), ...(isShared && next && { next }) },
+  };
+}
+
+function runsContainers({ services, appRunnerServices = [] }: StackResult): boolean {
+  return appRunnerServices.length > 0 || services.some(({ runningCount }) => runningCount > 0);
 }
 
 /** Returns undefined unless the result is stable. */
@@ -60,10 +91,9 @@ export function buildProof(
   reports: readonly CoveredReport[],
 ): Proof | undefined {
   if (verdict !== 'stable' || reports.length === 0) return undefined;
-  const kinds = mapKinds(reports);
-  const assumed = new Set<string | undefined>(
-    reports.flatMap(({ assumptions }) => assumptions.map((text) => kinds.get(text))),
-  );
+  const texts = new Set(reports.flatMap(({ assumptions }) => assumptions));
+  const kinds = [...mapKinds(reports)].filter(([text]) => texts.has(text));
+  const assumed = new Set<string>(kinds.map(([, kind]) => kind));
   const areas = combineCoverage(reports.flatMap(listAreas)).map((item): AreaCoverage => {
     const { area, status, reasons } = item;
     if (status === 'unchecked' && reasons.length === 0) return { ...item, reasons: ['no service'] };
@@ -72,7 +102,7 @@ export function buildProof(
       return { area, status: 'partial', reasons: ['with placeholder values'] };
     return assumed.has(area) ? { area, status: 'partial', reasons: ['with assumptions'] } : item;
   });
-  return { areas };
+  return { areas, assumptionKinds: Object.fromEntries(kinds) };
 }
 
 function listAreas({ coverage, result }: CoveredReport): readonly AreaCoverage[] {

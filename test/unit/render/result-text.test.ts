@@ -30,10 +30,7 @@ ECS service Web (web)  0 of 1 running
     app | starting
     app | Error: no database
 
-Assumed  subnet-1 routes out (no scenario names it)
-         subnet-2 routes out (no scenario names it)
-         subnet-3 routes out (no scenario names it)
-         and 1 more (--verbose)
+Assumed  subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
 Placeholders  parameter VpcId = vpc-0a1b2c3d
 `,
   );
@@ -48,10 +45,7 @@ Outputs
   Url   http://web.example
   Name  web
 
-Assumed  subnet-1 routes out (no scenario names it)
-         subnet-2 routes out (no scenario names it)
-         subnet-3 routes out (no scenario names it)
-         and 1 more (--verbose)
+Assumed  subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
 `,
   );
 });
