@@ -10,6 +10,7 @@ export type {
   AppliedFix,
   AwsExplainRequest,
   AwsOutcome,
+  CheckRequest,
   CommonOptions,
   DeleteOutcome,
   DeleteRequest,
@@ -33,6 +34,7 @@ export type {
 } from './app/index.ts';
 export {
   applyFix,
+  check,
   containerLogs,
   continueRollback,
   deleteStacks,

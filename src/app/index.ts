@@ -22,6 +22,7 @@ import type {
   ApiServer,
   AwsExplainRequest,
   AwsOutcome,
+  CheckRequest,
   CommonOptions,
   DeleteOutcome,
   DeleteRequest,
@@ -60,6 +61,28 @@ export type * from './requests.ts';
  */
 export async function deploy(request: DeployRequest): Promise<Outcome> {
   return runDeploy(openWorkspace(request), request);
+}
+
+/**
+ * Finds the CDK apps and templates of a project, and deploys them in throwaway accounts. It runs the
+ * `app` command of each `cdk.json`, acknowledges all capabilities and generates placeholders for
+ * missing values. A stack that cannot be read or is rejected does not hide the others.
+ *
+ * @throws UserError if an option, the configuration or the scenario is invalid
+ */
+export async function check(request: CheckRequest = {}): Promise<Outcome> {
+  const { runCheck } = await import('./check/run-check.ts');
+  return runCheck(openWorkspace({}), request);
+}
+
+/**
+ * Writes what `check` would find to the project's configuration file, and returns its path.
+ *
+ * @internal Only the CLI uses it.
+ */
+export async function initProject(request: CheckRequest): Promise<string> {
+  const { runInit } = await import('./check/init-project.ts');
+  return runInit(request);
 }
 
 /** Executes a change set that `deploy` stored with `execute: false`. */

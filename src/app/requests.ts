@@ -1,3 +1,4 @@
+export type * from './requests/check.ts';
 export type * from './requests/common.ts';
 export * from './requests/defaults.ts';
 export type * from './requests/explain.ts';

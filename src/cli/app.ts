@@ -3,6 +3,8 @@ import type { Terminal } from './terminal.ts';
 /** The use cases that commands call. Tests substitute their own. */
 export type App = Pick<
   typeof import('../app/index.ts'),
+  | 'check'
+  | 'initProject'
   | 'deploy'
   | 'executeChangeSet'
   | 'deleteStacks'

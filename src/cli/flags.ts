@@ -86,6 +86,20 @@ export interface DeployFlags
   readonly terminationProtection?: 'on' | 'off';
 }
 
+export interface CheckFlags
+  extends Omit<RunFlags, 'stateDir' | 'lockTimeout' | 'stabilizeTimeout' | 'failFast'>,
+    Pick<TemplateFlags, 'parameterOverrides' | 'dockerfile' | 'image'>,
+    WarningFlags {
+  readonly environment?: string;
+  readonly config?: string;
+  readonly init?: true;
+  readonly base?: string;
+  readonly context?: KeyValueOptions;
+  readonly runtime: 'simulation' | 'docker';
+  readonly watch?: true;
+  readonly apply?: string;
+}
+
 export interface ExplainFlags extends CommonFlags, ReportFlags, AccountFlags {
   readonly watch?: true;
   readonly save?: string;

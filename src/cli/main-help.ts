@@ -1,5 +1,6 @@
 /** The arguments and summary of every command. */
 export const COMMANDS = {
+  check: ['[directory]', "Find a project's stacks and simulate them"],
   deploy: ['[target] [stacks...]', 'Create or update stacks and wait for the result'],
   delete: ['<stacks...>', 'Delete stacks and their resources'],
   rollback: ['<stack>', 'Roll back a stack that failed with --disable-rollback'],
@@ -39,6 +40,7 @@ Options:
   -h, --help     Show help for overcast-cfn or a command
 
 Examples:
+  overcast-cfn check                   Check the project in this directory
   overcast-cfn deploy stack.yml        Deploy a stack and diagnose failures
   overcast-cfn validate stack.yml      Check the template
   overcast-cfn diff stack.yml          Preview an update

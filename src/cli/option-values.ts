@@ -112,6 +112,13 @@ export function collectImageOverride(
   );
 }
 
+/** Accepts `key=value`, as the CDK CLI does. */
+export function collectContext(text: string, previous: KeyValueOptions = {}): KeyValueOptions {
+  const at = text.indexOf('=');
+  if (at > 0) return { ...previous, [text.slice(0, at)]: text.slice(at + 1) };
+  throw reject('--context', text, 'not a valid context value', 'Use -c key=value for each value.');
+}
+
 /** Also accepts a comma-separated list. The command checks that the codes exist. */
 export function collectCodes(text: string, previous: readonly string[] = []): readonly string[] {
   return [...previous, ...text.split(',')];

@@ -21,9 +21,19 @@ import {
 // Option groups shared by commands. `flags.ts` has the types of the parsed values.
 
 export function addCommonOptions(command: Command): Command {
-  return command
+  command
     .optionsGroup('Global options:')
-    .option('--state-dir <dir>', 'Directory that stores stack state', '.overcast-cfn')
+    .option('--state-dir <dir>', 'Directory that stores stack state', '.overcast-cfn');
+  addEnvironmentOptions(command).addOption(
+    new Option('--lock-timeout <duration>', 'Maximum time to wait for the state lock')
+      .argParser(createDurationParser('--lock-timeout'))
+      .default(MINUTE_MS, '60s'),
+  );
+  return addOutputOptions(command);
+}
+
+export function addEnvironmentOptions(command: Command): Command {
+  return command
     .option(
       '--region <name>',
       'AWS Region; overrides the scenario (default: us-east-1)',
@@ -34,23 +44,24 @@ export function addCommonOptions(command: Command): Command {
       'AWS account ID; overrides the scenario (default: 000000000000)',
       parseAccountOption,
     )
-    .option('--scenario <file>', 'Scenario file that describes images, hosts and networks')
-    .addOption(
-      new Option('--lock-timeout <duration>', 'Maximum time to wait for the state lock')
-        .argParser(createDurationParser('--lock-timeout'))
-        .default(MINUTE_MS, '60s'),
-    )
+    .option('--scenario <file>', 'Scenario file that describes images, hosts and networks');
+}
+
+export function addOutputOptions(command: Command): Command {
+  return command
     .addOption(
       choice('--output <format>', 'Output format', ['text', 'json', 'jsonl']).default('text'),
     )
     .option('--verbose', 'Show full details instead of a summary');
 }
 
+export function addProgressOption(command: Command): Command {
+  const kinds = ['auto', 'tree', 'events', 'errors', 'none'];
+  return command.addOption(choice('--progress <kind>', 'Progress display', kinds).default('auto'));
+}
+
 export function addRunOptions(command: Command): Command {
-  const progress = ['auto', 'tree', 'events', 'errors', 'none'];
-  return command
-    .optionsGroup('Progress and report options:')
-    .addOption(choice('--progress <kind>', 'Progress display', progress).default('auto'))
+  return addProgressOption(command.optionsGroup('Progress and report options:'))
     .option(
       '--stabilize-timeout <duration>',
       'Maximum time for a service to stabilize (default: 3h or 36h as on AWS, or 10m with containers)',

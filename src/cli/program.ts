@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import type { CliContext } from './app.ts';
+import { addCheckCommand } from './check-command.ts';
 import { addExplainCommand } from './explain-command.ts';
 import { formatMainHelp } from './main-help.ts';
 import { addMfaPrompt } from './mfa-prompt.ts';
@@ -36,6 +37,8 @@ export function createProgram(context: CliContext): Command {
   addDeployCommand(program, context);
   // Defining the options of all commands takes several milliseconds of the most common run.
   if (context.argv[0] === 'deploy') return program;
+  addCheckCommand(program, context);
+  if (context.argv[0] === 'check') return program;
   addDeleteCommand(program, context);
   addRollbackCommands(program, context);
   addDiffCommand(program, context);

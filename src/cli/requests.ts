@@ -378,7 +378,7 @@ function getDefaultTarget(command: string, { app }: Pick<DeployFlags, 'app'>): s
 
 type DefinedFields<T> = { [Key in keyof T]?: Exclude<T[Key], undefined> };
 
-function omitUndefined<T extends object>(fields: T): DefinedFields<T> {
+export function omitUndefined<T extends object>(fields: T): DefinedFields<T> {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as DefinedFields<T>; // `filter` does not narrow the type
 }

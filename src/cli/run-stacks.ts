@@ -1,4 +1,4 @@
-import type { DeleteRequest, Outcome, Progress } from '../app/index.ts';
+import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../app/index.ts';
 import {
   renderAppliedFix,
   renderChanges,
@@ -40,6 +40,7 @@ import { toServiceExplainRequest } from './service-request.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
 
 type OutputFlags = Pick<RunFlags, 'output' | 'verbose'>;
+type DisplayFlags = OutputFlags & Pick<RunFlags, 'progress' | 'report'>;
 
 export async function runDeploy(args: readonly string[], flags: DeployFlags, context: CliContext) {
   const stored = toExecuteRequest(args, flags);
@@ -53,9 +54,18 @@ export async function runDeploy(args: readonly string[], flags: DeployFlags, con
   const deploy = (app: App, progress: Progress) =>
     app.deploy({ ...request, ...input, ...progress, command: context.argv });
   if (!flags.watch) return runStacks(request.target, flags, context, deploy);
+  await runWatchedStacks(request, flags, context, deploy);
+}
+
+export async function runWatchedStacks(
+  sources: Pick<DeployRequest, 'target' | 'app' | 'builds'>,
+  flags: DisplayFlags & Pick<DeployFlags, 'stateDir' | 'follow'>,
+  context: CliContext,
+  deploy: (app: App, progress: Progress) => Promise<Outcome>,
+): Promise<void> {
   const { runWatch } = await import('./watch/run-watch.ts');
-  await runWatch(request, flags, context, ({ wrap, isOutdated }) =>
-    runStacks(request.target, flags, context, async (app, progress) => {
+  await runWatch(sources, flags, context, ({ wrap, isOutdated }) =>
+    runStacks(sources.target, flags, context, async (app, progress) => {
       const outcome = await deploy(app, wrap(progress));
       return outcome.interrupted && isOutdated() ? undefined : outcome;
     }),
@@ -191,9 +201,9 @@ function getDiffExitCode(changes: ChangesDocument, { fail, failOn }: DiffFlags):
 }
 
 /** Reports nothing if `call` returns undefined. */
-async function runStacks(
+export async function runStacks(
   target: string,
-  flags: RunFlags,
+  flags: DisplayFlags,
   context: CliContext,
   call: (app: App, progress: Required<Progress>) => Promise<Outcome | undefined>,
 ): Promise<void> {

@@ -5,6 +5,7 @@ import { listConstructNames } from './constructs.ts';
 import { renderFindings } from './finding-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
 import { describeCoverage, describeNextStep, foldRepeats } from './proof-text.ts';
+import { renderProject } from './project-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
@@ -44,6 +45,7 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
     return joinToWidth([title, why], options.width);
   });
   const lines = [
+    ...renderProject(result, options),
     ...(stacks.length === 1 && skipped.length === 0 ? [] : [formatTotals(result, paint), '']),
     ...joinBlocks([...blocks, ...skipped]),
     ...renderFindings(unassigned, createRenderContext(options, null)),

@@ -203,6 +203,7 @@ export function explainVerdict(
 ): string | undefined {
   const { verdict, status, failure, onAws, baseVerdict } = stack;
   if (stack.serviceDeployment !== undefined) return undefined;
+  if (failure?.code === 'AppNotSynthesized') return undefined;
   if (baseVerdict !== undefined) return 'This is the base. The update was not tried.';
   if (kind === 'aws' && verdict === 'undetermined') {
     return status?.endsWith('_IN_PROGRESS')
@@ -252,6 +253,7 @@ function toLabel(verdict: Verdict): string {
 function summarizeStack(stack: StackResult, { runtime, diagnosis }: ResultDocument): string {
   const { status, operation, verdict } = stack;
   if (stack.serviceDeployment) return sanitizeText(stack.serviceDeployment.summary);
+  if (stack.failure?.code === 'AppNotSynthesized') return 'Not checked';
   if (verdict === 'invalid') return 'Rejected; nothing was changed';
   if (stack.failure?.code === 'ImageNotBuilt')
     return `${stack.failure.reason}; nothing was changed`;

@@ -3,6 +3,7 @@ import { quoteShellWord } from '../base/index.ts';
 import type { DetailedStatus, NetworkBinding } from '../events/index.ts';
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../findings/index.ts';
 import type { Proof } from './proof.ts';
+import type { ProjectSummary } from './project.ts';
 
 /**
  * The output of a command that changes or checks stacks. See `docs/reference/result-document.md`
@@ -36,6 +37,8 @@ export interface ResultDocument {
   readonly failedOnWarnings?: true;
   /** Set with `base`. If it was not `deployed`, the update was not tried and is `undetermined`. */
   readonly base?: { readonly target: string; readonly deployed: boolean };
+  /** Set by `check`. */
+  readonly project?: ProjectSummary;
 }
 
 /** A stack that was left as it was. It has no verdict. */

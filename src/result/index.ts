@@ -61,4 +61,5 @@ export {
   type Proof,
   type ProofArea,
 } from './proof.ts';
+export type { ProjectChoiceResult, ProjectSummary } from './project.ts';
 export { addRisks, isUpdateCost } from './risks.ts';

@@ -70,7 +70,7 @@ export async function runDeploy(
   return deployEphemeral(workspace, request, deployOnce);
 }
 
-async function deployOnce(
+export async function deployOnce(
   workspace: Workspace,
   input: ResolvedDeploy,
   opened?: OpenedInputs,
@@ -135,7 +135,7 @@ function bufferNotes({ note }: Progress, runtimeReason?: string) {
   };
 }
 
-function validateOptions(request: ResolvedDeploy): void {
+export function validateOptions(request: ResolvedDeploy): void {
   const { scenario, runtime, stackPolicy } = request;
   if (request.baseParameters !== undefined && request.base === undefined) {
     throw new UserError('InvalidOption', '--base-parameters requires --base', {

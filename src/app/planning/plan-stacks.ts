@@ -22,6 +22,7 @@ import {
   compileStackTree,
   expandNestedRejection,
 } from './nested-plans.ts';
+import { applyParameterSources } from './parameter-sources.ts';
 import { addPending, createPendingOutputs, type PendingOutputs } from './pending-outputs.ts';
 import type { StackPlan } from './plan-deploy.ts';
 import { assertWithinTaskLimit } from './task-limit.ts';
@@ -147,7 +148,8 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
   const { scenario, substitutions } = resolveSettings(context, target);
   const files = { ...target.files, ...(substitutions && { substitutions }) };
   const existing = findStack(world.engine, target.place, target.stackName);
-  return applyPreviousValues({ ...target, files }, existing, scenario);
+  const linked = applyParameterSources({ ...target, files }, context.tx.worlds);
+  return applyPreviousValues(linked, existing, scenario);
 }
 
 export function toPlanArguments(context: DeployContext, target: StackTarget) {

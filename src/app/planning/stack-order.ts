@@ -9,6 +9,7 @@ import {
 import type { Stack } from '../../engine/index.ts';
 import type { Registry } from '../../registry/index.ts';
 import { listOutputNames } from './check-request.ts';
+import { isListedDependency } from './parameter-sources.ts';
 import type { StackPlan } from './plan-deploy.ts';
 import {
   listResourceNames,
@@ -97,6 +98,7 @@ function uses(links: StackLinks, other: StackLinks): boolean {
 
 function waitsFor(links: PlannedLinks, earlier: PlannedLinks): boolean {
   const { target, referencedStacks } = links;
+  if (isListedDependency(target, earlier.target)) return true;
   if (target.artifact?.dependsOn.includes(earlier.target.artifact?.id ?? '')) return true;
   if (referencedStacks.some((output) => isOutputOf(output, target.place, earlier.target)))
     return true;

@@ -87,6 +87,11 @@ export function fakeApp(changes: Partial<App> = {}): FakeApp {
     };
   return {
     calls,
+    check: async (request) => {
+      calls.push(['check', request]);
+      return stable;
+    },
+    initProject: async () => 'overcast-cfn.yml',
     deploy: async (request: DeployRequest) => {
       calls.push(['deploy', request]);
       return stable;

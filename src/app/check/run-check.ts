@@ -1,0 +1,112 @@
+import { basename, resolve } from 'node:path';
+import type { Project } from '../../project/index.ts';
+import { validateOptions } from '../commands/deploy.ts';
+import { readScenario } from '../inputs/targets.ts';
+import { validateWarningOptions } from '../reporting/warning-policy.ts';
+import { type CheckRequest, DEFAULTS, type Outcome, type ResolvedDeploy } from '../requests.ts';
+import { findUnknownScenarioNames } from '../scenario/unknown-names.ts';
+import type { Workspace } from '../workspace/workspace.ts';
+import { omitBorrowedStacks } from './borrowed-stacks.ts';
+import { addProjectImages } from './group-images.ts';
+import { type LoadedProject, loadProject } from './load-project.ts';
+import { mergeResults, relocateAssemblies } from './merge-results.ts';
+import { openProject, resolveProjectPath, validateParameterOverrides } from './open-project.ts';
+import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from './run-group.ts';
+import type { StackGroup } from './stack-groups.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
+import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
+
+const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
+
+/** Checks a project. The store of the workspace is never opened. */
+export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
+  const request = { ...input, note: createUniqueNotes(input) };
+  const loaded = loadProject(request);
+  return withTemporaryDirectory((outdir) => checkProject(workspace, loaded, request, outdir));
+}
+
+async function checkProject(
+  workspace: Workspace,
+  loaded: LoadedProject,
+  request: CheckRequest,
+  outdir: string,
+): Promise<Outcome> {
+  const { project } = loaded;
+  const shared = toDeployRequest(project, request);
+  validateOptions(shared);
+  validateWarningOptions(shared);
+  const scenario = readScenario(shared.scenario);
+  const opened = await openProject(project, request, scenario, outdir);
+  if (opened.groups.length > 0) validateParameterOverrides(opened, request);
+  const { groups, choices } = await addProjectImages(opened.groups, loaded, request);
+  const stacks = groups.flatMap((group) => group.stacks);
+  for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
+  const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
+  const deploy = createGroupDeployer(workspace, shared, { scenario, runtimeReason });
+  const { parts, interrupted } = await runGroups(groups, deploy);
+  const all = [...opened.unchecked, ...omitBorrowedStacks(parts)];
+  const result = {
+    ...mergeResults(all.length === 0 ? [reportEmptyProject(project)] : all, request),
+    project: {
+      directory: project.directory,
+      choices: [...project.choices, ...opened.choices, ...choices],
+    },
+  };
+  return { result: relocateAssemblies(result, opened.assemblies), interrupted };
+}
+
+/** Returns what the deployments of all groups have in common. */
+function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
+  const { directory, config, environment, context, base, dockerfiles, ...options } = request;
+  const { runtime = 'simulation', ignore = [] } = request;
+  // A configured scenario describes simulated images, and the option overrides it.
+  const configured = runtime === 'simulation' ? project.scenario : undefined;
+  return {
+    ...DEFAULTS.deploy,
+    ...(configured !== undefined && { scenario: resolveProjectPath(project, configured) }),
+    ...options,
+    target: project.directory,
+    runtime,
+    ignore: [...project.ignore, ...ignore],
+    capabilities: CAPABILITIES,
+    invent: true,
+  };
+}
+
+async function runGroups(groups: readonly StackGroup[], deploy: GroupDeployer) {
+  const parts: PartialResult[] = [];
+  for (const [index, { stacks, ...group }] of groups.entries()) {
+    for (const { result, interrupted } of await runGroup(stacks, deploy)) {
+      parts.push({ ...group, result });
+      if (!interrupted && !lacksRuntime(result)) continue;
+      const unreached = groups.slice(index + 1).map((later) => ({
+        ...later,
+        result: {
+          ...result,
+          stacks: [],
+          diagnosis: [],
+          suppressed: [],
+          skippedStacks: later.stacks.map(
+            ({ stackName }) => ({ stackName, reason: 'aborted' }) as const,
+          ),
+        },
+      }));
+      return { parts: [...parts, ...unreached], interrupted };
+    }
+  }
+  return { parts, interrupted: false };
+}
+
+function reportEmptyProject(project: Project): PartialResult {
+  const name = basename(resolve(project.directory));
+  return { origin: name, result: reportUnusable(createEmptyProjectError(project), name) };
+}
+
+/** Every account would repeat the notes about the command's options. */
+function createUniqueNotes({ note }: CheckRequest): (text: string) => void {
+  const seen = new Set<string>();
+  return (text) => {
+    if (!seen.has(text)) note?.(text);
+    seen.add(text);
+  };
+}

@@ -1,0 +1,78 @@
+import type { ResultDocument, StackResult } from '../../result/index.ts';
+import { deployOnce } from '../commands/deploy.ts';
+import { deployEphemeral, type OpenedInputs } from '../commands/deploy-ephemeral.ts';
+import { deployOnFacts } from '../commands/deploy-on-facts.ts';
+import type { StackTarget } from '../inputs/targets.ts';
+import { describesAccount } from '../reporting/unread-facts.ts';
+import type { Outcome, ResolvedDeploy } from '../requests.ts';
+import type { Workspace } from '../workspace/workspace.ts';
+import { reportUnusable } from './unchecked.ts';
+
+/** Deploys stacks in a new throwaway account. */
+export type GroupDeployer = (stacks: readonly StackTarget[]) => Promise<Outcome>;
+
+export function createGroupDeployer(
+  workspace: Workspace,
+  shared: ResolvedDeploy,
+  { scenario, runtimeReason }: Required<Pick<OpenedInputs, 'scenario' | 'runtimeReason'>>,
+): GroupDeployer {
+  return (stacks) => {
+    const names = stacks.map(({ stackName }) => stackName);
+    const request = { ...shared, stacks: names, stackName: names[0] ?? '' };
+    const inputs = { stacks, notes: [], scenario, runtimeReason };
+    if (scenario !== undefined && describesAccount(scenario))
+      return deployOnFacts(workspace, request, { ...inputs, scenario }, deployOnce);
+    return deployEphemeral(workspace, request, (account, resolved) =>
+      deployOnce(account, resolved, inputs),
+    );
+  };
+}
+
+/**
+ * A rejected stack stops the others, so they are deployed again without it. Its exports and
+ * outputs then get placeholders.
+ *
+ * @returns an outcome for each rejection, and one for the rest
+ */
+export async function runGroup(
+  stacks: readonly StackTarget[],
+  deploy: GroupDeployer,
+): Promise<readonly Outcome[]> {
+  const [first] = stacks;
+  if (first === undefined) return [];
+  const outcome = await deploy(stacks).catch((error: unknown) => ({
+    result: reportUnusable(error, first.stackName),
+    interrupted: false,
+  }));
+  const { result, interrupted } = outcome;
+  const rejected = result.stacks.filter(isRejected);
+  const isKept = ({ stackName }: { readonly stackName: string }) =>
+    !rejected.some((stack) => stack.stackName === stackName);
+  const rest = stacks.filter(isKept);
+  const isComplete = rest.every(({ stackName }) =>
+    result.stacks.some((stack) => stack.stackName === stackName),
+  );
+  if (interrupted || isComplete || rest.length === stacks.length || lacksRuntime(result))
+    return [outcome];
+  const { skippedStacks, ...document } = result;
+  const rejection: ResultDocument = {
+    ...document,
+    stacks: rejected,
+    diagnosis: result.diagnosis.filter((finding) => !isKept(finding)),
+    suppressed: result.suppressed?.filter((finding) => !isKept(finding)) ?? [],
+    assumptions: rejected.map(
+      ({ stackName }) => `Stack ${stackName} provides what other stacks need from it`,
+    ),
+    inventions: [],
+  };
+  return [{ result: rejection, interrupted }, ...(await runGroup(rest, deploy))];
+}
+
+function isRejected({ parent, operation, failure }: StackResult): boolean {
+  return parent === null && operation === null && failure !== null;
+}
+
+/** No other stack would fare better. */
+export function lacksRuntime({ stacks }: ResultDocument): boolean {
+  return stacks.some(({ failure }) => failure?.code === 'EngineUnavailable');
+}

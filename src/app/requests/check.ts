@@ -1,0 +1,26 @@
+import type { CommonOptions, Progress } from './common.ts';
+import type { DeployRequest, WarningOptions } from './operations.ts';
+
+/** Options for `check`. They override the project's configuration. */
+export interface CheckRequest
+  extends Pick<CommonOptions, 'region' | 'account' | 'scenario'>,
+    Pick<DeployRequest, 'dockerfiles' | 'images' | 'predict'>,
+    WarningOptions,
+    Progress {
+  /** The directory of the project. @default '.' */
+  readonly directory?: string;
+  /** The configuration file. @default - `overcast-cfn.yml` in the directory, if it exists */
+  readonly config?: string;
+  /** The environment to select from the configuration or the parameter files. @default - none */
+  readonly environment?: string;
+  /** Parameter values. Each goes to the stacks that declare it, and one must. @default {} */
+  readonly parameterOverrides?: { readonly [name: string]: string };
+  /** Context values for CDK apps. @default {} */
+  readonly context?: { readonly [key: string]: string };
+  /** Where tasks run. `docker` builds the images whose Dockerfiles are known. @default 'simulation' */
+  readonly runtime?: 'simulation' | 'docker';
+  /** A Git revision to deploy first, so that the work tree is checked as an update. @default - none */
+  readonly base?: string;
+  /** Command-line arguments for the suggested next command to repeat. @default - none */
+  readonly command?: readonly string[];
+}

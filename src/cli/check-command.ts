@@ -1,0 +1,69 @@
+import { type Command, Option } from 'commander';
+import type { CliContext } from './app.ts';
+import type { CheckFlags } from './flags.ts';
+import {
+  collectContext,
+  collectDockerfile,
+  collectImageOverride,
+  collectParameter,
+} from './option-values.ts';
+import {
+  addEnvironmentOptions,
+  addOutputOptions,
+  addProgressOption,
+  addReportOption,
+  addWarningOptions,
+} from './options.ts';
+
+const EXAMPLES = `
+Examples:
+  overcast-cfn check
+  overcast-cfn check infra --environment staging
+  overcast-cfn check --base origin/main --fail-on warning
+  overcast-cfn check --runtime docker
+  overcast-cfn check --output json > result.json
+
+The command runs the "app" command of each cdk.json, and nothing else from the
+project. It saves no state. The exit codes are those of deploy.`;
+
+export function addCheckCommand(program: Command, context: CliContext): void {
+  const command = program
+    .command('check')
+    .description("Find a project's stacks, simulate them in a throwaway account, and report.")
+    .argument('[directory]', 'Directory of the project', '.')
+    .addHelpText('after', EXAMPLES)
+    .optionsGroup('Project options:')
+    .option('--environment <name>', 'Environment of the configuration or the parameter files')
+    .option('--config <file>', 'Configuration file (default: overcast-cfn.yml, if it exists)')
+    .option('--init', 'Write what was found to overcast-cfn.yml instead of checking it')
+    .option('--base <revision>', 'Check the work tree as an update of this Git revision')
+    .option('-c, --context <key=value>', 'Context value for CDK apps', collectContext)
+    .option(
+      '--parameter-overrides <Name=Value...>',
+      'Parameter values for the stacks that declare them',
+      collectParameter,
+    )
+    .option('--dockerfile <image=path...>', 'Dockerfile of an image', collectDockerfile)
+    .option(
+      '--image <from=to...>',
+      'Replace an image token or, with Docker, any image',
+      collectImageOverride,
+    )
+    .optionsGroup('Run options:')
+    .addOption(
+      new Option('--runtime <kind>', 'Runtime for ECS tasks')
+        .choices(['simulation', 'docker'])
+        .default('simulation'),
+    )
+    .option('--no-predict', 'Skip the additional simulation with AWS timing')
+    .option('--watch', 'Check again whenever a file changes')
+    .option('--apply <code>', 'Write the verified fix of a finding to its template');
+  const groups = [addEnvironmentOptions, addWarningOptions];
+  for (const add of groups) add(command);
+  command.optionsGroup('Output options:');
+  for (const add of [addProgressOption, addOutputOptions, addReportOption]) add(command);
+  command.action(async (directory: string) => {
+    const { runCheck } = await import('./run-check.ts');
+    await runCheck(directory, command.opts<CheckFlags>(), context);
+  });
+}

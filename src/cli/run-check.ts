@@ -1,0 +1,75 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { CheckRequest, Progress } from '../app/index.ts';
+import { UserError } from '../base/index.ts';
+import { renderAppliedFix, sanitizeText } from '../render/index.ts';
+import type { App, CliContext } from './app.ts';
+import type { CheckFlags } from './flags.ts';
+import { omitUndefined } from './requests.ts';
+import { runStacks, runWatchedStacks } from './run-stacks.ts';
+
+export async function runCheck(directory: string, given: CheckFlags, context: CliContext) {
+  validateActions(given);
+  // A simulation ends too soon for progress to be of use.
+  const isQuiet = given.progress === 'auto' && given.runtime === 'simulation';
+  const flags: CheckFlags = isQuiet ? { ...given, progress: 'none' } : given;
+  const request = { ...toCheckRequest(directory, flags), command: context.argv };
+  if (flags.init) {
+    const file = await (await context.loadApp()).initProject(request);
+    const { stdout, stderr } = context.terminal;
+    (flags.output === 'text' ? stdout : stderr).write(`Wrote ${sanitizeText(file)}\n`);
+    return;
+  }
+  const check = (app: App, progress: Progress) => app.check({ ...request, ...progress });
+  if (flags.apply !== undefined) return applyFix(flags.apply, request, flags, context);
+  if (!flags.watch) return runStacks(directory, flags, context, check);
+  // The `watch` settings of a `cdk.json` in the working directory exclude what its app writes.
+  const sources =
+    resolve(directory) === resolve('.') && existsSync('cdk.json')
+      ? { target: 'cdk.out', app: '' }
+      : { target: directory, builds: { project: directory } };
+  await runWatchedStacks(sources, { ...flags, stateDir: '.overcast-cfn' }, context, check);
+}
+
+function validateActions({ init, apply, watch }: CheckFlags): void {
+  const used = Object.entries({ '--init': init, '--apply': apply, '--watch': watch })
+    .filter(([, value]) => value !== undefined)
+    .map(([name]) => name);
+  if (used.length < 2) return;
+  throw new UserError('InvalidOption', `Cannot use ${used[0]} with ${used[1]}`, {
+    hint: 'Remove one of the options.',
+  });
+}
+
+function toCheckRequest(directory: string, flags: CheckFlags): CheckRequest {
+  const { config, environment, base, context, parameterOverrides, runtime, predict } = flags;
+  const { region, account, scenario, failOn, ignore, dockerfile, image } = flags;
+  return {
+    directory,
+    runtime,
+    predict,
+    ...omitUndefined({ config, environment, base, context, parameterOverrides }),
+    ...omitUndefined({ region, account, scenario, failOn, ignore }),
+    ...omitUndefined({ dockerfiles: dockerfile, images: image }),
+  };
+}
+
+/** Implements `--apply`. No state is saved, so the check runs again to find the fix. */
+async function applyFix(
+  code: string,
+  request: CheckRequest,
+  flags: CheckFlags,
+  context: CliContext,
+): Promise<void> {
+  const { argv, terminal } = context;
+  const command = argv.filter(
+    (arg, index) => !/^--apply(=|$)/.test(arg) && argv[index - 1] !== '--apply',
+  );
+  await runStacks(request.directory ?? '.', flags, context, async (app, progress) => {
+    const outcome = await app.check({ ...request, ...progress });
+    if (outcome.interrupted) return outcome;
+    const applied = await app.applyFix(outcome.result, code, command);
+    terminal[flags.output === 'text' ? 'stdout' : 'stderr'].write(renderAppliedFix(applied));
+    return flags.output === 'text' && flags.report === undefined ? undefined : outcome;
+  });
+}
