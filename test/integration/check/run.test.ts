@@ -73,6 +73,7 @@ test('unrelated templates that use the same names get separate accounts', async 
   const { result } = await check({ directory });
   assert.deepEqual(listVerdicts(result), { blue: 'stable', green: 'stable' });
   assert.equal(result.project?.directory, directory);
+  assert.equal(result.proof?.areas.find(({ area }) => area === 'requests')?.status, 'checked');
   assert.deepEqual(readdirSync(directory), ['blue.json', 'green.json']);
 });
 
