@@ -45,12 +45,19 @@ export function toOwner(path: string): string {
 /** The resources of a CDK app, and the constructs that create them. */
 export class ConstructTree {
   readonly resources: readonly CdkResource[];
+  /** Unset for an app whose fixes are written in TypeScript. */
+  readonly language: 'python' | undefined;
   private readonly stacks: readonly SynthesizedStack[];
   private readonly classes: ReadonlyMap<string, string>;
 
   /** @param classes - The library class of each construct, in creation order. Inferred if empty. */
-  constructor(stacks: readonly SynthesizedStack[], classes: ReadonlyMap<string, string>) {
+  constructor(
+    stacks: readonly SynthesizedStack[],
+    classes: ReadonlyMap<string, string>,
+    language?: 'python',
+  ) {
     const declared = stacks.flatMap(listResources);
+    this.language = language;
     this.stacks = stacks;
     this.classes = classes.size > 0 ? classes : inferClasses(declared);
     this.resources = declared.map((resource) => {

@@ -1,6 +1,7 @@
 import { isObject, type JsonValue } from '../base/index.ts';
 import type { CdkChange } from '../result/index.ts';
 import { type CdkResource, type ConstructTree, getId, getParent } from './construct-tree.ts';
+import { toPythonArgument, toPythonExpression, toPythonVariable, toSnakeCase } from './python.ts';
 
 /** Formats a value as a TypeScript literal. */
 export function toLiteral(value: JsonValue | undefined): string {
@@ -47,13 +48,18 @@ const CHILD_MEMBERS: { readonly [id: string]: string } = {
   Secret: 'secret!',
 };
 
-/** Writes one change, and names a variable after each construct that it uses. */
+/**
+ * Writes one change, and names a variable after each construct that it uses. It takes TypeScript,
+ * and converts it for a Python app.
+ */
 export class ChangeWriter {
   private readonly tree: ConstructTree;
+  private readonly isPython: boolean;
   private readonly variables = new Map<string, string>();
 
   constructor(tree: ConstructTree) {
     this.tree = tree;
+    this.isPython = tree.language === 'python';
   }
 
   /** Returns an expression for a construct, starting from one that the app creates. */
@@ -86,22 +92,37 @@ export class ChangeWriter {
 
   toStatement(summary: string, code: string): CdkChange {
     const [constructPath = ''] = this.variables.values();
-    return { kind: 'statement', constructPath, summary, code: `${code};`, ...this.listVariables() };
+    const source = this.isPython ? toPythonExpression(code) : `${code};`;
+    return { kind: 'statement', constructPath, summary, code: source, ...this.listVariables() };
+  }
+
+  toId(constructPath: string, summary: string, id: string): CdkChange {
+    const literal = toLiteral(id);
+    const code = this.isPython ? toPythonExpression(literal) : literal;
+    return { kind: 'id', constructPath, summary, code };
   }
 
   /** @param property - A dotted path into the construct's props. */
   toProperty(constructPath: string, property: string, value?: string, note = ''): CdkChange {
     const className = this.tree.getClass(constructPath);
     const subject = className === '' ? constructPath : `${constructPath} (${className})`;
-    const summary = `${value === undefined ? 'Change' : 'Set'} ${property} on ${subject}${note}`;
+    const [name, remark] = [property, note].map((text) =>
+      this.isPython ? text.replace(/\b[a-z]+[A-Z]\w*/g, toSnakeCase) : text,
+    );
+    const summary = `${value === undefined ? 'Change' : 'Set'} ${name} on ${subject}${remark}`;
     if (value === undefined) return { kind: 'properties', constructPath, summary };
-    const [first, ...rest] = property.split('.');
-    const code = `${first}: ${rest.reduceRight((inner, key) => toObject({ [key]: inner }), value)},`;
+    const [first = '', ...rest] = property.split('.');
+    const nested = rest.reduceRight((inner, key) => toObject({ [key]: inner }), value);
+    const code = `${this.isPython ? toPythonArgument(first, nested, className) : `${first}: ${nested}`},`;
     return { kind: 'properties', constructPath, summary, code, ...this.listVariables() };
   }
 
   private listVariables(): Pick<CdkChange, 'variables'> {
-    return this.variables.size === 0 ? {} : { variables: Object.fromEntries(this.variables) };
+    const entries = [...this.variables].map(([name, path]) => [
+      this.isPython ? toPythonVariable(name) : name,
+      path,
+    ]);
+    return entries.length === 0 ? {} : { variables: Object.fromEntries(entries) };
   }
 
   private declare(path: string): string {

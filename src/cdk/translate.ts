@@ -4,6 +4,7 @@ import type { CdkChange } from '../result/index.ts';
 import { type ConstructTree, getId, type SynthesizedStack, toOwner } from './construct-tree.ts';
 import { allowRemoteTraffic, type Edit, translateEdits } from './edits.ts';
 import { nameProperty } from './properties.ts';
+import { toPythonCalls } from './python.ts';
 import { applyRules, type Problem } from './rules.ts';
 import { keepExport, restoreId, undoCostlyChange } from './updates.ts';
 
@@ -25,7 +26,11 @@ export function translateFindings(
     if (stack === undefined) return finding;
     const problem = problems.find((candidate) => candidate.finding === finding);
     const replacement = problem && findUnderlyingProblem(problem, problems);
-    const cdkFix = problem ? suggestChanges(replacement ?? problem) : keepExport(tree, finding);
+    const changes = problem ? suggestChanges(replacement ?? problem) : keepExport(tree, finding);
+    const { language } = tree;
+    const cdkFix = changes.map((change) =>
+      language === undefined || change.kind === 'dockerfile' ? change : { ...change, language },
+    );
     const { fix, suggestedFix, ...renamed } = renameResources(tree, stack, finding);
     const constructPath = finding.constructPath ?? tree.find(stack, finding.logicalId)?.path;
     return {
@@ -138,7 +143,7 @@ function renameResources(tree: ConstructTree, stack: SynthesizedStack, finding: 
         ? { ...item, text: rename(item.text) }
         : item,
     ),
-    ...(hint !== undefined && { hint: rename(hint) }),
+    ...(hint !== undefined && { hint: rename(tree.language ? toPythonCalls(hint) : hint) }),
     // A report can only name the constructs of the finding's own stack.
     ...(networkPath && {
       networkPath: networkPath.map((hop) => ({

@@ -51,7 +51,7 @@ export function restoreId({ tree, finding, resource }: Problem): readonly CdkCha
     return [{ kind: 'id', constructPath: path, summary }];
   }
   const summary = `If ${path} is ${old} renamed, restore its construct ID`;
-  return [{ kind: 'id', constructPath: path, summary, code: toLiteral(getId(old)) }];
+  return [new ChangeWriter(tree).toId(path, summary, getId(old))];
 }
 
 /** The CDK names an export after the logical ID and attribute that another stack uses. */

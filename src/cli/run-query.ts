@@ -17,7 +17,7 @@ import { detectColorLevel } from './terminal.ts';
 
 interface QueryCommand {
   readonly read: (app: App, options: ReadOptions, args: QueryArgs) => Listing | Promise<Listing>;
-  readonly text: (items: readonly JsonObject[], color: ColorLevel) => string;
+  readonly text: (items: readonly JsonObject[], color: ColorLevel, width?: number) => string;
 }
 
 /** Commander ensures that required arguments are present. */
@@ -99,9 +99,12 @@ function printItems(
     return;
   }
   if (items.length === 0) stderr.write('No results\n');
-  else stdout.write(text(items, detectColorLevel(stdout, env)));
+  else
+    stdout.write(
+      text(items, detectColorLevel(stdout, env), stdout.isTTY ? stdout.columns : undefined),
+    );
 }
 
 function createTableFormatter(columns: readonly Column[]): QueryCommand['text'] {
-  return (items, color) => renderListing(items, columns, color);
+  return (items, color, width) => renderListing(items, columns, color, width);
 }

@@ -10,8 +10,10 @@ export interface CdkChange {
   /** The construct that the app creates, such as `Web/Api`. */
   readonly constructPath: string;
   readonly summary: string;
-  /** TypeScript or Dockerfile source, if known. `<…>` marks a value that only you know. */
+  /** Source of the app or the Dockerfile, if known. `<…>` marks a value that only you know. */
   readonly code?: string;
+  /** Set for a change to a Python app. Changes to other apps are in TypeScript. */
+  readonly language?: 'python';
   /** The construct path that each variable in `code` stands for. */
   readonly variables?: { readonly [name: string]: string };
 }

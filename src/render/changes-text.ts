@@ -6,12 +6,13 @@ import {
   isUpdateCost,
   type StackChanges,
 } from '../result/index.ts';
+import { createPathShortener, omitResourceStep } from './constructs.ts';
 import { renderFindings } from './finding-text.ts';
 import { KNOWN_AFTER_APPLY_MARKER, renderModifiedProperties } from './modified-properties.ts';
 import { createPaint, type Paint } from './paint.ts';
 import { createRenderContext, type TextOptions } from './render-context.ts';
 import { renderRollout } from './rollout-text.ts';
-import { alignColumns, pluralize, sanitizeText } from './text.ts';
+import { fitColumns, joinToWidth, pluralize, sanitizeText, type TableCell } from './text.ts';
 import { summarizeWarnings } from './verdict-text.ts';
 
 type ResourceChange = ChangeResult['ResourceChange'];
@@ -28,16 +29,26 @@ const KINDS = {
 export function renderChanges(document: ChangesDocument, options: TextOptions): string {
   if (document.stacks.length === 0) return 'Nothing to deploy\n';
   const blocks = document.stacks.map((stack) => {
-    const page = createRenderContext(options, null);
+    const page = { ...createRenderContext(options, null), shortenPaths: createShortener(stack) };
     const costs = listStackFindings(stack, document).filter(isUpdateCost);
     return [
-      `${page.paint.strong(stack.stackName)}  ${summarizeChanges(stack, document)}`,
+      ...joinToWidth(
+        [page.paint.strong(stack.stackName), summarizeChanges(stack, document)],
+        page.width,
+      ),
       ...renderResourceChanges(stack, options),
       // Each cost needs a decision, so none is omitted.
       ...costs.flatMap((finding) => renderFindings([finding], page)),
     ];
   });
   return blocks.map((lines) => `${lines.join('\n')}\n`).join('\n');
+}
+
+function createShortener({
+  stackName,
+  constructPaths = {},
+}: StackChanges): (text: string) => string {
+  return createPathShortener(stackName, Object.values(constructPaths));
 }
 
 /** Includes the findings of nested stacks. */
@@ -65,27 +76,33 @@ export function summarizeChanges(stack: StackChanges, document: ChangesDocument)
   ].join('; ');
 }
 
-export function renderResourceChanges(
-  { changeSet, rolloutPlans }: StackChanges,
-  options: TextOptions,
-): string[] {
+export function renderResourceChanges(stack: StackChanges, options: TextOptions): string[] {
+  const { changeSet, rolloutPlans, constructPaths } = stack;
   const { statusReason, status } = changeSet;
   const paint = createPaint(options.color);
   if (status === 'FAILED') return [];
   const changes = changeSet.changes.map(({ ResourceChange: change }) => change);
   const marks = changes.map((change) => KINDS[classifyChange(change)].mark);
   const width = Math.max(...marks.map((mark) => mark.length));
-  const lines = alignColumns(changes.map((change) => toCells(change, paint)));
+  const shortenPaths = createShortener(stack);
+  const paths = new Map(Object.entries(constructPaths ?? {}));
+  const cells = changes.map((change) => {
+    const path = paths.get(change.LogicalResourceId);
+    return toCells(change, path && omitResourceStep(shortenPaths(path)), options, paint);
+  });
+  const rows = fitColumns(cells, options.width && options.width - width - 1);
   return [
     ...(statusReason === null ? [] : [paint.warn(sanitizeText(statusReason))]),
     ...changes.flatMap((change, index) => {
       const { mark, color } = KINDS[classifyChange(change)];
-      const head = `${paint[color](mark.padEnd(width))} ${lines[index]?.trimEnd()}`;
+      const head = (rows[index] ?? []).map(
+        (line, at) => `${at === 0 ? paint[color](mark.padEnd(width)) : ' '.repeat(width)} ${line}`,
+      );
       const rollouts = rolloutPlans
         .filter(({ logicalId }) => logicalId.split('/')[0] === change.LogicalResourceId)
         .flatMap((plan) => renderRollout(plan, options.verbose, paint));
       const below = [...renderProperties(change, options, paint), ...rollouts];
-      return [head, ...below.map((line) => `    ${line}`)];
+      return [...head, ...below.map((line) => `    ${line}`)];
     }),
   ];
 }
@@ -109,10 +126,15 @@ function formatChangeCounts(changes: readonly ResourceChange[]): string {
   return counts.flat().join(', ');
 }
 
-function toCells(change: ResourceChange, paint: Paint) {
-  const { LogicalResourceId, ResourceType } = change;
+function toCells(
+  change: ResourceChange,
+  path: string | undefined,
+  { verbose }: TextOptions,
+  paint: Paint,
+): TableCell[] {
+  const { LogicalResourceId: id, ResourceType } = change;
   return [
-    { text: LogicalResourceId },
+    { text: path === undefined ? id : `${sanitizeText(path)}${verbose ? ` (${id})` : ''}` },
     { text: ResourceType, color: paint.faint },
     { text: describeSideEffect(change) },
   ];
@@ -129,10 +151,11 @@ function describeSideEffect({ Replacement, PolicyAction, Details }: ResourceChan
 
 function renderProperties(
   change: ResourceChange,
-  { verbose }: TextOptions,
+  { verbose, width }: TextOptions,
   paint: Paint,
 ): string[] {
-  if (change.Action === 'Modify') return renderModifiedProperties(change.Details, verbose, paint);
+  if (change.Action === 'Modify')
+    return renderModifiedProperties(change.Details, verbose, paint, width && width - 4);
   const context = change.AfterContext;
   return verbose && context !== undefined ? renderAddedProperties(JSON.parse(context), paint) : [];
 }

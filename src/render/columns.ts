@@ -7,6 +7,8 @@ export interface Column {
   /** Color the cell according to the status it contains. */
   readonly isStatus?: boolean;
   readonly alignRight?: boolean;
+  /** Without the heading, the value alone does not say what it is. */
+  readonly needsLabel?: boolean;
 }
 
 /** The table columns of each read-only command. `--output json` includes all fields. */
@@ -14,10 +16,10 @@ export const COLUMNS = {
   stacks: [
     textColumn('StackName'),
     statusColumn('StackStatus'),
-    textColumn('CreationTime'),
-    textColumn('LastUpdatedTime'),
-    textColumn('KubeContext'),
-    textColumn('KubeNamespace'),
+    labeledColumn('CreationTime'),
+    labeledColumn('LastUpdatedTime'),
+    labeledColumn('KubeContext'),
+    labeledColumn('KubeNamespace'),
     textColumn('StackStatusReason'),
   ],
   events: [
@@ -37,7 +39,7 @@ export const COLUMNS = {
   outputs: [
     textColumn('OutputKey'),
     textColumn('OutputValue'),
-    textColumn('ExportName'),
+    labeledColumn('ExportName'),
     textColumn('Description'),
   ],
   services: [
@@ -55,6 +57,7 @@ export const COLUMNS = {
       title: 'failedTasks',
       value: (item) => formatPrimaryField(item, 'failedTasks'),
       alignRight: true,
+      needsLabel: true,
     },
     { title: 'taskDefinition', value: (item) => extractName(formatField(item, 'taskDefinition')) },
     textColumn('serviceUrl'),
@@ -62,16 +65,16 @@ export const COLUMNS = {
   tasks: [
     { title: 'task', value: (item) => extractName(formatField(item, 'taskArn')) },
     statusColumn('lastStatus'),
-    textColumn('healthStatus'),
+    labeledColumn('healthStatus'),
     {
       title: 'taskDefinition',
       value: (item) => extractName(formatField(item, 'taskDefinitionArn')),
     },
     { title: 'ports', value: formatPorts },
-    textColumn('startedAt'),
-    textColumn('stoppedAt'),
+    labeledColumn('startedAt'),
+    labeledColumn('stoppedAt'),
     textColumn('stopCode'),
-    { title: 'exitCodes', value: formatExitCodes },
+    { title: 'exitCodes', value: formatExitCodes, needsLabel: true },
     textColumn('stoppedReason'),
   ],
 } as const satisfies Record<string, readonly Column[]>;
@@ -80,12 +83,16 @@ function textColumn(name: string): Column {
   return { title: name, value: (item) => formatField(item, name) };
 }
 
+function labeledColumn(name: string): Column {
+  return { ...textColumn(name), needsLabel: true };
+}
+
 function statusColumn(name: string): Column {
   return { ...textColumn(name), isStatus: true };
 }
 
 function countColumn(name: string): Column {
-  return { ...textColumn(name), alignRight: true };
+  return { ...labeledColumn(name), alignRight: true };
 }
 
 function formatField(item: JsonObject, name: string): string {

@@ -27,6 +27,36 @@ export function listConstructNames(
   return new Map(constructs.map((resource) => [resource.logicalId, getResourceName(resource)]));
 }
 
+/**
+ * Returns a function that removes a stack's own path from the paths of its constructs in a text,
+ * for use under the stack's heading. Other names that start like one are left alone.
+ */
+export function createPathShortener(
+  stackName: string,
+  paths: readonly (string | null | undefined)[],
+): (text: string) => string {
+  const prefixes = new Map<string, string>();
+  for (const path of paths) {
+    const steps = path?.split('/') ?? [];
+    // The name of a stack in a stage joins the steps of its path.
+    const depth =
+      1 + steps.findIndex((_, at) => steps.slice(0, at + 1).join('-') === stackName) || 1;
+    const child = steps[depth];
+    if (child !== undefined) prefixes.set(steps.slice(0, depth + 1).join('/'), child);
+  }
+  if (prefixes.size === 0) return (text) => text;
+  const choices = [...prefixes.keys()].map((prefix) => prefix.replace(/\W/g, '\\$&')).join('|');
+  const pattern = new RegExp(`(?<![\\w/:.'"-])(?:${choices})(?![\\w-]|\\.\\w)`, 'g');
+  return (text) => text.replace(pattern, (prefix) => prefixes.get(prefix) ?? prefix);
+}
+
+/** Omits the last step if it only names the construct's own resource. */
+export function omitResourceStep(path: string): string {
+  const steps = path.split('/');
+  const isOwn = steps.length > 1 && ['Resource', 'Default', steps.at(-2)].includes(steps.at(-1));
+  return isOwn ? steps.slice(0, -1).join('/') : path;
+}
+
 /** Groups by the outermost construct that tells resources apart, or by type in a plain template. */
 export function groupResources<Resource extends NamedResource & { readonly type: string }>(
   resources: readonly Resource[],
@@ -47,7 +77,6 @@ export function groupResources<Resource extends NamedResource & { readonly type:
 
 /** Omits the stack, and the last step if it only names the construct's own resource. */
 function splitPath({ constructPath }: NamedResource): readonly string[] {
-  const steps = constructPath?.split('/').slice(1) ?? [];
-  const isOwn = steps.length > 1 && ['Resource', 'Default', steps.at(-2)].includes(steps.at(-1));
-  return isOwn ? steps.slice(0, -1) : steps;
+  const inStack = constructPath?.split('/').slice(1).join('/');
+  return inStack ? omitResourceStep(inStack).split('/') : [];
 }

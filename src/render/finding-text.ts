@@ -1,10 +1,11 @@
 import type { EvidenceResult, FindingResult } from '../result/index.ts';
+import { omitResourceStep } from './constructs.ts';
 import { findErrorEvidence } from './error-evidence.ts';
 import { formatFix } from './fix-text.ts';
 import type { RenderContext } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity } from './severities.ts';
 import { formatSourceLocation, renderSourceExcerpt } from './source-text.ts';
-import { sanitizeText, wrapText } from './text.ts';
+import { joinToWidth, sanitizeText, wrapText } from './text.ts';
 
 const BRIEF_ERRORS = 10;
 const BRIEF_WARNINGS = 3;
@@ -43,16 +44,41 @@ function renderList(findings: readonly FindingResult[], page: RenderContext): st
   return findings.flatMap((finding) => ['', ...renderFinding(finding, page)]);
 }
 
-function renderFinding(finding: FindingResult, page: RenderContext): string[] {
+/** Text from AWS and from containers stays as it is. */
+function shortenPaths(finding: FindingResult, { shortenPaths }: RenderContext): FindingResult {
+  const { title, hint, command, evidence, cdkFix } = finding;
+  return {
+    ...finding,
+    title: shortenPaths(title),
+    ...(hint !== undefined && command === undefined && { hint: shortenPaths(hint) }),
+    evidence: evidence.map((item) =>
+      item.source === 'inference' || item.source === 'template'
+        ? { ...item, text: shortenPaths(item.text) }
+        : item,
+    ),
+    ...(cdkFix && {
+      cdkFix: cdkFix.map(({ summary, variables = {}, ...change }) => ({
+        ...change,
+        summary: shortenPaths(summary),
+        variables: Object.fromEntries(
+          Object.entries(variables).map(([name, path]) => [name, shortenPaths(path)]),
+        ),
+      })),
+    }),
+  };
+}
+
+function renderFinding(original: FindingResult, page: RenderContext): string[] {
   const { paint } = page;
-  page.printed.add(finding.title);
+  page.printed.add(original.title);
+  const finding = shortenPaths(original, page);
   const [title = '', ...more] = wrapText(finding.title, 2, page.width);
   const icons = { error: paint.bad('✗'), warning: paint.warn('!'), note: paint.faint('·') };
   const heading = `${icons[finding.severity]} ${paint.strong(title.trimStart())}`;
   const location =
     finding.where === null
       ? []
-      : renderSourceExcerpt(finding.where, 2, paint, findOwnerLabel(finding, page));
+      : renderSourceExcerpt(finding.where, 2, paint, findOwnerLabel(finding, page), page.width);
   const { appSource } = finding;
   const definedAt =
     appSource === undefined ? [] : [`  Defined at ${formatSourceLocation(appSource)}`];
@@ -60,7 +86,7 @@ function renderFinding(finding: FindingResult, page: RenderContext): string[] {
   const docs = finding.docs === undefined ? [] : [`  ${paint.faint(finding.docs)}`];
   return [
     ...(more.length === 0
-      ? [`${heading}  ${paint.faint(finding.code)}`]
+      ? joinToWidth([heading, paint.faint(finding.code)], page.width)
       : [heading, ...more.map(paint.strong), `  ${paint.faint(finding.code)}`]),
     ...location,
     ...definedAt,
@@ -77,7 +103,9 @@ function findOwnerLabel(
   page: RenderContext,
 ): string | undefined {
   if (constructPath !== undefined)
-    return page.printed.has(constructPath) ? undefined : constructPath;
+    return page.printed.has(constructPath)
+      ? undefined
+      : omitResourceStep(page.shortenPaths(constructPath));
   const isNamed = logicalId === null || title.includes(logicalId) || page.printed.has(logicalId);
   return isNamed ? undefined : logicalId;
 }
@@ -100,7 +128,8 @@ function renderFix(finding: FindingResult, { paint, width }: RenderContext): str
   const [first = '', ...more] = wrapText(fix.text, 4, width);
   const lines = fix.lines.map((line) => {
     const text = `    ${line}`.trimEnd();
-    if (fix.language === 'ts') return /^(\/\/|#)/.test(line) ? paint.faint(text) : paint.good(text);
+    if (fix.language !== 'diff')
+      return /^(\/\/|#)/.test(line) ? paint.faint(text) : paint.good(text);
     if (line.startsWith('+')) return paint.good(text);
     return line.startsWith('-') ? paint.bad(text) : paint.faint(text);
   });

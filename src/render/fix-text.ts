@@ -4,8 +4,11 @@ import {
   type Fix,
   formatParameterOverrides,
 } from '../result/index.ts';
+import { layOutCode } from './code-layout.ts';
 import { sanitizeText, wrapText } from './text.ts';
 
+/** With the indentation of a fix, and the mark of a comment, these fill 80 columns. */
+const CODE_WIDTH = 76;
 const COMMENT_WIDTH = 72;
 
 /** A finding's fix, as every output format shows it. */
@@ -13,7 +16,7 @@ export interface FixText {
   /** `✓` if a trial deployment verified the fix. */
   readonly mark: '✓' | '→';
   readonly text: string;
-  readonly language: 'diff' | 'ts';
+  readonly language: 'diff' | 'ts' | 'python';
   readonly lines: readonly string[];
 }
 
@@ -28,7 +31,8 @@ export function formatFix({ fix, suggestedFix, cdkFix }: FindingResult): FixText
       fix === undefined
         ? describeSuggestion(summary, suggestedFix?.reason ?? 'no trial deployment confirmed it')
         : `Verified fix: ${summary}. With the equivalent template change, the stack is ${fix.tried.verdict} (${fix.tried.status}).`;
-    return { mark, text, language: 'ts', lines };
+    const language = cdkFix.find((one) => one.language)?.language ?? 'ts';
+    return { mark, text, language, lines };
   }
   if (change === undefined) return undefined;
   const { summary, file, tried } = change;
@@ -44,15 +48,17 @@ function describeSuggestion(summary: string, reason: string): string {
   return `Suggested fix: ${summary}. Not verified: ${reason}.`;
 }
 
-function renderCdkChange({ kind, summary, code, variables = {} }: CdkChange): string[] {
-  const source = kind === 'id' && code !== undefined ? `new …(scope, ${code}, …)` : code;
+function renderCdkChange({ kind, summary, code, language, variables = {} }: CdkChange): string[] {
+  const creation = language === 'python' ? `…(self, ${code}, …)` : `new …(scope, ${code}, …)`;
+  const source = kind === 'id' && code !== undefined ? creation : code;
+  const lines = source === undefined ? [] : sanitizeText(source).split('\n');
   const legend = Object.entries(variables).map(([name, path]) => `${name} is ${path}`);
   const comments = [summary, ...(legend.length === 0 ? [] : [legend.join(', ')])];
   return [
     ...comments
       .flatMap((text) => wrapText(text, 0, COMMENT_WIDTH))
-      .map((line) => `${kind === 'dockerfile' ? '#' : '//'} ${line}`),
-    ...(source === undefined ? [] : sanitizeText(source).split('\n')),
+      .map((line) => `${kind === 'dockerfile' || language === 'python' ? '#' : '//'} ${line}`),
+    ...(kind === 'dockerfile' ? lines : lines.flatMap((line) => layOutCode(line, CODE_WIDTH))),
   ];
 }
 

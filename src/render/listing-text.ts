@@ -1,13 +1,14 @@
 import { isObject, isScalar, type JsonObject, type JsonValue } from '../base/index.ts';
 import type { Column } from './columns.ts';
 import { type ColorLevel, createPaint, getStatusColor, type Paint } from './paint.ts';
-import { alignColumns, sanitizeText, type TableCell } from './text.ts';
+import { alignColumns, fitColumns, fitsWidth, sanitizeText, type TableCell } from './text.ts';
 
-/** Renders items as a table, omitting empty columns. */
+/** Renders items as a table, omitting empty columns. In a narrow terminal, an item takes several lines. */
 export function renderListing(
   items: readonly JsonObject[],
   columns: readonly Column[],
   color: ColorLevel,
+  width?: number,
 ): string {
   if (items.length === 0) return '';
   const paint = createPaint(color);
@@ -20,9 +21,16 @@ export function renderListing(
   }));
   const rows = texts.map((row) => row.map((text, index) => toCell(text, columns[index], paint)));
   const visible = [heading, ...rows].map((row) => row.filter((_, index) => filled[index]));
-  return `${alignColumns(visible)
-    .map((line) => line.trimEnd())
-    .join('\n')}\n`;
+  const table = alignColumns(visible).map((line) => line.trimEnd());
+  if (table.every((line) => fitsWidth(line, width))) return `${table.join('\n')}\n`;
+  const labeled = rows.map((row) => row.map((cell, index) => addLabel(cell, columns[index])));
+  return `${fitColumns(labeled, width).flat().join('\n')}\n`;
+}
+
+function addLabel(cell: TableCell, column: Column | undefined): TableCell {
+  return column?.needsLabel && cell.text !== ''
+    ? { ...cell, text: `${column.title}: ${cell.text}` }
+    : cell;
 }
 
 function toCell(text: string, column: Column | undefined, paint: Paint): TableCell {

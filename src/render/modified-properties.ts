@@ -1,6 +1,7 @@
 import type { ChangeResult } from '../result/index.ts';
 import type { Paint } from './paint.ts';
-import { pluralize, sanitizeText, truncateText } from './text.ts';
+import type { RenderContext } from './render-context.ts';
+import { fitsWidth, pluralize, sanitizeText, truncateText } from './text.ts';
 
 type Detail = ChangeResult['ResourceChange']['Details'][number];
 
@@ -18,6 +19,7 @@ export function renderModifiedProperties(
   details: readonly Detail[],
   verbose: boolean,
   paint: Paint,
+  width?: number,
 ): string[] {
   const byProperty = new Map<string, Detail>();
   for (const detail of details) {
@@ -29,7 +31,7 @@ export function renderModifiedProperties(
   const shown = verbose ? sorted : sorted.slice(0, MAX_LINES);
   const omitted = sorted.length - shown.length;
   return [
-    ...shown.map(([name, detail]) => formatChange(name, detail, { isWhole: verbose, paint })),
+    ...shown.flatMap(([name, detail]) => renderChange(name, detail, { verbose, paint, width })),
     ...(omitted === 0 ? [] : [paint.faint(`… ${pluralize(omitted, 'more change')} (--verbose)`)]),
   ];
 }
@@ -42,24 +44,27 @@ function formatPropertyName({ Target: { Attribute, Path } }: Detail): string | u
   return (names[0] === 'Properties' ? names.slice(1) : names).join('.');
 }
 
-function formatChange(
+/** A change that is too wide has its values on separate lines. */
+function renderChange(
   name: string,
-  { Target: { BeforeValue, AfterValue, AttributeChangeType, RequiresRecreation } }: Detail,
-  { isWhole: verbose, paint }: { readonly isWhole: boolean; readonly paint: Paint },
-): string {
-  const text = (value: string | undefined) => formatValue(value, verbose, paint);
-  const replaces =
-    RequiresRecreation === 'Always' ? `  ${paint.bad('(requires replacement)')}` : '';
-  switch (AttributeChangeType) {
-    case 'Add':
-      return `+ ${sanitizeText(name)}: ${text(AfterValue)}${replaces}`;
-    case 'Remove':
-      return `- ${sanitizeText(name)}: ${text(BeforeValue)}${replaces}`;
-    case 'Modify':
-      return `~ ${sanitizeText(name)}: ${text(BeforeValue)} → ${text(AfterValue)}${replaces}`;
-    default:
-      return `~ ${sanitizeText(name)}`;
-  }
+  { Target: { BeforeValue, AfterValue, AttributeChangeType: type, RequiresRecreation } }: Detail,
+  { verbose, paint, width }: Pick<RenderContext, 'verbose' | 'paint' | 'width'>,
+): string[] {
+  const [before = '', after = ''] = [BeforeValue, AfterValue].map((value) =>
+    formatValue(value, verbose, paint),
+  );
+  if (type !== 'Add' && type !== 'Remove' && type !== 'Modify') return [`~ ${sanitizeText(name)}`];
+  const [mark, ...values] = {
+    Add: ['+', after],
+    Remove: ['-', before],
+    Modify: ['~', before, `→ ${after}`],
+  }[type];
+  const label = `${mark} ${sanitizeText(name)}:`;
+  const remarks = RequiresRecreation === 'Always' ? [paint.bad('(requires replacement)')] : [];
+  const line = [[label, ...values].join(' '), ...remarks].join('  ');
+  return fitsWidth(line, width)
+    ? [line]
+    : [label, ...[...values, ...remarks].map((text) => `  ${text}`)];
 }
 
 function formatValue(value: string | undefined, verbose: boolean, paint: Paint): string {

@@ -18,6 +18,8 @@ export interface RenderContext {
   readonly printed: Set<string>;
   /** Construct names by logical ID, for a CDK stack. */
   readonly constructNames?: ReadonlyMap<string, string>;
+  /** Removes the stack's own name from construct paths. */
+  readonly shortenPaths: (text: string) => string;
   /** Formats a timestamp relative to the start of the operation. */
   elapsed(at: string): string;
 }
@@ -28,6 +30,7 @@ export function createRenderContext(options: TextOptions, startedAt: string | nu
     width: options.width,
     paint: createPaint(options.color),
     printed: new Set(),
+    shortenPaths: (text) => text,
     elapsed(at) {
       const since = startedAt === null ? Number.NaN : Date.parse(at) - Date.parse(startedAt);
       return Number.isNaN(since) ? at : formatElapsed(since);

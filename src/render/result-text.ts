@@ -1,7 +1,7 @@
 import { extractName } from '../base/index.ts';
 import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '../result/index.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
-import { listConstructNames } from './constructs.ts';
+import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderFindings } from './finding-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
 import { describeCoverage, describeNextStep, foldRepeats } from './proof-text.ts';
@@ -10,7 +10,14 @@ import { createRenderContext, type RenderContext, type TextOptions } from './ren
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
-import { alignColumns, joinToWidth, pluralize, sanitizeText, wrapText } from './text.ts';
+import {
+  alignColumns,
+  fitColumns,
+  joinToWidth,
+  pluralize,
+  sanitizeText,
+  wrapText,
+} from './text.ts';
 import {
   describeExpressMode,
   describePrediction,
@@ -27,6 +34,8 @@ const BRIEF_SERVICES_IN_FULL = 2;
 const BRIEF_SERVICES = 8;
 const BRIEF_LIST = 3;
 const BRIEF_OUTPUTS = 10;
+/** The CDK passes values between stacks through these. */
+const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
 
 /**
  * Renders the verdict, the first failure, the findings and then the state of the services. Unless
@@ -64,11 +73,13 @@ function joinBlocks(blocks: readonly (readonly string[])[]): string[] {
 }
 
 function renderStack(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {
+  const findings = result.diagnosis.filter(({ stackName }) => stackName === stack.stackName);
+  const paths = [...stack.resources, ...findings].map(({ constructPath }) => constructPath);
   const page: RenderContext = {
     ...createRenderContext(options, stack.startedAt),
     constructNames: listConstructNames(stack.resources),
+    shortenPaths: createPathShortener(stack.stackName, paths),
   };
-  const findings = result.diagnosis.filter(({ stackName }) => stackName === stack.stackName);
   const summary = [
     explainVerdict(stack, result.runtime),
     explainAwsDifference(stack, findings),
@@ -141,7 +152,7 @@ function formatFailureHeading(
   const source = resource?.source ?? null;
   for (const name of [id, resource?.constructPath]) if (name) page.printed.add(name);
   const parts = [
-    paint.strong(sanitizeText(resource?.constructPath ?? id)),
+    paint.strong(sanitizeText(omitResourceStep(page.shortenPaths(resource?.constructPath ?? id)))),
     resource?.type,
     failed && `${paint.bad(failed.status)} at ${page.elapsed(failed.at)}`,
     hasLocation || source === null ? undefined : formatSourceLocation(source),
@@ -197,7 +208,8 @@ function renderAppRunnerServices(
 function renderOutputs(stack: StackResult, page: RenderContext): string[] {
   const outputs = Object.entries(stack.outputs);
   if (outputs.length === 0) return [];
-  const shown = page.verbose ? outputs : outputs.slice(0, BRIEF_OUTPUTS);
+  const declared = outputs.filter(([name]) => !GENERATED_OUTPUT.test(name));
+  const shown = page.verbose ? outputs : declared.slice(0, BRIEF_OUTPUTS);
   const rows = shown.flatMap(([name, value]) => {
     const url = stack.localOutputs?.[name];
     const local =
@@ -205,11 +217,18 @@ function renderOutputs(stack: StackResult, page: RenderContext): string[] {
     return [[{ text: name }, { text: sanitizeText(value) }], ...local];
   });
   const omitted = outputs.length - shown.length;
+  const generated = `${pluralize(omitted, 'output')} that the CDK generated for other stacks`;
+  const more =
+    declared.length > shown.length
+      ? `and ${omitted} more`
+      : `${shown.length > 0 ? 'and ' : ''}${generated}`;
   return [
     ...(page.verbose || stack.verdict !== 'stable' ? [''] : []),
     page.paint.faint('Outputs'),
-    ...alignColumns(rows).map((line) => `  ${line}`),
-    ...(omitted > 0 ? [`  and ${omitted} more (--verbose)`] : []),
+    ...fitColumns(rows, page.width && page.width - 2)
+      .flat()
+      .map((line) => `  ${line}`),
+    ...(omitted > 0 ? [`  ${more} (--verbose)`] : []),
   ];
 }
 
@@ -237,7 +256,9 @@ function renderResources(stack: StackResult, page: RenderContext): string[] {
     { text: sanitizeText([physicalId, statusReason].filter((part) => part).join('  ')) },
   ]);
   if (rows.length === 0) return [];
-  const lines = alignColumns(rows).map((line) => `  ${line}`.trimEnd());
+  const lines = fitColumns(rows, page.width && page.width - 2)
+    .flat()
+    .map((line) => `  ${line}`);
   return ['', page.paint.faint('Resources'), ...lines];
 }
 

@@ -21,6 +21,7 @@ import {
 } from './text.ts';
 
 const BRIEF_EVENTS = 3;
+const MIN_NAME_WIDTH = 20;
 /** ECS rollout reasons that only repeat the rollout state. */
 const ROUTINE = /^ECS deployment \S+ (?:in progress|completed)\.$/;
 
@@ -46,8 +47,13 @@ export function formatServiceSummary(
   const construct =
     id && (page.constructNames?.get(id) ?? getResourceName({ ...service, logicalId: id }));
   const title = !construct || id === name ? name : `${sanitizeText(construct)} (${name})`;
+  const [first = '', ...rest] =
+    fitsWidth(`  ECS service ${title}`, page.width) || !construct || title === name
+      ? [title]
+      : [sanitizeText(construct), `(${name})`];
   const parts = [
-    `ECS service ${page.paint.strong(title)}`,
+    `ECS service ${page.paint.strong(first)}`,
+    ...rest,
     `${(isAtDesiredCount ? page.paint.good : page.paint.warn)(counts)}${pending}`,
     ...listAddresses(service),
   ];
@@ -121,13 +127,24 @@ function renderDeployments(
   // In a narrow terminal, only verbose output has the deployment IDs.
   const fits =
     page.verbose || alignColumns(table).every((row) => fitsWidth(`  ${row}`, page.width));
-  const [heading = '', ...rows] = alignColumns(fits ? table : table.map((row) => row.slice(0, -1)));
+  const [heading = '', ...rows] = alignColumns(fits ? table : narrowTable(table, page.width ?? 0));
   const lines = rows.flatMap((row, index) => {
     const reason = deployments[index]?.rolloutStateReason ?? '';
     const isRedundant = reason === '' || ROUTINE.test(reason) || isPrinted(reason, page);
     return isRedundant ? [row] : [row, ...wrapText(reason, 2, page.width)];
   });
   return [heading, ...lines].map((line) => `  ${line}`);
+}
+
+/** Omits the deployment IDs, and the start of task definition names that are still too long. */
+function narrowTable(table: readonly (readonly TableCell[])[], width: number): TableCell[][] {
+  const counts = table.map((row) => row.slice(1, -1).map(({ text }) => ({ text })));
+  const used = Math.max(...alignColumns(counts).map((row) => `    ${row}`.length));
+  const room = Math.max(MIN_NAME_WIDTH, width - used);
+  return table.map(([{ text } = { text: '' }, ...rest]) => [
+    { text: text.length > room ? `…${text.slice(1 - room)}` : text },
+    ...rest.slice(0, -1),
+  ]);
 }
 
 function isCount(column: number): boolean {

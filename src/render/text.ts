@@ -58,6 +58,26 @@ export function alignColumns(rows: readonly (readonly TableCell[])[]): string[] 
   );
 }
 
+/**
+ * Returns the lines of each row. If the table is wider than `width`, its rows are not aligned, and
+ * continue on indented lines.
+ */
+export function fitColumns(
+  rows: readonly (readonly TableCell[])[],
+  width: number | undefined,
+): string[][] {
+  const aligned = alignColumns(rows).map((line) => line.trimEnd());
+  if (aligned.every((line) => fitsWidth(line, width))) return aligned.map((line) => [line]);
+  return rows.map((row) => {
+    const parts = row
+      .filter(({ text }) => text !== '')
+      .flatMap(({ text, color = String }) =>
+        wrapLine(text, Math.max(20, (width ?? 0) - 2)).map((part) => color(part)),
+      );
+    return joinToWidth(parts, width);
+  });
+}
+
 function padCell(
   cell: TableCell,
   column: number,

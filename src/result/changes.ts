@@ -19,6 +19,8 @@ export interface StackChanges {
   readonly rolloutPlans: readonly RolloutPlan[];
   /** The names of the nested stacks at any depth, which findings can refer to. Absent if none. */
   readonly nestedStacks?: readonly string[];
+  /** In a CDK app, the path of each changed resource by logical ID. */
+  readonly constructPaths?: { readonly [logicalId: string]: string };
 }
 
 /** The steps of a rolling update, computed by simulating it. */

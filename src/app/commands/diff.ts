@@ -84,6 +84,7 @@ export async function runDiff(
         ...toStackChanges(planned),
         rolloutPlans,
         ...(nested.length > 0 && { nestedStacks }),
+        ...listConstructPaths(planned),
       };
       changes.push(stack);
       const inferred = listInferredWarnings(world, planned, scenario);
@@ -143,6 +144,19 @@ async function buildDocument(
     ...changes,
     ...(isFailed && { failedOnWarnings: true }),
   });
+}
+
+function listConstructPaths({
+  changeSet,
+  compiled,
+  existing,
+}: StackPlan): Pick<StackChanges, 'constructPaths'> {
+  const resources = { ...existing?.model.resources, ...compiled.model.resources };
+  const entries = changeSet.flatMap(({ LogicalResourceId: id }) => {
+    const path = resources[id]?.constructPath;
+    return path === undefined ? [] : [[id, path]];
+  });
+  return entries.length === 0 ? {} : { constructPaths: Object.fromEntries(entries) };
 }
 
 function listInferredWarnings(world: World, planned: StackPlan, given: Scenario | undefined) {

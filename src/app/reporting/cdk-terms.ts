@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { readConstructClasses, readConstructPaths } from '../../assembly/index.ts';
+import { hasPythonApp, readConstructClasses, readConstructPaths } from '../../assembly/index.ts';
 import { parseObject } from '../../base/index.ts';
 import type { SynthesizedStack } from '../../cdk/index.ts';
 import type { Finding } from '../../findings/index.ts';
@@ -29,7 +29,8 @@ export async function toCdkTerms(
   }));
   const classes = first.fromAssembly ? readConstructClasses(first.template.file) : new Map();
   const stacks = [...roots, ...readNestedStacks(findings, roots)];
-  const tree = new ConstructTree(stacks, classes);
+  const language = hasPythonApp(first.template.file) ? 'python' : undefined;
+  const tree = new ConstructTree(stacks, classes, language);
   return reports.map((report) => ({
     ...report,
     findings: translateFindings(tree, report.findings),

@@ -10,6 +10,7 @@ import { runDeploy } from '../../../src/app/commands/deploy.ts';
 import { runDiff } from '../../../src/app/commands/diff.ts';
 import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
 import { formatFix } from '../../../src/render/fix-text.ts';
+import { renderChanges, renderResult } from '../../../src/render/index.ts';
 import type { CdkChange } from '../../../src/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { setEnvironment } from '../../support/environment.ts';
@@ -496,7 +497,13 @@ for (const [name, mistake] of Object.entries(CASES)) {
     const { diagnosis } = await deploy(synthesize(t, mistake));
     const finding = diagnosis.find(({ code }) => code === mistake.code);
     assert.ok(finding, JSON.stringify(diagnosis, null, 1));
-    const printed = [finding.title, finding.hint, ...(formatFix(finding)?.lines ?? [])].join('\n');
+    const lines = formatFix(finding)?.lines ?? [];
+    assert.deepEqual(
+      lines.filter((line) => line.length > 76),
+      [],
+    );
+    const code = finding.cdkFix?.map((change) => change.code) ?? [];
+    const printed = [finding.title, finding.hint, ...lines, ...code].join('\n');
     assert.ok(printed.includes(mistake.shows), printed);
     assert.doesNotMatch(printed, /\b[A-Z][A-Za-z\d]+[\dA-F]{8}\b/);
     assert.match(finding.constructPath ?? '', /^(Shop|Front)\//);
@@ -627,4 +634,35 @@ test('recognizes a pattern in a template without its assembly', async (t) => {
     finding?.cdkFix?.map(({ constructPath, code }) => [constructPath, code]),
     [['Shop/Site', 'taskImageOptions: { containerPort: 80 },']],
   );
+});
+
+test('a Python app gets its fix in Python, with short paths and folded exports', async (t) => {
+  const mistake = CASES['a closed database in another stack'];
+  assert.ok(mistake);
+  const assembly = synthesize(t, mistake);
+  writeFileSync(join(assembly, '../cdk.json'), '{ "app": "uv run app.py" }');
+  const result = await deploy(assembly);
+  const [change] = result.diagnosis.flatMap(({ cdkFix = [] }) => cdkFix);
+  assert.equal(change?.language, 'python');
+  const text = renderResult(result, { color: 0, verbose: false, width: 80 });
+  assert.match(
+    text,
+    /^ {4}# site is Front\/Site, db is Db\n {4}site\.service\.connections\.allow_to_default_port\(db\)$/m,
+  );
+  assert.match(text, /^ {2}\d+ outputs that the CDK generated for other stacks/m);
+  assert.doesNotMatch(text, /ExportsOutput|allowToDefaultPort/);
+});
+
+test('diff names added and removed constructs by path', async (t) => {
+  const createVersion = (id: string): Case => ({
+    code: 'DATA-LOSS',
+    shows: '',
+    define: (source) => source.create(cdk.aws_sqs.Queue, id, {}),
+  });
+  const workspace = createWorkspace();
+  await deploy(synthesize(t, createVersion('Jobs')), workspace);
+  const outcome = await runDiff(workspace, { target: synthesize(t, createVersion('Tasks')) });
+  assert.ok('changes' in outcome);
+  const text = renderChanges(outcome.changes, { color: 0, verbose: false });
+  assert.match(text, /^\+ Tasks +AWS::SQS::Queue\n- Jobs +AWS::SQS::Queue$/m);
 });

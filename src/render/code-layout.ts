@@ -1,0 +1,53 @@
+/** Breaks a long line of TypeScript or Python at its brackets, as their formatters do. */
+
+const TOKEN = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|./gsu;
+const INDENT = '  ';
+
+/** A pair of brackets, by offset, and the commas directly inside it. */
+interface Brackets {
+  readonly open: number;
+  close: number;
+  readonly commas: number[];
+}
+
+/** A string or a name that is longer than `width` stays whole. */
+export function layOutCode(line: string, width: number): string[] {
+  if (line.length <= width) return [line];
+  const filled = listOuterBrackets(line).filter(({ open, close }) => close > open + 1);
+  const outer = filled.toSorted((a, b) => b.close - b.open - (a.close - a.open))[0];
+  if (outer === undefined) return [line];
+  const { open, close, commas } = findInnermostOnly(line, outer);
+  const starts = [open, ...commas];
+  const items = starts
+    .map((start, index) => line.slice(start + 1, starts[index + 1] ?? close).trim())
+    .filter((item) => item !== '');
+  // A comma after the only item in parentheses could make it a tuple or a syntax error.
+  const end = items.length === 1 && line[open] === '(' ? '' : ',';
+  const body = items.flatMap((item) => layOutCode(`${item}${end}`, width - INDENT.length));
+  return [line.slice(0, open + 1), ...body.map((text) => INDENT + text), line.slice(close)];
+}
+
+/** Keeps `({` and `})` together. */
+function findInnermostOnly(line: string, outer: Brackets): Brackets {
+  const start = outer.open + 1;
+  if (line[outer.open] !== '(' || line[start] !== '{' || outer.commas.length > 0) return outer;
+  const [inner] = listOuterBrackets(line.slice(0, outer.close), start);
+  return inner?.close === outer.close - 1 ? inner : outer;
+}
+
+function listOuterBrackets(line: string, from = 0): readonly Brackets[] {
+  const found: Brackets[] = [];
+  let depth = 0;
+  for (const { 0: token, index } of line.slice(from).matchAll(TOKEN)) {
+    const at = from + index;
+    const current = found.at(-1);
+    if ('([{'.includes(token)) {
+      if (depth === 0) found.push({ open: at, close: at, commas: [] });
+      depth += 1;
+    } else if (')]}'.includes(token)) {
+      depth -= 1;
+      if (depth === 0 && current) current.close = at;
+    } else if (token === ',' && depth === 1) current?.commas.push(at);
+  }
+  return found;
+}
