@@ -14,7 +14,7 @@ interface Brackets {
 export function layOutCode(line: string, width: number): string[] {
   if (line.length <= width) return [line];
   const filled = listOuterBrackets(line).filter(({ open, close }) => close > open + 1);
-  const outer = filled.toSorted((a, b) => b.close - b.open - (a.close - a.open))[0];
+  const outer = filled.findLast(({ open }) => open < width) ?? filled[0];
   if (outer === undefined) return [line];
   const { open, close, commas } = findInnermostOnly(line, outer);
   const starts = [open, ...commas];
@@ -24,7 +24,9 @@ export function layOutCode(line: string, width: number): string[] {
   // A comma after the only item in parentheses could make it a tuple or a syntax error.
   const end = items.length === 1 && line[open] === '(' ? '' : ',';
   const body = items.flatMap((item) => layOutCode(`${item}${end}`, width - INDENT.length));
-  return [line.slice(0, open + 1), ...body.map((text) => INDENT + text), line.slice(close)];
+  const [first = '', ...rest] = layOutCode(` ${line.slice(close + 1)}`, width);
+  const tail = [`${line[close]}${first.slice(1)}`, ...rest];
+  return [line.slice(0, open + 1), ...body.map((text) => INDENT + text), ...tail];
 }
 
 /** Keeps `({` and `})` together. */
