@@ -14,7 +14,12 @@ export async function listProjectImages(
   const stacks = groups.flatMap((group) =>
     group.stacks
       .filter(({ stackName }) => !group.borrowed?.includes(stackName))
-      .map(({ stackName, template, parameters }) => ({ name: stackName, template, parameters })),
+      .map(({ stackName: name, template, parameters, files: { assets } }) => ({
+        name,
+        template,
+        parameters,
+        assets,
+      })),
   );
   return findImages(files, stacks);
 }
