@@ -20,6 +20,7 @@ export const COMMANDS = {
   serve: ['', 'Serve the AWS API for the AWS CLI, the CDK and SDKs'],
   migrate: ['<command>', 'Prepare and check a move from App Runner to ECS'],
   doctor: ['', 'Check the local setup and runtime selection'],
+  completion: ['<shell>', 'Print a completion script for bash, zsh or fish'],
 } as const satisfies Record<string, readonly [words: string, summary: string]>;
 
 /** Formatted by hand, because loading commander would dominate the run time of `--help`. */

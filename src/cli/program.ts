@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import type { CliContext } from './app.ts';
 import { addCheckCommand } from './check-command.ts';
+import { addCompletionCommand } from './completion-command.ts';
 import { addExplainCommand } from './explain-command.ts';
 import { formatMainHelp } from './main-help.ts';
 import { addMfaPrompt } from './mfa-prompt.ts';
@@ -49,5 +50,6 @@ export function createProgram(context: CliContext): Command {
   addServeCommand(program, context);
   addMigrateCommands(program, context);
   addDoctorCommand(program, context);
+  addCompletionCommand(program, context);
   return program;
 }
