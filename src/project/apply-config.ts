@@ -64,7 +64,10 @@ function configureApps(discovered: Project, { settings }: ProjectConfig): readon
     const isAssembly = !has(directory, 'cdk.json') && has(directory, 'manifest.json');
     return { directory, ...(isAssembly && { isAssembly }), ...found, ...entry };
   });
-  return settings.apps === undefined ? discovered.apps : apps;
+  return (settings.apps === undefined ? discovered.apps : apps).map((app) => ({
+    ...app,
+    parameters: { ...settings.parameters, ...app.parameters },
+  }));
 }
 
 /** A file or directory that a setting names. */

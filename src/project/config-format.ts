@@ -10,6 +10,7 @@ import {
   documented,
   listOf,
   mapOf,
+  oneOf,
   orEmpty,
   orNone,
   parameterValue,
@@ -113,6 +114,14 @@ const imageShape = shape(
     context: documented('The build context. By default, the directory of the Dockerfile.', path),
     target: documented('The build stage.', text),
     buildArgs: values,
+    unknownArgs: documented(
+      'Build arguments whose values only the pipeline knows.',
+      orNone(listOf(text)),
+    ),
+    match: documented(
+      'Set to guessed if the Dockerfile might not be the right one.',
+      oneOf('guessed'),
+    ),
   },
   ['image', 'dockerfile'],
 );

@@ -2,7 +2,7 @@ import { type ChosenSettings, chooseSettings } from './choose-settings.ts';
 import { findApps } from './find-apps.ts';
 import { findTemplates } from './find-templates.ts';
 import { linkStacks } from './links.ts';
-import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
+import type { ParsedStack, Project, ProjectFiles, ProjectStack } from './model.ts';
 import { matchParameterFiles } from './parameter-files.ts';
 import { omitOtherEnvironments, type RootTemplate, selectRoots } from './root-templates.ts';
 import { readSamConfigs } from './sam-config.ts';
@@ -54,6 +54,7 @@ export function discoverProject(
   return {
     ...project,
     stacks: linked.stacks,
+    candidates: linked.candidates,
     choices: [...choices, ...sam.choices, ...parameterChoices, ...linked.choices],
   };
 }
@@ -61,7 +62,7 @@ export function discoverProject(
 function createStacks(
   roots: readonly ConfiguredRoot[],
   files: ProjectFiles,
-): { stacks: readonly ProjectStack[]; choices: readonly ProjectChoice[] } {
+): Required<Pick<Project, 'stacks' | 'choices' | 'candidates'>> {
   const names = nameStacks(roots);
   const parsed: ParsedStack[] = [];
   const malformed: ProjectStack[] = [];
@@ -73,5 +74,5 @@ function createStacks(
     else if (isChecked) malformed.push(stack);
   }
   const { stacks, choices } = linkStacks(parsed, files);
-  return { stacks: [...sharePlaces(stacks), ...malformed], choices };
+  return { stacks: [...sharePlaces(stacks), ...malformed], choices, candidates: parsed };
 }

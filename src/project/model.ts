@@ -18,6 +18,8 @@ export interface Project {
   /** The codes of warnings to suppress. */
   readonly ignore: readonly string[];
   readonly choices: readonly ProjectChoice[];
+  /** The templates before they were linked, for a configuration that changes their links. */
+  readonly candidates?: readonly ParsedStack[];
 }
 
 /** A CDK app, or only its assembly. */

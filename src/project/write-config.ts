@@ -58,16 +58,22 @@ function formatProjectConfig(project: Project): string {
     scenario,
     ignore: orOmit(ignore),
     apps: orOmit(Object.fromEntries(apps.map((app) => [app.directory, { stacks: app.stacks }]))),
-    stacks: orOmit(Object.fromEntries(stacks.map((stack) => [stack.name, describeStack(stack)]))),
+    stacks: orOmit(
+      Object.fromEntries(stacks.map((stack) => [stack.name, describeStack(stack, choices)])),
+    ),
     images: orOmit(
-      images.map(({ image, stack, dockerfile, context, target, buildArgs }) => ({
-        image,
-        stack,
-        dockerfile,
-        context,
-        target,
-        buildArgs: orOmit(buildArgs),
-      })),
+      images.map(
+        ({ image, stack, dockerfile, context, target, buildArgs, unknownArgs, match }) => ({
+          image,
+          stack,
+          dockerfile,
+          context,
+          target,
+          buildArgs: orOmit(buildArgs),
+          unknownArgs: orOmit(unknownArgs),
+          match: match === 'guessed' ? match : undefined,
+        }),
+      ),
     ),
   };
   const blocks = Object.entries(sections).flatMap(([key, value]) =>
@@ -78,8 +84,14 @@ function formatProjectConfig(project: Project): string {
   return [HEADER, ...blocks, ...choices.flatMap(formatOpenChoice)].join('\n');
 }
 
-function describeStack(stack: ProjectStack) {
-  const { template, parametersFile, parameterSources, dependsOn } = stack;
+function describeStack(stack: ProjectStack, choices: readonly ProjectChoice[]) {
+  const { template, parameterSources, dependsOn } = stack;
+  // Naming one of several files would keep --environment from selecting another.
+  const isOpen = choices.some(
+    ({ kind, subject, alternatives }) =>
+      kind === 'parameters' && subject === template && alternatives?.length,
+  );
+  const parametersFile = isOpen ? undefined : stack.parametersFile;
   return {
     template,
     parametersFile,
@@ -94,9 +106,11 @@ function orOmit<T extends object>(value: T | undefined): T | undefined {
 
 function formatOpenChoice({ kind, subject, chosen, alternatives = [], reason }: ProjectChoice) {
   const instruction = INSTRUCTIONS[kind];
-  if (chosen !== null || alternatives.length === 0 || instruction === undefined) return [];
+  const isOpen = chosen === null || kind === 'parameters';
+  if (!isOpen || alternatives.length === 0 || instruction === undefined) return [];
   const lines = [
     `Open: ${subject}: ${reason}`,
+    ...(chosen === null ? [] : [`  ${chosen} (used)`]),
     ...alternatives.map((name) => `  ${name}`),
     instruction,
   ];

@@ -9,6 +9,7 @@ export {
   documented,
   listOf,
   mapOf,
+  oneOf,
   orEmpty,
   orNone,
   type ScenarioNode,
