@@ -1,9 +1,13 @@
 /** Finds what a repository deploys. */
 
 export { applyProjectConfig } from './apply-config.ts';
+export { loadBaseProject, shareInstallation } from './base-project.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
+export { listsStacks } from './config-stacks.ts';
 export { discoverProject } from './discover.ts';
 export { listProjectFiles } from './files.ts';
+export { type Revision, resolveRevision } from './git-revision.ts';
 export { findImages } from './images.ts';
 export type * from './model.ts';
+export { findBaseApp, type ProjectVersion, pairStacks } from './pair-projects.ts';
 export { writeProjectConfig } from './write-config.ts';

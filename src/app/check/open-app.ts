@@ -23,6 +23,8 @@ export interface OpenedPart {
 /** An app whose paths are relative to the working directory, or absolute. */
 interface LocatedApp extends ProjectApp {
   readonly outdir: string;
+  /** Keeps the stacks even if none has a service. */
+  readonly includesAll?: boolean;
 }
 
 const EMPTY: OpenedPart = { groups: [], unchecked: [], choices: [], assemblies: [] };
@@ -60,7 +62,7 @@ export async function openProjectApp(
     stacks: app.stacks ?? [],
   };
   const open = (changes: Partial<TargetOptions>) =>
-    openAppAssembly(name, { ...options, ...changes }, request, scenario);
+    openAppAssembly(name, { ...options, ...changes }, request, scenario, app.includesAll);
   if (app.isAssembly) return open({});
   const { synthesizeCdkProject } = await import('../inputs/cdk-app.ts');
   const { account = scenario?.account, region = scenario?.region } = options;
@@ -123,10 +125,11 @@ function openAppAssembly(
   options: TargetOptions,
   { note }: CheckRequest,
   scenario: Scenario | undefined,
+  includesAll = false,
 ): OpenedPart {
   try {
     const { stacks, notes } = openTargets(options, scenario);
-    if (!hasService(stacks)) {
+    if (!includesAll && !hasService(stacks)) {
       const reason = 'none of its stacks has an ECS or App Runner service';
       return { ...EMPTY, choices: [{ kind: 'app', subject: name, chosen: null, reason }] };
     }

@@ -28,7 +28,8 @@ export async function openProject(
       directory: resolveProjectPath(project, app.directory),
       outdir: join(outdir, `${index}.out`),
     };
-    parts.push(await openProjectApp({ ...app, ...paths }, project, request, scenario));
+    const part = await openProjectApp({ ...app, ...paths }, project, request, scenario);
+    parts.push({ ...part, groups: part.groups.map((group) => ({ ...group, app })) });
   }
   return {
     groups: parts.flatMap(({ groups }) => groups),

@@ -6,6 +6,7 @@ import { validateWarningOptions } from '../reporting/warning-policy.ts';
 import { type CheckRequest, DEFAULTS, type Outcome, type ResolvedDeploy } from '../requests.ts';
 import { findUnknownScenarioNames } from '../scenario/unknown-names.ts';
 import type { Workspace } from '../workspace/workspace.ts';
+import { readBaseRevision } from './base-revision.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { addProjectImages } from './group-images.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
@@ -15,6 +16,7 @@ import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from 
 import type { StackGroup } from './stack-groups.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
+import { createGroupUpdater } from './update-group.ts';
 
 const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
 
@@ -31,7 +33,11 @@ async function checkProject(
   request: CheckRequest,
   outdir: string,
 ): Promise<Outcome> {
-  const { project } = loaded;
+  const base =
+    request.base === undefined
+      ? undefined
+      : readBaseRevision(request.base, loaded, request, outdir);
+  const project = base?.head ?? loaded.project;
   const shared = toDeployRequest(project, request);
   validateOptions(shared);
   validateWarningOptions(shared);
@@ -42,7 +48,10 @@ async function checkProject(
   const stacks = groups.flatMap((group) => group.stacks);
   for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
-  const deploy = createGroupDeployer(workspace, shared, { scenario, runtimeReason });
+  const inputs = { scenario, runtimeReason };
+  const deploy = base
+    ? await createGroupUpdater(workspace, shared, inputs, { base, groups, request })
+    : createGroupDeployer(workspace, shared, inputs);
   const { parts, interrupted } = await runGroups(groups, deploy);
   const all = [...opened.unchecked, ...omitBorrowedStacks(parts)];
   const result = {
@@ -52,7 +61,8 @@ async function checkProject(
       choices: [...project.choices, ...opened.choices, ...choices],
     },
   };
-  return { result: relocateAssemblies(result, opened.assemblies), interrupted };
+  const copies = base ? [{ actual: base.root, shown: `${request.base}:` }] : [];
+  return { result: relocateAssemblies(result, [...opened.assemblies, ...copies]), interrupted };
 }
 
 /** Returns what the deployments of all groups have in common. */

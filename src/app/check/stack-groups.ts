@@ -1,4 +1,5 @@
 import { toEnvironmentKey } from '../../base/index.ts';
+import type { ProjectApp } from '../../project/index.ts';
 import type { LinkedTarget } from '../planning/parameter-sources.ts';
 
 /** Stacks that share a throwaway account, in deployment order. */
@@ -6,6 +7,7 @@ export interface StackGroup {
   /** The first template, or the directory of the app. It distinguishes stacks of the same name. */
   readonly origin: string;
   readonly stacks: readonly LinkedTarget[];
+  readonly app?: ProjectApp;
   /** The names of the dependencies that belong to another group. */
   readonly borrowed?: readonly string[];
 }

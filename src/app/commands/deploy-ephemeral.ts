@@ -88,23 +88,49 @@ async function deployOnBase(
   } catch (error) {
     return buildBaseFailure(reject(error), target, scenario !== undefined);
   }
+  const runtimeReason =
+    isAuto && scenario === undefined
+      ? 'the default with --base; use --runtime docker to run containers'
+      : 'as requested';
+  const removed = stacks
+    .filter((old) => request.stacks.length === 0 && !head.stacks.some((s) => isSameStack(s, old)))
+    .map(({ stackName }) => describeRemovedStack(stackName));
+  const assumptions = [...shared, ...removed];
+  const versions = { head: { ...head, runtimeReason }, base: stacks, target, assumptions };
+  return updateBase(workspace, request, versions, deploy);
+}
+
+export function describeRemovedStack(stackName: string): string {
+  return `Stack ${stackName} is only in the base and stays deployed, as it does after cdk deploy`;
+}
+
+interface Versions {
+  readonly head: OpenedInputs;
+  readonly base: Targets['stacks'];
+  /** The name of the base in the result. */
+  readonly target: string;
+  readonly assumptions: readonly string[];
+  /** What to do if the base does not deploy. */
+  readonly instruction?: string;
+}
+
+/** Deploys the base, and updates it if it is stable. */
+export async function updateBase(
+  workspace: Workspace,
+  request: ResolvedDeploy,
+  { head, base: stacks, target, assumptions: known, instruction }: Versions,
+  deploy: Deploy,
+): Promise<Outcome> {
+  const { scenario } = head;
   const failure = await deployBase(workspace, request, { stacks, scenario, notes: [] }, deploy);
-  if (failure !== undefined) return buildBaseFailure(failure, target, scenario !== undefined);
+  if (failure !== undefined) {
+    return buildBaseFailure(failure, target, scenario !== undefined, instruction);
+  }
   const { result, interrupted } = await deploy(workspace, request, {
     ...head,
     stacks: head.stacks.map((stack) => omitBaseParameters(stack, stacks)),
-    runtimeReason:
-      isAuto && scenario === undefined
-        ? 'the default with --base; use --runtime docker to run containers'
-        : 'as requested',
   });
-  const removed = stacks
-    .filter((old) => request.stacks.length === 0 && !head.stacks.some((s) => isSameStack(s, old)))
-    .map(
-      ({ stackName }) =>
-        `Stack ${stackName} is only in the base and stays deployed, as it does after cdk deploy`,
-    );
-  const assumptions = [...result.assumptions, ...shared, ...removed];
+  const assumptions = [...result.assumptions, ...known];
   return { interrupted, result: { ...result, assumptions, base: { target, deployed: true } } };
 }
 

@@ -170,7 +170,7 @@ function listTemplateUrls({ template }: StackTarget): readonly string[] {
 }
 
 /** Includes dependent stacks, because their imports can block the update. */
-function selectRelated(stacks: readonly StackTarget[], head: readonly StackTarget[]) {
+export function selectRelated(stacks: readonly StackTarget[], head: readonly StackTarget[]) {
   const dependsOn = (stack: StackTarget, { artifact }: StackTarget) =>
     stack.artifact?.dependsOn.some((id) => id === artifact?.id) === true;
   const updated = stacks.filter((stack) => head.some((other) => isSameStack(stack, other)));
@@ -205,7 +205,10 @@ export function omitBaseParameters(stack: StackTarget, base: readonly StackTarge
 }
 
 /** Both builds of an asset have the same name. A scenario entry for it describes the new one. */
-function omitChangedAssetNames(stack: StackTarget, head: readonly StackTarget[]): StackTarget {
+export function omitChangedAssetNames(
+  stack: StackTarget,
+  head: readonly StackTarget[],
+): StackTarget {
   if (stack.builds === undefined) return stack;
   const current = head.flatMap(({ builds = {} }) => Object.entries(builds));
   const builds = Object.entries(stack.builds).map(([tag, build]) => {

@@ -1,0 +1,169 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { createTempDir, overcast, overcastJson, spawnCli } from '../../support/command.ts';
+import { NETWORK, PROJECT, TABLE, WEB, writeFiles } from './sample-project.ts';
+
+const REKEYED = WEB.replaceAll(': id', ': sku');
+
+function git(cwd: string, ...args: string[]) {
+  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
+  execFileSync('git', [...identity, ...args], { cwd, stdio: 'pipe' });
+}
+
+/** Commits the first files, and leaves the changes in the work tree. Null removes a file. */
+function createRepository(
+  t: TestContext,
+  committed: Record<string, string>,
+  changes: Record<string, string | null> = {},
+) {
+  const directory = writeFiles(createTempDir(t), committed);
+  git(directory, 'init', '--quiet');
+  git(directory, 'add', '.');
+  git(directory, 'commit', '--quiet', '--message', 'Add the project');
+  for (const [path, text] of Object.entries(changes)) {
+    if (text === null) rmSync(join(directory, path));
+    else writeFiles(directory, { [path]: text });
+  }
+  return directory;
+}
+
+function check(directory: string, ...args: string[]) {
+  const { result, stderr } = overcastJson(['check', '--base', 'HEAD', ...args], directory);
+  const changes = result.stacks.map((one) => `${one.stackName} ${one.operation} ${one.changes}`);
+  const losesData = result.diagnosis.some(({ code }) => code === 'DATA-LOSS');
+  return { ...result, changes, losesData, stderr };
+}
+
+describe('check --base', () => {
+  test('finds no change in an unchanged project with placeholders', (t) => {
+    const { verdict, changes, base } = check(createRepository(t, PROJECT));
+    assert.deepEqual([verdict, base], ['stable', { target: 'HEAD', deployed: true }]);
+    assert.deepEqual(changes, ['network UPDATE 0', 'web UPDATE 0']);
+  });
+
+  test('reports data loss, also for a project below the top of the repository', (t) => {
+    const directory = createRepository(t, PROJECT, { 'infra/web.yml': REKEYED });
+    for (const { changes, losesData } of [check(directory), check(directory, 'infra')])
+      assert.deepEqual([changes.at(-1), losesData], ['web UPDATE 1', true]);
+  });
+
+  test('pairs renamed templates, and keeps their imports', (t) => {
+    const removed = { 'infra/web.yml': null, 'infra/network.yml': null };
+    const added = { 'aws/shop.yml': REKEYED, 'aws/shared.yml': NETWORK };
+    const { changes, losesData } = check(createRepository(t, PROJECT, { ...removed, ...added }));
+    assert.deepEqual([changes, losesData], [['shared UPDATE 0', 'shop UPDATE 1'], true]);
+  });
+
+  test('creates the stack of a new template, and updates one that gains or loses its service', (t) => {
+    const network = { 'infra/network.yml': NETWORK };
+    const withoutService = { ...network, 'infra/web.yml': TABLE };
+    assert.deepEqual(check(createRepository(t, network, PROJECT)).changes, [
+      'network UPDATE 0',
+      'web CREATE 3',
+    ]);
+    assert.equal(
+      check(createRepository(t, withoutService, PROJECT)).changes.at(-1),
+      'web UPDATE 2',
+    );
+    assert.equal(
+      check(createRepository(t, PROJECT, withoutService)).changes.at(-1),
+      'web UPDATE 2',
+    );
+  });
+
+  test('gives each side its own parameters, and both those that only the work tree knows', (t) => {
+    const file = 'infra/web.parameters.json';
+    const values = (count: number) => `{ "Count": "${count}", "TableName": "orders" }`;
+    const changed = createRepository(t, { ...PROJECT, [file]: values(2) }, { [file]: values(3) });
+    assert.equal(check(changed).changes.at(-1), 'web UPDATE 1');
+    for (const added of [
+      { [file]: values(1) },
+      { 'overcast-cfn.yml': 'parameters: { Count: 2, Token: a }' },
+    ])
+      assert.equal(check(createRepository(t, PROJECT, added)).changes.at(-1), 'web UPDATE 0');
+  });
+
+  test('is undetermined if the base is malformed, and names its file by the revision', (t) => {
+    const broken = { ...PROJECT, 'infra/web.yml': `${WEB}  [` };
+    const { verdict, diagnosis } = check(createRepository(t, broken, PROJECT));
+    assert.deepEqual([verdict, diagnosis[0]?.code], ['undetermined', 'BASE-FAILED']);
+    assert.equal(diagnosis[1]?.where?.file, 'HEAD:/infra/web.yml');
+  });
+
+  test("synthesizes the base's app with the installed packages, and prints its command", (t) => {
+    const app = (key: string) => `require('synthesize')('${key}');`;
+    const directory = createRepository(
+      t,
+      {
+        'cdk/cdk.json': '{ "app": "node app.js" }',
+        'cdk/app.js': app('id'),
+        '.gitignore': 'node_modules',
+      },
+      {
+        'cdk/app.js': app('sku'),
+        'overcast-cfn.yml': 'parameters: { NetworkStack: shared, Unrelated: a }',
+        'node_modules/synthesize/index.js': `module.exports = (key) => {
+          const write = (name, text) => require('fs').writeFileSync(process.env.CDK_OUTDIR + '/' + name, text);
+          const Web = { type: 'aws:cloudformation:stack', properties: { templateFile: 'web.yml' } };
+          write('manifest.json', JSON.stringify({ version: '36.0.0', artifacts: { Web } }));
+          write('web.yml', ${JSON.stringify(WEB)}.replace(/AWS::ECS::Service/, '"$&"').replaceAll(': id', ': ' + key));
+        };`,
+      },
+    );
+    const { changes, losesData, stderr } = check(directory);
+    assert.deepEqual([changes, losesData], [['Web UPDATE 1'], true]);
+    assert.match(stderr, /base: .*node app.js/);
+    assert(existsSync(join(directory, 'node_modules/synthesize/index.js')));
+  });
+
+  test('changes no file, and applies no filter or attribute', (t) => {
+    const attributes = { '.gitattributes': '*.yml filter=mark export-ignore' };
+    const directory = createRepository(
+      t,
+      { ...PROJECT, ...attributes },
+      { 'infra/web.yml': REKEYED },
+    );
+    for (const key of ['filter.mark.smudge', 'filter.mark.clean', 'core.fsmonitor'])
+      git(directory, 'config', key, 'touch ran; cat');
+    const list = () =>
+      readdirSync(directory, { recursive: true, encoding: 'utf8' }).map(
+        (path) => `${path} ${statSync(join(directory, path)).mtimeMs}`,
+      );
+    const before = list();
+    assert.equal(check(directory).losesData, true);
+    assert.deepEqual(list(), before);
+  });
+
+  test('explains a missing repository, revision, history, object or Git', (t) => {
+    const directory = createRepository(t, PROJECT);
+    const clone = (...options: string[]) => {
+      const target = createTempDir(t);
+      git(target, 'clone', '--quiet', ...options, `file://${directory}`, '.');
+      return target;
+    };
+    git(directory, 'config', 'uploadpack.allowFilter', 'true');
+    writeFiles(directory, { 'infra/web.yml': REKEYED });
+    git(directory, 'commit', '--quiet', '--all', '--message', 'Change the key');
+    for (const [cwd, base, message] of [
+      [writeFiles(createTempDir(t), PROJECT), 'HEAD', /not in a Git work tree/],
+      [directory, 'mian', /"mian" is not a revision/],
+      [directory, '--all', /"--all" is not a revision/],
+      [directory, 'HEAD\nHEAD', /is not a revision/],
+      [directory, '', /is not a revision/],
+      [directory, 'infra/web.yml', /deploy --base/],
+      [clone('--depth=1'), 'HEAD^', /shallow clone/],
+      [clone('--filter=blob:none'), 'HEAD^', /partial clone/],
+    ] as const) {
+      const { code, stderr } = overcast(['check', `--base=${base}`], cwd);
+      assert.equal(code, 2, base);
+      assert.match(stderr, message);
+    }
+    assert.match(
+      spawnCli(['check', '--base=HEAD'], directory, { PATH: directory }).stderr,
+      /cannot run Git/,
+    );
+  });
+});
