@@ -1,13 +1,14 @@
 name: overcast-cfn
-description: Deploy a CloudFormation template or CDK assembly locally and check that it stabilizes
+description: Deploy the CloudFormation, SAM or CDK stacks of a project locally and check that they stabilize
 inputs:
   target:
-    description: Template file or CDK cloud assembly directory
-    required: true
+    description: Template file or CDK cloud assembly directory. Without it, the action finds the project's stacks
   base:
-    description: Template or assembly to deploy first, so that the target is checked as an update
+    description: Git revision to deploy first, so that the change is checked as an update. With a target, a template or assembly
+  environment:
+    description: Environment of overcast-cfn.yml or of the parameter files. Only without a target
   stacks:
-    description: Stacks to select from the assembly, one per line (default is all)
+    description: Stacks to select from the assembly, one per line (default is all). Only with a target
   fail-on:
     description: With "warning", also fail if a stable result has warnings
     default: error
@@ -16,14 +17,14 @@ inputs:
   parameters:
     description: Template parameter values, one Name=Value per line
   capabilities:
-    description: Capabilities to acknowledge, separated by spaces, commas or lines
+    description: Capabilities to acknowledge, separated by spaces, commas or lines. Without a target, all are
   scenario:
     description: Scenario file that describes images, hosts and networks
   runtime:
     description: Runtime for ECS tasks, "simulation" or "docker"
     default: simulation
   options:
-    description: Other options of the deploy command, one per line, without shell quoting
+    description: Other options of the check command, or of deploy with a target, one per line, without shell quoting
   working-directory:
     description: Directory that paths are relative to
     default: .
@@ -32,7 +33,7 @@ outputs:
     description: stable, failed, would-hang, reverted, invalid or undetermined
     value: ${{ steps.deploy.outputs.verdict }}
   exit-code:
-    description: Exit code of the deploy command
+    description: Exit code of the command
     value: ${{ steps.deploy.outputs.exit-code }}
   result:
     description: Path of the JSON result document, or empty if the command produced none
@@ -40,14 +41,37 @@ outputs:
 runs:
   using: composite
   steps:
-    # Both commands do nothing when a job uses the action again.
+    # hashFiles() reads only the workspace, and the action is outside it.
+    - name: Identify the build
+      id: build
+      shell: bash
+      working-directory: ${{ github.action_path }}
+      env:
+        INPUT_RUNTIME: ${{ inputs.runtime }}
+        INPUT_OPTIONS: ${{ inputs.options }}
+      run: node scripts/identify-action-build.mjs >>"$GITHUB_OUTPUT"
+    - name: Restore the build
+      id: cache
+      if: steps.build.outputs.restore == 'true'
+      uses: actions/cache/restore@v4
+      with:
+        path: ${{ steps.build.outputs.path }}
+        key: ${{ steps.build.outputs.key }}
     - name: Build overcast-cfn
+      if: steps.build.outputs.ready != 'true' && steps.cache.outputs.cache-hit != 'true'
       shell: bash
       working-directory: ${{ github.action_path }}
       run: |
         test -f node_modules/.package-lock.json ||
           npm ci --workspaces=false --include=dev --engine-strict --ignore-scripts --no-audit --no-fund
         node scripts/build.mjs
+    # Saved at once, because a failed check would skip the usual step at the end of the job.
+    - name: Save the build
+      if: steps.build.outputs.restore == 'true' && steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ steps.build.outputs.path }}
+        key: ${{ steps.build.outputs.key }}
     # Inputs reach the script only through the environment, so the shell never interprets them.
     - name: Deploy
       id: deploy
@@ -56,6 +80,7 @@ runs:
       env:
         INPUT_TARGET: ${{ inputs.target }}
         INPUT_BASE: ${{ inputs.base }}
+        INPUT_ENVIRONMENT: ${{ inputs.environment }}
         INPUT_STACKS: ${{ inputs.stacks }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_IGNORE: ${{ inputs.ignore }}

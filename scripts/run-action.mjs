@@ -12,9 +12,10 @@ const EXIT_INTERNAL_ERROR = 70;
 
 const { env } = process;
 const resultFile = join(mkdtempSync(join(env.RUNNER_TEMP, 'overcast-cfn-')), 'result.json');
-const { code, stderr } = env.INPUT_TARGET
-  ? await runCli(buildArguments())
-  : { code: EXIT_INVALID, stderr: 'The target input is empty. Specify a template or an assembly.' };
+const conflict = findInputConflict();
+const { code, stderr } = conflict
+  ? { code: EXIT_INVALID, stderr: conflict }
+  : await runCli(env.INPUT_TARGET ? buildDeployArguments() : buildCheckArguments());
 
 if (statSync(resultFile, { throwIfNoEntry: false })?.size) {
   process.stderr.write(stderr); // Contains the annotations.
@@ -26,25 +27,53 @@ if (statSync(resultFile, { throwIfNoEntry: false })?.size) {
 setOutput('exit-code', code);
 process.exitCode = code;
 
-/** Values are attached with `=` or follow `--`, so that none is parsed as an option. */
-function buildArguments() {
-  const toOptions = (name, values) => values.filter(Boolean).map((value) => `--${name}=${value}`);
+function findInputConflict() {
+  if (env.INPUT_TARGET) {
+    return env.INPUT_ENVIRONMENT && 'The environment input cannot be used with a target.';
+  }
+  return (
+    env.INPUT_STACKS.trim() &&
+    'The stacks input needs a target. Without one, list the stacks in overcast-cfn.yml.'
+  );
+}
+
+function buildCheckArguments() {
+  return [
+    'check',
+    ...toOptions('base', [env.INPUT_BASE]),
+    ...toOptions('environment', [env.INPUT_ENVIRONMENT]),
+    ...buildSharedOptions(),
+  ];
+}
+
+function buildDeployArguments() {
   return [
     'deploy',
     env.INPUT_BASE ? `--base=${toPath(env.INPUT_BASE)}` : '--ephemeral',
+    ...toOptions('capabilities', splitWords(env.INPUT_CAPABILITIES)),
+    ...buildSharedOptions(),
+    '--',
+    toPath(env.INPUT_TARGET),
+    ...splitLines(env.INPUT_STACKS).map((line) => line.trim()),
+  ];
+}
+
+function buildSharedOptions() {
+  return [
     '--progress=none',
     ...toOptions('report', ['github', `json=${resultFile}`]),
     ...toOptions('fail-on', [env.INPUT_FAIL_ON]),
     ...toOptions('runtime', [env.INPUT_RUNTIME]),
     ...toOptions('scenario', [env.INPUT_SCENARIO]),
     ...toOptions('ignore', splitWords(env.INPUT_IGNORE)),
-    ...toOptions('capabilities', splitWords(env.INPUT_CAPABILITIES)),
     ...toOptions('parameter-overrides', splitLines(env.INPUT_PARAMETERS)),
     ...splitLines(env.INPUT_OPTIONS).map((line) => line.trim().replace(/^(--[a-z-]+)\s+/, '$1=')),
-    '--',
-    toPath(env.INPUT_TARGET),
-    ...splitLines(env.INPUT_STACKS).map((line) => line.trim()),
   ];
+}
+
+/** Values are attached with `=`, so that none is parsed as an option. */
+function toOptions(name, values) {
+  return values.filter(Boolean).map((value) => `--${name}=${value}`);
 }
 
 /** The CLI reads `-` as standard input. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { assertDefined } from '../../src/base/index.ts';
@@ -11,11 +11,19 @@ export type Values = Readonly<Record<string, string>>;
 interface Action {
   readonly inputs: Readonly<Record<string, { readonly default?: string }>>;
   readonly outputs: Readonly<Record<string, { readonly value: string }>>;
-  readonly runs: { readonly steps: readonly Step[] };
+  readonly runs: { readonly steps: readonly (ScriptStep | CacheStep)[] };
 }
 
-interface Step {
+interface CacheStep {
   readonly id?: string;
+  readonly if?: string;
+  readonly uses: 'actions/cache/restore@v4' | 'actions/cache/save@v4';
+  readonly with: { readonly path: string; readonly key: string };
+}
+
+interface ScriptStep {
+  readonly id?: string;
+  readonly if?: string;
   readonly shell: string;
   readonly run: string;
   readonly env?: Values;
@@ -27,12 +35,16 @@ export interface Job {
   readonly actionPath: string;
   readonly workspace: string;
   readonly temp: string;
+  /** Stands in for the cache service. */
+  readonly cache: string;
 }
 
 export const ACTION: Action = parse(readFileSync(join(ROOT, 'action.yml'), 'utf8'));
 
+export const SCRIPTS = ACTION.runs.steps.flatMap((step) => ('run' in step ? step.run : []));
+
 /** Runs the steps of action.yml as the runner does: outputs are evaluated even if a step fails. */
-export function runAction({ actionPath, workspace, temp }: Job, inputs: Values) {
+export function runAction({ actionPath, workspace, temp, cache }: Job, inputs: Values) {
   const context = new Map([['github.action_path', actionPath]]);
   for (const [name, input] of Object.entries(ACTION.inputs))
     context.set(`inputs.${name}`, inputs[name] ?? input.default ?? '');
@@ -44,7 +56,26 @@ export function runAction({ actionPath, workspace, temp }: Job, inputs: Values) 
         : assertDefined(context.get(name), name),
     );
   const run = { code: 0, log: '', summary: '' };
+  const holds = (comparison: string) => {
+    const [, name = '', operator, value] = assertDefined(
+      /^(\S+) ([=!])= '(\w+)'$/.exec(comparison) ?? undefined,
+      comparison,
+    );
+    return (context.get(name) === value) === (operator === '=');
+  };
   for (const step of ACTION.runs.steps) {
+    if (step.if?.split(' && ').every(holds) === false) continue;
+    if ('uses' in step) {
+      const entry = join(cache, evaluate(step.with.key));
+      const isSave = step.uses === 'actions/cache/save@v4';
+      if (!isSave && !existsSync(entry)) continue;
+      for (const [index, path] of evaluate(step.with.path).split('\n').entries()) {
+        const stored = join(entry, String(index));
+        cpSync(isSave ? path : stored, isSave ? stored : path, { recursive: true });
+      }
+      context.set(`steps.${step.id}.outputs.cache-hit`, 'true');
+      continue;
+    }
     const directory = mkdtempSync(join(temp, 'step-'));
     const files = {
       GITHUB_OUTPUT: join(directory, 'output'),
@@ -72,8 +103,10 @@ export function runAction({ actionPath, workspace, temp }: Job, inputs: Values) 
     run.log += stdout + stderr;
     run.summary += readFileSync(files.GITHUB_STEP_SUMMARY, 'utf8');
     const written = readFileSync(files.GITHUB_OUTPUT, 'utf8');
-    for (const [, name, value = ''] of written.matchAll(/^(.+?)=(.*)$/gm))
-      context.set(`steps.${step.id}.outputs.${name}`, value);
+    for (const [, name, value, , lines] of written.matchAll(
+      /^([\w-]+)(?:=(.*)|<<(.+)\n([\s\S]*?)\n\3)$/gm,
+    ))
+      context.set(`steps.${step.id}.outputs.${name}`, value ?? lines ?? '');
     if (run.code !== 0) break;
   }
   const outputs: Values = Object.fromEntries(

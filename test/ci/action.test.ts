@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, type TestContext, test } from 'node:test';
 import type { ResultDocument } from '../../src/result/index.ts';
 import { createTempDir } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 import { findCodeBlocks, readPage } from '../unit/docs/pages.ts';
-import { ACTION, runAction, type Values } from './action-runner.ts';
+import { runAction, SCRIPTS, type Values } from './action-runner.ts';
 
 const ECHO = `Parameters: { A: { Type: String }, B: { Type: String, Default: b } }
 Resources: { Topic: { Type: AWS::SNS::Topic } }
@@ -18,18 +18,23 @@ function readResult({ result = '' }: Values): ResultDocument {
   return JSON.parse(readFileSync(result, 'utf8'));
 }
 
-describe('the GitHub Action', () => {
-  // A checkout without node_modules or dist, so that the first use installs and builds.
-  const actionPath = join(createTempDir({ after }), 'the action');
+function checkOut(directory: string): string {
   const tracked = execFileSync('git', ['ls-files', '-z'], { cwd: ROOT, encoding: 'utf8' });
   for (const file of tracked.split('\0').filter(Boolean))
-    cpSync(join(ROOT, file), join(actionPath, file));
+    cpSync(join(ROOT, file), join(directory, file));
+  return directory;
+}
+
+describe('the GitHub Action', () => {
+  // A checkout without node_modules or dist, so that the first use installs and builds.
+  const actionPath = checkOut(join(createTempDir({ after }), 'the action'));
+  const cache = createTempDir({ after });
 
   function createJob(t: TestContext, files: Values = {}) {
     const workspace = createTempDir(t);
     cpSync(join(ROOT, 'templates'), join(workspace, 'infra'), { recursive: true });
     for (const [name, text] of Object.entries(files)) writeFileSync(join(workspace, name), text);
-    return { actionPath, workspace, temp: createTempDir(t) };
+    return { actionPath, workspace, temp: createTempDir(t), cache };
   }
 
   test('passes for a stable stack and leaves the workspace unchanged', (t) => {
@@ -40,6 +45,52 @@ describe('the GitHub Action', () => {
     assert.equal(readResult(outputs).runtime.kind, 'simulation');
     assert.match(summary, /web-service/);
     assert.deepEqual(readdirSync(job.workspace), ['infra']);
+  });
+
+  test('a later job checks the project with the cached build, and installs nothing', (t) => {
+    assert.equal(runAction(createJob(t), { target: 'infra/web-service.yml' }).code, 0);
+    const config =
+      'environments: { prod: { stacks: { web: { template: infra/web-service.yml } } } }';
+    const job = {
+      ...createJob(t, { 'overcast-cfn.yml': config }),
+      actionPath: checkOut(createTempDir(t)),
+    };
+    const { code, log, outputs } = runAction(job, {
+      environment: 'prod',
+      capabilities: 'CAPABILITY_IAM',
+    });
+    assert.equal(code, 0, log);
+    assert.deepEqual(
+      readResult(outputs).stacks.map(({ stackName }) => stackName),
+      ['web'],
+    );
+    assert.equal(existsSync(join(job.actionPath, 'node_modules/esbuild')), false);
+  });
+
+  test('the cache key follows the sources, and the Kubernetes runtime does not use the cache', (t) => {
+    const cwd = checkOut(createTempDir(t));
+    const identify = (env = {}) =>
+      execFileSync(process.execPath, ['scripts/identify-action-build.mjs'], {
+        cwd,
+        env,
+        encoding: 'utf8',
+      });
+    const first = identify();
+    assert.match(first, /^restore=true$/m);
+    assert.match(identify({ INPUT_OPTIONS: '--runtime kubernetes' }), /^restore=false$/m);
+    writeFileSync(join(cwd, 'README.md'), '');
+    assert.equal(identify(), first);
+    writeFileSync(join(cwd, 'src/index.ts'), '');
+    assert.notEqual(identify(), first);
+  });
+
+  test('without a target, the base is a revision that stays text', (t) => {
+    const job = createJob(t);
+    execFileSync('git', ['init', '--quiet'], { cwd: job.workspace });
+    const { code, log } = runAction(job, { base: AWKWARD });
+    assert.equal(code, 2, log);
+    assert.match(log, /is not a revision/);
+    assert.deepEqual(readdirSync(job.workspace), ['.git', 'infra']);
   });
 
   test('keeps the exit code of a hang, and reports it relative to the checkout', (t) => {
@@ -98,7 +149,7 @@ describe('the GitHub Action', () => {
   });
 
   test('passes inputs as data', (t) => {
-    for (const { run } of ACTION.runs.steps) assert(!run.includes('${{'), run);
+    for (const run of SCRIPTS) assert(!run.includes('${{'), run);
     for (const target of [`${AWKWARD}\n.yml`, '-']) {
       const job = createJob(t, { [target]: ECHO, [AWKWARD]: '{}' });
       const { code, log, outputs } = runAction(job, {
@@ -124,7 +175,8 @@ describe('the GitHub Action', () => {
   test('reports rejected options in one annotation and in the summary', (t) => {
     const job = createJob(t, { 'stack.yml': ECHO });
     for (const [inputs, message] of [
-      [{}, /target input is empty/],
+      [{ stacks: 'One' }, /stacks input needs a target/],
+      [{ target: 'stack.yml', environment: 'prod' }, /cannot be used with a target/],
       [{ target: 'stack.yml', 'fail-on': 'never\n::warning::' }, /is invalid/],
       [{ target: 'stack.yml', parameters: '--help' }, /not a valid parameter override/],
     ] as const) {
@@ -158,7 +210,7 @@ describe('the GitHub Action', () => {
   });
 
   test('the scripts of the steps pass shellcheck', () => {
-    const input = ACTION.runs.steps.map(({ run }) => run).join('\n');
+    const input = SCRIPTS.join('\n');
     const { status, stdout } = spawnSync('shellcheck', ['--shell=bash', '-'], { input });
     assert.equal(status, 0, String(stdout));
   });

@@ -10,6 +10,13 @@ import { findCodeBlocks, readPage, splitSections } from '../unit/docs/pages.ts';
 
 const PAGE = readPage('docs/guides/ci.md');
 const TEMPLATE = `Resources:
+  Web:
+    Type: AWS::AppRunner::Service
+    Properties:
+      SourceConfiguration:
+        ImageRepository:
+          ImageIdentifier: public.ecr.aws/example/web:1
+          ImageRepositoryType: ECR_PUBLIC
   Orders:
     Type: AWS::DynamoDB::Table
     Properties:
