@@ -88,7 +88,6 @@ describe('check --init', () => {
   const FILES = {
     'infra/web.dev.json': '{ "Count": "2", "Token": "hidden-value", "TableName": "dev" }',
     'infra/web.prod.json': '{ "Count": "3", "Token": "hidden-value", "TableName": "prod" }',
-    'compose.yml': 'services: { web: { build: web, image: "registry.example.com/web:1" } }',
     'web/Dockerfile': 'FROM node:22\nCMD ["node", "server.js"]\n',
   };
 

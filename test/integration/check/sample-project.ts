@@ -33,7 +33,7 @@ export const WEB = `${TABLE}  Task:
       Memory: '512'
       ContainerDefinitions:
         - Name: web
-          Image: registry.example.com/web:1
+          Image: 000000000000.dkr.ecr.us-east-1.amazonaws.com/web:1
           Environment:
             - { Name: TABLE, Value: !Ref TableName }
             - { Name: TOKEN, Value: !Ref Token }

@@ -47,7 +47,7 @@ test('the main help lists exactly the commands that exist, examples and exit cod
   assert.equal(stderr, '');
   const [, commands = ''] = /Commands:\n((?: {2}.*\n)+)/.exec(stdout) ?? [];
   const names = [...commands.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name]) => name);
-  assert.deepEqual(names, COMMANDS);
+  assert.deepEqual(names, [...COMMANDS, 'completion']);
   assert.match(stdout, /Examples:\n {2}overcast-cfn deploy stack.yml/);
   for (const code of [0, 1, 2, 3, 4, 5, 70, 130]) {
     assert.match(stdout, new RegExp(`^ {2}${code} +\\w`, 'm'));
