@@ -7,6 +7,7 @@ import { runDeploy } from './commands/deploy.ts';
 import { runDiff } from './commands/diff.ts';
 import { runDoctor } from './commands/doctor.ts';
 import { runExplain, runPrintScenario } from './commands/explain.ts';
+import type { AppStack, AppStacksRequest } from './commands/list-app-stacks.ts';
 import {
   queryEvents,
   queryLogs,
@@ -172,6 +173,16 @@ export async function printScenario(request: ExplainRequest): Promise<string> {
 export async function serve(request: ServeRequest = {}): Promise<ApiServer> {
   const { runServe } = await import('./commands/serve.ts');
   return runServe(openWorkspace(request), request);
+}
+
+/**
+ * Lists the stacks of the CDK app in the working directory.
+ *
+ * @internal Only the CLI uses it.
+ */
+export async function listAppStacks(request: AppStacksRequest): Promise<readonly AppStack[]> {
+  const { runListAppStacks } = await import('./commands/list-app-stacks.ts');
+  return runListAppStacks(request);
 }
 
 /** Lists the stacks that are not deleted, in the format of DescribeStacks. */

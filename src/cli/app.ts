@@ -19,6 +19,7 @@ export type App = Pick<
   | 'printScenario'
   | 'diff'
   | 'listStacks'
+  | 'listAppStacks'
   | 'describeStack'
   | 'stackEvents'
   | 'stackResources'

@@ -29,8 +29,13 @@ export interface RunFlags extends CommonFlags, ReportFlags {
   readonly predict: boolean;
 }
 
-interface TemplateFlags {
+export interface CdkFlags {
   readonly app?: string;
+  readonly context?: KeyValueOptions;
+  readonly all?: true;
+}
+
+interface TemplateFlags extends CdkFlags {
   readonly stackName?: string;
   readonly parameterOverrides?: KeyValueOptions;
   readonly parametersFile?: string;

@@ -4,6 +4,7 @@ import {
   collectBuild,
   collectCapability,
   collectCodes,
+  collectContext,
   collectDockerfile,
   collectImageOverride,
   collectParameter,
@@ -91,10 +92,17 @@ export function addWarningOptions(command: Command): Command {
     .option('--ignore <code...>', 'Suppress warnings and notes with these codes', collectCodes);
 }
 
-export function addTemplateOptions(command: Command): Command {
+export function addCdkOptions(command: Command): Command {
   return command
+    .optionsGroup('CDK options:')
+    .option('--app <command>', 'Command that synthesizes a CDK app first (default: from cdk.json)')
+    .option('-c, --context <key=value>', 'Context value for the CDK app', collectContext);
+}
+
+export function addTemplateOptions(command: Command): Command {
+  return addCdkOptions(command)
+    .option('--all', 'Select all stacks, which is the default')
     .optionsGroup('Template options:')
-    .option('--app <command>', 'Command that synthesizes a CDK app first (default target: cdk.out)')
     .option('--stack-name <name>', 'Stack name (default: the file name without its extension)')
     .option('--parameter-overrides <Name=Value...>', 'Template parameter values', collectParameter)
     .option('--parameters-file <file>', 'Read parameter values from a file in either AWS format')

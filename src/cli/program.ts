@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import type { CliContext } from './app.ts';
+import { addCdkCommands } from './cdk-commands.ts';
 import { addCheckCommand } from './check-command.ts';
 import { addCompletionCommand } from './completion-command.ts';
 import { addExplainCommand } from './explain-command.ts';
@@ -44,6 +45,7 @@ export function createProgram(context: CliContext): Command {
   addRollbackCommands(program, context);
   addDiffCommand(program, context);
   addValidateCommand(program, context);
+  addCdkCommands(program, context);
   addExplainCommand(program, context);
   addQueryCommands(program, context);
   addExecCommand(program, context);

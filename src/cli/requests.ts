@@ -1,13 +1,10 @@
 import type {
   AwsAccess,
-  AwsExplainRequest,
   CommonOptions,
   DeleteRequest,
   DeployRequest,
   DiffRequest,
-  EvidenceRequest,
   ExecuteRequest,
-  ExplainRequest,
   KubernetesOptions,
   Progress,
   RollbackRequest,
@@ -20,15 +17,13 @@ import type {
   DeleteFlags,
   DeployFlags,
   DiffFlags,
-  ExplainFlags,
   KubernetesFlags,
   RollbackFlags,
   ValidateFlags,
 } from './flags.ts';
+import { parseTargetArguments } from './target-arguments.ts';
 
 // Converts arguments and flags to requests. Callers add progress callbacks and standard input.
-
-const DEFAULT_ASSEMBLY_DIR = 'cdk.out';
 
 export function toCommonOptions(flags: CommonFlags): CommonOptions {
   if (flags.stateDir === '') {
@@ -75,7 +70,7 @@ export function toDeployRequest(
       },
     );
   }
-  const [target = getDefaultTarget('deploy', flags), ...stacks] = args;
+  const { target, stacks } = parseTargetArguments('deploy', args, flags);
   if (flags.watch && target === '-') {
     throw new UserError('InvalidOption', '--watch cannot watch standard input', {
       hint: 'Specify a template file.',
@@ -130,6 +125,7 @@ export function toDeployRequest(
       mfaCodeProvider: flags.mfaCodeProvider,
       saveScenario: flags.saveScenario,
       app: flags.app,
+      context: flags.context,
       failOn: flags.failOn,
       ignore: flags.ignore,
     }),
@@ -184,7 +180,7 @@ export function toValidateRequest(
   flags: ValidateFlags,
   command = 'validate',
 ): ValidateRequest {
-  const [target = getDefaultTarget(command, flags), ...stacks] = args;
+  const { target, stacks } = parseTargetArguments(command, args, flags);
   return {
     ...toCommonOptions(flags),
     target,
@@ -198,6 +194,7 @@ export function toValidateRequest(
       dockerfiles: flags.dockerfile,
       images: flags.image,
       app: flags.app,
+      context: flags.context,
       failOn: flags.failOn,
       ignore: flags.ignore,
     }),
@@ -215,107 +212,6 @@ export function toDiffRequest(
   };
 }
 
-/** Returns undefined if the command explains a local stack or a saved result. */
-export function toEvidenceRequest(
-  stack: string | undefined,
-  flags: ExplainFlags,
-): EvidenceRequest | undefined {
-  const { template, evidence, stackName, parameterOverrides, parametersFile, result } = flags;
-  if (template === undefined && evidence === undefined) return undefined;
-  if (evidence === undefined) {
-    throw new UserError('InvalidOption', '--template requires --evidence or --from-aws', {
-      hint: 'Add --evidence with saved AWS CLI output, or --from-aws to read the stack.',
-    });
-  }
-  if (stack !== undefined || result !== undefined) {
-    throw new UserError(
-      'InvalidOption',
-      '--evidence cannot be used with a local stack or --result',
-      {
-        hint: 'Omit the stack argument and --result. Use --stack-name to name the stack on AWS.',
-      },
-    );
-  }
-  if (flags.apply !== undefined && template === undefined) {
-    throw new UserError('InvalidOption', '--apply with --evidence requires --template', {
-      hint: 'Specify the template file to change.',
-    });
-  }
-  return {
-    ...toCommonOptions(flags),
-    evidence,
-    ...omitUndefined({ template, stackName, parameterOverrides, parametersFile }),
-  };
-}
-
-/** Returns undefined without `--from-aws`. */
-export function toAwsExplainRequest(
-  argument: string | undefined,
-  flags: ExplainFlags,
-): AwsExplainRequest | undefined {
-  const access = toAwsAccess(flags);
-  const { watch, save, template, region, scenario, parameterOverrides, parametersFile } = flags;
-  const reject = (message: string, hint: string) =>
-    new UserError('InvalidOption', message, { hint });
-  if (access === undefined) {
-    if (watch === undefined && save === undefined) return undefined;
-    throw reject('--watch and --save require --from-aws', 'Add --from-aws, or remove the option.');
-  }
-  const stack = argument ?? flags.stackName;
-  if (!stack)
-    throw reject(
-      '--from-aws requires a stack',
-      'Specify the name or ID of the stack on AWS, or an ECS service with --service.',
-    );
-  if ((flags.evidence ?? flags.result ?? flags.printScenario ?? flags.account) !== undefined) {
-    throw reject(
-      '--from-aws cannot be used with --evidence, --result, --print-scenario or --account',
-      'Remove one of the options. The credentials select the account.',
-    );
-  }
-  if (flags.apply !== undefined && template === undefined) {
-    throw reject(
-      '--apply with --from-aws requires --template',
-      'Specify the template file to change.',
-    );
-  }
-  return {
-    ...access,
-    stack,
-    ...omitUndefined({
-      watch,
-      save,
-      template,
-      region,
-      scenario,
-      parameterOverrides,
-      parametersFile,
-    }),
-  };
-}
-
-export function toExplainRequest(stack: string | undefined, flags: ExplainFlags): ExplainRequest {
-  const isLocalStack = (flags.result ?? flags.template ?? flags.evidence) === undefined;
-  if (
-    flags.printScenario &&
-    (!isLocalStack || flags.apply !== undefined || flags.report !== undefined)
-  ) {
-    throw new UserError(
-      'InvalidOption',
-      '--print-scenario requires a local stack and cannot be combined with other actions',
-      {
-        hint: 'Omit --result, --template, --apply and --report.',
-      },
-    );
-  }
-  if (stack !== undefined && flags.result !== undefined) {
-    throw new UserError('InvalidOption', '--result cannot be used with a stack name', {
-      hint: 'The result file already identifies the stack. Specify only one of them.',
-    });
-  }
-  return { ...toCommonOptions(flags), ...omitUndefined({ stack, resultFile: flags.result }) };
-}
-
 /** Returns undefined unless the command executes a stored change set. */
 export function toExecuteRequest(
   args: readonly string[],
@@ -323,7 +219,7 @@ export function toExecuteRequest(
 ): Omit<ExecuteRequest, keyof Progress> | undefined {
   const { changeSet, stackName, execute, app } = flags;
   if (changeSet === undefined || execute === false) return undefined;
-  if (args.length > 0 || app !== undefined) {
+  if (args.length > 0 || (app ?? flags.context ?? flags.all) !== undefined) {
     throw new UserError(
       'InvalidOption',
       '--change-set executes a stored change set and does not take a target',
@@ -367,13 +263,6 @@ export function toExecuteRequest(
     ...omitUndefined({ failOn: flags.failOn, ignore: flags.ignore }),
     ...omitUndefined({ stabilizeTimeoutMs: flags.stabilizeTimeout, failFast: flags.failFast }),
   };
-}
-
-function getDefaultTarget(command: string, { app }: Pick<DeployFlags, 'app'>): string {
-  if (app !== undefined) return DEFAULT_ASSEMBLY_DIR;
-  throw new UserError('InvalidOption', `The ${command} command requires a target`, {
-    hint: 'Specify a template file, "-" for standard input, or a CDK cloud assembly directory. Use --app to synthesize a CDK app first.',
-  });
 }
 
 type DefinedFields<T> = { [Key in keyof T]?: Exclude<T[Key], undefined> };

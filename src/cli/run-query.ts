@@ -87,7 +87,7 @@ function toReadOptions(flags: CommonFlags, { terminal }: CliContext): ReadOption
 }
 
 /** Prints a list document (`docs/reference/result-document.md`) or text. */
-function printItems(
+export function printItems(
   items: readonly JsonObject[],
   text: QueryCommand['text'],
   { output }: CommonFlags,

@@ -9,6 +9,7 @@ import {
 import type { ChangesDocument, ResultDocument } from '../result/index.ts';
 import type { App, CliContext } from './app.ts';
 import { EXIT_CHANGES, EXIT_CODES, EXIT_INTERRUPTED, EXIT_WARNINGS } from './exit-codes.ts';
+import { toAwsExplainRequest, toEvidenceRequest, toExplainRequest } from './explain-requests.ts';
 import type {
   DeleteFlags,
   DeployFlags,
@@ -26,13 +27,10 @@ import {
   writeReports,
 } from './report-files.ts';
 import {
-  toAwsExplainRequest,
   toDeleteRequest,
   toDeployRequest,
   toDiffRequest,
-  toEvidenceRequest,
   toExecuteRequest,
-  toExplainRequest,
   toRollbackRequest,
   toValidateRequest,
 } from './requests.ts';
@@ -124,7 +122,8 @@ export async function runValidate(
   const request = toValidateRequest(args, flags);
   const { target } = request;
   const { validate } = await context.loadValidate();
-  const outcome = await validate({ ...request, ...(await readInput(target, terminal)) });
+  const note = (text: string) => terminal.stderr.write(`note: ${sanitizeText(text)}\n`);
+  const outcome = await validate({ ...request, note, ...(await readInput(target, terminal)) });
   await reportOutcome(outcome, { target, reports }, flags, context);
 }
 

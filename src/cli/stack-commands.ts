@@ -14,7 +14,8 @@ import {
   addWarningOptions,
 } from './options.ts';
 
-const TARGET = 'Template file, "-" for standard input, or CDK cloud assembly directory';
+const TARGET =
+  'Template file, "-" for standard input, CDK cloud assembly, or CDK project (default: the cdk.json here)';
 const STACKS = 'Stacks to select from the assembly (default: all)';
 
 const DEPLOY_EXAMPLES = `
@@ -22,6 +23,7 @@ Examples:
   overcast-cfn deploy stack.yml
   overcast-cfn deploy stack.yml --parameter-overrides Image=web:2 DesiredCount=3
   overcast-cfn deploy stack.yml --scenario scenario.yml --output json > result.json
+  overcast-cfn deploy WebStack -c stage=test
   overcast-cfn deploy cdk.out WebStack
   overcast-cfn deploy cdk.out --base ../main/cdk.out
   overcast-cfn deploy stack.yml --stack-name web --from-aws --profile staging

@@ -14,7 +14,8 @@ import {
   openBase,
   validateBase,
 } from '../inputs/base-targets.ts';
-import { openApp, readScenario, resolveStackName, type Targets } from '../inputs/targets.ts';
+import { openApp } from '../inputs/open-app.ts';
+import { readScenario, resolveStackName, type Targets } from '../inputs/targets.ts';
 import { buildBaseFailure, listFailedBaseStacks } from '../reporting/base-failure.ts';
 import type { Outcome, Progress, ResolvedDeploy } from '../requests.ts';
 import { createWorkspace, type Workspace } from '../workspace/workspace.ts';
@@ -72,7 +73,7 @@ async function deployOnBase(
   const request: BaseRequest = isAuto ? { ...input, runtime: 'simulation' } : input;
   const { base: target, seed = 0 } = request;
   const reject = (error: unknown) => buildRejectedOutcome(error, resolveStackName(request), seed);
-  let head: OpenedInputs;
+  let head: OpenedInputs & Targets;
   try {
     const scenario = readScenario(request.scenario);
     head = { ...(await openApp(request, scenario)), scenario };
@@ -83,7 +84,7 @@ async function deployOnBase(
   let stacks: Targets['stacks'];
   let shared: readonly string[];
   try {
-    stacks = await openBase(request, scenario, head.stacks, join(workspace.stateDir, 'base.out'));
+    stacks = await openBase(request, scenario, head, join(workspace.stateDir, 'base.out'));
     shared = stacks.flatMap((stack) => compareNestedTemplates(stack, head.stacks));
   } catch (error) {
     return buildBaseFailure(reject(error), target, scenario !== undefined);

@@ -5,13 +5,8 @@ import type { Scenario } from '../../scenario/index.ts';
 import { type AccountReader, openAccountReader, ReadError } from '../../sdk/index.ts';
 import { buildRejectedOutcome } from '../documents/rejection.ts';
 import { findDeployedStack } from '../inputs/deployed-targets.ts';
-import {
-  isFolder,
-  openApp,
-  readScenario,
-  resolveStackName,
-  type StackTarget,
-} from '../inputs/targets.ts';
+import { openApp } from '../inputs/open-app.ts';
+import { isFolder, readScenario, resolveStackName, type StackTarget } from '../inputs/targets.ts';
 import { readFacts } from '../remote/facts/read-facts.ts';
 import { saveScenario } from '../remote/facts/save-scenario.ts';
 import type { Outcome, ResolvedDeploy } from '../requests.ts';

@@ -7,9 +7,10 @@ import { buildRejectedOutcome } from '../documents/rejection.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import { prepareImages } from '../execution/prepare-images.ts';
 import { createRunner, type OperationRunner } from '../execution/run-operation.ts';
+import { openApp } from '../inputs/open-app.ts';
 import { readStackPolicy } from '../inputs/protection.ts';
 import { readSecrets } from '../inputs/secret-values.ts';
-import { openApp, readScenario, resolveStackName, type StackTarget } from '../inputs/targets.ts';
+import { readScenario, resolveStackName, type StackTarget } from '../inputs/targets.ts';
 import type { RuntimeChoice } from '../planning/choose-runtime.ts';
 import { listImageBuilds, validateBuildDirectories } from '../planning/image-builds.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
@@ -81,12 +82,12 @@ export async function deployOnce(
     const scenario = opened?.scenario ?? readScenario(request.scenario);
     if (opened === undefined && describesAccount(scenario)) {
       const { deployOnFacts } = await import('./deploy-on-facts.ts');
-      const targets = await openApp(request, scenario);
+      const targets = await openApp(input, scenario);
       return await deployOnFacts(workspace, input, { ...targets, scenario }, deployOnce);
     }
     const known = { hidden: {}, secrets: readSecrets(request.secretsFile) };
 
-    const { stacks: named, notes: messages } = opened ?? (await openApp(request, scenario));
+    const { stacks: named, notes: messages } = opened ?? (await openApp(input, scenario));
     const unknown = findUnknownScenarioNames(request.scenario, named, request.stacks);
     for (const note of [...messages, ...unknown]) request.note?.(note);
     const waiting = { ...request, note: (text: string) => input.note?.(text) };

@@ -19,7 +19,8 @@ import {
   type StackReport,
   summarizeRuns,
 } from '../documents/result-document.ts';
-import { openApp, readScenario, resolveStackName, type StackTarget } from '../inputs/targets.ts';
+import { openApp } from '../inputs/open-app.ts';
+import { readScenario, resolveStackName, type StackTarget } from '../inputs/targets.ts';
 import { listOutputNames } from '../planning/check-request.ts';
 import { planRootStack } from '../planning/nested-imports.ts';
 import {

@@ -25,7 +25,8 @@ import {
   previewNestedTarget,
   toProvisionalName,
 } from '../inputs/nested-template.ts';
-import { openApp, readScenario, resolveStackName, type StackTarget } from '../inputs/targets.ts';
+import { openApp } from '../inputs/open-app.ts';
+import { readScenario, resolveStackName, type StackTarget } from '../inputs/targets.ts';
 import {
   type CheckedStack,
   checkRequest,
@@ -76,7 +77,8 @@ export async function runValidate(
   validateWarningOptions(request);
   try {
     const scenario = readScenario(request.scenario);
-    const { stacks: named } = await openApp(request, scenario);
+    const { stacks: named, notes, appEnvironment } = await openApp(request, scenario);
+    if (appEnvironment !== undefined) for (const note of notes) request.note?.(note);
     const worlds = loadWorlds(workspace.store);
     const stacks = locateTargets(named, worlds, {});
     const world = findOrCreateSimulation(worlds);

@@ -5,12 +5,13 @@ import { NESTED_STACK } from '../../resources/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { ResolvedDeploy } from '../requests.ts';
 import { findNestedTemplate } from './nested-template.ts';
+import { isCdkProject, openApp } from './open-app.ts';
 import {
   isFolder,
-  openApp,
   resolveEnvironment,
   resolveStackName,
   type StackTarget,
+  type Targets,
 } from './targets.ts';
 
 export type BaseRequest = ResolvedDeploy & { readonly base: string };
@@ -28,7 +29,7 @@ export function validateBase({ base, baseTemplateBody, target, app }: BaseReques
       `"${base}" does not exist`,
       'Specify the template or cloud assembly that is deployed today. For a new stack, use --ephemeral instead.',
     );
-  } else if (app === undefined && isCdkProject(base)) {
+  } else if (app === undefined && isCdkProject(base) && !isCdkProject(target)) {
     reject(
       `${base} is a CDK project, not a cloud assembly`,
       `Add --app to synthesize both versions, or synthesize it and specify ${join(base, 'cdk.out')}.`,
@@ -36,10 +37,6 @@ export function validateBase({ base, baseTemplateBody, target, app }: BaseReques
   } else if (app !== undefined && resolve(base) === resolve(target)) {
     reject(`--app would overwrite ${base}`, 'Copy the base assembly to another directory.');
   }
-}
-
-function isCdkProject(path: string): boolean {
-  return existsSync(join(path, 'cdk.json')) && !existsSync(join(path, 'manifest.json'));
 }
 
 /**
@@ -51,24 +48,28 @@ function isCdkProject(path: string): boolean {
 export async function openBase(
   request: BaseRequest,
   scenario: Scenario | undefined,
-  head: readonly StackTarget[],
+  { stacks: head, appEnvironment }: Targets,
   outdir: string,
 ): Promise<readonly StackTarget[]> {
   // Dockerfiles and imports describe the change.
-  const { app, templateBody, stackName, dockerfiles, resourcesToImport, ...shared } = request;
+  const { app, context, templateBody, stackName, dockerfiles, resourcesToImport, ...shared } =
+    request;
   const { base, baseTemplateBody: body, baseParameters } = request;
   const isAssembly = body === undefined && isFolder(base);
-  const isProject = app !== undefined && isAssembly && isCdkProject(base);
+  const isProject = isAssembly && isCdkProject(base);
+  // Stacks are matched by environment, so the base follows the one that was chosen for the change.
+  const { accountId: account, region } = appEnvironment ?? resolveEnvironment(request, scenario);
+  let target = base;
   if (isProject) {
     const { runCdkApp } = await import('./cdk-app.ts');
     mkdirSync(outdir, { recursive: true, mode: 0o700 }); // The app writes with its own modes.
-    const { accountId: account, region } = resolveEnvironment(request, scenario);
-    await runCdkApp({ app, directory: base, outdir, account, region });
+    target = (await runCdkApp({ ...request, directory: base, outdir, account, region })).directory;
   }
   const { stacks } = await openApp(
     {
       ...shared,
-      target: isProject ? outdir : base,
+      ...(appEnvironment && { account, region }),
+      target,
       stacks: [],
       parameterOverrides: { ...request.parameterOverrides, ...baseParameters },
       ...(body !== undefined && { templateBody: body }),

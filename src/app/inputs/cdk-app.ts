@@ -47,7 +47,7 @@ export async function synthesizeCdkProject(options: CdkProjectOptions): Promise<
   return { ...synthesis, assumptions: [...synthesis.assumptions, unbuilt] };
 }
 
-export interface CdkAppOptions extends AppOptions {
+export interface CdkAppOptions extends AppOptions, Pick<SynthesisOptions, 'skipsStaging'> {
   /** The command of `--app`, which replaces both `build` and `app` of `cdk.json`. */
   readonly app?: string | undefined;
   /** @default - `output` of `cdk.json` */
@@ -65,7 +65,9 @@ export async function runCdkApp(options: CdkAppOptions): Promise<CdkSynthesis> {
   const { directory, app, outdir, runFunctions } = options;
   const project = readCdkSettings(directory);
   const settings = { ...project, app: app ?? project.app, output: outdir ?? project.output };
-  if (app !== undefined) return synthesize(settings, { ...options, showsOutput: true });
+  if (app !== undefined) {
+    return synthesize(settings, { ...options, showsOutput: true, allowsUnchanged: true });
+  }
   const limited = { ...options, timeoutMs: TIMEOUT_MS, skipsBundling: !runFunctions };
   await runBuild(settings, limited);
   return synthesize({ ...settings, build: undefined }, limited);

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { basename, dirname, extname, isAbsolute, join, relative } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import {
   type ContextSubnets,
   type ImageAsset,
@@ -13,11 +13,9 @@ import {
   DEFAULT_ACCOUNT,
   DEFAULT_REGION,
   type Environment,
-  getMember,
   isObject,
   type JsonObject,
   reportInput,
-  toEnvironmentKey,
   UserError,
 } from '../../base/index.ts';
 import type { ImageProfiles } from '../../inference/index.ts';
@@ -28,16 +26,20 @@ import {
   type ParentStackResource,
 } from '../../language/index.ts';
 import type { ResourceToImport } from '../../plan/index.ts';
-import { parseScenario, type Scenario } from '../../scenario/index.ts';
+import type { Scenario } from '../../scenario/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { ImageBuilds, StackSettings } from '../../world/index.ts';
-import type { DiffRequest, ScenarioInput, WithDefaults } from '../requests.ts';
-import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
+import type { DiffRequest, WithDefaults } from '../requests.ts';
+import { toDisplayPath } from './display-path.ts';
 import type { TemplateFiles } from './included-files.ts';
 import { readParameters } from './parameters-file.ts';
+import { addPendingParameters } from './pending-parameters.ts';
 import { listProjectTemplates } from './project-templates.ts';
 import { readText } from './read-text.ts';
 import { readResourcesToImport } from './resources-to-import.ts';
+
+export { readScenario, readScenarioSource } from './scenario-input.ts';
+export { toDisplayPath };
 
 /** A stack to deploy: its template and inputs. */
 export interface StackTarget {
@@ -67,7 +69,7 @@ export interface StackTarget {
   readonly builtImages?: { readonly [image: string]: string };
   /** What Dockerfiles and registries say about the stack's images. */
   readonly profiles?: ImageProfiles;
-  /** What `--check-images` had to assume. */
+  /** What `--check-images` or the synthesis had to assume. */
   readonly assumptions?: readonly string[];
   /** The assembly artifact, with its transitive dependencies. */
   readonly artifact?: {
@@ -100,6 +102,8 @@ export type TargetOptions = WithDefaults<
 export interface Targets {
   readonly stacks: readonly StackTarget[];
   readonly notes: readonly string[];
+  /** The account and Region that the CDK app received, if one ran. */
+  readonly appEnvironment?: Environment;
 }
 
 const TARGET_HINT =
@@ -165,23 +169,6 @@ export function openSelectedTargets(
     options.stacks.some((name) => matchesStack(stack, name)),
   );
   return stacks.filter(({ artifact }) => named.some(({ id }) => id === artifact?.id));
-}
-
-/** Like `openTargets`, but first runs the CDK app if one is specified, and adds image profiles. */
-export async function openApp(
-  options: TargetOptions,
-  scenario: Scenario | undefined,
-): Promise<Targets> {
-  if (options.app !== undefined) {
-    const { runCdkApp } = await import('./cdk-app.ts'); // Most commands start no process.
-    const { accountId: account, region } = resolveEnvironment(options, scenario);
-    await runCdkApp({ app: options.app, directory: '.', outdir: options.target, account, region });
-  }
-  const { stacks, notes } = openTargets(options, scenario);
-  return {
-    stacks: await addImageProfiles(stacks, options),
-    notes: [...notes, ...describeUnusedDockerfiles(stacks, options)],
-  };
 }
 
 function openAll(
@@ -296,31 +283,6 @@ function openAssemblyTargets(options: TargetOptions, inputs: SharedInputs): Targ
   return { stacks: addPendingParameters(stacks), notes };
 }
 
-function addPendingParameters(stacks: readonly StackTarget[]): readonly StackTarget[] {
-  const created = stacks.map(({ template, place }) => ({
-    place,
-    names: listCreatedParameters(template),
-  }));
-  return stacks.map((stack, index) => {
-    const later = created
-      .slice(index)
-      .filter(({ place }) => toEnvironmentKey(place) === toEnvironmentKey(stack.place));
-    const pendingParameters = later.flatMap(({ names }) => names);
-    return pendingParameters.length === 0 ? stack : { ...stack, pendingParameters };
-  });
-}
-
-/** Lists the unconditional SSM parameters that have literal names. */
-function listCreatedParameters({ body }: Template): readonly string[] {
-  const { Resources: resources } = body;
-  return Object.values(isObject(resources) ? resources : {}).flatMap((resource) => {
-    if (getMember(resource, 'Type') !== 'AWS::SSM::Parameter') return [];
-    const name = getMember(getMember(resource, 'Properties'), 'Name');
-    const isCertain = getMember(resource, 'Condition') === undefined;
-    return typeof name === 'string' && isCertain ? [name] : [];
-  });
-}
-
 function listTransitiveDependencies(
   { dependencies }: StackArtifact,
   all: readonly StackArtifact[],
@@ -389,12 +351,6 @@ function readTemplate({ target, standardInput, templateBody }: TargetOptions): T
   return parseTemplate(readText(target, TARGET_HINT), toDisplayPath(target));
 }
 
-/** Results use paths relative to the working directory, so that they are reproducible. */
-export function toDisplayPath(file: string): string {
-  const path = relative(process.cwd(), file);
-  return path.startsWith('..') ? file : path;
-}
-
 /** Defaults to the file name, converted to a valid stack name. */
 export function resolveStackName({
   stackName,
@@ -416,29 +372,6 @@ export function validateStackName(name: string): void {
     `1 validation error detected: Value '${name}' at 'stackName' failed to satisfy constraint: Member must satisfy regular expression pattern: [a-zA-Z][-a-zA-Z0-9]*`,
     { hint: 'Start the name with a letter and use at most 128 letters, digits and hyphens.' },
   );
-}
-
-/** Returns the text of a scenario and its name for messages. */
-export function readScenarioSource(input: ScenarioInput): [text: string, name: string] {
-  if (typeof input !== 'string') return [JSON.stringify(input, null, 2), 'scenario'];
-  return [readText(input, 'Specify a scenario file in YAML format.'), toDisplayPath(input)];
-}
-
-/** Parses a scenario. Artifact paths are relative to its file, if it has one. */
-export function readScenario(input: ScenarioInput | undefined): Scenario | undefined {
-  if (input === undefined) return undefined;
-  const scenario = parseScenario(...readScenarioSource(input));
-  const { artifacts } = scenario.world;
-  if (!isObject(artifacts) || typeof input !== 'string') return scenario;
-  const paths = Object.entries(artifacts).map(([url, name]) => [
-    url,
-    resolveSibling(input, String(name)),
-  ]);
-  return { ...scenario, world: { ...scenario.world, artifacts: Object.fromEntries(paths) } };
-}
-
-function resolveSibling(file: string, name: string): string {
-  return isAbsolute(name) ? name : join(dirname(file), name);
 }
 
 /** Names of buckets and repositories cannot have the capitals that a file name can have. */

@@ -68,7 +68,7 @@ export async function checkImages(
     for (const [image, profile] of reported) {
       profiles[image] = { ...findImageProfile(target.profiles, image), ...profile };
     }
-    return { ...target, profiles, assumptions: [...assumptions] };
+    return { ...target, profiles, assumptions: [...(target.assumptions ?? []), ...assumptions] };
   });
 }
 

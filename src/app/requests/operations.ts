@@ -9,11 +9,13 @@ export interface WarningOptions {
 }
 
 /** Options for `validate`. */
-export interface ValidateRequest extends CommonOptions, WarningOptions {
-  /** A template file, a cloud assembly directory, or `-` to use `standardInput`. */
+export interface ValidateRequest extends CommonOptions, WarningOptions, Pick<Progress, 'note'> {
+  /** A template, a cloud assembly, the directory of a `cdk.json`, or `-` for `standardInput`. */
   readonly target: string;
   /** A command that synthesizes a CDK app into `target` first. @default - no app is run */
   readonly app?: string;
+  /** Context values for the CDK app, which override `cdk.json`. @default {} */
+  readonly context?: { readonly [key: string]: string };
   /** The template text if `target` is `-`. @default '' */
   readonly standardInput?: string;
   /** The stacks to select from a cloud assembly. @default - all stacks */
@@ -35,7 +37,7 @@ export interface ValidateRequest extends CommonOptions, WarningOptions {
 }
 
 /** Options for `diff`. */
-export interface DiffRequest extends ValidateRequest, Pick<Progress, 'note'> {
+export interface DiffRequest extends ValidateRequest {
   /** A JSON file as for `create-change-set --resources-to-import`. @default - none */
   readonly resourcesToImport?: string;
   /** Import named resources that already exist instead of creating them. @default false */

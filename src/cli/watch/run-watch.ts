@@ -6,6 +6,7 @@ import type { CliContext } from '../app.ts';
 import { EXIT_INTERRUPTED } from '../exit-codes.ts';
 import type { DeployFlags } from '../flags.ts';
 import { detectColorLevel } from '../terminal.ts';
+import { resolveAppSources } from './app-sources.ts';
 import { createChangeDetector } from './change-detector.ts';
 import { isWithin } from './source-filter.ts';
 import { createSourceWatcher } from './source-watcher.ts';
@@ -23,12 +24,13 @@ export interface WatchedRun {
 
 /** Implements `--watch`: calls `run` now and after every change, until Ctrl-C. */
 export async function runWatch(
-  request: Pick<DeployRequest, 'target' | 'app' | 'builds'>,
+  given: Pick<DeployRequest, 'target' | 'app' | 'builds'>,
   flags: Pick<DeployFlags, 'report' | 'stateDir' | 'follow'>,
   { terminal, setExitCode }: CliContext,
   run: (watched: WatchedRun) => Promise<void>,
 ): Promise<void> {
   const note = (text: string) => terminal.stderr.write(`${sanitizeText(text)}\n`);
+  const request = resolveAppSources(given);
   const hasApp = request.app !== undefined;
   const reports = (flags.report ?? []).flatMap(({ file }) => file ?? []);
   const outputs = [...reports, ...(hasApp ? [request.target] : [])];

@@ -150,6 +150,7 @@ export function fakeApp(changes: Partial<App> = {}): FakeApp {
       return { url: 'http://127.0.0.1:4566', env: {}, closed, close: () => closed };
     },
     listStacks: listing('list'),
+    listAppStacks: async () => [],
     describeStack: listing('describe'),
     stackEvents: listing('events'),
     stackResources: listing('resources'),

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { readSynthesisProblems } from '../../../assembly/index.ts';
@@ -28,6 +28,8 @@ export interface SynthesisOptions
   readonly skipsStaging?: boolean;
   /** Stops npx, Corepack and uv from installing what is missing. */
   readonly isOffline?: boolean;
+  /** Accepts an assembly that the command left unchanged. */
+  readonly allowsUnchanged?: boolean;
 }
 
 export interface CdkSynthesis extends EnvironmentChoice {
@@ -168,6 +170,9 @@ async function runApp(
     CDK_DEFAULT_REGION: region,
     ...context.variables,
   };
+  const readWriteTime = () =>
+    statSync(join(output, 'manifest.json'), { throwIfNoEntry: false })?.mtimeMs;
+  const earlier = options.allowsUnchanged ? undefined : readWriteTime();
   try {
     const line = toShellCommand(command, directory, variables);
     const failure = await runShellCommand(line, { ...options, directory, variables });
@@ -175,7 +180,7 @@ async function runApp(
   } finally {
     context.remove();
   }
-  if (existsSync(join(output, 'manifest.json'))) return;
+  if (![undefined, earlier].includes(readWriteTime())) return;
   throw new UserError('InvalidAssembly', `${subject} wrote no cloud assembly`, {
     hint: 'Check that the app calls app.synth(), and does not set its own outdir.',
   });
