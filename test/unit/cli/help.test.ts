@@ -12,6 +12,8 @@ const COMMANDS = [
   'continue-rollback',
   'diff',
   'validate',
+  'destroy',
+  'ls',
   'explain',
   'list',
   'describe',

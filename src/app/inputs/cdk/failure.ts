@@ -34,7 +34,9 @@ export function createAppError(
   { reason, isTimeout, lines }: CommandFailure,
   settings: CdkSettings,
 ): UserError {
-  const relevant = lines.filter((line) => !NOISE.test(line));
+  // Node.js quotes the source line above a caret. It has the message without its values.
+  const isQuoted = (index: number) => /^\s*\^+\s*$/.test(lines[index + 1] ?? '');
+  const relevant = lines.filter((line, index) => !NOISE.test(line) && !isQuoted(index));
   const [index = relevant.length] = findErrorLines(relevant);
   const start = Math.max(0, Math.min(index, relevant.length - LINES_SHOWN));
   const shown = relevant.slice(start, start + LINES_SHOWN);

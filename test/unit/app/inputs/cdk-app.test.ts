@@ -128,7 +128,7 @@ const FAILURES: readonly [string, { [path: string]: string | object }, RegExp][]
   ],
   [
     'missing context',
-    { 'infra/app.js': 'throw new Error("No context value present for tier key")' },
+    { 'infra/app.js': 'new (require("constructs").Construct)().node.getContext("tier")' },
     /^Pass the context value with -c tier=<value>\.\nIts output:\n.*Error: No context/s,
   ],
   [
