@@ -40,6 +40,8 @@ export async function synthesizeCdkProject(options: CdkProjectOptions): Promise<
   // The assembly is not in the project, where `readContextSubnets` would find the lookups.
   const vpcs = Object.entries(settings.context).filter(([key]) => key.startsWith('vpc-provider:'));
   writeFileSync(join(outdir, 'cdk.context.json'), JSON.stringify(Object.fromEntries(vpcs)));
+  // Likewise, the app's command decides the language of fixes.
+  writeFileSync(join(outdir, 'cdk.json'), JSON.stringify({ app: settings.app }));
   const modes = { skipsBundling: true, skipsStaging: !stagesAssets, isOffline: true };
   const synthesis = await synthesize(settings, { ...options, ...modes, timeoutMs });
   if (settings.build === undefined) return synthesis;
