@@ -70,7 +70,7 @@ describe('listProjectFiles', () => {
     git(root, 'init');
     const segments = [...names, '*', '**', 'a*', '*.c', '?', '[ab]', '*b*'];
     forEachSeed(60, (seed) => {
-      const random = seedRandom(seed);
+      const random = seedRandom(String(seed));
       const pick = (items: string[]) => items[nextInt(random, items.length)];
       const createPattern = () =>
         `${pick(['', '', '!'])}${pick(['', '/', `${pick(segments)}/`])}${pick(segments)}${pick(['', '/'])}`;
