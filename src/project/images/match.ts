@@ -95,9 +95,13 @@ function selectBuilds(
     .filter(({ builds }) => builds.length > 0);
 }
 
+function selectCommands(candidates: readonly Candidate[]): readonly Candidate[] {
+  return selectBuilds(candidates, ({ service }) => service === undefined);
+}
+
 /** Compose files often describe only a development setup, so other builds take precedence. */
 function preferCommands(candidates: readonly Candidate[]): readonly Candidate[] {
-  const built = selectBuilds(candidates, ({ service }) => service === undefined);
+  const built = selectCommands(candidates);
   return built.length > 0 ? built : candidates;
 }
 
@@ -186,7 +190,11 @@ function matchNames(
         ({ dockerfile }) => 1 + countSharedDirectories(dockerfile, container.template),
       );
       const subject = file === undefined ? 'its path' : `its service in ${file}`;
-      return { candidates: preferCommands(nearest), reason: `${subject} matches the ${label}` };
+      const candidates = preferCommands(nearest);
+      // For the only image, a Dockerfile that is built is as likely as one that only has its name.
+      const built = isOnlyImage(container, containers) ? selectCommands(all) : [];
+      const rivals = built.length === 1 && selectCommands(candidates).length === 0 ? built : [];
+      return { candidates: [...candidates, ...rivals], reason: `${subject} matches the ${label}` };
     }
   }
   return undefined;
@@ -230,15 +238,20 @@ function toIdentity({ image: { text, sources } }: StackContainer): string {
   return [...new Set(names.flatMap(listKeywords))].join(' ');
 }
 
+function isOnlyImage(container: StackContainer, containers: readonly StackContainer[]): boolean {
+  return containers.every((other) => {
+    const kind = classifyImage(other);
+    return kind !== 'asset' && (kind !== 'private' || toIdentity(other) === toIdentity(container));
+  });
+}
+
 function matchOnlyImage(
   container: StackContainer,
   all: readonly Candidate[],
   { containers }: ImageEvidence,
 ): ImageMatch | undefined {
   const own = containers.filter((other) => classifyImage(other) === 'private');
-  const isOnly =
-    own.every((other) => toIdentity(other) === toIdentity(container)) &&
-    containers.every((other) => classifyImage(other) !== 'asset');
+  const isOnly = isOnlyImage(container, containers);
   const names = [container.name, splitImageName(container.image.text).repository];
   if (!isOnly || names.some((name) => STOCK_IMAGE.test(name))) return undefined;
   // Several templates with one kind of parameter can take different images from other repositories.

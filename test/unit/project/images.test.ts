@@ -116,6 +116,12 @@ test('uses neither of two Dockerfiles that fit, and names the flag that decides'
   assert.match(choices[0]?.reason ?? '', /--dockerfile app=<path>/);
 });
 
+test('does not follow a name if the project builds another Dockerfile for its only image', async () => {
+  const texts = { ...TWO, 'orders/Dockerfile': NODE, 'push.sh': 'docker build -t $URI two' };
+  const { choices } = await find(ORDERS, texts);
+  assert.deepEqual(choices[0]?.alternatives, ['orders/Dockerfile', 'two/Dockerfile']);
+});
+
 test('never matches a public image, a sidecar, a placeholder or a CDK asset', async () => {
   const images = [
     'nginx',
