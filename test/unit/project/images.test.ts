@@ -44,14 +44,11 @@ describe('a build that tags the repository states the Dockerfile', () => {
   const cases: Texts = {
     'buildspec.yml':
       'env: { variables: { NAME: orders } }\nphases:\n  build:\n    commands:\n      - cd two\n      - docker build --pull -t $REGISTRY/$NAME:$TAG .\n',
-    'deploy/push.sh':
-      `#!/bin/sh\n# docker build -t orders one\necho docker build -t orders one\ndocker buildx build \\\n  --platform linux/amd64 -t local "$ROOT/two"\ndocker tag local:latest "$REGISTRY/\${NAME:-orders}"\n`,
+    'deploy/push.sh': `#!/bin/sh\n# docker build -t orders one\necho docker build -t orders one\ndocker buildx build \\\n  --platform linux/amd64 -t local "$ROOT/two"\ndocker tag local:latest "$REGISTRY/\${NAME:-orders}"\n`,
     Makefile:
       'NAME ?= orders\nclean:\n\tcd one\nimage:\n\t@docker build --tag=$(NAME):$(TAG) two\n',
-    '.github/workflows/run.yml':
-      `env: { NAME: orders }\njobs:\n  push:\n    steps:\n      - working-directory: two\n        run: docker build -t \${{ steps.ecr.outputs.registry }}/\${{ env.NAME }} .\n`,
-    '.github/workflows/action.yml':
-      `jobs:\n  push:\n    steps:\n      - uses: docker/build-push-action@v6\n        with:\n          context: two\n          tags: \${{ vars.REGISTRY }}/orders:1\n`,
+    '.github/workflows/run.yml': `env: { NAME: orders }\njobs:\n  push:\n    steps:\n      - working-directory: two\n        run: docker build -t \${{ steps.ecr.outputs.registry }}/\${{ env.NAME }} .\n`,
+    '.github/workflows/action.yml': `jobs:\n  push:\n    steps:\n      - uses: docker/build-push-action@v6\n        with:\n          context: two\n          tags: \${{ vars.REGISTRY }}/orders:1\n`,
     'pipeline.yml':
       'Resources:\n  Repo: { Type: AWS::ECR::Repository, Properties: { RepositoryName: orders } }\n  Build:\n    Type: AWS::CodeBuild::Project\n    Properties:\n      Environment: { EnvironmentVariables: [{ Name: URI, Value: !GetAtt Repo.RepositoryUri }] }\n      Source:\n        BuildSpec: |\n          phases: { build: { commands: [docker build -t $URI two] } }\n',
     'compose.yaml': `services:\n  x: { image: ${ECR}/orders, build: two }\n`,
