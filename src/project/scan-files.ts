@@ -7,8 +7,8 @@ const MARKER =
   /AWSTemplateFormatVersion|AWS::|(?:Resources|Parameters|Mappings)["']?\s*:|ParameterKey|template-file-path/;
 const LIKELY_PATH =
   /templat|stack|cloud-?formation|cfn|infra|deploy|aws|ecs|fargate|runner|service|param|iac|ops\b/i;
-/** Opening this many files takes about a quarter of a second. */
-const OPENED_FILES_MAX = 15_000;
+/** Keeps discovery among 100,000 files under one second. */
+const OPENED_FILES_MAX = 10_000;
 
 /** Lists the files whose start resembles a template or a parameter file. */
 export function scanFiles(files: ProjectFiles): { paths: string[]; choices: ProjectChoice[] } {
