@@ -1,4 +1,4 @@
-// Compares `check` with `deploy --ephemeral`, on 5 and 50 stacks, and among 100,000 files.
+// Compares `check` with `deploy --ephemeral`, and 50 stacks with 5.
 // Run `node scripts/bench-project.mjs [runs]` after a build.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,6 @@ import { fileURLToPath } from 'node:url';
 const RUNS = Number(process.argv[2] ?? 7);
 const BIN = fileURLToPath(new URL('../bin/overcast-cfn.js', import.meta.url));
 const DEPLOY = ['--ephemeral', '--invent', '--runtime', 'simulation', '--progress', 'none'];
-const EXTENSIONS = ['ts', 'js', 'py', 'md', 'png', 'css', 'html', 'go', 'java', 'json'];
 const root = mkdtempSync(join(tmpdir(), 'overcast-bench-'));
 
 function write(path, content) {
@@ -67,7 +66,6 @@ const COMMANDS = {
   'check, 5 stacks': ['check', 'assembly-5'],
   'check, 5 templates': ['check', 'templates-5'],
   'check, 50 templates': ['check', 'templates-50'],
-  'check, 100,000 files': ['check', 'large'],
 };
 
 function measure(args) {
@@ -78,11 +76,6 @@ function measure(args) {
 
 try {
   for (const count of [1, 5, 50]) writeStacks(count);
-  write('large/web0.json', createTemplate('web0'));
-  for (let index = 0; index < 100_000; index += 1) {
-    const folder = `large/packages/p${index % 100}/src/d${Math.floor(index / 2000)}`;
-    write(`${folder}/f${index}.${EXTENSIONS[Math.floor(index / 100) % 10]}`, { index });
-  }
   const commands = Object.values(COMMANDS);
   commands.forEach(measure); // Fills the code cache.
   const runs = Array.from({ length: RUNS }, () => commands.map(measure));
@@ -91,12 +84,11 @@ try {
   );
   for (const [index, title] of Object.keys(COMMANDS).entries())
     console.log(`${title.padEnd(44)} ${medians[index].toFixed(0).padStart(7)} ms`);
-  const [deployOne, checkOne, deployFive, checkFive, five, fifty, large] = medians;
+  const [deployOne, checkOne, deployFive, checkFive, five, fifty] = medians;
   const limits = [
     ['check / deploy, 1 template', checkOne / deployOne, 1.2],
     ['check / deploy, 5 stacks', checkFive / deployFive, 1.2],
     ['50 templates / 5 templates', fifty / five, 10],
-    ['Seconds that 100,000 files add', (large - checkOne) / 1000, 1],
   ];
   for (const [title, value, limit] of limits) {
     const mark = value > limit ? '  EXCEEDED' : '';

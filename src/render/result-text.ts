@@ -93,7 +93,8 @@ function renderStack(stack: StackResult, result: ResultDocument, options: TextOp
     ...renderFindings(findings, page),
     ...renderServices(stack, findings.length > 0, page),
     ...renderAppRunnerServices(stack, findings.length > 0, page),
-    ...renderOutputs(stack, page),
+    // The outputs of a check refer to an account that no longer exists.
+    ...(result.project === undefined || page.verbose ? renderOutputs(stack, page) : []),
     ...renderListeners(stack, page),
     ...(page.verbose ? renderResources(stack, page) : []),
   ];
