@@ -2,8 +2,8 @@ import type { NetworkHop } from '../base/index.ts';
 import { quoteShellWord } from '../base/index.ts';
 import type { DetailedStatus, NetworkBinding } from '../events/index.ts';
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../findings/index.ts';
-import type { Proof } from './proof.ts';
 import type { ProjectSummary } from './project.ts';
+import type { Proof } from './proof.ts';
 
 /**
  * The output of a command that changes or checks stacks. See `docs/reference/result-document.md`

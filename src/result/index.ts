@@ -54,6 +54,7 @@ export { formatParameterOverrides } from './document.ts';
 export { fromFindingResult, toFindingResult } from './findings.ts';
 export { buildListenerResults } from './listeners.ts';
 export { buildPrediction } from './prediction.ts';
+export type { ProjectChoiceResult, ProjectSummary } from './project.ts';
 export {
   type AreaCoverage,
   combineCoverage,
@@ -61,5 +62,4 @@ export {
   type Proof,
   type ProofArea,
 } from './proof.ts';
-export type { ProjectChoiceResult, ProjectSummary } from './project.ts';
 export { addRisks, isUpdateCost } from './risks.ts';

@@ -1,6 +1,11 @@
 import { relative } from 'node:path';
 import { assertDefined } from '../../base/index.ts';
-import { combineCoverage, getWorstVerdict, type Proof, type ResultDocument } from '../../result/index.ts';
+import {
+  combineCoverage,
+  getWorstVerdict,
+  type Proof,
+  type ResultDocument,
+} from '../../result/index.ts';
 import type { WarningOptions } from '../requests.ts';
 import type { OpenedPart } from './open-app.ts';
 import type { PartialResult } from './unchecked.ts';
