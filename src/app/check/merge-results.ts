@@ -1,11 +1,7 @@
 import { relative } from 'node:path';
 import { assertDefined } from '../../base/index.ts';
-import {
-  combineCoverage,
-  getWorstVerdict,
-  type Proof,
-  type ResultDocument,
-} from '../../result/index.ts';
+import { getWorstVerdict, type ResultDocument } from '../../result/index.ts';
+import { mergeProofs } from '../documents/proof.ts';
 import type { WarningOptions } from '../requests.ts';
 import type { OpenedPart } from './open-app.ts';
 import type { PartialResult } from './unchecked.ts';
@@ -27,7 +23,6 @@ export function mergeResults(
   const inventions = collect((result) => result.inventions);
   const bases = results.flatMap((result) => result.base ?? []);
   const base = bases.find((one) => !one.deployed) ?? bases[0];
-  const proof = mergeProofs(results);
   const hasWarnings = diagnosis.some(({ severity }) => severity === 'warning');
   return {
     schemaVersion: 1,
@@ -35,8 +30,7 @@ export function mergeResults(
     localVerdict: getWorstVerdict(results.map((result) => result.localVerdict)),
     runtime: { ...runtime, deterministic: results.every((one) => one.runtime.deterministic) },
     wallSeconds: Math.max(...results.map((result) => result.wallSeconds)),
-    assumptions: mergeAssumptions(results),
-    ...(proof && { proof }),
+    ...mergeProofs(results),
     inventions: [...new Map(inventions.map((one) => [JSON.stringify(one), one])).values()],
     stacks: collect((result) => result.stacks),
     ...(skippedStacks.length > 0 && { skippedStacks }),
@@ -45,23 +39,6 @@ export function mergeResults(
     ...(failOn === 'warning' && verdict === 'stable' && hasWarnings && { failedOnWarnings: true }),
     ...(base && { base }),
   };
-}
-
-/** Each list starts with its riskiest entry, so the lists take turns. */
-function mergeAssumptions(results: readonly ResultDocument[]): readonly string[] {
-  const ranked = results.flatMap(({ assumptions }) => [...assumptions.entries()]);
-  return [...new Set(ranked.sort(([a], [b]) => a - b).map(([, text]) => text))];
-}
-
-/** A next step applies to the whole project, so every account must suggest it. */
-function mergeProofs(results: readonly ResultDocument[]): Proof | undefined {
-  const proofs = results.flatMap(({ proof }) => proof ?? []);
-  if (proofs.length < results.length) return undefined;
-  const areas = combineCoverage(proofs.flatMap((proof) => proof.areas));
-  const steps = proofs.flatMap(({ next }) => next ?? []);
-  const next = steps.find(({ command }) => command === undefined) ?? steps[0];
-  const isShared = proofs.every((proof) => proof.next?.purpose === next?.purpose);
-  return { areas, ...(next && isShared && { next }) };
 }
 
 /** Stacks are renamed only in the result, because their names become part of resource names. */
