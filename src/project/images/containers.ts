@@ -23,7 +23,7 @@ export interface ImageStack {
   readonly template: Template;
   readonly parameters: NamedValues;
   /** The files that a cloud assembly uploads, by object key. They include nested templates. */
-  readonly assets?: { readonly [key: string]: { readonly path: string } };
+  readonly assets?: { readonly [key: string]: { readonly path?: string } };
 }
 
 /** A container before deployment. Its texts can contain `UNKNOWN`. */
