@@ -36,7 +36,9 @@ export function matchProvider(
   context: MatchContext,
 ): Match | undefined {
   const { variables } = context;
-  const offers = provider.offers.filter(({ kind, pattern }) => needs.some((need) => need.kind === kind && mayUnify(need.pattern, pattern)));
+  const offers = provider.offers.filter(({ kind, pattern }) =>
+    needs.some((need) => need.kind === kind && mayUnify(need.pattern, pattern)),
+  );
   if (offers.length === 0) return undefined;
   let best: Match | undefined;
   for (const { bindings, cost } of proposeBindings(needs, { ...provider, offers }, context)) {
