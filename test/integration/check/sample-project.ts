@@ -29,6 +29,7 @@ export const WEB = `${TABLE}  Task:
     Properties:
       RequiresCompatibilities: [FARGATE]
       NetworkMode: awsvpc
+      ExecutionRoleArn: !Sub arn:aws:iam::\${AWS::AccountId}:role/execution
       Cpu: '256'
       Memory: '512'
       ContainerDefinitions:
