@@ -22,7 +22,7 @@ export function omitBorrowedStacks(parts: readonly PartialResult[]): readonly Pa
 }
 
 /** Also omits their nested stacks, which follow their parents. */
-function omitStacks(result: ResultDocument, roots: readonly StackResult[]): ResultDocument {
+export function omitStacks(result: ResultDocument, roots: readonly StackResult[]): ResultDocument {
   const omitted = [...roots];
   for (const stack of result.stacks) {
     if (omitted.some(({ stackId, stackName }) => (stackId ?? stackName) === stack.parent))

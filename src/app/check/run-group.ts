@@ -6,6 +6,7 @@ import type { StackTarget } from '../inputs/targets.ts';
 import { describesAccount } from '../reporting/unread-facts.ts';
 import type { Outcome, ResolvedDeploy } from '../requests.ts';
 import type { Workspace } from '../workspace/workspace.ts';
+import { omitStacks } from './borrowed-stacks.ts';
 import { reportUnusable } from './unchecked.ts';
 
 /** Deploys stacks in a new throwaway account. */
@@ -29,10 +30,10 @@ export function createGroupDeployer(
 }
 
 /**
- * A rejected stack stops the others, so they are deployed again without it. Its exports and
- * outputs then get placeholders.
+ * A rejected stack stops the others, and a failed one those that depend on it, so they are deployed
+ * again without it. Its exports and outputs then get placeholders.
  *
- * @returns an outcome for each rejection, and one for the rest
+ * @returns an outcome for each set of such stacks, and one for the rest
  */
 export async function runGroup(
   stacks: readonly StackTarget[],
@@ -45,27 +46,32 @@ export async function runGroup(
     interrupted: false,
   }));
   const { result, interrupted } = outcome;
-  const rejected = result.stacks.filter(isRejected);
-  const isKept = ({ stackName }: { readonly stackName: string }) =>
-    !rejected.some((stack) => stack.stackName === stackName);
-  const rest = stacks.filter(isKept);
+  const blockers = result.stacks.filter((stack) => isRejected(stack) || isBlocking(stack, result));
+  const rest = stacks.filter(({ stackName }) =>
+    blockers.every((stack) => stack.stackName !== stackName),
+  );
   const isComplete = rest.every(({ stackName }) =>
     result.stacks.some((stack) => stack.stackName === stackName),
   );
   if (interrupted || isComplete || rest.length === stacks.length || lacksRuntime(result))
     return [outcome];
   const { skippedStacks, ...document } = result;
-  const rejection: ResultDocument = {
-    ...document,
-    stacks: rejected,
-    diagnosis: result.diagnosis.filter((finding) => !isKept(finding)),
-    suppressed: result.suppressed?.filter((finding) => !isKept(finding)) ?? [],
-    assumptions: rejected.map(
-      ({ stackName }) => `Stack ${stackName} provides what other stacks need from it`,
-    ),
-    inventions: [],
+  const others = result.stacks.filter((stack) => !stack.parent && !blockers.includes(stack));
+  const hasRun = !blockers.every(isRejected);
+  const blocked: ResultDocument = {
+    ...omitStacks(document, others),
+    assumptions: [
+      ...(hasRun ? result.assumptions : []),
+      ...blockers.map(({ stackName }) => `Stack ${stackName} provides what other stacks need from it`),
+    ],
+    inventions: hasRun ? result.inventions : [],
   };
-  return [{ result: rejection, interrupted }, ...(await runGroup(rest, deploy))];
+  return [{ result: blocked, interrupted }, ...(await runGroup(rest, deploy))];
+}
+
+function isBlocking({ parent, stackName }: StackResult, result: ResultDocument): boolean {
+  const { skippedStacks = [] } = result;
+  return parent === null && skippedStacks.some(({ blockedBy }) => blockedBy === stackName);
 }
 
 function isRejected({ parent, operation, failure }: StackResult): boolean {

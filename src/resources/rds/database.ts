@@ -200,7 +200,7 @@ function validateInsights(database: JsonObject): readonly RuleViolation[] {
 
 /** Compares `03:00-04:00` with `sun:03:30-sun:04:30`. Windows that cross midnight are skipped. */
 function windowsOverlap(daily = '', weekly = ''): boolean {
-  const [from = '', to = ''] = daily.split('-');
+  const [from = '', to = ''] = daily.replace(/\b\d:/g, '0$&').split('-');
   const [, day, start = '', lastDay, end = ''] =
     /^(\w{3}):(\d\d:\d\d)-(\w{3}):(\d\d:\d\d)$/i.exec(weekly) ?? [];
   const isWithinDays = from < to && day !== undefined && day === lastDay && start < end;

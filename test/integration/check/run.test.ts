@@ -98,6 +98,17 @@ test('a rejected stack does not hide the stack that imports from it', async (t) 
   );
 });
 
+test('a failed stack does not hide the stack that imports from it', async (t) => {
+  const failing = { ...BASE, Resources: { ...BASE.Resources, ...FAILING.Resources } };
+  const files = { 'base.json': failing, 'api.json': IMPORTER };
+  const { result } = await check({ directory: createProject(t, files) });
+  assert.deepEqual(listVerdicts(result), { base: 'failed', api: 'stable' });
+  assert.equal(result.verdict, 'failed');
+  assert.equal(result.skippedStacks, undefined);
+  assert.equal(result.diagnosis.find(({ severity }) => severity === 'error')?.stackName, 'base');
+  assert.ok(result.inventions.some(({ name }) => name === 'shared-cluster'));
+});
+
 test('a parameter takes an output of an earlier stack, unless an override sets it', async (t) => {
   const directory = createProject(t, {
     'base.json': { ...BASE, Outputs: { Memory: { Value: '300' } } },

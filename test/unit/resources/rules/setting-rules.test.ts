@@ -186,6 +186,7 @@ const windows = (PreferredBackupWindow: string) => ({
 const databases: readonly Row[] = [
   ['a supported log type', { ...POSTGRES, EnableCloudwatchLogsExports: ['postgresql'] }],
   ['a backup before maintenance', windows('02:30-03:30')],
+  ['a backup whose hour has one digit', windows('00:00-3:00')],
   ['insights for two months', { ...POSTGRES, PerformanceInsightsRetentionPeriod: 62 }],
   [
     'tuned IOPS on large storage',
