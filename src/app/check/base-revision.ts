@@ -31,6 +31,7 @@ import type { LoadedProject } from './load-project.ts';
 import { type OpenedPart, openProjectApp } from './open-app.ts';
 import { openProject, resolveProjectPath } from './open-project.ts';
 import type { StackGroup } from './stack-groups.ts';
+import { replaceStandInImages } from './stand-in-images.ts';
 import type { PartialResult } from './unchecked.ts';
 
 export interface BaseRevision extends ProjectVersion {
@@ -114,7 +115,8 @@ export async function openBaseStacks(
   const { dockerfiles, ...options } = input;
   const request = { ...options, note: (text: string) => input.note?.(`base: ${text}`) };
   const { project, files, head, root } = base;
-  const addImages = async (opened: OpenedPart): Promise<OpenedPart> => {
+  const addImages = async (part: OpenedPart): Promise<OpenedPart> => {
+    const opened = { ...part, groups: replaceStandInImages(part.groups, files).groups };
     // A simulation needs no Dockerfile to start the old tasks.
     if (request.runtime !== 'docker') return opened;
     const loaded = { project, files, listsImages: project.images.length > 0 };

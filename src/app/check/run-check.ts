@@ -14,6 +14,7 @@ import { mergeResults, relocateAssemblies } from './merge-results.ts';
 import { openProject, resolveProjectPath, validateParameterOverrides } from './open-project.ts';
 import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
+import { replaceStandInImages } from './stand-in-images.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 import { createGroupUpdater } from './update-group.ts';
@@ -44,7 +45,8 @@ async function checkProject(
   const scenario = readScenario(shared.scenario);
   const opened = await openProject(project, request, scenario, outdir);
   if (opened.groups.length > 0) validateParameterOverrides(opened, request);
-  const { groups, choices } = await addProjectImages(opened.groups, loaded, request);
+  const replaced = replaceStandInImages(opened.groups, loaded.files);
+  const { groups, choices } = await addProjectImages(replaced.groups, loaded, request);
   const stacks = groups.flatMap((group) => group.stacks);
   for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
@@ -58,7 +60,7 @@ async function checkProject(
     ...mergeResults(all.length === 0 ? [reportEmptyProject(project)] : all, request),
     project: {
       directory: project.directory,
-      choices: [...project.choices, ...opened.choices, ...choices],
+      choices: [...project.choices, ...opened.choices, ...replaced.choices, ...choices],
     },
   };
   const copies = base ? [{ actual: base.root, shown: `${request.base}:` }] : [];

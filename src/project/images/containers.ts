@@ -36,6 +36,10 @@ export interface StackContainer {
   readonly owners: readonly string[];
   /** The path of its template in the project. */
   readonly template: string;
+  /** The container ports that are known before deployment. */
+  readonly ports?: readonly string[];
+  /** Whether App Runner takes its image from a private repository of Amazon ECR. */
+  readonly needsEcr?: boolean;
 }
 
 export interface StackContainers {
@@ -104,13 +108,23 @@ function listContainers(
     return [toContainer('Main', getAtPath(properties, ['PrimaryContainer', 'Image']))];
   if (type === 'AWS::AppRunner::Service') {
     const image = getAtPath(properties, APP_RUNNER_PATHS.image);
-    return image === undefined ? [] : [toContainer(UNKNOWN, image)];
+    const kind = getAtPath(properties, [
+      'SourceConfiguration',
+      'ImageRepository',
+      'ImageRepositoryType',
+    ]);
+    const needsEcr = evaluateText(kind, visit).text === 'ECR';
+    return image === undefined ? [] : [{ ...toContainer(UNKNOWN, image), needsEcr }];
   }
   if (type !== 'AWS::ECS::TaskDefinition') return [];
   const definitions = selectBranch(properties['ContainerDefinitions'], visit);
   return (Array.isArray(definitions) ? definitions : [undefined]).flatMap((item) => {
-    const { Name: name, Image: image, Ref } = toObject(selectBranch(item, visit));
-    return Ref === 'AWS::NoValue' ? [] : toContainer(name, image);
+    const { Name: name, Image: image, PortMappings, Ref } = toObject(selectBranch(item, visit));
+    const ports = [selectBranch(PortMappings, visit) ?? []]
+      .flat()
+      .map((mapping) => evaluateText(toObject(mapping)['ContainerPort'], visit).text)
+      .filter((port) => /^\d+$/.test(port));
+    return Ref === 'AWS::NoValue' ? [] : { ...toContainer(name, image), ports };
   });
 }
 

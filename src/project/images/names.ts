@@ -1,3 +1,4 @@
+import { PLACEHOLDER_REGISTRY } from '../../base/index.ts';
 import { UNKNOWN } from '../../inference/index.ts';
 import { isImageToken } from '../../language/index.ts';
 import type { StackContainer } from './containers.ts';
@@ -73,5 +74,6 @@ export function classifyImage({
   if (isPlaceholder || isSidecar || PULL_THROUGH_CACHE.test(repository)) return 'other';
   if (text === '' || isToken || text.startsWith(UNKNOWN) || registry.includes('.dkr.ecr.'))
     return 'private';
+  if (registry === PLACEHOLDER_REGISTRY) return 'private';
   return repository.includes('/') && !/(^|\/)library\//.test(repository) ? 'public' : 'other';
 }

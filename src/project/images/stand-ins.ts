@@ -1,0 +1,61 @@
+import { toObject } from '../../base/index.ts';
+import type { ProjectFiles } from '../model.ts';
+import { type ImageStack, listStackContainers, type StackContainer } from './containers.ts';
+import { isDeployable, isDockerfile } from './dockerfiles.ts';
+import { classifyImage, splitImageName } from './names.ts';
+
+/** An image parameter whose default only stands in for the image that a pipeline passes. */
+export interface StandInImage {
+  readonly parameter: string;
+  /** Whether a service accepts only an image in a private repository of Amazon ECR. */
+  readonly needsEcr: boolean;
+  readonly reason: string;
+}
+
+/** Sample images, which serve port 80 or nothing. */
+const SAMPLE = /(^|\/)(nginx|httpd|amazon-ecs-sample|hello-world|busybox|alpine)$/;
+/** A container or parameter of such a name is meant to run a stock server. */
+const SERVER_NAME = /nginx|httpd|apache|proxy/i;
+
+/** Lists the parameters without a value whose default is evidently not what is deployed. */
+export function listStandInImages(files: ProjectFiles, stack: ImageStack): readonly StandInImage[] {
+  const declarations = Object.entries(toObject(stack.template.body['Parameters']));
+  const defaults = declarations.flatMap(([parameter, declaration]) => {
+    const { Default: image, AllowedValues, AllowedPattern } = toObject(declaration);
+    const isFree =
+      !(AllowedValues ?? AllowedPattern) && !Object.hasOwn(stack.parameters, parameter);
+    const isSample = typeof image === 'string' && SAMPLE.test(splitImageName(image).repository);
+    return isFree && isSample && !/\.dkr\.ecr\./.test(image) ? { parameter, image } : [];
+  });
+  if (defaults.length === 0) return [];
+  const { containers } = listStackContainers(files, stack);
+  const hasOwnImage = containers.some((container) => classifyImage(container) === 'private');
+  return defaults.flatMap(({ parameter, image }) => {
+    const users = containers.filter(
+      ({ image: { text, sources } }) => text === image && sources.includes(parameter),
+    );
+    if ([parameter, ...users.map(({ name }) => name)].some((name) => SERVER_NAME.test(name)))
+      return [];
+    const needsEcr = users.some((user) => user.needsEcr);
+    const reason =
+      (needsEcr ? 'the service needs an image in Amazon ECR' : undefined) ??
+      describeOtherPort(users) ??
+      (hasOwnImage ? undefined : describeDockerfile(files, users));
+    return reason === undefined ? [] : { parameter, needsEcr, reason };
+  });
+}
+
+function describeOtherPort(users: readonly StackContainer[]): string | undefined {
+  const hasOtherPort = users.some(({ ports = [] }) => ports.length > 0 && !ports.includes('80'));
+  return hasOtherPort ? 'the container has another port' : undefined;
+}
+
+function describeDockerfile(
+  files: ProjectFiles,
+  users: readonly StackContainer[],
+): string | undefined {
+  const hasDockerfile = files.paths
+    .filter(isDockerfile)
+    .some((path) => users.some(({ template }) => isDeployable(files, path, template)));
+  return hasDockerfile ? 'the project has a Dockerfile' : undefined;
+}
