@@ -28,7 +28,7 @@ export function openAssembly(folder: string): Assembly {
   const stacks = sortAssemblyStacks(root).map((stack) => readStackArtifact(stack, notes));
   if (stacks.length === 0) throw createNoStacksError(root.document);
   const missing = [...new Set(listMissingContext(root))];
-  if (missing.length > 0) notes.push(formatMissingContext(folder, missing));
+  if (missing.length > 0) notes.push(formatMissingContext(missing));
   return { stacks, dummies: missing.length > 0 ? DUMMY_VALUES : [], notes };
 }
 
@@ -45,8 +45,8 @@ function createNoStacksError(document: AssemblyDocument): UserError {
  * Context is missing if synthesis had no credentials or was not rerun after the lookups
  * (CloudFormation rule K5).
  */
-function formatMissingContext(folder: string, missing: readonly string[]): string {
-  return `${folder} contains dummy values for missing context lookups (${missing.join(', ')}). Run \`cdk synth\` with AWS credentials to resolve them.`;
+function formatMissingContext(missing: readonly string[]): string {
+  return `The cloud assembly contains dummy values for missing context lookups (${missing.join(', ')}). Run \`cdk synth\` with AWS credentials to resolve them.`;
 }
 
 function listMissingContext({ missing, artifacts }: AssemblyManifest): readonly string[] {

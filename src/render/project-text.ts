@@ -1,7 +1,9 @@
-import type { ProjectChoiceResult, ResultDocument } from '../result/index.ts';
+import type { ProjectChoiceResult, ResultDocument, StackResult } from '../result/index.ts';
 import { createPaint } from './paint.ts';
-import type { TextOptions } from './render-context.ts';
-import { pluralize, wrapText } from './text.ts';
+import type { RenderContext, TextOptions } from './render-context.ts';
+import { joinToWidth, pluralize, sanitizeText, wrapText } from './text.ts';
+import { formatMinuteRange } from './time-text.ts';
+import { getCombinedVerdict, isCollateral } from './verdict-text.ts';
 
 const BRIEF_CHOICES = 5;
 const BRIEF_ALTERNATIVES = 3;
@@ -38,4 +40,31 @@ function describeChoice(
   const others = shown.length === 0 ? '' : `; ${chosen === null ? 'candidates' : 'not'}: ${list}`;
   const decision = chosen === subject ? '' : `: ${chosen ?? 'not used'}`;
   return `${kind} ${subject}${decision} (${reason}${others})`;
+}
+
+/** Whether a stack has nothing to act on, so that one line describes it. */
+export function isQuiet(stack: StackResult, { diagnosis }: ResultDocument): boolean {
+  const hasFindings = diagnosis.some(
+    ({ stackName, severity }) => stackName === stack.stackName && severity !== 'note',
+  );
+  const isStable = getCombinedVerdict(stack) === 'stable' && stack.baseVerdict === undefined;
+  return !hasFindings && (isStable || isCollateral(stack));
+}
+
+/** For example, `STABLE  web  infra/web.yml  2 to 6 min on AWS`. A CDK stack names no file. */
+export function renderQuietHeading(
+  { stackName, resources, operation, changes, onAws }: StackResult,
+  { paint, width }: RenderContext,
+): string[] {
+  const isSynthesized = resources.some(({ constructPath }) => constructPath);
+  const file = isSynthesized ? undefined : resources.find(({ source }) => source)?.source?.file;
+  const parts = [
+    `${paint.good(paint.strong('STABLE'))}  ${paint.strong(sanitizeText(stackName))}`,
+    ...(file === undefined ? [] : [sanitizeText(file)]),
+    ...(operation === 'CREATE'
+      ? []
+      : [changes === 0 ? 'no changes' : pluralize(changes, 'change')]),
+    ...(onAws && changes > 0 ? [`${formatMinuteRange(onAws.minutes)} on AWS`] : []),
+  ];
+  return joinToWidth(parts, width);
 }

@@ -4,7 +4,7 @@ import { formatAppRunnerSummary } from './apprunner-text.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderFindings } from './finding-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
-import { renderProject } from './project-text.ts';
+import { isQuiet, renderProject, renderQuietHeading } from './project-text.ts';
 import { describeCoverage, describeNextStep, foldRepeats } from './proof-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
@@ -48,7 +48,14 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
   const unassigned = diagnosis.filter(({ stackName }) => !names.has(stackName));
   // The stack with the cause comes before nested stacks that were only rolled back with it.
   const ordered = stacks.toSorted((a, b) => Number(isCollateral(a)) - Number(isCollateral(b)));
-  const blocks = ordered.map((stack) => renderStack(stack, result, options));
+  const isBrief = result.project !== undefined && !options.verbose && stacks.length > 1;
+  const quiet = new Set(isBrief ? ordered.filter((stack) => isQuiet(stack, result)) : []);
+  const blocks = [
+    [...quiet].flatMap((stack) => renderQuietStack(stack, options)),
+    ...ordered
+      .filter((stack) => !quiet.has(stack))
+      .map((stack) => renderStack(stack, result, options)),
+  ].filter((lines) => lines.length > 0);
   const skipped = describeSkippedStacks(result).map(({ stackName, why }) => {
     const title = `${paint.warn(paint.strong('SKIPPED'))}  ${paint.strong(stackName)}`;
     return joinToWidth([title, why], options.width);
@@ -70,6 +77,23 @@ function joinBlocks(blocks: readonly (readonly string[])[]): string[] {
     const needsGap = previous !== undefined && (previous.length > 1 || lines.length > 1);
     return needsGap ? ['', ...lines] : lines;
   });
+}
+
+/** A nested stack without a service is only counted. */
+function renderQuietStack(stack: StackResult, options: TextOptions): string[] {
+  if (isCollateral(stack)) return [];
+  const page = {
+    ...createRenderContext(options, stack.startedAt),
+    constructNames: listConstructNames(stack.resources),
+  };
+  const services = [
+    ...renderServices(stack, false, page),
+    ...renderAppRunnerServices(stack, false, page),
+    ...renderListeners(stack, page),
+  ];
+  return stack.parent !== null && services.length === 0
+    ? []
+    : [...renderQuietHeading(stack, page), ...services];
 }
 
 function renderStack(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {

@@ -186,3 +186,13 @@ test('a path that is not a directory is an invalid option', async (t) => {
   const directory = join(createProject(t, { 'web.json': SOUND }), 'web.json');
   await assert.rejects(check({ directory }), { code: 'InvalidOption' });
 });
+
+test('summarizes the stable stacks of a project in a line each, before those that need attention', async (t) => {
+  const files = { 'a-broken.json': FAILING, 'base.json': BASE, 'web.json': IMPORTER };
+  const { result } = await check({ directory: createProject(t, files) });
+  const text = renderResult(result, { color: 0, verbose: false });
+  assert.match(
+    text,
+    /^STABLE {2}base {2}\S+base\.json {2}up to 1 min on AWS\nSTABLE {2}web {2}.*\n {2}ECS service .*\n\nFAILED {2}a-broken/m,
+  );
+});
