@@ -137,7 +137,7 @@ function linkAll(stacks: readonly ConfiguredStack[], files: ProjectFiles) {
     linked = linkStacks(roots, files);
   }
   const malformed = stacks.flatMap(({ template, stack }) => (template ? [] : stack));
-  return { stacks: [...sharePlaces(linked.stacks), ...malformed], choices: linked.choices };
+  return { stacks: [...sharePlaces(linked.stacks, parsed), ...malformed], choices: linked.choices };
 }
 
 function sortByDependencies(

@@ -74,5 +74,5 @@ function createStacks(
     else if (isChecked) malformed.push(stack);
   }
   const { stacks, choices } = linkStacks(parsed, files);
-  return { stacks: [...sharePlaces(stacks), ...malformed], choices, candidates: parsed };
+  return { stacks: [...sharePlaces(stacks, parsed), ...malformed], choices, candidates: parsed };
 }

@@ -1,10 +1,12 @@
 // The account and Region of a stack. ARNs in its parameters are valid only in their own.
 
-import type { NamedValues, ProjectStack } from './model.ts';
+import { DEFAULT_REGION } from '../base/index.ts';
+import type { NamedValues, ParsedStack, ProjectStack } from './model.ts';
 
 type Place = Pick<ProjectStack, 'account' | 'region'>;
 
 const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
+const REGION_IN_TEXT = /\b[a-z]{2}(-gov)?-(central|(north|south)?(east|west)|north|south)-\d/g;
 const ZONE = /^([a-z]{2}(?:-[a-z]+)+-\d)[a-z]$/;
 /** Resources that a stack can use only in its own account, and apart from roles in its Region. */
 const LOCAL_ARN =
@@ -22,8 +24,24 @@ export function inferPlace(values: NamedValues, configuredRegion: string | undef
   return toPlace(getOnly(matches.map((match) => match?.[2])), region);
 }
 
+/** Returns the Region of an Amazon ECR image, if the texts name no other Region. */
+function inferImageRegion(texts: readonly string[]): string | undefined {
+  const text = texts.join('\n');
+  const region = getOnly(text.match(REGION_IN_TEXT) ?? []);
+  return region !== DEFAULT_REGION && text.includes(`.dkr.ecr.${region}.`) ? region : undefined;
+}
+
 /** Gives a stack without an account or Region those of the stacks that it is linked with. */
-export function sharePlaces(stacks: readonly ProjectStack[]): ProjectStack[] {
+export function sharePlaces(
+  stacks: readonly ProjectStack[],
+  parsed: readonly ParsedStack[],
+): ProjectStack[] {
+  const readInputs = ({ template: path }: ProjectStack) =>
+    JSON.stringify(
+      parsed
+        .filter(({ stack }) => stack.template === path)
+        .map(({ template, parameters }) => [template.body, parameters]),
+    );
   const groups = new Map(stacks.map((stack) => [stack.name, [stack]]));
   for (const { name, dependsOn = [] } of stacks) {
     const merged = [...new Set([name, ...dependsOn].flatMap((member) => groups.get(member) ?? []))];
@@ -32,7 +50,9 @@ export function sharePlaces(stacks: readonly ProjectStack[]): ProjectStack[] {
   return stacks.map((stack) => {
     const group = groups.get(stack.name) ?? [];
     const accounts = group.map(({ account }) => account);
-    return { ...toPlace(getOnly(accounts), getOnly(group.map(({ region }) => region))), ...stack };
+    const regions = group.flatMap(({ region }) => region ?? []);
+    const region = regions.length > 0 ? getOnly(regions) : inferImageRegion(group.map(readInputs));
+    return { ...toPlace(getOnly(accounts), region), ...stack };
   });
 }
 

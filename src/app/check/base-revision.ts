@@ -31,7 +31,7 @@ import type { LoadedProject } from './load-project.ts';
 import { type OpenedPart, openProjectApp } from './open-app.ts';
 import { openProject, resolveProjectPath } from './open-project.ts';
 import type { StackGroup } from './stack-groups.ts';
-import { replaceStandInImages } from './stand-in-images.ts';
+import { replaceStandInDefaults } from './stand-in-defaults.ts';
 import type { PartialResult } from './unchecked.ts';
 
 export interface BaseRevision extends ProjectVersion {
@@ -116,7 +116,7 @@ export async function openBaseStacks(
   const request = { ...options, note: (text: string) => input.note?.(`base: ${text}`) };
   const { project, files, head, root } = base;
   const addImages = async (part: OpenedPart): Promise<OpenedPart> => {
-    const opened = { ...part, groups: replaceStandInImages(part.groups, files).groups };
+    const opened = { ...part, groups: replaceStandInDefaults(part.groups, files).groups };
     // A simulation needs no Dockerfile to start the old tasks.
     if (request.runtime !== 'docker') return opened;
     const loaded = { project, files, listsImages: project.images.length > 0 };

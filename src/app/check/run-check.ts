@@ -14,7 +14,7 @@ import { mergeResults, relocateAssemblies } from './merge-results.ts';
 import { openProject, resolveProjectPath, validateParameterOverrides } from './open-project.ts';
 import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
-import { replaceStandInImages } from './stand-in-images.ts';
+import { replaceStandInDefaults } from './stand-in-defaults.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 import { createGroupUpdater } from './update-group.ts';
@@ -45,7 +45,7 @@ async function checkProject(
   const scenario = readScenario(shared.scenario);
   const opened = await openProject(project, request, scenario, outdir);
   if (opened.groups.length > 0) validateParameterOverrides(opened, request);
-  const replaced = replaceStandInImages(opened.groups, loaded.files);
+  const replaced = replaceStandInDefaults(opened.groups, loaded.files);
   const { groups, choices } = await addProjectImages(replaced.groups, loaded, request);
   const stacks = groups.flatMap((group) => group.stacks);
   for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);

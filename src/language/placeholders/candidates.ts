@@ -46,7 +46,10 @@ const BY_SUFFIX: readonly (readonly [RegExp, CandidateGenerator])[] = [
   [/^CidrHostBits$/, () => '8'],
   [/cidr(block|ip|range|s)?$/i, pickCidr],
   [/vpc(id)?$/i, ({ seed }) => createFakeId('vpc', seed)],
-  [/subnet(id|identifier)?s?(list)?\d*$/i, ({ seed }) => createFakeId('subnet', seed)],
+  [
+    /subnet((id|identifier)?s?(list)?\d*|(az)?\d*[a-f]?id)$/i,
+    ({ seed }) => createFakeId('subnet', seed),
+  ],
   [/(securitygroup|sg)(id)?s?(list)?\d*$/i, ({ seed }) => createFakeId('sg', seed)],
   [/hosted_?zone(id)?$/i, ({ seed }) => createFakeZoneId(seed)],
   [/availability_?zones?\d*$|az\d*$/i, pickZone],

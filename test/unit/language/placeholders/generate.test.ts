@@ -92,6 +92,12 @@ for (const { property, like } of PROPERTIES) {
   });
 }
 
+test('generates a subnet ID for a name with a number or zone before Id', () => {
+  for (const name of ['PrivateSubnet1Id', 'PrivateSubnet1aId', 'PublicSubnetBId'])
+    assert.match(generateValue({}, name), /^subnet-0[0-9a-f]{16}$/);
+  assert.doesNotMatch(generateValue({}, 'SubnetGroupId'), /^subnet-0/);
+});
+
 test('generates two subnets for a list or a split string', () => {
   const subnets = { 'Fn::Split': [',', { Ref: 'Thing' }] };
   const resources = { R: { Type: 'AWS::X::Y', Properties: { Subnets: subnets } } };

@@ -48,3 +48,27 @@ test('a sample image stays if it fits, is a proxy, or was specified', async (t) 
   ] as const)
     assert.equal((await checkFiles(t, files, overrides)).reason, undefined);
 });
+
+test('a rule priority of 0 is replaced, unless a condition reads it', async (t) => {
+  const Rule = {
+    Type: 'AWS::ElasticLoadBalancingV2::ListenerRule',
+    Properties: {
+      ListenerArn: { 'Fn::ImportValue': 'ListenerArn' },
+      Priority: { Ref: 'Rank' },
+      Conditions: [{ Field: 'path-pattern', Values: ['/old'] }],
+      Actions: [{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '410' } }],
+    },
+  };
+  const template = {
+    Parameters: { Rank: { Type: 'Number', Default: 0, MaxValue: 100 } },
+    Resources: { ...createServiceResources({}), Rule },
+  };
+  const run = (body: object, overrides = {}) =>
+    checkFiles(t, { 'web.json': JSON.stringify(body) }, overrides);
+  const replaced = await run(template);
+  assert.equal(replaced.verdict, 'stable');
+  assert.ok(replaced.choices.some(({ subject }) => subject === 'web/Rank'));
+  assert.equal((await run(template, { Rank: '0' })).verdict, 'failed');
+  const Conditions = { IsOff: { 'Fn::Equals': [{ Ref: 'Rank' }, 0] } };
+  assert.equal((await run({ ...template, Conditions })).verdict, 'failed');
+});
