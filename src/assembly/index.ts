@@ -13,4 +13,4 @@ export type {
   StackArtifact,
 } from './model.ts';
 export { matchesStack, selectStacks } from './select.ts';
-export { readSynthesisProblems } from './synthesis-problems.ts';
+export { readSynthesisProblems, type SynthesisProblems } from './synthesis-problems.ts';

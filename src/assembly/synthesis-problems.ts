@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   asString,
@@ -15,7 +15,11 @@ export interface SynthesisProblems {
   /** The context keys of the lookups that received dummy values. */
   readonly missingKeys: readonly string[];
   /** Error annotations, which stop `cdk deploy`. */
-  readonly errors: readonly { readonly path: string; readonly message: string }[];
+  readonly errors: readonly {
+    readonly artifactId: string;
+    readonly path: string;
+    readonly message: string;
+  }[];
 }
 
 const ERROR_TYPE = 'aws:cdk:error';
@@ -40,11 +44,17 @@ function listErrors({ document, folder, artifacts }: AssemblyManifest) {
     const { metadata, additionalMetadataFile: name } = toObject(
       getAtPath(document.body, ['artifacts', id]),
     );
-    const text = typeof name === 'string' ? readFileSync(join(folder, name), 'utf8') : '';
+    const text = typeof name === 'string' ? readOptionalFile(join(folder, name)) : '';
     // The file is large and rarely has an error.
     const more = text.includes(ERROR_TYPE) ? parseObject(text) : undefined;
-    return [metadata, more].flatMap(listErrorEntries);
+    return [metadata, more]
+      .flatMap(listErrorEntries)
+      .map((error) => ({ artifactId: id, ...error }));
   });
+}
+
+function readOptionalFile(file: string): string {
+  return statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : '';
 }
 
 function listErrorEntries(metadata: JsonValue | undefined) {

@@ -36,6 +36,7 @@ const CATALOG = {
   'TEMPLATE-REFUSED': { warning: 'risk', values: 'located', title: 'aws', scenario: ['ssm'] },
   'INPUT-UNUSABLE': { warning: 'risk', values: 'located', title: 'own', scenario: [] },
   'APP-NOT-SYNTHESIZED': { warning: 'risk', values: 'none', title: 'own', scenario: [] },
+  'CDK-ERROR-ANNOTATION': { warning: 'risk', values: 'none', title: 'own', scenario: [] },
   'CAPABILITIES-MISSING': { warning: 'risk', values: 'located', title: 'own', scenario: [] },
   'TEMPLATE-LARGE': { warning: 'risk', values: 'located', title: 'own', scenario: [] },
   'SUPPRESSION-INVALID': { warning: 'advice', values: 'located', title: 'own', scenario: [] },

@@ -102,6 +102,10 @@ const stack = shape({
 
 const app = shape({
   context: documented('Context values, as with -c.', values),
+  variables: documented(
+    'Environment variables of the app, unless they are set. No secrets.',
+    values,
+  ),
   stacks: documented('The stacks to check. By default, all.', orNone(listOf(text))),
   parameters: documented('Parameter values for the stacks of the app.', values),
 });

@@ -118,6 +118,7 @@ function mergeSettings(top: ProjectSettings, overrides: ProjectSettings): Projec
     ...first,
     ...second,
     context: { ...first?.context, ...second?.context },
+    ...(first?.variables && { variables: { ...first.variables, ...second?.variables } }),
     parameters: { ...omitShared(first?.parameters), ...second?.parameters },
   }));
   return {

@@ -28,6 +28,8 @@ export interface ProjectApp {
   readonly directory: string;
   readonly isAssembly?: true;
   readonly context?: NamedValues;
+  /** Defaults for the app's environment variables. */
+  readonly variables?: NamedValues;
   /** Selects stacks as `deploy` does. By default, all are checked. */
   readonly stacks?: readonly string[];
   readonly parameters?: NamedValues;

@@ -129,17 +129,11 @@ export async function openBaseStacks(
   for (const group of groups.filter(({ app }) => app === undefined)) {
     bases.set(group, selectTemplates(templates, group.stacks));
   }
-  for (const [index, app] of head.apps.entries()) {
+  for (const app of head.apps) {
     const own = groups.filter((group) => group.app === app);
-    const old = findBaseApp(app, head, project);
+    const old = locateBaseApp(base, app);
     if (old === undefined || own.length === 0) continue;
-    const located = {
-      ...old,
-      stacks: [],
-      directory: resolveProjectPath(project, old.directory),
-      outdir: `${root}-${index}.out`,
-      includesAll: true,
-    };
+    const located = { ...old, includesAll: () => Promise.resolve(true) };
     const place = findOnlyPlace(own.flatMap(({ stacks }) => stacks));
     const opened = await addImages(
       await openProjectApp(located, { ...project, ...place }, request, scenario),
@@ -147,6 +141,34 @@ export async function openBaseStacks(
     for (const group of own) bases.set(group, selectAppStacks(opened, group.stacks, app));
   }
   return bases;
+}
+
+/** An app that loses its last service is still an update to check. */
+export async function hasBaseService(
+  base: BaseRevision,
+  app: ProjectApp,
+  input: CheckRequest,
+  scenario: Scenario | undefined,
+): Promise<boolean> {
+  const old = locateBaseApp(base, app);
+  if (old === undefined) return false;
+  const request = { ...input, note: (text: string) => input.note?.(`base: ${text}`) };
+  const located = { ...old, outdir: `${old.outdir}.probe` };
+  return (await openProjectApp(located, base.project, request, scenario)).groups.length > 0;
+}
+
+function locateBaseApp({ project, head, root }: BaseRevision, app: ProjectApp) {
+  const old = findBaseApp(app, head, project);
+  return (
+    old && {
+      ...old,
+      variables: { ...app.variables, ...old.variables },
+      stacks: [],
+      directory: resolveProjectPath(project, old.directory),
+      outdir: `${root}-${head.apps.indexOf(app)}.out`,
+      isBase: true,
+    }
+  );
 }
 
 /** Otherwise each version would take the default environment from its own cached lookups. */

@@ -1,6 +1,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { type Environment, getMember, parseObject, UserError } from '../../base/index.ts';
+import {
+  type Environment,
+  getMember,
+  parseObject,
+  quoteShellWord,
+  UserError,
+} from '../../base/index.ts';
 import type { Project, ProjectApp, ProjectChoice, ProjectStack } from '../../project/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { CdkSynthesis } from '../inputs/cdk/synthesize.ts';
@@ -23,8 +29,10 @@ export interface OpenedPart {
 /** An app whose paths are relative to the working directory, or absolute. */
 interface LocatedApp extends ProjectApp {
   readonly outdir: string;
-  /** Keeps the stacks even if none has a service. */
-  readonly includesAll?: boolean;
+  /** Decides whether to keep the stacks if none has a service. */
+  readonly includesAll?: () => Promise<boolean>;
+  /** The base stands for what is deployed, so its error annotations do not reject it. */
+  readonly isBase?: boolean;
 }
 
 const EMPTY: OpenedPart = { groups: [], unchecked: [], choices: [], assemblies: [] };
@@ -60,10 +68,12 @@ export async function openProjectApp(
   const options = {
     ...toTargetOptions(directory, { ...project, ...app }, request),
     stacks: app.stacks ?? [],
+    ignore: [...project.ignore, ...(request.ignore ?? [])],
+    rejectsAnnotations: !app.isBase,
   };
   const open = (changes: Partial<TargetOptions>) =>
     openAppAssembly(name, { ...options, ...changes }, request, scenario, app.includesAll);
-  if (app.isAssembly) return open({});
+  if (app.isAssembly) return open({ rejectsAnnotations: false });
   const { synthesizeCdkProject } = await import('../inputs/cdk-app.ts');
   const { account = scenario?.account, region = scenario?.region } = options;
   const shown = findOutputDirectory(directory);
@@ -74,12 +84,14 @@ export async function openProjectApp(
       context: { ...app.context, ...request.context },
       ...(account !== undefined && { account }),
       ...(region !== undefined && { region }),
+      variables: app.variables,
+      invocation: formatInvocation(request),
       stagesAssets: request.runtime === 'docker',
       note: (text) => request.note?.(text),
     });
     const { accountId, region: chosenRegion } = synthesized.environment;
     const { directory: actual, command, assumptions } = synthesized;
-    const opened = open({ target: actual, account: accountId, region: chosenRegion });
+    const opened = await open({ target: actual, account: accountId, region: chosenRegion });
     const assemblies = command === undefined ? [] : [{ actual, shown }];
     const choices = [...describeEnvironment(name, synthesized), ...opened.choices];
     return { ...addAssumptions(opened, assumptions), choices, assemblies };
@@ -88,7 +100,7 @@ export async function openProjectApp(
     if (!existsSync(join(shown, 'manifest.json')))
       return { ...EMPTY, unchecked: [{ origin: name, result: reportUnsynthesized(error, name) }] };
     request.note?.(`${error.message}. ${error.hint}`);
-    const opened = open({ target: shown });
+    const opened = await open({ target: shown, rejectsAnnotations: false });
     const assumption = `The existing assembly ${shown} is up to date (the app could not be synthesized)`;
     const choice: ProjectChoice = {
       kind: 'app',
@@ -99,6 +111,17 @@ export async function openProjectApp(
     };
     return { ...addAssumptions(opened, [assumption]), choices: [choice, ...opened.choices] };
   }
+}
+
+/** Repeats the options that decide how an app runs. Context values are left out: they can be secret. */
+function formatInvocation({ directory = '.', config, environment, context = {} }: CheckRequest) {
+  const words = [
+    ...(directory === '.' ? [] : [directory]),
+    ...(config === undefined ? [] : ['--config', config]),
+    ...(environment === undefined ? [] : ['--environment', environment]),
+  ];
+  const keys = Object.keys(context).map((key) => `-c ${key}=<value>`);
+  return ['overcast-cfn check', ...words.map(quoteShellWord), ...keys].join(' ');
 }
 
 /** An environment that the user set, or the default one, is no choice. */
@@ -120,16 +143,16 @@ function addAssumptions(opened: OpenedPart, assumptions: readonly string[]): Ope
   return { ...opened, groups };
 }
 
-function openAppAssembly(
+async function openAppAssembly(
   name: string,
   options: TargetOptions,
   { note }: CheckRequest,
   scenario: Scenario | undefined,
-  includesAll = false,
-): OpenedPart {
+  includesAll: LocatedApp['includesAll'],
+): Promise<OpenedPart> {
   try {
     const { stacks, notes } = openTargets(options, scenario);
-    if (!includesAll && !hasService(stacks)) {
+    if (!hasService(stacks) && !(await includesAll?.())) {
       const reason = 'none of its stacks has an ECS or App Runner service';
       return { ...EMPTY, choices: [{ kind: 'app', subject: name, chosen: null, reason }] };
     }

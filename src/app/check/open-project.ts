@@ -1,6 +1,6 @@
 import { isAbsolute, join } from 'node:path';
 import { formatChoices, suggestName, UserError } from '../../base/index.ts';
-import type { Project, ProjectChoice, ProjectStack } from '../../project/index.ts';
+import type { Project, ProjectApp, ProjectChoice, ProjectStack } from '../../project/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { keepDeclaredParameters } from '../inputs/base-targets.ts';
 import { openTargets, resolveStackName } from '../inputs/targets.ts';
@@ -15,18 +15,21 @@ import { reportUnusable } from './unchecked.ts';
  * Reads the templates of a project and synthesizes its apps. Whatever fails becomes a result.
  *
  * @param outdir - An existing directory that receives the assemblies
+ * @param hadService - Keeps an app without a service, if its earlier version had one
  */
 export async function openProject(
   project: Project,
   request: CheckRequest,
   scenario: Scenario | undefined,
   outdir: string,
+  hadService?: (app: ProjectApp) => Promise<boolean>,
 ): Promise<OpenedPart> {
   const parts = [openTemplates(project, request, scenario)];
   for (const [index, app] of project.apps.entries()) {
     const paths = {
       directory: resolveProjectPath(project, app.directory),
       outdir: join(outdir, `${index}.out`),
+      ...(hadService && { includesAll: () => hadService(app) }),
     };
     const part = await openProjectApp({ ...app, ...paths }, project, request, scenario);
     parts.push({ ...part, groups: part.groups.map((group) => ({ ...group, app })) });

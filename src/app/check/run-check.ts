@@ -6,7 +6,7 @@ import { validateWarningOptions } from '../reporting/warning-policy.ts';
 import { type CheckRequest, DEFAULTS, type Outcome, type ResolvedDeploy } from '../requests.ts';
 import { findUnknownScenarioNames } from '../scenario/unknown-names.ts';
 import type { Workspace } from '../workspace/workspace.ts';
-import { readBaseRevision } from './base-revision.ts';
+import { hasBaseService, readBaseRevision } from './base-revision.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { addProjectImages } from './group-images.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
@@ -43,7 +43,13 @@ async function checkProject(
   validateOptions(shared);
   validateWarningOptions(shared);
   const scenario = readScenario(shared.scenario);
-  const opened = await openProject(project, request, scenario, outdir);
+  const opened = await openProject(
+    project,
+    request,
+    scenario,
+    outdir,
+    base && ((app) => hasBaseService(base, app, request, scenario)),
+  );
   if (opened.groups.length > 0) validateParameterOverrides(opened, request);
   const replaced = replaceStandInDefaults(opened.groups, loaded.files);
   const { groups, choices } = await addProjectImages(replaced.groups, loaded, request);

@@ -2,6 +2,7 @@ import { UserError } from '../../base/index.ts';
 import { type Finding, toFindingTarget } from '../../findings/index.ts';
 import { buildPrediction, buildUndeployedResult, type FailureResult } from '../../result/index.ts';
 import type { Template } from '../../template/index.ts';
+import { AnnotationError } from '../inputs/cdk/annotations.ts';
 import type { Outcome } from '../requests.ts';
 import { buildResultDocument, type StackReport, summarizeRuns } from './result-document.ts';
 import { assignToTarget, findEnclosingPath } from './template-paths.ts';
@@ -53,6 +54,7 @@ export function describeRejection(
     code: error.code,
     then: null,
   };
+  if (error instanceof AnnotationError) return { failure, findings: error.findings };
   const findings = assignToTarget(
     [error, ...error.others].map(({ code, message, hint, span }) => ({
       code: code === 'ValidationError' ? 'TEMPLATE-REFUSED' : 'INPUT-UNUSABLE',

@@ -16,7 +16,9 @@ type AppOptions = Pick<SynthesisOptions, 'context' | 'account' | 'region' | 'not
   readonly directory: string;
 };
 
-export interface CdkProjectOptions extends AppOptions {
+export interface CdkProjectOptions
+  extends AppOptions,
+    Pick<SynthesisOptions, 'variables' | 'invocation'> {
   /** A temporary directory for the assembly, which the caller removes. */
   readonly outdir: string;
   /** Copies assets as a deployment does. Image builds need it, to apply the app's `exclude`. */
@@ -42,7 +44,12 @@ export async function synthesizeCdkProject(options: CdkProjectOptions): Promise<
   writeFileSync(join(outdir, 'cdk.context.json'), JSON.stringify(Object.fromEntries(vpcs)));
   // Likewise, the app's command decides the language of fixes.
   writeFileSync(join(outdir, 'cdk.json'), JSON.stringify({ app: settings.app }));
-  const modes = { skipsBundling: true, skipsStaging: !stagesAssets, isOffline: true };
+  const modes = {
+    skipsBundling: true,
+    skipsStaging: !stagesAssets,
+    isOffline: true,
+    triesAliases: true,
+  };
   const synthesis = await synthesize(settings, { ...options, ...modes, timeoutMs });
   if (settings.build === undefined) return synthesis;
   const unbuilt = `The output of the build command of cdk.json is current (${settings.build} was not run)`;

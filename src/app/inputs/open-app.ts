@@ -44,7 +44,11 @@ async function synthesizeApp(
   const { directory, environment, source, reason, assumptions } = synthesis;
   const isChosen = source === 'cache' || source === 'variables';
   const chosen = isChosen && { account: environment.accountId, region: environment.region };
-  const { stacks, notes } = openTargets({ ...options, ...chosen, target: directory }, scenario);
+  const rejectsAnnotations = app === undefined && synthesis.command !== undefined;
+  const { stacks, notes } = openTargets(
+    { ...options, ...chosen, target: directory, rejectsAnnotations },
+    scenario,
+  );
   const lookedUp = readContextSubnets(paths.directory);
   const choice = `Using account ${environment.accountId} in ${environment.region} (${reason})`;
   return {

@@ -1,11 +1,12 @@
-import { statSync } from 'node:fs';
-import { basename, dirname, extname, join } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, extname, join, resolve } from 'node:path';
 import {
   type ContextSubnets,
   type ImageAsset,
   matchesStack,
   openAssembly,
   readContextSubnets,
+  readSynthesisProblems,
   type StackArtifact,
   selectStacks,
 } from '../../assembly/index.ts';
@@ -18,6 +19,7 @@ import {
   reportInput,
   UserError,
 } from '../../base/index.ts';
+import type { Finding } from '../../findings/index.ts';
 import type { ImageProfiles } from '../../inference/index.ts';
 import {
   type GeneratedPlaceholder,
@@ -30,6 +32,7 @@ import type { Scenario } from '../../scenario/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { ImageBuilds, StackSettings } from '../../world/index.ts';
 import type { DiffRequest, WithDefaults } from '../requests.ts';
+import { type AnnotationOptions, listAnnotationFindings } from './cdk/annotations.ts';
 import { toDisplayPath } from './display-path.ts';
 import type { TemplateFiles } from './included-files.ts';
 import { readParameters } from './parameters-file.ts';
@@ -71,6 +74,8 @@ export interface StackTarget {
   readonly profiles?: ImageProfiles;
   /** What `--check-images` or the synthesis had to assume. */
   readonly assumptions?: readonly string[];
+  /** The error annotations of the stack's constructs. */
+  readonly annotations?: readonly Finding[];
   /** The assembly artifact, with its transitive dependencies. */
   readonly artifact?: {
     readonly id: string;
@@ -97,7 +102,8 @@ export type ProjectBuild = Required<Pick<ImageAsset, 'name' | 'directory'>> &
 export type TargetOptions = WithDefaults<
   DiffRequest,
   Pick<DiffRequest, 'stacks' | 'parameterOverrides'>
->;
+> &
+  AnnotationOptions;
 
 export interface Targets {
   readonly stacks: readonly StackTarget[];
@@ -269,12 +275,14 @@ function openAssemblyTargets(options: TargetOptions, inputs: SharedInputs): Targ
   }
   const notes = [...assembly.notes];
   const lookedUp = readContextSubnets(options.target);
+  const problems = readSynthesisProblems(options.target);
   const stacks = chosen.flatMap((artifact) => {
     const dependsOn = listTransitiveDependencies(artifact, assembly.stacks);
     const target = toAssemblyTarget(artifact, inputs, options.tags ?? {});
     const { id, metadataFile } = artifact;
     const metadata = metadataFile === undefined ? {} : { metadataFile };
-    const known = { lookedUp, invented: assembly.dummies };
+    const annotations = listAnnotationFindings(problems, artifact, options);
+    const known = { lookedUp, invented: assembly.dummies, annotations };
     const stack = { ...target, ...known, artifact: { id, dependsOn, ...metadata } };
     if (hasResources(stack.template)) return [stack];
     notes.push(`Skipping stack ${artifact.stackName}: it has no resources`);
@@ -351,15 +359,15 @@ function readTemplate({ target, standardInput, templateBody }: TargetOptions): T
   return parseTemplate(readText(target, TARGET_HINT), toDisplayPath(target));
 }
 
-/** Defaults to the file name, converted to a valid stack name. */
+/** Defaults to the name of the file or CDK project, converted to a valid stack name. */
 export function resolveStackName({
   stackName,
   target,
 }: Pick<TargetOptions, 'stackName' | 'target'>) {
   if (stackName !== undefined) return stackName;
   if (target === '-') return 'stack';
-  const file = basename(target);
-  const name = file.slice(0, file.length - extname(file).length);
+  const isProject = existsSync(join(target, 'cdk.json'));
+  const name = isProject ? basename(resolve(target)) : basename(target, extname(target));
   const valid = name.replace(/[^-a-zA-Z0-9]+/g, '-').replace(/^[^a-zA-Z]+/, '');
   return valid.slice(0, 128) || 'stack';
 }

@@ -13,6 +13,7 @@ import type { Registry } from '../../registry/index.ts';
 import { omitSecrets, type Template } from '../../template/index.ts';
 import { countOperations, getSeedSuffix, type World } from '../../world/index.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
+import { validateAnnotations } from '../inputs/cdk/annotations.ts';
 import type { StackTarget } from '../inputs/targets.ts';
 import { digestSecret } from '../workspace/secret-digests.ts';
 import { describeRetainedParameters, needsRecreation } from '../workspace/stored-parameters.ts';
@@ -54,7 +55,8 @@ export function checkRequest(
   options: PlanOptions,
   pending: PendingOutputs = createPendingOutputs(),
 ): CheckedStack {
-  const { stackName, place, template, files, pendingParameters = [] } = target;
+  const { stackName, place, template, files, pendingParameters = [], annotations = [] } = target;
+  validateAnnotations(annotations);
   const existing = findStack(world.engine, place, stackName);
   const isNew = existing === undefined || needsRecreation(existing);
   const stackId = isNew ? generateStackId(world, place, stackName) : existing.stackId;
@@ -98,12 +100,15 @@ export function checkRequest(
       ...assumed.texts,
       ...compiled.assumptions,
     ],
-    warnings: runLintPass('request', {
-      ...compiled,
-      template,
-      capabilities: options.capabilities,
-      fromAssembly: target.fromAssembly,
-    }).map((finding) => assignToStack(finding, stackName)),
+    warnings: [
+      ...annotations,
+      ...runLintPass('request', {
+        ...compiled,
+        template,
+        capabilities: options.capabilities,
+        fromAssembly: target.fromAssembly,
+      }).map((finding) => assignToStack(finding, stackName)),
+    ],
   };
 }
 

@@ -89,6 +89,29 @@ export function listFittingEnvironments(
   return alternatives.filter((_, index) => counts[index] === most);
 }
 
+const ALIASES = {
+  accountId: [
+    'AWS_ACCOUNT_ID',
+    'AWS_ACCOUNT',
+    'AWS_DEFAULT_ACCOUNT',
+    'CDK_DEPLOY_ACCOUNT',
+    'CDK_ACCOUNT',
+    'ACCOUNT_ID',
+  ],
+  region: ['AWS_REGION', 'AWS_DEFAULT_REGION', 'CDK_DEPLOY_REGION', 'CDK_REGION', 'REGION'],
+} as const;
+
+/** Returns the other variables from which apps read their environment, unless they are set. */
+export function listUnsetAliases(
+  environment: Environment,
+  variables: NodeJS.ProcessEnv,
+): { readonly [name: string]: string } {
+  const entries = (['accountId', 'region'] as const).flatMap((field) =>
+    ALIASES[field].map((name) => [name, environment[field]] as const),
+  );
+  return Object.fromEntries(entries.filter(([name]) => variables[name] === undefined));
+}
+
 export function formatEnvironmentOptions({ accountId, region }: Environment): string {
   return `--account ${accountId} --region ${region}`;
 }

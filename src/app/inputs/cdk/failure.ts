@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { findErrorLines, UserError } from '../../../base/index.ts';
+import { suggestInput } from './missing-input.ts';
 import type { CommandFailure } from './process.ts';
 import type { CdkSettings } from './settings.ts';
 import { listProjectDirectories } from './toolchain.ts';
@@ -28,11 +29,15 @@ const PYTHON_INSTALLERS = {
 };
 const NODE_TOOLS = ['ts-node', 'tsx', 'tsc', 'projen', 'esbuild'];
 
-/** @param subject - For example, `The CDK app "node app.js"` */
+/**
+ * @param subject - For example, `The CDK app "node app.js"`
+ * @param invocation - The `check` command that runs the app again
+ */
 export function createAppError(
   subject: string,
   { reason, isTimeout, lines }: CommandFailure,
   settings: CdkSettings,
+  invocation?: string,
 ): UserError {
   // Node.js quotes the source line above a caret. It has the message without its values.
   const isQuoted = (index: number) => /^\s*\^+\s*$/.test(lines[index + 1] ?? '');
@@ -42,7 +47,7 @@ export function createAppError(
   const shown = relevant.slice(start, start + LINES_SHOWN);
   const step = isTimeout
     ? 'The app may be waiting for input or the network. Run `cdk synth` to see where it stops.'
-    : suggestStep(relevant.join('\n'), settings);
+    : suggestStep(relevant.join('\n'), settings, invocation);
   const output = shown.map((line) => `  ${line.slice(0, LINE_LENGTH_MAX)}`);
   const problem = isTimeout ? 'did not finish within the time limit' : `failed (${reason})`;
   return new UserError('InvalidAssembly', `${subject} ${problem}`, {
@@ -50,10 +55,18 @@ export function createAppError(
   });
 }
 
-function suggestStep(output: string, settings: CdkSettings): string {
+/** Whether the app lacks a program, package or file, which no variable can supply. */
+export function isIncompleteInstallation(
+  { lines }: CommandFailure,
+  settings: CdkSettings,
+): boolean {
+  return suggestInstallation(lines.join('\n'), settings) !== undefined;
+}
+
+function suggestStep(output: string, settings: CdkSettings, invocation?: string): string {
   return (
     suggestInstallation(output, settings) ??
-    suggestInput(output) ??
+    suggestInput(output, invocation) ??
     suggestBuild(settings) ??
     'Correct the error. If the app needs input, pass context with -c key=value or set its environment variables.'
   );
@@ -87,25 +100,6 @@ function suggestInstallation(output: string, settings: CdkSettings): string | un
   const [, asset] = /Cannot find (?:asset|image directory|file) at (.+)/.exec(output) ?? [];
   if (asset === undefined) return undefined;
   return `The asset ${relative('.', resolve(directory, asset))} does not exist. Build it first.`;
-}
-
-function suggestInput(output: string): string | undefined {
-  const [, key] =
-    /No context value present for (\S+) key/.exec(output) ??
-    /(?:--context|\s-c) ["']?([\w:.-]+)=/.exec(output) ??
-    [];
-  if (key !== undefined) return `Pass the context value with -c ${key}=<value>.`;
-  const sentence = /^.*\b(?:env|environment)[ _-]?var.*$/im.exec(output)?.[0] ?? '';
-  const [, variable] =
-    /^KeyError: '([A-Z][A-Z0-9_]+)'/m.exec(output) ??
-    /\b([A-Z][A-Z0-9]*_[A-Z0-9_]+|(?<=[`'"])[A-Z]{2,}(?=[`'"]))\b/.exec(sentence) ??
-    /Error: ([A-Z][A-Z0-9]*_[A-Z0-9_]+) (?:is|must be) (?:required|not set|set)/.exec(output) ??
-    [];
-  if (variable !== undefined) return `Set the environment variable ${variable}.`;
-  if (/CredentialsProviderError|NoCredentialsError|ExpiredToken/.test(output)) {
-    return 'The app calls AWS itself. Provide credentials, as for `cdk synth`.';
-  }
-  return undefined;
 }
 
 function suggestBuild({ build, app = '', directory }: CdkSettings): string | undefined {

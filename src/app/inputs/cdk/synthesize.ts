@@ -8,12 +8,15 @@ import {
   type EnvironmentChoice,
   formatEnvironmentOptions,
   listFittingEnvironments,
+  listUnsetAliases,
   type RequestedEnvironment,
 } from './environment.ts';
-import { createAppError } from './failure.ts';
-import { type CommandOptions, runShellCommand } from './process.ts';
+import { createAppError, isIncompleteInstallation } from './failure.ts';
+import { type CommandFailure, type CommandOptions, runShellCommand } from './process.ts';
 import { type CdkSettings, joinPath } from './settings.ts';
-import { addProjectTools, toShellCommand } from './toolchain.ts';
+import { addProjectTools, findMissingRunner, toShellCommand } from './toolchain.ts';
+
+type Variables = { readonly [name: string]: string };
 
 export interface SynthesisOptions
   extends RequestedEnvironment,
@@ -26,7 +29,13 @@ export interface SynthesisOptions
   readonly skipsBundling?: boolean;
   /** Refers to assets where they are, instead of copying them into the assembly. */
   readonly skipsStaging?: boolean;
-  /** Stops npx, Corepack and uv from installing what is missing. */
+  /** Defaults for the app's environment variables. */
+  readonly variables?: Variables | undefined;
+  /** If the app fails, runs it again with the other usual variables for the account and Region. */
+  readonly triesAliases?: boolean;
+  /** The command line that runs the app again, for hints. */
+  readonly invocation?: string | undefined;
+  /** Stops npx, Corepack and uv from installing what is missing, except for a TypeScript runner. */
   readonly isOffline?: boolean;
   /** Accepts an assembly that the command left unchanged. */
   readonly allowsUnchanged?: boolean;
@@ -55,12 +64,8 @@ const UNSTAGED_CONTEXT: JsonObject = {
   'aws:cdk:disable-asset-staging': true,
   'aws:cdk:enable-asset-metadata': false,
 };
-const OFFLINE_VARIABLES = {
-  npm_config_yes: 'false',
-  npm_config_offline: 'true',
-  COREPACK_ENABLE_NETWORK: '0',
-  UV_OFFLINE: '1',
-};
+const OFFLINE_NPM_VARIABLES = { npm_config_yes: 'false', npm_config_offline: 'true' };
+const OFFLINE_VARIABLES = { COREPACK_ENABLE_NETWORK: '0', UV_OFFLINE: '1' };
 /**
  * Some constructs build an image even if bundling is off. `echo` succeeds, and prints the image's
  * hash where the CDK expects a container ID. Windows has no such program.
@@ -82,19 +87,26 @@ export async function synthesize(
   options: SynthesisOptions,
 ): Promise<CdkSynthesis> {
   const command = requireApp(settings);
-  const first = chooseEnvironment(options, process.env, settings.context);
+  const first = chooseEnvironment(
+    options,
+    { ...options.variables, ...process.env },
+    settings.context,
+  );
   const assembly = joinPath(settings.directory, command);
   if (existsSync(join(assembly, 'manifest.json'))) {
     return { ...first, directory: assembly, assumptions: [] };
   }
+  let aliases: Variables = {};
   const run = async ({ environment }: EnvironmentChoice) => {
-    await runApp(command, settings, environment, options);
+    aliases = await runWithAliases(command, settings, environment, options);
     return readSynthesisProblems(settings.output);
   };
   const path = relative('.', settings.directory);
   options.note?.(`Running the CDK app${path === '' ? '' : ` in ${path}`}: ${command}`);
+  const runner = options.isOffline ? findMissingRunner(command, settings.directory) : undefined;
+  if (runner !== undefined) options.note?.(`${runner} is not installed, so npx may download it`);
   let choice = first;
-  let problems = await run(first);
+  const problems = await run(first);
   const fitting = listFittingEnvironments(first, problems.missingKeys, settings.context);
   const [environment] = fitting;
   if (environment !== undefined && fitting.length === 1) {
@@ -102,9 +114,9 @@ export async function synthesize(
     const reason = "the cached environment that has most of the app's lookups";
     choice = { environment, source: 'cache', reason, alternatives };
     options.note?.(`Running it again with ${formatEnvironmentOptions(environment)}`);
-    problems = await run(choice);
+    await run(choice);
   }
-  const assumptions = [...describeAmbiguity(fitting), ...describeErrors(problems)];
+  const assumptions = [...describeAmbiguity(fitting), ...describeAliases(aliases)];
   return { ...choice, directory: settings.output, command, assumptions };
 }
 
@@ -123,14 +135,12 @@ function describeAmbiguity(fitting: readonly Environment[]): readonly string[] {
   ];
 }
 
-function describeErrors({ errors, missingKeys }: ReturnType<typeof readSynthesisProblems>) {
-  const [first] = errors;
-  if (first === undefined) return [];
-  const more = errors.length === 1 ? '' : ` and ${errors.length - 1} more`;
-  const effect = missingKeys.length === 0 ? '' : ' unless dummy lookup values cause it';
-  const [message] = first.message.trim().split('\n', 1);
+function describeAliases(aliases: Variables): readonly string[] {
+  const names = Object.keys(aliases);
+  if (names.length === 0) return [];
+  const values = [...new Set(Object.values(aliases))].join(' or ');
   return [
-    `The CDK reports an error at ${first.path}${more}, which stops cdk deploy${effect}: ${message}`,
+    `The app failed without a variable for its account or Region, so these were set to ${values}: ${names.join(', ')}`,
   ];
 }
 
@@ -145,14 +155,40 @@ export async function runBuild(settings: CdkSettings, options: SynthesisOptions)
   throw createAppError(`The build command "${build}"`, failure, { ...settings, build: undefined });
 }
 
+/**
+ * The first attempt has no aliases, because they would replace the defaults in the app's code.
+ *
+ * @returns the aliases that were set
+ */
+async function runWithAliases(
+  command: string,
+  settings: CdkSettings,
+  environment: Environment,
+  options: SynthesisOptions,
+): Promise<Variables> {
+  const subject = `The CDK app "${command}"`;
+  const first = await runApp(subject, command, settings, environment, options);
+  if (first === undefined) return {};
+  const aliases = listUnsetAliases(environment, { ...options.variables, ...process.env });
+  const canHelp = !first.isTimeout && !isIncompleteInstallation(first, settings);
+  if (!options.triesAliases || !canHelp || Object.keys(aliases).length === 0) {
+    throw createAppError(subject, first, settings, options.invocation);
+  }
+  options.note?.('It failed. Running it again with the usual variables for the account and Region');
+  const variables = { ...aliases, ...options.variables };
+  const second = await runApp(subject, command, settings, environment, { ...options, variables });
+  if (second === undefined) return aliases;
+  throw createAppError(subject, second, settings, options.invocation);
+}
+
 async function runApp(
+  subject: string,
   command: string,
   settings: CdkSettings,
   { accountId, region }: Environment,
   options: SynthesisOptions,
-): Promise<void> {
+): Promise<CommandFailure | undefined> {
   const { directory, output } = settings;
-  const subject = `The CDK app "${command}"`;
   const context = passContext({
     ...settings.context,
     ...options.context,
@@ -162,8 +198,9 @@ async function runApp(
   });
   const variables = {
     JSII_HOST_STACK_TRACES: '1', // Makes Python and Java apps record source lines.
-    ...addProjectTools(process.env, directory),
+    ...addProjectTools({ ...options.variables, ...process.env }, directory),
     ...(options.isOffline && OFFLINE_VARIABLES),
+    ...(options.isOffline && !findMissingRunner(command, directory) && OFFLINE_NPM_VARIABLES),
     ...(options.skipsBundling && NO_DOCKER_VARIABLES),
     CDK_OUTDIR: resolve(output),
     CDK_DEFAULT_ACCOUNT: accountId,
@@ -176,11 +213,11 @@ async function runApp(
   try {
     const line = toShellCommand(command, directory, variables);
     const failure = await runShellCommand(line, { ...options, directory, variables });
-    if (failure !== undefined) throw createAppError(subject, failure, settings);
+    if (failure !== undefined) return failure;
   } finally {
     context.remove();
   }
-  if (![undefined, earlier].includes(readWriteTime())) return;
+  if (![undefined, earlier].includes(readWriteTime())) return undefined;
   throw new UserError('InvalidAssembly', `${subject} wrote no cloud assembly`, {
     hint: 'Check that the app calls app.synth(), and does not set its own outdir.',
   });

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 
 const IS_WINDOWS = process.platform === 'win32';
+const RUNNERS = ['ts-node', 'tsx'];
 
 /** Lists a directory and its parents, up to the root of its Git repository if it has one. */
 export function listProjectDirectories(directory: string): readonly string[] {
@@ -26,6 +27,20 @@ export function addProjectTools(variables: NodeJS.ProcessEnv, directory: string)
     dirname(process.execPath), // Apps in other languages also need Node.js.
   ];
   return { ...variables, ...(venv && { VIRTUAL_ENV: venv }), [name]: paths.join(delimiter) };
+}
+
+/**
+ * Returns the TypeScript runner that npx must download for a project whose dependencies are
+ * installed. No other program qualifies: the package `tsc`, for example, is not the compiler.
+ */
+export function findMissingRunner(command: string, directory: string): string | undefined {
+  const isInstalled = (path: string) =>
+    listProjectDirectories(directory).some((one) => existsSync(join(one, 'node_modules', path)));
+  const missing = [...command.matchAll(/\bnpx\s+(?:(?:-y|--yes)\s+)?(\S+)/g)]
+    .map(([, program = '']) => program)
+    .filter((program) => !isInstalled(join('.bin', program)));
+  const hasLibrary = isInstalled('aws-cdk-lib') || isInstalled('@aws-cdk/core');
+  return hasLibrary && missing.every((name) => RUNNERS.includes(name)) ? missing[0] : undefined;
 }
 
 /** `cdk init` creates an empty environment, which must not hide a global installation. */

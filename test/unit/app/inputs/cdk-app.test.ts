@@ -93,21 +93,60 @@ test('the app gets the tools of the repository, and only deploy runs the build',
   assert.equal(existsSync(join(directory, 'built')), true);
 });
 
-test('assets need no Docker and stay in place, and error annotations are reported', async (t) => {
+test('assets need no Docker and stay in place', async (t) => {
   const { root, synthesize } = createProject(t, {
     'api/Dockerfile': 'FROM scratch',
     'infra/app.js': `const cdk = require('aws-cdk-lib');
       const stack = new cdk.Stack(new cdk.App(), 'Shop');
       new cdk.aws_ecr_assets.DockerImageAsset(stack, 'Api', { directory: '../api' });
       const bundling = { image: cdk.DockerImage.fromBuild('../api'), command: ['false'] };
-      new cdk.aws_s3_assets.Asset(stack, 'Code', { path: '../api', bundling });
-      cdk.Annotations.of(stack).addError('Owner tag is missing');`,
+      new cdk.aws_s3_assets.Asset(stack, 'Code', { path: '../api', bundling });`,
   });
-  const { directory, assumptions } = await synthesize();
+  const { directory } = await synthesize();
   const [image] = Object.values(openAssembly(directory).stacks[0]?.images ?? {});
   assert.equal(image?.directory, join(root, 'api'));
-  assert.match(assumptions.join(), /error at Shop, which stops cdk deploy: Owner tag is missing/);
 });
+
+test('npx may download only a TypeScript runner, and only if the CDK is installed', async (t) => {
+  setEnvironment(t, { npm_config_offline: undefined });
+  const isOffline = async (app: string, files: object) => {
+    const npx = { 'node_modules/.bin/npx': '#!/bin/sh\nexec node app.js' };
+    const project = createProject(t, { 'infra/cdk.json': { app }, ...npx, ...files });
+    await project.synthesize();
+    return project.readVariables().npm_config_offline === 'true';
+  };
+  const library = { 'node_modules/aws-cdk-lib/package.json': {} };
+  assert.equal(await isOffline('npx ts-node app.ts', library), false);
+  assert.equal(await isOffline('npx ts-node app.ts', {}), true);
+  assert.equal(await isOffline('npx tsc && npx tsx app.ts', library), true);
+});
+
+test('only an app that fails gets the other variables for its environment', async (t) => {
+  setEnvironment(t, { AWS_ACCOUNT_ID: undefined, AWS_REGION: 'eu-north-1' });
+  const sound = createProject(t, {});
+  await sound.synthesize();
+  assert.equal(sound.readVariables().AWS_ACCOUNT_ID, undefined);
+  const strict = createProject(t, { 'infra/app.js': `process.env.AWS_ACCOUNT_ID.trim();${APP}` });
+  const { assumptions } = await strict.synthesize({ account: TEST });
+  const { AWS_ACCOUNT_ID, AWS_REGION } = strict.readVariables();
+  assert.deepEqual([AWS_ACCOUNT_ID, AWS_REGION], [TEST, 'eu-north-1']);
+  assert.match(assumptions.join(), /were set to .*AWS_ACCOUNT_ID/);
+});
+
+for (const [message, command] of [
+  ['Missing environment variables: SHOP_NAME, SHOP_ZONE', 'SHOP_NAME=<value> SHOP_ZONE=<value> go'],
+  ['STAGE environment variable is required', 'STAGE=<value> go'],
+  ['SHOP_REPO must be set', 'SHOP_REPO=<value> go'],
+  ['The context value "origins" is required', 'go -c origins=<value>'],
+  ['Missing required context: origins', 'go -c origins=<value>'],
+  ['The context is not valid', undefined],
+]) {
+  test(`the hint for "${message}" has ${command ?? 'no command'}`, async (t) => {
+    const project = createProject(t, { 'infra/app.js': `throw new Error('${message}')` });
+    const { hint } = await project.synthesize({ invocation: 'go' }).catch((error) => error);
+    assert.equal(/un `(.*?)`/.exec(hint)?.[1], command);
+  });
+}
 
 const FAILURES: readonly [string, { [path: string]: string | object }, RegExp][] = [
   ['a missing package', { 'infra/app.js': 'require("absent")', 'yarn.lock': '' }, /`yarn install`/],

@@ -1,0 +1,48 @@
+// Finds the context keys and environment variables that the error of a CDK app asks for.
+
+const CONTEXT_PATTERNS = [
+  /No context value present for ([\w:.@/-]+) key/g,
+  /(?:--context|\s-c) ["']?([\w:.-]+)=/g,
+  /\bcontext(?: (?:key|value|variable|parameter))?:? [`'"]([\w:.-]+)[`'"]/gi,
+  /[`'"]([\w:.-]+)[`'"] (?:CDK )?context\b/gi,
+  /\b(?:missing|required) (?:CDK )?context(?: (?:key|value|variable|parameter))?: ([\w.-]*\w)$/gim,
+];
+const VARIABLE_PATTERNS = [
+  /^KeyError: '([A-Z][A-Z0-9_]+)'/gm,
+  /\b([A-Z][A-Z0-9]*_[A-Z0-9_]+)[`'"]? (?:is|must be) (?:required|not set|set|missing|not defined in)\b/g,
+];
+const VARIABLE_SENTENCE = /^.*\b(?:env|environment)[ _-]?var.*$/im;
+const VARIABLE_IN_SENTENCE =
+  /\b([A-Z][A-Z0-9]*_[A-Z0-9_]+|(?<=[`'"])[A-Z]{2,}(?=[`'"])|(?<=variable:? )[A-Z]{2,}|(?<=: )[A-Z]{2,}(?= env))\b/g;
+
+/** @param invocation - The `check` command that runs the app again */
+export function suggestInput(output: string, invocation?: string): string | undefined {
+  const keys = findNames(output, CONTEXT_PATTERNS);
+  const sentence = VARIABLE_SENTENCE.exec(output)?.[0] ?? '';
+  const named = findNames(sentence, [VARIABLE_IN_SENTENCE]);
+  const variables = named.length > 0 ? named : findNames(output, VARIABLE_PATTERNS);
+  if (keys.length > 0) {
+    const options = keys.map((key) => `-c ${key}=<value>`).join(' ');
+    if (invocation === undefined) return `Pass the context value with ${options}.`;
+    return `Run \`${invocation} ${options}\`. ${suggestSetting('context')}`;
+  }
+  if (variables.length > 0) {
+    const step = `Set the environment variable${variables.length > 1 ? 's' : ''} ${variables.join(', ')}`;
+    if (invocation === undefined) return `${step}.`;
+    const values = variables.map((name) => `${name}=<value>`).join(' ');
+    return `${step}: run \`${values} ${invocation}\`. ${suggestSetting('variables')}`;
+  }
+  if (/CredentialsProviderError|NoCredentialsError|ExpiredToken/.test(output)) {
+    return 'The app calls AWS itself. Provide credentials, as for `cdk synth`.';
+  }
+  return undefined;
+}
+
+function findNames(text: string, patterns: readonly RegExp[]): readonly string[] {
+  const matches = patterns.flatMap((pattern) => [...text.matchAll(pattern)]);
+  return [...new Set(matches.flatMap(([, name]) => name ?? []))];
+}
+
+function suggestSetting(key: string): string {
+  return `To keep a value that is not secret, add it to the app's "${key}" in overcast-cfn.yml.`;
+}

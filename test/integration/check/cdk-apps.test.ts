@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { basename, join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { check } from '../../../src/index.ts';
+import type { ResultDocument } from '../../../src/result/index.ts';
+import { createTempDir, overcastJson } from '../../support/command.ts';
+import { createServiceResources } from '../../support/stack-folder.ts';
+import { writeFiles } from './sample-project.ts';
+
+const CODE = 'CDK-ERROR-ANNOTATION';
+const QUEUE = { Resources: { Jobs: { Type: 'AWS::SQS::Queue' } } };
+const SERVICE = { Resources: createServiceResources({}) };
+const ERROR = { '/Queue/Jobs': [{ type: 'aws:cdk:error', data: 'Owner tag is missing' }] };
+
+/** An app with the stacks Queue and Web. */
+function createApp({
+  web = SERVICE as object,
+  metadata = {},
+  missing = [] as object[],
+  code = '',
+}) {
+  const stack = (name: string) => ({
+    type: 'aws:cloudformation:stack',
+    environment: 'aws://unknown-account/unknown-region',
+    properties: { templateFile: `${name}.json` },
+  });
+  const artifacts = { Queue: { ...stack('Queue'), metadata }, Web: stack('Web') };
+  const files = { manifest: { version: '36.0.0', artifacts, missing }, Queue: QUEUE, Web: web };
+  return {
+    'cdk.json': JSON.stringify({ app: 'app.cjs' }),
+    'app.cjs': `${code}
+      const fs = require('fs'), out = process.env.CDK_OUTDIR;
+      fs.mkdirSync(out, { recursive: true });
+      for (const [name, content] of Object.entries(${JSON.stringify(files)}))
+        fs.writeFileSync(out + '/' + name + '.json', JSON.stringify(content, null, 1));`,
+  };
+}
+
+const createProject = (t: TestContext, app: Parameters<typeof createApp>[0]) =>
+  writeFiles(createTempDir(t), createApp(app));
+
+const summarize = ({ stacks, diagnosis }: ResultDocument) => [
+  ...stacks.map(({ stackName, verdict }) => `${stackName} ${verdict}`),
+  ...diagnosis
+    .filter(({ code }) => code === CODE)
+    .map((one) => `${one.severity} ${one.constructPath}`),
+];
+const WARNED = ['Queue stable', 'Web stable', 'warning Queue/Jobs'];
+
+test('an error annotation makes only its stack invalid, unless its code is ignored', async (t) => {
+  const directory = createProject(t, { metadata: ERROR });
+  const { result } = await check({ directory });
+  assert.deepEqual(summarize(result), ['Queue invalid', 'Web stable', 'error Queue/Jobs']);
+  const ignored = await check({ directory, ignore: [CODE] });
+  assert.deepEqual(summarize(ignored.result), ['Queue stable', 'Web stable']);
+});
+
+test('an error annotation is a warning if the app missed lookups', async (t) => {
+  const missing = [{ key: 'hosted-zone:domainName=example.com', provider: 'hosted-zone' }];
+  const { result } = await check({ directory: createProject(t, { metadata: ERROR, missing }) });
+  assert.deepEqual(summarize(result), WARNED);
+});
+
+test('deploy rejects an error annotation, except with --app or in an existing assembly', (t) => {
+  const deploy = (...args: string[]) => {
+    const cwd = createTempDir(t);
+    return overcastJson(['deploy', ...args, '--invent'], cwd).result;
+  };
+  const directory = createProject(t, { metadata: ERROR });
+  assert.equal(deploy(directory).verdict, 'invalid');
+  assert.equal(deploy(directory, 'Web').verdict, 'stable');
+  assert.deepEqual(summarize(deploy(join(directory, 'cdk.out'))), WARNED);
+  assert.deepEqual(summarize(deploy('--app', join(directory, 'app.cjs'))), WARNED);
+});
+
+test('an app gets the variables of the configuration, and otherwise the hint names them', async (t) => {
+  const code = 'if (!process.env.SHOP_TIER) throw new Error("SHOP_TIER is required");';
+  const directory = createProject(t, { code });
+  const { result } = await check({ directory });
+  assert.match(result.diagnosis[0]?.hint ?? '', /`SHOP_TIER=<value> overcast-cfn check \S+`/);
+  writeFiles(directory, { 'overcast-cfn.yml': 'apps: { .: { variables: { SHOP_TIER: test } } }' });
+  assert.equal((await check({ directory })).result.verdict, 'stable');
+});
+
+test('an app that loses its last service is an update, and one that had none is skipped', async (t) => {
+  const update = async (web: object) => {
+    const directory = createProject(t, { web, metadata: ERROR });
+    const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
+    for (const args of [['init'], ['add', '.'], ['commit', '--message', 'Add the app']])
+      execFileSync('git', [...identity, ...args], { cwd: directory, stdio: 'pipe' });
+    writeFiles(directory, createApp({ web: QUEUE }));
+    return (await check({ directory, base: 'HEAD' })).result;
+  };
+  const { stacks } = await update(SERVICE);
+  assert.equal(stacks.find(({ stackName }) => stackName === 'Web')?.status, 'UPDATE_COMPLETE');
+  assert.match((await update(QUEUE)).diagnosis[0]?.title ?? '', /^No CDK app/);
+});
+
+test('a project whose app fails under deploy is named after its directory', (t) => {
+  const root = writeFiles(createTempDir(t), { 'shop/cdk.json': '{ "app": "exit 1" }' });
+  const directory = join(root, 'shop');
+  assert.equal(
+    overcastJson(['deploy'], directory).result.stacks[0]?.stackName,
+    basename(directory),
+  );
+});
