@@ -1,7 +1,7 @@
 // Reads the version of a project that `check --base` updates.
 
 import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { getMember, toEnvironmentKey } from '../../base/index.ts';
 import {
   findBaseApp,
@@ -113,7 +113,7 @@ export async function openBaseStacks(
 ): Promise<ReadonlyMap<StackGroup, GroupBase>> {
   // These options describe the images of the change.
   const { dockerfiles, ...options } = input;
-  const request = { ...options, note: (text: string) => input.note?.(`base: ${text}`) };
+  const request = { ...options, note: createBaseNote(base, input) };
   const { project, files, head, root } = base;
   const addImages = async (part: OpenedPart): Promise<OpenedPart> => {
     const opened = { ...part, groups: replaceStandInDefaults(part.groups, files).groups };
@@ -152,9 +152,17 @@ export async function hasBaseService(
 ): Promise<boolean> {
   const old = locateBaseApp(base, app);
   if (old === undefined) return false;
-  const request = { ...input, note: (text: string) => input.note?.(`base: ${text}`) };
+  const request = { ...input, note: createBaseNote(base, input) };
   const located = { ...old, outdir: `${old.outdir}.probe` };
   return (await openProjectApp(located, base.project, request, scenario)).groups.length > 0;
+}
+
+/** Names the revision instead of its temporary copy. */
+function createBaseNote({ root, revision }: BaseRevision, { note }: CheckRequest) {
+  const copy = relative('.', root);
+  const shorten = (text: string) =>
+    text.replaceAll(`${copy}${sep}`, `${revision.name}:`).replaceAll(copy, revision.name);
+  return (text: string) => note?.(`base: ${shorten(text)}`);
 }
 
 function locateBaseApp({ project, head, root }: BaseRevision, app: ProjectApp) {

@@ -6,7 +6,7 @@ import { findErrorLines, UserError } from '../../../base/index.ts';
 import { suggestInput } from './missing-input.ts';
 import type { CommandFailure } from './process.ts';
 import type { CdkSettings } from './settings.ts';
-import { listProjectDirectories } from './toolchain.ts';
+import { findMissingRunner, listProjectDirectories } from './toolchain.ts';
 
 const LINES_SHOWN = 8;
 const LINE_LENGTH_MAX = 200;
@@ -82,6 +82,10 @@ function suggestInstallation(output: string, settings: CdkSettings): string | un
     return `${isAbsolute(module) ? relative('.', module) : module} does not exist. ${step}`;
   }
   const isNpx = /npx canceled|ENOTCACHED|could not determine executable/.test(output);
+  const runner = findMissingRunner(settings.app ?? '', directory);
+  if (runner !== undefined && (isNpx || name === runner)) {
+    return `${runner} is not installed, and npx did not download it. Add it to the devDependencies of package.json, and install them.`;
+  }
   if (isNpx || module !== undefined || NODE_TOOLS.includes(name ?? '')) {
     const step = findInstaller(directory, NODE_INSTALLERS) ?? formatRun('npm install', directory);
     const isInstalled = existsSync(join(directory, 'node_modules'));

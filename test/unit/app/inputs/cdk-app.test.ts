@@ -151,6 +151,15 @@ for (const [message, command] of [
 const FAILURES: readonly [string, { [path: string]: string | object }, RegExp][] = [
   ['a missing package', { 'infra/app.js': 'require("absent")', 'yarn.lock': '' }, /`yarn install`/],
   [
+    'a runner that npx does not download',
+    {
+      'infra/cdk.json': { app: 'npx tsx app.ts' },
+      'node_modules/aws-cdk-lib/package.json': {},
+      'node_modules/.bin/npx': '#!/bin/sh\necho "npx canceled"; exit 1',
+    },
+    /^tsx is not installed, and npx did not download it/,
+  ],
+  [
     'a missing program',
     { 'infra/cdk.json': { app: 'absent-tool synth' } },
     /^absent-tool was not found/,
