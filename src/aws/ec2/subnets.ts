@@ -80,5 +80,7 @@ export function describeMissingNetworkId(
 /** Returns undefined for external subnets and for subnets whose zone AWS chooses. */
 export function findSubnetZone(store: ResourceStore, id: string): string | undefined {
   if (isZoneUnknown(store, id)) return undefined;
-  return toKnownString(findResource(store, SUBNET, id)?.['AvailabilityZone']);
+  const zone = toKnownString(findResource(store, SUBNET, id)?.['AvailabilityZone']);
+  // Any other name is a placeholder, such as the attribute of a custom resource.
+  return /^[a-z]+(-[a-z]+)+-\d/.test(zone ?? '') ? zone : undefined;
 }
