@@ -43,7 +43,8 @@ export function readConstructSources(
       .find((candidate) => candidate !== undefined);
   return (constructPath) => {
     let path = `/${constructPath}`;
-    let source = findSource([path]);
+    // An annotation can be on a construct whose default child has the trace.
+    let source = findSource([path, `${path}/Resource`]);
     // Library constructs have no entry. Stop at the stack, whose children can be created anywhere.
     while (
       source === undefined &&

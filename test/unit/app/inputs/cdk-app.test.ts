@@ -4,7 +4,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { chooseEnvironment } from '../../../../src/app/inputs/cdk/environment.ts';
 import { runCdkApp, synthesizeCdkProject } from '../../../../src/app/inputs/cdk-app.ts';
-import { openAssembly } from '../../../../src/assembly/index.ts';
+import { openAssembly, readConstructSources } from '../../../../src/assembly/index.ts';
 import { createTempDir } from '../../../support/command.ts';
 import { setEnvironment } from '../../../support/environment.ts';
 import { ROOT } from '../../../support/root.ts';
@@ -105,6 +105,17 @@ test('assets need no Docker and stay in place', async (t) => {
   const { directory } = await synthesize();
   const [image] = Object.values(openAssembly(directory).stacks[0]?.images ?? {});
   assert.equal(image?.directory, join(root, 'api'));
+});
+
+test('an annotated construct is traced to its line in the app', async (t) => {
+  const { directory } = await createProject(t, {
+    'infra/app.js': `const cdk = require('aws-cdk-lib');
+      const stack = new cdk.Stack(new cdk.App(), 'Shop');
+      const queue = new cdk.aws_sqs.Queue(stack, 'Jobs');
+      cdk.Annotations.of(queue).addError('Owner tag is missing');`,
+  }).synthesize();
+  const findSource = readConstructSources([join(directory, 'Shop.metadata.json')]);
+  assert.equal(findSource('Shop/Jobs')?.line, 3);
 });
 
 test('npx may download only a TypeScript runner, and only if the CDK is installed', async (t) => {
