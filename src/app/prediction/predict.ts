@@ -13,7 +13,7 @@ import { deployStacks } from '../execution/deploy-stacks.ts';
 import { createRunner, type OperationRunner } from '../execution/run-operation.ts';
 import type { StackTarget } from '../inputs/targets.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
-import type { DeployContext } from '../planning/plan-stacks.ts';
+import { type DeployContext, planAll } from '../planning/plan-stacks.ts';
 import type { OperationOutcome } from '../reporting/stack-outcome.ts';
 import type { ResolvedDeploy } from '../requests.ts';
 import { forkTransaction, type Transaction } from '../workspace/transaction.ts';
@@ -53,8 +53,19 @@ export async function predictDeploy(
   const functions = context.functions?.replay();
   const runner = createRunner(tx, { ...quiet, functions }, known, {});
   const forked: DeployContext = { ...context, tx, request: quiet, known };
-  const plans = planned.map((plan) => rebindPlan(tx, plan));
+  const plans =
+    planned.length === 0 ? planOrder(forked, targets) : planned.map((plan) => rebindPlan(tx, plan));
   return toPredictedRun(tx, await deployStacks(forked, targets, plans, runner));
+}
+
+/**
+ * The order of stacks follows from their plans. Without it, a stack would start before the exports
+ * that it imports exist. A rejection is reported when its stack is deployed.
+ */
+function planOrder(context: DeployContext, targets: readonly StackTarget[]): readonly StackPlan[] {
+  if (targets.length < 2) return [];
+  const plan = planAll(context, targets);
+  return 'rejection' in plan ? [] : plan.all;
 }
 
 function toPredictedRun({ worlds }: Transaction, done: readonly StackReport[]): PredictedRun {
