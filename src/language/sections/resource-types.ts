@@ -10,6 +10,7 @@ export type TypeLookups = Pick<TemplateLookups, 'isKnownType' | 'suggestType'>;
 
 /** SAM types cannot appear in a processed template. */
 const SAM_PREFIX = 'AWS::Serverless::';
+const PARAMETER_TYPE = /^(String|Number|CommaDelimitedList|List<.+>)$/;
 
 /** As on AWS, the first error lists all unknown types (CloudFormation rule T32). */
 export function validateResourceTypes(
@@ -29,6 +30,9 @@ export function validateResourceTypes(
 }
 
 function formatTypeHint(type: string, lookups: TypeLookups): string {
+  if (PARAMETER_TYPE.test(type)) {
+    return `${type} is a parameter type. Move the declaration from Resources to Parameters.`;
+  }
   if (type.startsWith(SAM_PREFIX)) {
     return 'This type requires the AWS::Serverless-2016-10-31 transform. Add it to the Transform section.';
   }
