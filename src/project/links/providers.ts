@@ -51,15 +51,18 @@ const PREFERENCES: readonly Preference[] = [
 
 /** A real security group does not admit an invented load balancer, and the reverse. */
 const INBOUND_PATH = /\b(?:listener|(?:target ?group|security ?group|sg)s?)\b/;
+const LOAD_BALANCER = /\b(?:load ?balancer|[aen]lb)(?: arn)?$/;
 
 export function selectProviders(context: SelectionContext, initial: Bindings): Selection {
   let selection: Selection = { matches: [], bindings: initial, choices: [] };
   const groups = groupNeeds(context, initial);
   for (const needs of groups) selection = selectForGroup(needs, selection, context);
   const covered = selection.matches.flatMap((match) => match.covered);
-  const inbound = groups
-    .flat()
-    .filter(({ pattern }) => INBOUND_PATH.test(splitWords(pattern).join(' ')));
+  const inbound = groups.flat().filter((need) => {
+    const words = splitWords(need.pattern).join(' ');
+    // A real load balancer works with invented security groups, so only a missing one counts.
+    return INBOUND_PATH.test(words) || (LOAD_BALANCER.test(words) && !covered.includes(need));
+  });
   const missing = inbound.filter((need) => !covered.includes(need));
   if (missing.length === 0 || missing.length === inbound.length) return selection;
   const declined: ProjectChoice = {

@@ -189,6 +189,13 @@ describe('linkStacks: alternatives', () => {
     assert.deepEqual([names, choices[0]?.alternatives], [['service'], ['base']]);
   });
 
+  test('a real security group is not combined with an invented load balancer', () => {
+    const service = { imports: ['Cluster', 'TaskSecurityGroup', 'PublicLoadBalancer'] };
+    const listNames = (...exports: string[]) => link({ base: { exports }, service }).names;
+    assert.deepEqual(listNames('Cluster', 'TaskSecurityGroup'), ['service']);
+    assert.deepEqual(listNames('Cluster', 'PublicLoadBalancer'), ['base', 'service']);
+  });
+
   test('services share an account unless their listener rules have the same priority', () => {
     const withPriority = (Priority: number) => {
       const Rule = { Type: 'AWS::ElasticLoadBalancingV2::ListenerRule', Properties: { Priority } };
