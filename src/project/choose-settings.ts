@@ -27,6 +27,7 @@ const MATCH_REASONS: { readonly [match in StackSettings['match']]: string } = {
   place: 'its place and keys fit the template',
   keys: 'no other template nearby declares all its keys',
   taskcat: 'a taskcat test of the template',
+  command: 'its deploy command sets them',
 };
 const NAMES_SHOWN_MAX = 5;
 

@@ -1,15 +1,18 @@
 import { type ChosenSettings, chooseSettings } from './choose-settings.ts';
+import { listDeployCommands, toCommandSettings } from './deploy-commands.ts';
 import { findApps } from './find-apps.ts';
 import { findTemplates } from './find-templates.ts';
 import { linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectFiles, ProjectStack } from './model.ts';
 import { matchParameterFiles } from './parameter-files.ts';
+import type { StackSettings } from './parameter-values.ts';
 import { omitOtherEnvironments, type RootTemplate, selectRoots } from './root-templates.ts';
 import { readSamConfigs } from './sam-config.ts';
 import { scanFiles } from './scan-files.ts';
 import { nameStacks } from './stack-names.ts';
 import { sharePlaces } from './stack-places.ts';
 import { readTaskcatConfigs } from './taskcat-config.ts';
+import { omitUnusedVariants } from './unused-variants.ts';
 
 type ConfiguredRoot = RootTemplate & ChosenSettings;
 
@@ -25,8 +28,11 @@ export function discoverProject(
   const scan = scanFiles(files);
   const templates = findTemplates(files, scan.paths, apps.length > 0);
   const all = selectRoots(templates, apps.length > 0);
-  const { roots, choices: omitted } = omitOtherEnvironments(all.roots, environment);
-  const choices = [...appChoices, ...scan.choices, ...all.choices, ...omitted];
+  const isNeeded = all.roots.some(({ isChecked }) => isChecked);
+  const commands = isNeeded ? listDeployCommands(files, templates) : [];
+  const current = omitUnusedVariants(all.roots, commands, files);
+  const { roots, choices: omitted } = omitOtherEnvironments(current.roots, environment);
+  const choices = [...appChoices, ...scan.choices, ...all.choices, ...current.choices, ...omitted];
   const project = { directory: files.directory, apps, images: [], ignore: [] };
   if (!roots.some(({ isChecked }) => isChecked)) return { ...project, stacks: [], choices };
 
@@ -39,11 +45,13 @@ export function discoverProject(
     ...matchParameterFiles(files, scan.paths, templates),
     ...readTaskcatConfigs(files),
   ];
+  const fallbacks = commands.flatMap(toCommandSettings);
   const configured = roots
     .toSorted((a, b) => Number(b.isChecked) - Number(a.isChecked))
     .map((root): ConfiguredRoot => {
       if (root.template === undefined) return { ...root, fields: {}, values: {} };
-      const own = settings.filter(({ template }) => template === root.path);
+      const isOwn = ({ template }: StackSettings) => template === root.path;
+      const own = (settings.some(isOwn) ? settings : fallbacks).filter(isOwn);
       return { ...root, ...chooseSettings(root.template, own, environment) };
     });
   const linked = createStacks(configured, files);

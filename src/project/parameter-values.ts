@@ -31,7 +31,15 @@ export interface StackSettings {
   readonly match: (typeof MATCH_KINDS)[number];
 }
 
-export const MATCH_KINDS = ['samconfig', 'git-sync', 'name', 'place', 'keys', 'taskcat'] as const;
+export const MATCH_KINDS = [
+  'samconfig',
+  'git-sync',
+  'name',
+  'place',
+  'keys',
+  'taskcat',
+  'command',
+] as const;
 
 const UNFILLED =
   /^\s*$|^[*?.-]{3,}$|^\[[A-Za-z][\w -]*\]$|\$\[|\$\{|<[^<>]+>|x{4}|\.\.\.|(^|[^a-z])(your|x{3}|todo|tbd|fixme|placeholder|(change|replace|fill)[-_ ]?(me|this|with|in))([^a-z]|$)|^(enter|insert|replace)[-_ ]|[-_ ]here$/i;

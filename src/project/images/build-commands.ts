@@ -59,7 +59,11 @@ export function expandVariables(text: string, variables: NamedValues): string {
   return parseCommands(`: "${text.replace(/["\\]/g, '\\$&')}"`, variables)[0]?.[1] ?? UNKNOWN;
 }
 
-function parseCommands(script: string, variables: NamedValues): readonly (readonly string[])[] {
+/** Splits a script into the words of its commands. */
+export function parseCommands(
+  script: string,
+  variables: NamedValues,
+): readonly (readonly string[])[] {
   const text = script
     .replaceAll('\r\n', '\n')
     .replace(/\$\{\{\s*env\.(\w+)\s*\}\}/g, '$${$1}')

@@ -22,7 +22,7 @@ import { readTemplateBody } from './containers.ts';
 import { evaluateText } from './template-text.ts';
 
 const COMPOSE_FILE = /(^|\/)(docker-)?compose([.-][\w.-]+)?\.ya?ml$/;
-const MAKEFILE = /(^|\/)(GNUm|[Mm])akefile$|\.mk$/;
+export const MAKEFILE = /(^|\/)(GNUm|[Mm])akefile$|\.mk$/;
 const BUILD_FILE = /\.(ya?ml|template|sh|bash|mk)$|akefile$|(^|\/)(bin|scripts?)\/[^./]+$/;
 const MENTIONS_BUILD = /(docker|podman|finch)\s+(buildx\s+|image\s+)?build\s|build-push-action/;
 const FILES_MAX = 2000;
@@ -33,14 +33,7 @@ export function listDescribedBuilds(
   files: ProjectFiles,
   dockerfiles: ReadonlySet<string>,
 ): readonly DescribedBuild[] {
-  const paths = files.paths
-    .filter((path) => BUILD_FILE.test(path))
-    .map((path) => ({ path, depth: path.split('/').length }))
-    .sort((a, b) => a.depth - b.depth)
-    .slice(0, FILES_MAX);
-  return paths.flatMap(({ path: file }) => {
-    const text = files.read(file) ?? '';
-    if (text.length > LENGTH_MAX) return [];
+  return readBuildFiles(files, ({ file, text }) => {
     const directory = posix.dirname(file);
     const site = { file, directories: [directory], variables: {}, dockerfiles };
     if (COMPOSE_FILE.test(file)) return readComposeFile(parseYaml(text), site);
@@ -57,8 +50,25 @@ export function listDescribedBuilds(
   });
 }
 
+/** Passes the files that may hold commands to `read`, starting with those nearest to the root. */
+export function readBuildFiles<T>(
+  files: ProjectFiles,
+  read: (source: { readonly file: string; readonly text: string }) => readonly T[],
+): readonly T[] {
+  const paths = files.paths
+    .filter((path) => BUILD_FILE.test(path))
+    .map((path) => ({ path, depth: path.split('/').length }))
+    .sort((a, b) => a.depth - b.depth)
+    .slice(0, FILES_MAX);
+  return paths.flatMap(({ path: file }) => {
+    const text = files.read(file) ?? '';
+    if (text.length > LENGTH_MAX) return [];
+    return read({ file, text });
+  });
+}
+
 /** A malformed file describes no build. */
-function parseYaml(text: string): JsonObject {
+export function parseYaml(text: string): JsonObject {
   const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'silent' });
   try {
     return document.errors.length > 0 ? {} : toObject(document.toJS());
@@ -69,11 +79,11 @@ function parseYaml(text: string): JsonObject {
   }
 }
 
-function toText(value: JsonValue | undefined): string {
+export function toText(value: JsonValue | undefined): string {
   return value === undefined || typeof value === 'object' ? UNKNOWN : String(value);
 }
 
-function addVariables(outer: NamedValues, added: JsonValue | undefined): NamedValues {
+export function addVariables(outer: NamedValues, added: JsonValue | undefined): NamedValues {
   const entries = Object.entries(toObject(added));
   const expanded = entries.map(([name, value]) => [name, expandVariables(toText(value), outer)]);
   return { ...outer, ...Object.fromEntries(expanded) };
@@ -149,8 +159,13 @@ function readCodeBuildProjects(body: JsonObject, site: BuildSite): readonly Desc
   });
 }
 
-/** Each line of a recipe runs in a shell of its own. */
 function readMakefile(text: string, site: BuildSite): readonly DescribedBuild[] {
+  const { recipes, variables } = splitMakefile(text);
+  return recipes.flatMap((recipe) => readBuildCommands(recipe, { ...site, variables }));
+}
+
+/** Each line of a recipe runs in a shell of its own. */
+export function splitMakefile(text: string): { recipes: string[]; variables: NamedValues } {
   const lines = text
     .replace(/\\\r?\n/g, ' ')
     .replace(/\$\((\w+)\)/g, '$${$1}')
@@ -161,7 +176,8 @@ function readMakefile(text: string, site: BuildSite): readonly DescribedBuild[] 
     const [, name, value = ''] = /^(?:export )?(\w+) *[:?]?=(.*)/.exec(line) ?? [];
     if (name !== undefined) variables = addVariables(variables, { [name]: value.trim() });
   }
-  return lines
+  const recipes = lines
     .filter((line) => line.startsWith('\t'))
-    .flatMap((line) => readBuildCommands(line.replace(/^[\s@+-]+/, ''), { ...site, variables }));
+    .map((line) => line.replace(/^[\s@+-]+/, ''));
+  return { recipes, variables };
 }
