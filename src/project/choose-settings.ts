@@ -43,7 +43,8 @@ export function chooseSettings(
   const real = candidates.filter(({ label, match }) => match === 'taskcat' || !isExample(label));
   const { best, rule } = narrow(real, own ?? environment);
   const [chosen] = keepBest(best, ({ match }) => -MATCH_KINDS.indexOf(match));
-  const alternatives = candidates.filter((item) => item !== chosen).map(({ source }) => source);
+  const sources = new Set(candidates.map(({ source }) => source));
+  const alternatives = [...sources].filter((source) => source !== chosen?.source);
   const describe = (reason: string): ProjectChoice => ({
     kind: 'parameters',
     subject: template.file,

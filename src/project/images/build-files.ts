@@ -173,7 +173,7 @@ export function splitMakefile(text: string): { recipes: string[]; variables: Nam
     .split(/\r?\n/);
   let variables: NamedValues = {};
   for (const line of lines) {
-    const [, name, value = ''] = /^(?:export )?(\w+) *[:?]?=(.*)/.exec(line) ?? [];
+    const [, name, value = ''] = /^(?:export )?(\w+) *[:?]?=([^#]*)/.exec(line) ?? [];
     if (name !== undefined) variables = addVariables(variables, { [name]: value.trim() });
   }
   const recipes = lines

@@ -24,7 +24,7 @@ function discover(t: TestContext, files: Record<string, string>, environment?: s
 
 describe('parameters of deploy commands', () => {
   const USED = {
-    Makefile: `PORT ?= 3000\nup:\n\t@${DEPLOY} \\\n\t --parameter-overrides Image=$(URI) Port=$(PORT) --tags a=b\n`,
+    Makefile: `PORT ?= 3000 # the API\nup:\n\t@${DEPLOY} \\\n\t --parameter-overrides Image=$(URI) Port=$(PORT) --tags a=b\n`,
     'infra/up.sh': `aws cloudformation create-stack --template-body "file://$HERE/web.yml" \\\r\n --parameters ParameterKey=Port,ParameterValue=3000 ParameterKey=Vpc,ParameterValue=$VPC\r\n`,
     '.github/workflows/up.yml': `env: { PORT: 3000 }\njobs:\n  up:\n    steps:\n      - run: ${DEPLOY} --parameter-overrides Port=\${{ env.PORT }}\n`,
   };
