@@ -6,6 +6,7 @@ import { ROOT } from '../../support/root.ts';
 import { runMain } from './fakes.ts';
 
 const COMMANDS = [
+  'check',
   'deploy',
   'delete',
   'rollback',
@@ -29,6 +30,8 @@ const COMMANDS = [
   'doctor',
 ];
 const COMMON = ['state-dir', 'region', 'account', 'output', 'scenario', 'lock-timeout', 'verbose'];
+/** `check` saves no state. */
+const STATE_OPTIONS = ['state-dir', 'lock-timeout'];
 const DEPLOY = [
   ...['stack-name', 'parameter-overrides', 'parameters-file', 'tags', 'capabilities'],
   ...['on-failure', 'disable-rollback', 'timeout-in-minutes', 'runtime', 'image', 'timing'],
@@ -50,7 +53,7 @@ test('the main help lists exactly the commands that exist, examples and exit cod
   const [, commands = ''] = /Commands:\n((?: {2}.*\n)+)/.exec(stdout) ?? [];
   const names = [...commands.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name]) => name);
   assert.deepEqual(names, [...COMMANDS, 'completion']);
-  assert.match(stdout, /Examples:\n {2}overcast-cfn deploy stack.yml/);
+  assert.match(stdout, /Examples:\n {2}overcast-cfn check .*\n {2}overcast-cfn deploy stack.yml/);
   for (const code of [0, 1, 2, 3, 4, 5, 70, 130]) {
     assert.match(stdout, new RegExp(`^ {2}${code} +\\w`, 'm'));
   }
@@ -61,7 +64,8 @@ for (const command of COMMANDS.filter((name) => name !== 'migrate')) {
   test(`${command} --help shows the options every command takes`, async () => {
     const { exitCode, stdout } = await runMain(`${command} --help`);
     assert.equal(exitCode, 0);
-    const options = [...COMMON, ...(command === 'deploy' ? DEPLOY : [])];
+    const common = COMMON.filter((name) => command !== 'check' || !STATE_OPTIONS.includes(name));
+    const options = [...common, ...(command === 'deploy' ? DEPLOY : [])];
     for (const option of options) assert.match(stdout, new RegExp(`^ {2}--${option}\\b`, 'm'));
   });
 }

@@ -60,7 +60,8 @@ test('two workspaces deploy, explain, update and delete the same stack in parall
     assert.equal((await runValidate(workspace, createRequest('good:1'))).result.verdict, 'stable');
     const created = await runDeploy(workspace, createRequest('good:1'));
     assert.equal(created.result.verdict, 'stable');
-    assert.deepEqual((await runExplain(workspace, {})).result, created.result);
+    const { proof: _, ...saved } = created.result;
+    assert.deepEqual((await runExplain(workspace, {})).result, saved);
 
     const preview = await runDiff(workspace, createRequest('good:1', count));
     assert('changes' in preview);
