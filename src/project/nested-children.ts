@@ -10,7 +10,7 @@ import {
 } from '../base/index.ts';
 import {
   describeNestedMismatch,
-  listClosestFiles,
+  listNestedCandidates,
   listNestedReferences,
   type NestedReference,
 } from '../template/index.ts';
@@ -44,7 +44,8 @@ function findChild(
     return templates.get(posix.join(posix.dirname(parent), location));
   }
   const others = [...templates.keys()].filter((path) => path !== parent);
-  const fitting = listClosestFiles([location.replace(/[?#].*/, '')], others).filter((path) => {
+  const url = location.replace(/[?#].*/, '');
+  const fitting = listNestedCandidates([url], others, parent).filter((path) => {
     const body = templates.get(path)?.template?.body;
     return body !== undefined && describeNestedMismatch(body, parameters) === undefined;
   });

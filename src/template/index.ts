@@ -5,6 +5,7 @@ export { formatExcerpt } from './excerpt.ts';
 export {
   describeNestedMismatch,
   listClosestFiles,
+  listNestedCandidates,
   listNestedReferences,
   type NestedReference,
 } from './nested-templates.ts';

@@ -34,6 +34,32 @@ export function listClosestFiles(
   return files.filter((_, index) => scores[index] === best);
 }
 
+/** A packaging step gives such a name to any template. */
+const PACKAGED_NAME = /^(template|packaged|packaged[-_.]template)\.(ya?ml|json)$/i;
+
+/**
+ * Lists the files that a nested stack's URL may stand for. If its file name says nothing, as in
+ * `billing/v2/template.yaml`, and no file of that name is under `billing`, all that are there fit.
+ */
+export function listNestedCandidates(
+  urls: readonly string[],
+  files: readonly string[],
+  parent: string,
+): readonly string[] {
+  const closest = listClosestFiles(urls, files);
+  const [name = '', ...folders] = (urls.at(-1) ?? '').split(/\/+/).reverse();
+  if (!PACKAGED_NAME.test(name)) return closest;
+  const listFolders = (file: string) => file.replaceAll(sep, '/').split('/').slice(0, -1);
+  const shared = listFolders(parent);
+  const inside = folders
+    .filter((folder) => !shared.includes(folder))
+    .map((folder) => files.filter((file) => listFolders(file).includes(folder)))
+    .find((found) => found.length > 0);
+  if (inside === undefined) return closest;
+  const named = listClosestFiles(urls, inside);
+  return named.length > 0 ? named : inside;
+}
+
 function countShared(url: string, file: string): number {
   const wanted = url.split(/\/+/).reverse();
   const segments = file.replaceAll(sep, '/').split('/').reverse();

@@ -2,7 +2,11 @@ import { resolve } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
 import { UserError } from '../../base/index.ts';
 import type { StackModel } from '../../language/index.ts';
-import { describeNestedMismatch, listClosestFiles, parseTemplate } from '../../template/index.ts';
+import {
+  describeNestedMismatch,
+  listNestedCandidates,
+  parseTemplate,
+} from '../../template/index.ts';
 import { readText } from './read-text.ts';
 
 export type TemplateMatch =
@@ -36,7 +40,8 @@ export function matchTemplate(
   if (variants.length === 0) return { kind: 'none' };
   const own = new Set(Object.values(parent.resources).map(({ source }) => resolve(source.file)));
   const others = templates.filter((file) => !own.has(file));
-  const fitting = listClosestFiles(variants, others).map((file) => ({
+  const [parentFile = ''] = own;
+  const fitting = listNestedCandidates(variants, others, parentFile).map((file) => ({
     file,
     problem: findProblem(file, parameters),
   }));

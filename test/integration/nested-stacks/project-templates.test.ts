@@ -242,3 +242,18 @@ test('--invent includes the only project file that fits an S3 location', async (
     assert.match(outcome, /delay\.json is unknown/);
   }
 });
+
+test('a packaged name stands for the fitting template under the directory that the URL names', async (t) => {
+  const deploy = (path: string, files: object = {}) =>
+    createProject(t, {
+      'repo/stacks/root.json': toParent(path),
+      'repo/billing/deployment/billing.json': SOUND,
+      'repo/billing/deployment/alarms.json': { Resources: FAULTY.Resources },
+      'repo/search/template.json': FAULTY,
+      ...files,
+    })();
+  assert.equal((await deploy('billing/v2/template.json')).verdict, 'stable');
+  assert.equal((await deploy('billing/v2/queue.json')).verdict, 'undetermined');
+  const named = { 'repo/billing/template.json': FAULTY };
+  assert.equal((await deploy('billing/v2/template.json', named)).verdict, 'failed');
+});
