@@ -74,7 +74,7 @@ export function findTargetFault(
     isProven,
     title: `Container ${container.name} receives traffic on port ${port}, but ${isProven ? 'listens' : 'appears to listen'} on ${open.join(' and ')}`,
     evidence,
-    hint: `The load balancer marks the target unhealthy if nothing listens on that port. Set the container port to ${open.join(' or ')} (containerPort in the CDK, default 80), or make the application listen on ${port}.`,
+    hint: `The load balancer marks the target unhealthy if nothing listens on that port. ${isProven ? '' : 'The port is only inferred, so check the application first. '}Set the container port to ${open.join(' or ')} (containerPort in the CDK, default 80), or make the application listen on ${port}.`,
     property: ['PortMappings'],
     ...(open[0] !== undefined && { openPort: open[0] }),
     ...(caveat !== undefined && { caveat }),
