@@ -47,6 +47,7 @@ export {
 } from './parameters/no-echo.ts';
 export type { ParameterReference } from './parameters/references.ts';
 export { inferEnvironmentFromMappings } from './placeholders/environment.ts';
+export { createFakeArn } from './placeholders/ids.ts';
 export { isImageToken } from './placeholders/images.ts';
 export { listReferencedNames, selectBranches } from './placeholders/influence.ts';
 export { SNAPSHOT_IGNORING_TYPES, SNAPSHOT_TYPES } from './sections/policies.ts';

@@ -13,6 +13,7 @@ import { nameStacks } from './stack-names.ts';
 import { sharePlaces } from './stack-places.ts';
 import { readTaskcatConfigs } from './taskcat-config.ts';
 import { omitUnusedVariants } from './unused-variants.ts';
+import { addWorkflowVariables } from './workflow-variables.ts';
 
 type ConfiguredRoot = RootTemplate & ChosenSettings;
 
@@ -33,7 +34,12 @@ export function discoverProject(
   const current = omitUnusedVariants(all.roots, commands, files);
   const { roots, choices: omitted } = omitOtherEnvironments(current.roots, environment);
   const choices = [...appChoices, ...scan.choices, ...all.choices, ...current.choices, ...omitted];
-  const project = { directory: files.directory, apps, images: [], ignore: [] };
+  const project = {
+    directory: files.directory,
+    apps: addWorkflowVariables(apps, files),
+    images: [],
+    ignore: [],
+  };
   if (!roots.some(({ isChecked }) => isChecked)) return { ...project, stacks: [], choices };
 
   const sam = readSamConfigs(

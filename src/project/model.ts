@@ -30,6 +30,8 @@ export interface ProjectApp {
   readonly context?: NamedValues;
   /** Defaults for the app's environment variables. */
   readonly variables?: NamedValues;
+  /** The environment variables whose values a workflow supplies at deployment. */
+  readonly suppliedVariables?: readonly string[];
   /** Selects stacks as `deploy` does. By default, all are checked. */
   readonly stacks?: readonly string[];
   readonly parameters?: NamedValues;

@@ -14,6 +14,7 @@ import { readText } from '../inputs/read-text.ts';
 import { openTargets, type StackTarget, type TargetOptions } from '../inputs/targets.ts';
 import type { CheckRequest } from '../requests.ts';
 import { groupAppStacks, type StackGroup } from './stack-groups.ts';
+import { createVariablePlaceholders, markPlaceholders } from './supplied-variables.ts';
 import { type PartialResult, reportUnsynthesized, reportUnusable } from './unchecked.ts';
 
 /** The stacks of an app, or of a whole project. */
@@ -57,7 +58,26 @@ export function toTargetOptions(
   };
 }
 
+/** Runs the app a second time if it left an ARN empty that a workflow supplies. */
 export async function openProjectApp(
+  app: LocatedApp,
+  project: Project,
+  request: CheckRequest,
+  scenario: Scenario | undefined,
+): Promise<OpenedPart> {
+  const first = await openAppOnce(app, project, request, scenario);
+  const placeholders = createVariablePlaceholders(app, first.groups);
+  const names = Object.keys(placeholders);
+  if (names.length === 0 || first.assemblies.length === 0) return first;
+  request.note?.(
+    `A workflow supplies ${names.join(', ')}. Running the app again with placeholders`,
+  );
+  const variables = { ...placeholders, ...app.variables };
+  const second = await openAppOnce({ ...app, variables }, project, request, scenario);
+  return { ...second, groups: markPlaceholders(second.groups, placeholders) };
+}
+
+async function openAppOnce(
   app: LocatedApp,
   project: Project,
   request: CheckRequest,

@@ -105,3 +105,38 @@ test('a project whose app fails under deploy is named after its directory', (t) 
     basename(directory),
   );
 });
+
+test('an empty ARN gets a placeholder only if a workflow supplies its variable', async (t) => {
+  const declare = (type: string, Properties: object) => ({
+    Type: `AWS::ElasticLoadBalancingV2::${type}`,
+    Properties,
+  });
+  const Resources = {
+    ...SERVICE.Resources,
+    Balancer: declare('LoadBalancer', { Subnets: ['subnet-0a1b2c3d', 'subnet-1a1b2c3d'] }),
+    Listener: declare('Listener', {
+      LoadBalancerArn: { Ref: 'Balancer' },
+      Port: 443,
+      Protocol: 'HTTPS',
+      Certificates: [{ CertificateArn: 'FROM_VARIABLE' }],
+      DefaultActions: [{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '404' } }],
+    }),
+  };
+  const run = async (variable: string, command: string) => {
+    const app = createApp({ web: { Resources } });
+    const env = { [variable]: `\${{ secrets.VALUE }}` };
+    const directory = writeFiles(createTempDir(t), {
+      ...app,
+      'app.cjs': app['app.cjs'].replace('"FROM_VARIABLE"', "process.env.SITE_CERT_ARN ?? ''"),
+      '.github/workflows/ship.yml': JSON.stringify({
+        env,
+        jobs: { ship: { steps: [{ run: command }] } },
+      }),
+    });
+    const { result } = await check({ directory });
+    return [result.verdict, result.inventions.some(({ name }) => name === variable)];
+  };
+  assert.deepEqual(await run('SITE_CERT_ARN', 'npx cdk deploy'), ['stable', true]);
+  assert.deepEqual(await run('SITE_CERT_ARN', 'npx cdk synth'), ['failed', false]);
+  assert.deepEqual(await run('OTHER_CERT_ARN', 'npx cdk deploy'), ['failed', false]);
+});
