@@ -20,6 +20,7 @@ const SERVICE_TYPE =
 const TOP_LEVEL_RESOURCES = /^["']?Resources["']?\s*:|^[ \t]*["']?AWSTemplateFormatVersion/m;
 /** CodeDeploy's file also has `Resources` of the type `AWS::ECS::Service`. */
 const APP_SPEC = /\bResources"?\s*:\s*(-|\[\s*\{)\s*"?TargetService\b/;
+const APP_SPEC_TYPE = /\bTargetService\W+Type\W+AWS::ECS::Service\b/g;
 const SYNTHESIZED = /AWS::CDK::Metadata|aws:cdk:path|\/cdk-bootstrap\//;
 const SERVERLESS_VARIABLE = /^[^#\n]*\$\{(self:|opt:|sls:|file\()/m;
 const RAIN_DIRECTIVE = /^[^#\n]*!Rain::/m;
@@ -35,8 +36,9 @@ export function findTemplates(
 ): readonly FoundTemplate[] {
   return paths.flatMap((path): FoundTemplate[] => {
     const text = files.read(path) ?? '';
-    if (!RESOURCE_TYPE.test(text) || APP_SPEC.test(text)) return [];
-    const mentionsService = /::(ECS|AppRunner)::/.test(text) && SERVICE_TYPE.test(text);
+    if (!RESOURCE_TYPE.test(text) || isAppSpec(text, path)) return [];
+    const mentionsService =
+      /::(ECS|AppRunner)::/.test(text) && SERVICE_TYPE.test(text.replace(APP_SPEC_TYPE, ''));
     const skip = (skipReason: string) => [
       {
         path,
@@ -64,6 +66,12 @@ export function findTemplates(
     const hasTaskDefinition = types.includes('AWS::ECS::TaskDefinition');
     return [{ path, template, hasService, hasTaskDefinition, skipReason: undefined }];
   });
+}
+
+/** A template can contain such a file, for example in a build spec. */
+function isAppSpec(text: string, path: string): boolean {
+  if (!APP_SPEC.test(text) || text.includes('AWSTemplateFormatVersion')) return false;
+  return !isObject(tryParse(text, path)?.body['Resources']);
 }
 
 function isServiceType(type: string): boolean {

@@ -73,6 +73,20 @@ describe('discovery of templates', () => {
     assert.deepEqual(project.choices, []);
   });
 
+  it('finds a template that contains an AppSpec file, but takes no service from that file', (t) => {
+    const build = `  Build:
+    Type: AWS::CodeBuild::Project
+    Properties:
+      Source:
+        BuildSpec: |
+          Resources:
+            - TargetService:
+                Type: AWS::ECS::Service
+`;
+    const project = discover(t, { 'web.yml': SERVICE + build, 'ci.yml': `Resources:\n${build}` });
+    assert.deepEqual(listTemplates(project), ['web.yml']);
+  });
+
   for (const [path, text, reason] of [
     ['tests/web.yml', SERVICE, /test data/],
     ['web.snapshot.yml', SERVICE, /test data/],
