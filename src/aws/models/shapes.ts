@@ -21,6 +21,7 @@ export interface Shape {
 /** Shapes whose constraints are not enforced, with the evidence. */
 export const UNENFORCED_SHAPES: { readonly [shape: string]: string } = {
   'ecs.TransportProtocol': 'Published templates that deploy use TCP and HTTP',
+  'ecs.CPUArchitecture': 'A published template that deployed has "X86_64,"',
   'ecs.AcceleratorName': 'AWS extends the list with each new accelerator',
   'apprunner.ImageIdentifier':
     'The resource schema has the pattern, and serve can run local images',

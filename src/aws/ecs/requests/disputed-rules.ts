@@ -23,6 +23,7 @@ export function findDisputedDefinitionSettings(
   const onFargate = requiresFargate(request) || services.some(runsOnFargate);
   const onWindows = isWindows(request);
   return [
+    ...checkArchitecture(request),
     ...(onWindows ? checkWindowsSettings(request, ['pidMode', 'ipcMode'], []) : []),
     ...list(request['volumes']).flatMap((volume, index) => [
       ...checkAccessPoint(volume, ['volumes', index]),
@@ -56,6 +57,16 @@ export function findToleratedDefinitionSettings(
       'The sources conflict: the API reference allows up to 120 s on Fargate, but services with longer timeouts deploy. Keep it if the container needs the time.',
     );
   });
+}
+
+function checkArchitecture({ runtimePlatform }: JsonObject): readonly EcsRequestError[] {
+  const architecture = asResolvedString(getMember(runtimePlatform, 'cpuArchitecture')) ?? 'X86_64';
+  return errorIf(
+    architecture !== 'X86_64' && architecture !== 'ARM64',
+    `CpuArchitecture "${architecture}" is not a documented value`,
+    ['runtimePlatform', 'cpuArchitecture'],
+    'The sources conflict: the API model allows only X86_64 and ARM64, but a template with another value has deployed. Use one of the two.',
+  );
 }
 
 /** See ECS rules 6.71, 1.144. */
