@@ -2,7 +2,12 @@ import { getMember } from '../base/index.ts';
 import type { Template } from '../template/index.ts';
 import type { NamedValues, ProjectChoice, ProjectStack } from './model.ts';
 import { isExample } from './parameter-files.ts';
-import { MATCH_KINDS, type StackSettings, selectValues } from './parameter-values.ts';
+import {
+  clearEmptyDefaults,
+  MATCH_KINDS,
+  type StackSettings,
+  selectValues,
+} from './parameter-values.ts';
 import {
   getStem,
   keepBest,
@@ -58,7 +63,7 @@ export function chooseSettings(
     return { fields: {}, values: {}, choice: describe(reason) };
   }
   const { values, unfilled, undeclared } = selectValues(
-    chosen.entries,
+    clearEmptyDefaults(chosen.entries, template.body),
     getMember(template.body, 'Parameters'),
   );
   const reasons = [

@@ -54,6 +54,20 @@ export function listDeployCommands(
   });
 }
 
+/** Whether a file that deploys the template assigns a variable or a command's output to the parameter. */
+export function isComputedByDeployment(
+  files: ProjectFiles,
+  template: string,
+  parameter: string,
+): boolean {
+  const assignments = /\b(\w+)(?:,ParameterValue)?=["']?\$/g;
+  return readBuildFiles(files, ({ file, text }) =>
+    DEPLOYS.test(text) && text.includes(posix.basename(template)) && !isTestData(file, files)
+      ? [...text.matchAll(assignments)].map(([, name]) => name)
+      : [],
+  ).includes(parameter);
+}
+
 function listCommands(file: string, text: string): readonly (readonly string[])[] {
   if (MAKEFILE.test(file)) {
     const { recipes, variables } = splitMakefile(text);

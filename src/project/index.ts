@@ -11,4 +11,5 @@ export { listStandInImages } from './images/stand-ins.ts';
 export { findImages } from './images.ts';
 export type * from './model.ts';
 export { findBaseApp, type ProjectVersion, pairStacks } from './pair-projects.ts';
+export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
 export { writeProjectConfig } from './write-config.ts';

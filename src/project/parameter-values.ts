@@ -2,9 +2,11 @@
 
 import { parse as parseToml, TomlError } from 'smol-toml';
 import {
+  getAtPath,
   getMember,
   isObject,
   isScalar,
+  type JsonObject,
   type JsonValue,
   listPipelineTokens,
   toObject,
@@ -119,6 +121,27 @@ export function unquote(text: string): string {
 /** Whether a person or a pipeline would have to replace the value before a deployment. */
 export function isUnfilled(value: string): boolean {
   return UNFILLED.test(value) || DESCRIPTION.test(value) || listPipelineTokens(value).length > 0;
+}
+
+export function isReadByCondition(template: JsonObject, parameter: string): boolean {
+  const conditions = JSON.stringify(template['Conditions'] ?? {});
+  return conditions.includes(`"${parameter}"`) || conditions.includes(`\${${parameter}}`);
+}
+
+/**
+ * An empty value that repeats the default and switches nothing off is often left for a pipeline.
+ * Without it the parameter is still empty, but gets a placeholder if that causes an error.
+ */
+export function clearEmptyDefaults(
+  entries: ParameterEntries,
+  template: JsonObject,
+): ParameterEntries {
+  const isOpen = (name: string) =>
+    getAtPath(template, ['Parameters', name, 'Default']) === '' &&
+    !isReadByCondition(template, name);
+  return new Map(
+    [...entries].map(([name, value]) => [name, value === '' && isOpen(name) ? null : value]),
+  );
 }
 
 /** Keeps the filled values of declared parameters, and names the other entries. */

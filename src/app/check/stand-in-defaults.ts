@@ -1,6 +1,18 @@
-import { getAtPath, getUrlSuffix, PLACEHOLDER_REGISTRY, toObject } from '../../base/index.ts';
-import { listStandInImages, type ProjectChoice, type ProjectFiles } from '../../project/index.ts';
-import type { LinkedTarget } from '../planning/parameter-sources.ts';
+import {
+  formatArn,
+  getAtPath,
+  getUrlSuffix,
+  PLACEHOLDER_REGISTRY,
+  toObject,
+} from '../../base/index.ts';
+import {
+  findReadableSecretPrefix,
+  listSecretParameters,
+  listStandInImages,
+  type ProjectChoice,
+  type ProjectFiles,
+} from '../../project/index.ts';
+import { isListedDependency, type LinkedTarget } from '../planning/parameter-sources.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 interface Replacement {
@@ -27,9 +39,11 @@ export function replaceStandInDefaults(
         value: String(Math.max(1, max - ++count)),
         reason: 'no listener rule can have its default, 0',
       }));
-      const replacements = [...listImageReplacements(stack, files), ...priorities].filter(
-        ({ name }) => !Object.hasOwn({ ...parameters, ...parameterSources }, name),
-      );
+      const replacements = [
+        ...listImageReplacements(stack, files),
+        ...listSecretReplacements(stack, group),
+        ...priorities,
+      ].filter(({ name }) => !Object.hasOwn({ ...parameters, ...parameterSources }, name));
       if (!group.borrowed?.includes(stackName))
         choices.push(...replacements.map((item) => toChoice(stackName, item)));
       return replacements.length === 0 ? stack : applyReplacements(stack, replacements);
@@ -48,9 +62,28 @@ function listImageReplacements(
     ({ parameter, needsEcr, reason }) => ({
       name: parameter,
       value: `${needsEcr ? ecr : PLACEHOLDER_REGISTRY}/image:latest`,
-      reason: `its default is a sample image, and ${reason}`,
+      reason,
     }),
   );
+}
+
+/** A role from another stack often may read only the secrets whose names have a certain prefix. */
+function listSecretReplacements(stack: LinkedTarget, group: StackGroup): readonly Replacement[] {
+  const toNamed = (target: LinkedTarget) => ({ ...target, name: target.stackName });
+  const secrets = listSecretParameters(toNamed(stack));
+  if (secrets.length === 0) return [];
+  const [own, ...imported] = [
+    stack,
+    ...group.stacks.filter((other) => isListedDependency(stack, other)),
+  ].map((target) => findReadableSecretPrefix(toNamed(target)));
+  const prefix = own ?? imported.find((text) => text !== undefined);
+  return secrets
+    .filter(({ hasDefault }) => hasDefault || (own === undefined && prefix !== undefined))
+    .map(({ name }) => ({
+      name,
+      value: formatArn('secretsmanager', stack.place, `secret:${prefix ?? ''}${name}-AbCdEf`),
+      reason: `a container needs this secret${prefix === undefined ? '' : ', and its name is assumed to fit the policy'}`,
+    }));
 }
 
 /** If a condition reads the parameter, 0 can mean that there is no rule. */

@@ -1,4 +1,5 @@
 import { toObject } from '../../base/index.ts';
+import { isComputedByDeployment } from '../deploy-commands.ts';
 import type { ProjectFiles } from '../model.ts';
 import { type ImageStack, listStackContainers, type StackContainer } from './containers.ts';
 import { isDeployable, isDockerfile } from './dockerfiles.ts';
@@ -24,24 +25,30 @@ export function listStandInImages(files: ProjectFiles, stack: ImageStack): reado
     const { Default: image, AllowedValues, AllowedPattern } = toObject(declaration);
     const isFree =
       !(AllowedValues ?? AllowedPattern) && !Object.hasOwn(stack.parameters, parameter);
-    const isSample = typeof image === 'string' && SAMPLE.test(splitImageName(image).repository);
-    return isFree && isSample && !/\.dkr\.ecr\./.test(image) ? { parameter, image } : [];
+    if (!isFree || typeof image !== 'string' || /\.dkr\.ecr\./.test(image)) return [];
+    const isSample = SAMPLE.test(splitImageName(image).repository);
+    return isSample || /image/i.test(parameter) ? { parameter, image, isSample } : [];
   });
   if (defaults.length === 0) return [];
   const { containers } = listStackContainers(files, stack);
   const hasOwnImage = containers.some((container) => classifyImage(container) === 'private');
-  return defaults.flatMap(({ parameter, image }) => {
+  return defaults.flatMap(({ parameter, image, isSample }) => {
     const users = containers.filter(
       ({ image: { text, sources } }) => text === image && sources.includes(parameter),
     );
     if ([parameter, ...users.map(({ name }) => name)].some((name) => SERVER_NAME.test(name)))
       return [];
     const needsEcr = users.some((user) => user.needsEcr);
+    if (!isSample && !(needsEcr && isComputedByDeployment(files, stack.template.file, parameter)))
+      return [];
+    const origin = isSample
+      ? 'its default is a sample image'
+      : 'a deploy command replaces its default';
     const reason =
       (needsEcr ? 'the service needs an image in Amazon ECR' : undefined) ??
       describeOtherPort(users) ??
       (hasOwnImage ? undefined : describeDockerfile(files, users));
-    return reason === undefined ? [] : { parameter, needsEcr, reason };
+    return reason === undefined ? [] : { parameter, needsEcr, reason: `${origin}, and ${reason}` };
   });
 }
 

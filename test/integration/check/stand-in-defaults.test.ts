@@ -72,3 +72,69 @@ test('a rule priority of 0 is replaced, unless a condition reads it', async (t) 
   const Conditions = { IsOff: { 'Fn::Equals': [{ Ref: 'Rank' }, 0] } };
   assert.equal((await run({ ...template, Conditions })).verdict, 'failed');
 });
+
+test('an empty tag in a parameter file is left for the pipeline, unless it is an option', async (t) => {
+  const container = { Image: { 'Fn::Join': [':', ['example.com/api', { Ref: 'Tag' }]] } };
+  const files = {
+    'web.json': JSON.stringify({
+      Parameters: { Tag: { Type: 'String', Default: '' } },
+      Resources: createServiceResources({ container }),
+    }),
+    'params/web.json': '{"Parameters": {"Tag": ""}}',
+  };
+  assert.equal((await checkFiles(t, files)).verdict, 'stable');
+  assert.equal((await checkFiles(t, files, { Tag: '' })).verdict, 'would-hang');
+});
+
+test('placeholders for secrets fit the policy of an imported role, but grant nothing', async (t) => {
+  const names = ['MailSecretArn', 'MapSecretArn'];
+  const Secrets = names.map((Name) => ({ Name, ValueFrom: { 'Fn::Sub': `\${${Name}}:key::` } }));
+  const task = { ExecutionRoleArn: { 'Fn::ImportValue': 'shop-role' } };
+  const Principal = { Service: 'ecs-tasks.amazonaws.com' };
+  const run = (Action: string, declaration: object) => {
+    const Statement = [
+      { Effect: 'Allow', Action, Resource: 'arn:aws:secretsmanager:*:*:secret:shop/*' },
+    ];
+    const Properties = {
+      AssumeRolePolicyDocument: {
+        Statement: [{ Effect: 'Allow', Principal, Action: 'sts:AssumeRole' }],
+      },
+      Policies: [{ PolicyName: 'read', PolicyDocument: { Statement } }],
+    };
+    return checkFiles(t, {
+      'roles.json': JSON.stringify({
+        Resources: { Role: { Type: 'AWS::IAM::Role', Properties } },
+        Outputs: {
+          Arn: { Value: { 'Fn::GetAtt': ['Role', 'Arn'] }, Export: { Name: 'shop-role' } },
+        },
+      }),
+      'web.json': JSON.stringify({
+        Parameters: Object.fromEntries(
+          names.map((name) => [name, { Type: 'String', ...declaration }]),
+        ),
+        Resources: createServiceResources({ task, container: { Secrets } }),
+      }),
+    });
+  };
+  assert.equal((await run('secretsmanager:GetSecretValue', { Default: '' })).verdict, 'stable');
+  assert.equal((await run('secretsmanager:GetSecretValue', {})).verdict, 'stable');
+  assert.equal((await run('secretsmanager:DescribeSecret', { Default: '' })).verdict, 'would-hang');
+});
+
+test('a default that App Runner cannot pull is replaced only if a script computes it', async (t) => {
+  const ImageRepository = { ImageIdentifier: { Ref: 'Image' }, ImageRepositoryType: 'ECR' };
+  const template = JSON.stringify({
+    Parameters: { Image: { Type: 'String', Default: 'ghcr.io/example/shop:1' } },
+    Resources: {
+      Web: {
+        Type: 'AWS::AppRunner::Service',
+        Properties: { SourceConfiguration: { ImageRepository } },
+      },
+    },
+  });
+  const script =
+    'aws cloudformation deploy --template-file web.json --parameter-overrides Image=$1\n';
+  const { reason } = await checkFiles(t, { 'web.json': template, 'deploy.sh': script });
+  assert.match(reason ?? '', /a deploy command replaces its default/);
+  assert.equal((await checkFiles(t, { 'web.json': template })).reason, undefined);
+});
