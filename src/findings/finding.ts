@@ -67,6 +67,8 @@ export interface FindingFacts {
   readonly isIdle?: true;
   /** The failing tasks belong to a rollback that is in progress, not to the failed update. */
   readonly isDuringRollback?: true;
+  /** The fault follows from a Dockerfile, so it holds for any name of the image. */
+  readonly isFromDockerfile?: true;
   /** A `CMD` for the image that may correct the fault. */
   readonly imageCommand?: readonly string[];
   /** A value for the property at `where` that may correct the fault. */

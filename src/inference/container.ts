@@ -52,6 +52,8 @@ export interface InferredFault {
   readonly missingProgram?: string;
   /** A `CMD` for the image that may correct the fault. */
   readonly imageCommand?: readonly string[];
+  /** The fault follows from a Dockerfile that `check` matched, whatever the image is named. */
+  readonly isFromDockerfile?: true;
 }
 
 /** Returns the data of a fault without its wording. */
@@ -59,12 +61,14 @@ export function toFaultFacts({
   openPort,
   missingProgram,
   imageCommand,
+  isFromDockerfile,
   fix,
 }: Partial<InferredFault>) {
   return {
     ...(openPort !== undefined && { openPort }),
     ...(missingProgram !== undefined && { missingProgram }),
     ...(imageCommand && { imageCommand }),
+    ...(isFromDockerfile && { isFromDockerfile }),
     ...(fix && { value: fix.value }),
   };
 }

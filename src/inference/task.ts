@@ -52,7 +52,9 @@ function limitProof<Fault extends InferredFault>(
   guessed: Fault | undefined,
   certain: Fault | undefined,
 ): Fault | undefined {
-  return certain?.isProven ? certain : guessed && { ...guessed, isProven: false };
+  return certain?.isProven
+    ? certain
+    : guessed && { ...guessed, isProven: false, isFromDockerfile: true };
 }
 
 function inferFromProfiles(

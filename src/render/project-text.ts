@@ -14,8 +14,10 @@ export function renderProject({ project }: ResultDocument, options: TextOptions)
   const { choices } = project;
   const isAmbiguous = ({ alternatives = [] }: ProjectChoiceResult) => alternatives.length > 0;
   const plain = choices.filter((choice) => !isAmbiguous(choice));
-  const isSkipped = ({ chosen }: ProjectChoiceResult) => Number(chosen === null);
-  const brief = plain.toSorted((a, b) => isSkipped(a) - isSkipped(b)).slice(0, BRIEF_CHOICES);
+  // What is left out or inferred from matters more than what the list of stacks shows anyway.
+  const rank = ({ kind, chosen }: ProjectChoiceResult) =>
+    chosen === null ? 0 : kind === 'dockerfile' ? 1 : kind === 'dependency' ? 3 : 2;
+  const brief = plain.toSorted((a, b) => rank(a) - rank(b)).slice(0, BRIEF_CHOICES);
   const shown = choices.filter((one) => options.verbose || isAmbiguous(one) || brief.includes(one));
   const omitted = choices.length - shown.length;
   return [

@@ -50,7 +50,7 @@ describe('the GitHub Action', () => {
   test('a later job checks the project with the cached build, and installs nothing', (t) => {
     assert.equal(runAction(createJob(t), { target: 'infra/web-service.yml' }).code, 0);
     const config =
-      'environments: { prod: { stacks: { web: { template: infra/web-service.yml } } } }';
+      'apps: {}\nenvironments: { prod: { stacks: { web: { template: infra/web-service.yml } } } }';
     const job = {
       ...createJob(t, { 'overcast-cfn.yml': config }),
       actionPath: checkOut(createTempDir(t)),

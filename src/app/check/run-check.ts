@@ -88,6 +88,7 @@ function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeplo
     ignore: [...project.ignore, ...ignore],
     capabilities: CAPABILITIES,
     invent: true,
+    retriesSkipped: true,
   };
 }
 

@@ -62,7 +62,9 @@ export async function runGroup(
     ...omitStacks(document, others),
     assumptions: [
       ...(hasRun ? result.assumptions : []),
-      ...blockers.map(({ stackName }) => `Stack ${stackName} provides what other stacks need from it`),
+      ...blockers.map(
+        ({ stackName }) => `Stack ${stackName} provides what other stacks need from it`,
+      ),
     ],
     inventions: hasRun ? result.inventions : [],
   };

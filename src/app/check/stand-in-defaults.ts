@@ -59,9 +59,9 @@ function listImageReplacements(
 ): readonly Replacement[] {
   const ecr = `${accountId}.dkr.ecr.${region}.${getUrlSuffix(region)}`;
   return listStandInImages(files, { name: stackName, template, parameters }).map(
-    ({ parameter, needsEcr, reason }) => ({
+    ({ parameter, repository, needsEcr, reason }) => ({
       name: parameter,
-      value: `${needsEcr ? ecr : PLACEHOLDER_REGISTRY}/image:latest`,
+      value: `${needsEcr ? ecr : PLACEHOLDER_REGISTRY}/${repository}:latest`,
       reason,
     }),
   );

@@ -90,14 +90,14 @@ async function deployAfter(
   planned: StackPlan | undefined,
   runner: OperationRunner,
 ): Promise<StackOutcome | SkippedStack> {
-  const { note } = context.request;
+  const { note, retriesSkipped } = context.request;
   const { stackName } = target;
   for (const earlier of before) {
     const done = await earlier.done;
     if ('result' in done && isDeployed(done.result)) continue;
     const blockedBy = earlier.target.stackName;
     const why = `it depends on ${blockedBy}, which did not deploy successfully`;
-    note?.(`Skipping stack ${stackName}: ${why}`);
+    if (!retriesSkipped) note?.(`Skipping stack ${stackName}: ${why}`);
     return { stackName, reason: 'dependency', blockedBy };
   }
   if (!isAborted(runner)) return deployOne(context, target, planned, runner);

@@ -1,6 +1,6 @@
 import { containsPlaceholder, type LogicalId, PLACEHOLDER_REGISTRY } from '../../base/index.ts';
 import type { Stack } from '../../engine/index.ts';
-import { findImageProfile } from '../../inference/index.ts';
+import { findContainerKey } from '../../inference/index.ts';
 import { findToken } from '../../language/index.ts';
 import { findImageBehavior } from '../../scenario/index.ts';
 import { getStackSettings, type World } from '../../world/index.ts';
@@ -52,8 +52,8 @@ export function assessImages(
   }));
   const described = hasScenario ? matches.filter(({ named }) => named) : [];
   const unknown = matches.filter((match) => !described.includes(match));
-  const unknownImages = unknown.map(({ image, needsLogin, isLinux }): UnknownImage => {
-    const hasDockerfile = findImageProfile(known.profiles, image)?.source === 'dockerfile';
+  const unknownImages = unknown.map(({ image, name, needsLogin, isLinux }): UnknownImage => {
+    const hasDockerfile = findContainerKey(known.profiles, name, image) !== undefined;
     const isBuilt =
       Object.hasOwn(known.builds ?? {}, image.slice(image.lastIndexOf(':') + 1)) ||
       Object.hasOwn(request.builds ?? {}, image);

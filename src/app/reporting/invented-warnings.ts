@@ -1,5 +1,7 @@
 import type { Finding } from '../../findings/index.ts';
+import type { StackModel } from '../../language/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
+import { listContainers } from '../planning/choose-runtime.ts';
 import { findInventedCauses } from './invented-failures.ts';
 
 /** These warnings explain a verdict, or hold for any value. */
@@ -21,7 +23,9 @@ export function demoteInventedWarnings(report: StackReport): StackReport {
     const { severity, stackName, code } = finding;
     if (severity !== 'warning' || stackName !== result.stackName || INDEPENDENT_CODES.has(code))
       return finding;
-    const causes = findInventedCauses(finding, compiled);
+    const causes = findInventedCauses(finding, compiled).filter(
+      ({ value }) => !(finding.facts?.isFromDockerfile && isPartOfImage(value, compiled.model)),
+    );
     if (causes.length === 0) return finding;
     const { fix, suggestedFix, cdkFix, ...rest } = finding;
     const named = causes.map(({ kind, name, value }) => `${kind} ${name} = ${value}`).join(', ');
@@ -32,4 +36,10 @@ export function demoteInventedWarnings(report: StackReport): StackReport {
     };
   });
   return { ...report, findings };
+}
+
+function isPartOfImage(value: string, { resources }: StackModel): boolean {
+  return Object.values(resources)
+    .flatMap(listContainers)
+    .some(({ Image: image }) => typeof image === 'string' && image.includes(value));
 }

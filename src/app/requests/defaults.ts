@@ -54,7 +54,10 @@ export type WorkspaceRequest<Request> = Omit<Request, 'scenario' | 'stateDir'> &
 export type WithDefaults<Request, Defaults> = WorkspaceRequest<Request> & {
   readonly [Key in keyof Defaults & keyof Request]-?: NonNullable<Request[Key]>;
 };
-export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>;
+export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy> & {
+  /** The caller deploys the stacks behind a failed one separately, so no note calls them skipped. */
+  readonly retriesSkipped?: true;
+};
 export type ResolvedExecute = WithDefaults<ExecuteRequest, typeof DEFAULTS.execute>;
 export type ResolvedDelete = WithDefaults<DeleteRequest, typeof DEFAULTS.delete>;
 export type ResolvedRollback = WithDefaults<RollbackRequest, typeof DEFAULTS.rollback>;

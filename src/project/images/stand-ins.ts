@@ -1,13 +1,16 @@
 import { toObject } from '../../base/index.ts';
+import { UNKNOWN } from '../../inference/index.ts';
 import { isComputedByDeployment } from '../deploy-commands.ts';
 import type { ProjectFiles } from '../model.ts';
 import { type ImageStack, listStackContainers, type StackContainer } from './containers.ts';
 import { isDeployable, isDockerfile } from './dockerfiles.ts';
-import { classifyImage, splitImageName } from './names.ts';
+import { classifyImage, splitImageName, splitWords } from './names.ts';
 
 /** An image parameter whose default only stands in for the image that a pipeline passes. */
 export interface StandInImage {
   readonly parameter: string;
+  /** Differs for each parameter, because a container runtime builds one image per name. */
+  readonly repository: string;
   /** Whether a service accepts only an image in a private repository of Amazon ECR. */
   readonly needsEcr: boolean;
   readonly reason: string;
@@ -18,8 +21,44 @@ const SAMPLE = /(^|\/)(nginx|httpd|amazon-ecs-sample|hello-world|busybox|alpine)
 /** A container or parameter of such a name is meant to run a stock server. */
 const SERVER_NAME = /nginx|httpd|apache|proxy/i;
 
-/** Lists the parameters without a value whose default is evidently not what is deployed. */
+/** Lists the image parameters without a value that need a placeholder of their own. */
 export function listStandInImages(files: ProjectFiles, stack: ImageStack): readonly StandInImage[] {
+  return [...listUnusedDefaults(files, stack), ...listCompetingImages(files, stack)].map(
+    (item) => ({
+      ...item,
+      repository: splitWords(item.parameter).join('-'),
+    }),
+  );
+}
+
+type ImageParameter = Omit<StandInImage, 'repository'>;
+
+/** The general placeholder is the same for all images, so it could not stand for two Dockerfiles. */
+function listCompetingImages(files: ProjectFiles, stack: ImageStack): readonly ImageParameter[] {
+  const open = Object.entries(toObject(stack.template.body['Parameters'])).flatMap(
+    ([name, declaration]) => {
+      const { Type, Default, AllowedValues, AllowedPattern } = toObject(declaration);
+      const isFree =
+        Type === 'String' && (Default ?? AllowedValues ?? AllowedPattern) === undefined;
+      return isFree && !Object.hasOwn(stack.parameters, name) ? name : [];
+    },
+  );
+  if (open.length < 2) return [];
+  const containers = listStackContainers(files, stack).containers.filter(
+    ({ image }) => image.text === UNKNOWN && image.sources.length === 1,
+  );
+  const images = open.flatMap((parameter) => {
+    const users = containers.filter(({ image }) => image.sources.includes(parameter));
+    const reason = users.length === 0 ? undefined : describeDockerfile(files, users);
+    return reason === undefined
+      ? []
+      : { parameter, needsEcr: users.some((user) => user.needsEcr), reason };
+  });
+  return images.length < 2 ? [] : images;
+}
+
+/** Lists the parameters whose default is evidently not what is deployed. */
+function listUnusedDefaults(files: ProjectFiles, stack: ImageStack): readonly ImageParameter[] {
   const declarations = Object.entries(toObject(stack.template.body['Parameters']));
   const defaults = declarations.flatMap(([parameter, declaration]) => {
     const { Default: image, AllowedValues, AllowedPattern } = toObject(declaration);

@@ -138,3 +138,31 @@ test('a default that App Runner cannot pull is replaced only if a script compute
   assert.match(reason ?? '', /a deploy command replaces its default/);
   assert.equal((await checkFiles(t, { 'web.json': template })).reason, undefined);
 });
+
+test('two image parameters get different placeholders, and each keeps what its Dockerfile shows', async (t) => {
+  const ContainerDefinitions = ['Api', 'Jobs'].map((name) => ({
+    Name: name.toLowerCase(),
+    Image: { Ref: `${name}Image` },
+  }));
+  const template = {
+    Parameters: { ApiImage: { Type: 'String' }, JobsImage: { Type: 'String' } },
+    Resources: createServiceResources({ task: { ContainerDefinitions } }),
+  };
+  const directory = writeFiles(createTempDir(t), {
+    'web.json': JSON.stringify(template),
+    'api/Dockerfile': DOCKERFILE.Dockerfile,
+    'jobs/Dockerfile': 'FROM python:3.13\n',
+  });
+  const { result } = await check({ directory });
+  assert.deepEqual(
+    result.inventions.map(({ value }) => value.replace(/^.*\//, '')),
+    ['api-image:latest', 'jobs-image:latest'],
+  );
+  const warnings = result.diagnosis.filter(({ severity }) => severity === 'warning');
+  assert.deepEqual(
+    warnings.map(({ code }) => code),
+    ['IMAGE-ENDS'],
+  );
+  const start = result.proof?.areas.find(({ area }) => area === 'container-start');
+  assert.deepEqual(start?.reasons, ['inferred from a Dockerfile']);
+});
