@@ -11,6 +11,7 @@ export {
   VALUE_KEYWORDS,
 } from './corrections.ts';
 export { findEarlyViolations, findValidatedName, isValidatedEarly } from './early-violations.ts';
+export { mayDifferInCase } from './key-case.ts';
 export { containsNewName } from './new-properties.ts';
 export { findPropertySchemas, isListAttribute, listAttributeFields } from './property-schemas.ts';
 export { formatPropertyFailure, formatPropertyWarning, isIgnoredViolation } from './reason.ts';

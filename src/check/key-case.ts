@@ -4,31 +4,45 @@ import { findSchema } from './schema-navigation.ts';
 import { isUnresolvedValue } from './unresolved.ts';
 import type { SchemaViolation } from './violation.ts';
 
+/** Types that reject unknown keys, but have been deployed with keys that differ only in case. */
+const DISPUTED_CASE_TYPES = new Set(['AWS::ECS::Service']);
+
+/** Whether the handler of the type reads keys in any case, and the properties may have such a key. */
+export function mayDifferInCase(
+  { lenient, schema, typeName }: TypeFacts,
+  properties: JsonObject,
+): boolean {
+  return (
+    (lenient === true || DISPUTED_CASE_TYPES.has(typeName)) &&
+    hasOtherSpelling(properties, getSpellings(schema))
+  );
+}
+
 /**
- * Spells keys as the schema does, if the type lets unknown keys reach its handler. The handler
- * matches them without regard to case (CloudFormation rule R23).
+ * Spells keys as the schema does, if the type lets them reach its handler. The handler matches
+ * them without regard to case (CloudFormation rule R23).
  *
  * @param onViolation - receives what CloudFormation's own validation logs about each such key
  */
 export function matchKeyCase(
-  { lenient, schema }: TypeFacts,
+  facts: TypeFacts,
   properties: JsonObject,
   onViolation?: (violation: SchemaViolation) => void,
 ): JsonObject {
-  if (lenient !== true || !hasOtherSpelling(properties, getSpellings(schema))) return properties;
+  if (!mayDifferInCase(facts, properties)) return properties;
   const visit = (value: JsonValue, path: Path): JsonValue => {
     if (Array.isArray(value)) return value.map((item, index) => visit(item, [...path, index]));
     return isObject(value) && !isUnresolvedValue(value) ? visitMembers(value, path) : value;
   };
   const visitMembers = (value: JsonObject, path: Path): JsonObject => {
-    const declared = findSchema(path, schema)['properties'];
+    const declared = findSchema(path, facts.schema)['properties'];
     const missing = Object.keys(isObject(declared) ? declared : {}).filter(
       (name) => !Object.hasOwn(value, name),
     );
     return Object.fromEntries(
       Object.entries(value).map(([key, member]) => {
         const name = missing.find((one) => one.toLowerCase() === key.toLowerCase()) ?? key;
-        if (name !== key) onViolation?.(toCaseViolation(path, key));
+        if (name !== key) onViolation?.(toCaseViolation(facts, path, key));
         return [name, visit(member, [...path, name])];
       }),
     );
@@ -67,11 +81,13 @@ function hasOtherSpelling(value: JsonValue, spellings: Spellings): boolean {
   );
 }
 
-function toCaseViolation(parent: Path, key: string): SchemaViolation {
+function toCaseViolation({ lenient }: TypeFacts, parent: Path, key: string): SchemaViolation {
   return {
     path: [...parent, key],
     keyword: 'additionalProperties',
     message: `${['#', ...parent].join('/')}: extraneous key [${key}] is not permitted`,
-    differsInCase: true,
+    ...(lenient === true
+      ? { differsInCase: true }
+      : { isUnconfirmed: true, summary: `${key} differs in case from the property's name` }),
   };
 }

@@ -1,5 +1,10 @@
 import { isObject, type JsonObject, type LogicalId } from '../base/index.ts';
-import { containsNewName, hasUnconfirmedConstraints, isIgnoredViolation } from '../check/index.ts';
+import {
+  containsNewName,
+  hasUnconfirmedConstraints,
+  isIgnoredViolation,
+  mayDifferInCase,
+} from '../check/index.ts';
 import { getPolicy, type RawFinding, toFindingTarget } from '../findings/index.ts';
 import type { CompiledTemplate } from '../language/index.ts';
 import { packageLocalPaths } from '../language/index.ts';
@@ -95,6 +100,7 @@ export function lintPlan(
       (facts.lenient ||
         hasNewValue(facts, properties) ||
         hasUnconfirmedConstraints(facts) ||
+        mayDifferInCase(facts, properties) ||
         containsNewName(facts, properties))
     );
   });

@@ -418,3 +418,24 @@ test('R23: a task definition reads keys in any case, and validates their values'
   assert.deepEqual(result.diagnosis, []);
   assert.equal((await deploy(withContainer({ command: 'serve' }))).verdict, 'failed');
 });
+
+test('R23: a service reads a key in another case with a warning, and rejects a misspelled one', async () => {
+  const withKey = (name: string, key: string) => {
+    const resources = JSON.stringify(createServiceResources({ service: { DesiredCount: 2 } }));
+    return { Resources: JSON.parse(resources.replace(`"${name}":`, `"${key}":`)) };
+  };
+  for (const [name, key] of [
+    ['DesiredCount', 'desiredCount'],
+    ['NetworkConfiguration', 'networkConfiguration'],
+    ['AwsvpcConfiguration', 'AwsVpcConfiguration'],
+  ] as const) {
+    const result = await deploy(withKey(name, key));
+    assertStable(result);
+    assert.deepEqual(
+      result.diagnosis.map(({ code, severity }) => [code, severity]),
+      [['MAY-BE-REJECTED', 'warning']],
+    );
+    assert.match(JSON.stringify(result.diagnosis), new RegExp(`Did you mean ..${name}`));
+  }
+  assert.equal((await deploy(withKey('DesiredCount', 'desiredCont'))).verdict, 'failed');
+});
