@@ -71,7 +71,11 @@ function resolveParameter(
     reportNonexistentValue('', declaration, hint, sources.report);
   }
   const { invent, parameters } = sources.inputs;
-  if (input === undefined || (isEmptyId && invent)) {
+  if (
+    input === undefined ||
+    (isEmptyId && invent) ||
+    isUnfitAttribute(input, declaration, sources)
+  ) {
     return createParameter(createParameterPlaceholder(declaration, sources), declaration, sources);
   }
   const isDefault = !Object.hasOwn(parameters, declaration.name);
@@ -83,6 +87,24 @@ function resolveParameter(
     reportNonexistentValue('{"image_id":"ami-…",…}', declaration, hint, sources.report);
   }
   return createParameter(text, declaration, sources);
+}
+
+/** The placeholder for an attribute that is not simulated: `<LogicalId>-<Attribute>`. */
+const ATTRIBUTE_PLACEHOLDER = /^[A-Za-z][\w-]*-[A-Z][A-Za-z0-9]*$/;
+
+/** Whether the parent stack passes an attribute's placeholder that the constraints reject. */
+function isUnfitAttribute(
+  input: string,
+  declaration: ParameterDeclaration,
+  { inputs: { invent, invented = [], parentResource } }: ParameterSources,
+): boolean {
+  return (
+    invent &&
+    parentResource !== undefined &&
+    invented.includes(input) &&
+    ATTRIBUTE_PLACEHOLDER.test(input) &&
+    findConstraintViolation(input, declaration) !== undefined
+  );
 }
 
 /** No account contains a resource whose ID is empty or JSON (CloudFormation rule P11). */

@@ -257,3 +257,22 @@ test('a packaged name stands for the fitting template under the directory that t
   const named = { 'repo/billing/template.json': FAULTY };
   assert.equal((await deploy('billing/v2/template.json', named)).verdict, 'failed');
 });
+
+test('--invent fits the output of an unavailable template to the parameter that receives it', async (t) => {
+  for (const [value, fails] of [
+    [{ 'Fn::GetAtt': ['Vendor', 'Outputs.BotId'] }, false],
+    ['Vendor-BotId', true],
+  ] as const) {
+    const root = toParent('queue.json', { Name: value });
+    const Vendor = {
+      Type: 'AWS::CloudFormation::Stack',
+      Properties: { TemplateURL: 'https://vendor.s3.amazonaws.com/bot.json' },
+    };
+    const Name = { Type: 'String', AllowedPattern: '[A-Z0-9]{10}' };
+    const deploy = createProject(t, {
+      'repo/stacks/root.json': { ...root, Resources: { ...root.Resources, Vendor } },
+      'repo/stacks/queue.json': { ...SOUND, Parameters: { Name } },
+    });
+    assert.equal((await deploy()).verdict === 'failed', fails);
+  }
+});

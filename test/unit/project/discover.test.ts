@@ -157,6 +157,15 @@ describe('discovery of templates', () => {
 describe('discovery of parameters', () => {
   const values = { Size: 'very large', Owner: 'team=a' };
 
+  it('uses the Region of a taskcat test and omits the values to override', (t) => {
+    const [stack] = discover(t, {
+      'template.yaml': SERVICE,
+      '.taskcat.yml':
+        'project:\n  parameters: { Size: override, Owner: overrides }\ntests:\n  one:\n    template: template.yaml\n    regions: [eu-west-1, us-west-2]',
+    }).stacks;
+    assert.deepEqual([stack?.parameters, stack?.region], [{ Owner: 'overrides' }, 'eu-west-1']);
+  });
+
   for (const [path, text] of [
     [
       'samconfig.toml',
