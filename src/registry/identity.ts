@@ -38,7 +38,7 @@ export function getResourceAttribute(
 ): JsonValue | undefined {
   if (attribute.startsWith('Outputs.') && facts.attributes.includes('Outputs.*')) {
     if (isObject(model['Outputs'])) return getAtDottedPath(model, attribute);
-    return generateAttribute(getNestedStackName(model), attribute.slice('Outputs.'.length));
+    return generateNetworkAttribute(getNestedStackName(model), attribute.slice('Outputs.'.length));
   }
   if (!facts.attributes.includes('*')) {
     const value = getAtDottedPath(model, attribute);
@@ -121,13 +121,19 @@ function generateAttribute(logicalId: string, attribute: string): string {
   return /(Count|Number|Size|Seconds|Minutes)\d*$/.test(attribute) ? '1' : text;
 }
 
-/** ECS checks the format of network IDs and image URIs, even of placeholders. */
+/** ECS checks the format of image URIs, even of placeholders. */
 function generateUnlistedAttribute(logicalId: string, attribute: string): string {
+  const value = generateNetworkAttribute(logicalId, attribute);
+  return attribute.endsWith('Uri') ? value.toLowerCase() : value;
+}
+
+/** ECS checks the format of network IDs, even of placeholders. */
+function generateNetworkAttribute(logicalId: string, attribute: string): string {
   const value = generateAttribute(logicalId, attribute);
   if (/^\d+$/.test(value)) return value;
   if (/Subnet/i.test(attribute)) return `subnet-${value}`;
   if (/SecurityGroup|S[gG](Id)?$/.test(attribute)) return `sg-${value}`;
-  return attribute.endsWith('Uri') ? value.toLowerCase() : value;
+  return value;
 }
 
 function getNestedStackName({ StackId: stackId }: JsonObject): string {

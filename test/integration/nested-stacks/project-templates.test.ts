@@ -276,3 +276,10 @@ test('--invent fits the output of an unavailable template to the parameter that 
     assert.equal((await deploy()).verdict === 'failed', fails);
   }
 });
+
+test('the subnet output of an unavailable template has the format of a subnet ID', async (t) => {
+  const root = toParent('network.json');
+  const Outputs = { Subnet: { Value: { 'Fn::GetAtt': ['Child', 'Outputs.PublicSubnet1ID'] } } };
+  const deploy = createProject(t, { 'repo/stacks/root.json': { ...root, Outputs } });
+  assert.match(JSON.stringify((await deploy()).stacks[0]?.outputs), /"subnet-.+-PublicSubnet1ID"/);
+});
