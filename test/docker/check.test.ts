@@ -31,3 +31,31 @@ test('check builds and runs a discovered image with its context, stage and argum
   const { result, stdout } = await check();
   assert.deepEqual([result.verdict, result.runtime.kind], ['stable', 'docker'], stdout);
 });
+
+test('check runs each container of a task with the image of its own Dockerfile', async (t) => {
+  const cli = createDockerCli(t);
+  const base = await image(t, KEEP_RUNNING);
+  const names = ['api', 'jobs'];
+  for (const name of names) {
+    mkdirSync(join(cli.folder, name));
+    cli.write(`${name}/Dockerfile`, `FROM ${base}\nRUN touch /${name}\n`);
+  }
+  const containers = names.map(
+    (name) =>
+      `{ Name: ${name}, Image: !Ref ${name}Image, HealthCheck: { Command: [CMD-SHELL, 'test -f /${name}'], Interval: 5, Retries: 1 } }`,
+  );
+  const template = buildTemplate('unused').replace(
+    /ContainerDefinitions: .*/,
+    `ContainerDefinitions: [${containers.join(', ')}]`,
+  );
+  cli.write(
+    'web.yml',
+    `Parameters: { apiImage: { Type: String }, jobsImage: { Type: String } }${template}`,
+  );
+  const { result, stdout } = await cli.json('check --runtime docker --no-predict', {
+    CDK_DOCKER: DOCKER_CLI,
+  });
+  assert.equal(result.verdict, 'stable', stdout);
+  const start = result.proof?.areas.find(({ area }) => area === 'container-start');
+  assert.equal(start?.status, 'checked');
+});
