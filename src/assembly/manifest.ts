@@ -88,7 +88,7 @@ function checkVersion(document: AssemblyDocument): void {
   );
 }
 
-/** Checks only that the report is well formed. The CDK reports the plugin findings. */
+/** Checks only that the report is well formed. */
 function checkValidationReport(folder: string): void {
   const report = readAssemblyDocument(join(folder, 'validation-report.json'));
   if (report === undefined) return;

@@ -9,12 +9,13 @@ import {
   toObject,
 } from '../base/index.ts';
 import { type AssemblyManifest, readManifest } from './manifest.ts';
+import { type PolicyViolation, readPolicyViolations } from './validation-report.ts';
 
 /** What the CDK CLI would act on after it runs an app. */
 export interface SynthesisProblems {
   /** The context keys of the lookups that received dummy values. */
   readonly missingKeys: readonly string[];
-  /** Error annotations, which stop `cdk deploy`. */
+  /** Error annotations and policy violations, which stop `cdk deploy`. */
   readonly errors: readonly {
     readonly artifactId: string;
     readonly path: string;
@@ -28,9 +29,13 @@ const ERROR_TYPE = 'aws:cdk:error';
 export function readSynthesisProblems(folder: string): SynthesisProblems {
   const manifests = listManifests(readManifest(folder));
   const missing = manifests.flatMap(({ document }) => filterObjects(document.body['missing']));
+  const violations = readPolicyViolations(folder);
   return {
     missingKeys: [...new Set(missing.flatMap(({ key }) => asString(key) ?? []))],
-    errors: manifests.flatMap(listErrors),
+    errors: manifests.flatMap((manifest) => [
+      ...listErrors(manifest),
+      ...assignViolations(manifest, violations),
+    ]),
   };
 }
 
@@ -50,6 +55,18 @@ function listErrors({ document, folder, artifacts }: AssemblyManifest) {
     return [metadata, more]
       .flatMap(listErrorEntries)
       .map((error) => ({ artifactId: id, ...error }));
+  });
+}
+
+function assignViolations(
+  { document, artifacts }: AssemblyManifest,
+  violations: readonly PolicyViolation[],
+) {
+  return artifacts.flatMap(({ id }) => {
+    const stackPath = asString(getAtPath(document.body, ['artifacts', id, 'displayName'])) ?? id;
+    return violations
+      .map(({ path = stackPath, message }) => ({ artifactId: id, path, message }))
+      .filter(({ path }) => `${path}/`.startsWith(`${stackPath}/`));
   });
 }
 

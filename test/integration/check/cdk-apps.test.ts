@@ -19,6 +19,7 @@ function createApp({
   metadata = {},
   missing = [] as object[],
   code = '',
+  pluginReports = [] as object[],
 }) {
   const stack = (name: string) => ({
     type: 'aws:cloudformation:stack',
@@ -26,7 +27,12 @@ function createApp({
     properties: { templateFile: `${name}.json` },
   });
   const artifacts = { Queue: { ...stack('Queue'), metadata }, Web: stack('Web') };
-  const files = { manifest: { version: '36.0.0', artifacts, missing }, Queue: QUEUE, Web: web };
+  const files = {
+    manifest: { version: '36.0.0', artifacts, missing },
+    'validation-report': { pluginReports },
+    Queue: QUEUE,
+    Web: web,
+  };
   return {
     'cdk.json': JSON.stringify({ app: 'app.cjs' }),
     'app.cjs': `${code}
@@ -61,6 +67,48 @@ test('an error annotation is a warning if the app missed lookups', async (t) => 
   const { result } = await check({ directory: createProject(t, { metadata: ERROR, missing }) });
   assert.deepEqual(summarize(result), WARNED);
 });
+
+const createViolation = (severity: string, ...paths: string[]) => ({
+  ruleName: 'owner-tag',
+  description: 'Owner tag is missing',
+  severity,
+  violatingConstructs: paths.map((constructPath) => ({ constructPath })),
+});
+const JOBS_ERROR = createViolation('error', 'Queue/Jobs');
+const REFUSED = ['Queue invalid', 'Web stable', 'error Queue/Jobs'];
+const ACCEPTED = ['Queue stable', 'Web stable'];
+
+for (const [title, report, expected] of [
+  ['invalidates the stack with the error', { violations: [JOBS_ERROR] }, REFUSED],
+  [
+    'does not invalidate a stack that has only a warning',
+    { violations: [JOBS_ERROR, createViolation('warning', 'Web/Service')] },
+    REFUSED,
+  ],
+  ['can fail on a warning', { violations: [createViolation('warning', 'Queue/Jobs')] }, REFUSED],
+  [
+    'invalidates every stack if it names no construct',
+    { violations: [createViolation('fatal')] },
+    ['Queue invalid', 'Web invalid', 'error Queue', 'error Web'],
+  ],
+  [
+    'does not match a stack by a prefix of its name',
+    { violations: [createViolation('error', 'QueueTwo/Jobs')] },
+    ACCEPTED,
+  ],
+  ['has no effect if it succeeds', { conclusion: 'success', violations: [JOBS_ERROR] }, ACCEPTED],
+  [
+    'is not read if it is the built-in template validation',
+    { pluginName: 'CloudFormation Validate', violations: [JOBS_ERROR] },
+    ACCEPTED,
+  ],
+] as const) {
+  test(`a policy validation plugin ${title}`, async (t) => {
+    const pluginReports = [{ pluginName: 'Guard', conclusion: 'failure', ...report }];
+    const { result } = await check({ directory: createProject(t, { pluginReports }) });
+    assert.deepEqual(summarize(result), expected);
+  });
+}
 
 test('deploy rejects an error annotation, except with --app or in an existing assembly', (t) => {
   const deploy = (...args: string[]) => {
