@@ -128,7 +128,7 @@ export function describeWrongPort(
   const isDefault = getAtPath(properties, APP_RUNNER_PATHS.port) === undefined;
   return {
     title: `${name} receives traffic on ${isDefault ? 'the default ' : ''}port ${port}, but its container ${isProven ? 'listens' : 'appears to listen'} on ${openPort}`,
-    hint: `App Runner's health checks fail if nothing listens on port ${port}. Set ImageConfiguration.Port to ${openPort}, or make the application listen on the port in the PORT variable.`,
+    hint: `App Runner's health checks fail if nothing listens on port ${port}. ${isProven ? '' : 'The port is only inferred, so check the application first. '}Set ImageConfiguration.Port to ${openPort}, or make the application listen on the port in the PORT variable.`,
     property: APP_RUNNER_PATHS.port,
     fix: { summary: `Set Port to ${openPort}`, value: String(openPort) },
   };

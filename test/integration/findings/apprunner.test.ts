@@ -286,6 +286,8 @@ test('another exposed port is only a warning, and none if the image reads PORT',
     const dockerfiles = { [IMAGE]: join(folder, 'Dockerfile') };
     const result = await deploy(createTemplate(), { dockerfiles });
     assert.deepEqual(summarizeResult(result), ['stable', ...warnings]);
+    for (const { hint } of result.diagnosis)
+      assert.match(hint ?? '', /check the application first/);
   }
 });
 
