@@ -1,4 +1,4 @@
-// Builds and runs tests: `npm test -- [files or directories] [options of node --test]`.
+// Builds and runs tests: `npm test -- [files or directories] [--except=<file>…] [options of node --test]`.
 // Without paths, runs every test that needs only Node.js.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,8 +11,13 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 /** Suites that need an external program. Their files share it, so they run one after another. */
 const EXTERNAL = /^test[/\\](ci|clients|docker|kubernetes|sam|browser|terraform)[/\\]/;
 
+const EXCEPT = '--except=';
+
 const args = process.argv.slice(2);
-const options = args.filter((arg) => arg.startsWith('--'));
+const excluded = args
+  .filter((arg) => arg.startsWith(EXCEPT))
+  .map((arg) => normalize(arg.slice(EXCEPT.length)));
+const options = args.filter((arg) => arg.startsWith('--') && !arg.startsWith(EXCEPT));
 const paths = args.filter((arg) => !arg.startsWith('--')).map(normalize);
 const files = readdirSync('test', { recursive: true })
   .map((name) => join('test', name))
@@ -20,6 +25,7 @@ const files = readdirSync('test', { recursive: true })
   .filter((file) =>
     paths.length > 0 ? paths.some((path) => file.startsWith(path)) : !EXTERNAL.test(file),
   )
+  .filter((file) => !excluded.includes(file))
   .sort();
 if (files.length === 0) throw new Error(`No test files match ${paths.join(' ')}`);
 
