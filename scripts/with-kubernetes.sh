@@ -128,6 +128,7 @@ END
 
 stop_cluster() {
   stop "$cluster"
+  [[ ! -s $folder/exits.txt ]] || sed 's/^/with-kubernetes: /' "$folder/exits.txt" >&2
 }
 
 main "$@"

@@ -4,6 +4,8 @@
 # A line written to the named pipe node-<number>/stop ends all of the node's processes at once, like a
 # power failure. A line written to node-<number>/start boots it again, with its disk intact.
 set -euo pipefail
+# shellcheck source=scripts/shell/restart.sh
+source "$(dirname "$0")/restart.sh"
 
 number=$1
 name=node-$number
@@ -108,11 +110,12 @@ boot() {
     kill -0 $!
     sleep 0.1
   done
-  kubelet --config "$home/kubelet.yml" --kubeconfig "$KUBECONFIG" --node-ip "$address" \
-    --housekeeping-interval 1m &>>"$folder/$name-kubelet.log" &
+  keep_running "$folder/$name-kubelet.log" kubelet --config "$home/kubelet.yml" \
+    --kubeconfig "$KUBECONFIG" --node-ip "$address" --housekeeping-interval 1m &
   # The size of the connection table is a setting of the whole machine.
-  kube-proxy --kubeconfig "$KUBECONFIG" --cluster-cidr 10.201.0.0/16 --conntrack-max-per-core 0 \
-    --oom-score-adj "$(</proc/self/oom_score_adj)" &>>"$folder/$name-kube-proxy.log" &
+  keep_running "$folder/$name-kube-proxy.log" kube-proxy --kubeconfig "$KUBECONFIG" \
+    --cluster-cidr 10.201.0.0/16 --conntrack-max-per-core 0 \
+    --oom-score-adj "$(</proc/self/oom_score_adj)" &
   read -r <"$home/stop" &
   wait -n
 }
