@@ -1,7 +1,7 @@
 /** The engine that runs tasks as Docker containers. Only `connectToDaemon` loads the Docker client. */
 export { createBackingHost } from './backing/host.ts';
 export { type BuildResult, buildImage, type ImageBuild, toBuildTag } from './build/build-image.ts';
-export { pushImage } from './build/push-image.ts';
+export { isTransientPushError, pushImage } from './build/push-image.ts';
 export { runAttached } from './client/attach.ts';
 export { inspectContainer } from './client/containers.ts';
 export { connectToDaemon, type DockerDaemon } from './client/daemon.ts';

@@ -1,7 +1,9 @@
 import { UserError } from '../../../base/index.ts';
+import { classifyPullError } from '../../../runtime/containers/index.ts';
 import {
   type BuildResult,
   connectToDaemon,
+  isTransientPushError,
   parseDaemonError,
   pushImage,
 } from '../../../runtime/docker/index.ts';
@@ -55,10 +57,19 @@ export async function publishImages(
       if (signal.aborted) break;
       const message = `Image ${name} cannot be pushed to ${repository}: ${parseDaemonError(error).message}`;
       throw new UserError('EngineUnavailable', message, {
-        hint: `Run "docker login ${registry.split('/')[0]}", and check that the repository exists. ${alternative}`,
+        hint: `${suggestPushFix(registry, error)} ${alternative}`,
         cause: error,
       });
     }
   }
   return results;
+}
+
+function suggestPushFix(registry: string, error: unknown): string {
+  const [host] = registry.split('/');
+  if (isTransientPushError(error))
+    return `The registry failed to store the image in several attempts. Check the log and the free space of ${host}, and run the command again.`;
+  if (classifyPullError(registry, parseDaemonError(error).message) === 'unreachable')
+    return `Check that the Docker daemon can reach ${host}.`;
+  return `Run "docker login ${host}", and check that the repository exists.`;
 }

@@ -1,5 +1,8 @@
+import type { ImagePushOptions } from 'dockerode';
 import { findRegistryLogin } from '../client/credentials.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
+import { parseDaemonError } from '../client/errors.ts';
+import { type RetryPolicy, withRetry } from '../client/retry.ts';
 
 interface PushOptions {
   readonly env: NodeJS.ProcessEnv;
@@ -8,6 +11,15 @@ interface PushOptions {
 }
 
 const TAG_LENGTH = 24;
+
+/**
+ * The file system storage of Distribution 2.8 empties the link to a layer before it rewrites it.
+ * A concurrent push of that layer then gets an unknown blob or HTTP 500.
+ */
+const TRANSIENT_ERROR = /blob unknown|blob upload invalid|unexpected (HTTP )?status\b.*: 5\d\d /i;
+
+/** Has few retries, because the daemon itself repeats a failed layer upload. */
+const RETRY_POLICY: RetryPolicy = { delaysMs: [300, 1_000], isRetryable: isTransientPushError };
 
 /**
  * Pushes a local image unless the repository has it, and returns its name with the digest.
@@ -38,7 +50,21 @@ export async function pushImage(
   onStart();
   const tag = Id.replace('sha256:', '').slice(0, TAG_LENGTH);
   await docker.getImage(Id).tag({ repo: repository, tag });
-  const stream = await docker.getImage(repository).push({ ...access, tag });
+  const push = (): Promise<string> => pushTag(docker, repository, { ...access, tag });
+  return withRetry(push, signal, RETRY_POLICY);
+}
+
+/** Whether the registry failed to store a push that it permits, which can succeed when repeated. */
+export function isTransientPushError(error: unknown): boolean {
+  return TRANSIENT_ERROR.test(parseDaemonError(error).message);
+}
+
+async function pushTag(
+  docker: DockerDaemon['docker'],
+  repository: string,
+  options: ImagePushOptions,
+): Promise<string> {
+  const stream = await docker.getImage(repository).push(options);
   const items = await new Promise<readonly PushItem[]>((resolve, reject) =>
     docker.modem.followProgress(stream, (error, all) => (error ? reject(error) : resolve(all))),
   );

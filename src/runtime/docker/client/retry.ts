@@ -1,20 +1,34 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isServerError } from './errors.ts';
 
-const RETRY_DELAYS_MS = [200, 400, 800, 1_600];
+export interface RetryPolicy {
+  /** The wait before each retry. */
+  readonly delaysMs: readonly number[];
+  isRetryable(error: unknown): boolean;
+}
+
+/** For the daemon's server errors, such as a busy file system. */
+const DEFAULT_POLICY: RetryPolicy = {
+  delaysMs: [200, 400, 800, 1_600],
+  isRetryable: isServerError,
+};
 
 /**
- * Retries on daemon server errors, such as a busy file system. Other errors are thrown immediately.
+ * Retries on the errors that the policy accepts. Other errors are thrown immediately.
  *
  * @throws AbortError if `signal` aborts
  */
-export async function withRetry<T>(operation: () => Promise<T>, signal: AbortSignal): Promise<T> {
-  for (const waitMs of RETRY_DELAYS_MS) {
+export async function withRetry<T>(
+  operation: () => Promise<T>,
+  signal: AbortSignal,
+  { delaysMs, isRetryable }: RetryPolicy = DEFAULT_POLICY,
+): Promise<T> {
+  for (const waitMs of delaysMs) {
     signal.throwIfAborted();
     try {
       return await operation();
     } catch (error) {
-      if (!isServerError(error)) throw error;
+      if (!isRetryable(error)) throw error;
     }
     await sleep(waitMs, undefined, { signal });
   }
