@@ -64,7 +64,7 @@ export {
   toPauseName,
 } from './labels.ts';
 export { findLocalCause } from './local-causes.ts';
-export { classifyPullError, NO_SUCH_PLATFORM } from './pull-errors.ts';
+export { classifyPullError, NO_SUCH_PLATFORM, UNREACHABLE_REGISTRY } from './pull-errors.ts';
 export { sanitizeLocation } from './redirect-target.ts';
 export { createContainerProbe, createContainerRuntime, stepContainerRuntime } from './runtime.ts';
 export {

@@ -1,5 +1,5 @@
 import { UserError } from '../../../base/index.ts';
-import { classifyPullError } from '../../../runtime/containers/index.ts';
+import { UNREACHABLE_REGISTRY } from '../../../runtime/containers/index.ts';
 import {
   type BuildResult,
   connectToDaemon,
@@ -69,7 +69,7 @@ function suggestPushFix(registry: string, error: unknown): string {
   const [host] = registry.split('/');
   if (isTransientPushError(error))
     return `The registry failed to store the image in several attempts. Check the log and the free space of ${host}, and run the command again.`;
-  if (classifyPullError(registry, parseDaemonError(error).message) === 'unreachable')
+  if (UNREACHABLE_REGISTRY.test(parseDaemonError(error).message))
     return `Check that the Docker daemon can reach ${host}.`;
   return `Run "docker login ${host}", and check that the repository exists.`;
 }

@@ -23,21 +23,21 @@ const SERVER_ERROR = 'received unexpected HTTP status: 500 Internal Server Error
 const ok = (body: unknown) => ({ status: 200, body: `${JSON.stringify(body)}\n` });
 
 /** Publishes an asset that the daemon has. Its pushes fail with `failures`, and then succeed. */
-async function publish(t: TestContext, failures: readonly string[]) {
+async function publish(t: TestContext, failures: readonly string[], registry = REGISTRY) {
   let pushes = 0;
   const { env } = await startFakeDaemon(t, {
     others: {
       ...INFO_RESPONSES,
       '/images/asset:1/json': ok({ Id: 'sha256:abc', Os: 'linux', Architecture: 'amd64' }),
       '/images/sha256:abc/tag': { status: 201, body: '' },
-      [`/images/${REPOSITORY}/push`]() {
+      [`/images/${registry}/overcast-cfn-build/push`]() {
         const message = failures[pushes++];
         return ok(message ? { errorDetail: { message } } : { status: `abc: digest: ${DIGEST}` });
       },
     },
   });
   setEnvironment(t, env);
-  const results = publishImages([ASSET], { registry: REGISTRY, signal: t.signal });
+  const results = publishImages([ASSET], { registry, signal: t.signal });
   return { results, countPushes: () => pushes };
 }
 
@@ -80,3 +80,10 @@ for (const [what, failure, attempts, hint] of [
     assert.equal(countPushes(), attempts);
   });
 }
+
+test('an unreachable ECR registry does not get the hint to log in', async (t) => {
+  const host = '111122223333.dkr.ecr.us-east-1.amazonaws.com';
+  const failure = `Get "https://${host}/v2/": dial tcp: lookup ${host}: no such host`;
+  const { results } = await publish(t, [failure], `${host}/team`);
+  await assert.rejects(results, { hint: /^Check that the Docker daemon can reach 111122223333\./ });
+});
