@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FIXTURES } from '../test/compatibility/state-fixtures.ts';
+import { recordConfiguration } from './record/configuration.ts';
 import { recordDocker, recordInterrupted, recordKubernetes } from './record/containers.ts';
 import { recordMigration } from './record/migration.ts';
 import { openRecording, type Recording } from './record/recording.ts';
@@ -33,7 +34,9 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
     `warnings.yml ${STORED}`,
     `warnings.yml ${SIMULATED} ${STORED} --stack-name other`,
   ),
-  served: recordServed,
+  served: (recording) => recordServed(recording, 'SIGTERM'),
+  killed: (recording) => recordServed(recording, 'SIGKILL'),
+  configuration: recordConfiguration,
   migration: recordMigration,
   docker: recordDocker,
   interrupted: recordInterrupted,

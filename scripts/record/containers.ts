@@ -16,7 +16,7 @@ export async function recordDocker(recording: Recording): Promise<void> {
 
 export async function recordInterrupted(recording: Recording): Promise<void> {
   await buildImages();
-  const { child, ended } = recording.start(`${DEPLOY} docker`);
+  const { child, ended } = recording.deploy('service.yml --no-predict --runtime docker');
   while (child.exitCode === null && !listContainers(recording).some((name) => /-app/.test(name)))
     await sleep(200);
   child.kill('SIGKILL');

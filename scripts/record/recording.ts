@@ -5,7 +5,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { FIXTURES, LISTINGS } from '../../test/compatibility/state-fixtures.ts';
+import {
+  FIXTURES,
+  LISTINGS,
+  renameFiles,
+  STORED_GITIGNORE,
+} from '../../test/compatibility/state-fixtures.ts';
 
 interface Running {
   readonly child: ChildProcessWithoutNullStreams;
@@ -21,7 +26,7 @@ export interface Recording {
   deploy(args: string): Running;
   /** Runs a command of the release that must succeed, and returns its output. */
   run(args: string): Promise<string>;
-  /** Copies a file or directory of the project to the fixture. */
+  /** Copies a directory of the project to the fixture. */
   save(path: string, name?: string): void;
   saveJson(name: string, value: unknown): void;
   /** Saves the state directory, and what the release lists for the stack `app`. */
@@ -39,21 +44,24 @@ export function openRecording(bin: string, target: string): Recording {
     project,
     start(args) {
       const child = spawn(process.execPath, toArgv(args), { cwd: project });
-      child.stdout.resume();
       child.stderr.resume();
       return { child, ended: once(child, 'close') };
     },
-    deploy: (args) => recording.start(`deploy --stack-name app ${args}`),
+    deploy(args) {
+      const running = recording.start(`deploy --stack-name app ${args}`);
+      running.child.stdout.resume();
+      return running;
+    },
     run: async (args) =>
       (await promisify(execFile)(process.execPath, toArgv(args), { cwd: project })).stdout,
     save(path, name = path) {
       const filter = (file: string): boolean => {
-        // A `.gitignore` would keep its neighbors out of the repository.
-        if (/(lock|\.gitignore)$/.test(file)) return false;
+        if (file.endsWith('lock')) return false;
         if (statSync(file).isFile()) rejectMachinePath(file, readFileSync(file, 'utf8'));
         return true;
       };
       cpSync(join(project, path), join(target, name), { recursive: true, filter });
+      renameFiles(join(target, name), '.gitignore', STORED_GITIGNORE);
     },
     saveJson(name, value) {
       const text = JSON.stringify(value);

@@ -9,11 +9,11 @@ import type { Recording } from './recording.ts';
 
 /**
  * Records what `serve` leaves: the stack `app` with the change set `next`, its template in S3, and
- * the stack `pending`, whose creation is in progress.
+ * the stack `pending`, whose creation is in progress. `signal` ends the last server.
  */
-export async function recordServed(recording: Recording): Promise<void> {
+export async function recordServed(recording: Recording, signal: NodeJS.Signals): Promise<void> {
   const TemplateURL = 'https://templates.s3.us-east-1.amazonaws.com/service.yml';
-  await withServer(recording, 10_000, async (cloudFormation, s3) => {
+  await withServer(recording, 10_000, 'SIGTERM', async (cloudFormation, s3) => {
     const Body = readFileSync(join(recording.project, 'service.yml'));
     await s3.createBucket({ Bucket: 'templates' });
     await s3.putObject({ Bucket: 'templates', Key: 'service.yml', Body });
@@ -33,15 +33,18 @@ export async function recordServed(recording: Recording): Promise<void> {
       Parameters: [{ ParameterKey: 'Revision', ParameterValue: 'stored' }],
     });
   });
-  await withServer(recording, 0.001, (cloudFormation) =>
-    cloudFormation.createStack({ StackName: 'pending', TemplateURL }),
-  );
+  await withServer(recording, 0.001, signal, async (cloudFormation, s3) => {
+    // The first save of a server writes `world.json`, and later ones go to the change log.
+    await s3.createBucket({ Bucket: 'assets' });
+    await cloudFormation.createStack({ StackName: 'pending', TemplateURL });
+  });
   await recording.saveState();
 }
 
 async function withServer(
   recording: Recording,
   speed: number,
+  signal: NodeJS.Signals,
   use: (cloudFormation: CloudFormation, s3: S3) => Promise<unknown>,
 ): Promise<void> {
   const { child, ended } = recording.start(`serve --port 0 --speed ${speed} --output json`);
@@ -51,7 +54,7 @@ async function withServer(
     const config = { endpoint: JSON.parse(line).url, region: 'us-east-1', credentials };
     await use(new CloudFormation(config), new S3({ ...config, forcePathStyle: true }));
   } finally {
-    child.kill('SIGTERM');
+    child.kill(signal);
     await ended;
   }
 }

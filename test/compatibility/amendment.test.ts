@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatDocument, readDocument } from '../../src/migrate/commands/documents.ts';
@@ -9,12 +9,12 @@ import { createRecord, DNS_TARGET, HOST } from '../support/dns-account.ts';
 import { createRebuildInventory } from '../support/inventory.ts';
 import { createLiveAccount, createLiveReader } from '../support/live-account.ts';
 import { REBUILD_DECISIONS } from '../support/rebuild.ts';
-import { FIXTURES, listFixtures } from './state-fixtures.ts';
+import { copyFixture, listFixtures } from './state-fixtures.ts';
 
 for (const fixture of listFixtures('migration')) {
   test(`${fixture}: an amendment changes only its decision, and keeps the evidence valid`, async (t) => {
     const cwd = createTempDir(t);
-    cpSync(join(FIXTURES, fixture), cwd, { recursive: true });
+    copyFixture(fixture, cwd);
     const out = join(cwd, 'rebuild');
     const read = () => ({
       ...readDocument(join(out, 'manifest.json'), 'rebuild'),

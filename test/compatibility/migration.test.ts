@@ -7,11 +7,11 @@ import { createTempDir } from '../support/command.ts';
 import { loadPhase } from '../support/recorded-plans.ts';
 import { ROOT } from '../support/root.ts';
 import { startMigrationAccount } from './migration-account.ts';
-import { FIXTURES, listFixtures, readFixtureFile } from './state-fixtures.ts';
+import { copyFixture, listFixtures, readFixtureFile } from './state-fixtures.ts';
 
 async function restore(t: TestContext, fixture: string) {
   const cwd = createTempDir(t);
-  cpSync(join(FIXTURES, fixture), cwd, { recursive: true });
+  copyFixture(fixture, cwd);
   const endpoint = await startMigrationAccount(t);
   /** The account is served by this process, which therefore must not block. */
   const migrate = async (args: string) => {
@@ -47,8 +47,12 @@ for (const fixture of listFixtures('migration')) {
     );
     assert.deepEqual(staged.blockers, []);
     assert(existsSync(join(patches, 'cutover-1')));
-    // Its roots have literal values, so Git must keep ignoring them.
-    assert.match(readFileSync(join(cwd, 'rebuild/.gitignore'), 'utf8'), /^\/infra-rebuild\/$/m);
+    // Git must keep ignoring literal values. Version 1 has them in its roots.
+    const { schemaVersion } = readFixtureFile(fixture, 'rebuild/manifest.json');
+    assert.match(
+      readFileSync(join(cwd, 'rebuild/.gitignore'), 'utf8'),
+      schemaVersion === 1 ? /^\/infra-rebuild\/$/m : /manifest\.private\.json$/m,
+    );
     assert.equal((await migrate(`status ${manifest}`)).next, 'start');
 
     for (const phase of ['cert-request', 'rebuild', 'start'])

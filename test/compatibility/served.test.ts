@@ -25,7 +25,7 @@ async function serveFixture(t: TestContext, fixture: string) {
   };
 }
 
-for (const fixture of listFixtures('served')) {
+for (const fixture of listFixtures('served', 'killed')) {
   test(`${fixture}: the server resumes the operation in progress`, async (t) => {
     const { stateDir, waitFor } = await serveFixture(t, fixture);
     await waitFor('pending', 'CREATE_COMPLETE');

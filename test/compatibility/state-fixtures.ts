@@ -1,5 +1,5 @@
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { describeStack, stackEvents, stackOutputs, stackResources } from '../../src/index.ts';
 import { buildImage } from '../docker/images.ts';
 import { ROOT } from '../support/root.ts';
@@ -7,6 +7,8 @@ import { ROOT } from '../support/root.ts';
 export const FIXTURES = join(ROOT, 'test/fixtures/state');
 export const FORMATS = readdirSync(FIXTURES).filter((name) => name.startsWith('format-'));
 export const FIXTURE_IMAGE = 'overcast-fixture:1';
+/** The name of a `.gitignore` in a fixture, where it would keep files out of the repository. */
+export const STORED_GITIGNORE = '_gitignore';
 
 /** Commands whose output is recorded with each fixture, and their library functions. */
 export const LISTINGS = {
@@ -32,11 +34,24 @@ export function buildFixtureImage(): Promise<void> {
   return buildImage(FIXTURE_IMAGE, {}, { cmd });
 }
 
+export function renameFiles(directory: string, from: string, to: string): void {
+  for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
+    if (basename(path) === from)
+      renameSync(join(directory, path), join(directory, dirname(path), to));
+  }
+}
+
+/** Copies a directory of a fixture as the release wrote it. */
+export function copyFixture(path: string, target: string): void {
+  cpSync(join(FIXTURES, path), target, { recursive: true });
+  renameFiles(target, STORED_GITIGNORE, '.gitignore');
+}
+
 /** Copies a fixture and its templates into a project directory, and returns the state directory. */
 export function restoreFixture(fixture: string, project: string): string {
   const stateDir = join(project, '.overcast-cfn');
   cpSync(join(FIXTURES, 'inputs'), project, { recursive: true });
-  cpSync(join(FIXTURES, fixture, 'state'), stateDir, { recursive: true });
+  copyFixture(`${fixture}/state`, stateDir);
   return stateDir;
 }
 

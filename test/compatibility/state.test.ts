@@ -29,6 +29,7 @@ const CASES = [
   { name: 'change-set', verdict: 'stable', template: 'service.yml', updated: 'UPDATE_COMPLETE' },
   { name: 'warnings', verdict: 'stable', template: 'warnings.yml', updated: 'UPDATE_COMPLETE' },
   { name: 'served', verdict: 'stable', template: 'service.yml', updated: 'UPDATE_COMPLETE' },
+  { name: 'killed', verdict: 'stable', template: 'service.yml', updated: 'UPDATE_COMPLETE' },
   { name: 'docker', verdict: 'stable' },
   { name: 'kubernetes', verdict: 'stable' },
   { name: 'interrupted', verdict: 'undetermined' },
@@ -54,7 +55,8 @@ function readSavedResult(stateDir: string): ResultDocument {
 }
 
 test('each released format has fixtures', () => {
-  for (const format of ['format-10', 'format-11']) assert(FORMATS.includes(format), format);
+  for (const format of ['format-10', 'format-11', 'format-12'])
+    assert(FORMATS.includes(format), format);
 });
 
 for (const { name, verdict, template, updated } of CASES) {
@@ -101,12 +103,22 @@ for (const { name, verdict, template, updated } of CASES) {
   }
 }
 
-for (const fixture of listFixtures('change-set', 'warnings', 'served')) {
+for (const fixture of listFixtures('change-set', 'warnings', 'served', 'killed')) {
   test(`${fixture}: the stored change set can be executed`, async (t) => {
     const { stateDir } = restore(t, fixture);
     const { result } = await executeChangeSet({ stateDir, stackName: 'app', changeSet: 'next' });
     assert.equal(result.stacks[0]?.status, 'UPDATE_COMPLETE');
     assert.equal(readRevision(stateDir), 'stored');
+  });
+}
+
+for (const fixture of listFixtures('killed')) {
+  test(`${fixture}: a stack that is only in the change log survives the merge`, async (t) => {
+    const { stateDir } = restore(t, fixture);
+    const readWorld = () => readFileSync(join(stateDir, 'world.json'), 'utf8');
+    assert.doesNotMatch(readWorld(), /stack\/pending\//);
+    await deleteStacks({ stateDir, stackNames: ['app'] });
+    assert.match(readWorld(), /stack\/pending\//);
   });
 }
 

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import {
   buildFixtureImage,
   FIXTURE_IMAGE,
-  FORMATS,
+  listFixtures,
   readFixtureFile,
   restoreFixture,
 } from '../compatibility/state-fixtures.ts';
 import { createDockerCli } from './docker-cli.ts';
 import { callDaemon, removeImage } from './images.ts';
 
-for (const fixture of FORMATS.flatMap((format) => [`${format}/docker`, `${format}/interrupted`])) {
+for (const fixture of listFixtures('docker', 'interrupted')) {
   test(`${fixture}: running containers are adopted, replaced and removed`, async (t) => {
     const cli = createDockerCli(t);
     const stateDir = restoreFixture(fixture, cli.folder);
