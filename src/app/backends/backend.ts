@@ -9,8 +9,9 @@ import type { Store } from '../../store/index.ts';
 import type { RuntimeKind, World } from '../../world/index.ts';
 import type { Inbox } from '../core/inbox.ts';
 import type { Controller } from '../core/loop.ts';
-import type { SensitiveValues } from '../inputs/secret-values.ts';
-import type { KubernetesOptions, Progress } from '../requests.ts';
+import type { KubernetesOptions } from './cluster-options.ts';
+import type { Progress } from './progress.ts';
+import type { SensitiveValues } from './sensitive-values.ts';
 
 /** The capabilities and state of a runtime. Nothing here performs I/O. */
 export interface RuntimeTraits {

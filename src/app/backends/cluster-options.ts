@@ -1,8 +1,20 @@
 import { UserError } from '../../base/index.ts';
 import type { ClusterLocation } from '../../result/index.ts';
-import type { DeployRequest, KubernetesOptions } from '../requests.ts';
 
-type Options = KubernetesOptions & Pick<DeployRequest, 'registry'>;
+/** Options of the Kubernetes runtime. */
+export interface KubernetesOptions {
+  /** The kubeconfig context. @default - that of the existing stacks, or the current context */
+  readonly kubeContext?: string;
+  /** The namespace, which must exist. @default - that of the existing stacks, or of the context */
+  readonly namespace?: string;
+  /**
+   * Run privileged containers and mount paths of the nodes. An existing stack keeps the permission.
+   * @default false
+   */
+  readonly allowPrivileged?: boolean;
+}
+
+type Options = KubernetesOptions & { readonly registry?: string };
 
 const NAMESPACE = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 /** Docker would push a name without a registry host to Docker Hub. */

@@ -3,8 +3,8 @@ import { interruptOperation, listActiveStacks, type Stack } from '../../engine/i
 import type { World } from '../../world/index.ts';
 import type { ConnectOptions, RuntimeConnection, RuntimeTraits } from '../backends/backend.ts';
 import { getTraits, isRealTime, requireBackend } from '../backends/backends.ts';
+import type { SensitiveValues } from '../backends/sensitive-values.ts';
 import { createInbox } from '../core/inbox.ts';
-import type { SensitiveValues } from '../inputs/secret-values.ts';
 import type { OperationOutcome } from '../reporting/stack-outcome.ts';
 import type { Progress } from '../requests.ts';
 import {

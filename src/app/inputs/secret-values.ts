@@ -1,14 +1,6 @@
 import { isObject, type JsonValue, UserError } from '../../base/index.ts';
-import type { NoEchoValues } from '../../language/index.ts';
+import type { SensitiveValues } from '../backends/sensitive-values.ts';
 import { describeFileError, readData } from './read-text.ts';
-
-/** Values that exist only for the duration of a command and are never persisted. */
-export interface SensitiveValues {
-  /** The values behind NoEcho placeholders. */
-  hidden: NoEchoValues;
-  /** Secrets and SSM parameters from `--secrets-file`, by name or ARN. */
-  readonly secrets: { readonly [name: string]: string };
-}
 
 /** @throws UserError `InvalidOption`, whose message never contains a value */
 export function readSecrets(file: string | undefined): SensitiveValues['secrets'] {

@@ -1,4 +1,7 @@
+import type { KubernetesOptions } from '../backends/cluster-options.ts';
 import type { AwsAccess, CommonOptions, Progress } from './common.ts';
+
+export type { KubernetesOptions };
 
 /** Options that decide which warnings are reported and whether they fail the command. */
 export interface WarningOptions {
@@ -56,19 +59,6 @@ interface OperationOptions extends CommonOptions, Progress {
 interface RolloutOptions extends OperationOptions {
   /** Stop at a proven hang, or with containers at a likely one. @default - true with containers */
   readonly failFast?: boolean;
-}
-
-/** Options of the Kubernetes runtime. */
-export interface KubernetesOptions {
-  /** The kubeconfig context. @default - that of the existing stacks, or the current context */
-  readonly kubeContext?: string;
-  /** The namespace, which must exist. @default - that of the existing stacks, or of the context */
-  readonly namespace?: string;
-  /**
-   * Run privileged containers and mount paths of the nodes. An existing stack keeps the permission.
-   * @default false
-   */
-  readonly allowPrivileged?: boolean;
 }
 
 /** Options for `deploy`. */

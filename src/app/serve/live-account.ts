@@ -4,8 +4,8 @@ import type { NoEchoValues } from '../../language/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { ApiRequest } from '../../server/index.ts';
 import type { ChangeSet, RuntimeKind } from '../../world/index.ts';
+import type { SensitiveValues } from '../backends/sensitive-values.ts';
 import type { OperationRequest } from '../execution/start-plan.ts';
-import type { SensitiveValues } from '../inputs/secret-values.ts';
 import type { Session, Transaction } from '../workspace/transaction.ts';
 import type { Workspace } from '../workspace/workspace.ts';
 

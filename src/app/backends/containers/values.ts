@@ -14,7 +14,7 @@ import {
 } from '../../../language/index.ts';
 import type { SecretResolver, UnresolvedSecret } from '../../../runtime/containers/index.ts';
 import type { World } from '../../../world/index.ts';
-import type { SensitiveValues } from '../../inputs/secret-values.ts';
+import type { SensitiveValues } from '../sensitive-values.ts';
 
 /**
  * Resolves NoEcho values, secrets and parameters for containers. Earlier worlds take precedence.

@@ -1,5 +1,5 @@
 import type { DockerContext, PullProgress } from '../../../runtime/docker/index.ts';
-import type { Progress } from '../../requests.ts';
+import type { Progress } from '../progress.ts';
 
 const NOTE_EVERY_MS = 5_000;
 const MEBIBYTE = 1024 * 1024;

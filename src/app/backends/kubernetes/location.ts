@@ -6,8 +6,7 @@ import {
   selectContext,
 } from '../../../runtime/kubernetes/index.ts';
 import { isChangeSetCurrent, type World } from '../../../world/index.ts';
-import type { KubernetesOptions } from '../../requests.ts';
-import { formatCluster } from '../cluster-options.ts';
+import { formatCluster, type KubernetesOptions } from '../cluster-options.ts';
 import { listContainerTasks, toStateIdentity } from '../containers/connection.ts';
 
 /**

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createValueSource } from '../../../../src/app/backends/containers/values.ts';
-import { readSecrets, type SensitiveValues } from '../../../../src/app/inputs/secret-values.ts';
+import type { SensitiveValues } from '../../../../src/app/backends/sensitive-values.ts';
+import { readSecrets } from '../../../../src/app/inputs/secret-values.ts';
 import { ensureEnvironment } from '../../../../src/app/workspace/environments.ts';
 import { putResource } from '../../../../src/aws/resources/index.ts';
 import {
