@@ -32,7 +32,7 @@ if (fs.existsSync(join(BUNDLE, 'main.js'))) {
   // Load these first: changing a V8 flag invalidates the code cache of Node's own modules.
   void [process.stdout, process.stderr];
   for (const id of ['node:os', 'node:tty', 'node:timers/promises']) require(id);
-  // `src/base/regexp-fallback.ts` sets this flag later. V8 rejects a cache created with other
+  // `src/base/common/regexp-fallback.ts` sets this flag later. V8 rejects a cache created with other
   // flags.
   setFlagsFromString('--enable-experimental-regexp-engine-on-excessive-backtracks');
   load('./main.js')

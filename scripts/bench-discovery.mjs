@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { discoverProject, listProjectFiles } from '../dist/lib/src/project/index.js';
+import { discoverProject, listProjectFiles } from '../dist/lib/src/input/discovery/index.js';
 
 const RUNS = Number(process.argv[2] ?? 5);
 const FOLDERS = 2000;

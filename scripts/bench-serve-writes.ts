@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type RawResponse, sendCloudFormation, sendEcs } from '../test/support/raw-requests.ts';
 import { ROOT } from '../test/support/root.ts';
-import { buildServiceTemplate } from '../test/unit/app/serve/account-support.ts';
+import { buildServiceTemplate } from '../test/unit/features/serve/account-support.ts';
 import { getMedian, report } from './bench-report.ts';
 
 const STACKS = Number(process.argv[2] ?? 1000);

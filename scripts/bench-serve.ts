@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assertDefined } from '../src/base/index.ts';
+import { assertDefined } from '../src/base/common/index.ts';
 import { createClients, startMoto } from '../test/clients/support.ts';
 import { ROOT } from '../test/support/root.ts';
 import { getMedian, report } from './bench-report.ts';

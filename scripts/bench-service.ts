@@ -6,6 +6,7 @@ import {
   LOCAL_RULES,
   stepScheduler,
 } from '../src/aws/ecs/index.ts';
+import type { TaskObservation, TaskRuntime } from '../src/aws/task-runtime/index.ts';
 import {
   addMs,
   assert,
@@ -21,9 +22,8 @@ import {
   SECOND_MS,
   SIMULATION_START_MS,
   seedRandom,
-} from '../src/base/index.ts';
-import { createRecord } from '../src/events/index.ts';
-import type { TaskObservation, TaskRuntime } from '../src/runtime/contract/index.ts';
+} from '../src/base/common/index.ts';
+import { createRecord } from '../src/base/events/index.ts';
 
 /**
  * Prints the CPU time of a worst-case rolling update as JSON. All new tasks are placed at once (100

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
-import { parseTemplate } from '../dist/lib/src/template/index.js';
+import { parseTemplate } from '../dist/lib/src/input/template/index.js';
 
 /** Returns the paths of the written templates. */
 export function writeTemplates(folder) {

@@ -27,11 +27,11 @@ await Promise.all([
   }),
   runBundleStep(
     'schemas',
-    ['scripts/schemas', 'src/registry', ...SCHEMA_DATA],
+    ['scripts/schemas', 'src/cloudformation/schemas', ...SCHEMA_DATA],
     ['dist/schema-pack'],
     buildSchemaPack,
   ),
-  runBundleStep('sdk', ['src/sdk/services.ts', 'scripts/build'], ['dist/sdk'], async () => {
+  runBundleStep('sdk', ['src/base/sdk/services.ts', 'scripts/build'], ['dist/sdk'], async () => {
     const { bundleSdk } = await import('./build/bundle-sdk.mjs');
     return bundleSdk();
   }),

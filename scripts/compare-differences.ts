@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { assert, isObject } from '../src/base/index.ts';
+import { assert, isObject } from '../src/base/common/index.ts';
 import type { PropertyFinding } from './compare-findings.ts';
 
 /** A finding that only one validator reports. */

@@ -1,6 +1,11 @@
-import { type JsonObject, type JsonValue, type LogicalId, toPointer } from '../src/base/index.ts';
-import { checkStatic } from '../src/check/index.ts';
-import type { Registry } from '../src/registry/index.ts';
+import {
+  type JsonObject,
+  type JsonValue,
+  type LogicalId,
+  toPointer,
+} from '../src/base/common/index.ts';
+import { checkStatic } from '../src/cloudformation/properties/index.ts';
+import type { Registry } from '../src/cloudformation/schemas/index.ts';
 
 /** A property error, normalized so that both validators can be compared. */
 export interface PropertyFinding {

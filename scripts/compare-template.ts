@@ -1,16 +1,16 @@
 import type { SchemaValidator } from '@aws/cloudformation-validate';
-import { openTargets } from '../src/app/inputs/targets.ts';
-import { checkRequest } from '../src/app/planning/check-request.ts';
-import { DEFAULTS } from '../src/app/requests.ts';
 import {
   containsPlaceholder,
   type JsonObject,
   parsePointer,
   UserError,
-} from '../src/base/index.ts';
-import { getOwnValue } from '../src/check/unresolved.ts';
-import type { Registry } from '../src/registry/index.ts';
-import { createWorld } from '../src/world/index.ts';
+} from '../src/base/common/index.ts';
+import { getOwnValue } from '../src/cloudformation/properties/unresolved.ts';
+import type { Registry } from '../src/cloudformation/schemas/index.ts';
+import { checkRequest } from '../src/deploy/planning/check-request.ts';
+import { DEFAULTS } from '../src/deploy/requests/index.ts';
+import { openTargets } from '../src/deploy/targets/targets.ts';
+import { createWorld } from '../src/runtime/world/index.ts';
 import { type Difference, findDifferences } from './compare-differences.ts';
 import {
   collectOwnFindings,

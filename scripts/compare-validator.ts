@@ -9,7 +9,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import validator from '@aws/cloudformation-validate';
-import { openRegistry } from '../src/registry/index.ts';
+import { openRegistry } from '../src/cloudformation/schemas/index.ts';
 import { type Difference, readReasons } from './compare-differences.ts';
 import { compareTemplate } from './compare-template.ts';
 

@@ -1,4 +1,4 @@
-import { nextInt, type RandomState } from '../src/base/index.ts';
+import { nextInt, type RandomState } from '../src/base/common/index.ts';
 
 /** Picks a template and applies one to four random mutations. */
 export function mutateTemplate(texts: readonly string[], random: RandomState): string {

@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
-import { seedRandom } from '../src/base/index.ts';
+import { seedRandom } from '../src/base/common/index.ts';
 import { UserError, validate } from '../src/index.ts';
 import { mutateTemplate } from './fuzz-mutations.ts';
 

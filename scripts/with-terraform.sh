@@ -5,6 +5,6 @@
 set -euo pipefail
 
 scripts=$(dirname "$0")
-# The provider's version is the one that src/migrate/terraform/provider.ts pins.
+# The provider's version is the one that src/features/migrate/terraform/provider.ts pins.
 exec "$scripts/with-conda.sh" opentofu=1.11.5 terraform-provider-aws=6.46.0 -- \
   "$scripts/with-clients.sh" "$@"

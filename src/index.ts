@@ -5,6 +5,7 @@
  * `UserError` with a message, a hint and, if known, a source location.
  */
 
+export type { SourceSpan } from './base/common/index.ts';
 export type {
   ApiServer,
   AppliedFix,
@@ -31,7 +32,7 @@ export type {
   ServeRequest,
   ServiceExplainRequest,
   ValidateRequest,
-} from './app/index.ts';
+} from './features/index.ts';
 export {
   applyFix,
   check,
@@ -58,8 +59,7 @@ export {
   stackResources,
   UserError,
   validate,
-} from './app/index.ts';
-export type { SourceSpan } from './base/index.ts';
+} from './features/index.ts';
 export type {
   ChangesDocument,
   DeletionDocument,
@@ -69,4 +69,4 @@ export type {
   SkippedStack,
   StackResult,
   Verdict,
-} from './result/index.ts';
+} from './output/result/index.ts';

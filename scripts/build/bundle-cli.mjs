@@ -1,5 +1,5 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { build, transform } from 'esbuild';
 import { asScript } from './as-script.mjs';
 import { omitPackages } from './omit-packages.mjs';
@@ -7,6 +7,7 @@ import { straightImports } from './straight-imports.mjs';
 
 const DYNAMIC_IMPORT = /\bimport\('(\.[^']*)'\)/g;
 const VALUE_IMPORT = /^(?:import|export) \{[^}]*\} from '(\.[^']*)';$/gm;
+const COMMAND_CODE = /^(runtime\/(loop|backends)|deploy|features(?!\/(migrate|serve\/protocol)))\//;
 
 /**
  * Bundles the CLI into chunks that load on demand. esbuild splits only ES modules, so each chunk is
@@ -23,7 +24,7 @@ export async function bundleCli() {
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    plugins: [straightImports(importApp()), omitPackages(), useGlobalProcess(), deferYaml()],
+    plugins: [straightImports(importCommands()), omitPackages(), useGlobalProcess(), deferYaml()],
     mainFields: ['module', 'main'],
     minifySyntax: true,
     minifyWhitespace: true,
@@ -46,29 +47,33 @@ export async function bundleCli() {
 
 /**
  * esbuild creates a chunk for each set of entry points that share files. If the modules that the
- * app loads on demand each reached a different part of it, `deploy` would load it in twice as many
- * chunks. So each of them imports the whole app, which is already loaded.
+ * commands load on demand each reached a different part of the product, `deploy` would load it in
+ * twice as many chunks. So each of them imports all commands, which are already loaded.
  */
-function importApp() {
-  const modules = new Set(listLoadedAfterApp());
-  const statement = `import ${JSON.stringify(resolve('src/app/index.ts'))};`;
+function importCommands() {
+  const modules = new Set(listLoadedAfterCommands());
+  const statement = `import ${JSON.stringify(resolve('src/features/index.ts'))};`;
   return (path) => (modules.has(path) ? statement : '');
 }
 
 /**
- * Lists the modules that the app imports dynamically and that use other files of the app. The
- * others, such as the runner of a CDK app, must stay separate: `validate` loads them without the app.
+ * Lists the modules that the commands import dynamically and that use other code of the commands.
+ * The others, such as the runner of a CDK app, must stay separate: `validate` loads them alone.
  */
-function listLoadedAfterApp() {
-  const app = resolve('src/app') + sep;
-  const listAppImports = (file, pattern) =>
+function listLoadedAfterCommands() {
+  const listImports = (file, pattern) =>
     [...readFileSync(file, 'utf8').matchAll(pattern)]
       .map(([, specifier]) => resolve(dirname(file), specifier))
-      .filter((target) => target.startsWith(app));
-  return readdirSync(app, { recursive: true })
-    .filter((name) => name.endsWith('.ts'))
-    .flatMap((name) => listAppImports(app + name, DYNAMIC_IMPORT))
-    .filter((file) => listAppImports(file, VALUE_IMPORT).length > 0);
+      .filter(isCommandCode);
+  return readdirSync('src', { recursive: true })
+    .map((name) => resolve('src', name))
+    .filter((file) => file.endsWith('.ts') && isCommandCode(file))
+    .flatMap((file) => listImports(file, DYNAMIC_IMPORT))
+    .filter((file) => listImports(file, VALUE_IMPORT).length > 0);
+}
+
+function isCommandCode(file) {
+  return COMMAND_CODE.test(relative('src', file).replaceAll(sep, '/'));
 }
 
 /** The launcher decodes chunks as Latin-1, and esbuild does not escape regular expressions. */

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { build, transform } from 'esbuild';
 
 /**
- * Bundles the parts of the AWS SDK that `src/sdk/services.ts` lists. As dependencies, the clients
+ * Bundles the parts of the AWS SDK that `src/base/sdk/services.ts` lists. As dependencies, the clients
  * would take 80 MB, and their own dependencies would move on to releases that need a later Node.js.
  */
 export async function bundleSdk() {
@@ -50,7 +50,7 @@ export async function bundleSdk() {
 }
 
 async function readServices() {
-  const { code } = await transform(readFileSync('src/sdk/services.ts'), { loader: 'ts' });
+  const { code } = await transform(readFileSync('src/base/sdk/services.ts'), { loader: 'ts' });
   return (await import(`data:text/javascript,${encodeURIComponent(code)}`)).SDK_SERVICES;
 }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { formatDocument } from '../../src/migrate/commands/documents.ts';
-import type { Evidence } from '../../src/migrate/index.ts';
+import { formatDocument } from '../../src/features/migrate/commands/documents.ts';
+import type { Evidence } from '../../src/features/migrate/index.ts';
 import { startMigrationAccount } from '../../test/compatibility/migration-account.ts';
 import { createInventory, createRebuildInventory } from '../../test/support/inventory.ts';
 import { LOCATION, STAGED } from '../../test/support/migration.ts';

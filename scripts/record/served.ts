@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { CloudFormation } from '@aws-sdk/client-cloudformation';
 import { S3 } from '@aws-sdk/client-s3';
-import { waitUntil } from '../../test/unit/app/serve/account-support.ts';
+import { waitUntil } from '../../test/unit/features/serve/account-support.ts';
 import type { Recording } from './recording.ts';
 
 /**

@@ -7,9 +7,14 @@ import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import standaloneCode from 'ajv/dist/standalone/index.js';
 import { build, type Metafile } from 'esbuild';
-import { findPackageRoot, readDataFile } from '../../src/data/index.ts';
-import type { PackEntry, TypeFacts } from '../../src/registry/index.ts';
-import { createAjv, formatIndex, getValidatorFile, PACK_FILES } from '../../src/registry/index.ts';
+import { findPackageRoot, readDataFile } from '../../src/base/data/index.ts';
+import type { PackEntry, TypeFacts } from '../../src/cloudformation/schemas/index.ts';
+import {
+  createAjv,
+  formatIndex,
+  getValidatorFile,
+  PACK_FILES,
+} from '../../src/cloudformation/schemas/index.ts';
 import { applyOverrides } from './overrides.ts';
 import { readSnapshot } from './snapshot.ts';
 import { addServiceValues } from './values.ts';

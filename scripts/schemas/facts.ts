@@ -1,7 +1,7 @@
 import serviceSpec from '@aws-cdk/aws-service-spec';
-import type { JsonObject, JsonValue } from '../../src/base/index.ts';
-import { isObject, jsonEquals } from '../../src/base/index.ts';
-import type { TypeFacts } from '../../src/registry/index.ts';
+import type { JsonObject, JsonValue } from '../../src/base/common/index.ts';
+import { isObject, jsonEquals } from '../../src/base/common/index.ts';
+import type { TypeFacts } from '../../src/cloudformation/schemas/index.ts';
 import { buildGroupConstraints, toStrings } from './groups.ts';
 import {
   applyLimits,

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, type JsonValue } from '../../src/base/index.ts';
+import { isObject, type JsonObject, type JsonValue } from '../../src/base/common/index.ts';
 
 /**
  * Converts registry constraints on property combinations to draft-07: exactly one, at least one,

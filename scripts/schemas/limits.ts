@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, type JsonValue } from '../../src/base/index.ts';
+import { isObject, type JsonObject, type JsonValue } from '../../src/base/common/index.ts';
 import { toStrings } from './groups.ts';
 
 /** A subschema with the definitions of its resource type. */

@@ -1,6 +1,6 @@
-import type { JsonObject, JsonValue } from '../../src/base/index.ts';
-import { assert, isObject } from '../../src/base/index.ts';
-import type { TypeFacts } from '../../src/registry/index.ts';
+import type { JsonObject, JsonValue } from '../../src/base/common/index.ts';
+import { assert, isObject } from '../../src/base/common/index.ts';
+import type { TypeFacts } from '../../src/cloudformation/schemas/index.ts';
 
 /** One entry of `data/schema-overrides.json`. */
 interface Override {

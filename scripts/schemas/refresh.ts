@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../../src/data/index.ts';
+import { findPackageRoot } from '../../src/base/data/index.ts';
 import { buildAllTypeFacts } from './facts.ts';
 import { readRegistrySchemas } from './registry.ts';
 import { readSnapshot, writeSnapshot } from './snapshot.ts';

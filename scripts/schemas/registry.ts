@@ -1,5 +1,5 @@
 import { decompress } from 'fzstd';
-import { assert, isObject, type JsonObject, type JsonValue } from '../../src/base/index.ts';
+import { assert, isObject, type JsonObject, type JsonValue } from '../../src/base/common/index.ts';
 
 /**
  * Extracts the CloudFormation registry schemas embedded in the AWS validator, because no package

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
-import { findPackageRoot } from '../../src/data/index.ts';
-import type { TypeFacts } from '../../src/registry/index.ts';
+import { findPackageRoot } from '../../src/base/data/index.ts';
+import type { TypeFacts } from '../../src/cloudformation/schemas/index.ts';
 
 const FILE = join(findPackageRoot(), 'data/schema-snapshot.json.br');
 

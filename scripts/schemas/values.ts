@@ -1,5 +1,5 @@
-import { assert } from '../../src/base/index.ts';
-import type { TypeFacts } from '../../src/registry/index.ts';
+import { assert } from '../../src/base/common/index.ts';
+import type { TypeFacts } from '../../src/cloudformation/schemas/index.ts';
 
 /** Adds the accepted values from `data/service-values.tsv` (type, JSON pointer, values). */
 export function addServiceValues(types: readonly TypeFacts[], table: string): readonly TypeFacts[] {

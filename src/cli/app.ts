@@ -2,7 +2,7 @@ import type { Terminal } from './terminal.ts';
 
 /** The use cases that commands call. Tests substitute their own. */
 export type App = Pick<
-  typeof import('../app/index.ts'),
+  typeof import('../features/index.ts'),
   | 'check'
   | 'initProject'
   | 'deploy'

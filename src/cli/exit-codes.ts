@@ -1,4 +1,4 @@
-import type { Verdict } from '../result/index.ts';
+import type { Verdict } from '../output/result/index.ts';
 
 /** The worst verdict sets the exit code. Internal errors and interrupts have no verdict. */
 export const EXIT_CODES: Readonly<Record<Verdict, number>> = {

@@ -1,5 +1,5 @@
-import type { AwsExplainRequest, EvidenceRequest, ExplainRequest } from '../app/index.ts';
-import { UserError } from '../base/index.ts';
+import { UserError } from '../base/common/index.ts';
+import type { AwsExplainRequest, EvidenceRequest, ExplainRequest } from '../features/index.ts';
 import type { ExplainFlags } from './flags.ts';
 import { omitUndefined, toAwsAccess, toCommonOptions } from './requests.ts';
 

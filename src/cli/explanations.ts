@@ -1,4 +1,4 @@
-import { loadFindingExplanations } from '../findings/index.ts';
+import { loadFindingExplanations } from '../base/findings/index.ts';
 
 /** Loads the explanation of each finding code without relative links, which break in a report. */
 export function loadReportExplanations(): ReadonlyMap<string, string> {

@@ -1,4 +1,4 @@
-import { escapeLogCommands } from '../base/index.ts';
+import { escapeLogCommands } from '../base/common/index.ts';
 import type { Terminal, TerminalStream } from './terminal.ts';
 
 /**

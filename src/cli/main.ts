@@ -28,7 +28,7 @@ export async function main(
   }
   const { runCli } = await import('./run.ts');
   return runCli(argv, terminal, {
-    loadApp: loadApp ?? (() => import('../app/index.ts')),
-    loadValidate: loadApp ?? (() => import('../app/commands/validate.ts')),
+    loadApp: loadApp ?? (() => import('../features/index.ts')),
+    loadValidate: loadApp ?? (() => import('../features/stacks/validate.ts')),
   });
 }

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { parseDurationMs, suggestName, UserError } from '../base/index.ts';
+import { parseDurationMs, suggestName, UserError } from '../base/common/index.ts';
 import { VARIADIC_OPTIONS } from './variadic-options.ts';
 
 export type KeyValueOptions = { readonly [name: string]: string };

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { MINUTE_MS } from '../base/index.ts';
+import { MINUTE_MS } from '../base/common/index.ts';
 import {
   collectBuild,
   collectCapability,

@@ -1,6 +1,11 @@
-import type { Progress } from '../app/index.ts';
-import type { EpochMs } from '../base/index.ts';
-import { formatEventLine, isFailureEvent, renderTreeFrame, sanitizeText } from '../render/index.ts';
+import type { EpochMs } from '../base/common/index.ts';
+import type { Progress } from '../features/index.ts';
+import {
+  formatEventLine,
+  isFailureEvent,
+  renderTreeFrame,
+  sanitizeText,
+} from '../output/render/index.ts';
 import { EXIT_INTERRUPTED } from './exit-codes.ts';
 import type { RunFlags } from './flags.ts';
 import { createLiveTree, type LiveTree } from './live-tree.ts';

@@ -1,8 +1,8 @@
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, relative } from 'node:path';
-import { escapeLogCommands, UserError } from '../base/index.ts';
-import { prepareChangesReports, REPORTS, renderGithubAnnotations } from '../render/index.ts';
-import type { ChangesDocument, ResultDocument } from '../result/index.ts';
+import { escapeLogCommands, UserError } from '../base/common/index.ts';
+import { prepareChangesReports, REPORTS, renderGithubAnnotations } from '../output/render/index.ts';
+import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
 import { loadReportExplanations } from './explanations.ts';
 import type { ReportFlags } from './flags.ts';
 import type { Terminal } from './terminal.ts';

@@ -1,3 +1,4 @@
+import { UserError } from '../base/common/index.ts';
 import type {
   AwsAccess,
   CommonOptions,
@@ -9,8 +10,7 @@ import type {
   Progress,
   RollbackRequest,
   ValidateRequest,
-} from '../app/index.ts';
-import { UserError } from '../base/index.ts';
+} from '../features/index.ts';
 import type {
   AccountFlags,
   CommonFlags,

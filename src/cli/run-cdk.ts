@@ -1,6 +1,6 @@
 import picomatch from 'picomatch';
-import { UserError } from '../base/index.ts';
-import { sanitizeText } from '../render/index.ts';
+import { UserError } from '../base/common/index.ts';
+import { sanitizeText } from '../output/render/index.ts';
 import type { CliContext } from './app.ts';
 import type { CdkFlags, CommonFlags, RunFlags } from './flags.ts';
 import { omitUndefined, toCommonOptions } from './requests.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { CheckRequest, Progress } from '../app/index.ts';
-import { UserError } from '../base/index.ts';
-import { renderAppliedFix, sanitizeText } from '../render/index.ts';
+import { UserError } from '../base/common/index.ts';
+import type { CheckRequest, Progress } from '../features/index.ts';
+import { renderAppliedFix, sanitizeText } from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
 import type { CheckFlags } from './flags.ts';
 import { omitUndefined } from './requests.ts';

@@ -1,4 +1,4 @@
-import { renderLogLine } from '../render/index.ts';
+import { renderLogLine } from '../output/render/index.ts';
 import type { CliContext } from './app.ts';
 import type { ExecFlags, QueryFlags } from './flags.ts';
 import { toReadOptions } from './run-query.ts';

@@ -1,5 +1,5 @@
-import type { Listing, ReadOptions } from '../app/index.ts';
-import type { JsonObject } from '../base/index.ts';
+import type { JsonObject } from '../base/common/index.ts';
+import type { Listing, ReadOptions } from '../features/index.ts';
 import {
   COLUMNS,
   type ColorLevel,
@@ -8,7 +8,7 @@ import {
   renderDoctorChecks,
   renderListing,
   renderLogs,
-} from '../render/index.ts';
+} from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
 import { EXIT_CHECK_FAILED } from './exit-codes.ts';
 import type { CommonFlags, DoctorFlags, QueryFlags } from './flags.ts';

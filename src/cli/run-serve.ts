@@ -1,4 +1,4 @@
-import type { ApiServer, Outcome } from '../app/index.ts';
+import type { ApiServer, Outcome } from '../features/index.ts';
 import type { CliContext } from './app.ts';
 import { EXIT_INTERRUPTED } from './exit-codes.ts';
 import type { ServeFlags } from './flags.ts';

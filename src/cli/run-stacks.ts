@@ -1,12 +1,12 @@
-import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../app/index.ts';
+import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../features/index.ts';
 import {
   renderAppliedFix,
   renderChanges,
   renderDeletion,
   renderResult,
   sanitizeText,
-} from '../render/index.ts';
-import type { ChangesDocument, ResultDocument } from '../result/index.ts';
+} from '../output/render/index.ts';
+import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
 import { EXIT_CHANGES, EXIT_CODES, EXIT_INTERRUPTED, EXIT_WARNINGS } from './exit-codes.ts';
 import { toAwsExplainRequest, toEvidenceRequest, toExplainRequest } from './explain-requests.ts';

@@ -1,5 +1,5 @@
 import { CommanderError } from 'commander';
-import { UserError } from '../base/index.ts';
+import { UserError } from '../base/common/index.ts';
 import type { AppLoaders } from './app.ts';
 import { EXIT_INTERNAL_ERROR, EXIT_INVALID } from './exit-codes.ts';
 import { guardTerminal } from './guarded-terminal.ts';
@@ -35,7 +35,7 @@ async function reportError(error: unknown, terminal: Terminal): Promise<number> 
     terminal.stderr.write(formatInternalError(error));
     return EXIT_INTERNAL_ERROR;
   }
-  const { renderError } = await import('../render/index.ts');
+  const { renderError } = await import('../output/render/index.ts');
   terminal.stderr.write(renderError(error, detectColorLevel(terminal.stderr, terminal.env)));
   return EXIT_INVALID;
 }

@@ -1,5 +1,5 @@
-import type { ServiceExplainRequest } from '../app/index.ts';
-import { UserError } from '../base/index.ts';
+import { UserError } from '../base/common/index.ts';
+import type { ServiceExplainRequest } from '../features/index.ts';
 import type { ExplainFlags } from './flags.ts';
 import { toAwsAccess } from './requests.ts';
 

@@ -1,5 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
-import type { ColorLevel } from '../render/index.ts';
+import type { ColorLevel } from '../output/render/index.ts';
 
 export interface TerminalStream {
   write(text: string): void;
@@ -37,7 +37,7 @@ export function createProcessTerminal(): Terminal {
     env: process.env,
     async readStandardInput() {
       const { createInputSizeError, decodeText, MAX_INPUT_BYTES } = await import(
-        '../base/index.ts'
+        '../base/common/index.ts'
       );
       const chunks: Buffer[] = [];
       let bytes = 0;

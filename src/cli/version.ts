@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findPackageRoot } from '../data/index.ts';
+import { findPackageRoot } from '../base/data/index.ts';
 
 export function readPackageVersion(): string {
   const manifest: { version: string } = JSON.parse(

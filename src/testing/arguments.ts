@@ -1,4 +1,4 @@
-import { isError, type JsonObject, UserError } from '../base/index.ts';
+import { isError, type JsonObject, UserError } from '../base/common/index.ts';
 
 export type Members = { readonly [name: string | symbol]: unknown };
 

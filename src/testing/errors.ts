@@ -1,4 +1,4 @@
-import { UserError } from '../base/index.ts';
+import { UserError } from '../base/common/index.ts';
 
 /** Test runners print only the message of an error, so this adds locations and hints. */
 export function addHints(error: unknown): unknown {

@@ -1,13 +1,13 @@
 /** Simulates deployments in unit tests (`docs/guides/unit-tests.md`). */
 
-export { UserError } from '../app/index.ts';
-export type { FindingCode } from '../findings/index.ts';
+export type { FindingCode } from '../base/findings/index.ts';
+export { UserError } from '../features/index.ts';
 export type {
   FindingResult as Finding,
   ResultDocument,
   StackResult,
   Verdict,
-} from '../result/index.ts';
+} from '../output/result/index.ts';
 export type { SimulateInput } from './input.ts';
 export { type ExpectedFailure, matchers, type StackMatchers } from './matchers.ts';
 export type { SimulateOptions } from './options.ts';

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { type JsonObject, UserError } from '../base/index.ts';
+import { type JsonObject, UserError } from '../base/common/index.ts';
 import { copyAsJson, describeType, hasMembers, isPlainObject, type Members } from './arguments.ts';
 
 /** A CDK `App` or `Stage`. */

@@ -1,7 +1,7 @@
-import { suggestName, UserError } from '../base/index.ts';
-import { FINDING_CODES, type FindingCode } from '../findings/index.ts';
-import { renderResult } from '../render/index.ts';
-import type { ResultDocument } from '../result/index.ts';
+import { suggestName, UserError } from '../base/common/index.ts';
+import { FINDING_CODES, type FindingCode } from '../base/findings/index.ts';
+import { renderResult } from '../output/render/index.ts';
+import type { ResultDocument } from '../output/result/index.ts';
 import { describeType, hasMembers } from './arguments.ts';
 import { addHints } from './errors.ts';
 

@@ -1,5 +1,5 @@
-import { suggestName, UserError } from '../base/index.ts';
-import type { FindingCode } from '../findings/index.ts';
+import { suggestName, UserError } from '../base/common/index.ts';
+import type { FindingCode } from '../base/findings/index.ts';
 import { describeType, isPlainObject } from './arguments.ts';
 import type { SimulateInput } from './input.ts';
 import type { ParameterValues, Scenario } from './scenario.ts';

@@ -1,6 +1,6 @@
-import { deployInMemory } from '../app/index.ts';
-import { UserError } from '../base/index.ts';
-import type { ResultDocument } from '../result/index.ts';
+import { UserError } from '../base/common/index.ts';
+import { deployInMemory } from '../features/index.ts';
+import type { ResultDocument } from '../output/result/index.ts';
 import { copyAsJson } from './arguments.ts';
 import { addHints } from './errors.ts';
 import { type ResolvedInput, resolveInput, type SimulateInput } from './input.ts';

@@ -6,7 +6,7 @@ import { after, before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { deploy } from '../../src/index.ts';
-import { REPORTS } from '../../src/render/index.ts';
+import { REPORTS } from '../../src/output/render/index.ts';
 import { ROOT } from '../support/root.ts';
 
 // Tests `--report html` in a browser. Fails unless Chromium is on the PATH.

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parse } from 'yaml';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import { ROOT } from '../support/root.ts';
 
 export type Values = Readonly<Record<string, string>>;

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, type TestContext, test } from 'node:test';
-import type { ResultDocument } from '../../src/result/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { createTempDir } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 import { findCodeBlocks, readPage } from '../unit/docs/pages.ts';

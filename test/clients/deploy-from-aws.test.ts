@@ -11,7 +11,7 @@ import { IAM } from '@aws-sdk/client-iam';
 import { SecretsManager } from '@aws-sdk/client-secrets-manager';
 import { SSM } from '@aws-sdk/client-ssm';
 import { parse } from 'yaml';
-import type { ResultDocument } from '../../src/result/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { createDependentStack, REGION, TRUST, toPolicy } from '../support/account-facts.ts';
 import { ROOT } from '../support/root.ts';
 import { createClients, startMoto } from './support.ts';

@@ -1,17 +1,20 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Backend } from '../../src/app/backends/backend.ts';
-import { createDriverContext, resumeWorld } from '../../src/app/backends/containers/connection.ts';
-import { createContainerTraits } from '../../src/app/backends/containers/traits.ts';
-import { simulationBackend } from '../../src/app/backends/simulation/backend.ts';
-import { runDelete } from '../../src/app/commands/delete.ts';
-import { runDeploy } from '../../src/app/commands/deploy.ts';
-import { createWorkspace } from '../../src/app/workspace/workspace.ts';
-import { type EpochMs, HOUR_MS, virtualClock } from '../../src/base/index.ts';
+import { type EpochMs, HOUR_MS, virtualClock } from '../../src/base/common/index.ts';
+import { openFileStore } from '../../src/base/store/index.ts';
+import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
+import { runDelete } from '../../src/features/stacks/delete.ts';
+import { runDeploy } from '../../src/features/stacks/deploy.ts';
+import type { Backend } from '../../src/runtime/backends/backend.ts';
+import {
+  createDriverContext,
+  resumeWorld,
+} from '../../src/runtime/backends/containers/connection.ts';
+import { createContainerTraits } from '../../src/runtime/backends/containers/traits.ts';
+import { simulationBackend } from '../../src/runtime/backends/simulation/backend.ts';
 import type { ContainerDriver, ContainerTaskEvent } from '../../src/runtime/containers/index.ts';
-import { openFileStore } from '../../src/store/index.ts';
-import type { World } from '../../src/world/index.ts';
+import type { World } from '../../src/runtime/world/index.ts';
 import { createTempDir } from '../support/command.ts';
 import { listFixtures, restoreFixture } from './state-fixtures.ts';
 

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { explain, listStacks, serve } from '../../src/index.ts';
 import { createTempDir } from '../support/command.ts';
 import { callCloudFormation } from '../support/serve.ts';
-import { waitUntil } from '../unit/app/serve/account-support.ts';
+import { waitUntil } from '../unit/features/serve/account-support.ts';
 import { listFixtures, restoreFixture } from './state-fixtures.ts';
 
 const TemplateURL = 'https://templates.s3.us-east-1.amazonaws.com/service.yml';

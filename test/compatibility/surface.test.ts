@@ -53,7 +53,7 @@ function describeCommands(): string[] {
 const SURFACES = {
   library: () => [
     ...describeExports('src/index.ts'),
-    ...describeExports('src/findings/index.ts', 'FindingCode'),
+    ...describeExports('src/base/findings/index.ts', 'FindingCode'),
     ...Object.keys(readJson('package.json').exports).map((entry) => `package exports: ${entry}`),
   ],
   testing: () => describeExports('src/testing/index.ts'),
@@ -74,7 +74,7 @@ const SURFACES = {
   'result-schema': () => describeJson(readJson('data/result.schema.json'), '#'),
   'scenario-schema': () => describeJson(readJson('data/scenario.schema.json'), '#'),
   // A line may be removed from this snapshot only together with a migration.
-  state: () => describeExports('src/world/index.ts', 'World'),
+  state: () => describeExports('src/runtime/world/index.ts', 'World'),
 };
 
 // UPDATE_GOLDEN=1 records additions. It never accepts a removal.

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertDefined, HOUR_MS, type JsonObject } from '../../src/base/index.ts';
-import { createProviders } from '../../src/resources/providers.ts';
-import type { World } from '../../src/world/index.ts';
+import { assertDefined, HOUR_MS, type JsonObject } from '../../src/base/common/index.ts';
+import { createProviders } from '../../src/cloudformation/resources/providers.ts';
+import type { World } from '../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

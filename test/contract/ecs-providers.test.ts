@@ -8,11 +8,11 @@ import {
   type JsonObject,
   type JsonValue,
   seedRandom,
-} from '../../src/base/index.ts';
-import { createClusterProvider } from '../../src/resources/ecs/cluster.ts';
-import { createServiceProvider } from '../../src/resources/ecs/service.ts';
-import type { StabilizationOptions } from '../../src/resources/ecs/stabilization.ts';
-import { createTaskDefinitionProvider } from '../../src/resources/ecs/task-definition.ts';
+} from '../../src/base/common/index.ts';
+import { createClusterProvider } from '../../src/cloudformation/resources/ecs/cluster.ts';
+import { createServiceProvider } from '../../src/cloudformation/resources/ecs/service.ts';
+import type { StabilizationOptions } from '../../src/cloudformation/resources/ecs/stabilization.ts';
+import { createTaskDefinitionProvider } from '../../src/cloudformation/resources/ecs/task-definition.ts';
 import {
   advanceTime,
   breaker,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../src/base/index.ts';
-import { assertDefined } from '../../src/base/index.ts';
-import { openRegistry } from '../../src/registry/index.ts';
-import { createGenericProvider } from '../../src/resources/generic/provider.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import { createGenericProvider } from '../../src/cloudformation/resources/generic/provider.ts';
+import { openRegistry } from '../../src/cloudformation/schemas/index.ts';
 import { createGenericContexts } from '../support/generic-resources.ts';
 import {
   assertSuccess,

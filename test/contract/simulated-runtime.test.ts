@@ -1,11 +1,16 @@
-import { addMs, type EpochMs, getNextWakeMs, SIMULATION_START_MS } from '../../src/base/index.ts';
+import {
+  addMs,
+  type EpochMs,
+  getNextWakeMs,
+  SIMULATION_START_MS,
+} from '../../src/base/common/index.ts';
+import type { ImageBehavior, Scenario } from '../../src/input/scenario/index.ts';
 import {
   createSimulatedRuntime,
   createSimulatedRuntimeState,
   type SimulatedRuntimeContext,
   stepSimulatedRuntime,
 } from '../../src/runtime/simulated/index.ts';
-import type { ImageBehavior, Scenario } from '../../src/scenario/index.ts';
 import {
   type Observations,
   type RuntimeSubject,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
-import { createMemoryStore, openFileStore } from '../../src/store/index.ts';
+import { createMemoryStore, openFileStore } from '../../src/base/store/index.ts';
 import { createTempDir } from '../support/command.ts';
 
 const LOCK = { command: 'deploy', timeoutMs: 0 };

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertDefined, HOUR_MS, type JsonObject } from '../../src/base/index.ts';
-import { createPrimaryTaskSetProvider } from '../../src/resources/ecs/primary-task-set.ts';
-import type { StabilizationOptions } from '../../src/resources/ecs/stabilization.ts';
-import { createTaskSetProvider } from '../../src/resources/ecs/task-set.ts';
+import { assertDefined, HOUR_MS, type JsonObject } from '../../src/base/common/index.ts';
+import { createPrimaryTaskSetProvider } from '../../src/cloudformation/resources/ecs/primary-task-set.ts';
+import type { StabilizationOptions } from '../../src/cloudformation/resources/ecs/stabilization.ts';
+import { createTaskSetProvider } from '../../src/cloudformation/resources/ecs/task-set.ts';
 import {
   advanceTime,
   createEcsWorld,

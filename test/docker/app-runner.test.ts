@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assertDefined } from '../../src/base/index.ts';
-import type { ResultDocument } from '../../src/result/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { createDockerCli, type DockerCli, image, listContainers } from './docker-cli.ts';
 
 const IMAGE = `public.ecr.aws/shop/web@sha256:${'0a'.repeat(32)}`;

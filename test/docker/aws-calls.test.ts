@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { MOTO_IMAGE } from '../../src/backing/aws/moto.ts';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { createDockerCli, type DockerCli, listContainers } from './docker-cli.ts';
 import { buildStandIn, DOCKER_CLI } from './stand-ins.ts';
 

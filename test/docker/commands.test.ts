@@ -4,8 +4,8 @@ import { request } from 'node:http';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import type { JsonObject } from '../../src/base/index.ts';
-import { assertDefined } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import {
   buildTemplate,
   createDockerCli,

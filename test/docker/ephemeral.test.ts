@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { describe, type TestContext, test } from 'node:test';
-import { assertDefined } from '../../src/base/index.ts';
-import type { ResultDocument } from '../../src/result/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { connectToDaemon } from '../../src/runtime/docker/index.ts';
 import {
   buildTemplate,

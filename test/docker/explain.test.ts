@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { assertDefined } from '../../src/base/index.ts';
-import type { ResultDocument } from '../../src/result/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
 import { callDaemon, loadImage, removeImage } from './images.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, type TestContext, test } from 'node:test';
-import type { ResultDocument } from '../../src/result/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import {
   buildTemplate,
   createDockerCli,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nextInt, type RandomState, seedRandom } from '../../src/base/index.ts';
+import { nextInt, type RandomState, seedRandom } from '../../src/base/common/index.ts';
 import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
 import { callDaemon } from './images.ts';
 

@@ -10,7 +10,7 @@ import { text } from 'node:stream/consumers';
 import { before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import { HAPROXY_DIRECTORY, HAPROXY_IMAGE } from '../../src/runtime/containers/index.ts';
 import { createExpressTemplate } from '../support/express.ts';
 import { buildHostileConfig } from '../support/hostile-rules.ts';

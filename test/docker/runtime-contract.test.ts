@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { after, describe } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { assertDefined, type TaskId } from '../../src/base/index.ts';
+import { assertDefined, type TaskId } from '../../src/base/common/index.ts';
 import { type StateIdentity, toContainerName } from '../../src/runtime/containers/index.ts';
 import { connectToDaemon, createDockerDriver } from '../../src/runtime/docker/index.ts';
 import { buildPauseProgram } from '../../src/runtime/docker/pause-image.ts';

@@ -1,8 +1,8 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MOTO_IMAGE } from '../../src/backing/aws/moto.ts';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { HAPROXY_IMAGE } from '../../src/runtime/containers/index.ts';
 import { ROOT } from '../support/root.ts';
 import { buildStandIn } from './stand-ins.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import { ROOT } from '../support/root.ts';
 import { callDaemon } from './images.ts';
 

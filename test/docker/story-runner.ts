@@ -1,13 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
-import { dockerBackend } from '../../src/app/backends/docker/backend.ts';
-import { createInbox } from '../../src/app/core/inbox.ts';
-import { runUntil } from '../../src/app/core/loop.ts';
-import { type ControllerConfig, createControllers } from '../../src/app/execution/controllers.ts';
-import { createRunner } from '../../src/app/execution/run-operation.ts';
-import type { OperationOutcome } from '../../src/app/reporting/stack-outcome.ts';
-import type { Session } from '../../src/app/workspace/transaction.ts';
 import {
   addMs,
   assertDefined,
@@ -15,14 +8,24 @@ import {
   type JsonObject,
   parseDurationMs,
   systemClock,
-} from '../../src/base/index.ts';
-import { createRecord, type RecordedEvent } from '../../src/events/index.ts';
+} from '../../src/base/common/index.ts';
+import { createRecord, type RecordedEvent } from '../../src/base/events/index.ts';
+import {
+  type ControllerConfig,
+  createControllers,
+} from '../../src/deploy/execution/controllers.ts';
+import { createRunner } from '../../src/deploy/execution/run-operation.ts';
+import type { OperationOutcome } from '../../src/deploy/pipeline/stack-outcome.ts';
+import type { Session } from '../../src/deploy/workspace/transaction.ts';
 import {
   type ImageBehavior,
   type ProcessBehavior,
   parseScenario,
-} from '../../src/scenario/index.ts';
-import { createContainerWorld, type World } from '../../src/world/index.ts';
+} from '../../src/input/scenario/index.ts';
+import { dockerBackend } from '../../src/runtime/backends/docker/backend.ts';
+import { createInbox } from '../../src/runtime/loop/inbox.ts';
+import { runUntil } from '../../src/runtime/loop/loop.ts';
+import { createContainerWorld, type World } from '../../src/runtime/world/index.ts';
 import type { Archive } from '../support/archive.ts';
 import {
   callStep,

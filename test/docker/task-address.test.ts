@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { before, describe, type TestContext, test } from 'node:test';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import { ROOT } from '../support/root.ts';
 import { createDockerCli, OFFLINE_REGISTRY } from './docker-cli.ts';
 import { buildStandIn } from './stand-ins.ts';

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 import { createTempDir, overcast, overcastJson } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ChangesDocument } from '../../src/result/index.ts';
+import type { ChangesDocument } from '../../src/output/result/index.ts';
 import { createTempDir, overcast, overcastJson } from '../support/command.ts';
 
 const TEMPLATE = `Parameters:

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { executeChangeSet, rollBack } from '../../src/app/index.ts';
+import { executeChangeSet, rollBack } from '../../src/features/index.ts';
 import { deleteStacks, deploy } from '../../src/index.ts';
 import { createTempDir } from '../support/command.ts';
 

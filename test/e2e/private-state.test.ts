@@ -11,8 +11,8 @@ import fs, {
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { openFileStore } from '../../src/base/store/index.ts';
 import { serve } from '../../src/index.ts';
-import { openFileStore } from '../../src/store/index.ts';
 import { FIXTURES, restoreFixture } from '../compatibility/state-fixtures.ts';
 import { createTempDir, overcast } from '../support/command.ts';
 

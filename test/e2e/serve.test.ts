@@ -10,7 +10,7 @@ import { createTempDir, overcast } from '../support/command.ts';
 import { sendEcs } from '../support/raw-requests.ts';
 import { ROOT } from '../support/root.ts';
 import { callCloudFormation } from '../support/serve.ts';
-import { buildServiceTemplate, waitUntil } from '../unit/app/serve/account-support.ts';
+import { buildServiceTemplate, waitUntil } from '../unit/features/serve/account-support.ts';
 
 async function spawnServer(t: TestContext, stateDir: string, ...options: readonly string[]) {
   const args = ['serve', '--port', '0', '--state-dir', stateDir, ...options];

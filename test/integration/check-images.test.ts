@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { runDeploy } from '../../src/app/commands/deploy.ts';
-import { openWorkspace } from '../../src/app/workspace/workspace.ts';
-import { findImageProfile } from '../../src/inference/index.ts';
+import { openWorkspace } from '../../src/deploy/workspace/workspace.ts';
+import { runDeploy } from '../../src/features/stacks/deploy.ts';
+import { findImageProfile } from '../../src/input/images/index.ts';
 import { createTempDir } from '../support/command.ts';
 import { NO_NETWORK_SETTINGS, startProxy } from '../support/company-network.ts';
 import { setEnvironment } from '../support/environment.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { readSource } from '../../src/migrate/commands/translate-source.ts';
+import { readSource } from '../../src/features/migrate/commands/translate-source.ts';
 import { overcast } from '../support/command.ts';
 import {
   ANSWERS,
@@ -12,7 +12,7 @@ import {
   TEMPLATE,
   TEMPLATE_ANSWERS,
 } from '../support/translation.ts';
-import { createFolder, manifest, stack } from '../unit/assembly/support.ts';
+import { createFolder, manifest, stack } from '../unit/input/assembly/support.ts';
 
 function createProject(t: TestContext, files: { readonly [name: string]: unknown }) {
   const dir = mkdtempSync(join(tmpdir(), 'overcast-translate-'));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import { buildStandIn } from '../docker/stand-ins.ts';
 import { waitUntil } from '../support/shop.ts';
 import { createKubernetesCli, type KubernetesCli, mirrorImages } from './support.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import type { ContainerDefinition } from '../../src/runtime/contract/index.ts';
+import type { ContainerDefinition } from '../../src/aws/task-runtime/index.ts';
 import {
   type Cluster,
   connectToCluster,

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, before, describe, test } from 'node:test';
-import { MOTO_IMAGE } from '../../src/backing/aws/moto.ts';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { buildShopImages } from '../docker/shop-images.ts';
 import { DOCKER_CLI } from '../docker/stand-ins.ts';
 import {

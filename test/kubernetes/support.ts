@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import type { V1Pod } from '@kubernetes/client-node';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import { HAPROXY_IMAGE } from '../../src/runtime/containers/index.ts';
 import { type Cli, createCli } from '../docker/docker-cli.ts';
 import { buildImage, callDaemon, type ImageFiles, pushImage } from '../docker/images.ts';

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { parseTemplate } from '../../src/template/index.ts';
+import { parseTemplate } from '../../src/input/template/index.ts';
 import { INVALID_SAM } from '../support/invalid-sam.ts';
 import { ROOT } from '../support/root.ts';
-import { compiled } from '../unit/language/compiled.ts';
+import { compiled } from '../unit/input/language/compiled.ts';
 import { summarize, translate } from './oracle.ts';
 
 const DIRECTORY = join(ROOT, 'test/fixtures/sam');

@@ -1,8 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { devNull } from 'node:os';
 import { join } from 'node:path';
-import { getOwnMember, isObject, type JsonObject, type JsonValue } from '../../src/base/index.ts';
-import type { StackModel } from '../../src/language/index.ts';
+import {
+  getOwnMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+} from '../../src/base/common/index.ts';
+import type { StackModel } from '../../src/input/language/index.ts';
 import { ROOT } from '../support/root.ts';
 
 /** Runs aws-sam-translator, which makes no requests and has no usable credentials. */

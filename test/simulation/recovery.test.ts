@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MINUTE_MS, SECOND_MS } from '../../src/base/index.ts';
+import { MINUTE_MS, SECOND_MS } from '../../src/base/common/index.ts';
 import {
   type Account,
   countHealthyTasks,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findUnserialisable, forkWorld, type World } from '../../src/world/index.ts';
+import { findUnserialisable, forkWorld, type World } from '../../src/runtime/world/index.ts';
 import { createRollout, type Rollout } from '../support/rollout.ts';
 import { forEachSeed, SEEDS } from '../support/seeds.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nextInt, seedRandom } from '../../src/base/index.ts';
+import { nextInt, seedRandom } from '../../src/base/common/index.ts';
 import {
   createTargetGroupFixture,
   type ResponseSchedule,

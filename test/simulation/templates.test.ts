@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { Document, isMap } from 'yaml';
-import { UserError } from '../../src/base/index.ts';
+import { UserError } from '../../src/base/common/index.ts';
 import { validate } from '../../src/index.ts';
-import { parseTemplate } from '../../src/template/index.ts';
+import { parseTemplate } from '../../src/input/template/index.ts';
 import { ROOT } from '../support/root.ts';
 import { damagedText, plainBody, templateBody } from '../support/template-arbitraries.ts';
 

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import { nextInt, seedRandom } from '../../src/base/index.ts';
+import { nextInt, seedRandom } from '../../src/base/common/index.ts';
 import { createTempDir } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 import { listSeeds, SEEDS } from '../support/seeds.ts';

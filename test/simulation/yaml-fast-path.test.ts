@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { nextInt, type RandomState, seedRandom } from '../../src/base/index.ts';
-import { tryParseYamlFast } from '../../src/template/yaml-fast-path.ts';
-import { YamlSyntaxError, type YamlTree } from '../../src/template/yaml-node.ts';
-import { parseYamlTree } from '../../src/template/yaml-parser.ts';
+import { nextInt, type RandomState, seedRandom } from '../../src/base/common/index.ts';
+import { tryParseYamlFast } from '../../src/input/template/yaml-fast-path.ts';
+import { YamlSyntaxError, type YamlTree } from '../../src/input/template/yaml-node.ts';
+import { parseYamlTree } from '../../src/input/template/yaml-parser.ts';
 import { ROOT } from '../support/root.ts';
 import { forEachSeed, SEEDS } from '../support/seeds.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertDefined } from '../../src/base/index.ts';
-import type { RecordedEvent } from '../../src/events/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
+import type { RecordedEvent } from '../../src/base/events/index.ts';
 import { compareSequence, readSequences } from '../support/event-sequences.ts';
 import { createNestedRun } from '../support/nested-run.ts';
 import { createSession, deployText } from '../support/world.ts';
 
-// test/unit/engine compares the sequences with scripted handlers. These tests deploy real templates
+// test/unit/cloudformation/engine compares the sequences with scripted handlers. These tests deploy real templates
 // for the sequences that need no injected failure.
 const TEMPLATES: { readonly [id: string]: string } = {
   'create-success-change-set': `

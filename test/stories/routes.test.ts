@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
-import { runChangeSet } from '../../src/app/commands/change-sets.ts';
-import { runDeploy } from '../../src/app/commands/deploy.ts';
-import { createWorkspace } from '../../src/app/workspace/workspace.ts';
+import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
+import { runChangeSet } from '../../src/features/stacks/change-sets.ts';
+import { runDeploy } from '../../src/features/stacks/deploy.ts';
 import { parseArchive } from '../support/archive.ts';
 import { ROOT } from '../support/root.ts';
 import {

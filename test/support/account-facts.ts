@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '../../src/base/index.ts';
+import type { JsonObject, JsonValue } from '../../src/base/common/index.ts';
 
 export const ACCOUNT = '123456789012';
 export const REGION = 'eu-west-1';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 
 /** Describes the AWS stack `press`, whose service `Printer` has not stabilized. */
 export interface AwsStackOptions {

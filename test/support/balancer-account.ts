@@ -1,6 +1,6 @@
 /** A stepped account whose stack `app` has the network of `formatNetworkTemplate`. */
 import assert from 'node:assert/strict';
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 import { formatNetworkTemplate, ref } from './network-rows.ts';
 import { openServiceAccount } from './service-account.ts';
 

@@ -1,18 +1,21 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { Backend } from '../../src/app/backends/backend.ts';
-import { createDriverContext, resumeWorld } from '../../src/app/backends/containers/connection.ts';
-import { createContainerTraits } from '../../src/app/backends/containers/traits.ts';
-import { simulationBackend } from '../../src/app/backends/simulation/backend.ts';
-import { runDeploy } from '../../src/app/commands/deploy.ts';
-import type { DeployRequest } from '../../src/app/requests.ts';
-import { createWorkspace } from '../../src/app/workspace/workspace.ts';
-import type { ObservedRequest } from '../../src/backing/aws/observer.ts';
-import { listEmulatedResources } from '../../src/backing/aws/resources.ts';
-import { assignCalls } from '../../src/backing/aws/task-calls.ts';
-import type { BackingContext } from '../../src/backing/context.ts';
-import { DEFAULT_ACCOUNT, type EpochMs, virtualClock } from '../../src/base/index.ts';
+import { DEFAULT_ACCOUNT, type EpochMs, virtualClock } from '../../src/base/common/index.ts';
+import type { DeployRequest } from '../../src/deploy/requests/index.ts';
+import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
+import { runDeploy } from '../../src/features/stacks/deploy.ts';
+import type { Backend } from '../../src/runtime/backends/backend.ts';
+import {
+  createDriverContext,
+  resumeWorld,
+} from '../../src/runtime/backends/containers/connection.ts';
+import { createContainerTraits } from '../../src/runtime/backends/containers/traits.ts';
+import { simulationBackend } from '../../src/runtime/backends/simulation/backend.ts';
+import type { ObservedRequest } from '../../src/runtime/backing/aws/observer.ts';
+import { listEmulatedResources } from '../../src/runtime/backing/aws/resources.ts';
+import { assignCalls } from '../../src/runtime/backing/aws/task-calls.ts';
+import type { BackingContext } from '../../src/runtime/backing/context.ts';
 import type { ContainerDriver, ContainerTaskEvent } from '../../src/runtime/containers/index.ts';
 import { createTempDir } from './command.ts';
 

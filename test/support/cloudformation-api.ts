@@ -7,7 +7,7 @@ import {
   type Stack,
   type UpdateStackInput,
 } from '@aws-sdk/client-cloudformation';
-import type { JsonObject, JsonValue } from '../../src/base/index.ts';
+import type { JsonObject, JsonValue } from '../../src/base/common/index.ts';
 import { startTestServer } from './serve.ts';
 
 /** Starts a server and returns a client with helpers that wait for operations. */

@@ -16,8 +16,13 @@ import {
   type TaskState,
 } from '../../src/aws/ecs/model.ts';
 import { countNonDraining } from '../../src/aws/ecs/tasks/task-queues.ts';
-import { type JsonObject, nextInt, type RandomState, seedRandom } from '../../src/base/index.ts';
-import type { World } from '../../src/world/index.ts';
+import {
+  type JsonObject,
+  nextInt,
+  type RandomState,
+  seedRandom,
+} from '../../src/base/common/index.ts';
+import type { World } from '../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

@@ -8,7 +8,7 @@ import {
   receiveMessageOnPort,
   Worker,
 } from 'node:worker_threads';
-import type { ResultDocument } from '../../src/result/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { ROOT } from './root.ts';
 
 export interface CliResult {

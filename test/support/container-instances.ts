@@ -8,7 +8,7 @@ import {
   reserveResources,
   type TaskRequirements,
 } from '../../src/aws/ecs/placement/index.ts';
-import { type EpochMs, type JsonValue, seedRandom } from '../../src/base/index.ts';
+import { type EpochMs, type JsonValue, seedRandom } from '../../src/base/common/index.ts';
 
 export const GROUP = 'service:web';
 

@@ -6,7 +6,7 @@ import {
   type EnvironmentKey,
   type EpochMs,
   type TaskId,
-} from '../../src/base/index.ts';
+} from '../../src/base/common/index.ts';
 import {
   type ContainerDriver,
   type ContainerRuntimeState,

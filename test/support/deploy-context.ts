@@ -1,10 +1,10 @@
-import type { StackTarget } from '../../src/app/inputs/targets.ts';
-import type { DeployContext } from '../../src/app/planning/plan-stacks.ts';
-import { DEFAULTS, type DeployRequest } from '../../src/app/requests.ts';
-import { seedWorld } from '../../src/app/scenario/seed-world.ts';
-import type { Session, Transaction } from '../../src/app/workspace/transaction.ts';
-import { findStack } from '../../src/engine/index.ts';
-import { parseTemplate } from '../../src/template/index.ts';
+import { findStack } from '../../src/cloudformation/engine/index.ts';
+import type { DeployContext } from '../../src/deploy/planning/plan-stacks.ts';
+import { DEFAULTS, type DeployRequest } from '../../src/deploy/requests/index.ts';
+import { seedWorld } from '../../src/deploy/seeding/seed-world.ts';
+import type { StackTarget } from '../../src/deploy/targets/targets.ts';
+import type { Session, Transaction } from '../../src/deploy/workspace/transaction.ts';
+import { parseTemplate } from '../../src/input/template/index.ts';
 import { createTestTransaction, ENV_KEY, TEST_ENV } from './world.ts';
 
 /**

@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { JsonObject } from '../../src/base/index.ts';
-import { formatDocument, hashJson } from '../../src/migrate/commands/documents.ts';
-import type { Migration, MigrationReport, Staged } from '../../src/migrate/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import { formatDocument, hashJson } from '../../src/features/migrate/commands/documents.ts';
+import type { Migration, MigrationReport, Staged } from '../../src/features/migrate/index.ts';
 import { createTempDir } from './command.ts';
 import { STAGED } from './migration.ts';
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pruneInactive } from '../../src/aws/ecs/index.ts';
-import { isObject, type JsonObject, MINUTE_MS } from '../../src/base/index.ts';
-import type { Scenario } from '../../src/scenario/index.ts';
-import { ApiError } from '../../src/server/index.ts';
+import { isObject, type JsonObject, MINUTE_MS } from '../../src/base/common/index.ts';
+import { ApiError } from '../../src/features/serve/protocol/index.ts';
+import type { Scenario } from '../../src/input/scenario/index.ts';
 import { openSteppedAccount } from './stepped-account.ts';
 
 export const ARN = 'arn:aws:ecs:us-east-1:123456789012';

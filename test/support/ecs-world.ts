@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { ensureEnvironment } from '../../src/app/workspace/environments.ts';
 import {
   createEcs,
   type Ecs,
@@ -23,6 +22,7 @@ import {
   stepLoadBalancing,
 } from '../../src/aws/elbv2/index.ts';
 import { putResource } from '../../src/aws/resources/index.ts';
+import type { TaskObservation, TaskRuntime } from '../../src/aws/task-runtime/index.ts';
 import {
   addMs,
   assertDefined,
@@ -33,21 +33,21 @@ import {
   SIMULATION_START_MS,
   type StackId,
   type TaskId,
-} from '../../src/base/index.ts';
-import type { TaskObservation, TaskRuntime } from '../../src/runtime/contract/index.ts';
+} from '../../src/base/common/index.ts';
+import { ensureEnvironment } from '../../src/deploy/workspace/environments.ts';
+import type { ImageBehavior } from '../../src/input/scenario/index.ts';
 import {
   createSimulatedProbe,
   createSimulatedRuntime,
   type SimulatedRuntimeContext,
   stepSimulatedRuntime,
 } from '../../src/runtime/simulated/index.ts';
-import type { ImageBehavior } from '../../src/scenario/index.ts';
 import {
   createEcsContext,
   createTargetHealth,
   createWorld,
   type World,
-} from '../../src/world/index.ts';
+} from '../../src/runtime/world/index.ts';
 import { ENV_KEY } from './world.ts';
 
 /** Behavior overrides by image reference. */

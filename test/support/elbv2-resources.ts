@@ -1,6 +1,6 @@
 /** Load balancing resources for `formatNetworkTemplate`. They refer to each other by type name. */
 
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 import { ref } from './network-rows.ts';
 
 export const elbv2 = (type: string, Properties: JsonObject) => ({

@@ -8,7 +8,13 @@ import {
   SIMULATION_START_MS,
   type StackId,
   seedRandom,
-} from '../../src/base/index.ts';
+} from '../../src/base/common/index.ts';
+import {
+  createRecord,
+  type RecordedEvent,
+  type ResourceEvent,
+  type StackEvent,
+} from '../../src/base/events/index.ts';
 import {
   type CreateRequest,
   createEngineState,
@@ -24,15 +30,9 @@ import {
   stepEngine,
   type UpdateRequest,
   updateStack,
-} from '../../src/engine/index.ts';
-import {
-  createRecord,
-  type RecordedEvent,
-  type ResourceEvent,
-  type StackEvent,
-} from '../../src/events/index.ts';
-import type { OutputModel, ResourceModel, StackModel } from '../../src/language/index.ts';
-import type { Registry, TypeFacts } from '../../src/registry/index.ts';
+} from '../../src/cloudformation/engine/index.ts';
+import type { Registry, TypeFacts } from '../../src/cloudformation/schemas/index.ts';
+import type { OutputModel, ResourceModel, StackModel } from '../../src/input/language/index.ts';
 import { createTestProvider, type HandlerCall, type HandlerScript } from './test-provider.ts';
 import { TEST_ENV } from './world.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ResourceEvent, StackEvent } from '../../src/events/index.ts';
+import type { ResourceEvent, StackEvent } from '../../src/base/events/index.ts';
 import { ROOT } from './root.ts';
 
 /** An entry of data/cloudformation-events.json, which documents the fields. */

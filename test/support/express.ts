@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 
 export function createExpressRole(service: string, ...policies: readonly string[]): JsonObject {
   const Principal = { Service: `${service}.amazonaws.com` };

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { isObject } from '../../src/base/index.ts';
+import { isObject } from '../../src/base/common/index.ts';
 import { LABEL, type StateIdentity } from '../../src/runtime/containers/index.ts';
 import {
   type Cluster,

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { deploy } from '../../src/app/index.ts';
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import { deploy } from '../../src/features/index.ts';
 import { createTempDir } from './command.ts';
 
 /** Additions to a working Fargate service whose task definition declares no compatibility. */

@@ -1,4 +1,4 @@
-import type { FindingResult } from '../../src/result/index.ts';
+import type { FindingResult } from '../../src/output/result/index.ts';
 
 /** Returns a finding's title, evidence and hint, one per line. */
 export function getFindingText(

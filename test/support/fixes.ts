@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { applyPatch } from 'diff';
-import { formatFix } from '../../src/render/fix-text.ts';
+import { formatFix } from '../../src/output/render/fix-text.ts';
 import { createRoutes, type RouteFiles, type RouteOptions } from './routes.ts';
 
 /**

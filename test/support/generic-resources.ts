@@ -8,8 +8,8 @@ import {
   SIMULATION_START_MS,
   seedRandom,
   toEnvironmentKey,
-} from '../../src/base/index.ts';
-import type { GenericContext } from '../../src/resources/generic/provider.ts';
+} from '../../src/base/common/index.ts';
+import type { GenericContext } from '../../src/cloudformation/resources/generic/provider.ts';
 
 export const GENERIC_ENV: Environment = { accountId: '123456789012', region: 'us-east-1' };
 

@@ -1,22 +1,22 @@
-import { createInbox } from '../../src/app/core/inbox.ts';
-import { runUntil } from '../../src/app/core/loop.ts';
-import {
-  type ControllerConfig,
-  createControllers,
-  createEngineContext,
-} from '../../src/app/execution/controllers.ts';
-import { createScenarioControllers } from '../../src/app/execution/run-world.ts';
-import { createStallDetector } from '../../src/app/execution/stall-detection.ts';
 import {
   HOUR_MS,
   nextInt,
   type RandomState,
   seedRandom,
   virtualClock,
-} from '../../src/base/index.ts';
-import { createStack, updateStack } from '../../src/engine/index.ts';
-import type { RecordedEvent } from '../../src/events/index.ts';
-import { beginOperation } from '../../src/world/index.ts';
+} from '../../src/base/common/index.ts';
+import type { RecordedEvent } from '../../src/base/events/index.ts';
+import { createStack, updateStack } from '../../src/cloudformation/engine/index.ts';
+import {
+  type ControllerConfig,
+  createControllers,
+  createEngineContext,
+} from '../../src/deploy/execution/controllers.ts';
+import { createScenarioControllers } from '../../src/deploy/execution/run-world.ts';
+import { createStallDetector } from '../../src/deploy/execution/stall-detection.ts';
+import { createInbox } from '../../src/runtime/loop/inbox.ts';
+import { runUntil } from '../../src/runtime/loop/loop.ts';
+import { beginOperation } from '../../src/runtime/world/index.ts';
 import {
   createSession,
   type DeployOptions,

@@ -1,6 +1,6 @@
 import { parseRuleAction, parseRuleCondition } from '../../src/aws/elbv2/routing-rules.ts';
-import { buildProxyConfig } from '../../src/backing/load-balancers/haproxy-config.ts';
-import { type JsonObject, nextInt, seedRandom } from '../../src/base/index.ts';
+import { type JsonObject, nextInt, seedRandom } from '../../src/base/common/index.ts';
+import { buildProxyConfig } from '../../src/runtime/backing/load-balancers/haproxy-config.ts';
 
 const FRAGMENTS = [
   ...['\n  bind :81', '\r', '\0', '\t', ' ', ' if ', ' }', '{ ', '-f', '--', '#', '\\', '\\x0A'],

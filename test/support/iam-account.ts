@@ -1,6 +1,6 @@
 import { getIamSnapshot, type IamSnapshot } from '../../src/aws/iam/index.ts';
 import { createResourceStore, putResource } from '../../src/aws/resources/index.ts';
-import type { JsonObject, JsonValue } from '../../src/base/index.ts';
+import type { JsonObject, JsonValue } from '../../src/base/common/index.ts';
 
 export const IAM_ENV = { accountId: '111122223333', region: 'eu-west-1' };
 export const ROLE = 'arn:aws:iam::111122223333:role/exec';

@@ -1,5 +1,5 @@
 /** The responses of an account with the Copilot environment of `copilot.ts`. */
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 import { createCopilotAddons, createCopilotEnvironment, createCopilotService } from './copilot.ts';
 import { CONNECTOR_ARN, createInventoryService } from './inventory.ts';
 import { createMigration, ROLE_ARN, SERVICE_ARN, toArn } from './migration.ts';

@@ -1,5 +1,5 @@
 /** The inventories of the Copilot service in `migration.ts`, before and after the handoff. */
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 import type {
   AppRunnerService,
   Handoff,
@@ -7,7 +7,7 @@ import type {
   InventoryStack,
   RebuildFacts,
   StackResource,
-} from '../../src/migrate/index.ts';
+} from '../../src/features/migrate/index.ts';
 import {
   createAppRunnerService,
   createMigration,

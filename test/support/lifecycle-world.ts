@@ -4,8 +4,8 @@ import {
   MINUTE_MS,
   type ServiceArn,
   SIMULATION_START_MS,
-} from '../../src/base/index.ts';
-import type { World } from '../../src/world/index.ts';
+} from '../../src/base/common/index.ts';
+import type { World } from '../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

@@ -1,6 +1,6 @@
 /** The account of `createMigration()` after the rebuild phase, as data that a test can change. */
-import type { JsonObject } from '../../src/base/index.ts';
-import type { Migration } from '../../src/migrate/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import type { Migration } from '../../src/features/migrate/index.ts';
 import {
   createAppRunnerService,
   createMigration,

@@ -16,7 +16,7 @@ import {
   type JsonObject,
   SIMULATION_START_MS,
   type TaskId,
-} from '../../src/base/index.ts';
+} from '../../src/base/common/index.ts';
 
 export const GROUP = 'arn:aws:elasticloadbalancing:us-east-1:000000000000:targetgroup/web/0a1b';
 export const TASK = '0123456789abcdef0123456789abcdef' as TaskId;

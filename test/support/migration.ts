@@ -1,8 +1,8 @@
 /** One Copilot service in the middle of its migration, and an account that answers from a table. */
 
-import type { JsonObject } from '../../src/base/index.ts';
-import type { Migration, Staged } from '../../src/migrate/index.ts';
-import { type AccountReader, ReadError } from '../../src/sdk/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import { type AccountReader, ReadError } from '../../src/base/sdk/index.ts';
+import type { Migration, Staged } from '../../src/features/migrate/index.ts';
 import { createStubReader } from './stub-reader.ts';
 
 export const LOCATION = { partition: 'aws', account: '123456789012', region: 'us-east-1' };

@@ -1,17 +1,17 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { assertDefined, type EnvironmentKey } from '../../src/base/index.ts';
+import type {
+  ContainerDefinition,
+  ContainerSettings,
+  LinuxParameters,
+  WorkloadSpec,
+} from '../../src/aws/task-runtime/index.ts';
+import { assertDefined, type EnvironmentKey } from '../../src/base/common/index.ts';
 import {
   type ContainerStackOptions,
   mergeTaskAdditions,
   type TaskAdditions,
 } from '../../src/runtime/containers/index.ts';
 import { resolveContainerValues } from '../../src/runtime/containers/values.ts';
-import type {
-  ContainerDefinition,
-  ContainerSettings,
-  LinuxParameters,
-  WorkloadSpec,
-} from '../../src/runtime/contract/index.ts';
 import { toVolumeReference } from '../../src/runtime/kubernetes/backing/attachments.ts';
 import { buildPod } from '../../src/runtime/kubernetes/pods/spec.ts';
 import { CHECK, container, createTask } from '../unit/runtime/docker/tasks.ts';

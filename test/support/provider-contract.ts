@@ -7,14 +7,14 @@ import {
   type JsonObject,
   SIMULATION_START_MS,
   type StackId,
-} from '../../src/base/index.ts';
+} from '../../src/base/common/index.ts';
 import type {
   HandlerRequest,
   ProgressEvent,
   ResourceProvider,
   TypeFacts,
-} from '../../src/registry/index.ts';
-import { getPhysicalId, getPrimaryIdentifier } from '../../src/registry/index.ts';
+} from '../../src/cloudformation/schemas/index.ts';
+import { getPhysicalId, getPrimaryIdentifier } from '../../src/cloudformation/schemas/index.ts';
 
 /** A provider with an isolated account. */
 export interface ProviderSubject {

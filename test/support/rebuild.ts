@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { formatDocument, readDocument } from '../../src/migrate/commands/documents.ts';
+import { formatDocument, readDocument } from '../../src/features/migrate/commands/documents.ts';
 import {
   runGenerateRebuild,
   runGenerateStage,
-} from '../../src/migrate/commands/generate-rebuild.ts';
-import type { Evidence, EvidenceKind, Inventory, Stage } from '../../src/migrate/index.ts';
+} from '../../src/features/migrate/commands/generate-rebuild.ts';
+import type { Evidence, EvidenceKind, Inventory, Stage } from '../../src/features/migrate/index.ts';
 import { createRebuildInventory } from './inventory.ts';
 import { createTableReader, LOCATION, NOW, STAGED } from './migration.ts';
 

@@ -9,8 +9,8 @@ import {
   getAtPath,
   type JsonObject,
   type JsonValue,
-} from '../../src/base/index.ts';
-import { listGates, type Migration, type Staged } from '../../src/migrate/index.ts';
+} from '../../src/base/common/index.ts';
+import { listGates, type Migration, type Staged } from '../../src/features/migrate/index.ts';
 import { ROOT } from './root.ts';
 
 interface Run {

@@ -1,11 +1,11 @@
 /** Random deployments of a load-balanced service, and a user who runs what `explain --from-aws` prints. */
 import assert from 'node:assert/strict';
-import { explainResponses } from '../../src/app/explain/explain-responses.ts';
-import { readScenario } from '../../src/app/inputs/targets.ts';
-import { collectEvidence } from '../../src/app/remote/stack-evidence.ts';
-import { takeSnapshot } from '../../src/app/remote/stack-snapshot.ts';
-import { findOperatingStack } from '../../src/app/remote/stack-tree.ts';
-import { type JsonObject, MINUTE_MS, nextInt, seedRandom } from '../../src/base/index.ts';
+import { type JsonObject, MINUTE_MS, nextInt, seedRandom } from '../../src/base/common/index.ts';
+import { readScenario } from '../../src/deploy/targets/targets.ts';
+import { collectEvidence } from '../../src/features/account/stack-evidence.ts';
+import { takeSnapshot } from '../../src/features/account/stack-snapshot.ts';
+import { findOperatingStack } from '../../src/features/account/stack-tree.ts';
+import { explainResponses } from '../../src/features/explain/explain-responses.ts';
 import { openSteppedAccount } from './stepped-account.ts';
 import { createWebTemplate } from './web-stack.ts';
 

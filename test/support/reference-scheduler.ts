@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ServiceState, TaskState } from '../../src/aws/ecs/model.ts';
-import type { TaskObservation } from '../../src/runtime/contract/index.ts';
+import type { TaskObservation } from '../../src/aws/task-runtime/index.ts';
 
 /**
  * A deliberately simple reference for deployment limits and the circuit breaker. It shares no code

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../src/base/index.ts';
-import { validateResourceRequest } from '../../src/resources/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import { validateResourceRequest } from '../../src/cloudformation/resources/index.ts';
 
 /** The expected error message and path. Both are omitted for a valid request. */
 export type Row = readonly [rule: string, properties: JsonObject, error?: string, at?: string];

@@ -8,8 +8,8 @@ import {
   type TaskState,
 } from '../../src/aws/ecs/model.ts';
 import { getDeployment } from '../../src/aws/ecs/state.ts';
-import { assertDefined, type ServiceArn } from '../../src/base/index.ts';
-import type { World } from '../../src/world/index.ts';
+import { assertDefined, type ServiceArn } from '../../src/base/common/index.ts';
+import type { World } from '../../src/runtime/world/index.ts';
 import { getServiceState, listServiceTasks, type SchedulerWatcher } from './ecs-world.ts';
 import { countMaxTasks, countMinTasks, createReferenceBreaker } from './reference-scheduler.ts';
 

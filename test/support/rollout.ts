@@ -7,8 +7,8 @@ import {
   type RandomState,
   type ServiceArn,
   seedRandom,
-} from '../../src/base/index.ts';
-import type { World } from '../../src/world/index.ts';
+} from '../../src/base/common/index.ts';
+import type { World } from '../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

@@ -1,12 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runChangeSet } from '../../src/app/commands/change-sets.ts';
-import { runDeploy } from '../../src/app/commands/deploy.ts';
-import { runExplain } from '../../src/app/commands/explain.ts';
-import type { DeployRequest } from '../../src/app/requests.ts';
-import { createWorkspace } from '../../src/app/workspace/workspace.ts';
-import type { ResultDocument } from '../../src/result/index.ts';
+import type { DeployRequest } from '../../src/deploy/requests/index.ts';
+import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
+import { runChangeSet } from '../../src/features/stacks/change-sets.ts';
+import { runDeploy } from '../../src/features/stacks/deploy.ts';
+import { runExplain } from '../../src/features/stacks/explain.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { simulate } from '../../src/testing/index.ts';
 import { createTempDir } from './command.ts';
 import { callCloudFormation, startTestServer } from './serve.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { assertDefined, type TaskDefinitionArn, type TaskId } from '../../src/base/index.ts';
-import type { ContainerView } from '../../src/events/index.ts';
 import type {
   ContainerDefinition,
   ContainerDependency,
   TaskObservation,
   WorkloadSpec,
-} from '../../src/runtime/contract/index.ts';
+} from '../../src/aws/task-runtime/index.ts';
+import { assertDefined, type TaskDefinitionArn, type TaskId } from '../../src/base/common/index.ts';
+import type { ContainerView } from '../../src/base/events/index.ts';
 
 /**
  * By default, an image can be pulled, prints `up` and runs until SIGTERM. It contains `sh`, but not

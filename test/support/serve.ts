@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
-import { runServe } from '../../src/app/commands/serve.ts';
-import type { ApiServer, ServeRequest, WorkspaceRequest } from '../../src/app/requests.ts';
-import { createWorkspace, type Workspace } from '../../src/app/workspace/workspace.ts';
+import type { ApiServer, ServeRequest, WorkspaceRequest } from '../../src/deploy/requests/index.ts';
+import { createWorkspace, type Workspace } from '../../src/deploy/workspace/workspace.ts';
+import { runServe } from '../../src/features/serve/run-serve.ts';
 
 export interface TestServer extends ApiServer {
   /** For running other commands, such as `runDeploy`, on the same state. */

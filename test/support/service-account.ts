@@ -1,9 +1,9 @@
 /** Shorthands for tests that use the ECS and CloudFormation APIs of a stepped account. */
 import assert from 'node:assert/strict';
 import { switchToAwsTiming } from '../../src/aws/ecs/index.ts';
-import { type JsonObject, MINUTE_MS } from '../../src/base/index.ts';
-import { parseScenario } from '../../src/scenario/index.ts';
-import { ApiError } from '../../src/server/index.ts';
+import { type JsonObject, MINUTE_MS } from '../../src/base/common/index.ts';
+import { ApiError } from '../../src/features/serve/protocol/index.ts';
+import { parseScenario } from '../../src/input/scenario/index.ts';
 import { openSteppedAccount } from './stepped-account.ts';
 
 export const INVALID = 'InvalidParameterException';

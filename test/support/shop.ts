@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { assertDefined } from '../../src/base/index.ts';
+import { assertDefined } from '../../src/base/common/index.ts';
 import type { Cli } from '../docker/docker-cli.ts';
 import { getFindingText } from './finding-text.ts';
 import { ROOT } from './root.ts';

@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../src/base/index.ts';
-import type { ResultDocument } from '../../src/result/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 
 /** Converts the result of a simulated deployment to the responses of AWS's describe calls. */
 export function toDescribeResponses({ stacks }: ResultDocument): readonly JsonObject[] {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DeployRequest, deploy, diff, validate } from '../../src/app/index.ts';
-import type { ResultDocument } from '../../src/result/index.ts';
+import { type DeployRequest, deploy, diff, validate } from '../../src/features/index.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { createTempDir } from './command.ts';
 
 /** Runs commands on the stack `web`, with its files and state in a temporary directory. */

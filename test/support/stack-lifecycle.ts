@@ -7,7 +7,8 @@ import {
   type RandomState,
   SIMULATION_START_MS,
   seedRandom,
-} from '../../src/base/index.ts';
+} from '../../src/base/common/index.ts';
+import { createRecord, type EventRecord, type StackStatus } from '../../src/base/events/index.ts';
 import {
   canRollBack,
   createEngineState,
@@ -22,10 +23,13 @@ import {
   type Stack,
   stepEngine,
   updateStack,
-} from '../../src/engine/index.ts';
-import { createRecord, type EventRecord, type StackStatus } from '../../src/events/index.ts';
-import type { StackModel } from '../../src/language/index.ts';
-import type { HandlerRequest, ProgressEvent, ResourceProvider } from '../../src/registry/index.ts';
+} from '../../src/cloudformation/engine/index.ts';
+import type {
+  HandlerRequest,
+  ProgressEvent,
+  ResourceProvider,
+} from '../../src/cloudformation/schemas/index.ts';
+import type { StackModel } from '../../src/input/language/index.ts';
 import { buildStackModel, createTestRegistry, type TestResource } from './engine-run.ts';
 import { TEST_ENV } from './world.ts';
 

@@ -1,21 +1,26 @@
 /** A simulated account behind the handlers of `serve`, whose time passes only on request. */
 import assert from 'node:assert/strict';
-import { getTraits } from '../../src/app/backends/backends.ts';
-import { createInbox } from '../../src/app/core/inbox.ts';
-import { runUntil } from '../../src/app/core/loop.ts';
-import { createControllers } from '../../src/app/execution/controllers.ts';
-import { resolveStabilization } from '../../src/app/execution/run-operation.ts';
-import { createCapacityController } from '../../src/app/scenario/capacity-controller.ts';
-import { seedWorld } from '../../src/app/scenario/seed-world.ts';
-import { createHandlers } from '../../src/app/serve/handlers.ts';
-import type { LiveAccount } from '../../src/app/serve/live-account.ts';
-import { submitOperation } from '../../src/app/serve/operations.ts';
-import { forkTransaction, getRegistry } from '../../src/app/workspace/transaction.ts';
-import { addMs, type JsonObject, toEnvironmentKey, virtualClock } from '../../src/base/index.ts';
-import type { Scenario } from '../../src/scenario/index.ts';
-import { ReadError, type ServiceName } from '../../src/sdk/index.ts';
-import { ApiError } from '../../src/server/index.ts';
-import type { World } from '../../src/world/index.ts';
+import {
+  addMs,
+  type JsonObject,
+  toEnvironmentKey,
+  virtualClock,
+} from '../../src/base/common/index.ts';
+import { ReadError, type ServiceName } from '../../src/base/sdk/index.ts';
+import { createControllers } from '../../src/deploy/execution/controllers.ts';
+import { resolveStabilization } from '../../src/deploy/execution/run-operation.ts';
+import { createCapacityController } from '../../src/deploy/seeding/capacity-controller.ts';
+import { seedWorld } from '../../src/deploy/seeding/seed-world.ts';
+import { forkTransaction, getRegistry } from '../../src/deploy/workspace/transaction.ts';
+import { createHandlers } from '../../src/features/serve/handlers.ts';
+import type { LiveAccount } from '../../src/features/serve/live-account.ts';
+import { submitOperation } from '../../src/features/serve/operations.ts';
+import { ApiError } from '../../src/features/serve/protocol/index.ts';
+import type { Scenario } from '../../src/input/scenario/index.ts';
+import { getTraits } from '../../src/runtime/backends/backends.ts';
+import { createInbox } from '../../src/runtime/loop/inbox.ts';
+import { runUntil } from '../../src/runtime/loop/loop.ts';
+import type { World } from '../../src/runtime/world/index.ts';
 import { createStubReader } from './stub-reader.ts';
 
 const ENV = { accountId: '123456789012', region: 'us-east-1' };

@@ -1,8 +1,8 @@
 /** Drives the CloudFormation API of a simulated account, whose time passes only on request. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HOUR_MS } from '../../src/base/index.ts';
-import { parseScenario } from '../../src/scenario/index.ts';
+import { HOUR_MS } from '../../src/base/common/index.ts';
+import { parseScenario } from '../../src/input/scenario/index.ts';
 import { openSteppedAccount } from './stepped-account.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: requests and responses of any operation

@@ -2,11 +2,6 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { createInbox } from '../../src/app/core/inbox.ts';
-import { runUntil } from '../../src/app/core/loop.ts';
-import { createControllers } from '../../src/app/execution/controllers.ts';
-import type { OperationOutcome } from '../../src/app/reporting/stack-outcome.ts';
-import type { Session } from '../../src/app/workspace/transaction.ts';
 import { type AlarmState, createEcs, recordAlarmState } from '../../src/aws/ecs/index.ts';
 import {
   addMs,
@@ -17,10 +12,15 @@ import {
   parseDurationMs,
   type ServiceArn,
   virtualClock,
-} from '../../src/base/index.ts';
-import { createRecord, type RecordedEvent, type ServiceView } from '../../src/events/index.ts';
-import { formatEventLine } from '../../src/render/index.ts';
-import { createEcsContext, type World } from '../../src/world/index.ts';
+} from '../../src/base/common/index.ts';
+import { createRecord, type RecordedEvent, type ServiceView } from '../../src/base/events/index.ts';
+import { createControllers } from '../../src/deploy/execution/controllers.ts';
+import type { OperationOutcome } from '../../src/deploy/pipeline/stack-outcome.ts';
+import type { Session } from '../../src/deploy/workspace/transaction.ts';
+import { formatEventLine } from '../../src/output/render/index.ts';
+import { createInbox } from '../../src/runtime/loop/inbox.ts';
+import { runUntil } from '../../src/runtime/loop/loop.ts';
+import { createEcsContext, type World } from '../../src/runtime/world/index.ts';
 import type { Archive } from './archive.ts';
 import { createSession, deployText, ENV_KEY, REGISTRY } from './world.ts';
 

@@ -1,11 +1,11 @@
 import type { TestContext } from 'node:test';
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 import {
   ApiError,
   type ApiHandlers,
   type OperationHandler,
   startServer,
-} from '../../src/server/index.ts';
+} from '../../src/features/serve/protocol/index.ts';
 import { createServiceResources } from './stack-folder.ts';
 
 /** Gives the SDK dummy keys and nothing else to find, until the test ends. */

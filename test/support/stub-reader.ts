@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../src/base/index.ts';
-import type { AccountReader } from '../../src/sdk/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
+import type { AccountReader } from '../../src/base/sdk/index.ts';
 
 type Read = (service: string, operation: string, input: JsonObject) => Promise<JsonObject>;
 

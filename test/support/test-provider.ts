@@ -1,10 +1,10 @@
-import type { EpochMs, JsonObject, LogicalId } from '../../src/base/index.ts';
+import type { EpochMs, JsonObject, LogicalId } from '../../src/base/common/index.ts';
 import type {
   HandlerErrorCode,
   HandlerRequest,
   ProgressEvent,
   ResourceProvider,
-} from '../../src/registry/index.ts';
+} from '../../src/cloudformation/schemas/index.ts';
 
 /** Controls one resource's handlers. By default, they succeed immediately. */
 export interface HandlerScript {

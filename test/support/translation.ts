@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 
 export const IMAGE = `111122223333.dkr.ecr.eu-west-1.amazonaws.com/shop/web@sha256:${'ab'.repeat(32)}`;
 export const ROLE = 'arn:aws:iam::111122223333:role/shop-instance';

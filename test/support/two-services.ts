@@ -1,5 +1,5 @@
 /** The environment of `inventory.ts` with a second App Runner service, `web`. */
-import type { AppRunnerService, Inventory } from '../../src/migrate/index.ts';
+import type { AppRunnerService, Inventory } from '../../src/features/migrate/index.ts';
 import { createInventory } from './inventory.ts';
 import { SERVICE_ARN } from './migration.ts';
 

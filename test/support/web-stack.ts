@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../src/base/index.ts';
+import type { JsonObject } from '../../src/base/common/index.ts';
 
 /** Describes the images of `createWebTemplate`. Any other image starts and keeps running. */
 export const WEB_SCENARIO = {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ACM } from '@aws-sdk/client-acm';
 import { ECR } from '@aws-sdk/client-ecr';
 import { S3 } from '@aws-sdk/client-s3';
-import { loadWorlds } from '../../src/app/workspace/transaction.ts';
+import { loadWorlds } from '../../src/deploy/workspace/transaction.ts';
 import { openCloudFormation } from '../support/cloudformation-api.ts';
 import {
   COPILOT_ENV_STACK,

@@ -6,7 +6,7 @@ import { brotliCompressSync } from 'node:zlib';
 import { AppRunner } from '@aws-sdk/client-apprunner';
 import { ECS } from '@aws-sdk/client-ecs';
 import { Route53 } from '@aws-sdk/client-route-53';
-import { readDocument } from '../../src/migrate/commands/documents.ts';
+import { readDocument } from '../../src/features/migrate/commands/documents.ts';
 import { ROOT } from '../support/root.ts';
 import { SERVICE_NAME } from './copilot-account.ts';
 import { HOST, type Session } from './workstation.ts';

@@ -1,7 +1,7 @@
 /** Validates the combinations that no runbook of this suite applies. */
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { formatRebuildFiles, listGates, type Migration } from '../../src/migrate/index.ts';
+import { formatRebuildFiles, listGates, type Migration } from '../../src/features/migrate/index.ts';
 import { createMigration, STAGED, toArn } from '../support/migration.ts';
 import { HOSTILE_VALUE } from './copilot-account.ts';
 import type { Session } from './workstation.ts';

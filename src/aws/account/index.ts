@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/index.ts';
+import type { JsonObject } from '../../base/common/index.ts';
 import type { AppRunnerAccount } from '../apprunner/index.ts';
 import { type AutoScalingState, createAutoScalingState } from '../autoscaling/index.ts';
 import { createEc2State, type Ec2State } from '../ec2/index.ts';

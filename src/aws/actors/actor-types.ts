@@ -1,4 +1,4 @@
-import { parseObject } from '../../base/index.ts';
+import { parseObject } from '../../base/common/index.ts';
 import type { ActorResource } from './model.ts';
 
 type Declaration = Pick<ActorResource, 'type' | 'properties'>;

@@ -1,4 +1,4 @@
-import { extractName } from '../../base/index.ts';
+import { extractName } from '../../base/common/index.ts';
 import type { AccessDecision, AccessDenial } from '../iam/index.ts';
 import { type ActorLookup, type ActorSubject, formatActorAssumption } from './model.ts';
 

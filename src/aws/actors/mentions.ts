@@ -1,4 +1,4 @@
-import { isObject, type JsonValue } from '../../base/index.ts';
+import { isObject, type JsonValue } from '../../base/common/index.ts';
 import type { ActorResource, SubjectKind } from './model.ts';
 
 /** The text of some properties, and the stack in which its `${LogicalId}` references apply. */

@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '../../base/index.ts';
+import type { JsonObject, JsonValue } from '../../base/common/index.ts';
 
 /** A resource of a template or of a deployed stack. */
 export interface ActorResource {

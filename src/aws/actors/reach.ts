@@ -4,7 +4,7 @@ import {
   type JsonObject,
   type JsonValue,
   toObject,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import {
   getHandlerProperty,
   hasOwnHandler,

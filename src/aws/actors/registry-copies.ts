@@ -1,4 +1,4 @@
-import { filterObjects, getAtPath } from '../../base/index.ts';
+import { filterObjects, getAtPath } from '../../base/common/index.ts';
 import { containsReference, toPassage } from './mentions.ts';
 import type { ActorResource, ActorSubject } from './model.ts';
 

@@ -1,4 +1,4 @@
-import { filterObjects, getMember, type JsonValue, parseObject } from '../../base/index.ts';
+import { filterObjects, getMember, type JsonValue, parseObject } from '../../base/common/index.ts';
 import { matchPolicyPattern } from '../iam/index.ts';
 import { containsName, containsReference, mentionsResource, toPassage } from './mentions.ts';
 import type { ActorResource, ActorSubject, SubjectKind } from './model.ts';

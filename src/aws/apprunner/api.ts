@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/index.ts';
+import type { JsonObject } from '../../base/common/index.ts';
 import type { AppRunnerContext } from './context.ts';
 import {
   associateCustomDomain,

@@ -1,5 +1,5 @@
-import type { JsonObject, TaskId } from '../../base/index.ts';
-import type { BlockedConnection } from '../../events/index.ts';
+import type { JsonObject, TaskId } from '../../base/common/index.ts';
+import type { BlockedConnection } from '../../base/events/index.ts';
 import {
   type EcsContext,
   listClientConnections,

@@ -1,6 +1,6 @@
-import type { FailureDetail } from '../../base/index.ts';
-import type { AssumptionKind } from '../../events/index.ts';
-import { type AppRunnerEvent, append } from '../../events/index.ts';
+import type { FailureDetail } from '../../base/common/index.ts';
+import type { AssumptionKind } from '../../base/events/index.ts';
+import { type AppRunnerEvent, append } from '../../base/events/index.ts';
 import type { EcsContext } from '../ecs/index.ts';
 import type { AppRunnerService, AppRunnerState } from './model.ts';
 

@@ -1,8 +1,8 @@
 /** Advances operations and keeps each running service at its minimum size. */
-import { addMs, type EpochMs } from '../../base/index.ts';
-import type { AppRunnerOperation } from '../../events/index.ts';
-import type { TaskObservation } from '../../runtime/contract/index.ts';
+import { addMs, type EpochMs } from '../../base/common/index.ts';
+import type { AppRunnerOperation } from '../../base/events/index.ts';
 import type { DelayedProbeResult } from '../elbv2/index.ts';
+import type { TaskObservation } from '../task-runtime/index.ts';
 import { recordServiceEvent } from './context.ts';
 import { applyDelayedResult, runDueChecks } from './health-checks.ts';
 import {

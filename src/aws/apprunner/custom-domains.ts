@@ -1,4 +1,4 @@
-import { getMember, type JsonObject, nextHex32 } from '../../base/index.ts';
+import { getMember, type JsonObject, nextHex32 } from '../../base/common/index.ts';
 import { listKnownStrings, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 import type { AppRunnerContext } from './context.ts';
 import { AppRunnerException, invalidRequest } from './exception.ts';

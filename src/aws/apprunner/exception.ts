@@ -1,4 +1,4 @@
-import type { FailureDetail } from '../../base/index.ts';
+import type { FailureDetail } from '../../base/common/index.ts';
 
 type AppRunnerExceptionCode =
   | 'InvalidRequestException'

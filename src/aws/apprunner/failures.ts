@@ -1,5 +1,5 @@
 /** App Runner's failures. Their wording has not been compared with the real service. */
-import { defineFailure } from '../../base/index.ts';
+import { defineFailure } from '../../base/common/index.ts';
 
 export const apprunnerFailures = {
   nameTaken: defineFailure(

@@ -1,4 +1,4 @@
-import { addMs, type EpochMs, SECOND_MS } from '../../base/index.ts';
+import { addMs, type EpochMs, SECOND_MS } from '../../base/common/index.ts';
 import type { DelayedProbeResult, ProbeResult } from '../elbv2/index.ts';
 import { recordAssumption } from './context.ts';
 import { apprunnerFailures } from './failures.ts';

@@ -5,7 +5,7 @@ import {
   nextString,
   type RandomState,
   type ServiceArn,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 import type { ServiceIdentity } from './model.ts';
 

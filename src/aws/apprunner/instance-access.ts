@@ -1,5 +1,5 @@
 /** The role of an instance, and which instances receive requests. */
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import { listKnownStrings, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 import { type AppRunnerService, type AppRunnerState, TYPES } from './model.ts';
 import { INSTANCE_ROLE, readPort, readString } from './settings.ts';

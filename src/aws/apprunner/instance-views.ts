@@ -1,5 +1,5 @@
-import { extractName, type TaskId } from '../../base/index.ts';
-import type { ContainerView, TaskView } from '../../events/index.ts';
+import { extractName, type TaskId } from '../../base/common/index.ts';
+import type { ContainerView, TaskView } from '../../base/events/index.ts';
 import type { AppRunnerService, AppRunnerState } from './model.ts';
 
 /** An instance, as the commands that read or attach to containers see a task. */

@@ -6,10 +6,10 @@ import {
   nextHex32,
   SECOND_MS,
   type TaskId,
-} from '../../base/index.ts';
-import { append } from '../../events/index.ts';
-import type { TaskObservation, TaskRuntime, TaskStopCause } from '../../runtime/contract/index.ts';
+} from '../../base/common/index.ts';
+import { append } from '../../base/events/index.ts';
 import type { TargetProbe } from '../elbv2/index.ts';
+import type { TaskObservation, TaskRuntime, TaskStopCause } from '../task-runtime/index.ts';
 import { type AppRunnerContext, recordServiceEvent } from './context.ts';
 import { apprunnerFailures } from './failures.ts';
 import type { AppRunnerService, Instance, Revision } from './model.ts';

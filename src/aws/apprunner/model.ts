@@ -2,17 +2,17 @@
  * The persisted state of App Runner services. VPC connectors, ingress connections and
  * configurations have no behavior of their own and are kept in the resource store.
  */
-import type { EpochMs, JsonObject, ServiceArn, TaskId } from '../../base/index.ts';
+import type { EpochMs, JsonObject, ServiceArn, TaskId } from '../../base/common/index.ts';
 import type {
   AppRunnerInstanceView,
   AppRunnerOperation,
   AppRunnerServiceStatus,
   ContainerView,
   InstanceFailure,
-} from '../../events/index.ts';
-import type { TaskObservation } from '../../runtime/contract/index.ts';
+} from '../../base/events/index.ts';
 import type { Timing } from '../ecs/index.ts';
 import type { DelayedProbeResult } from '../elbv2/index.ts';
+import type { TaskObservation } from '../task-runtime/index.ts';
 
 export interface AppRunnerState {
   readonly services: { [arn: string]: AppRunnerService };

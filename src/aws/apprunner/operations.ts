@@ -1,10 +1,10 @@
 /** Starts and ends the asynchronous operations of a service. */
-import { type JsonObject, nextHex32 } from '../../base/index.ts';
+import { type JsonObject, nextHex32 } from '../../base/common/index.ts';
 import type {
   AppRunnerOperation,
   AppRunnerOperationType,
   AppRunnerServiceStatus,
-} from '../../events/index.ts';
+} from '../../base/events/index.ts';
 import { type AppRunnerContext, recordServiceEvent } from './context.ts';
 import type { AppRunnerService } from './model.ts';
 

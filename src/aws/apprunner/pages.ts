@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '../../base/index.ts';
+import type { JsonObject, JsonValue } from '../../base/common/index.ts';
 import { invalidRequest } from './exception.ts';
 
 /** Returns one page of a list operation. Without `MaxResults`, it has all items. */

@@ -4,7 +4,7 @@ import {
   formatArn,
   type JsonObject,
   withBlockers,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { findResource, listResourcesOfType, toKnownNumber } from '../resources/index.ts';
 import type { AppRunnerContext } from './context.ts';
 import { apprunnerFailures } from './failures.ts';

@@ -5,7 +5,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { isDeferredValue } from '../resources/index.ts';
 import { invalidRequest } from './exception.ts';
 import {

@@ -1,6 +1,6 @@
 /** The operations that change a service. Each returns the ID of the operation that it starts. */
-import { getAtPath, type JsonObject } from '../../base/index.ts';
-import type { AppRunnerServiceStatus } from '../../events/index.ts';
+import { getAtPath, type JsonObject } from '../../base/common/index.ts';
+import type { AppRunnerServiceStatus } from '../../base/events/index.ts';
 import { listResourcesOfType } from '../resources/index.ts';
 import type { AppRunnerContext } from './context.ts';
 import { AppRunnerException, invalidRequest, resourceNotFound } from './exception.ts';

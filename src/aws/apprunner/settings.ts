@@ -7,8 +7,8 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
-} from '../../base/index.ts';
-import type { AppRunnerHealthCheck } from '../../events/index.ts';
+} from '../../base/common/index.ts';
+import type { AppRunnerHealthCheck } from '../../base/events/index.ts';
 import { toKnownNumber, toKnownString } from '../resources/index.ts';
 
 export const IMAGE_REPOSITORY: Path = ['SourceConfiguration', 'ImageRepository'];

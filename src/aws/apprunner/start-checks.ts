@@ -1,6 +1,6 @@
 /** Checks the roles, image and secrets of a service against the account. */
-import type { JsonObject, Path, ServiceArn, TaskId } from '../../base/index.ts';
-import { wasCreatedInOperation } from '../../events/index.ts';
+import type { JsonObject, Path, ServiceArn, TaskId } from '../../base/common/index.ts';
+import { wasCreatedInOperation } from '../../base/events/index.ts';
 import { getNetworkTopology } from '../ec2/index.ts';
 import {
   checkContainerSecrets,

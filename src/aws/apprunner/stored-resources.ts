@@ -1,5 +1,5 @@
 /** API operations for the resources that the resource store holds, under their CloudFormation types. */
-import { getMember, isObject, type JsonObject } from '../../base/index.ts';
+import { getMember, isObject, type JsonObject } from '../../base/common/index.ts';
 import {
   findResource,
   listResourcesOfType,

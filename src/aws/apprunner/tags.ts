@@ -1,4 +1,4 @@
-import { filterObjects, type JsonObject, mapPairs } from '../../base/index.ts';
+import { filterObjects, type JsonObject, mapPairs } from '../../base/common/index.ts';
 import { findResource, listKnownStrings } from '../resources/index.ts';
 import type { AppRunnerContext } from './context.ts';
 import { resourceNotFound } from './exception.ts';

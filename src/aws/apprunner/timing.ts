@@ -1,6 +1,6 @@
-import { SECOND_MS } from '../../base/index.ts';
-import type { TaskTimes } from '../../runtime/contract/index.ts';
+import { SECOND_MS } from '../../base/common/index.ts';
 import type { Timing } from '../ecs/index.ts';
+import type { TaskTimes } from '../task-runtime/index.ts';
 import type { AppRunnerService } from './model.ts';
 import { readHealthCheck } from './settings.ts';
 

@@ -5,8 +5,8 @@ import {
   type JsonObject,
   jsonEquals,
   SECOND_MS,
-} from '../../base/index.ts';
-import type { AppRunnerServiceView } from '../../events/index.ts';
+} from '../../base/common/index.ts';
+import type { AppRunnerServiceView } from '../../base/events/index.ts';
 import type { AppRunnerContext } from './context.ts';
 import { parseRevisionArn } from './identifiers.ts';
 import type { AppRunnerService } from './model.ts';

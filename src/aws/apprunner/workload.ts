@@ -1,11 +1,7 @@
 /** Describes instances to the runtime, which runs each as a task with one container. */
-import type { JsonObject, TaskDefinitionArn, TaskId } from '../../base/index.ts';
-import type {
-  ContainerDefinition,
-  TaskSnapshot,
-  WorkloadSpec,
-} from '../../runtime/contract/index.ts';
+import type { JsonObject, TaskDefinitionArn, TaskId } from '../../base/common/index.ts';
 import { PRESETS } from '../ecs/index.ts';
+import type { ContainerDefinition, TaskSnapshot, WorkloadSpec } from '../task-runtime/index.ts';
 import type { AppRunnerService, AppRunnerState, Instance } from './model.ts';
 import {
   IMAGE_CONFIGURATION,

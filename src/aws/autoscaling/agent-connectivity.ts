@@ -1,4 +1,4 @@
-import type { InstancesStartedEvent } from '../../events/index.ts';
+import type { InstancesStartedEvent } from '../../base/events/index.ts';
 import { applyActorGrants, isActorAssumption } from '../actors/index.ts';
 import {
   checkEgress,

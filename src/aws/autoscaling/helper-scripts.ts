@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/index.ts';
+import type { JsonObject } from '../../base/common/index.ts';
 import type { ResourceStore } from '../resources/index.ts';
 import { resolveGroupLaunchSource, resolveInstanceLaunchSource } from './launch.ts';
 import { findImageParameter } from './launch-validation.ts';

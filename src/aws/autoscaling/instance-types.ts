@@ -1,4 +1,4 @@
-import { readDataFile } from '../../data/index.ts';
+import { readDataFile } from '../../base/data/index.ts';
 
 export interface InstanceType {
   readonly name: string; // c5.large

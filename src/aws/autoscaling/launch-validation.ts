@@ -4,7 +4,7 @@ import {
   type FailureParser,
   isImageMetadataParameter,
   type JsonObject,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import type { ResourceStore } from '../resources/index.ts';
 import { isInvalidInstanceType, requiresLaunchTemplate } from './instance-types.ts';
 import {

@@ -7,8 +7,8 @@ import {
   type JsonValue,
   splitNames,
   wrapInArray,
-} from '../../base/index.ts';
-import type { PropertyReference } from '../../events/index.ts';
+} from '../../base/common/index.ts';
+import type { PropertyReference } from '../../base/events/index.ts';
 import { findResource, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 import { findInstanceType, type InstanceType } from './instance-types.ts';
 

@@ -1,5 +1,5 @@
-import { extractName } from '../../base/index.ts';
-import type { PropertyReference } from '../../events/index.ts';
+import { extractName } from '../../base/common/index.ts';
+import type { PropertyReference } from '../../base/events/index.ts';
 import type { InstanceSpec } from '../ecs/index.ts';
 import type { LaunchNetwork, LaunchSource } from './launch.ts';
 import { findArchitectureMismatch, findImageParameter } from './launch-validation.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject, LogicalId } from '../../base/index.ts';
+import type { JsonObject, LogicalId } from '../../base/common/index.ts';
 import type { ResourceStore } from '../resources/index.ts';
 import {
   type LaunchSource,

@@ -6,8 +6,8 @@ import {
   MINUTE_MS,
   SECOND_MS,
   splitNames,
-} from '../../base/index.ts';
-import { append, type InstancesStartedEvent } from '../../events/index.ts';
+} from '../../base/common/index.ts';
+import { append, type InstancesStartedEvent } from '../../base/events/index.ts';
 import { formatActorAssumption } from '../actors/index.ts';
 import type { NetworkInterface } from '../ec2/index.ts';
 import {

@@ -1,4 +1,4 @@
-import { parseObject } from '../../base/index.ts';
+import { parseObject } from '../../base/common/index.ts';
 import { parseStartupEffects, type StartupEffects } from './startup-commands.ts';
 
 /** ECS agent settings inferred from user data. */

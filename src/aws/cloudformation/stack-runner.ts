@@ -1,5 +1,5 @@
-import type { StackId } from '../../base/index.ts';
-import type { StackStatus } from '../../events/index.ts';
+import type { StackId } from '../../base/common/index.ts';
+import type { StackStatus } from '../../base/events/index.ts';
 
 export interface NestedStackRequest {
   readonly templateUrl: string;

@@ -1,5 +1,5 @@
-import { asNonEmptyString } from '../../base/index.ts';
-import type { ConnectionProblem, MissingRule } from '../../events/index.ts';
+import { asNonEmptyString } from '../../base/common/index.ts';
+import type { ConnectionProblem, MissingRule } from '../../base/events/index.ts';
 import { checkNetworkAcl } from './network-acls.ts';
 import { listNetworkHops } from './network-path.ts';
 import { chooseBestPath, type Reachability, requireAllPaths, toReachable } from './reachability.ts';

@@ -1,4 +1,4 @@
-import { asNonEmptyString } from '../../base/index.ts';
+import { asNonEmptyString } from '../../base/common/index.ts';
 import { findResource, listResourcesOfType } from '../resources/index.ts';
 import { type Reachability, toUnreachable } from './reachability.ts';
 import { findEc2Resource, isTrue, type NetworkTopology, toNonEmptyStrings } from './topology.ts';

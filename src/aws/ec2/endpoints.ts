@@ -1,4 +1,4 @@
-import { asNonEmptyString, isObject, type JsonObject } from '../../base/index.ts';
+import { asNonEmptyString, isObject, type JsonObject } from '../../base/common/index.ts';
 import { type ApiCall, evaluateEndpointPolicy } from '../iam/index.ts';
 import {
   type NetworkBlocker,

@@ -1,4 +1,4 @@
-import { computeDigest } from '../../base/index.ts';
+import { computeDigest } from '../../base/common/index.ts';
 
 /**
  * Computes EC2's fingerprint of an imported OpenSSH public key: SHA-256 for ED25519, MD5 of the DER

@@ -1,4 +1,4 @@
-import { asNonEmptyString, type JsonObject } from '../../base/index.ts';
+import { asNonEmptyString, type JsonObject } from '../../base/common/index.ts';
 import { formatActorAssumption } from '../actors/index.ts';
 import { type Reachability, requireAllPaths, toReachable, toUnreachable } from './reachability.ts';
 import { aclEntryIncludesPort, matchCidr, type NetworkPeer } from './rule-matching.ts';

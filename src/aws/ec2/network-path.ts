@@ -1,4 +1,4 @@
-import type { NetworkHop } from '../../base/index.ts';
+import type { NetworkHop } from '../../base/common/index.ts';
 import type { NetworkBlocker } from './reachability.ts';
 import { findRouteTable } from './routes.ts';
 import { resolveSecurityGroups } from './security-groups.ts';

@@ -1,4 +1,4 @@
-import { asNonEmptyString, type JsonObject } from '../../base/index.ts';
+import { asNonEmptyString, type JsonObject } from '../../base/common/index.ts';
 import { checkNetworkAcl } from './network-acls.ts';
 import { type Reachability, requireAllPaths, toReachable, toUnreachable } from './reachability.ts';
 import {

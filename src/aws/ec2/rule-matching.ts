@@ -6,7 +6,7 @@ import {
   type JsonObject,
   type JsonValue,
   parseCidrBlock,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { isDeferredValue } from '../resources/index.ts';
 
 /** The remote end of a connection. */

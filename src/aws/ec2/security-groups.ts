@@ -1,4 +1,4 @@
-import { asNonEmptyString, filterObjects, type JsonObject } from '../../base/index.ts';
+import { asNonEmptyString, filterObjects, type JsonObject } from '../../base/common/index.ts';
 import { formatActorAssumption } from '../actors/index.ts';
 import { getRuleRevoker } from '../resources/index.ts';
 import { chooseBestPath, type Reachability, toReachable, toUnreachable } from './reachability.ts';

@@ -1,4 +1,4 @@
-import { isObject, type JsonValue } from '../../base/index.ts';
+import { isObject, type JsonValue } from '../../base/common/index.ts';
 import {
   findResource,
   isZoneUnknown,

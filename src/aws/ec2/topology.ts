@@ -4,7 +4,7 @@ import {
   type JsonObject,
   type JsonValue,
   parseCidrBlock,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import type { ActorLookup } from '../actors/index.ts';
 import {
   findResource,

@@ -7,7 +7,7 @@ import {
   type JsonValue,
   PLACEHOLDER_IPV6_BLOCK,
   toArray,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { listResourcesOfType, toKnownString } from '../resources/index.ts';
 import { DEFAULT_SUBNETS, DEFAULT_VPC } from './default-vpc.ts';
 import { toPortRange } from './rule-matching.ts';

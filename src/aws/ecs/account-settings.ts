@@ -1,4 +1,4 @@
-import { asText, getPartition, type JsonObject } from '../../base/index.ts';
+import { asText, getPartition, type JsonObject } from '../../base/common/index.ts';
 import type { EcsContext } from './context.ts';
 import { invalidParameter } from './exception.ts';
 import type { EcsState } from './model.ts';

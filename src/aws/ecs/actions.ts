@@ -1,4 +1,4 @@
-import { assertNever } from '../../base/index.ts';
+import { assertNever } from '../../base/common/index.ts';
 import { beginBaking } from './deployments/alarms.ts';
 import type { SchedulerAction } from './deployments/reconcile.ts';
 import { reachSteadyState, reportBlockedRollout } from './deployments/steady-state.ts';

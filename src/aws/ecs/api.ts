@@ -1,4 +1,4 @@
-import { filterObjects, type JsonObject } from '../../base/index.ts';
+import { filterObjects, type JsonObject } from '../../base/common/index.ts';
 import {
   deleteAccountSetting,
   listAccountSettings,

@@ -6,7 +6,7 @@ import {
   type JsonObject,
   nextString,
   seedRandom,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { getNamespaceStatus, lookUpNamespace } from '../servicediscovery/index.ts';
 import type { EcsContext } from './context.ts';
 import { EcsException, toRequestFailure } from './exception.ts';

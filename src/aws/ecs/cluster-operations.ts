@@ -4,7 +4,7 @@ import {
   type JsonObject,
   jsonEquals,
   withBlockers,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { parseSetting } from './account-settings.ts';
 import { assertDefaultNamespace, describeConnectDefaults } from './cluster-namespace.ts';
 import {

@@ -5,7 +5,7 @@ import {
   type JsonObject,
   withBlockers,
   withDetail,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { markMissing, wasDeleted } from '../resources/index.ts';
 import { getDefaultClusterOptions } from './account-settings.ts';
 import { assertDefaultNamespace } from './cluster-namespace.ts';

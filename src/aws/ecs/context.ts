@@ -1,5 +1,5 @@
-import type { Environment, EpochMs, RandomState } from '../../base/index.ts';
-import { type AssumptionKind, append, type EventRecord } from '../../events/index.ts';
+import type { Environment, EpochMs, RandomState } from '../../base/common/index.ts';
+import { type AssumptionKind, append, type EventRecord } from '../../base/events/index.ts';
 import type { EcsState, Timing } from './model.ts';
 import type { AccountServices } from './task-start/context.ts';
 

@@ -1,4 +1,4 @@
-import { asNumber, asText, extractName, type JsonObject } from '../../base/index.ts';
+import { asNumber, asText, extractName, type JsonObject } from '../../base/common/index.ts';
 import { requireCluster } from './clusters.ts';
 import type { EcsContext } from './context.ts';
 import { EcsException, invalidParameter } from './exception.ts';

@@ -1,11 +1,16 @@
-import { asText, type DeploymentId, type JsonObject, type ServiceArn } from '../../base/index.ts';
+import {
+  asText,
+  type DeploymentId,
+  type JsonObject,
+  type ServiceArn,
+} from '../../base/common/index.ts';
 import {
   append,
   createRecord,
   type InstanceCapacity,
   type PreconditionFailure,
   type ServiceView,
-} from '../../events/index.ts';
+} from '../../base/events/index.ts';
 import { createEcsApi, type EcsApi } from './api.ts';
 import { createCluster, deleteCluster, findActiveCluster, resolveCluster } from './clusters.ts';
 import { describeConnectionFailures } from './connections/index.ts';

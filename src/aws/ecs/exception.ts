@@ -1,4 +1,4 @@
-import type { DetailedFailure, FailureDetail, Path } from '../../base/index.ts';
+import type { DetailedFailure, FailureDetail, Path } from '../../base/common/index.ts';
 
 export type EcsExceptionCode =
   | 'AccessDeniedException'

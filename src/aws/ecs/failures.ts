@@ -1,4 +1,4 @@
-import { defineFailure, type FailureParser } from '../../base/index.ts';
+import { defineFailure, type FailureParser } from '../../base/common/index.ts';
 
 const TRUST_ECS =
   "ECS itself assumes this role, not the tasks. Add ecs.amazonaws.com to the role's AssumeRolePolicyDocument.";

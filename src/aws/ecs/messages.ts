@@ -1,9 +1,9 @@
-import type { DeploymentId, FailureDetail, TaskId } from '../../base/index.ts';
+import type { DeploymentId, FailureDetail, TaskId } from '../../base/common/index.ts';
 import {
   type ServiceEventKind,
   UNHEALTHY_CLASSIC_INSTANCE,
   UNHEALTHY_TARGET,
-} from '../../events/index.ts';
+} from '../../base/events/index.ts';
 import { isClassic } from '../elbv2/index.ts';
 import { ecsFailures } from './failures.ts';
 import type { DeploymentFailureSource, HookFailure } from './model.ts';

@@ -7,8 +7,8 @@ import type {
   Queue,
   ServiceArn,
   TaskId,
-} from '../../base/index.ts';
-import type { TaskView } from '../../events/index.ts';
+} from '../../base/common/index.ts';
+import type { TaskView } from '../../base/events/index.ts';
 import type {
   DeploymentMonitor,
   RevisionRecord,

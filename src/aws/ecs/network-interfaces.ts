@@ -1,4 +1,4 @@
-import { getMember } from '../../base/index.ts';
+import { getMember } from '../../base/common/index.ts';
 import type { EcsState } from './model.ts';
 import { asStringList } from './requests/request-values.ts';
 import { findOwningService, getDeployment } from './state.ts';

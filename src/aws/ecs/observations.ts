@@ -1,6 +1,6 @@
-import { addMs, assertNever, findErrorLines, popDue, pushDue } from '../../base/index.ts';
-import { append, type ContainerView, type RecordedEvent } from '../../events/index.ts';
-import type { TaskObservation, TaskStopCause } from '../../runtime/contract/index.ts';
+import { addMs, assertNever, findErrorLines, popDue, pushDue } from '../../base/common/index.ts';
+import { append, type ContainerView, type RecordedEvent } from '../../base/events/index.ts';
+import type { TaskObservation, TaskStopCause } from '../task-runtime/index.ts';
 import { recordEcsAssumption } from './context.ts';
 import { concludeFailures, recordFailedTask } from './deployments/failed-tasks.ts';
 import { isMaintained } from './deployments/lifecycle.ts';

@@ -1,5 +1,5 @@
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../base/index.ts';
-import type { StartRetryTimes, TaskTimes } from '../../runtime/contract/index.ts';
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../base/common/index.ts';
+import type { StartRetryTimes, TaskTimes } from '../task-runtime/index.ts';
 import type { Timing } from './model.ts';
 
 /**

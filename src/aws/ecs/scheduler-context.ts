@@ -1,5 +1,5 @@
-import type { ServiceArn } from '../../base/index.ts';
-import type { TaskRuntime } from '../../runtime/contract/index.ts';
+import type { ServiceArn } from '../../base/common/index.ts';
+import type { TaskRuntime } from '../task-runtime/index.ts';
 import type { EcsContext } from './context.ts';
 import type { HookTargetType, ServiceState } from './model.ts';
 import type { SchedulerRules } from './presets.ts';

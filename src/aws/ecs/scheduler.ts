@@ -1,4 +1,10 @@
-import { dequeue, type EpochMs, peekDueMs, type Queue, type TaskId } from '../../base/index.ts';
+import {
+  dequeue,
+  type EpochMs,
+  peekDueMs,
+  type Queue,
+  type TaskId,
+} from '../../base/common/index.ts';
 import { performAction } from './actions.ts';
 import {
   holdForDaemons,

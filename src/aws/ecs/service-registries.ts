@@ -1,4 +1,4 @@
-import { asText, extractName, type JsonObject } from '../../base/index.ts';
+import { asText, extractName, type JsonObject } from '../../base/common/index.ts';
 import { findDiscoveryService } from '../servicediscovery/index.ts';
 import { type EcsContext, recordEcsAssumption } from './context.ts';
 import { throwIfInvalid } from './exception.ts';

@@ -1,4 +1,4 @@
-import { asNumber, asText, type JsonObject } from '../../base/index.ts';
+import { asNumber, asText, type JsonObject } from '../../base/common/index.ts';
 import type { EcsContext } from './context.ts';
 import { assertDeploymentRoles } from './deployment-roles.ts';
 import { hasFiringAlarm } from './deployments/alarms.ts';

@@ -7,7 +7,7 @@ import {
   type JsonValue,
   type ServiceArn,
   type TaskDefinitionArn,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { findTargetGroupSummary } from '../elbv2/index.ts';
 import { getReadableClusterName, resolveCluster } from './clusters.ts';
 import { type EcsContext, recordEcsAssumption } from './context.ts';

@@ -11,8 +11,8 @@ import {
   pushDue,
   type TaskDefinitionArn,
   type TaskId,
-} from '../../base/index.ts';
-import { append, getEventRank } from '../../events/index.ts';
+} from '../../base/common/index.ts';
+import { append, getEventRank } from '../../base/events/index.ts';
 import type { EcsContext } from './context.ts';
 import type { ServiceMessage } from './messages.ts';
 import {

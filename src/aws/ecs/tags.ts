@@ -1,4 +1,4 @@
-import { asText, type JsonObject, type ServiceArn, type TaskId } from '../../base/index.ts';
+import { asText, type JsonObject, type ServiceArn, type TaskId } from '../../base/common/index.ts';
 import type { EcsContext } from './context.ts';
 import { listTaskSetArns } from './deployments/task-set.ts';
 import { EcsException, invalidParameter, throwIfInvalid } from './exception.ts';

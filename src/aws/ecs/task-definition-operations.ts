@@ -4,7 +4,7 @@ import {
   isObject,
   type JsonObject,
   type TaskDefinitionArn,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import type { EcsContext } from './context.ts';
 import { EcsException, invalidParameter } from './exception.ts';
 import type { EcsState } from './model.ts';

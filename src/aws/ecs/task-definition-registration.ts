@@ -7,7 +7,7 @@ import {
   type JsonValue,
   SECOND_MS,
   type TaskDefinitionArn,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import type {
   ContainerDefinition,
   ContainerDependency,
@@ -15,7 +15,7 @@ import type {
   Platform,
   PortMapping,
   WorkloadSpec,
-} from '../../runtime/contract/index.ts';
+} from '../task-runtime/index.ts';
 import { type EcsContext, recordEcsAssumption } from './context.ts';
 import { EcsException, toRequestFailure } from './exception.ts';
 import {

@@ -1,10 +1,10 @@
-import type { EpochMs, JsonObject, TaskDefinitionArn } from '../../base/index.ts';
+import type { EpochMs, JsonObject, TaskDefinitionArn } from '../../base/common/index.ts';
 import type {
   ContainerDefinition,
   NetworkMode,
   Platform,
   TaskVolume,
-} from '../../runtime/contract/index.ts';
+} from '../task-runtime/index.ts';
 
 /** A registered task definition revision. Persisted. */
 export interface TaskDefinition {

@@ -1,4 +1,4 @@
-import { asNumber, type JsonObject } from '../../base/index.ts';
+import { asNumber, type JsonObject } from '../../base/common/index.ts';
 
 import { list } from './requests/request-values.ts';
 

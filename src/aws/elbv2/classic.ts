@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, SECOND_MS } from '../../base/index.ts';
+import { isObject, type JsonObject, SECOND_MS } from '../../base/common/index.ts';
 import { createNumberReader, type TargetHealthCheck } from './health-check.ts';
 
 /** `HTTP:80/ping`, `TCP:5000` */

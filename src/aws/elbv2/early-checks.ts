@@ -1,4 +1,4 @@
-import { addMs, type EpochMs, SECOND_MS } from '../../base/index.ts';
+import { addMs, type EpochMs, SECOND_MS } from '../../base/common/index.ts';
 import { matchesStatusCode, type TargetHealthCheck } from './health-check.ts';
 import type { EarlyChecks, TargetState } from './state.ts';
 import type { TargetCheck } from './target-probe.ts';

@@ -1,4 +1,4 @@
-import { filterObjects, isObject, type JsonObject, SECOND_MS } from '../../base/index.ts';
+import { filterObjects, isObject, type JsonObject, SECOND_MS } from '../../base/common/index.ts';
 
 export interface TargetHealthCheck {
   readonly request: HealthCheckRequest;

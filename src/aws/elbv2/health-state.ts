@@ -1,4 +1,4 @@
-import { addMs, type EpochMs } from '../../base/index.ts';
+import { addMs, type EpochMs } from '../../base/common/index.ts';
 import type { TargetHealthCheck } from './health-check.ts';
 
 export interface TargetHealthState {

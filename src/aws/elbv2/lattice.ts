@@ -1,4 +1,4 @@
-import { type JsonObject, MINUTE_MS, toObject } from '../../base/index.ts';
+import { type JsonObject, MINUTE_MS, toObject } from '../../base/common/index.ts';
 import { findResource, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 
 export const LATTICE_DRAINING_MS = MINUTE_MS;

@@ -1,4 +1,9 @@
-import { filterObjects, getMember, type JsonObject, type JsonValue } from '../../base/index.ts';
+import {
+  filterObjects,
+  getMember,
+  type JsonObject,
+  type JsonValue,
+} from '../../base/common/index.ts';
 import {
   findResource,
   getStoreRevision,

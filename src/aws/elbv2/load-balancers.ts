@@ -1,5 +1,5 @@
-import { filterObjects, toStrings } from '../../base/index.ts';
-import { isGatewayGroup } from '../../events/index.ts';
+import { filterObjects, toStrings } from '../../base/common/index.ts';
+import { isGatewayGroup } from '../../base/events/index.ts';
 import type { NetworkLocation } from '../ec2/index.ts';
 import { findResource, type ResourceStore } from '../resources/index.ts';
 import { isLatticeGroup } from './lattice.ts';

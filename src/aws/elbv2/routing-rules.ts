@@ -1,4 +1,4 @@
-import { filterObjects, getMember, isObject, type JsonObject } from '../../base/index.ts';
+import { filterObjects, getMember, isObject, type JsonObject } from '../../base/common/index.ts';
 import { listKnownStrings, toKnownNumber, toKnownString } from '../resources/index.ts';
 
 /** Matches a request if any of its values does. Patterns can contain the wildcards `*` and `?`. */

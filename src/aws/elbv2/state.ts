@@ -6,7 +6,7 @@ import {
   type JsonObject,
   type Queue,
   type TaskId,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import type { TargetHealthState } from './health-state.ts';
 import type { TargetReason } from './target-reasons.ts';
 

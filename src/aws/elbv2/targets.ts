@@ -9,7 +9,7 @@ import {
   pushDue,
   type TaskId,
   toObject,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { findResource, type ResourceStore } from '../resources/index.ts';
 import { getClassicDrainingMs, parseClassicHealthCheck } from './classic.ts';
 import {

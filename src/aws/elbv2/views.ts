@@ -1,6 +1,11 @@
 /** Resources and targets as the Describe operations of the API return them. */
 
-import { type JsonObject, type JsonValue, SECOND_MS, type TaskId } from '../../base/index.ts';
+import {
+  type JsonObject,
+  type JsonValue,
+  SECOND_MS,
+  type TaskId,
+} from '../../base/common/index.ts';
 import { findResource, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 import { parseTargetHealthCheck } from './health-check.ts';
 import { LISTENER, LOAD_BALANCER, TARGET_GROUP } from './listeners.ts';

@@ -4,7 +4,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { ANY_SUFFIX, hasSecretSuffix } from '../secretsmanager/index.ts';
 import { findUnmetClause, toConditionKeys, toPolicyValues } from './conditions.ts';
 import {

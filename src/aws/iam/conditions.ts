@@ -1,4 +1,4 @@
-import { containsPlaceholder, isObject, type JsonValue } from '../../base/index.ts';
+import { containsPlaceholder, isObject, type JsonValue } from '../../base/common/index.ts';
 import {
   matchAll,
   matchAny,

@@ -1,4 +1,9 @@
-import { filterObjects, getMember, type JsonObject, type JsonValue } from '../../base/index.ts';
+import {
+  filterObjects,
+  getMember,
+  type JsonObject,
+  type JsonValue,
+} from '../../base/common/index.ts';
 import { listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 import { toPolicyValues } from './conditions.ts';
 import { findResourcePolicies, type IamSnapshot, parseIamPolicy } from './snapshot.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject, Path } from '../../base/index.ts';
+import type { JsonObject, Path } from '../../base/common/index.ts';
 import type { IamPolicy, IamRole, PolicyOwner } from './snapshot.ts';
 
 export type AccessDecision = Allowed | { readonly allowed: false; readonly denial: AccessDenial };

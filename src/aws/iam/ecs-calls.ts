@@ -1,4 +1,9 @@
-import { type Environment, formatArn, getPartition, getUrlSuffix } from '../../base/index.ts';
+import {
+  type Environment,
+  formatArn,
+  getPartition,
+  getUrlSuffix,
+} from '../../base/common/index.ts';
 import type { ApiCall } from './authorization.ts';
 
 /**

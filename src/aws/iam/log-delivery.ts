@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../base/index.ts';
+import { isObject, type JsonObject } from '../../base/common/index.ts';
 import { containsUnresolved } from '../resources/index.ts';
 import { toConditionKeys, toPolicyValues } from './conditions.ts';
 import { parseIamPolicy } from './snapshot.ts';

@@ -1,4 +1,4 @@
-import { DEFAULT_ACCOUNT, DEFAULT_REGION } from '../../base/index.ts';
+import { DEFAULT_ACCOUNT, DEFAULT_REGION } from '../../base/common/index.ts';
 
 /** Three-valued logic: `maybe` means that the result depends on something unknown. */
 export type PolicyMatch = 'yes' | 'no' | 'maybe';

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, type JsonValue } from '../../base/index.ts';
+import { isObject, type JsonObject, type JsonValue } from '../../base/common/index.ts';
 import type { ApiCall } from './authorization.ts';
 import { toConditionKeys, toPolicyValues } from './conditions.ts';
 import { matchAll, negateMatch, type PolicyMatch } from './patterns.ts';

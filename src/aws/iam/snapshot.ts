@@ -8,7 +8,7 @@ import {
   type JsonObject,
   type Path,
   parseObject,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import {
   findResource,
   getPolicyRevokers,

@@ -1,7 +1,7 @@
 // Condition keys for attribute-based access control.
 // https://docs.aws.amazon.com/IAM/latest/UserGuide/access_tags.html
 
-import { type Environment, formatArn, type JsonObject } from '../../base/index.ts';
+import { type Environment, formatArn, type JsonObject } from '../../base/common/index.ts';
 import {
   listResourcesOfType,
   type ResourceStore,

@@ -4,7 +4,7 @@ import {
   isObject,
   type JsonObject,
   parseServiceHost,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { toConditionKeys, toPolicyValues } from './conditions.ts';
 import {
   type AccessDecision,

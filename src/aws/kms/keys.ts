@@ -1,4 +1,4 @@
-import { type Environment, formatArn, type JsonObject } from '../../base/index.ts';
+import { type Environment, formatArn, type JsonObject } from '../../base/common/index.ts';
 import { findResource, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 
 export interface KmsKey {

@@ -1,4 +1,4 @@
-import type { JsonObject, LogicalId, StackId } from '../../base/index.ts';
+import type { JsonObject, LogicalId, StackId } from '../../base/common/index.ts';
 
 /** The request without its `ResponseURL` (CloudFormation rule C22). */
 export interface CustomResourceRequest {

@@ -1,4 +1,4 @@
-import { isObject, parseObject } from '../../base/index.ts';
+import { isObject, parseObject } from '../../base/common/index.ts';
 import type { CustomResourceResponse, InvocationResult } from './function-runtime.ts';
 
 /** Maximum response size in bytes (CloudFormation rule C23). */

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, type JsonValue, type Path } from '../../base/index.ts';
+import { isObject, type JsonObject, type JsonValue, type Path } from '../../base/common/index.ts';
 import { isDeferredValue, toKnownNumber, toKnownString } from '../resources/index.ts';
 import { type BrokenConstraint, describeViolation, type ViolationText } from './messages.ts';
 import {

@@ -1,4 +1,4 @@
-import { assertNever, type JsonValue, type Path, suggestName } from '../../base/index.ts';
+import { assertNever, type JsonValue, type Path, suggestName } from '../../base/common/index.ts';
 import type { ModeledService } from './shapes.ts';
 
 interface BrokenBound {

@@ -1,4 +1,4 @@
-import { readDataFile } from '../../data/index.ts';
+import { readDataFile } from '../../base/data/index.ts';
 
 export type ModeledService = 'apprunner' | 'ecs' | 'elbv2';
 

@@ -1,4 +1,4 @@
-import type { EpochMs } from '../../base/index.ts';
+import type { EpochMs } from '../../base/common/index.ts';
 import { getStoreRevision, incrementRevision, type ResourceStore } from './resource-store.ts';
 
 /** Types that a task cannot use until their creation ends. Their physical IDs are known earlier. */

@@ -1,4 +1,4 @@
-import type { EpochMs, JsonObject } from '../../base/index.ts';
+import type { EpochMs, JsonObject } from '../../base/common/index.ts';
 import { maskPlaceholders } from './values.ts';
 
 /** The resources of one account and region, for services without a dedicated simulation. */

@@ -1,4 +1,4 @@
-import { type JsonObject, toObject } from '../../base/index.ts';
+import { type JsonObject, toObject } from '../../base/common/index.ts';
 import { toKnownString } from './values.ts';
 
 /** Persisted key that marks a rule or policy as revoked by the deletion of another resource. */

@@ -1,4 +1,9 @@
-import { containsPlaceholder, isObject, type JsonValue, mapStrings } from '../../base/index.ts';
+import {
+  containsPlaceholder,
+  isObject,
+  type JsonValue,
+  mapStrings,
+} from '../../base/common/index.ts';
 
 export function listKnownStrings(value: JsonValue | undefined): readonly string[] {
   return Array.isArray(value) ? value.flatMap((item) => toKnownString(item) ?? []) : [];

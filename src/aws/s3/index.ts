@@ -1,4 +1,4 @@
-import { getAtPath, isObject, type JsonValue } from '../../base/index.ts';
+import { getAtPath, isObject, type JsonValue } from '../../base/common/index.ts';
 import { findResource, type ResourceStore } from '../resources/index.ts';
 
 /** Buckets that exist outside the stacks. */

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../base/index.ts';
+import { isObject, type JsonObject } from '../../base/common/index.ts';
 import { listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 
 /**

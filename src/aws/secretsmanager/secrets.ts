@@ -5,7 +5,7 @@ import {
   nextString,
   parseObject,
   seedRandom,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { listResourcesOfType, type ResourceStore, wasDeleted } from '../resources/index.ts';
 import { findAttachedConnection } from './connection.ts';
 

@@ -1,4 +1,4 @@
-import { extractName, type JsonObject } from '../../base/index.ts';
+import { extractName, type JsonObject } from '../../base/common/index.ts';
 import {
   listResourcesOfType,
   markMissing,

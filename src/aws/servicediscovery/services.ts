@@ -4,7 +4,7 @@ import {
   getMember,
   isObject,
   type JsonObject,
-} from '../../base/index.ts';
+} from '../../base/common/index.ts';
 import { findResource, listResourcesOfType, type ResourceStore } from '../resources/index.ts';
 
 const SERVICE = 'AWS::ServiceDiscovery::Service';

@@ -1,4 +1,4 @@
-import { getOwnMember, toStrings } from '../../base/index.ts';
+import { getOwnMember, toStrings } from '../../base/common/index.ts';
 import { listResourcesOfType, type ResourceStore, wasDeleted } from '../resources/index.ts';
 
 /** SSM parameters that exist outside the stacks. */

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { UserError } from '../../base/index.ts';
+import { UserError } from '../../base/common/index.ts';
 import { addLiveOptions, type LiveFlags, type MigrateSubcommand } from './subcommand.ts';
 
 interface CheckFlags extends LiveFlags {
@@ -82,11 +82,13 @@ export const checkCommand: MigrateSubcommand = {
     validateOptions(command);
     const { changeset: files, retained, state, dnsBatch, ...flags } = command.opts<CheckFlags>();
     if (files) {
-      const { runChangeSetCheck } = await import('../../migrate/commands/check-change-sets.ts');
+      const { runChangeSetCheck } = await import(
+        '../../features/migrate/commands/check-change-sets.ts'
+      );
       const standardInput = files.includes('-') ? await terminal.readStandardInput() : '';
       return runChangeSetCheck({ files, standardInput, retained });
     }
-    const checks = await import('../../migrate/commands/check-phase.ts');
+    const checks = await import('../../features/migrate/commands/check-phase.ts');
     const file = state ?? dnsBatch ?? String(command.args[0]);
     const request = { manifest: '', phase: '', ...flags, file };
     if (dnsBatch !== undefined) return checks.runBatchCheck(request);
@@ -94,12 +96,14 @@ export const checkCommand: MigrateSubcommand = {
     if (request.phase === 'protect') {
       if (['step', 'rollback', 'forgotten'].some((name) => name in flags))
         throw createError('--phase protect takes no --step, --rollback or --forgotten');
-      const { runProtectionCheck } = await import('../../migrate/commands/protect.ts');
+      const { runProtectionCheck } = await import('../../features/migrate/commands/protect.ts');
       return runProtectionCheck({ ...request, isState });
     }
     const report = await (isState ? checks.runStateCheck(request) : checks.runPlanCheck(request));
     if (!['import', 'steady', 'prepare'].includes(request.phase)) return report;
-    const { addProtectionWarning } = await import('../../migrate/commands/protection-warning.ts');
+    const { addProtectionWarning } = await import(
+      '../../features/migrate/commands/protection-warning.ts'
+    );
     return addProtectionWarning(report, request.manifest);
   },
 };

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { UserError } from '../../base/index.ts';
+import { UserError } from '../../base/common/index.ts';
 import { addLiveOptions, type LiveFlags, type MigrateSubcommand } from './subcommand.ts';
 
 const STAGES = ['rebuild', 'new-host', 'cutover', 'worker-on', 'taskdef-off'] as const;
@@ -47,7 +47,7 @@ export const generateCommand: MigrateSubcommand = {
     const { mode = stage ? 'rebuild' : 'adopt', out = mode } = flags;
     const [inventory] = command.args;
     if (retire) return { blockers: [RETIREMENT], summary: [], details: {} };
-    const loadRebuild = () => import('../../migrate/commands/generate-rebuild.ts');
+    const loadRebuild = () => import('../../features/migrate/commands/generate-rebuild.ts');
     if (stage && evidence && mode === 'rebuild' && inventory === undefined)
       return (await loadRebuild()).runGenerateStage({ ...flags, stage, evidence, decisions, out });
     if (stage !== undefined || evidence !== undefined)
@@ -56,7 +56,9 @@ export const generateCommand: MigrateSubcommand = {
     if (mode === 'rebuild')
       return (await loadRebuild()).runGenerateOrAmend({ ...flags, inventory, decisions, out });
     if (decisions !== undefined) throw reject('--decisions needs --mode rebuild');
-    const { runGenerateAdoption } = await import('../../migrate/commands/generate-adoption.ts');
+    const { runGenerateAdoption } = await import(
+      '../../features/migrate/commands/generate-adoption.ts'
+    );
     return runGenerateAdoption({ inventory, out });
   },
 };

@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import type { InventoryRequest } from '../../migrate/commands/inventory.ts';
+import type { InventoryRequest } from '../../features/migrate/commands/inventory.ts';
 import { addLiveOptions, type MigrateSubcommand } from './subcommand.ts';
 
 export const inventoryCommand: MigrateSubcommand = {
@@ -20,7 +20,7 @@ export const inventoryCommand: MigrateSubcommand = {
       'dns',
     ),
   async run(command) {
-    const { runInventory } = await import('../../migrate/commands/inventory.ts');
+    const { runInventory } = await import('../../features/migrate/commands/inventory.ts');
     return runInventory({ ...command.opts<InventoryRequest>(), service: command.args[0] });
   },
 };

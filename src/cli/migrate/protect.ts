@@ -1,4 +1,4 @@
-import { UserError } from '../../base/index.ts';
+import { UserError } from '../../base/common/index.ts';
 import type { MigrateSubcommand } from './subcommand.ts';
 
 interface ProtectFlags {
@@ -18,7 +18,9 @@ export const protectCommand: MigrateSubcommand = {
       .option('--state <file>', 'Output of "terraform state pull", after the import'),
   async run(command) {
     const { manifest, generated, state } = command.opts<ProtectFlags>();
-    const { runProtectData, runProtectValues } = await import('../../migrate/commands/protect.ts');
+    const { runProtectData, runProtectValues } = await import(
+      '../../features/migrate/commands/protect.ts'
+    );
     if (generated && !state) return runProtectValues(manifest, generated);
     if (state && !generated) return runProtectData(manifest, state);
     throw new UserError('InvalidOption', 'Specify exactly one of --generated and --state', {

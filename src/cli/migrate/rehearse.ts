@@ -6,7 +6,7 @@ export const rehearseCommand: MigrateSubcommand = {
   example: '--manifest rebuild/manifest.json --scenario scenario.yml',
   configure: (command) => command.requiredOption('--manifest <file>', 'Manifest of the rebuild'),
   async run(command) {
-    const { runRehearse } = await import('../../migrate/commands/rehearse.ts');
+    const { runRehearse } = await import('../../features/migrate/commands/rehearse.ts');
     const { manifest, scenario } = command.opts<{ manifest: string; scenario?: string }>();
     return runRehearse({ manifest, ...(scenario !== undefined && { scenario }) });
   },

@@ -9,7 +9,7 @@ export const reportCommand: MigrateSubcommand = {
       .argument('<inventory>', 'Output of migrate inventory')
       .option('--out <dir>', 'Directory for the report and the decisions template', '.'),
   async run(command) {
-    const { runReport } = await import('../../migrate/commands/report.ts');
+    const { runReport } = await import('../../features/migrate/commands/report.ts');
     const [inventory = ''] = command.args;
     return runReport({ inventory, out: command.opts<{ readonly out: string }>().out });
   },

@@ -21,7 +21,7 @@ export const retainCommand: MigrateSubcommand = {
       .option('--upload-url <url>', 'S3 folder to which you will upload patched nested templates')
       .option('--not-deployed <id...>', 'Nested stacks whose condition is false'),
   async run(command) {
-    const { runRetain } = await import('../../migrate/commands/retain.ts');
+    const { runRetain } = await import('../../features/migrate/commands/retain.ts');
     const [target = '', stack] = command.args;
     const { out, nested = {}, notDeployed = [], uploadUrl } = command.opts<RetainFlags>();
     return runRetain({ target, stack, out, nested, notDeployed, uploadUrl });

@@ -1,4 +1,4 @@
-import { UserError } from '../../base/index.ts';
+import { UserError } from '../../base/common/index.ts';
 import { addLiveOptions, type LiveFlags, type MigrateSubcommand } from './subcommand.ts';
 
 function parseCount(text: string): number {
@@ -19,7 +19,9 @@ export const retireEvidenceCommand: MigrateSubcommand = {
         .option('--max-requests <count>', '2xx responses to accept (default: 0)', parseCount),
     ),
   async run(command) {
-    const { runRetireEvidence } = await import('../../migrate/commands/retire-evidence.ts');
+    const { runRetireEvidence } = await import(
+      '../../features/migrate/commands/retire-evidence.ts'
+    );
     return runRetireEvidence(command.opts<LiveFlags & { readonly manifest: string }>());
   },
 };

@@ -20,7 +20,7 @@ export const scopeCommand: MigrateSubcommand = {
       .option('--rollback', 'Select the reverse of the phase')
       .requiredOption('--out <dir>', 'Directory for the -target options and the override file'),
   async run(command) {
-    const { runScope } = await import('../../migrate/commands/scope.ts');
+    const { runScope } = await import('../../features/migrate/commands/scope.ts');
     return runScope({ ...command.opts<ScopeFlags>(), file: command.args[0] });
   },
 };

@@ -9,8 +9,10 @@ export const statusCommand: MigrateSubcommand = {
       command.requiredOption('--manifest <file>', 'Manifest of the adoption or the rebuild'),
     ),
   async run(command) {
-    const { runStatus } = await import('../../migrate/commands/status.ts');
-    const { addProtectionWarning } = await import('../../migrate/commands/protection-warning.ts');
+    const { runStatus } = await import('../../features/migrate/commands/status.ts');
+    const { addProtectionWarning } = await import(
+      '../../features/migrate/commands/protection-warning.ts'
+    );
     const request = command.opts<LiveFlags & { readonly manifest: string }>();
     return addProtectionWarning(await runStatus(request), request.manifest);
   },

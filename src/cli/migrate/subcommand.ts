@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { MigrationReport } from '../../migrate/index.ts';
+import type { MigrationReport } from '../../features/migrate/index.ts';
 import type { CliContext } from '../app.ts';
 import { EXIT_BLOCKED } from '../exit-codes.ts';
 import type { CommonFlags } from '../flags.ts';

@@ -49,7 +49,7 @@ export const translateCommand: MigrateSubcommand = {
     const { decisions, out, target: format, service, resolveImage, profile, endpointUrl } = flags;
     const [source = '', ...related] = command.args;
     const { toValidateRequest } = await import('../requests.ts');
-    const { translate } = await import('../../migrate/commands/translate.ts');
+    const { translate } = await import('../../features/migrate/commands/translate.ts');
     const request = toValidateRequest([source], flags);
     const resolveWith = resolveImage ? { profile, endpointUrl } : undefined;
     const report = await translate({

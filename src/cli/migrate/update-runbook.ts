@@ -6,7 +6,7 @@ export const updateRunbookCommand: MigrateSubcommand = {
   example: '--manifest rebuild/manifest.json',
   configure: (command) => command.requiredOption('--manifest <file>', 'Manifest of the rebuild'),
   async run(command) {
-    const { runUpdateRunbook } = await import('../../migrate/commands/update-runbook.ts');
+    const { runUpdateRunbook } = await import('../../features/migrate/commands/update-runbook.ts');
     return runUpdateRunbook(command.opts<{ readonly manifest: string }>());
   },
 };

@@ -1,5 +1,5 @@
-import { UserError } from '../../base/index.ts';
-import type { WeightPair } from '../../migrate/index.ts';
+import { UserError } from '../../base/common/index.ts';
+import type { WeightPair } from '../../features/migrate/index.ts';
 import { createDurationParser } from '../option-values.ts';
 import { addLiveOptions, type LiveFlags, type MigrateSubcommand } from './subcommand.ts';
 
@@ -44,7 +44,7 @@ export const verifyCutoverCommand: MigrateSubcommand = {
       'tls',
     ),
   async run(command, { terminal }) {
-    const { runVerifyCutover } = await import('../../migrate/commands/verify-cutover.ts');
+    const { runVerifyCutover } = await import('../../features/migrate/commands/verify-cutover.ts');
     const { wait, ...flags } = command.opts<Flags>();
     const note = (line: string) => terminal.stderr.write(`${line}\n`);
     return runVerifyCutover({ ...flags, waitMs: wait, note });

@@ -13,7 +13,7 @@ export const verifyHandoffCommand: MigrateSubcommand = {
         .option('--out <file>', 'File for the proof', 'handoff-complete.json'),
     ),
   async run(command) {
-    const { runVerifyHandoff } = await import('../../migrate/commands/verify-handoff.ts');
+    const { runVerifyHandoff } = await import('../../features/migrate/commands/verify-handoff.ts');
     return runVerifyHandoff(command.opts());
   },
 };

@@ -13,7 +13,7 @@ export const verifyRetainCommand: MigrateSubcommand = {
     ),
   async run(command) {
     const { toAwsAccess, toCommonOptions } = await import('../requests.ts');
-    const { runVerifyRetain } = await import('../../migrate/commands/verify-retain.ts');
+    const { runVerifyRetain } = await import('../../features/migrate/commands/verify-retain.ts');
     const flags = command.opts<CommonFlags & AccountFlags>();
     const [stack = ''] = command.args;
     return runVerifyRetain({ ...toCommonOptions(flags), stack, fromAws: toAwsAccess(flags) });

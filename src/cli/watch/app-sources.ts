@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { DeployRequest } from '../../app/index.ts';
-import { asString, decodeText, getMember, parseObject } from '../../base/index.ts';
+import { asString, decodeText, getMember, parseObject } from '../../base/common/index.ts';
+import type { DeployRequest } from '../../features/index.ts';
 import { tryFileOperation } from './file-state.ts';
 
 type Sources = Pick<DeployRequest, 'target' | 'app' | 'builds'>;

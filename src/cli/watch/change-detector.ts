@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { InputObserver } from '../../base/index.ts';
+import type { InputObserver } from '../../base/common/index.ts';
 import { readDigest, readVersion } from './file-state.ts';
 import { isWithin } from './source-filter.ts';
 

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { computeDigest } from '../../base/index.ts';
+import { computeDigest } from '../../base/common/index.ts';
 
 /** Returns undefined if the file is missing or unreadable, which is a state like any other. */
 export function tryFileOperation<T>(operation: () => T): T | undefined {

@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
-import type { DeployRequest, Progress } from '../../app/index.ts';
-import { observeInputs, UserError } from '../../base/index.ts';
-import { renderError, sanitizeText } from '../../render/index.ts';
+import { observeInputs, UserError } from '../../base/common/index.ts';
+import type { DeployRequest, Progress } from '../../features/index.ts';
+import { renderError, sanitizeText } from '../../output/render/index.ts';
 import type { CliContext } from '../app.ts';
 import { EXIT_INTERRUPTED } from '../exit-codes.ts';
 import type { DeployFlags } from '../flags.ts';

@@ -1,6 +1,6 @@
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import picomatch from 'picomatch';
-import { getMember, type JsonValue } from '../../base/index.ts';
+import { getMember, type JsonValue } from '../../base/common/index.ts';
 
 /** Selects the source files of a CDK project or of a build context. Paths are absolute. */
 export interface SourceFilter {

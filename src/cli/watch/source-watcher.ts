@@ -1,6 +1,6 @@
 import { fstatSync, readFileSync, type Stats } from 'node:fs';
 import { watch } from 'chokidar';
-import { decodeText, getMember, type JsonValue, parseObject } from '../../base/index.ts';
+import { decodeText, getMember, type JsonValue, parseObject } from '../../base/common/index.ts';
 import { tryFileOperation } from './file-state.ts';
 import { createSourceFilter } from './source-filter.ts';
 

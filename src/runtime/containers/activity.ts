@@ -1,7 +1,7 @@
 /** Distinguishes a program that is still starting from one that has nothing to do, by its CPU use. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SECOND_MS } from '../../base/index.ts';
-import type { FailureSigns } from '../contract/index.ts';
+import type { FailureSigns } from '../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../base/common/index.ts';
 import type { DriverContext, TargetHistory, TrackedTask } from './context.ts';
 import type { TargetAccess } from './engine.ts';
 

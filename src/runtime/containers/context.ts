@@ -1,5 +1,5 @@
-import type { EnvironmentKey, EpochMs, TaskId } from '../../base/index.ts';
-import type { WorkloadOwner } from '../contract/index.ts';
+import type { WorkloadOwner } from '../../aws/task-runtime/index.ts';
+import type { EnvironmentKey, EpochMs, TaskId } from '../../base/common/index.ts';
 import type { HostPort } from './host-ports.ts';
 import type { StateIdentity } from './labels.ts';
 import type {

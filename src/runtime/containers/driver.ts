@@ -1,4 +1,4 @@
-import { assertNever, type EnvironmentKey, type TaskId } from '../../base/index.ts';
+import { assertNever, type EnvironmentKey, type TaskId } from '../../base/common/index.ts';
 import { watchActivity } from './activity.ts';
 import type { BackingCoordinator } from './backing/coordinator.ts';
 import { runTargetCheck } from './check-target.ts';

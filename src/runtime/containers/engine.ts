@@ -1,5 +1,5 @@
 import type { ProbeResponse, TargetCheck } from '../../aws/elbv2/index.ts';
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import type { TrackedTask } from './context.ts';
 import type { ContainerTask, TargetAddress } from './state.ts';
 

@@ -1,5 +1,5 @@
 import type { TargetCheck } from '../../aws/elbv2/index.ts';
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import type { BackingCoordinator } from './backing/coordinator.ts';
 import type { TrackedTask } from './context.ts';
 import type { TargetAccess } from './engine.ts';

@@ -1,4 +1,4 @@
-import type { LocalProblem } from '../contract/index.ts';
+import type { LocalProblem } from '../../aws/task-runtime/index.ts';
 import type { ContainerTask } from './state.ts';
 
 /** An omitted field is unknown and matches any value. */

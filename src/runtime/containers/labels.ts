@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import type { EnvironmentKey, TaskId } from '../../base/index.ts';
+import type { EnvironmentKey, TaskId } from '../../base/common/index.ts';
 import type { ContainerTask } from './state.ts';
 
 /** Identifies the state directory that owns a set of containers. */

@@ -1,4 +1,4 @@
-import type { ProcessBehavior } from '../../scenario/index.ts';
+import type { ProcessBehavior } from '../../input/scenario/index.ts';
 
 type ListenBehavior = NonNullable<ProcessBehavior['listens']>;
 

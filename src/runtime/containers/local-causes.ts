@@ -1,4 +1,4 @@
-import type { LocalProblem } from '../contract/index.ts';
+import type { LocalProblem } from '../../aws/task-runtime/index.ts';
 import { findServerLimit } from './backing/server-limits.ts';
 import type { ContainerExit, ContainerTask } from './state.ts';
 import { findAddressRangeProblem } from './tasks/address-range.ts';

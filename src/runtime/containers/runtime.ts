@@ -1,6 +1,6 @@
 import type { TargetProbe } from '../../aws/elbv2/index.ts';
-import { popDue } from '../../base/index.ts';
-import { drainQueue, type TaskRuntime } from '../contract/index.ts';
+import { drainQueue, type TaskRuntime } from '../../aws/task-runtime/index.ts';
+import { popDue } from '../../base/common/index.ts';
 import type { ContainerStepContext } from './context.ts';
 import type { ContainerTaskEvent } from './state.ts';
 import { describeFailure, requestTargetCheck } from './target-checks.ts';

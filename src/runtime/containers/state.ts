@@ -4,22 +4,6 @@ import type {
   ProbeResponse,
   TargetCheck,
 } from '../../aws/elbv2/index.ts';
-import {
-  createHeap,
-  createQueue,
-  type DueHeap,
-  type EpochMs,
-  type Queue,
-  type StackId,
-  type TaskId,
-} from '../../base/index.ts';
-import type {
-  ContainerView,
-  NetworkBinding,
-  RejectedHost,
-  ResourceReference,
-} from '../../events/index.ts';
-import type { ProcessBehavior } from '../../scenario/index.ts';
 import type {
   FailureSigns,
   HealthStatus,
@@ -28,7 +12,23 @@ import type {
   ObservationState,
   TaskStopCause,
   WorkloadSpec,
-} from '../contract/index.ts';
+} from '../../aws/task-runtime/index.ts';
+import {
+  createHeap,
+  createQueue,
+  type DueHeap,
+  type EpochMs,
+  type Queue,
+  type StackId,
+  type TaskId,
+} from '../../base/common/index.ts';
+import type {
+  ContainerView,
+  NetworkBinding,
+  RejectedHost,
+  ResourceReference,
+} from '../../base/events/index.ts';
+import type { ProcessBehavior } from '../../input/scenario/index.ts';
 
 /** Persisted, so that the next command can resume the tasks. */
 export interface ContainerRuntimeState extends ObservationState {

@@ -1,5 +1,5 @@
 import type { ProbeResult, TargetCheck } from '../../aws/elbv2/index.ts';
-import { type FailureSigns, reportAssumption } from '../contract/index.ts';
+import { type FailureSigns, reportAssumption } from '../../aws/task-runtime/index.ts';
 import type { ContainerStepContext } from './context.ts';
 import type { ContainerTask, TargetAddress } from './state.ts';
 

@@ -1,4 +1,4 @@
-import type { WorkloadSpec } from '../contract/index.ts';
+import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
 import type { TaskBacking } from './backing/service.ts';
 
 /** @param label - an IPv4 address with hyphens, such as `10-0-1-23` */

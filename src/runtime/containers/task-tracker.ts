@@ -1,4 +1,4 @@
-import type { EnvironmentKey, TaskId } from '../../base/index.ts';
+import type { EnvironmentKey, TaskId } from '../../base/common/index.ts';
 import type { DriverContext, TrackedTask } from './context.ts';
 import type { ContainerTask, ContainerTaskEvent } from './state.ts';
 import { TaskInterruptedError } from './tasks/interruptions.ts';

@@ -1,4 +1,4 @@
-import type { ContainerDefinition, WorkloadOwner } from '../contract/index.ts';
+import type { ContainerDefinition, WorkloadOwner } from '../../aws/task-runtime/index.ts';
 import type { Redaction } from './redact.ts';
 import type { ContainerTask } from './state.ts';
 

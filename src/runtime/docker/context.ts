@@ -1,4 +1,4 @@
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import type { DriverContext, StateIdentity } from '../containers/index.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 import type { PullProgress } from './client/images.ts';

@@ -1,5 +1,5 @@
+import type { LocalProblem } from '../../aws/task-runtime/index.ts';
 import { classifyPullError } from '../containers/index.ts';
-import type { LocalProblem } from '../contract/index.ts';
 import type { DaemonError } from './client/errors.ts';
 
 /**

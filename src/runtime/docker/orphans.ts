@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { type TaskId, UserError } from '../../base/index.ts';
+import { type TaskId, UserError } from '../../base/common/index.ts';
 import { LABEL, type Labels, type StateIdentity } from '../containers/index.ts';
 import { type BackingObject, listBackingObjects, removeBackingObjects } from './backing/objects.ts';
 import { listContainers } from './client/containers.ts';

@@ -1,5 +1,5 @@
+import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
 import type { ContainerTask } from '../containers/index.ts';
-import type { WorkloadSpec } from '../contract/index.ts';
 import { findRegistryLogin } from './client/credentials.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 import { isConnectionLost } from './client/errors.ts';

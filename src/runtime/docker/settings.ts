@@ -1,5 +1,9 @@
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
-import type { ContainerSettings, LinuxParameters, NetworkMode } from '../contract/index.ts';
+import type {
+  ContainerSettings,
+  LinuxParameters,
+  NetworkMode,
+} from '../../aws/task-runtime/index.ts';
 
 export const MEBIBYTE = 1024 * 1024;
 

@@ -1,4 +1,4 @@
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import { LABEL, type TaskTracker, type TrackedTask, toContainerName } from '../containers/index.ts';
 import { inspectContainer } from './client/containers.ts';
 import { watchContainers } from './client/events.ts';

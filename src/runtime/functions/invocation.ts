@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/index.ts';
+import type { JsonObject } from '../../base/common/index.ts';
 
 /** The message from the parent to the child process. */
 export interface ChildInvocation {

@@ -2,7 +2,7 @@ import type { ChildProcess, ForkOptions } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { type JsonObject, SECOND_MS } from '../../base/index.ts';
+import { type JsonObject, SECOND_MS } from '../../base/common/index.ts';
 import type { ChildInvocation, HandlerLoadFailure } from './invocation.ts';
 import { startResponseServer } from './response-server.ts';
 

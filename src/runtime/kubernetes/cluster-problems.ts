@@ -1,6 +1,6 @@
 import type { V1Pod, V1PodCondition } from '@kubernetes/client-node';
-import { SECOND_MS } from '../../base/index.ts';
-import type { Interruption } from '../contract/index.ts';
+import type { Interruption } from '../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../base/common/index.ts';
 import { ClusterError } from './client/cluster.ts';
 
 const CHECK_NODES = 'Check the nodes with "kubectl get nodes" and "kubectl get events".';

@@ -1,4 +1,4 @@
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import {
   type BackingCoordinator,
   type BackingHost,

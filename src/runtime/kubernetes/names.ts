@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { V1ObjectMeta } from '@kubernetes/client-node';
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import { type Labels, type StateIdentity, toBackingName } from '../containers/index.ts';
 
 const MAX_LENGTH = 63;

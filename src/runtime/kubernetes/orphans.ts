@@ -1,4 +1,4 @@
-import type { TaskId } from '../../base/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
 import { LABEL } from '../containers/index.ts';
 import type { Cluster, Kind, Objects } from './client/cluster.ts';
 import { readLabel } from './names.ts';

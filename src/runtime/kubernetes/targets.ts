@@ -1,5 +1,5 @@
 import type { ProbeResponse, TargetCheck } from '../../aws/elbv2/index.ts';
-import { SECOND_MS } from '../../base/index.ts';
+import { SECOND_MS } from '../../base/common/index.ts';
 import {
   type ContainerTask,
   type StateIdentity,

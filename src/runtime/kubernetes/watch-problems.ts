@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { SECOND_MS, type TaskId } from '../../base/index.ts';
+import { SECOND_MS, type TaskId } from '../../base/common/index.ts';
 import { LABEL, type TaskTracker } from '../containers/index.ts';
 import type { PodWatch } from './client/cluster.ts';
 import { type ClusterWait, findClusterProblem, findClusterWait } from './cluster-problems.ts';

@@ -1,4 +1,4 @@
-import { type ContainerDefinition, reportAssumption } from '../contract/index.ts';
+import { type ContainerDefinition, reportAssumption } from '../../aws/task-runtime/index.ts';
 import type { SimulatedRuntimeContext } from './context.ts';
 import { lookUpBehavior } from './images.ts';
 import type { SimulatedTask } from './state.ts';

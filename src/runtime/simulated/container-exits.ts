@@ -1,5 +1,3 @@
-import { addMs, type EpochMs } from '../../base/index.ts';
-import type { ImageBehavior } from '../../scenario/index.ts';
 import {
   type ContainerDefinition,
   groupByStopOrder,
@@ -7,7 +5,9 @@ import {
   SIGKILL_EXIT_CODE,
   SIGTERM_EXIT_CODE,
   STOP_TIMEOUT_SECONDS,
-} from '../contract/index.ts';
+} from '../../aws/task-runtime/index.ts';
+import { addMs, type EpochMs } from '../../base/common/index.ts';
+import type { ImageBehavior } from '../../input/scenario/index.ts';
 import { getTaskContainers, type SimulatedRuntimeContext } from './context.ts';
 import { isPlatformMismatch, lookUpBehavior } from './images.ts';
 import type { SimulatedContainer, SimulatedTask } from './state.ts';

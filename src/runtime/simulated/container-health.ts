@@ -1,6 +1,10 @@
-import { addMs, pushDue } from '../../base/index.ts';
-import type { ImageBehavior } from '../../scenario/index.ts';
-import { type ContainerDefinition, type HealthCheck, reportAssumption } from '../contract/index.ts';
+import {
+  type ContainerDefinition,
+  type HealthCheck,
+  reportAssumption,
+} from '../../aws/task-runtime/index.ts';
+import { addMs, pushDue } from '../../base/common/index.ts';
+import type { ImageBehavior } from '../../input/scenario/index.ts';
 import type { SimulatedRuntimeContext } from './context.ts';
 import { resolveBehavior } from './images.ts';
 import type { RuntimeTimer, SimulatedContainer, SimulatedTask } from './state.ts';

@@ -1,7 +1,7 @@
-import { assertDefined } from '../../base/index.ts';
-import type { ContainerView } from '../../events/index.ts';
-import type { ImageBehavior } from '../../scenario/index.ts';
-import type { ContainerDefinition } from '../contract/index.ts';
+import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
+import { assertDefined } from '../../base/common/index.ts';
+import type { ContainerView } from '../../base/events/index.ts';
+import type { ImageBehavior } from '../../input/scenario/index.ts';
 import { getHealthCheckBehavior } from './container-health.ts';
 import { getTaskContainers, type SimulatedRuntimeContext } from './context.ts';
 import { isPlatformMismatch, lookUpBehavior } from './images.ts';

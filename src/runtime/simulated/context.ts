@@ -1,13 +1,13 @@
 import type { TaskConnection, TaskStartFailure } from '../../aws/ecs/index.ts';
+import type { ContainerDefinition, WorkloadOwner } from '../../aws/task-runtime/index.ts';
 import {
   assertDefined,
   type EpochMs,
   type TaskDefinitionArn,
   type TaskId,
-} from '../../base/index.ts';
-import type { ImageProfiles, VariableReader } from '../../inference/index.ts';
-import type { ServiceImages } from '../../scenario/index.ts';
-import type { ContainerDefinition, WorkloadOwner } from '../contract/index.ts';
+} from '../../base/common/index.ts';
+import type { ImageProfiles, VariableReader } from '../../input/images/index.ts';
+import type { ServiceImages } from '../../input/scenario/index.ts';
 import type { SimulatedRuntimeState, SimulatedTask } from './state.ts';
 
 export interface ImageBuild {

@@ -1,4 +1,4 @@
-import type { PullResult } from '../../scenario/index.ts';
+import type { PullResult } from '../../input/scenario/index.ts';
 
 /** Fargate's wording for a failed pull (ECS rules 6.110 to 6.113). */
 export function formatPullError(image: string, answer: Exclude<PullResult, 'ok'>): string {

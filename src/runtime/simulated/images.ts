@@ -1,11 +1,15 @@
-import { findImageProfile } from '../../inference/index.ts';
-import { findImageBehavior, type ImageBehavior, type PullResult } from '../../scenario/index.ts';
 import {
   type ContainerDefinition,
   reportAssumption,
   type WorkloadGroup,
   type WorkloadSpec,
-} from '../contract/index.ts';
+} from '../../aws/task-runtime/index.ts';
+import { findImageProfile } from '../../input/images/index.ts';
+import {
+  findImageBehavior,
+  type ImageBehavior,
+  type PullResult,
+} from '../../input/scenario/index.ts';
 import { getTaskContainers, type ImageBuild, type SimulatedRuntimeContext } from './context.ts';
 import { inferBehavior, type SimulatedBehavior } from './inferred-behavior.ts';
 import type { SimulatedTask } from './state.ts';

@@ -1,11 +1,11 @@
+import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
 import {
   type ContainerInference,
   type ContainerSpec,
   findConfigurationFault,
   inferContainers,
-} from '../../inference/index.ts';
-import type { ImageBehavior } from '../../scenario/index.ts';
-import type { ContainerDefinition } from '../contract/index.ts';
+} from '../../input/images/index.ts';
+import type { ImageBehavior } from '../../input/scenario/index.ts';
 import { getTaskContainers, type KnownImages, type SimulatedRuntimeContext } from './context.ts';
 import type { SimulatedTask } from './state.ts';
 

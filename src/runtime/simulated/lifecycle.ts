@@ -1,5 +1,4 @@
 import type { TaskStartFailure } from '../../aws/ecs/index.ts';
-import { addMs, assertDefined, enqueue, pushDue, SECOND_MS } from '../../base/index.ts';
 import {
   type ContainerDefinition,
   computeTaskHealth,
@@ -11,7 +10,8 @@ import {
   OUT_OF_MEMORY,
   shouldRestart,
   type TaskStopCause,
-} from '../contract/index.ts';
+} from '../../aws/task-runtime/index.ts';
+import { addMs, assertDefined, enqueue, pushDue, SECOND_MS } from '../../base/common/index.ts';
 import { findConnectionError } from './connections.ts';
 import { predictExit, stopContainers } from './container-exits.ts';
 import { scheduleHealth } from './container-health.ts';

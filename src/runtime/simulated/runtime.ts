@@ -1,5 +1,11 @@
 import type { TargetProbe } from '../../aws/elbv2/index.ts';
 import {
+  drainQueue,
+  type TaskRuntime,
+  type TaskSnapshot,
+  type WorkloadSpec,
+} from '../../aws/task-runtime/index.ts';
+import {
   addMs,
   assertDefined,
   assertNever,
@@ -7,13 +13,7 @@ import {
   popDue,
   pushDue,
   type TaskId,
-} from '../../base/index.ts';
-import {
-  drainQueue,
-  type TaskRuntime,
-  type TaskSnapshot,
-  type WorkloadSpec,
-} from '../contract/index.ts';
+} from '../../base/common/index.ts';
 import { scheduleHealth } from './container-health.ts';
 import { toSimulatedContainerViews } from './container-views.ts';
 import type { SimulatedRuntimeContext } from './context.ts';

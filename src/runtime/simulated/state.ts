@@ -1,11 +1,3 @@
-import {
-  createHeap,
-  createQueue,
-  type DueHeap,
-  type EpochMs,
-  type TaskDefinitionArn,
-  type TaskId,
-} from '../../base/index.ts';
 import type {
   ContainerDefinition,
   HealthStatus,
@@ -15,7 +7,15 @@ import type {
   TaskStopCause,
   TaskTimes,
   WorkloadOwner,
-} from '../contract/index.ts';
+} from '../../aws/task-runtime/index.ts';
+import {
+  createHeap,
+  createQueue,
+  type DueHeap,
+  type EpochMs,
+  type TaskDefinitionArn,
+  type TaskId,
+} from '../../base/common/index.ts';
 
 /** Persisted as part of the world. */
 export interface SimulatedRuntimeState extends ObservationState {

@@ -1,7 +1,7 @@
 import type { ProbeResult, TargetCheck } from '../../aws/elbv2/index.ts';
-import { addMs, type EpochMs } from '../../base/index.ts';
-import type { ImageBehavior } from '../../scenario/index.ts';
-import { type ContainerDefinition, reportAssumption } from '../contract/index.ts';
+import { type ContainerDefinition, reportAssumption } from '../../aws/task-runtime/index.ts';
+import { addMs, type EpochMs } from '../../base/common/index.ts';
+import type { ImageBehavior } from '../../input/scenario/index.ts';
 import { predictExit } from './container-exits.ts';
 import { getTaskContainers, type SimulatedRuntimeContext } from './context.ts';
 import { resolveBehavior } from './images.ts';

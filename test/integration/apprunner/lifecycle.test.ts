@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { deploy as deployTarget } from '../../../src/app/index.ts';
 import {
   APP_RUNNER_OPERATIONS,
   createAppRunnerContext,
   stepAppRunner,
 } from '../../../src/aws/apprunner/index.ts';
 import { putResource } from '../../../src/aws/resources/index.ts';
-import { filterObjects, getAtPath, type JsonObject } from '../../../src/base/index.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
-import { createEcsContext, getAccount } from '../../../src/world/index.ts';
+import { filterObjects, getAtPath, type JsonObject } from '../../../src/base/common/index.ts';
+import { deploy as deployTarget } from '../../../src/features/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
+import { createEcsContext, getAccount } from '../../../src/runtime/world/index.ts';
 import { createExpressRole as createRole } from '../../support/express.ts';
 import {
   createServiceResources,
@@ -18,7 +18,7 @@ import {
   summarizeResult,
 } from '../../support/stack-folder.ts';
 import { createSession, deployText, ENV_KEY } from '../../support/world.ts';
-import { manifest, stack } from '../../unit/assembly/support.ts';
+import { manifest, stack } from '../../unit/input/assembly/support.ts';
 
 const PUBLIC = 'public.ecr.aws/shop/web';
 const PRIVATE = '000000000000.dkr.ecr.us-east-1.amazonaws.com/web:1';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { World } from '../../../src/world/index.ts';
+import type { World } from '../../../src/runtime/world/index.ts';
 import { createSession, deployText, ENV_KEY } from '../../support/world.ts';
 
 const IMAGES = '/aws/service/ecs/optimized-ami/amazon-linux-2';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { check } from '../../../src/index.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createTempDir, overcastJson } from '../../support/command.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { writeFiles } from './sample-project.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { discoverProject, listProjectFiles } from '../../../src/project/index.ts';
+import { discoverProject, listProjectFiles } from '../../../src/input/discovery/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { NETWORK, WEB, writeFiles } from './sample-project.ts';
 

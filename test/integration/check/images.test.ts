@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { check } from '../../../src/app/index.ts';
+import { check } from '../../../src/features/index.ts';
 import {
   createServiceResources,
   createStackFolder,

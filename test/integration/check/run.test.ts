@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { check } from '../../../src/index.ts';
-import { renderResult } from '../../../src/render/index.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import { renderResult } from '../../../src/output/render/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { executeChangeSet } from '../../../src/app/index.ts';
+import { executeChangeSet } from '../../../src/features/index.ts';
 import {
   createServiceResources,
   createStackFolder,

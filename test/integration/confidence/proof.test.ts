@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mergeProofs } from '../../../src/app/documents/proof.ts';
-import { renderHtmlReport } from '../../../src/render/reports/html.ts';
-import { renderMarkdownReport } from '../../../src/render/reports/markdown.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import { mergeProofs } from '../../../src/deploy/documents/proof.ts';
+import { renderHtmlReport } from '../../../src/output/render/reports/html.ts';
+import { renderMarkdownReport } from '../../../src/output/render/reports/markdown.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { overcastJson } from '../../support/command.ts';
 import { createServiceResources, createStackFolder } from '../../support/stack-folder.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { getAtPath } from '../../../src/base/index.ts';
-import { parseScenario, SCENARIO_SCHEMA } from '../../../src/scenario/parse-scenario.ts';
+import { getAtPath } from '../../../src/base/common/index.ts';
+import { parseScenario, SCENARIO_SCHEMA } from '../../../src/input/scenario/parse-scenario.ts';
 import {
   createServiceResources,
   createStackFolder,

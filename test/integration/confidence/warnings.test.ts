@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { REPORTS, renderResult } from '../../../src/render/index.ts';
+import { REPORTS, renderResult } from '../../../src/output/render/index.ts';
 import { overcast } from '../../support/command.ts';
 import {
   createServiceResources,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { VpcProps } from 'aws-cdk-lib/aws-ec2';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { assertApiError, openServiceAccount, pluck } from '../../support/service-account.ts';
 

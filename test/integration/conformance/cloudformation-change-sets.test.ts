@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Fn::Sub has this syntax
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import type { ResourceChange } from '../../../src/plan/index.ts';
+import type { ResourceChange } from '../../../src/cloudformation/change-sets/index.ts';
 import {
   buildParameter,
   HANDLE,

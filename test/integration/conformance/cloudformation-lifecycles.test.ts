@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { getStackSettings } from '../../../src/world/index.ts';
+import { getStackSettings } from '../../../src/runtime/world/index.ts';
 import {
   assertIncludes,
   buildParameter,

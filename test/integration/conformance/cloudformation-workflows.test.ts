@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import type { ResourceChange } from '../../../src/plan/index.ts';
+import type { ResourceChange } from '../../../src/cloudformation/change-sets/index.ts';
 import {
   buildParameter,
   buildWait,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ECS } from '@aws-sdk/client-ecs';
 import type { EcsApi } from '../../../src/aws/ecs/index.ts';
-import { filterObjects, getAtPath, type JsonObject } from '../../../src/base/index.ts';
+import { filterObjects, getAtPath, type JsonObject } from '../../../src/base/common/index.ts';
 import { advanceTime, catchEcsError, createEcsWorld, getEcsApi } from '../../support/ecs-world.ts';
 import { startTestServer } from '../../support/serve.ts';
 

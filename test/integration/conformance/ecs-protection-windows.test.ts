@@ -1,6 +1,6 @@
 /** Each title cites the tests of aws/aws-emulator-evaluation-suite that verify the behavior. */
 import assert from 'node:assert/strict';
-import { MINUTE_MS } from '../../../src/base/index.ts';
+import { MINUTE_MS } from '../../../src/base/common/index.ts';
 import {
   ARN,
   type EcsClient,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { snapshotTasks } from '../../../src/aws/ecs/tasks/workload-spec.ts';
-import type { EnvironmentKey } from '../../../src/base/index.ts';
-import { createEcsContext } from '../../../src/world/index.ts';
+import type { EnvironmentKey } from '../../../src/base/common/index.ts';
+import { createEcsContext } from '../../../src/runtime/world/index.ts';
 import {
   APP,
   ARN,

@@ -1,7 +1,7 @@
 /** Each title cites the tests of aws/aws-emulator-evaluation-suite that verify the behavior. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { extractName, type JsonObject } from '../../../src/base/index.ts';
+import { extractName, type JsonObject } from '../../../src/base/common/index.ts';
 import {
   assertApiError,
   assertMembers,

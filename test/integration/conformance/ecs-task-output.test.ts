@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { switchToAwsTiming } from '../../../src/aws/ecs/index.ts';
-import { type JsonObject, MINUTE_MS } from '../../../src/base/index.ts';
-import { parseScenario } from '../../../src/scenario/index.ts';
+import { type JsonObject, MINUTE_MS } from '../../../src/base/common/index.ts';
+import { parseScenario } from '../../../src/input/scenario/index.ts';
 import { assertMembers, ECS_ARN, ON_FARGATE, pluck } from '../../support/service-account.ts';
 import { openSteppedAccount } from '../../support/stepped-account.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { findCredentialsRole } from '../../../src/aws/ecs/index.ts';
-import { type EnvironmentKey, extractName, type TaskId } from '../../../src/base/index.ts';
-import { createEcsContext } from '../../../src/world/index.ts';
+import { type EnvironmentKey, extractName, type TaskId } from '../../../src/base/common/index.ts';
+import { createEcsContext } from '../../../src/runtime/world/index.ts';
 import {
   ARN,
   CLIENT,

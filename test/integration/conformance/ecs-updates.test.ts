@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
 import { createTempDir } from '../../support/command.ts';
 import { assertMembers, openServiceAccount } from '../../support/service-account.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { loadBalancer, targetGroup, toAttributes } from '../../support/elbv2-resources.ts';
 import { ec2, getAtt, ref, subnet, testNetworkRows } from '../../support/network-rows.ts';
 import { startTestServer } from '../../support/serve.ts';

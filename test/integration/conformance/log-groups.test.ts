@@ -1,6 +1,6 @@
 /** Log groups in templates and in the API. Titles cite aws/aws-emulator-evaluation-suite. */
 import assert from 'node:assert/strict';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { listFailures, toResource, verifyRejection } from '../../support/resource-rejections.ts';
 import { ON_FARGATE, pluck } from '../../support/service-account.ts';
 import {

@@ -1,6 +1,6 @@
 /** Parameters in templates and in the API. Titles cite aws/aws-emulator-evaluation-suite. */
 import assert from 'node:assert/strict';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { listFailures, toResource, verifyRejection } from '../../support/resource-rejections.ts';
 import { assertMembers, pluck } from '../../support/service-account.ts';
 import { assertIncludes, type SteppedStacks, verify } from '../../support/stepped-stacks.ts';

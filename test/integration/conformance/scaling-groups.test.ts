@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createResourceStore } from '../../../src/aws/resources/index.ts';
-import { MINUTE_MS } from '../../../src/base/index.ts';
-import { checkPreconditions } from '../../../src/resources/generic/validation.ts';
+import { MINUTE_MS } from '../../../src/base/common/index.ts';
+import { checkPreconditions } from '../../../src/cloudformation/resources/generic/validation.ts';
 import { listFailures, toResource, verifyRejection } from '../../support/resource-rejections.ts';
 import { withGroup } from '../../support/scaling-templates.ts';
 import { type SteppedStacks, toOutputs, verify } from '../../support/stepped-stacks.ts';

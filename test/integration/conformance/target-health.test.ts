@@ -1,7 +1,7 @@
 /** The suite registers its targets directly. Here, a service registers its task. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type JsonObject, SECOND_MS } from '../../../src/base/index.ts';
+import { type JsonObject, SECOND_MS } from '../../../src/base/common/index.ts';
 import { openBalancerAccount } from '../../support/balancer-account.ts';
 import {
   forward,

@@ -1,8 +1,8 @@
 /** Pre-deployment validation. Titles cite the tests of aws/aws-emulator-evaluation-suite. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
-import { parseScenario } from '../../../src/scenario/index.ts';
+import { HOUR_MS, type JsonObject } from '../../../src/base/common/index.ts';
+import { parseScenario } from '../../../src/input/scenario/index.ts';
 import { openSteppedAccount } from '../../support/stepped-account.ts';
 
 const QUEUE = 'AWS::SQS::Queue';

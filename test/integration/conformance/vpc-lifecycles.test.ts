@@ -1,7 +1,7 @@
 /** What EC2 describes and refuses to delete. Each title cites the tests that verify the answer. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { ec2, getAtt, ref, subnet } from '../../support/network-rows.ts';
 import {
   assertApiError,

@@ -1,5 +1,5 @@
 /** EC2 requests that a template makes. Each title cites the test that verifies the answer. */
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { ec2, getAtt, ref, subnet, testNetworkRows } from '../../support/network-rows.ts';
 
 const vpc = (CidrBlock: string) => ({ Subject: ec2('VPC', { CidrBlock }) });

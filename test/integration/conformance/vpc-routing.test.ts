@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkConnection } from '../../../src/aws/ec2/index.ts';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { createTopology, VPC } from '../../unit/aws/ec2/network.ts';
 
 const PEERING = { VpcPeeringConnectionId: 'pcx-1' };

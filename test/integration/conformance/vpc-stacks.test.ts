@@ -1,7 +1,7 @@
 /** Each title cites the tests of aws/aws-emulator-evaluation-suite that verify the behavior. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { openBalancerAccount } from '../../support/balancer-account.ts';
 import { loadBalancer } from '../../support/elbv2-resources.ts';
 import { ec2, formatNetworkTemplate, getAtt, ref, subnet } from '../../support/network-rows.ts';

@@ -1,7 +1,7 @@
 /** Tags of EC2 resources. Each title cites the test that verifies what CreateTags rejects. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findDisputedValues } from '../../../src/resources/index.ts';
+import { findDisputedValues } from '../../../src/cloudformation/resources/index.ts';
 
 const LENGTHS =
   'ec2/create_tags_key_and_value_length_boundaries_rejected, ec2/create_tags_key_and_value_length_boundary';

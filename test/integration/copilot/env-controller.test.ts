@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { openWorkspace } from '../../../src/app/workspace/workspace.ts';
+import { openWorkspace } from '../../../src/deploy/workspace/workspace.ts';
 import { openCloudFormation } from '../../support/cloudformation-api.ts';
 import { createTempDir } from '../../support/command.ts';
 import {

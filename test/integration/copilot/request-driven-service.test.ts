@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { loadWorlds } from '../../../src/app/workspace/transaction.ts';
 import { listResourcesOfType } from '../../../src/aws/resources/index.ts';
+import { loadWorlds } from '../../../src/deploy/workspace/transaction.ts';
 import {
   COPILOT_ENV_STACK,
   type CopilotServiceOptions,

@@ -1,10 +1,10 @@
 import type { TestContext } from 'node:test';
-import { runDelete } from '../../../src/app/commands/delete.ts';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import type { DeployRequest } from '../../../src/app/requests.ts';
-import { loadWorlds } from '../../../src/app/workspace/transaction.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import { describeHandlerEffect, type RecordedEvent } from '../../../src/events/index.ts';
+import { describeHandlerEffect, type RecordedEvent } from '../../../src/base/events/index.ts';
+import type { DeployRequest } from '../../../src/deploy/requests/index.ts';
+import { loadWorlds } from '../../../src/deploy/workspace/transaction.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runDelete } from '../../../src/features/stacks/delete.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
 import { COPILOT_CAPABILITIES, COPILOT_ENV_STACK } from '../../support/copilot.ts';
 import { createStackFolder } from '../../support/stack-folder.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { deployFargateStack } from '../../support/fargate-stack.ts';
 import { createStackFolder, summarizeResult } from '../../support/stack-folder.ts';
 import { createSession, deployText } from '../../support/world.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createEcs } from '../../../src/aws/ecs/index.ts';
-import { createEcsContext } from '../../../src/world/index.ts';
+import { createEcsContext } from '../../../src/runtime/world/index.ts';
 import { createSession, deployText, ENV_KEY } from '../../support/world.ts';
 
 const TEMPLATE = `

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { deployFargateStack } from '../../support/fargate-stack.ts';
 
 const REGISTRY = '123456789012.dkr.ecr.us-east-1.amazonaws.com';

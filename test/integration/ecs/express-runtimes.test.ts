@@ -1,17 +1,24 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { deleteStacks } from '../../../src/app/index.ts';
-import { getRegistry } from '../../../src/app/workspace/transaction.ts';
 import { createAccount } from '../../../src/aws/account/index.ts';
 import { createEcs, type EcsContext } from '../../../src/aws/ecs/index.ts';
 import { listLoadBalancerRouting } from '../../../src/aws/elbv2/index.ts';
 import { listResourcesOfType, putResource } from '../../../src/aws/resources/index.ts';
-import { splitExpressRouting } from '../../../src/backing/load-balancers/express.ts';
-import { EXPRESS_SERVICE, SIMULATION_START_MS, seedRandom } from '../../../src/base/index.ts';
-import { createRecord } from '../../../src/events/index.ts';
-import type { HandlerRequest, ResourceProvider } from '../../../src/registry/index.ts';
-import { createStandaloneProvider } from '../../../src/resources/providers.ts';
+import {
+  EXPRESS_SERVICE,
+  SIMULATION_START_MS,
+  seedRandom,
+} from '../../../src/base/common/index.ts';
+import { createRecord } from '../../../src/base/events/index.ts';
+import { createStandaloneProvider } from '../../../src/cloudformation/resources/providers.ts';
+import type {
+  HandlerRequest,
+  ResourceProvider,
+} from '../../../src/cloudformation/schemas/index.ts';
+import { getRegistry } from '../../../src/deploy/workspace/transaction.ts';
+import { deleteStacks } from '../../../src/features/index.ts';
+import { splitExpressRouting } from '../../../src/runtime/backing/load-balancers/express.ts';
 import { HAPROXY_IMAGE } from '../../../src/runtime/containers/index.ts';
 import { withEnvironment } from '../../support/environment.ts';
 import { createExpressTemplate } from '../../support/express.ts';

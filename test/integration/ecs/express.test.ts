@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ECS } from '@aws-sdk/client-ecs';
 import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import {
   createExpressResource,
   createExpressRole,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deployStacks } from '../../../src/app/execution/deploy-stacks.ts';
-import { createRunner } from '../../../src/app/execution/run-operation.ts';
-import { assertDefined } from '../../../src/base/index.ts';
-import { parseScenario } from '../../../src/scenario/index.ts';
+import { assertDefined } from '../../../src/base/common/index.ts';
+import { deployStacks } from '../../../src/deploy/execution/deploy-stacks.ts';
+import { createRunner } from '../../../src/deploy/execution/run-operation.ts';
+import { parseScenario } from '../../../src/input/scenario/index.ts';
 import { createStackTarget, createTestDeployContext } from '../../support/deploy-context.ts';
 import { createSession, createTestTransaction } from '../../support/world.ts';
 

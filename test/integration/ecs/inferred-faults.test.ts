@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { deploy, diff, validate } from '../../../src/app/index.ts';
+import { deploy, diff, validate } from '../../../src/features/index.ts';
 import { createTempDir } from '../../support/command.ts';
 
 const NODE = 'FROM node:22-alpine\nEXPOSE 3000\nCMD ["node", "server.js"]';

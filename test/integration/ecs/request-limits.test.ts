@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { deployFargateStack, type FargateStack } from '../../support/fargate-stack.ts';
 
 // What the inputs prove fails the stack, what is disputed is a warning, and look-alikes are silent.

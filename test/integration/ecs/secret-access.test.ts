@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject, JsonValue } from '../../../src/base/index.ts';
+import type { JsonObject, JsonValue } from '../../../src/base/common/index.ts';
 import { deployFargateStack, type FargateStack } from '../../support/fargate-stack.ts';
 
 const SECRETS = 'arn:aws:secretsmanager:us-east-1:000000000000:secret:';

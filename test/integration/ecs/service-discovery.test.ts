@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { deleteStacks, deploy } from '../../../src/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createSession, deployText } from '../../support/world.ts';

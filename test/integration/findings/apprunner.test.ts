@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import { explainResponses } from '../../../src/app/explain/explain-responses.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import type { JsonObject } from '../../../src/base/index.ts';
-import { REPORTS, renderResult, renderTreeFrame } from '../../../src/render/index.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { explainResponses } from '../../../src/features/explain/explain-responses.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
+import { REPORTS, renderResult, renderTreeFrame } from '../../../src/output/render/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { startRegistry } from '../../support/image-registry.ts';
 import { createStackFolder, summarizeResult } from '../../support/stack-folder.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { App, aws_dynamodb, aws_ec2, aws_ecr, aws_ecs, aws_s3, aws_sqs, Stack } from 'aws-cdk-lib';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { deployCallers, type ScriptedRequest } from '../../support/calling-containers.ts';
 import { createTempDir } from '../../support/command.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { deploy } from '../../../src/index.ts';
-import { createFolder, manifest, stack } from '../../unit/assembly/support.ts';
+import { createFolder, manifest, stack } from '../../unit/input/assembly/support.ts';
 
 const BASE = `
 Resources:

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
-import { findSyntaxProblem } from '../../../src/inference/syntax.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { findSyntaxProblem } from '../../../src/input/images/syntax.ts';
 import { simulate } from '../../../src/testing/index.ts';
 import { getAtt, ref, testNetworkRows } from '../../support/network-rows.ts';
 

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import cdk from 'aws-cdk-lib';
 import { deploy } from '../../../src/index.ts';
 import { getFindingText } from '../../support/finding-text.ts';
-import { createFolder } from '../../unit/assembly/support.ts';
+import { createFolder } from '../../unit/input/assembly/support.ts';
 
 const endpoint = (service: string, more = '') =>
   `  Endpoint${service.replace(/\W/g, '')}: { Type: AWS::EC2::VPCEndpoint, Properties: { VpcId: !Ref Vpc, ServiceName: com.amazonaws.us-east-1.${service}, ${/^(s3|dynamodb)$/.test(service) ? 'RouteTableIds: [!Ref Routes]' : 'VpcEndpointType: Interface, PrivateDnsEnabled: true, SubnetIds: [!Ref Subnet]'}, ${more} } }\n`;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { deploy } from '../../../src/app/index.ts';
+import { deploy } from '../../../src/features/index.ts';
 import { createTempDir } from '../../support/command.ts';
 
 // The first finding for a failed stack must give the root cause and a working fix.

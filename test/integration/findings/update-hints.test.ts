@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deployStacks } from '../../../src/app/execution/deploy-stacks.ts';
-import { createRunner } from '../../../src/app/execution/run-operation.ts';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { deployStacks } from '../../../src/deploy/execution/deploy-stacks.ts';
+import { createRunner } from '../../../src/deploy/execution/run-operation.ts';
 import { createStackTarget, createTestDeployContext } from '../../support/deploy-context.ts';
 import { createSession, createTestTransaction, deployText } from '../../support/world.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { parse, stringify } from 'yaml';
-import { applyFix } from '../../../src/app/commands/apply-fix.ts';
-import { formatFix } from '../../../src/render/fix-text.ts';
+import { applyFix } from '../../../src/features/stacks/apply-fix.ts';
+import { formatFix } from '../../../src/output/render/fix-text.ts';
 import { checkOfferedFixes } from '../../support/fixes.ts';
 import { createRoutes, type RouteOptions } from '../../support/routes.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';

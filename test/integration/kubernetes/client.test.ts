@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
-import type { UserError } from '../../../src/base/index.ts';
+import type { UserError } from '../../../src/base/common/index.ts';
 import { loadClientPackage } from '../../../src/runtime/kubernetes/client/package.ts';
 import { parseClusterOutage, selectContext } from '../../../src/runtime/kubernetes/index.ts';
 import {

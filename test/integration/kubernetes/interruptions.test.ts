@@ -3,21 +3,21 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { Backend } from '../../../src/app/backends/backend.ts';
+import type { Interruption, LocalProblem } from '../../../src/aws/task-runtime/index.ts';
+import { type EpochMs, HOUR_MS, SECOND_MS, virtualClock } from '../../../src/base/common/index.ts';
+import type { DeployRequest } from '../../../src/deploy/requests/index.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runDelete } from '../../../src/features/stacks/delete.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
+import type { Backend } from '../../../src/runtime/backends/backend.ts';
 import {
   createDriverContext,
   resumeWorld,
-} from '../../../src/app/backends/containers/connection.ts';
-import { createContainerTraits } from '../../../src/app/backends/containers/traits.ts';
-import { simulationBackend } from '../../../src/app/backends/simulation/backend.ts';
-import { runDelete } from '../../../src/app/commands/delete.ts';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import type { DeployRequest } from '../../../src/app/requests.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import { type EpochMs, HOUR_MS, SECOND_MS, virtualClock } from '../../../src/base/index.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+} from '../../../src/runtime/backends/containers/connection.ts';
+import { createContainerTraits } from '../../../src/runtime/backends/containers/traits.ts';
+import { simulationBackend } from '../../../src/runtime/backends/simulation/backend.ts';
 import type { ContainerDriver, ContainerTaskEvent } from '../../../src/runtime/containers/index.ts';
-import type { Interruption, LocalProblem } from '../../../src/runtime/contract/index.ts';
 
 const EVICTED: Interruption = { text: 'The pod was evicted', hint: 'Wait.' };
 const QUOTA: Interruption = { text: 'The quota is used up', hint: 'Raise it.' };

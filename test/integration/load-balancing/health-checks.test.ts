@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { deploy } from '../../../src/index.ts';
 import { createSession, deployText } from '../../support/world.ts';
-import { createFolder } from '../../unit/assembly/support.ts';
+import { createFolder } from '../../unit/input/assembly/support.ts';
 
 // Matches a container's responses against its target group's health check (ECS rule 5.51).
 

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import { loadBalancer, toAttributes } from '../../support/elbv2-resources.ts';
 import { ref, testNetworkRows } from '../../support/network-rows.ts';
 

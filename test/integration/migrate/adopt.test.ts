@@ -3,11 +3,15 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
-import { formatDocument, readDocument } from '../../../src/migrate/commands/documents.ts';
-import { runGenerateAdoption } from '../../../src/migrate/commands/generate-adoption.ts';
-import { runVerifyHandoff } from '../../../src/migrate/commands/verify-handoff.ts';
-import type { Inventory, MigrationReport, StackResource } from '../../../src/migrate/index.ts';
+import { HOUR_MS, type JsonObject } from '../../../src/base/common/index.ts';
+import { formatDocument, readDocument } from '../../../src/features/migrate/commands/documents.ts';
+import { runGenerateAdoption } from '../../../src/features/migrate/commands/generate-adoption.ts';
+import { runVerifyHandoff } from '../../../src/features/migrate/commands/verify-handoff.ts';
+import type {
+  Inventory,
+  MigrationReport,
+  StackResource,
+} from '../../../src/features/migrate/index.ts';
 import { createTempDir, overcast } from '../../support/command.ts';
 import {
   createInventory,

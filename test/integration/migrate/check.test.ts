@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { computeDigest, HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
+import { computeDigest, HOUR_MS, type JsonObject } from '../../../src/base/common/index.ts';
 import {
   runBatchCheck,
   runPlanCheck,
   runStateCheck,
-} from '../../../src/migrate/commands/check-phase.ts';
-import { formatDocument } from '../../../src/migrate/commands/documents.ts';
-import { runUpdateRunbook } from '../../../src/migrate/commands/update-runbook.ts';
-import { writeGeneratedFiles } from '../../../src/migrate/commands/write-files.ts';
+} from '../../../src/features/migrate/commands/check-phase.ts';
+import { formatDocument } from '../../../src/features/migrate/commands/documents.ts';
+import { runUpdateRunbook } from '../../../src/features/migrate/commands/update-runbook.ts';
+import { writeGeneratedFiles } from '../../../src/features/migrate/commands/write-files.ts';
 import {
   createWeightedRecords,
   formatRebuildFiles,
@@ -18,7 +18,7 @@ import {
   PHASE_ROOTS,
   type PhaseName,
   toPhaseId,
-} from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import { createTempDir, overcast } from '../../support/command.ts';
 import { createAppRunnerService, createTableReader, NOW, STAGED } from '../../support/migration.ts';
 import { loadPhase, set } from '../../support/recorded-plans.ts';

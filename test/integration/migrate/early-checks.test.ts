@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { type JsonObject, MINUTE_MS } from '../../../src/base/index.ts';
-import { readBaseline } from '../../../src/migrate/commands/inventory/read-baseline.ts';
-import { rehearse } from '../../../src/migrate/commands/rehearse.ts';
-import { checkDecidedNetwork } from '../../../src/migrate/commands/verify/network.ts';
+import { type JsonObject, MINUTE_MS } from '../../../src/base/common/index.ts';
+import { readBaseline } from '../../../src/features/migrate/commands/inventory/read-baseline.ts';
+import { rehearse } from '../../../src/features/migrate/commands/rehearse.ts';
+import { checkDecidedNetwork } from '../../../src/features/migrate/commands/verify/network.ts';
 import {
   buildMigration,
   findSustainedRate,
@@ -12,7 +12,7 @@ import {
   formatRebuildDecisions,
   parseRebuildDecisions,
   toSource,
-} from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import { listKeys } from '../../support/dns-account.ts';
 import { createRebuildInventory, withDefaultEgress } from '../../support/inventory.ts';
 import {

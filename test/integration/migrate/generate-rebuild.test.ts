@@ -10,7 +10,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { computeDigest, HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
+import { computeDigest, HOUR_MS, type JsonObject } from '../../../src/base/common/index.ts';
+import type { Aws } from '../../../src/base/sdk/index.ts';
 import {
   ADDRESSES,
   type AppRunnerService,
@@ -21,8 +22,7 @@ import {
   parseRebuildDecisions,
   type RebuildFacts,
   type SharedLoadBalancer,
-} from '../../../src/migrate/index.ts';
-import type { Aws } from '../../../src/sdk/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import {
   createHandoff,
   createInventory,

@@ -3,17 +3,20 @@ import { Resolver } from 'node:dns/promises';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
-import { formatDocument, readDocument } from '../../../src/migrate/commands/documents.ts';
-import { type InventoryRequest, runInventory } from '../../../src/migrate/commands/inventory.ts';
-import { runReport } from '../../../src/migrate/commands/report.ts';
-import { readSource } from '../../../src/migrate/commands/translate-source.ts';
+import { HOUR_MS, type JsonObject } from '../../../src/base/common/index.ts';
+import { formatDocument, readDocument } from '../../../src/features/migrate/commands/documents.ts';
+import {
+  type InventoryRequest,
+  runInventory,
+} from '../../../src/features/migrate/commands/inventory.ts';
+import { runReport } from '../../../src/features/migrate/commands/report.ts';
+import { readSource } from '../../../src/features/migrate/commands/translate-source.ts';
 import {
   type Handoff,
   listFates,
   type MigrationReport,
   translateService,
-} from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createHandoff, createInventory } from '../../support/inventory.ts';
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { ADDRESSES } from '../../../src/migrate/index.ts';
+import { ADDRESSES } from '../../../src/features/migrate/index.ts';
 import { followStatus } from '../../support/migration-model/follow.ts';
 import { MANUAL_CHANGES } from '../../support/migration-model/manual.ts';
 import { openModel, startProbeServers } from '../../support/migration-model/walk.ts';

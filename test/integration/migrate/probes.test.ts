@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
-import type { LiveAccess } from '../../../src/migrate/commands/account.ts';
-import { createResolver, queryCaa } from '../../../src/migrate/commands/probes/dns.ts';
+import type { LiveAccess } from '../../../src/features/migrate/commands/account.ts';
+import { createResolver, queryCaa } from '../../../src/features/migrate/commands/probes/dns.ts';
 import {
   checkProbeOptions,
   probeLoadBalancer,
-} from '../../../src/migrate/commands/probes/https.ts';
+} from '../../../src/features/migrate/commands/probes/https.ts';
 import { HOST, listKeys } from '../../support/dns-account.ts';
 import { startDnsServer, startHttpsServer } from '../../support/probe-servers.ts';
 import { ROOT } from '../../support/root.ts';

@@ -2,21 +2,21 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
 import {
   formatDocument,
   readDocument,
   readDocumentWithoutValues,
-} from '../../../src/migrate/commands/documents.ts';
-import { runGenerateAdoption } from '../../../src/migrate/commands/generate-adoption.ts';
-import { ignoreInGit } from '../../../src/migrate/commands/ignore-in-git.ts';
+} from '../../../src/features/migrate/commands/documents.ts';
+import { runGenerateAdoption } from '../../../src/features/migrate/commands/generate-adoption.ts';
+import { ignoreInGit } from '../../../src/features/migrate/commands/ignore-in-git.ts';
 import {
   runProtectData,
   runProtectionCheck,
   runProtectValues,
-} from '../../../src/migrate/commands/protect.ts';
-import { addProtectionWarning } from '../../../src/migrate/commands/protection-warning.ts';
-import type { MigrationReport } from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/commands/protect.ts';
+import { addProtectionWarning } from '../../../src/features/migrate/commands/protection-warning.ts';
+import type { MigrationReport } from '../../../src/features/migrate/index.ts';
 import { createTempDir, overcast } from '../../support/command.ts';
 import { readUnignoredFiles } from '../../support/git-files.ts';
 import {

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Traffic } from '../../../src/migrate/commands/rehearsal/traffic.ts';
-import { rehearse } from '../../../src/migrate/commands/rehearse.ts';
+import { Traffic } from '../../../src/features/migrate/commands/rehearsal/traffic.ts';
+import { rehearse } from '../../../src/features/migrate/commands/rehearse.ts';
 import {
   listRollbackSteps,
   listSteps,
   type Migration,
   type MigrationReport,
   type Step,
-} from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createMigration, IMAGE } from '../../support/migration.ts';
 

@@ -3,12 +3,12 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'no
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { S3 } from '@aws-sdk/client-s3';
-import { filterObjects } from '../../../src/base/index.ts';
-import { runChangeSetCheck } from '../../../src/migrate/commands/check-change-sets.ts';
-import { type RetainRequest, runRetain } from '../../../src/migrate/commands/retain.ts';
-import { runVerifyRetain } from '../../../src/migrate/commands/verify-retain.ts';
-import type { MigrationReport } from '../../../src/migrate/index.ts';
-import { ApiError } from '../../../src/server/index.ts';
+import { filterObjects } from '../../../src/base/common/index.ts';
+import { runChangeSetCheck } from '../../../src/features/migrate/commands/check-change-sets.ts';
+import { type RetainRequest, runRetain } from '../../../src/features/migrate/commands/retain.ts';
+import { runVerifyRetain } from '../../../src/features/migrate/commands/verify-retain.ts';
+import type { MigrationReport } from '../../../src/features/migrate/index.ts';
+import { ApiError } from '../../../src/features/serve/protocol/index.ts';
 import { openCloudFormation } from '../../support/cloudformation-api.ts';
 import { createTempDir, overcast } from '../../support/command.ts';
 import { isolateAwsEnvironment, startStubAccount } from '../../support/stub-account.ts';

@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { assertDefined, HOUR_MS, type JsonObject, MINUTE_MS } from '../../../src/base/index.ts';
-import { runRetireEvidence } from '../../../src/migrate/commands/retire-evidence.ts';
-import type { Migration } from '../../../src/migrate/index.ts';
+import {
+  assertDefined,
+  HOUR_MS,
+  type JsonObject,
+  MINUTE_MS,
+} from '../../../src/base/common/index.ts';
+import { runRetireEvidence } from '../../../src/features/migrate/commands/retire-evidence.ts';
+import type { Migration } from '../../../src/features/migrate/index.ts';
 import {
   BALANCER,
   createPair,

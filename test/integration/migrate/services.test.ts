@@ -3,14 +3,14 @@ import { Resolver } from 'node:dns/promises';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
-import { selectGate } from '../../../src/migrate/commands/check/select-gate.ts';
-import { formatDocument, readDocument } from '../../../src/migrate/commands/documents.ts';
-import { runGenerateAdoption } from '../../../src/migrate/commands/generate-adoption.ts';
-import { runInventory } from '../../../src/migrate/commands/inventory.ts';
-import { runReport } from '../../../src/migrate/commands/report.ts';
-import { readClaims } from '../../../src/migrate/commands/shared-claims.ts';
-import { runVerifyHandoff } from '../../../src/migrate/commands/verify-handoff.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { selectGate } from '../../../src/features/migrate/commands/check/select-gate.ts';
+import { formatDocument, readDocument } from '../../../src/features/migrate/commands/documents.ts';
+import { runGenerateAdoption } from '../../../src/features/migrate/commands/generate-adoption.ts';
+import { runInventory } from '../../../src/features/migrate/commands/inventory.ts';
+import { runReport } from '../../../src/features/migrate/commands/report.ts';
+import { readClaims } from '../../../src/features/migrate/commands/shared-claims.ts';
+import { runVerifyHandoff } from '../../../src/features/migrate/commands/verify-handoff.ts';
 import {
   buildMigration,
   formatInventoryReport,
@@ -24,7 +24,7 @@ import {
   parseRebuildDecisions,
   type RebuildFacts,
   toSource,
-} from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import {
   createHandoff,

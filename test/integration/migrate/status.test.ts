@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
-import type { JsonObject } from '../../../src/base/index.ts';
-import { formatDocument, hashJson } from '../../../src/migrate/commands/documents.ts';
-import { runStatus } from '../../../src/migrate/commands/status.ts';
-import { writeGeneratedFiles } from '../../../src/migrate/commands/write-files.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { formatDocument, hashJson } from '../../../src/features/migrate/commands/documents.ts';
+import { runStatus } from '../../../src/features/migrate/commands/status.ts';
+import { writeGeneratedFiles } from '../../../src/features/migrate/commands/write-files.ts';
 import {
   type AdoptionManifest,
   createWeightedRecords,
@@ -16,7 +16,7 @@ import {
   type Migration,
   type Staged,
   WEIGHT_SEQUENCE,
-} from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import {
   createMigration,

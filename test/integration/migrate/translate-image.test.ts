@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { JsonObject, JsonValue } from '../../../src/base/index.ts';
-import { type TranslateRequest, translate } from '../../../src/migrate/commands/translate.ts';
-import { parseTemplate } from '../../../src/template/index.ts';
+import type { JsonObject, JsonValue } from '../../../src/base/common/index.ts';
+import {
+  type TranslateRequest,
+  translate,
+} from '../../../src/features/migrate/commands/translate.ts';
+import { parseTemplate } from '../../../src/input/template/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { startRegistry } from '../../support/image-registry.ts';
 import { createServiceError, createTableReader } from '../../support/migration.ts';

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
-import { readDocument } from '../../../src/migrate/commands/documents.ts';
-import type { StepOptions } from '../../../src/migrate/commands/verify/step.ts';
-import { runVerifyCutover } from '../../../src/migrate/commands/verify-cutover.ts';
-import { readRecords } from '../../../src/migrate/commands/zones.ts';
-import type { Migration, Staged } from '../../../src/migrate/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { readDocument } from '../../../src/features/migrate/commands/documents.ts';
+import type { StepOptions } from '../../../src/features/migrate/commands/verify/step.ts';
+import { runVerifyCutover } from '../../../src/features/migrate/commands/verify-cutover.ts';
+import { readRecords } from '../../../src/features/migrate/commands/zones.ts';
+import type { Migration, Staged } from '../../../src/features/migrate/index.ts';
 import {
   BALANCER,
   createPair,

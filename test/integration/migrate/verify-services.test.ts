@@ -2,13 +2,17 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import type { JsonObject } from '../../../src/base/index.ts';
-import { formatDocument, hashJson, readDocument } from '../../../src/migrate/commands/documents.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import {
+  formatDocument,
+  hashJson,
+  readDocument,
+} from '../../../src/features/migrate/commands/documents.ts';
 import {
   runVerifyCutover,
   type VerifyCutoverRequest,
-} from '../../../src/migrate/commands/verify-cutover.ts';
-import type { Migration, MigrationReport, Staged } from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/commands/verify-cutover.ts';
+import type { Migration, MigrationReport, Staged } from '../../../src/features/migrate/index.ts';
 import { createTempDir, overcast } from '../../support/command.ts';
 import {
   createDefinition,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import { validate } from '../../../src/app/index.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { validate } from '../../../src/features/index.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createRoutes } from '../../support/routes.ts';
-import { createFolder } from '../../unit/assembly/support.ts';
+import { createFolder } from '../../unit/input/assembly/support.ts';
 
 const toParent = (path: string, parameters: object = { Name: 'jobs' }) => ({
   Parameters: { Prefix: { Type: 'String' }, Name: { Type: 'String', Default: '' } },

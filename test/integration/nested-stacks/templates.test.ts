@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { deploy, validate } from '../../../src/app/index.ts';
-import { findNestedTemplate, parseS3Url } from '../../../src/app/inputs/nested-template.ts';
-import { createFolder, manifest, stack } from '../../unit/assembly/support.ts';
+import { findNestedTemplate, parseS3Url } from '../../../src/deploy/targets/nested-template.ts';
+import { deploy, validate } from '../../../src/features/index.ts';
+import { createFolder, manifest, stack } from '../../unit/input/assembly/support.ts';
 
 const addresses: readonly (readonly [url: string, address: string | undefined])[] = [
   ['https://s3.amazonaws.com/b/k/a.yml', 'b k/a.yml'],

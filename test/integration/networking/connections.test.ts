@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { deploy } from '../../../src/index.ts';
 import { getFindingText } from '../../support/finding-text.ts';
-import { createFolder } from '../../unit/assembly/support.ts';
+import { createFolder } from '../../unit/input/assembly/support.ts';
 
 const group = (name: string, rules = '') =>
   `  ${name}: { Type: AWS::EC2::SecurityGroup, Properties: { GroupDescription: x, VpcId: !Ref Vpc, ${rules} } }\n`;

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Ajv } from 'ajv';
-import { REPORTS, renderResult, renderTreeFrame } from '../../../src/render/index.ts';
+import { REPORTS, renderResult, renderTreeFrame } from '../../../src/output/render/index.ts';
 import { ROOT } from '../../support/root.ts';
 import { createStackFolder } from '../../support/stack-folder.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seedWorld } from '../../../src/app/scenario/seed-world.ts';
 import { checkEgress, getNetworkTopology } from '../../../src/aws/ec2/index.ts';
-import { assertDefined } from '../../../src/base/index.ts';
+import { assertDefined } from '../../../src/base/common/index.ts';
+import { seedWorld } from '../../../src/deploy/seeding/seed-world.ts';
 import { createSession, deployText, ENV_KEY } from '../../support/world.ts';
 
 const TEMPLATE = `

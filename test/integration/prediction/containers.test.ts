@@ -2,13 +2,19 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { deleteStacks, deploy, diff, printScenario, rollBack } from '../../../src/app/index.ts';
-import type { DeployRequest, Outcome } from '../../../src/app/requests.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
-import { parseScenario } from '../../../src/scenario/index.ts';
+import type { DeployRequest, Outcome } from '../../../src/deploy/requests/index.ts';
+import {
+  deleteStacks,
+  deploy,
+  diff,
+  printScenario,
+  rollBack,
+} from '../../../src/features/index.ts';
+import { parseScenario } from '../../../src/input/scenario/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { withEnvironment } from '../../support/environment.ts';
-import { manifest, stack } from '../../unit/assembly/support.ts';
+import { manifest, stack } from '../../unit/input/assembly/support.ts';
 import {
   type ContainerDaemon,
   type DaemonOptions,

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import type { DeployRequest, WorkspaceRequest } from '../../../src/app/requests.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import type { JsonObject } from '../../../src/base/index.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
-import { ReadError } from '../../../src/sdk/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { ReadError } from '../../../src/base/sdk/index.ts';
+import type { DeployRequest, WorkspaceRequest } from '../../../src/deploy/requests/index.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import {
   ACCOUNT,
   createDependentStack,

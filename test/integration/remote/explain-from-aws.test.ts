@@ -5,10 +5,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { openAccountReader } from '../../../src/base/sdk/index.ts';
 import { main } from '../../../src/cli/main.ts';
+import { ApiError } from '../../../src/features/serve/protocol/index.ts';
 import { explainEvidence, explainFromAws, type ResultDocument } from '../../../src/index.ts';
-import { openAccountReader } from '../../../src/sdk/index.ts';
-import { ApiError } from '../../../src/server/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import {

@@ -9,7 +9,7 @@ import {
   explainFromAws,
   explainService,
 } from '../../../src/index.ts';
-import { renderResult } from '../../../src/render/index.ts';
+import { renderResult } from '../../../src/output/render/index.ts';
 import { poll } from '../../support/poll.ts';
 import { callCloudFormation, startTestServer } from '../../support/serve.ts';
 import {

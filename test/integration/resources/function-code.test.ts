@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertDefined } from '../../../src/base/index.ts';
+import { assertDefined } from '../../../src/base/common/index.ts';
 import { createSession, deployText, ENV_KEY } from '../../support/world.ts';
 
 const worker = (bucket: string) =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Session } from '../../../src/app/workspace/transaction.ts';
+import type { Session } from '../../../src/deploy/workspace/transaction.ts';
 import { createSession, deployText, ENV_KEY } from '../../support/world.ts';
 
 const template = (record: string) => `

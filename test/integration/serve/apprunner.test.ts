@@ -8,10 +8,10 @@ import {
   type CreateServiceRequest,
   paginateListOperations,
 } from '@aws-sdk/client-apprunner';
-import { queryLogs } from '../../../src/app/commands/logs.ts';
-import { queryServices } from '../../../src/app/commands/read.ts';
-import { createAppRunnerHandlers } from '../../../src/app/serve/apprunner.ts';
-import type { LiveAccount } from '../../../src/app/serve/live-account.ts';
+import { createAppRunnerHandlers } from '../../../src/features/serve/apprunner.ts';
+import type { LiveAccount } from '../../../src/features/serve/live-account.ts';
+import { queryLogs } from '../../../src/features/stacks/logs.ts';
+import { queryServices } from '../../../src/features/stacks/read.ts';
 import { createTempDir } from '../../support/command.ts';
 import { startTestServer } from '../../support/serve.ts';
 

@@ -10,7 +10,7 @@ import { ECR } from '@aws-sdk/client-ecr';
 import { S3 } from '@aws-sdk/client-s3';
 import { SSM } from '@aws-sdk/client-ssm';
 import { STS } from '@aws-sdk/client-sts';
-import { openWorkspace } from '../../../src/app/workspace/workspace.ts';
+import { openWorkspace } from '../../../src/deploy/workspace/workspace.ts';
 import { startTestServer } from '../../support/serve.ts';
 
 const Bucket = 'assets';

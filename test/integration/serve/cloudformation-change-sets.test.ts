@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { runChangeSet } from '../../../src/app/commands/change-sets.ts';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
+import { runChangeSet } from '../../../src/features/stacks/change-sets.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
 import { buildQueueTemplate, openCloudFormation } from '../../support/cloudformation-api.ts';
 
 const StackName = 'app';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { paginateDescribeStackEvents } from '@aws-sdk/client-cloudformation';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import { runTransaction } from '../../../src/app/workspace/transaction.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
+import { runTransaction } from '../../../src/deploy/workspace/transaction.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
 import { buildQueueTemplate, openCloudFormation } from '../../support/cloudformation-api.ts';
 
 const QUEUE = buildQueueTemplate();

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runDelete } from '../../../src/app/commands/delete.ts';
-import { readScenario } from '../../../src/app/inputs/targets.ts';
-import { createHandlers } from '../../../src/app/serve/handlers.ts';
-import { DEFAULT_CLOCK, openWorkspace } from '../../../src/app/workspace/workspace.ts';
-import type { EpochMs } from '../../../src/base/index.ts';
-import { startServer } from '../../../src/server/index.ts';
-import { inspect, openFileStore } from '../../../src/store/index.ts';
+import type { EpochMs } from '../../../src/base/common/index.ts';
+import { inspect, openFileStore } from '../../../src/base/store/index.ts';
+import { readScenario } from '../../../src/deploy/targets/targets.ts';
+import { DEFAULT_CLOCK, openWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { createHandlers } from '../../../src/features/serve/handlers.ts';
+import { startServer } from '../../../src/features/serve/protocol/index.ts';
+import { runDelete } from '../../../src/features/stacks/delete.ts';
 import { createTempDir } from '../../support/command.ts';
 import { sendCloudFormation, sendEcs } from '../../support/raw-requests.ts';
-import { buildServiceTemplate, openAccount } from '../../unit/app/serve/account-support.ts';
-import { createRandom } from '../../unit/store/support.ts';
+import { createRandom } from '../../unit/base/store/support.ts';
+import { buildServiceTemplate, openAccount } from '../../unit/features/serve/account-support.ts';
 
 const scenario = readScenario({ images: { 'bad:*': { exits: { code: 1, after: '1s' } } } });
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import { renderMarkdownReport, renderResult } from '../../../src/render/index.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
+import { renderMarkdownReport, renderResult } from '../../../src/output/render/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createServiceResources, createStackFolder } from '../../support/stack-folder.ts';
 
 const withImage = (Image: unknown, sections = {}) => ({

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { validate } from '../../../src/app/index.ts';
+import { validate } from '../../../src/features/index.ts';
 
 const TEMPLATE = `Resources:
   Role:

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { deleteStacks, deploy, stackResources } from '../../../src/app/index.ts';
-import { runRetain } from '../../../src/migrate/commands/retain.ts';
+import { deleteStacks, deploy, stackResources } from '../../../src/features/index.ts';
+import { runRetain } from '../../../src/features/migrate/commands/retain.ts';
 import {
   COPILOT_CAPABILITIES,
   COPILOT_ENV_STACK,

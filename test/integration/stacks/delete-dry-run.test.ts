@@ -2,13 +2,17 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type DeleteRequest, type DeployRequest, deleteStacks } from '../../../src/app/index.ts';
+import { openFileStore } from '../../../src/base/store/index.ts';
 import { main } from '../../../src/cli/main.ts';
-import { openFileStore } from '../../../src/store/index.ts';
-import type { World } from '../../../src/world/index.ts';
+import {
+  type DeleteRequest,
+  type DeployRequest,
+  deleteStacks,
+} from '../../../src/features/index.ts';
+import type { World } from '../../../src/runtime/world/index.ts';
 import { createServiceResources, createStackFolder } from '../../support/stack-folder.ts';
-import { createFolder, manifest, stack } from '../../unit/assembly/support.ts';
 import { fakeTerminal } from '../../unit/cli/fakes.ts';
+import { createFolder, manifest, stack } from '../../unit/input/assembly/support.ts';
 
 function setUp(t: TestContext) {
   const { folder, write, deploy } = createStackFolder(t);

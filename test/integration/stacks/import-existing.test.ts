@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { deleteStacks, deploy, diff, executeChangeSet } from '../../../src/app/index.ts';
-import type { DeployRequest } from '../../../src/app/requests.ts';
+import type { DeployRequest } from '../../../src/deploy/requests/index.ts';
+import { deleteStacks, deploy, diff, executeChangeSet } from '../../../src/features/index.ts';
 import { createTempDir } from '../../support/command.ts';
 
 const LOGS = (policy = 'DeletionPolicy: Retain,', name = '/web') =>

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildResultDocument } from '../../../src/app/documents/result-document.ts';
-import { toStoredScenario } from '../../../src/app/workspace/stored-scenario.ts';
-import type { ParameterModel } from '../../../src/language/index.ts';
-import { buildUndeployedResult } from '../../../src/result/index.ts';
-import { parseScenario } from '../../../src/scenario/index.ts';
+import { buildResultDocument } from '../../../src/deploy/documents/result-document.ts';
+import { toStoredScenario } from '../../../src/deploy/workspace/stored-scenario.ts';
+import type { ParameterModel } from '../../../src/input/language/index.ts';
+import { parseScenario } from '../../../src/input/scenario/index.ts';
+import { buildUndeployedResult } from '../../../src/output/result/index.ts';
 import { createSession, deployText } from '../../support/world.ts';
 
 const plain: ParameterModel = { type: 'String', shown: 'a', value: 'a', noEcho: false };

@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runChangeSet } from '../../../src/app/commands/change-sets.ts';
-import { runDeploy } from '../../../src/app/commands/deploy.ts';
-import { runDiff } from '../../../src/app/commands/diff.ts';
-import { runValidate } from '../../../src/app/commands/validate.ts';
-import { createWorkspace } from '../../../src/app/workspace/workspace.ts';
-import type { ResultDocument } from '../../../src/result/index.ts';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runChangeSet } from '../../../src/features/stacks/change-sets.ts';
+import { runDeploy } from '../../../src/features/stacks/deploy.ts';
+import { runDiff } from '../../../src/features/stacks/diff.ts';
+import { runValidate } from '../../../src/features/stacks/validate.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { simulate } from '../../../src/testing/index.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 

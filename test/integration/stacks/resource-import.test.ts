@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deployStacks } from '../../../src/app/execution/deploy-stacks.ts';
-import { createRunner } from '../../../src/app/execution/run-operation.ts';
-import type { StackTarget } from '../../../src/app/inputs/targets.ts';
-import { planDeploy } from '../../../src/app/planning/plan-deploy.ts';
-import type { Session } from '../../../src/app/workspace/transaction.ts';
 import { createEcs } from '../../../src/aws/ecs/index.ts';
-import { UserError } from '../../../src/base/index.ts';
-import { createEcsContext } from '../../../src/world/index.ts';
+import { UserError } from '../../../src/base/common/index.ts';
+import { deployStacks } from '../../../src/deploy/execution/deploy-stacks.ts';
+import { createRunner } from '../../../src/deploy/execution/run-operation.ts';
+import { planDeploy } from '../../../src/deploy/planning/plan-deploy.ts';
+import type { StackTarget } from '../../../src/deploy/targets/targets.ts';
+import type { Session } from '../../../src/deploy/workspace/transaction.ts';
+import { createEcsContext } from '../../../src/runtime/world/index.ts';
 import { createStackTarget, createTestDeployContext } from '../../support/deploy-context.ts';
 import { createSession, createTestTransaction, ENV_KEY, REGISTRY } from '../../support/world.ts';
 

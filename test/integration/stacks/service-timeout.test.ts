@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type EpochMs, HOUR_MS, type JsonObject } from '../../../src/base/index.ts';
-import { createStackWaitFinding } from '../../../src/diagnosis/index.ts';
+import { createStackWaitFinding } from '../../../src/analysis/diagnosis/index.ts';
+import { type EpochMs, HOUR_MS, type JsonObject } from '../../../src/base/common/index.ts';
 import { deploy } from '../../../src/index.ts';
 import { createTempDir } from '../../support/command.ts';
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planTarget } from '../../../src/app/planning/plan-stacks.ts';
-import { SIMULATION_START_MS } from '../../../src/base/index.ts';
+import { SIMULATION_START_MS } from '../../../src/base/common/index.ts';
+import { planTarget } from '../../../src/deploy/planning/plan-stacks.ts';
 import {
   beginOperation,
   createContainerWorld,
   createWorld,
   type World,
-} from '../../../src/world/index.ts';
+} from '../../../src/runtime/world/index.ts';
 import { createStackTarget, createTestDeployContext } from '../../support/deploy-context.ts';
 import { createSession, TEST_ENV } from '../../support/world.ts';
 

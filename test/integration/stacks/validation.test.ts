@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { explainResponses } from '../../../src/app/explain/explain-responses.ts';
+import { explainResponses } from '../../../src/features/explain/explain-responses.ts';
 import { deploy, explainFromAws, type ResultDocument } from '../../../src/index.ts';
 import { openCloudFormation } from '../../support/cloudformation-api.ts';
 import { createTempDir } from '../../support/command.ts';

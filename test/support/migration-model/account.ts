@@ -1,5 +1,5 @@
 /** The account as a model: its objects in the form of Terraform's attributes, and what they serve. */
-import { ADDRESSES, type Migration, normalizeName } from '../../../src/migrate/index.ts';
+import { ADDRESSES, type Migration, normalizeName } from '../../../src/features/migrate/index.ts';
 import { toRevisionArn } from '../live-account.ts';
 import { NOW, STAGED } from '../migration.ts';
 import type { Values } from './hcl.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { computeDigest } from '../../../src/base/index.ts';
-import { runStatus } from '../../../src/migrate/commands/status.ts';
-import { ADDRESSES, APPLIED_LOG } from '../../../src/migrate/index.ts';
+import { computeDigest } from '../../../src/base/common/index.ts';
+import { runStatus } from '../../../src/features/migrate/commands/status.ts';
+import { ADDRESSES, APPLIED_LOG } from '../../../src/features/migrate/index.ts';
 import { getShares, isHealthy, listRecords, listWorkers, passTime, trustsEcs } from './account.ts';
 import { DRIFTED_ADDRESSES, removeDrift, takeStep } from './moves.ts';
 import { getRoot } from './runbook.ts';

@@ -1,7 +1,7 @@
 /** Changes that an operator makes in the account or the directory, outside the runbook. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ADDRESSES, formatRunbook } from '../../../src/migrate/index.ts';
+import { ADDRESSES, formatRunbook } from '../../../src/features/migrate/index.ts';
 import { STAGED } from '../migration.ts';
 import {
   changeRecords,

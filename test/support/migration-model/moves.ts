@@ -1,7 +1,7 @@
 /** What can happen to a migration: a step that runs or stops, and changes outside the runbook. */
 import assert from 'node:assert/strict';
-import { ADDRESSES, listRollbackSteps, listSteps } from '../../../src/migrate/index.ts';
-import { STOP_TASKS } from '../../../src/migrate/runbook/stop-tasks.ts';
+import { ADDRESSES, listRollbackSteps, listSteps } from '../../../src/features/migrate/index.ts';
+import { STOP_TASKS } from '../../../src/features/migrate/runbook/stop-tasks.ts';
 import {
   Failure,
   getShares,

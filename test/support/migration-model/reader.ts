@@ -1,6 +1,6 @@
 /** Answers the reads of the `migrate` commands from the model of the account. */
-import type { JsonObject } from '../../../src/base/index.ts';
-import { ADDRESSES, type Migration } from '../../../src/migrate/index.ts';
+import type { JsonObject } from '../../../src/base/common/index.ts';
+import { ADDRESSES, type Migration } from '../../../src/features/migrate/index.ts';
 import { createLiveAccount, createLiveReader } from '../live-account.ts';
 import { createServiceError, createTableReader, NOW, STAGED, toArn } from '../migration.ts';
 import { createStubReader } from '../stub-reader.ts';

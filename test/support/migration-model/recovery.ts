@@ -1,7 +1,7 @@
 /** Runs the steps that only `migrate status` prints, from the text that it prints. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { runStatus } from '../../../src/migrate/commands/status.ts';
+import { runStatus } from '../../../src/features/migrate/commands/status.ts';
 import { changeRecords } from './account.ts';
 import { MANUAL_CHANGES } from './manual.ts';
 import type { World } from './world.ts';

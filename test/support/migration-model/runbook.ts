@@ -10,16 +10,16 @@ import {
   rmSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { computeDigest } from '../../../src/base/index.ts';
-import { selectGate } from '../../../src/migrate/commands/check/select-gate.ts';
+import { computeDigest } from '../../../src/base/common/index.ts';
+import { selectGate } from '../../../src/features/migrate/commands/check/select-gate.ts';
 import {
   runBatchCheck,
   runPlanCheck,
   runStateCheck,
-} from '../../../src/migrate/commands/check-phase.ts';
-import { readDocument } from '../../../src/migrate/commands/documents.ts';
-import { runGenerateStage } from '../../../src/migrate/commands/generate-rebuild.ts';
-import { runVerifyCutover } from '../../../src/migrate/commands/verify-cutover.ts';
+} from '../../../src/features/migrate/commands/check-phase.ts';
+import { readDocument } from '../../../src/features/migrate/commands/documents.ts';
+import { runGenerateStage } from '../../../src/features/migrate/commands/generate-rebuild.ts';
+import { runVerifyCutover } from '../../../src/features/migrate/commands/verify-cutover.ts';
 import {
   type Action,
   ADDRESSES,
@@ -32,7 +32,7 @@ import {
   type Step,
   toPhaseId,
   type Verification,
-} from '../../../src/migrate/index.ts';
+} from '../../../src/features/migrate/index.ts';
 import { changeRecords, Failure, passTime } from './account.ts';
 import { applyPlan, createPlan, formatPlan, formatState } from './terraform.ts';
 import { type World, writeFile } from './world.ts';

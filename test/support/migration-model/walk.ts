@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import fc from 'fast-check';
-import { ADDRESSES, listSteps } from '../../../src/migrate/index.ts';
+import { ADDRESSES, listSteps } from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../command.ts';
 import { IMAGE, STAGED } from '../migration.ts';
 import { startDnsServer, startHttpsServer } from '../probe-servers.ts';

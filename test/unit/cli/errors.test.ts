@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UserError } from '../../../src/base/index.ts';
+import { UserError } from '../../../src/base/common/index.ts';
 import { fakeApp, runMain } from './fakes.ts';
 
 const refused: readonly [string, RegExp][] = [

@@ -1,4 +1,7 @@
 import { PassThrough } from 'node:stream';
+import type { App } from '../../../src/cli/app.ts';
+import { main } from '../../../src/cli/main.ts';
+import type { Terminal, TerminationSignal } from '../../../src/cli/terminal.ts';
 import type {
   DeleteRequest,
   DeployRequest,
@@ -9,11 +12,8 @@ import type {
   Outcome,
   RollbackRequest,
   ValidateRequest,
-} from '../../../src/app/index.ts';
-import type { App } from '../../../src/cli/app.ts';
-import { main } from '../../../src/cli/main.ts';
-import type { Terminal, TerminationSignal } from '../../../src/cli/terminal.ts';
-import { STABLE } from '../render/documents.ts';
+} from '../../../src/features/index.ts';
+import { STABLE } from '../output/render/documents.ts';
 
 /** A terminal that records its output, and whose signals and exit a test controls. */
 export interface FakeTerminal extends Terminal {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { escapeLogCommands } from '../../../src/base/index.ts';
+import { escapeLogCommands } from '../../../src/base/common/index.ts';
 import { main } from '../../../src/cli/main.ts';
 import { ROOT } from '../../support/root.ts';
 import { createStackFolder } from '../../support/stack-folder.ts';

@@ -3,17 +3,17 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { DeployRequest } from '../../../src/app/index.ts';
-import type { EpochMs, OperationId, StackId } from '../../../src/base/index.ts';
+import type { EpochMs, OperationId, StackId } from '../../../src/base/common/index.ts';
+import type { StackEvent } from '../../../src/base/events/index.ts';
 import { EXIT_CODES } from '../../../src/cli/exit-codes.ts';
 import { repaint } from '../../../src/cli/live-tree.ts';
 import { selectProgressMode } from '../../../src/cli/progress.ts';
 import { writeChangesReports } from '../../../src/cli/report-files.ts';
 import { detectColorLevel } from '../../../src/cli/terminal.ts';
-import type { StackEvent } from '../../../src/events/index.ts';
-import { VERDICTS } from '../../../src/result/index.ts';
+import type { DeployRequest } from '../../../src/features/index.ts';
+import { VERDICTS } from '../../../src/output/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
-import { FAILING, STABLE } from '../render/documents.ts';
+import { FAILING, STABLE } from '../output/render/documents.ts';
 import { fakeApp, fakeTerminal, runMain } from './fakes.ts';
 
 const started: StackEvent = {

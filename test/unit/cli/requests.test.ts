@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isObject, type JsonObject } from '../../../src/base/index.ts';
+import { isObject, type JsonObject } from '../../../src/base/common/index.ts';
 import { runMain } from './fakes.ts';
 
 const COMMON = { stateDir: '.overcast-cfn', lockTimeoutMs: 60_000 };

@@ -3,13 +3,13 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reportInput } from '../../../src/base/index.ts';
+import { reportInput } from '../../../src/base/common/index.ts';
 import type { App } from '../../../src/cli/app.ts';
 import { main } from '../../../src/cli/main.ts';
 import { createChangeDetector } from '../../../src/cli/watch/change-detector.ts';
 import { createSourceFilter } from '../../../src/cli/watch/source-filter.ts';
 import { createStackFolder } from '../../support/stack-folder.ts';
-import { STABLE } from '../render/documents.ts';
+import { STABLE } from '../output/render/documents.ts';
 import { fakeApp, fakeTerminal, runMain } from './fakes.ts';
 
 const QUEUE = { Resources: { Queue: { Type: 'AWS::SQS::Queue' } } };

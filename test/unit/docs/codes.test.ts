@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readDataFile } from '../../../src/data/index.ts';
-import { FINDING_CODES, loadFindingExplanations } from '../../../src/findings/index.ts';
-import { NOT_SIMULATED } from '../../../src/resources/index.ts';
+import { readDataFile } from '../../../src/base/data/index.ts';
+import { FINDING_CODES, loadFindingExplanations } from '../../../src/base/findings/index.ts';
+import { NOT_SIMULATED } from '../../../src/cloudformation/resources/index.ts';
 import { assertGoldenFile } from '../../support/golden.ts';
 import { ROOT } from '../../support/root.ts';
 import { readPage, splitSections } from './pages.ts';
 
 test('docs/reference/errors.md explains exactly the error codes that exist', () => {
-  const source = readFileSync(join(ROOT, 'src/base/user-error.ts'), 'utf8');
+  const source = readFileSync(join(ROOT, 'src/base/common/user-error.ts'), 'utf8');
   const [, union = ''] = /export type UserErrorCode =([^;]+);/.exec(source) ?? [];
   const codes = [...union.matchAll(/'(\w+)'/g)].map(([, code]) => code);
   const sections = splitSections(readPage('docs/reference/errors.md'), 2);

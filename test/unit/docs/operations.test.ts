@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createHandlers } from '../../../src/app/serve/handlers.ts';
-import type { LiveAccount } from '../../../src/app/serve/live-account.ts';
-import { findModel } from '../../../src/server/model.ts';
+import { createHandlers } from '../../../src/features/serve/handlers.ts';
+import type { LiveAccount } from '../../../src/features/serve/live-account.ts';
+import { findModel } from '../../../src/features/serve/protocol/model.ts';
 import { assertGoldenFile } from '../../support/golden.ts';
 import { ROOT } from '../../support/root.ts';
 import { readPage } from './pages.ts';

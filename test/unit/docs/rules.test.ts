@@ -49,7 +49,12 @@ test('rule numbers are unique across pages', () => {
   assert.deepEqual(duplicates, []);
 });
 
-for (const folder of ['src/aws/ecs', 'src/runtime/simulated', 'src/resources/ecs', 'src/events']) {
+for (const folder of [
+  'src/aws/ecs',
+  'src/runtime/simulated',
+  'src/cloudformation/resources/ecs',
+  'src/base/events',
+]) {
   test(`ECS rules cited in ${folder} are documented`, () => {
     assertDocumented(findCitations(folder, ECS_CITATION));
   });

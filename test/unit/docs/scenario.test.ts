@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UserError } from '../../../src/base/index.ts';
-import { parseScenario } from '../../../src/scenario/index.ts';
+import { UserError } from '../../../src/base/common/index.ts';
+import { parseScenario } from '../../../src/input/scenario/index.ts';
 import { findCodeBlocks, readPage, splitSections } from './pages.ts';
 
 const PAGE = readPage('docs/reference/scenario.md');

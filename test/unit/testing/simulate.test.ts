@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { isError } from '../../../src/base/index.ts';
+import { isError } from '../../../src/base/common/index.ts';
 import { matchers, type SimulateOptions, simulate } from '../../../src/testing/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { ROOT } from '../../support/root.ts';

@@ -1,5 +1,5 @@
-import { asText, type EpochMs, type TaskId } from '../../../base/index.ts';
-import type { BlockedConnection, ConnectionProblem } from '../../../events/index.ts';
+import { asText, type EpochMs, type TaskId } from '../../../base/common/index.ts';
+import type { BlockedConnection, ConnectionProblem } from '../../../base/events/index.ts';
 import {
   findConnectionProblem,
   getNetworkTopology,

@@ -1,4 +1,4 @@
-import { parseObject } from '../../../base/index.ts';
+import { parseObject } from '../../../base/common/index.ts';
 import type { ContainerSetting } from './settings.ts';
 
 export interface Address {

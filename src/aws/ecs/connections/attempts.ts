@@ -1,4 +1,4 @@
-import type { BlockedConnection, ContainerView } from '../../../events/index.ts';
+import type { BlockedConnection, ContainerView } from '../../../base/events/index.ts';
 
 const FAILURE =
   /refused|ECONNRESET|ETIMEDOUT|timed? ?out|reset by peer|connection reset|(can|could)(n't| ?not) connect|(failed|unable) to connect|can't reach|closed the connection/i;

@@ -1,8 +1,8 @@
-import { suggestName } from '../../../base/index.ts';
-import type { UnknownHost } from '../../../events/index.ts';
-import type { ContainerDefinition } from '../../../runtime/contract/index.ts';
+import { suggestName } from '../../../base/common/index.ts';
+import type { UnknownHost } from '../../../base/events/index.ts';
 import { listResourcesOfType } from '../../resources/index.ts';
 import { listDiscoveryHostnames, lookUpNamespace } from '../../servicediscovery/index.ts';
+import type { ContainerDefinition } from '../../task-runtime/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { ServiceState } from '../model.ts';
 import { findConnectNamespace, getDefaultNamespace } from '../requests/service-rules-connect.ts';

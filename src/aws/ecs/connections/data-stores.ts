@@ -4,7 +4,7 @@ import {
   getMember,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { NetworkLocation } from '../../ec2/index.ts';
 import {
   containsUnresolved,

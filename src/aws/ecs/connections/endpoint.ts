@@ -1,5 +1,5 @@
-import type { EpochMs } from '../../../base/index.ts';
-import type { EndpointKind, ResourceReference } from '../../../events/index.ts';
+import type { EpochMs } from '../../../base/common/index.ts';
+import type { EndpointKind, ResourceReference } from '../../../base/events/index.ts';
 import type { NetworkLocation } from '../../ec2/index.ts';
 
 /** A hostname that a resource of the deployment answers at. */

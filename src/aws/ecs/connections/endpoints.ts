@@ -4,7 +4,7 @@ import {
   extractName,
   getMember,
   type JsonObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { NetworkLocation } from '../../ec2/index.ts';
 import { findLoadBalancerLocation } from '../../elbv2/index.ts';
 import {

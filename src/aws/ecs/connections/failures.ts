@@ -1,4 +1,4 @@
-import type { ServiceEndedEvent } from '../../../events/index.ts';
+import type { ServiceEndedEvent } from '../../../base/events/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { ServiceState } from '../model.ts';
 import { getTaskDefinition } from '../state.ts';

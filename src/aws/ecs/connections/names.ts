@@ -1,5 +1,5 @@
-import { asNumber, asText, extractName, type TaskId } from '../../../base/index.ts';
-import type { ConnectionProblem } from '../../../events/index.ts';
+import { asNumber, asText, extractName, type TaskId } from '../../../base/common/index.ts';
+import type { ConnectionProblem } from '../../../base/events/index.ts';
 import { listResourcesOfType, type ResourceStore } from '../../resources/index.ts';
 import {
   findDiscoveryHostname,

@@ -1,4 +1,4 @@
-import { asText, containsPlaceholder, type Path } from '../../../base/index.ts';
+import { asText, containsPlaceholder, type Path } from '../../../base/common/index.ts';
 import { listGroupLoadBalancers } from '../../elbv2/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { ServiceState } from '../model.ts';

@@ -1,7 +1,7 @@
-import { type Path, parseObject } from '../../../base/index.ts';
-import type { ContainerDefinition } from '../../../runtime/contract/index.ts';
+import { type Path, parseObject } from '../../../base/common/index.ts';
 import { getSecretString, readSecretKey } from '../../secretsmanager/index.ts';
 import { getParameter } from '../../ssm/index.ts';
+import type { ContainerDefinition } from '../../task-runtime/index.ts';
 import type { AccountServices } from '../task-start/index.ts';
 
 /** The parts of a container definition that can name an endpoint. */

@@ -1,4 +1,4 @@
-import { formatArn, getAtPath } from '../../../base/index.ts';
+import { formatArn, getAtPath } from '../../../base/common/index.ts';
 import {
   authorizeCall,
   getIamSnapshot,

@@ -1,4 +1,4 @@
-import { asText, type JsonObject } from '../../../base/index.ts';
+import { asText, type JsonObject } from '../../../base/common/index.ts';
 import { getRequestClusterName } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { invalidParameter } from '../exception.ts';

@@ -2,7 +2,7 @@
  * A daemon is stored as a service, so that the scheduler runs its tasks and deployments. Its
  * revision has the settings of CreateDaemon, and its desired count follows the instances.
  */
-import { extractName, type JsonObject, SECOND_MS } from '../../../base/index.ts';
+import { extractName, type JsonObject, SECOND_MS } from '../../../base/common/index.ts';
 import type { DaemonState, EcsState, ServiceRevision, ServiceState } from '../model.ts';
 import { asStringList } from '../requests/request-values.ts';
 import { findPrimaryDeployment } from '../state.ts';

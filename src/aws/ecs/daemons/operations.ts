@@ -7,7 +7,7 @@ import {
   isObject,
   type JsonObject,
   type ServiceArn,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { resolveCluster } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { startDeployment } from '../deployments/deployments.ts';

@@ -1,5 +1,5 @@
 /** Runs a daemon on the instances of its capacity providers, before any other task. */
-import { addMs, asNumber, extractName, getMember, MINUTE_MS } from '../../../base/index.ts';
+import { addMs, asNumber, extractName, getMember, MINUTE_MS } from '../../../base/common/index.ts';
 import { recordEcsAssumption } from '../context.ts';
 import { detectFailureLoop } from '../deployments/rollout.ts';
 import { serviceMessages } from '../messages.ts';

@@ -5,7 +5,7 @@ import {
   formatArn,
   type JsonObject,
   type TaskDefinitionArn,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { EcsException, invalidParameter, throwIfInvalid } from '../exception.ts';
 import { errorIf } from '../requests/request-error.ts';

@@ -7,7 +7,7 @@ import {
   nextUuid,
   seedRandom,
   toObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { EcsException, invalidParameter } from '../exception.ts';
 import type { DeploymentState, ServiceDeployment } from '../model.ts';

@@ -1,4 +1,4 @@
-import { addMs, type EpochMs } from '../../../base/index.ts';
+import { addMs, type EpochMs } from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { AlarmState, DeploymentState, EcsState, ServiceState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';

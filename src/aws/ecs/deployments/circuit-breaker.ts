@@ -1,4 +1,4 @@
-import { assert } from '../../../base/index.ts';
+import { assert } from '../../../base/common/index.ts';
 import type { ThresholdConfiguration } from '../model.ts';
 
 const THRESHOLD_MIN = 3;

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { rolloutReason } from '../messages.ts';
 import type { DeploymentState, ServiceState } from '../model.ts';

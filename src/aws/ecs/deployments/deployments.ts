@@ -1,4 +1,9 @@
-import { type DeploymentId, DIGITS, nextString, type RandomState } from '../../../base/index.ts';
+import {
+  type DeploymentId,
+  DIGITS,
+  nextString,
+  type RandomState,
+} from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { recordTargetAssumptions } from '../load-balancing/named-port-targets.ts';
 import { rolloutReason } from '../messages.ts';

@@ -1,4 +1,4 @@
-import { asNumber, getMember } from '../../../base/index.ts';
+import { asNumber, getMember } from '../../../base/common/index.ts';
 import { recordEcsAssumption } from '../context.ts';
 import type { DeploymentState, ServiceState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';

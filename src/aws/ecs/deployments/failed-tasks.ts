@@ -1,4 +1,4 @@
-import { addMs, MINUTE_MS } from '../../../base/index.ts';
+import { addMs, MINUTE_MS } from '../../../base/common/index.ts';
 import { recordEcsAssumption } from '../context.ts';
 import { serviceMessages } from '../messages.ts';
 import { type DeploymentState, NO_FAILURES, type ServiceState, type TaskState } from '../model.ts';

@@ -1,4 +1,4 @@
-import type { FailureDetail } from '../../../base/index.ts';
+import type { FailureDetail } from '../../../base/common/index.ts';
 import type { DeploymentState, ServiceState } from '../model.ts';
 
 const RANKS = [1, 2, 3, 4, 5] as const;

@@ -1,4 +1,4 @@
-import type { PreconditionFailure } from '../../../events/index.ts';
+import type { PreconditionFailure } from '../../../base/events/index.ts';
 import { type AccessDenial, authorizeCall, getIamSnapshot } from '../../iam/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { DeploymentState, LifecycleHook } from '../model.ts';

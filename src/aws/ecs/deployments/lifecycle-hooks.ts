@@ -6,7 +6,7 @@ import {
   nextString,
   type ServiceArn,
   seedRandom,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type {
   HookFailure,
   HookTargetType,

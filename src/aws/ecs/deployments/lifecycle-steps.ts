@@ -1,4 +1,4 @@
-import { addMs, assertDefined } from '../../../base/index.ts';
+import { addMs, assertDefined } from '../../../base/common/index.ts';
 import { rolloutReason, serviceMessages } from '../messages.ts';
 import {
   areAllHealthy,

@@ -1,4 +1,4 @@
-import { append, type LifecycleStageEvent } from '../../../events/index.ts';
+import { append, type LifecycleStageEvent } from '../../../base/events/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { DeploymentLifecycle, DeploymentState, ServiceState } from '../model.ts';
 import { findPrimaryDeployment, isDrained } from '../state.ts';

@@ -1,4 +1,4 @@
-import type { ServiceArn } from '../../../base/index.ts';
+import type { ServiceArn } from '../../../base/common/index.ts';
 import { countRunning, type EcsState, type TaskBounds } from '../model.ts';
 import { computeTaskBounds } from './bounds.ts';
 

@@ -1,4 +1,4 @@
-import type { DeploymentId, ServiceArn } from '../../../base/index.ts';
+import type { DeploymentId, ServiceArn } from '../../../base/common/index.ts';
 import type { DeploymentFailureSource, DeploymentState, ServiceState } from '../model.ts';
 import { findKnownDeployment, findPrimaryDeployment } from '../state.ts';
 import { hasSucceededEarly } from './early-success.ts';

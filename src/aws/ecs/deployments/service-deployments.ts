@@ -9,7 +9,7 @@ import {
   HOUR_MS,
   nextString,
   seedRandom,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import type {
   DeploymentMonitor,

@@ -1,4 +1,4 @@
-import { addMs } from '../../../base/index.ts';
+import { addMs } from '../../../base/common/index.ts';
 import { rolloutReason, serviceMessages } from '../messages.ts';
 import { countUnstopped, type DeploymentState, type ServiceState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';

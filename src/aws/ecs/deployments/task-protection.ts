@@ -7,7 +7,7 @@ import {
   type JsonObject,
   MINUTE_MS,
   type TaskId,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { getRequestClusterName } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { invalidParameter } from '../exception.ts';

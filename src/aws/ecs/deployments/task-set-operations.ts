@@ -5,7 +5,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { EcsException, invalidParameter } from '../exception.ts';
 import type { ServiceState } from '../model.ts';

@@ -3,7 +3,7 @@ import {
   type Environment,
   type EpochMs,
   formatArn,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type {
   DeploymentState,
   EcsState,

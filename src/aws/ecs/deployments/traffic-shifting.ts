@@ -5,7 +5,7 @@ import {
   type JsonValue,
   MINUTE_MS,
   toObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type {
   DeploymentStrategy,
   LifecycleHook,

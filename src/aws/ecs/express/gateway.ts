@@ -6,7 +6,7 @@ import {
   type JsonObject,
   type JsonValue,
   type ServiceArn,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { findResource, putResource, removeResource } from '../../resources/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { ExpressGateway, ServiceState } from '../model.ts';

@@ -1,4 +1,4 @@
-import { defineFailure, formatArn } from '../../../base/index.ts';
+import { defineFailure, formatArn } from '../../../base/common/index.ts';
 import { authorizeAssumeRole, authorizeCall, getIamSnapshot } from '../../iam/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { invalidParameter } from '../exception.ts';

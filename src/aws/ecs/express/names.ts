@@ -1,4 +1,4 @@
-import { computeDigest, formatArn, type ServiceArn } from '../../../base/index.ts';
+import { computeDigest, formatArn, type ServiceArn } from '../../../base/common/index.ts';
 
 /** The container that receives requests. A custom task definition must use this name too. */
 export const EXPRESS_CONTAINER = 'Main';

@@ -1,4 +1,4 @@
-import { defineFailure, type JsonObject } from '../../../base/index.ts';
+import { defineFailure, type JsonObject } from '../../../base/common/index.ts';
 import { findSubnetZone, getNetworkTopology, isPublicSubnet } from '../../ec2/index.ts';
 import { findResource, maskPlaceholders, toKnownString } from '../../resources/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';

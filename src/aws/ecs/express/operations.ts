@@ -9,7 +9,7 @@ import {
   nextString,
   type ServiceArn,
   toObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { getLogGroupStatus } from '../../logs/index.ts';
 import { createCluster, findActiveCluster, resolveCluster } from '../clusters.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';

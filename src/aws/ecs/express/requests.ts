@@ -5,7 +5,7 @@ import {
   type JsonValue,
   type Path,
   toObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import {
   listFargateCpuSizes,
   listFargateMemorySizes,

@@ -1,4 +1,4 @@
-import { formatArn, getAtPath, type JsonObject, toObject } from '../../../base/index.ts';
+import { formatArn, getAtPath, type JsonObject, toObject } from '../../../base/common/index.ts';
 import type { DeploymentState } from '../model.ts';
 import { asStringList, getMember } from '../requests/request-values.ts';
 import { getEcsTags, toTagsResponse } from '../tags.ts';

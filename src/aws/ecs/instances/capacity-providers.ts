@@ -6,7 +6,7 @@ import {
   type JsonValue,
   jsonEquals,
   toObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { markMissing } from '../../resources/index.ts';
 import { requireCluster } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';

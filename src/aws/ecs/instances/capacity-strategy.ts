@@ -5,7 +5,7 @@ import {
   formatChoices,
   type JsonObject,
   withDetail,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { wasDeleted } from '../../resources/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { invalidParameter, throwIfInvalid } from '../exception.ts';

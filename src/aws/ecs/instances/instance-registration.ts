@@ -4,7 +4,7 @@ import {
   type JsonObject,
   type JsonValue,
   parseObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { findActiveCluster } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { EcsException, invalidParameter } from '../exception.ts';

@@ -1,4 +1,4 @@
-import { formatArn, nextHex32 } from '../../../base/index.ts';
+import { formatArn, nextHex32 } from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { EcsState, InstanceSpec } from '../model.ts';
 import { type ContainerInstance, registerInstance } from '../placement/index.ts';

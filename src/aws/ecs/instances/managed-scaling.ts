@@ -1,5 +1,5 @@
-import { asNumber, type ServiceArn, SIMULATION_START_MS } from '../../../base/index.ts';
-import type { PreconditionFailure } from '../../../events/index.ts';
+import { asNumber, type ServiceArn, SIMULATION_START_MS } from '../../../base/common/index.ts';
+import type { PreconditionFailure } from '../../../base/events/index.ts';
 import type { EcsContext } from '../context.ts';
 import {
   countLive,

@@ -1,4 +1,4 @@
-import type { TaskOccupancy } from '../../../events/index.ts';
+import type { TaskOccupancy } from '../../../base/events/index.ts';
 import type { EcsState, TaskState } from '../model.ts';
 import { getTaskRequirements } from '../placement/index.ts';
 import { getEffectiveDefinition } from '../tasks/task-overrides.ts';

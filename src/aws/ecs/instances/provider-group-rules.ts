@@ -5,7 +5,7 @@ import {
   getMember,
   type JsonObject,
   withDetail,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { findResource, wasDeleted } from '../../resources/index.ts';
 import type { EcsContext } from '../context.ts';
 import { EcsException, toRequestFailure } from '../exception.ts';

@@ -7,7 +7,7 @@ import {
   type JsonObject,
   type ServiceArn,
   type TaskId,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { recordEcsAssumption } from '../context.ts';
 import { serviceMessages } from '../messages.ts';

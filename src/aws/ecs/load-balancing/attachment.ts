@@ -1,4 +1,4 @@
-import { asText, type JsonObject, type JsonValue, jsonEquals } from '../../../base/index.ts';
+import { asText, type JsonObject, type JsonValue, jsonEquals } from '../../../base/common/index.ts';
 import { findListenerRoute, getTargetGroupAttachment } from '../../elbv2/index.ts';
 import { listResourcesOfType, wasDeleted } from '../../resources/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';

@@ -8,8 +8,8 @@ import {
   type JsonValue,
   SECOND_MS,
   toObject,
-} from '../../../base/index.ts';
-import { toGatewayGroup } from '../../../events/index.ts';
+} from '../../../base/common/index.ts';
+import { toGatewayGroup } from '../../../base/events/index.ts';
 import { findLatticeCheck, hasLatticeListener } from '../../elbv2/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import type { ServiceRevision, ServiceState, TaskHealth, TaskTarget } from '../model.ts';

@@ -1,5 +1,5 @@
-import { asText, parseCidrBlock } from '../../../base/index.ts';
-import { isGatewayGroup, type PreconditionFailure } from '../../../events/index.ts';
+import { asText, parseCidrBlock } from '../../../base/common/index.ts';
+import { isGatewayGroup, type PreconditionFailure } from '../../../base/events/index.ts';
 import {
   checkConnection,
   checkExternalIngress,

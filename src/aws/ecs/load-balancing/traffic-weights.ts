@@ -1,4 +1,4 @@
-import { asText, toObject } from '../../../base/index.ts';
+import { asText, toObject } from '../../../base/common/index.ts';
 import type { TargetGroupWeight } from '../../elbv2/index.ts';
 import type { EcsState } from '../model.ts';
 import { list } from '../requests/request-values.ts';

@@ -1,4 +1,4 @@
-import type { PreconditionFailure } from '../../../events/index.ts';
+import type { PreconditionFailure } from '../../../base/events/index.ts';
 import { findSubnetZone } from '../../ec2/index.ts';
 import { findLoadBalancerLocation, isClassic } from '../../elbv2/index.ts';
 import type { ResourceStore } from '../../resources/index.ts';

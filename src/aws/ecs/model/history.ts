@@ -1,4 +1,9 @@
-import type { DeploymentId, EpochMs, JsonObject, TaskDefinitionArn } from '../../../base/index.ts';
+import type {
+  DeploymentId,
+  EpochMs,
+  JsonObject,
+  TaskDefinitionArn,
+} from '../../../base/common/index.ts';
 import type { LifecycleStage } from './lifecycle.ts';
 import type { LaunchType } from './tasks.ts';
 

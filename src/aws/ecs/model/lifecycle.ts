@@ -1,4 +1,4 @@
-import type { DeploymentId, EpochMs } from '../../../base/index.ts';
+import type { DeploymentId, EpochMs } from '../../../base/common/index.ts';
 
 /**
  * Settings for shifting traffic from the current (blue) to the new (green) revision (ECS rule

@@ -6,15 +6,15 @@ import type {
   ServiceArn,
   TaskDefinitionArn,
   TaskId,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type {
   ContainerView,
   LateStart,
   StopCode,
   TaskStatus,
   UnconfirmedHealth,
-} from '../../../events/index.ts';
-import type { HealthStatus } from '../../../runtime/contract/index.ts';
+} from '../../../base/events/index.ts';
+import type { HealthStatus } from '../../task-runtime/index.ts';
 
 export type EcsTag = { readonly key: string; readonly value: string };
 

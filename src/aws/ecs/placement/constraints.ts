@@ -1,4 +1,4 @@
-import { assert, asText, type JsonValue } from '../../../base/index.ts';
+import { assert, asText, type JsonValue } from '../../../base/common/index.ts';
 import type { EcsRequestError } from '../requests/request-error.ts';
 import { isUnresolved, list } from '../requests/request-values.ts';
 import type { QueryExpression } from './expression.ts';

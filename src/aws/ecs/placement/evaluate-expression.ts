@@ -1,4 +1,4 @@
-import { assertNever } from '../../../base/index.ts';
+import { assertNever } from '../../../base/common/index.ts';
 import type { QueryComparison, QueryExpression, QueryOperator } from './expression.ts';
 import { type ContainerInstance, countGroupTasks, getInstanceAttribute } from './instance.ts';
 

@@ -1,5 +1,5 @@
-import { type DetailedFailure, withBlockers } from '../../../base/index.ts';
-import { NO_CONTAINER_INSTANCES, PLACEMENT_SHORTFALLS } from '../../../events/index.ts';
+import { type DetailedFailure, withBlockers } from '../../../base/common/index.ts';
+import { NO_CONTAINER_INSTANCES, PLACEMENT_SHORTFALLS } from '../../../base/events/index.ts';
 import type { PlacementShortfall } from './shortfall.ts';
 
 export type PlacementFailure =

@@ -1,4 +1,4 @@
-import { assert, type EpochMs } from '../../../base/index.ts';
+import { assert, type EpochMs } from '../../../base/common/index.ts';
 import type { NetworkInterface } from '../../ec2/index.ts';
 import { getCount } from './counts.ts';
 

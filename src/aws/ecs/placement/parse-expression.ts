@@ -1,4 +1,4 @@
-import { suggestName } from '../../../base/index.ts';
+import { suggestName } from '../../../base/common/index.ts';
 import {
   OPERATOR_TOKENS,
   OPERATORS,

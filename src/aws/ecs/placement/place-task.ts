@@ -1,4 +1,4 @@
-import type { RandomState } from '../../../base/index.ts';
+import type { RandomState } from '../../../base/common/index.ts';
 import type { PlacementFailure } from './failure.ts';
 import type { ContainerInstance } from './instance.ts';
 import type { TaskRequirements } from './requirements.ts';

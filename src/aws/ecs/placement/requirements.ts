@@ -1,5 +1,5 @@
-import { isObject, type JsonObject, type JsonValue } from '../../../base/index.ts';
-import type { ContainerDefinition, PortMapping } from '../../../runtime/contract/index.ts';
+import { isObject, type JsonObject, type JsonValue } from '../../../base/common/index.ts';
+import type { ContainerDefinition, PortMapping } from '../../task-runtime/index.ts';
 import { parseCpuUnits, parseMemoryMebibytes } from '../requests/fargate-sizes.ts';
 import { asResolvedString, list } from '../requests/request-values.ts';
 import type { TaskDefinition } from '../task-definition.ts';

@@ -1,4 +1,4 @@
-import { assertNever, type TaskId } from '../../../base/index.ts';
+import { assertNever, type TaskId } from '../../../base/common/index.ts';
 import { selectLowest } from './counts.ts';
 import type { ContainerInstance } from './instance.ts';
 import type { TaskRequirements } from './requirements.ts';

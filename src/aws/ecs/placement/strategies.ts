@@ -4,7 +4,7 @@ import {
   type JsonValue,
   nextInt,
   type RandomState,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { EcsRequestError } from '../requests/request-error.ts';
 import { list } from '../requests/request-values.ts';
 import { selectLowest } from './counts.ts';

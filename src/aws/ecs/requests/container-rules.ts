@@ -7,7 +7,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { validateLinuxSettings } from './linux-rules.ts';
 import { validateNetworkMode } from './network-mode-rules.ts';
 import { validatePortRanges } from './port-rules.ts';

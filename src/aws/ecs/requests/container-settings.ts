@@ -4,13 +4,13 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type {
   ContainerDefinition,
   ContainerSettings,
   LinuxParameters,
   TaskVolume,
-} from '../../../runtime/contract/index.ts';
+} from '../../task-runtime/index.ts';
 import { asStringList, getMember, isSpecified, list } from './request-values.ts';
 
 const readString = (value: JsonValue | undefined) => asText(value) ?? '';

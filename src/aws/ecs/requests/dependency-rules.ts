@@ -1,4 +1,9 @@
-import { formatChoices, type JsonObject, type JsonValue, type Path } from '../../../base/index.ts';
+import {
+  formatChoices,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+} from '../../../base/common/index.ts';
 import { listKnownNames } from './container-rules.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, isSpecified, list } from './request-values.ts';

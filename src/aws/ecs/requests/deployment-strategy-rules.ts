@@ -4,7 +4,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import {
   asStringList,

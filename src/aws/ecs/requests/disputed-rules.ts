@@ -1,7 +1,7 @@
 // Settings on which AWS's documentation and its observed behavior disagree, or whose effect is not
 // documented. They are accepted and reported as warnings. Values are not coerced to their types.
 
-import type { JsonObject, JsonValue, Path } from '../../../base/index.ts';
+import type { JsonObject, JsonValue, Path } from '../../../base/common/index.ts';
 import { toKnownNumber } from '../../resources/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import {

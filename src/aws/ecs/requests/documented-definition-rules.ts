@@ -1,7 +1,7 @@
 // Task definition settings that the API reference or the AWS CDK forbids, but for which no
 // rejection has been observed (ECS rules 1.204, 1.205). They are accepted and reported as warnings.
 
-import { getAtPath, isObject, type JsonObject, type Path } from '../../../base/index.ts';
+import { getAtPath, isObject, type JsonObject, type Path } from '../../../base/common/index.ts';
 import { toKnownNumber } from '../../resources/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import {

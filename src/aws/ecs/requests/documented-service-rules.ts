@@ -1,7 +1,7 @@
 // Service settings that the API reference or the AWS CDK forbids, but for which no rejection has
 // been observed (ECS rule 1.206). They are accepted and reported as warnings.
 
-import { isObject, type JsonObject } from '../../../base/index.ts';
+import { isObject, type JsonObject } from '../../../base/common/index.ts';
 import { toKnownNumber } from '../../resources/index.ts';
 import { validateLinearSettings } from './deployment-strategy-rules.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';

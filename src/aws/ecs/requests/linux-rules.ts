@@ -1,4 +1,4 @@
-import type { JsonObject, Path } from '../../../base/index.ts';
+import type { JsonObject, Path } from '../../../base/common/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, asStringList, getMember, isUnresolved, list } from './request-values.ts';
 

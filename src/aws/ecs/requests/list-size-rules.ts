@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, type JsonValue } from '../../../base/index.ts';
+import { isObject, type JsonObject, type JsonValue } from '../../../base/common/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { getMember, isSpecified, isUnresolvedIntrinsic, list } from './request-values.ts';
 

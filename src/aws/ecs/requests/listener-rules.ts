@@ -1,4 +1,9 @@
-import { isObject, type JsonObject, type JsonValue, jsonEquals } from '../../../base/index.ts';
+import {
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  jsonEquals,
+} from '../../../base/common/index.ts';
 import type { ListenerRoute } from '../../elbv2/index.ts';
 import { usesTrafficShifting } from './deployment-strategy-rules.ts';
 import { type EcsRequestError, type EcsRequestFix, errorIf } from './request-error.ts';

@@ -1,4 +1,4 @@
-import { asNumber, type JsonObject, type Path } from '../../../base/index.ts';
+import { asNumber, type JsonObject, type Path } from '../../../base/common/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, isSpecified, list, toPropertyName } from './request-values.ts';
 

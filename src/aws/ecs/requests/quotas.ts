@@ -1,4 +1,4 @@
-import { asNumber, isObject, type JsonObject } from '../../../base/index.ts';
+import { asNumber, isObject, type JsonObject } from '../../../base/common/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { list } from './request-values.ts';
 

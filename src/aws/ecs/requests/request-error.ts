@@ -1,4 +1,9 @@
-import type { DetailedFailure, FailureDetail, JsonValue, Path } from '../../../base/index.ts';
+import type {
+  DetailedFailure,
+  FailureDetail,
+  JsonValue,
+  Path,
+} from '../../../base/common/index.ts';
 import type { EcsExceptionCode } from '../exception.ts';
 
 /** A validation error in the API's wording. Rules return these; operations throw them. */

@@ -1,6 +1,6 @@
-import { asText, type JsonObject, type JsonValue } from '../../../base/index.ts';
+import { asText, type JsonObject, type JsonValue } from '../../../base/common/index.ts';
 
-export { filterObjects as list, getMember } from '../../../base/index.ts';
+export { filterObjects as list, getMember } from '../../../base/common/index.ts';
 
 export function asStringList(value: JsonValue | undefined): readonly string[] {
   if (!Array.isArray(value)) return [];

@@ -1,4 +1,4 @@
-import { asNumber, isObject, type JsonObject, type JsonValue } from '../../../base/index.ts';
+import { asNumber, isObject, type JsonObject, type JsonValue } from '../../../base/common/index.ts';
 import { computeTaskBounds } from '../deployments/bounds.ts';
 import type { EcsRequestError } from './request-error.ts';
 import { getMember, isSpecified, isUnresolved } from './request-values.ts';

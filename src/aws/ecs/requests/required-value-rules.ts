@@ -1,7 +1,7 @@
 // Values that RegisterTaskDefinition rejects although its API model allows them. An empty one
 // usually comes from a parameter or variable that is not set.
 
-import type { JsonObject, Path } from '../../../base/index.ts';
+import type { JsonObject, Path } from '../../../base/common/index.ts';
 import { getImageReferenceHint } from '../task-start/image-reference.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, list } from './request-values.ts';

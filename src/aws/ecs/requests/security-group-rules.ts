@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/common/index.ts';
 import { describeMissingNetworkId, findGroupInOtherVpc } from '../../ec2/index.ts';
 import { findResource, listKnownStrings, toKnownString } from '../../resources/index.ts';
 import type { EcsContext } from '../context.ts';

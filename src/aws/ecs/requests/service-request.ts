@@ -5,7 +5,7 @@ import {
   type JsonObject,
   type JsonValue,
   jsonEquals,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { parseTrafficShifting } from '../deployments/traffic-shifting.ts';
 import type {

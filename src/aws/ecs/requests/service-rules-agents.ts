@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/index.ts';
+import type { JsonObject } from '../../../base/common/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { isSpecified } from './request-values.ts';
 import { runsOnFargate } from './service-rules-capacity.ts';

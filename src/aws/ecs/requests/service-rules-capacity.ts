@@ -4,7 +4,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { ecsFailures } from '../failures.ts';
 import { validateBounds } from './deployment-strategy-rules.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';

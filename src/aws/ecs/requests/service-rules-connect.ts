@@ -5,7 +5,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { getNamespaceStatus, lookUpNamespace } from '../../servicediscovery/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { ecsFailures } from '../failures.ts';

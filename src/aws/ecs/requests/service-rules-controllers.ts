@@ -1,4 +1,4 @@
-import { asText, type JsonObject } from '../../../base/index.ts';
+import { asText, type JsonObject } from '../../../base/common/index.ts';
 import { ecsFailures } from '../failures.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { getMember, isSpecified, list } from './request-values.ts';

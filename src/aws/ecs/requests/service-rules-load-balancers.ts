@@ -5,7 +5,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { TargetGroupSummary } from '../../elbv2/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, isSpecified, list } from './request-values.ts';

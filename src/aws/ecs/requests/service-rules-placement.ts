@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '../../../base/index.ts';
+import type { JsonObject, JsonValue } from '../../../base/common/index.ts';
 import { validatePlacementConstraints, validatePlacementStrategies } from '../placement/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { isSpecified, isUnresolved, list } from './request-values.ts';

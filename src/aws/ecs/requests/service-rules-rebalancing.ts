@@ -1,4 +1,4 @@
-import { asNumber, type JsonObject } from '../../../base/index.ts';
+import { asNumber, type JsonObject } from '../../../base/common/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, getMember, list } from './request-values.ts';
 import { getDefaultPercents } from './service-request.ts';

@@ -1,5 +1,5 @@
-import { asText, type JsonObject } from '../../../base/index.ts';
-import type { NetworkMode } from '../../../runtime/contract/index.ts';
+import { asText, type JsonObject } from '../../../base/common/index.ts';
+import type { NetworkMode } from '../../task-runtime/index.ts';
 import { ecsFailures } from '../failures.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, isSpecified, list } from './request-values.ts';

@@ -1,4 +1,4 @@
-import { asNumber, isObject, type JsonObject } from '../../../base/index.ts';
+import { asNumber, isObject, type JsonObject } from '../../../base/common/index.ts';
 import { ecsFailures } from '../failures.ts';
 import { validateDeploymentStrategy, validateLinearSettings } from './deployment-strategy-rules.ts';
 import { validateListSizes } from './list-size-rules.ts';

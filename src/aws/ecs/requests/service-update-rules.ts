@@ -4,7 +4,7 @@ import {
   type DetailedFailure,
   type JsonObject,
   jsonEquals,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { ecsFailures } from '../failures.ts';
 import { validateLinearSettings } from './deployment-strategy-rules.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';

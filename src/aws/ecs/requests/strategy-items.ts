@@ -4,7 +4,7 @@ import {
   extractName,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { LaunchType, StrategyItem } from '../model.ts';
 import { distributeTasks } from '../placement/index.ts';
 import { list } from './request-values.ts';

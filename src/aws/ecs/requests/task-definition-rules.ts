@@ -1,4 +1,4 @@
-import { asNumber, type JsonObject } from '../../../base/index.ts';
+import { asNumber, type JsonObject } from '../../../base/common/index.ts';
 import { ecsFailures } from '../failures.ts';
 import { validatePlacementConstraints } from '../placement/index.ts';
 import { validateContainerDefinitions } from './container-rules.ts';

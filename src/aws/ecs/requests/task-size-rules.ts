@@ -1,4 +1,10 @@
-import { asNumber, asText, isObject, type JsonObject, type Path } from '../../../base/index.ts';
+import {
+  asNumber,
+  asText,
+  isObject,
+  type JsonObject,
+  type Path,
+} from '../../../base/common/index.ts';
 import {
   FARGATE_WINDOWS_CPU,
   listFargateCpuSizes,

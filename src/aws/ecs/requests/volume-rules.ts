@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, type Path } from '../../../base/index.ts';
+import { isObject, type JsonObject, type Path } from '../../../base/common/index.ts';
 import { type EcsRequestError, errorIf } from './request-error.ts';
 import { asResolvedString, asStringList, getMember, isSpecified, list } from './request-values.ts';
 

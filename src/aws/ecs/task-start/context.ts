@@ -1,5 +1,11 @@
-import type { Environment, JsonObject, JsonValue, Path, ServiceArn } from '../../../base/index.ts';
-import type { AssumptionKind, PreconditionFailure } from '../../../events/index.ts';
+import type {
+  Environment,
+  JsonObject,
+  JsonValue,
+  Path,
+  ServiceArn,
+} from '../../../base/common/index.ts';
+import type { AssumptionKind, PreconditionFailure } from '../../../base/events/index.ts';
 import { type ActorLookup, type ActorSubject, formatActorAssumption } from '../../actors/index.ts';
 import type { Ec2State, NetworkInterface, NetworkTopology } from '../../ec2/index.ts';
 import type { RegionalStores } from '../../iam/index.ts';

@@ -1,4 +1,4 @@
-import type { Path } from '../../../base/index.ts';
+import type { Path } from '../../../base/common/index.ts';
 import { type ApiCall, listS3ReadCalls } from '../../iam/index.ts';
 import { findBucketKmsKey, hasBucket } from '../../s3/index.ts';
 import { asResolvedString, getMember, list } from '../requests/request-values.ts';

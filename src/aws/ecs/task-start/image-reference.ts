@@ -1,4 +1,4 @@
-import { getUrlSuffix, listPipelineTokens, quoteShellWord } from '../../../base/index.ts';
+import { getUrlSuffix, listPipelineTokens, quoteShellWord } from '../../../base/common/index.ts';
 
 /** Whether the image is only an ECR host, which Docker takes for a repository on Docker Hub. */
 export function lacksRepository(image: string): boolean {

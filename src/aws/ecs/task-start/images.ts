@@ -1,4 +1,4 @@
-import { isImageReference, type Path, PLACEHOLDER_REGISTRY } from '../../../base/index.ts';
+import { isImageReference, type Path, PLACEHOLDER_REGISTRY } from '../../../base/common/index.ts';
 import { hasRouteToOtherNetwork, isPrivateName } from '../../ec2/index.ts';
 import { listLayerCalls, listPullCalls } from '../../iam/index.ts';
 import { findResource, wasDeleted } from '../../resources/index.ts';

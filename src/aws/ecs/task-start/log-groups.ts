@@ -1,4 +1,4 @@
-import { DEFAULT_REGION, parseGoBool } from '../../../base/index.ts';
+import { DEFAULT_REGION, parseGoBool } from '../../../base/common/index.ts';
 import { listLoggingCalls } from '../../iam/index.ts';
 import { getLogGroupStatus } from '../../logs/index.ts';
 import { listResourcesOfType, type ResourceStore } from '../../resources/index.ts';

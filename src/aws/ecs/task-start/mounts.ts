@@ -1,4 +1,9 @@
-import { getUrlSuffix, type JsonObject, type JsonValue, type Path } from '../../../base/index.ts';
+import {
+  getUrlSuffix,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+} from '../../../base/common/index.ts';
 import { createMountCall, getIamSnapshot, isAllowedByResourcePolicy } from '../../iam/index.ts';
 import { findResource, listResourcesOfType } from '../../resources/index.ts';
 import { asResolvedString, getMember } from '../requests/request-values.ts';

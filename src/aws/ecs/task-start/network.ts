@@ -4,8 +4,8 @@ import {
   isObject,
   type JsonValue,
   type NetworkHop,
-} from '../../../base/index.ts';
-import type { PreconditionFailure } from '../../../events/index.ts';
+} from '../../../base/common/index.ts';
+import type { PreconditionFailure } from '../../../base/events/index.ts';
 import {
   checkEgress,
   isFetchedByFargate,

@@ -1,4 +1,4 @@
-import { extractName } from '../../../base/index.ts';
+import { extractName } from '../../../base/common/index.ts';
 import { applyActorGrants } from '../../actors/index.ts';
 import {
   type AccessDenial,

@@ -1,4 +1,4 @@
-import type { Environment } from '../../../base/index.ts';
+import type { Environment } from '../../../base/common/index.ts';
 import { listPullThroughCalls } from '../../iam/index.ts';
 import { findResource, listResourcesOfType } from '../../resources/index.ts';
 import {

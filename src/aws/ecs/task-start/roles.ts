@@ -1,4 +1,4 @@
-import { formatArn } from '../../../base/index.ts';
+import { formatArn } from '../../../base/common/index.ts';
 import { applyActorGrants } from '../../actors/index.ts';
 import { authorizeAssumeRole, findProfileRole, getIamSnapshot } from '../../iam/index.ts';
 import { asResolvedString, getMember, list } from '../requests/request-values.ts';

@@ -1,4 +1,4 @@
-import type { Path } from '../../../base/index.ts';
+import type { Path } from '../../../base/common/index.ts';
 import { findSecretArn } from '../../secretsmanager/index.ts';
 import {
   createMissingFailure,

@@ -1,4 +1,4 @@
-import { formatArn, formatChoices, type Path } from '../../../base/index.ts';
+import { formatArn, formatChoices, type Path } from '../../../base/common/index.ts';
 import { toSecretSubject } from '../../actors/index.ts';
 import { listSecretCalls } from '../../iam/index.ts';
 import { listResourcesOfType } from '../../resources/index.ts';

@@ -1,5 +1,5 @@
-import { asText } from '../../../base/index.ts';
-import { createRecord, type PreconditionFailure } from '../../../events/index.ts';
+import { asText } from '../../../base/common/index.ts';
+import { createRecord, type PreconditionFailure } from '../../../base/events/index.ts';
 import type { EcsContext } from '../context.ts';
 import { getDeploymentLaunchType } from '../deployments/task-set.ts';
 import type { ServiceState } from '../model.ts';

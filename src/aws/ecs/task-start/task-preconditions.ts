@@ -1,5 +1,5 @@
-import type { JsonValue, ServiceArn } from '../../../base/index.ts';
-import { type EventRecord, wasCreatedInOperation } from '../../../events/index.ts';
+import type { JsonValue, ServiceArn } from '../../../base/common/index.ts';
+import { type EventRecord, wasCreatedInOperation } from '../../../base/events/index.ts';
 import { getNetworkTopology } from '../../ec2/index.ts';
 import { countStoreChanges } from '../../iam/index.ts';
 import { getUsableResources } from '../../resources/index.ts';

@@ -1,4 +1,4 @@
-import { getUrlSuffix, type JsonObject } from '../../../base/index.ts';
+import { getUrlSuffix, type JsonObject } from '../../../base/common/index.ts';
 import { checkConnection, listNetworkHops } from '../../ec2/index.ts';
 import { findResource, listResourcesOfType } from '../../resources/index.ts';
 import { asResolvedString, asStringList, getMember, list } from '../requests/request-values.ts';

@@ -1,4 +1,4 @@
-import { asText, type TaskId } from '../../../base/index.ts';
+import { asText, type TaskId } from '../../../base/common/index.ts';
 import { findProfileRole, getIamSnapshot } from '../../iam/index.ts';
 import type { EcsContext } from '../context.ts';
 import { findContainerInstance } from '../instances/task-placement.ts';

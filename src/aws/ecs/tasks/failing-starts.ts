@@ -3,9 +3,9 @@
  * Every task gets all the time that ECS allows. Only the wait for further tasks is shortened
  * (decisions.md#hang-verdict).
  */
-import { MINUTE_MS } from '../../../base/index.ts';
-import type { LateStart } from '../../../events/index.ts';
-import type { FailureSigns } from '../../../runtime/contract/index.ts';
+import { MINUTE_MS } from '../../../base/common/index.ts';
+import type { LateStart } from '../../../base/events/index.ts';
+import type { FailureSigns } from '../../task-runtime/index.ts';
 import type { DeploymentState, ServiceState, TaskState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
 import { getDeployment } from '../state.ts';

@@ -1,6 +1,6 @@
 /** What the cluster that runs the tasks does to them is no failure, and does not use up a timeout. */
-import { addMs, type EpochMs, SECOND_MS } from '../../../base/index.ts';
-import type { TaskStopCause } from '../../../runtime/contract/index.ts';
+import { addMs, type EpochMs, SECOND_MS } from '../../../base/common/index.ts';
+import type { TaskStopCause } from '../../task-runtime/index.ts';
 import type { DeploymentState, ServiceState, TaskState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
 import { findOwningService, scheduleVisit } from '../state.ts';

@@ -1,4 +1,4 @@
-import { asText, type JsonObject, toObject } from '../../../base/index.ts';
+import { asText, type JsonObject, toObject } from '../../../base/common/index.ts';
 import { assertClusterNotDeleted, requireCluster } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { EcsException, invalidParameter, throwIfInvalid, toRequestFailure } from '../exception.ts';

@@ -1,4 +1,4 @@
-import { type DeploymentId, nextHex32, type TaskId } from '../../../base/index.ts';
+import { type DeploymentId, nextHex32, type TaskId } from '../../../base/common/index.ts';
 import type { SchedulerAction } from '../deployments/reconcile.ts';
 import { getDeploymentLaunchType } from '../deployments/task-set.ts';
 import {

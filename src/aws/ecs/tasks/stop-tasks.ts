@@ -1,4 +1,4 @@
-import type { TaskId } from '../../../base/index.ts';
+import type { TaskId } from '../../../base/common/index.ts';
 import { recordFailedTask } from '../deployments/failed-tasks.ts';
 import { isMaintained } from '../deployments/lifecycle.ts';
 import type { SchedulerAction } from '../deployments/reconcile.ts';

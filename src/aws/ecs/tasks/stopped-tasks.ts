@@ -1,5 +1,5 @@
-import { addMs, HOUR_MS, MINUTE_MS } from '../../../base/index.ts';
-import { append, maskNumbers, type TaskView } from '../../../events/index.ts';
+import { addMs, HOUR_MS, MINUTE_MS } from '../../../base/common/index.ts';
+import { append, maskNumbers, type TaskView } from '../../../base/events/index.ts';
 import type { EcsContext } from '../context.ts';
 import { releasePlacement } from '../instances/task-placement.ts';
 import type { ServiceState, TaskState, TaskStop } from '../model.ts';

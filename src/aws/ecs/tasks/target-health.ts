@@ -1,4 +1,4 @@
-import type { JsonObject, TaskId } from '../../../base/index.ts';
+import type { JsonObject, TaskId } from '../../../base/common/index.ts';
 import type { NewTargetProgress } from '../../elbv2/index.ts';
 
 export interface LoadBalancerTarget {

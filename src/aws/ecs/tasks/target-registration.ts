@@ -1,4 +1,4 @@
-import { addMs, pushDue } from '../../../base/index.ts';
+import { addMs, pushDue } from '../../../base/common/index.ts';
 import { serviceMessages } from '../messages.ts';
 import type { DeploymentState, ServiceState, TaskState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';

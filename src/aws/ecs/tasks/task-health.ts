@@ -6,8 +6,8 @@ import {
   pushDue,
   SECOND_MS,
   toObject,
-} from '../../../base/index.ts';
-import type { HealthStatus } from '../../../runtime/contract/index.ts';
+} from '../../../base/common/index.ts';
+import type { HealthStatus } from '../../task-runtime/index.ts';
 import { resetFailures } from '../deployments/failed-tasks.ts';
 import { stoppedReason } from '../messages.ts';
 import type { DeploymentState, ServiceState, TaskHealth, TaskState } from '../model.ts';

@@ -10,7 +10,7 @@ import {
   nextHex32,
   type TaskId,
   toObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { getRequestClusterName } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { EcsException, invalidParameter } from '../exception.ts';

@@ -1,5 +1,5 @@
-import { asNumber, asText, type JsonObject } from '../../../base/index.ts';
-import type { ContainerDefinition, EnvironmentVariable } from '../../../runtime/contract/index.ts';
+import { asNumber, asText, type JsonObject } from '../../../base/common/index.ts';
+import type { ContainerDefinition, EnvironmentVariable } from '../../task-runtime/index.ts';
 import type { EcsState, TaskState } from '../model.ts';
 import { asStringList, list } from '../requests/request-values.ts';
 import { getTaskDefinition } from '../state.ts';

@@ -1,4 +1,4 @@
-import { createQueue, dequeue, enqueue, type TaskId } from '../../../base/index.ts';
+import { createQueue, dequeue, enqueue, type TaskId } from '../../../base/common/index.ts';
 import type {
   DeploymentTasks,
   EcsState,

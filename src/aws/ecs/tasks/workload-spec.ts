@@ -1,6 +1,6 @@
-import { asText, extractName, type TaskId } from '../../../base/index.ts';
-import type { TaskSnapshot, TaskVolume, WorkloadSpec } from '../../../runtime/contract/index.ts';
+import { asText, extractName, type TaskId } from '../../../base/common/index.ts';
 import { findResource } from '../../resources/index.ts';
+import type { TaskSnapshot, TaskVolume, WorkloadSpec } from '../../task-runtime/index.ts';
 import type { EcsContext } from '../context.ts';
 import { findContainerInstance } from '../instances/task-placement.ts';
 import type { ServiceState, TaskState } from '../model.ts';

@@ -1,5 +1,10 @@
-import { type Environment, extractName, type JsonObject, toRfc3339 } from '../../../base/index.ts';
-import type { TaskView } from '../../../events/index.ts';
+import {
+  type Environment,
+  extractName,
+  type JsonObject,
+  toRfc3339,
+} from '../../../base/common/index.ts';
+import type { TaskView } from '../../../base/events/index.ts';
 import type { EcsState, ServiceState } from '../model.ts';
 import { describeService } from './describe-services.ts';
 import { describeContainer, describeTask } from './describe-tasks.ts';

@@ -6,7 +6,7 @@ import {
   type JsonObject,
   type JsonValue,
   type ServiceArn,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { getReadableClusterName } from '../clusters.ts';
 import { invalidParameter } from '../exception.ts';
 import type { LaunchType, ServiceState } from '../model.ts';

@@ -6,9 +6,9 @@ import {
   HOUR_MS,
   type JsonObject,
   type TaskId,
-} from '../../../base/index.ts';
-import type { ContainerView } from '../../../events/index.ts';
-import type { ContainerDefinition } from '../../../runtime/contract/index.ts';
+} from '../../../base/common/index.ts';
+import type { ContainerView } from '../../../base/events/index.ts';
+import type { ContainerDefinition } from '../../task-runtime/index.ts';
 import { getReadableClusterName } from '../clusters.ts';
 import type { EcsContext } from '../context.ts';
 import { invalidParameter } from '../exception.ts';

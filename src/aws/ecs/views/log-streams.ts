@@ -1,4 +1,4 @@
-import { asText, type Environment, type EpochMs, parseGoBool } from '../../../base/index.ts';
+import { asText, type Environment, type EpochMs, parseGoBool } from '../../../base/common/index.ts';
 import type { EcsState, TaskState } from '../model.ts';
 import { getMember, list } from '../requests/request-values.ts';
 

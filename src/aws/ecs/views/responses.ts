@@ -6,7 +6,7 @@ import {
   formatArn,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { type EcsException, invalidParameter } from '../exception.ts';
 import { asStringList } from '../requests/request-values.ts';

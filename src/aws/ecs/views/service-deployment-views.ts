@@ -8,7 +8,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { getReadableClusterName } from '../clusters.ts';
 import { formatServiceRevisionArn } from '../deployments/service-deployments.ts';
 import {

@@ -4,13 +4,13 @@ import {
   type EpochMs,
   formatArn,
   type TaskId,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import type {
   DeploymentView,
   ServiceView,
   TaskDefinitionSummary,
   TaskView,
-} from '../../../events/index.ts';
+} from '../../../base/events/index.ts';
 import {
   countLive,
   countRunning,

@@ -8,10 +8,10 @@ import {
   nextUuid,
   parseCidrBlock,
   seedRandom,
-} from '../../../base/index.ts';
-import type { ContainerDefinition, NetworkMode } from '../../../runtime/contract/index.ts';
+} from '../../../base/common/index.ts';
 import { findSubnetZone } from '../../ec2/index.ts';
 import { findResource } from '../../resources/index.ts';
+import type { ContainerDefinition, NetworkMode } from '../../task-runtime/index.ts';
 import type { EcsContext } from '../context.ts';
 import type { TaskState } from '../model.ts';
 

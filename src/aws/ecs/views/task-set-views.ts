@@ -3,7 +3,7 @@ import {
   type Environment,
   formatArn,
   type JsonObject,
-} from '../../../base/index.ts';
+} from '../../../base/common/index.ts';
 import { type FailureReason, selectFailureReason } from '../deployments/failure-reason.ts';
 import { detectFailureLoop, type RolloutStatus, toFailedStatus } from '../deployments/rollout.ts';
 import { computeDesiredCount, getTaskSets, type TaskSet } from '../deployments/task-set.ts';

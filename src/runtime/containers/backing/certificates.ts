@@ -2,7 +2,7 @@ import { generateKeyPair, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { MINUTE_MS } from '../../../base/index.ts';
+import { MINUTE_MS } from '../../../base/common/index.ts';
 
 /** A certificate and its private key, in PEM format. */
 export interface Certificate {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { TaskId } from '../../../base/index.ts';
+import type { TaskId } from '../../../base/common/index.ts';
 
 export interface CommandResult {
   readonly exitCode: number;

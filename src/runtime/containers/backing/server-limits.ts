@@ -1,4 +1,4 @@
-import type { LocalProblem } from '../../contract/index.ts';
+import type { LocalProblem } from '../../../aws/task-runtime/index.ts';
 import type { ContainerExit, ContainerTask } from '../state.ts';
 
 const DATA_HOST = /\.(rds|cache)\.amazonaws\./;

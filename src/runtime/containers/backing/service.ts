@@ -1,5 +1,5 @@
 import type { ProbeResponse, TargetCheck } from '../../../aws/elbv2/index.ts';
-import type { EnvironmentKey } from '../../../base/index.ts';
+import type { EnvironmentKey } from '../../../base/common/index.ts';
 import type {
   ContainerTask,
   HostFindings,

@@ -1,5 +1,5 @@
-import { containsBlock, parseCidrBlock } from '../../../base/index.ts';
-import type { LocalProblem } from '../../contract/index.ts';
+import type { LocalProblem } from '../../../aws/task-runtime/index.ts';
+import { containsBlock, parseCidrBlock } from '../../../base/common/index.ts';
 import type { ContainerTask } from '../state.ts';
 
 /** What nginx, Apache and applications log when they refuse a client because of its address. */

@@ -1,5 +1,5 @@
-import { assertNever, enqueue } from '../../../base/index.ts';
-import { reportAssumption } from '../../contract/index.ts';
+import { reportAssumption } from '../../../aws/task-runtime/index.ts';
+import { assertNever, enqueue } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import type { ContainerTask, ContainerTaskEvent, DiscoveredImageFacts } from '../state.ts';
 import {

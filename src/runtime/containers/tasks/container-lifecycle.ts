@@ -1,5 +1,3 @@
-import { addMs, enqueue, pushDue, type TaskId } from '../../../base/index.ts';
-import type { NetworkBinding } from '../../../events/index.ts';
 import {
   type ContainerDefinition,
   computeTaskHealth,
@@ -8,7 +6,9 @@ import {
   formatDependencyError,
   iterateUnblocked,
   shouldRestart,
-} from '../../contract/index.ts';
+} from '../../../aws/task-runtime/index.ts';
+import { addMs, enqueue, pushDue, type TaskId } from '../../../base/common/index.ts';
+import type { NetworkBinding } from '../../../base/events/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import type { ContainerExit, ContainerHealth, ContainerTask } from '../state.ts';
 import {

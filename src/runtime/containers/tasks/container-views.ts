@@ -1,6 +1,6 @@
-import { assertDefined } from '../../../base/index.ts';
-import type { ContainerView } from '../../../events/index.ts';
-import type { ContainerDefinition } from '../../contract/index.ts';
+import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
+import { assertDefined } from '../../../base/common/index.ts';
+import type { ContainerView } from '../../../base/events/index.ts';
 import type { ContainerTask } from '../state.ts';
 
 const STATUS = {

@@ -1,4 +1,4 @@
-import { truncateOutput } from '../../../base/index.ts';
+import { truncateOutput } from '../../../base/common/index.ts';
 import { hasListeningSocket } from '../listeners.ts';
 import { omitProbeLines } from '../probe-lines.ts';
 import type { ContainerTask } from '../state.ts';

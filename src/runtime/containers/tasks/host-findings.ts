@@ -1,4 +1,4 @@
-import { reportAssumption } from '../../contract/index.ts';
+import { reportAssumption } from '../../../aws/task-runtime/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import type { ContainerTask, HostFindings } from '../state.ts';
 import { getContainerState } from './container-views.ts';

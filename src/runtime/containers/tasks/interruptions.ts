@@ -1,5 +1,5 @@
-import { enqueue, MINUTE_MS } from '../../../base/index.ts';
-import type { Interruption, TaskStopCause, WorkloadSpec } from '../../contract/index.ts';
+import type { Interruption, TaskStopCause, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
+import { enqueue, MINUTE_MS } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import type { ContainerTask } from '../state.ts';
 import { toTaskContainerViews } from './container-views.ts';

@@ -1,11 +1,11 @@
-import { assertDefined, enqueue, type TaskId } from '../../../base/index.ts';
 import {
   type ContainerDefinition,
   OUT_OF_MEMORY,
   reportAssumption,
   type TaskStopCause,
   type WorkloadSpec,
-} from '../../contract/index.ts';
+} from '../../../aws/task-runtime/index.ts';
+import { assertDefined, enqueue, type TaskId } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import type {
   ContainerExit,

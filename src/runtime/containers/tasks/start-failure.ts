@@ -1,4 +1,4 @@
-import type { ContainerDefinition, LocalProblem } from '../../contract/index.ts';
+import type { ContainerDefinition, LocalProblem } from '../../../aws/task-runtime/index.ts';
 import type { DriverContext, TrackedTask } from '../context.ts';
 import { type Redaction, redactValues } from '../redact.ts';
 import type { ContainerStartFailure } from '../state.ts';

@@ -1,4 +1,8 @@
-import type { ContainerDefinition, LocalProblem, WorkloadSpec } from '../../contract/index.ts';
+import type {
+  ContainerDefinition,
+  LocalProblem,
+  WorkloadSpec,
+} from '../../../aws/task-runtime/index.ts';
 import type { ContainerExit, ContainerTask } from '../state.ts';
 
 /** Node.js, .NET and the Paketo buildpacks size a heap by the container's own control group. */

@@ -1,4 +1,4 @@
-import { parseCidrBlock, pickAddress } from '../../../base/index.ts';
+import { parseCidrBlock, pickAddress } from '../../../base/common/index.ts';
 import {
   ContainerStartError,
   listHostnameAssumptions,

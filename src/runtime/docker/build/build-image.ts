@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { computeDigest } from '../../../base/index.ts';
-import { loadInstructionParser } from '../../../inference/index.ts';
+import { computeDigest } from '../../../base/common/index.ts';
+import { loadInstructionParser } from '../../../input/images/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
 import { type BuildSource, runBuild, toBuildArguments } from './command.ts';

@@ -1,4 +1,4 @@
-import type { DockerfileInstruction } from '../../../inference/index.ts';
+import type { DockerfileInstruction } from '../../../input/images/index.ts';
 import type { BuildRun } from './command.ts';
 
 export interface BuildFailure {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { computeDigest, getAtPath, isObject, type JsonValue } from '../../../base/index.ts';
+import { computeDigest, getAtPath, isObject, type JsonValue } from '../../../base/common/index.ts';
 
 export type DaemonAddress =
   | { readonly socketPath: string }

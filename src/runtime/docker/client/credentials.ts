@@ -1,7 +1,7 @@
 import type { ChildProcessByStdio } from 'node:child_process';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { isObject, type JsonObject, parseObject } from '../../../base/index.ts';
+import { isObject, type JsonObject, parseObject } from '../../../base/common/index.ts';
 import { getDockerConfigDir, readDockerConfig } from './address.ts';
 
 /** Registry credentials in the format of the Docker API. */

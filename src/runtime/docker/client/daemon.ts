@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { createLimiter, type Limiter, UserError } from '../../../base/index.ts';
+import { createLimiter, type Limiter, UserError } from '../../../base/common/index.ts';
 import { findDaemon, formatDaemonAddress, isDaemonAddress } from './address.ts';
 import { createDaemonUnavailableError } from './errors.ts';
 

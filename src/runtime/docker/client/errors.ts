@@ -1,4 +1,4 @@
-import { isError, UserError } from '../../../base/index.ts';
+import { isError, UserError } from '../../../base/common/index.ts';
 
 export interface DaemonError {
   readonly status: number | undefined; // undefined if there was no response

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { isError } from '../../../base/index.ts';
+import { isError } from '../../../base/common/index.ts';
 import { findLocalPullProblem } from '../local-problems.ts';
 import { inspectForLocalPull } from '../registry/inspect-image.ts';
 import {

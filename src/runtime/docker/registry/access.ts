@@ -1,5 +1,5 @@
 /** Decides what a registry's answers to this machine prove about a pull by ECS. */
-import { filterObjects } from '../../../base/index.ts';
+import { filterObjects } from '../../../base/common/index.ts';
 import type { RegistryLogin } from '../client/credentials.ts';
 import { RegistryError, type RegistryResponse, type RequestLimits } from './http.ts';
 import type { ImageReference } from './reference.ts';

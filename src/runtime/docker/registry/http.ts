@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { isError, type JsonObject, parseObject } from '../../../base/index.ts';
-import { ConnectionError, isLoopback, type Route, type Router } from '../../../http/index.ts';
+import { isError, type JsonObject, parseObject } from '../../../base/common/index.ts';
+import { ConnectionError, isLoopback, type Route, type Router } from '../../../base/http/index.ts';
 
 /** The registry gave no usable answer. The message never quotes the response or a credential. */
 export class RegistryError extends Error {}

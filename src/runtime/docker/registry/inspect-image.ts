@@ -7,9 +7,9 @@ import {
   type JsonValue,
   toStrings,
   UserError,
-} from '../../../base/index.ts';
-import { type CaBundle, createRouter, findCaBundle } from '../../../http/index.ts';
-import { type ImageProfile, toStoredValue } from '../../../inference/index.ts';
+} from '../../../base/common/index.ts';
+import { type CaBundle, createRouter, findCaBundle } from '../../../base/http/index.ts';
+import { type ImageProfile, toStoredValue } from '../../../input/images/index.ts';
 import { lookUpLogin } from '../client/credentials.ts';
 import { type PullLogin, requestManifest } from './access.ts';
 import { RegistryError, type RegistryResponse } from './http.ts';

@@ -1,4 +1,4 @@
-import { isLoopback } from '../../../http/index.ts';
+import { isLoopback } from '../../../base/http/index.ts';
 import type { RegistryLogin } from '../client/credentials.ts';
 import {
   RegistryError,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { asString, filterObjects } from '../../../base/index.ts';
-import { createRouter } from '../../../http/index.ts';
+import { asString, filterObjects } from '../../../base/common/index.ts';
+import { createRouter } from '../../../base/http/index.ts';
 import { lookUpLogin } from '../client/credentials.ts';
 import { requestManifest } from './access.ts';
 import { RegistryError } from './http.ts';

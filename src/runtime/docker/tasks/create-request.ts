@@ -1,4 +1,9 @@
 import type { ContainerCreateOptions, HostConfig, PortMap } from 'dockerode';
+import type {
+  ContainerDefinition,
+  PortMapping,
+  WorkloadSpec,
+} from '../../../aws/task-runtime/index.ts';
 import {
   applyBacking,
   type ContainerTask,
@@ -8,7 +13,6 @@ import {
   type TaskBacking,
   toHealthCheckTest,
 } from '../../containers/index.ts';
-import type { ContainerDefinition, PortMapping, WorkloadSpec } from '../../contract/index.ts';
 import { PAUSE_COMMAND, PAUSE_IMAGE } from '../pause-image.ts';
 import { type DockerNames, getNetworkSysctls, MEBIBYTE, toHostOptions } from '../settings.ts';
 import { toSharedMemorySize } from './platform-defaults.ts';

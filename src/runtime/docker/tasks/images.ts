@@ -1,3 +1,4 @@
+import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
 import {
   ContainerStartError,
   type ContainerTask,
@@ -5,7 +6,6 @@ import {
   type ResolvedContainerValues,
   type TrackedTask,
 } from '../../containers/index.ts';
-import type { ContainerDefinition } from '../../contract/index.ts';
 import type { DaemonInfo } from '../client/daemon.ts';
 import { isConnectionLost, parseDaemonError } from '../client/errors.ts';
 import { findLocalImage, type LocalImage } from '../client/images.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { HostConfig } from 'dockerode';
-import type { ContainerDefinition, WorkloadSpec } from '../../contract/index.ts';
+import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { getNetworkSysctls, MEBIBYTE } from '../settings.ts';
 

@@ -1,4 +1,5 @@
-import type { NetworkBinding } from '../../../events/index.ts';
+import type { ContainerDefinition, LocalProblem } from '../../../aws/task-runtime/index.ts';
+import type { NetworkBinding } from '../../../base/events/index.ts';
 import {
   addHostnameVariable,
   type BackingCoordinator,
@@ -21,7 +22,6 @@ import {
   toContainerName,
   toPauseName,
 } from '../../containers/index.ts';
-import type { ContainerDefinition, LocalProblem } from '../../contract/index.ts';
 import { type AddressOutcome, startWithAddress } from '../backing/task-address.ts';
 import {
   findPortPublisher,

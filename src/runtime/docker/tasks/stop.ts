@@ -1,5 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  type ContainerDefinition,
+  groupByStopOrder,
+  SIGKILL_EXIT_CODE,
+  STOP_TIMEOUT_SECONDS,
+} from '../../../aws/task-runtime/index.ts';
+import {
   type ContainerExit,
   type ContainerStartFailure,
   type ContainerTask,
@@ -15,12 +21,6 @@ import {
   toContainerName,
   toPauseName,
 } from '../../containers/index.ts';
-import {
-  type ContainerDefinition,
-  groupByStopOrder,
-  SIGKILL_EXIT_CODE,
-  STOP_TIMEOUT_SECONDS,
-} from '../../contract/index.ts';
 import { inspectContainer, removeContainer, stopContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SECOND_MS } from '../../../base/index.ts';
+import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
 import {
   type ContainerExit,
   type ContainerTask,
@@ -8,7 +9,6 @@ import {
   type TrackedTask,
   toContainerName,
 } from '../../containers/index.ts';
-import type { ContainerDefinition, WorkloadSpec } from '../../contract/index.ts';
 import { inspectContainer, killContainer } from '../client/containers.ts';
 import { readHeldBytes } from '../client/stats.ts';
 import type { DockerContext } from '../context.ts';

@@ -1,4 +1,4 @@
-import { SECOND_MS } from '../../../base/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
 import { BackingError, type StateIdentity } from '../../containers/index.ts';
 import { type Cluster, ClusterError, type PodWatch } from '../client/cluster.ts';
 import { parseClusterOutage } from '../client/errors.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { quoteShellWord } from '../../../base/index.ts';
+import { quoteShellWord } from '../../../base/common/index.ts';
 import {
   type BackingContainer,
   BackingError,

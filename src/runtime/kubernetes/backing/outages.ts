@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { MINUTE_MS, SECOND_MS, type TaskId } from '../../../base/index.ts';
-import type { LocalProblem } from '../../contract/index.ts';
+import type { LocalProblem } from '../../../aws/task-runtime/index.ts';
+import { MINUTE_MS, SECOND_MS, type TaskId } from '../../../base/common/index.ts';
 import { ClusterError } from '../client/cluster.ts';
 import { toObjectName, toPodName } from '../names.ts';
 import type { AddressBook } from './addresses.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { V1ObjectMeta, V1Pod } from '@kubernetes/client-node';
-import { quoteShellWord } from '../../../base/index.ts';
+import { quoteShellWord } from '../../../base/common/index.ts';
 import {
   type BackingContainerSpec,
   type ContainerFile,

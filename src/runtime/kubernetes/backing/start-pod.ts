@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { MINUTE_MS, SECOND_MS } from '../../../base/index.ts';
+import { MINUTE_MS, SECOND_MS } from '../../../base/common/index.ts';
 import { BackingError } from '../../containers/index.ts';
 import { findClusterProblem } from '../cluster-problems.ts';
 import { toObjectName } from '../names.ts';

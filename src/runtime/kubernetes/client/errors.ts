@@ -1,4 +1,4 @@
-import { UserError } from '../../../base/index.ts';
+import { UserError } from '../../../base/common/index.ts';
 import { ClusterError } from './cluster.ts';
 
 /** The API server's wording. Quotas and admission policies also use status 403. */

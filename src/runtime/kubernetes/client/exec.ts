@@ -1,6 +1,6 @@
 import { Readable, Writable } from 'node:stream';
 import type { V1Status } from '@kubernetes/client-node';
-import { parseObject, quoteShellWord } from '../../../base/index.ts';
+import { parseObject, quoteShellWord } from '../../../base/common/index.ts';
 import type { CommandStreams } from '../../containers/index.ts';
 import type { ChannelOpener, Channels } from './channels.ts';
 import { type Cluster, ClusterError, type PodContainer } from './cluster.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { UserError } from '../../../base/index.ts';
+import { UserError } from '../../../base/common/index.ts';
 import { isDnsLabel } from '../names.ts';
 import { loadClientPackage } from './package.ts';
 

@@ -1,5 +1,5 @@
 import type { V1ObjectMeta } from '@kubernetes/client-node';
-import { createLimiter } from '../../../base/index.ts';
+import { createLimiter } from '../../../base/common/index.ts';
 import { LABEL, type StateIdentity } from '../../containers/index.ts';
 import { toLabelValue } from '../names.ts';
 import type { Cluster, Kind, Objects } from './cluster.ts';

@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { isError, UserError } from '../../../base/index.ts';
+import { isError, UserError } from '../../../base/common/index.ts';
 
 const PACKAGE = '@kubernetes/client-node';
 const INSTALL = `npm install --save-dev ${PACKAGE}@1.4.0`;

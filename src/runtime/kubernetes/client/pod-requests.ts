@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import { createLimiter } from '../../../base/index.ts';
+import { createLimiter } from '../../../base/common/index.ts';
 import { type Cluster, ClusterError, ClusterTimeoutError, type PodContainer } from './cluster.ts';
 import { hasStatus } from './errors.ts';
 import { readLines, splitLines } from './lines.ts';

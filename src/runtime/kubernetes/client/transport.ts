@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseObject } from '../../../base/index.ts';
+import { parseObject } from '../../../base/common/index.ts';
 import { ClusterError, ClusterTimeoutError } from './cluster.ts';
 import type { SelectedContext } from './kubeconfig.ts';
 

@@ -1,10 +1,10 @@
+import { formatPortInUseError } from '../../../aws/task-runtime/index.ts';
 import {
   createStartError,
   isHeldByTask,
   listStaticHostPorts,
   type TrackedTask,
 } from '../../containers/index.ts';
-import { formatPortInUseError } from '../../contract/index.ts';
 
 /**
  * Fails a task whose static host port belongs to another task on its container instance. Pods open

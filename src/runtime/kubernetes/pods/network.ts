@@ -1,7 +1,11 @@
 import { isIP } from 'node:net';
 import type { V1HostAlias, V1PodSpec, V1Sysctl } from '@kubernetes/client-node';
+import type {
+  ContainerSettings,
+  PortMapping,
+  WorkloadSpec,
+} from '../../../aws/task-runtime/index.ts';
 import { listHostnameAssumptions } from '../../containers/index.ts';
-import type { ContainerSettings, PortMapping, WorkloadSpec } from '../../contract/index.ts';
 import { addUnavailable, type Differences } from './differences.ts';
 import { HOST_NETWORK_SYMPTOM } from './symptoms.ts';
 

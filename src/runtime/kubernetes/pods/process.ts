@@ -1,7 +1,7 @@
 import type { V1Container, V1EnvVar, V1Probe } from '@kubernetes/client-node';
-import { SECOND_MS } from '../../../base/index.ts';
+import type { ContainerDefinition, HealthCheck } from '../../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
 import { type ContainerValues, toHealthCheckTest } from '../../containers/index.ts';
-import type { ContainerDefinition, HealthCheck } from '../../contract/index.ts';
 import { addUnavailable, type Differences } from './differences.ts';
 
 /** Stores a value in the task's Secret, and returns a reference to it. */

@@ -1,4 +1,8 @@
-import type { ContainerDefinition, LocalProblem, WorkloadSpec } from '../../contract/index.ts';
+import type {
+  ContainerDefinition,
+  LocalProblem,
+  WorkloadSpec,
+} from '../../../aws/task-runtime/index.ts';
 
 export interface Refusal extends LocalProblem {
   readonly container: string;

@@ -1,5 +1,5 @@
 import type { V1SecurityContext } from '@kubernetes/client-node';
-import type { ContainerDefinition } from '../../contract/index.ts';
+import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
 import { addUnavailable, type Differences } from './differences.ts';
 import { USER_SYMPTOM } from './symptoms.ts';
 

@@ -1,5 +1,10 @@
 import type { V1Container, V1Pod, V1PodSpec, V1Secret } from '@kubernetes/client-node';
-import type { EnvironmentKey } from '../../../base/index.ts';
+import {
+  type ContainerDefinition,
+  STOP_TIMEOUT_SECONDS,
+  type WorkloadSpec,
+} from '../../../aws/task-runtime/index.ts';
+import type { EnvironmentKey } from '../../../base/common/index.ts';
 import {
   addHostnameVariable,
   applyBacking,
@@ -11,11 +16,6 @@ import {
   type StateIdentity,
   type TaskBacking,
 } from '../../containers/index.ts';
-import {
-  type ContainerDefinition,
-  STOP_TIMEOUT_SECONDS,
-  type WorkloadSpec,
-} from '../../contract/index.ts';
 import { toPodAttachments } from '../backing/attachments.ts';
 import { toDnsLabel, toLabelValue, toMetadata, toObjectName, toPodName } from '../names.ts';
 import { addUnavailable, type Differences } from './differences.ts';

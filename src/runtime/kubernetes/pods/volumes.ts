@@ -1,6 +1,6 @@
 import type { V1Volume, V1VolumeMount } from '@kubernetes/client-node';
+import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
 import type { TaskBacking } from '../../containers/index.ts';
-import type { ContainerDefinition, WorkloadSpec } from '../../contract/index.ts';
 import { toPodVolume } from '../backing/attachments.ts';
 import { toDnsLabel } from '../names.ts';
 import { addUnavailable, type Differences } from './differences.ts';

@@ -1,7 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { SECOND_MS } from '../../../base/index.ts';
+import type { HealthCheck } from '../../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
 import type { ContainerHealth } from '../../containers/index.ts';
-import type { HealthCheck } from '../../contract/index.ts';
 import { type Cluster, ClusterError, type PodContainer } from '../client/cluster.ts';
 import { readProbeCommand } from '../pods/process.ts';
 

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { SECOND_MS } from '../../../base/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
 import type { TrackedTask } from '../../containers/index.ts';
 import { ClusterError } from '../client/cluster.ts';
 import type { EngineContext } from '../context.ts';

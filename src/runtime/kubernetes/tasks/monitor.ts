@@ -1,4 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
+import type { HealthCheck } from '../../../aws/task-runtime/index.ts';
 import {
   type ContainerTaskEvent,
   getContainerDefinition,
@@ -6,7 +7,6 @@ import {
   type TaskTracker,
   type TrackedTask,
 } from '../../containers/index.ts';
-import type { HealthCheck } from '../../contract/index.ts';
 import type { EngineContext, KubernetesContext } from '../context.ts';
 import { toPodName } from '../names.ts';
 import { completeEvent, locate } from './exits.ts';

@@ -1,12 +1,12 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import type { EpochMs } from '../../../base/index.ts';
-import type { NetworkBinding } from '../../../events/index.ts';
-import type { ContainerExit, ContainerTask, ContainerTaskEvent } from '../../containers/index.ts';
 import {
   type ContainerDefinition,
   SIGKILL_EXIT_CODE,
   shouldRestart,
-} from '../../contract/index.ts';
+} from '../../../aws/task-runtime/index.ts';
+import type { EpochMs } from '../../../base/common/index.ts';
+import type { NetworkBinding } from '../../../base/events/index.ts';
+import type { ContainerExit, ContainerTask, ContainerTaskEvent } from '../../containers/index.ts';
 import { findClusterProblem } from '../cluster-problems.ts';
 import { toDnsLabel } from '../names.ts';
 import { findStatus, hasExited, hasStarted } from './pod-status.ts';

@@ -1,4 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
+import type { ContainerDefinition, LocalProblem } from '../../../aws/task-runtime/index.ts';
 import {
   type ContainerStartFailure,
   type ContainerTask,
@@ -6,7 +7,6 @@ import {
   EXEC_FORMAT,
   findLocalCause,
 } from '../../containers/index.ts';
-import type { ContainerDefinition, LocalProblem } from '../../contract/index.ts';
 import { findStatus } from './pod-status.ts';
 
 const PULL_REASON =

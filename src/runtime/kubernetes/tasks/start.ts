@@ -1,5 +1,5 @@
 import type { V1Pod, V1Secret } from '@kubernetes/client-node';
-import { SECOND_MS } from '../../../base/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
 import {
   type BackingCoordinator,
   BackingError,

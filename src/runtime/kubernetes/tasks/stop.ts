@@ -1,5 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import { SECOND_MS } from '../../../base/index.ts';
+import { groupByStopOrder, STOP_TIMEOUT_SECONDS } from '../../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
 import {
   type ContainerExit,
   findLocalCause,
@@ -8,7 +9,6 @@ import {
   type TargetAccess,
   type TrackedTask,
 } from '../../containers/index.ts';
-import { groupByStopOrder, STOP_TIMEOUT_SECONDS } from '../../contract/index.ts';
 import { describeRejection, findClusterProblem } from '../cluster-problems.ts';
 import type { EngineContext } from '../context.ts';
 import { toDnsLabel, toLabelValue, toPodName } from '../names.ts';

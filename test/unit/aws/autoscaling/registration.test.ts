@@ -7,7 +7,7 @@ import {
   resolveRegistration,
 } from '../../../../src/aws/autoscaling/registration.ts';
 import { createResourceStore } from '../../../../src/aws/resources/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 
 const imageParameters = {
   'ami-1': '/aws/service/ecs/optimized-ami/amazon-linux-2023/recommended/image_id',

@@ -5,7 +5,7 @@ import {
   type Ec2State,
   type NetworkLocation,
 } from '../../../../src/aws/ec2/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 import { createTopology, formatReachability, type Network, VPC } from './network.ts';
 
 /** Whether a load balancer reaches port 8080 of a task. */

@@ -6,7 +6,7 @@ import {
   type EgressDestination,
   type NetworkInterface,
 } from '../../../../src/aws/ec2/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 import { createTopology, formatReachability, type Network, VPC } from './network.ts';
 
 /** The destination defaults to the internet. */

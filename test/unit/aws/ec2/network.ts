@@ -6,7 +6,7 @@ import {
   type Reachability,
 } from '../../../../src/aws/ec2/index.ts';
 import { createResourceStore, putResource } from '../../../../src/aws/resources/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 
 /** EC2 resources by `Type id`: `Subnet subnet-1`. */
 export interface Network {

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findAddresses } from '../../../../src/aws/ecs/connections/addresses.ts';
-import { ALPHANUMERIC, nextInt, nextString, seedRandom } from '../../../../src/base/index.ts';
+import {
+  ALPHANUMERIC,
+  nextInt,
+  nextString,
+  seedRandom,
+} from '../../../../src/base/common/index.ts';
 
 const HOST = 'db.example.com';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../../src/base/index.ts';
-import type { TaskView } from '../../../../src/events/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
+import type { TaskView } from '../../../../src/base/events/index.ts';
 import {
   advanceTime,
   createEcsWorld,

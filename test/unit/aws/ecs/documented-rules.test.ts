@@ -6,7 +6,7 @@ import {
   findForbiddenServiceSettings,
   validateTaskDefinition,
 } from '../../../../src/aws/ecs/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 
 const DIGEST = `sha256:${'c'.repeat(64)}`;
 const APP = { name: 'app', image: 'nginx', memory: 128 };

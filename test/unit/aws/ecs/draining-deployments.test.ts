@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recordAlarmState, registerInstances } from '../../../../src/aws/ecs/index.ts';
-import type { JsonObject, ServiceArn } from '../../../../src/base/index.ts';
-import type { World } from '../../../../src/world/index.ts';
+import type { JsonObject, ServiceArn } from '../../../../src/base/common/index.ts';
+import type { World } from '../../../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

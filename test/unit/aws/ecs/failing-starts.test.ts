@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { judgeFailingStart } from '../../../../src/aws/ecs/tasks/failing-starts.ts';
-import type { FailureSigns } from '../../../../src/runtime/contract/index.ts';
+import type { FailureSigns } from '../../../../src/aws/task-runtime/index.ts';
 
 interface Situation extends Partial<FailureSigns> {
   readonly passesAfterSeconds?: number;

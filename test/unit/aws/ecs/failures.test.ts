@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ECS_FAILURES, ecsFailures } from '../../../../src/aws/ecs/index.ts';
-import type { FailureDetail, FailureFormat } from '../../../../src/base/index.ts';
-import { catchEcsException } from '../../../../src/resources/ecs/exceptions.ts';
+import type { FailureDetail, FailureFormat } from '../../../../src/base/common/index.ts';
+import { catchEcsException } from '../../../../src/cloudformation/resources/ecs/exceptions.ts';
 import {
   advanceTime,
   createEcsWorld,

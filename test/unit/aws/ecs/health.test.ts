@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createEcs } from '../../../../src/aws/ecs/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 import {
   advanceTime,
   breaker,

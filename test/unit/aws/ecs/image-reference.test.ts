@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getImageReferenceHint } from '../../../../src/aws/ecs/task-start/image-reference.ts';
-import { isImageReference } from '../../../../src/base/index.ts';
+import { isImageReference } from '../../../../src/base/common/index.ts';
 
 const DIGEST = `sha256:${'0a'.repeat(32)}`;
 

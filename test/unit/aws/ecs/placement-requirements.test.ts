@@ -7,7 +7,7 @@ import {
   type TaskRequirements,
 } from '../../../../src/aws/ecs/placement/index.ts';
 import { registerTaskDefinition } from '../../../../src/aws/ecs/task-definition-registration.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 import { createInstance, FREE_TASK, GROUP } from '../../../support/container-instances.ts';
 import { createEcsWorld, getEcsContext } from '../../../support/ecs-world.ts';
 

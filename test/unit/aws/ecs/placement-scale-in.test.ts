@@ -4,7 +4,7 @@ import {
   chooseTasksToStop,
   parsePlacementStrategies,
 } from '../../../../src/aws/ecs/placement/index.ts';
-import type { JsonValue, TaskId } from '../../../../src/base/index.ts';
+import type { JsonValue, TaskId } from '../../../../src/base/common/index.ts';
 import { createInstance, type InstanceOptions } from '../../../support/container-instances.ts';
 
 const [A, B] = ['us-east-1a', 'us-east-1b'];

@@ -16,7 +16,7 @@ import {
   type RandomState,
   seedRandom,
   type TaskId,
-} from '../../../../src/base/index.ts';
+} from '../../../../src/base/common/index.ts';
 import {
   createInstance,
   createPlacementRules,

@@ -8,7 +8,7 @@ import {
   toPlacementFailureCode,
   validatePlacementStrategies,
 } from '../../../../src/aws/ecs/placement/index.ts';
-import type { JsonValue } from '../../../../src/base/index.ts';
+import type { JsonValue } from '../../../../src/base/common/index.ts';
 import {
   createInstance,
   createPlacementRules,

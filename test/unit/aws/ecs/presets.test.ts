@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createEcs } from '../../../../src/aws/ecs/index.ts';
 import { PRESETS } from '../../../../src/aws/ecs/presets.ts';
-import type { JsonObject, ServiceArn } from '../../../../src/base/index.ts';
-import type { World } from '../../../../src/world/index.ts';
+import type { JsonObject, ServiceArn } from '../../../../src/base/common/index.ts';
+import type { World } from '../../../../src/runtime/world/index.ts';
 import {
   advanceTime,
   breaker,

@@ -6,7 +6,7 @@ import {
   HOUR_MS,
   type JsonObject,
   type TaskId,
-} from '../../../../src/base/index.ts';
+} from '../../../../src/base/common/index.ts';
 import {
   advanceTime,
   createEcsWorld,

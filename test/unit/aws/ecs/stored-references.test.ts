@@ -6,8 +6,8 @@ import {
   snapshotTasks,
 } from '../../../../src/aws/ecs/index.ts';
 import { putResource } from '../../../../src/aws/resources/index.ts';
-import { assertDefined, type JsonObject } from '../../../../src/base/index.ts';
-import type { BlockedConnection } from '../../../../src/events/index.ts';
+import { assertDefined, type JsonObject } from '../../../../src/base/common/index.ts';
+import type { BlockedConnection } from '../../../../src/base/events/index.ts';
 import {
   advanceTime,
   createEcsWorld,

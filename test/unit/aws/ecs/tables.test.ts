@@ -6,8 +6,8 @@ import { computeFailureThreshold } from '../../../../src/aws/ecs/deployments/cir
 import { rolloutReason, serviceMessages, stoppedReason } from '../../../../src/aws/ecs/messages.ts';
 import { LOCAL_RULES, PRESETS } from '../../../../src/aws/ecs/presets.ts';
 import { listFargateMemorySizes } from '../../../../src/aws/ecs/requests/fargate-sizes.ts';
-import type { DeploymentId, TaskId } from '../../../../src/base/index.ts';
-import { getEventShape } from '../../../../src/events/index.ts';
+import type { DeploymentId, TaskId } from '../../../../src/base/common/index.ts';
+import { getEventShape } from '../../../../src/base/events/index.ts';
 import { ROOT } from '../../../support/root.ts';
 
 interface Template {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { registerTaskDefinition } from '../../../../src/aws/ecs/task-definition-registration.ts';
 import { checkTaskPreconditions } from '../../../../src/aws/ecs/task-start/index.ts';
 import { putResource } from '../../../../src/aws/resources/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 import { createEcsWorld, getEcsContext } from '../../../support/ecs-world.ts';
 
 // 6.17: the log groups, secrets, parameters and images that a task needs in order to start.

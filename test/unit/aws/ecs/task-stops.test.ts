@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertDefined, type ServiceArn } from '../../../../src/base/index.ts';
-import type { World } from '../../../../src/world/index.ts';
+import { assertDefined, type ServiceArn } from '../../../../src/base/common/index.ts';
+import type { World } from '../../../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JsonObject } from '../../../../src/base/index.ts';
-import type { PullResult } from '../../../../src/scenario/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
+import type { PullResult } from '../../../../src/input/scenario/index.ts';
 import {
   advanceTime,
   createEcsWorld,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRESETS } from '../../../../src/aws/ecs/index.ts';
 import { applyTaskObservation } from '../../../../src/aws/ecs/observations.ts';
-import { assertDefined } from '../../../../src/base/index.ts';
+import { assertDefined } from '../../../../src/base/common/index.ts';
 import {
   advanceTime,
   createEcsWorld,

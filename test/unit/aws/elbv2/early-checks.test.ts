@@ -5,7 +5,7 @@ import {
   type ProbeResponse,
   registerTarget,
 } from '../../../../src/aws/elbv2/index.ts';
-import { addMs, type JsonObject, pushDue } from '../../../../src/base/index.ts';
+import { addMs, type JsonObject, pushDue } from '../../../../src/base/common/index.ts';
 import {
   createTargetGroupFixture,
   GROUP,

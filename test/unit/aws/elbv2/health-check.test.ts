@@ -9,7 +9,7 @@ import {
   parseTargetHealthCheck,
   type TargetHealthCheck,
 } from '../../../../src/aws/elbv2/health-check.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 
 /** `HTTP / 200 every 30 s, 5 s to answer, 5 up, 2 down` */
 function formatCheck(check: TargetHealthCheck): string {

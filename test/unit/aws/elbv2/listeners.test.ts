@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getForwardingIndex } from '../../../../src/aws/elbv2/listeners.ts';
 import { createResourceStore, putResource } from '../../../../src/aws/resources/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 
 const AT = 'arn:aws:elasticloadbalancing:us-east-1:000000000000';
 const BALANCER = `${AT}:loadbalancer/app/shop/0a1b`;

@@ -6,7 +6,7 @@ import {
   registerTarget,
 } from '../../../../src/aws/elbv2/index.ts';
 import { putResource, removeResource } from '../../../../src/aws/resources/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 import {
   createTargetGroupFixture,
   GROUP,

@@ -7,7 +7,7 @@ import {
   getIamSnapshot,
 } from '../../../../src/aws/iam/index.ts';
 import { createResourceStore, putResource } from '../../../../src/aws/resources/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 import {
   createIamSnapshot,
   createPolicyDocument,

@@ -10,7 +10,7 @@ import {
   DEFAULT_REGION,
   type Environment,
   type JsonObject,
-} from '../../../../src/base/index.ts';
+} from '../../../../src/base/common/index.ts';
 import {
   createIamSnapshot,
   createPolicyDocument,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { authorizeAssumeRole, findProfileRole } from '../../../../src/aws/iam/index.ts';
-import type { JsonObject, JsonValue } from '../../../../src/base/index.ts';
+import type { JsonObject, JsonValue } from '../../../../src/base/common/index.ts';
 import { createIamSnapshot, createPolicyDocument, ROLE } from '../../../support/iam-account.ts';
 
 const TASKS = 'ecs-tasks.amazonaws.com';

@@ -6,9 +6,9 @@ import {
   type Shape,
   UNENFORCED_SHAPES,
 } from '../../../../src/aws/models/shapes.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
-import { readDataFile } from '../../../../src/data/index.ts';
-import { validateRequestModel } from '../../../../src/resources/generic/request-models.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
+import { readDataFile } from '../../../../src/base/data/index.ts';
+import { validateRequestModel } from '../../../../src/cloudformation/resources/generic/request-models.ts';
 
 const { entries } = readDataFile<{ entries: Record<string, Shape> }>('request-constraints.json');
 

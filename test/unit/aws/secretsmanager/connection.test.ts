@@ -6,7 +6,7 @@ import {
   getSecretKeys,
   getSecretString,
 } from '../../../../src/aws/secretsmanager/index.ts';
-import type { JsonObject } from '../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../src/base/common/index.ts';
 
 const ARN = 'arn:aws:secretsmanager:us-east-1:123456789012:secret:shop-AbCdEf';
 const LOGIN = '{"username":"shop","password":"p"}';

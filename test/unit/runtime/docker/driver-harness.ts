@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EnvironmentKey, TaskId } from '../../../../src/base/index.ts';
+import type { EnvironmentKey, TaskId } from '../../../../src/base/common/index.ts';
 import type {
   ContainerDriver,
   ContainerTask,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
+import type { WorkloadSpec } from '../../../../src/aws/task-runtime/index.ts';
 import { getRefusedDefaults } from '../../../../src/runtime/docker/tasks/platform-defaults.ts';
 import type { DaemonOptions } from './container-daemon.ts';
 import { createDriverHarness, type DriverHarness } from './driver-harness.ts';

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { chmodSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import type { TaskId } from '../../../../src/base/index.ts';
+import type { WorkloadSpec } from '../../../../src/aws/task-runtime/index.ts';
+import type { TaskId } from '../../../../src/base/common/index.ts';
 import type {
   ContainerTask,
   ContainerTaskEvent,
 } from '../../../../src/runtime/containers/index.ts';
-import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
 import { setEnvironment } from '../../../support/environment.ts';
 import type { DaemonRequest } from './container-daemon.ts';
 import { createDriverHarness } from './driver-harness.ts';

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { hostname } from 'node:os';
 import { test } from 'node:test';
-import { type EnvironmentKey, getAtPath, type JsonObject } from '../../../../src/base/index.ts';
+import {
+  type EnvironmentKey,
+  getAtPath,
+  type JsonObject,
+} from '../../../../src/base/common/index.ts';
+import { migrateToFormat11 } from '../../../../src/base/store/migrations/format-11.ts';
 import type { ContainerTask } from '../../../../src/runtime/containers/index.ts';
 import { createTaskLabels, toContainerName } from '../../../../src/runtime/containers/labels.ts';
-import { migrateToFormat11 } from '../../../../src/store/migrations/format-11.ts';
 import { OWNER, SERVICE, TASK } from './tasks.ts';
 
 const ENV = '000000000000/us-east-1' as EnvironmentKey;

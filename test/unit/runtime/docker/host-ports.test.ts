@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { WorkloadSpec } from '../../../../src/aws/task-runtime/index.ts';
 import {
   completeHostPort,
   describePortInUse,
@@ -8,7 +9,6 @@ import {
   isHeldByTask,
   listStaticHostPorts,
 } from '../../../../src/runtime/containers/host-ports.ts';
-import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
 import { container, createTask } from './tasks.ts';
 
 /** Parses `127.0.0.1:80/tcp`, `:80/udp` or `:80`. */

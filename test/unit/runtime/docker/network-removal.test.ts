@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deleteStacks } from '../../../../src/app/index.ts';
+import { deleteStacks } from '../../../../src/features/index.ts';
 import { removeContainer } from '../../../../src/runtime/docker/client/containers.ts';
 import { findOrphans, removeOrphans } from '../../../../src/runtime/docker/index.ts';
 import { setEnvironment } from '../../../support/environment.ts';

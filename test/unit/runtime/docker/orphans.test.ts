@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createLimiter } from '../../../../src/base/index.ts';
+import { createLimiter } from '../../../../src/base/common/index.ts';
 import { LABEL } from '../../../../src/runtime/containers/labels.ts';
 import {
   type DockerDaemon,

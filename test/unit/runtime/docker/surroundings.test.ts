@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ContainerDefinition } from '../../../../src/aws/task-runtime/index.ts';
 import { findLocalCause } from '../../../../src/runtime/containers/index.ts';
 import { listSurroundingsAssumptions } from '../../../../src/runtime/containers/tasks/surroundings.ts';
-import type { ContainerDefinition } from '../../../../src/runtime/contract/index.ts';
 import { listImageAssumptions } from '../../../../src/runtime/docker/tasks/images.ts';
 import { createContainerState } from './driver-harness.ts';
 import { container, createTask } from './tasks.ts';

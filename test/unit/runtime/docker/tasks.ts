@@ -1,9 +1,9 @@
-import type { ServiceArn, TaskDefinitionArn, TaskId } from '../../../../src/base/index.ts';
+import type { ContainerDefinition, WorkloadSpec } from '../../../../src/aws/task-runtime/index.ts';
+import type { ServiceArn, TaskDefinitionArn, TaskId } from '../../../../src/base/common/index.ts';
 import type {
   ContainerStackOptions,
   ContainerTask,
 } from '../../../../src/runtime/containers/index.ts';
-import type { ContainerDefinition, WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
 
 export const TASK = '0123456789abcdef0123456789abcdef' as TaskId;
 export const SERVICE = 'arn:aws:ecs:us-east-1:000000000000:service/shop/web' as ServiceArn;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ServiceArn } from '../../../../src/base/index.ts';
+import type { ContainerDefinition } from '../../../../src/aws/task-runtime/index.ts';
+import type { ServiceArn } from '../../../../src/base/common/index.ts';
 import {
   resolveContainerValues,
   type SecretResolver,
 } from '../../../../src/runtime/containers/values.ts';
-import type { ContainerDefinition } from '../../../../src/runtime/contract/index.ts';
 import { CHECK, container, createTask, SERVICE } from './tasks.ts';
 
 /** Resolves `<x>` to `X` and the secret `db` to `hunter2`. `<?…>` and other secrets are unknown. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { V1PodStatus } from '@kubernetes/client-node';
 import fc from 'fast-check';
-import type { TaskId } from '../../../../src/base/index.ts';
+import type { TaskId } from '../../../../src/base/common/index.ts';
 import { BackingError } from '../../../../src/runtime/containers/index.ts';
 import { createKubernetesHost } from '../../../../src/runtime/kubernetes/backing/host.ts';
 import { formatFileScript } from '../../../../src/runtime/kubernetes/backing/pod-spec.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { V1Pod } from '@kubernetes/client-node';
-import type { EnvironmentKey } from '../../../../src/base/index.ts';
+import type { EnvironmentKey } from '../../../../src/base/common/index.ts';
 import {
   type ContainerTask,
   type ContainerTaskEvent,

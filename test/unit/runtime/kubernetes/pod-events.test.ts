@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { V1ContainerState, V1Pod } from '@kubernetes/client-node';
+import type { ContainerDefinition } from '../../../../src/aws/task-runtime/index.ts';
 import type { ContainerTask } from '../../../../src/runtime/containers/index.ts';
-import type { ContainerDefinition } from '../../../../src/runtime/contract/index.ts';
 import { readPodEvents, toPodName } from '../../../../src/runtime/kubernetes/index.ts';
 import { listPodEvents } from '../../../../src/runtime/kubernetes/tasks/pod-events.ts';
 import { createFakeCluster } from '../../../support/fake-cluster.ts';

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseTaskVolumes } from '../../../../src/aws/ecs/requests/container-settings.ts';
+import type { WorkloadSpec } from '../../../../src/aws/task-runtime/index.ts';
 import {
   ContainerStartError,
   findLocalCause,
@@ -9,7 +10,6 @@ import {
   type TrackedTask,
 } from '../../../../src/runtime/containers/index.ts';
 import type { TaskContainer } from '../../../../src/runtime/containers/state.ts';
-import type { WorkloadSpec } from '../../../../src/runtime/contract/index.ts';
 import { requireHostPorts } from '../../../../src/runtime/kubernetes/pods/host-ports.ts';
 import { readProbeCommand } from '../../../../src/runtime/kubernetes/pods/process.ts';
 import {

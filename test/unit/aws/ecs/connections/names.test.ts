@@ -8,8 +8,12 @@ import {
   listTaskNames,
 } from '../../../../../src/aws/ecs/index.ts';
 import { putResource } from '../../../../../src/aws/resources/index.ts';
-import { assertDefined, type JsonObject, type ServiceArn } from '../../../../../src/base/index.ts';
-import type { World } from '../../../../../src/world/index.ts';
+import {
+  assertDefined,
+  type JsonObject,
+  type ServiceArn,
+} from '../../../../../src/base/common/index.ts';
+import type { World } from '../../../../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

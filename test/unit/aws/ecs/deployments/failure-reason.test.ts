@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Rollout } from '../../../../../src/aws/ecs/index.ts';
-import type { JsonObject } from '../../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../../src/base/common/index.ts';
 import {
   getEventRank,
   getEventShape,
   SERVICE_EVENTS,
   type ServiceEventKind,
-} from '../../../../../src/events/index.ts';
-import type { World } from '../../../../../src/world/index.ts';
+} from '../../../../../src/base/events/index.ts';
+import type { World } from '../../../../../src/runtime/world/index.ts';
 import {
   advanceTime,
   breaker,

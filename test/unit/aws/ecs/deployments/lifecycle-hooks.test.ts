@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertDefined, type JsonObject, MINUTE_MS } from '../../../../../src/base/index.ts';
+import { assertDefined, type JsonObject, MINUTE_MS } from '../../../../../src/base/common/index.ts';
 import {
   advanceTime,
   catchEcsError,

@@ -7,7 +7,7 @@ import {
   type JsonObject,
   MINUTE_MS,
   pushDue,
-} from '../../../../../src/base/index.ts';
+} from '../../../../../src/base/common/index.ts';
 import {
   advanceTime,
   createEcsWorld,

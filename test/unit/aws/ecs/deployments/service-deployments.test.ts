@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recordAlarmState } from '../../../../../src/aws/ecs/deployments/alarms.ts';
-import { isObject, type JsonObject, type ServiceArn } from '../../../../../src/base/index.ts';
-import type { World } from '../../../../../src/world/index.ts';
+import {
+  isObject,
+  type JsonObject,
+  type ServiceArn,
+} from '../../../../../src/base/common/index.ts';
+import type { World } from '../../../../../src/runtime/world/index.ts';
 import {
   advanceTime,
   breaker,

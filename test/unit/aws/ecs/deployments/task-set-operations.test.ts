@@ -4,8 +4,8 @@ import {
   computeDesiredCount,
   type TaskSet,
 } from '../../../../../src/aws/ecs/deployments/task-set.ts';
-import { extractName, type JsonObject } from '../../../../../src/base/index.ts';
-import type { World } from '../../../../../src/world/index.ts';
+import { extractName, type JsonObject } from '../../../../../src/base/common/index.ts';
+import type { World } from '../../../../../src/runtime/world/index.ts';
 import {
   advanceTime,
   createEcsWorld,

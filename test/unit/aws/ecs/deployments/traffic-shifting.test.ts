@@ -4,7 +4,7 @@ import {
   parseTrafficShifting,
   planLifecycleSteps,
 } from '../../../../../src/aws/ecs/deployments/traffic-shifting.ts';
-import { assertDefined, type JsonObject, MINUTE_MS } from '../../../../../src/base/index.ts';
+import { assertDefined, type JsonObject, MINUTE_MS } from '../../../../../src/base/common/index.ts';
 
 function parseShifting(given: JsonObject) {
   return assertDefined(parseTrafficShifting(given, null), 'a strategy other than ROLLING');

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { validateTrafficRoutes } from '../../../../../src/aws/ecs/index.ts';
 import { findIncompleteRoutes } from '../../../../../src/aws/ecs/requests/listener-rules.ts';
 import { parseListenerRoute } from '../../../../../src/aws/elbv2/index.ts';
-import type { JsonObject } from '../../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../../src/base/common/index.ts';
 
 const forward = (...targets: readonly (readonly [group: string, weight?: number])[]) => ({
   Type: 'forward',

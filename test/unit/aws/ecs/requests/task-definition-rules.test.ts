@@ -6,7 +6,7 @@ import {
   parseCpuUnits,
   parseMemoryMebibytes,
 } from '../../../../../src/aws/ecs/requests/fargate-sizes.ts';
-import type { JsonObject } from '../../../../../src/base/index.ts';
+import type { JsonObject } from '../../../../../src/base/common/index.ts';
 import { createEcsWorld, getEcs, register } from '../../../../support/ecs-world.ts';
 
 const UNRESOLVED = '{{resolve:ssm-secure:/value}}';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LOCAL_RULES, registerInstances } from '../../../../../src/aws/ecs/index.ts';
 import { createWorkloadSpec } from '../../../../../src/aws/ecs/tasks/workload-spec.ts';
-import { assertDefined, HOUR_MS, type JsonObject } from '../../../../../src/base/index.ts';
+import { assertDefined, HOUR_MS, type JsonObject } from '../../../../../src/base/common/index.ts';
 import {
   advanceTime,
   catchEcsError,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listInstructions } from '../../../../../src/inference/dockerfile.ts';
+import { listInstructions } from '../../../../../src/input/images/dockerfile.ts';
 import { parseBuildFailure } from '../../../../../src/runtime/docker/build/failure.ts';
 
 const DOCKERFILE = `FROM node:22 AS build

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mergeTaskAdditions } from '../../../../../src/runtime/containers/index.ts';
-import type { ContainerValues } from '../../../../../src/runtime/containers/values.ts';
 import type {
   ContainerDefinition,
   ContainerSettings,
   WorkloadSpec,
-} from '../../../../../src/runtime/contract/index.ts';
+} from '../../../../../src/aws/task-runtime/index.ts';
+import { mergeTaskAdditions } from '../../../../../src/runtime/containers/index.ts';
+import type { ContainerValues } from '../../../../../src/runtime/containers/values.ts';
 import {
   buildContainerRequest,
   buildPauseRequest,

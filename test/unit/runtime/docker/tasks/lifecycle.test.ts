@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type {
+  ContainerDefinition,
+  ContainerDependency,
+  TaskObservation,
+  WorkloadSpec,
+} from '../../../../../src/aws/task-runtime/index.ts';
 import {
   addMs,
   assertDefined,
@@ -7,7 +13,7 @@ import {
   getNextWakeMs,
   SIMULATION_START_MS,
   type TaskId,
-} from '../../../../../src/base/index.ts';
+} from '../../../../../src/base/common/index.ts';
 import {
   type ContainerRuntimeState,
   type ContainerStepContext,
@@ -17,13 +23,7 @@ import {
   resumeTasks,
   stepContainerRuntime,
 } from '../../../../../src/runtime/containers/index.ts';
-import type {
-  ContainerDefinition,
-  ContainerDependency,
-  TaskObservation,
-  WorkloadSpec,
-} from '../../../../../src/runtime/contract/index.ts';
-import { findUnserialisable } from '../../../../../src/world/index.ts';
+import { findUnserialisable } from '../../../../../src/runtime/world/index.ts';
 import { CHECK, container, createSpec, OWNER, SERVICE, TASK } from '../tasks.ts';
 
 type Effect = Parameters<ContainerStepContext['request']>[0];

@@ -1,0 +1,92 @@
+/** Grants the calls that containers were observed to make. */
+import type { FindingFacts } from '../../base/findings/index.ts';
+import type { CdkChange } from '../../output/result/index.ts';
+import type { CdkResource, ConstructTree, SynthesizedStack } from './construct-tree.ts';
+import { ChangeWriter, toLiteral, toObject } from './source-code.ts';
+
+type DeniedCalls = NonNullable<FindingFacts['deniedCalls']>;
+type Grant = DeniedCalls['grants'][number];
+
+/** The narrowest method that includes an action. Source: the grants of aws-cdk-lib. */
+const GRANT_METHODS: readonly (readonly [action: RegExp, method: string])[] = [
+  [/^dynamodb:((Batch)?GetItem|Query|Scan|ConditionCheckItem|DescribeTable)$/, 'grantReadData'],
+  [/^dynamodb:(BatchWrite|Put|Update|Delete)Item$/, 'grantWriteData'],
+  [/^s3:(GetObject|GetBucket|List)/, 'grantRead'],
+  [/^s3:(PutObject(LegalHold|Retention|Tagging)?$|Abort)/, 'grantPut'],
+  [/^s3:PutObjectAcl$/, 'grantPutAcl'],
+  [/^s3:DeleteObject/, 'grantDelete'],
+  [/^secretsmanager:(GetSecretValue|DescribeSecret)$/, 'grantRead'],
+  [/^secretsmanager:(PutSecretValue|UpdateSecret)$/, 'grantWrite'],
+  [/^sns:Publish$/, 'grantPublish'],
+  [/^sqs:((Receive|Delete)Message|ChangeMessageVisibility)$/, 'grantConsumeMessages'],
+  [/^sqs:SendMessage$/, 'grantSendMessages'],
+  [/^sqs:PurgeQueue$/, 'grantPurge'],
+  [/^ssm:GetParameter(s|History)?$/, 'grantRead'],
+  [/^ssm:PutParameter$/, 'grantWrite'],
+];
+
+/** By service, the member that returns the ARN of a construct, and that of its `Cfn` construct. */
+const ARN_MEMBERS: { readonly [service: string]: readonly [string, string] } = {
+  dynamodb: ['tableArn', 'attrArn'],
+  s3: ['bucketArn', 'attrArn'],
+  secretsmanager: ['secretArn', 'ref'],
+  sns: ['topicArn', 'ref'],
+  sqs: ['queueArn', 'attrArn'],
+  ssm: ['parameterArn', 'attrArn'],
+};
+
+/** Returns undefined for a `Cfn` role, whose policies are changed as in a template. */
+export function grantCalls(
+  tree: ConstructTree,
+  stack: SynthesizedStack,
+  { role: roleName, grants }: DeniedCalls,
+): readonly CdkChange[] | undefined {
+  const role = tree.findByName(stack, roleName);
+  if (role === undefined || tree.isLowLevel(role)) return undefined;
+  const changes = grants.flatMap((grant) => {
+    const target =
+      grant.resource === undefined ? undefined : tree.findByName(stack, grant.resource);
+    return grantCall(tree, role, grant, target) ?? [];
+  });
+  return changes.filter((one) => one === changes.find(({ code }) => code === one.code));
+}
+
+function grantCall(
+  tree: ConstructTree,
+  role: CdkResource,
+  grant: Grant,
+  target: CdkResource | undefined,
+): CdkChange | undefined {
+  const writer = new ChangeWriter(tree);
+  const { action } = grant;
+  const method = GRANT_METHODS.find(([pattern]) => pattern.test(action))?.[1];
+  if (target !== undefined && method !== undefined && !tree.isLowLevel(target)) {
+    const code = `${writer.refer(target.owner)}.${method}(${writer.refer(role.owner)})`;
+    return writer.toStatement(`Grant ${action}`, code);
+  }
+  const principal = writer.refer(role.owner);
+  const arn = formatArn(tree, writer, grant, target);
+  if (arn === undefined) return undefined;
+  const statement = toObject({ actions: toLiteral([action]), resources: `[${arn}]` });
+  const call = `addToPrincipalPolicy(new iam.PolicyStatement(${statement}))`;
+  return writer.toStatement(`Grant ${action}`, `${principal}.${call}`);
+}
+
+/** Returns undefined if only a wildcard would do. */
+function formatArn(
+  tree: ConstructTree,
+  writer: ChangeWriter,
+  { action, arn, part = '' }: Grant,
+  target: CdkResource | undefined,
+): string | undefined {
+  if (/[*?$]/.test(`${arn}${part}`)) return undefined;
+  if (target === undefined) {
+    if (arn === undefined) return undefined;
+    const [, , service, , , resource] = arn.split(':');
+    const text = `arn:\${AWS::Partition}:${service}:\${AWS::Region}:\${AWS::AccountId}:${resource}`;
+    return `cdk.Fn.sub(${toLiteral(text)})`;
+  }
+  const member = ARN_MEMBERS[action.split(':')[0] ?? '']?.[Number(tree.isLowLevel(target))];
+  const own = `${writer.refer(target.owner)}.${member}`;
+  return part === '' ? own : `cdk.Fn.join('', [${own}, ${toLiteral(part)}])`;
+}

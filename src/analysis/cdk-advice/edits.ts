@@ -1,0 +1,347 @@
+import {
+  filterObjects,
+  getAtPath,
+  getMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+  setMember,
+} from '../../base/common/index.ts';
+import type { FindingFacts, FixCandidate } from '../../base/findings/index.ts';
+import type { CdkChange } from '../../output/result/index.ts';
+import {
+  type CdkResource,
+  type ConstructTree,
+  getId,
+  getParent,
+  type SynthesizedStack,
+} from './construct-tree.ts';
+import { findPropertySource, formatTargetHealthCheck } from './properties.ts';
+import { ChangeWriter, toCamelCase, toLiteral, toObject } from './source-code.ts';
+
+export type Edit = FixCandidate['edits'][number];
+
+interface EditContext {
+  readonly tree: ConstructTree;
+  readonly stack: SynthesizedStack;
+  readonly edits: readonly Edit[];
+}
+
+/** A change to a resource of the template. `path` starts at its properties. */
+interface PropertyEdit extends Edit {
+  readonly resource: CdkResource;
+}
+
+/** Converts a template change. Returns nothing unless all of it can be expressed. */
+export function translateEdits(
+  tree: ConstructTree,
+  stack: SynthesizedStack,
+  all: readonly Edit[],
+): readonly CdkChange[] {
+  // The CDK derives the load balancer's settings and security group rules from the container port.
+  const movesPort = all.some(
+    ({ path }) => path.at(-3) === 'PortMappings' && path.at(-1) === 'ContainerPort',
+  );
+  const isDerived = ({ path }: Edit) =>
+    /^(LoadBalancers|SecurityGroup(In|E)gress|(From|To)?Port)$/.test(String(path[3])) &&
+    getAtPath(stack.body, [...path.slice(0, 2), 'Type']) !== undefined &&
+    !tree.resources.some((item) => item.logicalId === path[1] && tree.isLowLevel(item));
+  const edits = movesPort ? all.filter((edit) => !isDerived(edit)) : all;
+  const changes = edits.map((edit) => translateEdit({ tree, stack, edits }, edit));
+  if (changes.includes(undefined)) return [];
+  const flat = changes.flatMap((change) => change ?? []);
+  return [...new Map(flat.map((change) => [JSON.stringify(change), change])).values()];
+}
+
+function translateEdit(context: EditContext, edit: Edit): readonly CdkChange[] | undefined {
+  const { tree, stack } = context;
+  const [section, logicalId, attribute, ...path] = edit.path;
+  const { value } = edit;
+  if (section !== 'Resources') return undefined;
+  if (attribute === undefined) return addResource(context, value);
+  const resource = tree.find(stack, logicalId);
+  if (resource === undefined) return undefined;
+  if (attribute === 'DependsOn') {
+    return [value].flat().flatMap((id) => {
+      const awaited = tree.find(stack, id);
+      return awaited ? [addDependency(tree, resource, awaited)] : [];
+    });
+  }
+  if (attribute !== 'Properties') return [override(tree, resource, edit.path.slice(2), value)];
+  const change = { resource, path, value };
+  const call = tree.isLowLevel(resource) ? undefined : translateCall(context, change);
+  return call ?? [setProperty(context, change)];
+}
+
+/** Returns the resource's properties after all edits that set a value. */
+function applyEdits({ edits }: EditContext, resource: CdkResource): JsonObject {
+  const properties = structuredClone(resource.properties);
+  for (const { path, value } of edits) {
+    if (path[1] !== resource.logicalId || path[2] !== 'Properties' || path.includes('-')) continue;
+    let parent: JsonValue | undefined = properties;
+    for (const step of path.slice(3, -1)) {
+      if (isObject(parent) && parent[step] === undefined) setMember(parent, String(step), {});
+      parent = getAtPath(parent, [step]);
+    }
+    if (isObject(parent)) setMember(parent, String(path.at(-1)), value);
+    else if (Array.isArray(parent)) parent[Number(path.at(-1))] = value;
+  }
+  return properties;
+}
+
+function setProperty(context: EditContext, { resource, path, value }: PropertyEdit): CdkChange {
+  const { tree } = context;
+  const writer = new ChangeWriter(tree);
+  const source = findPropertySource(tree, resource, path);
+  const code = source?.format(applyEdits(context, resource));
+  if (source && code)
+    return writer.toProperty(source.constructPath, source.name, code, source.note);
+  const isNamed = path.every((step) => /^[A-Z]/.test(String(step)));
+  if (tree.isLowLevel(resource) && isNamed && typeof value !== 'object') {
+    const name = path.map((step) => toCamelCase(String(step))).join('.');
+    return writer.toProperty(resource.path, name, toLiteral(value));
+  }
+  if (path.at(-1) !== '-') return override(tree, resource, ['Properties', ...path], value);
+  const list = path.slice(0, -1);
+  const added = context.edits.filter(
+    (edit) => edit.path[1] === resource.logicalId && edit.path.slice(3).join() === path.join(),
+  );
+  const items = [getAtPath(resource.properties, list) ?? [], added.map((edit) => edit.value)];
+  return override(tree, resource, ['Properties', ...list], items.flat());
+}
+
+function override(
+  tree: ConstructTree,
+  resource: CdkResource,
+  path: Path,
+  value: JsonValue,
+): CdkChange {
+  const writer = new ChangeWriter(tree);
+  const isProperty = path[0] === 'Properties';
+  const steps = path.slice(isProperty ? 1 : 0).map((step) => String(step).replaceAll('.', '\\.'));
+  const call = `add${isProperty ? 'Property' : ''}Override(${toLiteral(steps.join('.'))}, ${toLiteral(value)})`;
+  return writer.toStatement(
+    `Override ${path.at(-1)}`,
+    `${writer.referToResource(resource)}.${call}`,
+  );
+}
+
+export function addDependency(
+  tree: ConstructTree,
+  resource: CdkResource,
+  awaited: CdkResource,
+): CdkChange {
+  const writer = new ChangeWriter(tree);
+  // A construct's dependencies also apply to its children, which the awaited resource may need.
+  const isSafe = /::(MountTarget|ClusterCapacityProviderAssociations)$/.test(awaited.type);
+  const waiter = isSafe ? writer.refer(resource.owner) : writer.referToResource(resource);
+  const parent = getParent(awaited.path);
+  const other =
+    awaited.type === 'AWS::EFS::MountTarget' && tree.getClass(parent) === 'FileSystem'
+      ? `${writer.refer(parent)}.mountTargetsAvailable`
+      : writer.refer(awaited.owner);
+  return writer.toStatement('Add the dependency', `${waiter}.node.addDependency(${other})`);
+}
+
+/** Handles the properties that a construct sets through a method or a nested option. */
+function translateCall(context: EditContext, edit: PropertyEdit): readonly CdkChange[] | undefined {
+  const { tree } = context;
+  const { resource, path, value } = edit;
+  const writer = new ChangeWriter(tree);
+  const [name, index] = path;
+  const edited = applyEdits(context, resource);
+  if (/^SecurityGroup(In|E)gress$/.test(String(name)) && index === '-') {
+    return allowTraffic(context, resource, name === 'SecurityGroupIngress', value);
+  }
+  if (resource.type === 'AWS::IAM::Role') return changeRole(context, edit);
+  if (resource.type.endsWith('::TargetGroup') && /^(Health|Unhealthy|Matcher)/.test(String(name))) {
+    const call = `configureHealthCheck(${formatTargetHealthCheck(edited)})`;
+    return [
+      writer.toStatement('Change the health check', `${writer.refer(resource.owner)}.${call}`),
+    ];
+  }
+  if (name === 'Volumes' && /^(TransitEncryption|AuthorizationConfig)$/.test(String(path[3]))) {
+    const volume = String(getAtPath(edited, [...path.slice(0, 2), 'Name']));
+    const code = "{ transitEncryption: 'ENABLED', authorizationConfig: { iam: 'ENABLED' } }";
+    return [
+      {
+        ...writer.toProperty(resource.owner, 'efsVolumeConfiguration', code),
+        summary: `Add these settings to volume ${volume} of ${resource.owner}`,
+      },
+    ];
+  }
+  const source = findPropertySource(tree, resource, path);
+  if (source === undefined) return undefined;
+  if (source.name === 'taskImageOptions.containerPorts' && path.at(-1) === 'ContainerPort') {
+    // Each target group names a container port, and adds a mapping for it.
+    const { constructPath, name: option } = source;
+    const own = tree
+      .listByType('ElasticLoadBalancingV2::TargetGroup')
+      .filter(({ owner }) => tree.findPattern(owner) === constructPath);
+    const groups = own.length === 1 ? `[{ containerPort: ${value} }]` : undefined;
+    const note = `, replacing port ${getAtPath(resource.properties, path)} with ${value} and keeping other options`;
+    return [
+      writer.toProperty(constructPath, option, source.format(edited)),
+      writer.toProperty(constructPath, 'targetGroups', groups, note),
+    ];
+  }
+  if (path.at(-1) === 'awslogs-group' || path.at(-1) === 'awslogs-region') {
+    const prefix = getAtPath(edited, [...path.slice(0, -1), 'awslogs-stream-prefix']) ?? 'app';
+    const code = `ecs.LogDrivers.awsLogs({ streamPrefix: ${toLiteral(prefix)} })`;
+    return [writer.toProperty(source.constructPath, source.name, code)];
+  }
+  if (path[2] !== 'Environment' || typeof value !== 'string') return undefined;
+  const variable = String(getAtPath(edited, [...path.slice(0, 4), 'Name']));
+  return [writer.toProperty(source.constructPath, source.name, toLiteral({ [variable]: value }))];
+}
+
+function addResource(context: EditContext, resource: JsonValue): readonly CdkChange[] | undefined {
+  const { tree, stack } = context;
+  const type = getMember(resource, 'Type');
+  const properties = getMember(resource, 'Properties') ?? {};
+  if (type === 'AWS::Logs::LogGroup') return []; // The log driver creates it.
+  const [parent] = tree.resolve(
+    stack,
+    getMember(properties, 'GroupId') ?? getMember(properties, 'VpcId'),
+  );
+  if (parent === undefined || tree.isLowLevel(parent)) return undefined;
+  if (parent.type === 'AWS::EC2::SecurityGroup') {
+    return allowTraffic(context, parent, type === 'AWS::EC2::SecurityGroupIngress', properties);
+  }
+  if (type !== 'AWS::EC2::VPCEndpoint') return undefined;
+  const writer = new ChangeWriter(tree);
+  const service = String(getAtPath(properties, ['ServiceName', 'Fn::Sub'])).replace(/^.*\}\./, '');
+  const call =
+    service === 's3'
+      ? "addGatewayEndpoint('S3', { service: ec2.GatewayVpcEndpointAwsService.S3 })"
+      : `addInterfaceEndpoint(${toLiteral(service)}, { service: new ec2.InterfaceVpcEndpointAwsService(${toLiteral(service)}) })`;
+  return [writer.toStatement('Add the VPC endpoint', `${writer.refer(parent.owner)}.${call}`)];
+}
+
+const HAS_DEFAULT_PORT = /^(Database(Instance|Cluster)|FileSystem)/;
+
+/** Returns the construct whose `connections` control a security group. */
+function findConnectable(tree: ConstructTree, { owner }: CdkResource): string {
+  const parent = getParent(owner);
+  return getId(owner).endsWith('SecurityGroup') && tree.getClass(parent) !== '' ? parent : owner;
+}
+
+/** The client's method adds the rules to its own stack, which avoids a cyclic reference. */
+export function allowRemoteTraffic(
+  tree: ConstructTree,
+  stack: SynthesizedStack,
+  rule: NonNullable<FindingFacts['remoteRule']>,
+): readonly CdkChange[] {
+  const [client, server] = [rule.client, rule.server].map((name) => tree.findByName(stack, name));
+  if (!client || !server || tree.isLowLevel(client) || tree.isLowLevel(server)) return [];
+  const writer = new ChangeWriter(tree);
+  const connections = `${writer.refer(findConnectable(tree, client))}.connections`;
+  const target = findConnectable(tree, server);
+  const call = HAS_DEFAULT_PORT.test(tree.getClass(target))
+    ? `allowToDefaultPort(${writer.refer(target)})`
+    : `allowTo(${writer.refer(target)}, ec2.Port.tcp(${rule.port}))`;
+  return [writer.toStatement('Allow the connection', `${connections}.${call}`)];
+}
+
+/** A call with two constructs adds both the inbound and the outbound rule. */
+function allowTraffic(
+  { tree, stack, edits }: EditContext,
+  group: CdkResource,
+  isInbound: boolean,
+  rule: JsonValue,
+): readonly CdkChange[] | undefined {
+  const writer = new ChangeWriter(tree);
+  const [from, to, block] = ['FromPort', 'ToPort', 'CidrIp'].map((name) => getMember(rule, name));
+  const port = from === to ? `ec2.Port.tcp(${from})` : `ec2.Port.tcpRange(${from}, ${to})`;
+  const [peer] = tree.resolve(
+    stack,
+    getMember(rule, isInbound ? 'SourceSecurityGroupId' : 'DestinationSecurityGroupId'),
+  );
+  const finish = (code: string) => [writer.toStatement('Allow the connection', code)];
+  if (peer !== undefined) {
+    if (tree.isLowLevel(peer)) return undefined;
+    const server = findConnectable(tree, isInbound ? group : peer);
+    const target = writer.refer(server);
+    const client = writer.refer(findConnectable(tree, isInbound ? peer : group));
+    return HAS_DEFAULT_PORT.test(tree.getClass(server))
+      ? finish(`${target}.connections.allowDefaultPortFrom(${client})`)
+      : finish(`${target}.connections.allowFrom(${client}, ${port})`);
+  }
+  const isCovered = edits.some(
+    ({ value }) =>
+      getMember(value, 'FromPort') === from &&
+      tree.resolve(stack, getMember(value, 'SourceSecurityGroupId')).includes(group),
+  );
+  if (!isInbound && isCovered) return [];
+  const connections = `${writer.refer(findConnectable(tree, group))}.connections`;
+  const method = isInbound ? 'allowFrom' : 'allowTo';
+  if (block === '0.0.0.0/0') return finish(`${connections}.${method}AnyIpv4(${port})`);
+  const [vpc] = tree.resolve(stack, block);
+  if (vpc === undefined && typeof block !== 'string') return undefined;
+  const range = vpc ? `${writer.refer(vpc.owner)}.vpcCidrBlock` : toLiteral(block);
+  return finish(`${connections}.${method}(ec2.Peer.ipv4(${range}), ${port})`);
+}
+
+/** The method that grants what a task needs from a resource, by the action's service. */
+const GRANT_METHODS: { readonly [service: string]: string } = {
+  ecr: 'grantPull',
+  elasticfilesystem: 'grantReadWrite',
+  kms: 'grantDecrypt',
+  lambda: 'grantInvoke',
+  logs: 'grantWrite',
+  s3: 'grantRead',
+  secretsmanager: 'grantRead',
+  ssm: 'grantRead',
+};
+
+function changeRole(
+  { tree, stack }: EditContext,
+  { resource, path, value }: PropertyEdit,
+): readonly CdkChange[] | undefined {
+  const writer = new ChangeWriter(tree);
+  if (path[0] === 'AssumeRolePolicyDocument') {
+    const service = toLiteral(getAtPath(value, ['Principal', 'Service']));
+    return [writer.toProperty(resource.owner, 'assumedBy', `new iam.ServicePrincipal(${service})`)];
+  }
+  if (path[0] === 'ManagedPolicyArns') {
+    const name = String(getMember(value, 'Fn::Sub') ?? value).replace(/^.*:policy\//, '');
+    const call = `addManagedPolicy(iam.ManagedPolicy.fromAwsManagedPolicyName(${toLiteral(name)}))`;
+    return [writer.toStatement('Grant the permissions', `${writer.refer(resource.owner)}.${call}`)];
+  }
+  if (path[0] !== 'Policies') return undefined;
+  return filterObjects(getAtPath(value, ['PolicyDocument', 'Statement'])).flatMap(
+    ({ Action, Resource = [] }) =>
+      [Resource]
+        .flat()
+        .map((arn) =>
+          grantAction(tree, resource, String(Action), tree.resolve(stack, arn)[0], arn),
+        ),
+  );
+}
+
+function grantAction(
+  tree: ConstructTree,
+  role: CdkResource,
+  action: string,
+  target: CdkResource | undefined,
+  arn: JsonValue,
+): CdkChange {
+  const writer = new ChangeWriter(tree);
+  const method = GRANT_METHODS[action.split(':')[0] ?? ''];
+  if (target !== undefined && method !== undefined && !tree.isLowLevel(target)) {
+    const code = `${writer.refer(findGrantable(target))}.${method}(${writer.refer(role.owner)})`;
+    return writer.toStatement(`Grant ${action}`, code);
+  }
+  const pattern = getMember(arn, 'Fn::Sub');
+  const text = pattern === undefined ? toLiteral(arn) : `cdk.Fn.sub(${toLiteral(pattern)})`;
+  const resource = isObject(arn) && pattern === undefined ? `cdk.Token.asString(${text})` : text;
+  const statement = toObject({ actions: toLiteral([action]), resources: `[${resource}]` });
+  const call = `addToPrincipalPolicy(new iam.PolicyStatement(${statement}))`;
+  return writer.toStatement(`Grant ${action}`, `${writer.refer(role.owner)}.${call}`);
+}
+
+/** The app uses a secret's attachment through the secret. */
+export function findGrantable({ type, owner }: CdkResource): string {
+  return type.endsWith('::SecretTargetAttachment') ? getParent(owner) : owner;
+}

@@ -1,0 +1,171 @@
+import { filterObjects, getAtPath, type JsonValue, parsePointer } from '../../base/common/index.ts';
+import { type Finding, getPolicy } from '../../base/findings/index.ts';
+import type { CdkChange } from '../../output/result/index.ts';
+import { grantCalls } from './call-grants.ts';
+import { type ConstructTree, getId, type SynthesizedStack, toOwner } from './construct-tree.ts';
+import { allowRemoteTraffic, type Edit, translateEdits } from './edits.ts';
+import { nameProperty } from './properties.ts';
+import { toPythonCalls } from './python.ts';
+import { suggestAccess } from './resource-access.ts';
+import { applyRules, type Problem } from './rules.ts';
+import { keepExport, restoreId, undoCostlyChange } from './updates.ts';
+
+/**
+ * Matches a quotation or substitution, which stays as it is, or else a hashed logical ID with its
+ * stack and the random suffixes of a secret's name. An unhashed ID could be an ordinary word.
+ */
+const GENERATED_ID =
+  /"[^"]*"|\$\{[^}]*\}|(?<![\w/:-])((?:[\w-]+\/)?[A-Za-z\d]+[\dA-F]{8})(?:-\w{12}-\w{6})?(?![\w-])/g;
+
+/** Names constructs by path, and adds the change to make in the app. */
+export function translateFindings(
+  tree: ConstructTree,
+  findings: readonly Finding[],
+): readonly Finding[] {
+  const problems = findings.flatMap((finding) => locateProblem(tree, finding) ?? []);
+  return findings.map((finding) => {
+    const stack = tree.findStack(finding.stackName);
+    if (stack === undefined) return finding;
+    const problem = problems.find((candidate) => candidate.finding === finding);
+    const replacement = problem && findUnderlyingProblem(problem, problems);
+    const changes = problem ? suggestChanges(replacement ?? problem) : keepExport(tree, finding);
+    const { language } = tree;
+    const cdkFix = changes.map((change) =>
+      language === undefined || change.kind === 'dockerfile' ? change : { ...change, language },
+    );
+    const { fix, suggestedFix, ...renamed } = renameResources(tree, stack, finding);
+    const constructPath = finding.constructPath ?? tree.find(stack, finding.logicalId)?.path;
+    return {
+      ...renamed,
+      ...(fix && replacement === undefined && { fix }),
+      ...(suggestedFix && replacement === undefined && { suggestedFix }),
+      ...(constructPath !== undefined && { constructPath }),
+      ...(cdkFix.length > 0 && { cdkFix }),
+    };
+  });
+}
+
+function locateProblem(tree: ConstructTree, finding: Finding): Problem | undefined {
+  const stack = tree.findStack(finding.stackName);
+  const [section, logicalId, attribute, ...path] = finding.where?.path ?? [];
+  const resource = tree.find(stack, section === 'Resources' ? `${logicalId}` : finding.logicalId);
+  return resource && { tree, finding, resource, path: attribute === 'Properties' ? path : [] };
+}
+
+/** The CDK opens the traffic port. Opening a health check port that no container maps is no fix. */
+function findUnderlyingProblem(
+  { finding }: Problem,
+  problems: readonly Problem[],
+): Problem | undefined {
+  if (finding.code !== 'TASK-CANNOT-REACH') return undefined;
+  const values = (finding.remedies ?? []).flatMap(({ edits }) => edits.map(({ value }) => value));
+  const ports = values.map((value) => String(getAtPath(value, ['FromPort'])));
+  return problems.find(
+    ({ finding: { code, stackName }, resource, path }) =>
+      code === 'PORT-NOT-EXPOSED' &&
+      stackName === finding.stackName &&
+      path[0] === 'HealthCheckPort' &&
+      ports.includes(String(resource.properties['HealthCheckPort'])),
+  );
+}
+
+/** Prefers the fix that was tried, then a rule, then an untried candidate, then the property's name. */
+function suggestChanges(problem: Problem): readonly CdkChange[] {
+  const { tree, finding, resource } = problem;
+  const { stack } = resource;
+  const { remoteRule, deniedCalls } = finding.facts ?? {};
+  const granted = deniedCalls && grantCalls(tree, stack, deniedCalls);
+  if (granted !== undefined) return granted;
+  const remote = remoteRule ? allowRemoteTraffic(tree, stack, remoteRule) : [];
+  if (remote.length > 0) return remote;
+  const access = suggestAccess(problem);
+  if (access !== undefined) return access;
+  const tried = finding.fix ?? finding.suggestedFix;
+  if (tried !== undefined) {
+    const edits = tried.patch.map(({ path, value }) => ({
+      path: parsePointer(stack.body, path),
+      value: value as JsonValue,
+    }));
+    return translateEdits(tree, stack, [...moveMappedPort(problem, edits), ...edits]);
+  }
+  if (getPolicy(finding).warning === 'update-cost') return undoCostlyChange(problem);
+  if (finding.facts?.deployed?.logicalId !== undefined) return restoreId(problem);
+  const ruled = applyRules(problem);
+  if (ruled.length > 0) return ruled;
+  const candidate = finding.remedies?.find(
+    ({ edits }) => finding.severity !== 'error' || edits.some((edit) => concerns(edit, problem)),
+  );
+  const untried = translateEdits(tree, stack, candidate?.edits ?? []);
+  // The secret's value is wrong, and the construct property that refers to it is not.
+  if (finding.code === 'IMAGE-NOT-PULLED' && problem.path.includes('RepositoryCredentials'))
+    return [];
+  // The fix is a writable directory, and not a writable root file system.
+  if (problem.path.at(-1) === 'ReadonlyRootFilesystem') return untried;
+  return untried.length > 0 ? untried : nameProperty(tree, resource, problem.path);
+}
+
+/**
+ * If a container already maps the right port, a template changes only its load balancer. A construct
+ * derives that from the port mapping, so the mapping must change instead.
+ */
+function moveMappedPort(
+  { tree, resource, path }: Problem,
+  edits: readonly Edit[],
+): readonly Edit[] {
+  const target = edits.find((edit) => edit.path[3] === 'LoadBalancers');
+  const isMoved = edits.some((edit) => edit.path.includes('PortMappings'));
+  if (!target || isMoved || path.at(-1) !== 'PortMappings' || tree.isLowLevel(resource)) return [];
+  const port = getAtPath(resource.stack.body, target.path);
+  const mappings = filterObjects(getAtPath(resource.properties, path));
+  const index = mappings.findIndex(({ ContainerPort }) => ContainerPort === port);
+  const at = ['Resources', resource.logicalId, 'Properties', ...path, index, 'ContainerPort'];
+  return index < 0 ? [] : [{ path: at, value: target.value }];
+}
+
+/** For an error, an unverified change to another resource is only a guess. */
+function concerns({ path }: Edit, problem: Problem): boolean {
+  // A public IP address is suggested for every routing problem, but helps only in a public subnet.
+  if (path.at(-1) === 'AssignPublicIp') return problem.path.at(-1) === 'AssignPublicIp';
+  return path[1] === problem.resource.logicalId || path.length === 2 || path[2] === 'DependsOn';
+}
+
+/** Names constructs by path. */
+function renameResources(tree: ConstructTree, stack: SynthesizedStack, finding: Finding): Finding {
+  const rename = (text: string) =>
+    text.replace(GENERATED_ID, (match, name?: string) => {
+      if (name === undefined) return match;
+      const deployedPath = finding.facts?.deployed?.constructPath;
+      const deployedId = finding.facts?.deployed?.logicalId ?? finding.logicalId;
+      if (getId(name) === deployedId && deployedPath !== undefined) return toOwner(deployedPath);
+      return tree.findByName(stack, name)?.owner ?? match;
+    });
+  const { title, hint, fix, suggestedFix, evidence, networkPath } = finding;
+  // A preview has no evidence, and reports the reason for a failure as the title.
+  const origin = getPolicy(finding).title;
+  const isQuoted = origin === 'aws' || (origin === 'generic' && evidence.length === 0);
+  return {
+    ...finding,
+    title: isQuoted ? title : rename(title),
+    evidence: evidence.map((item) =>
+      item.source === 'inference' || item.source === 'template'
+        ? { ...item, text: rename(item.text) }
+        : item,
+    ),
+    ...(hint !== undefined && { hint: rename(tree.language ? toPythonCalls(hint) : hint) }),
+    // A report can only name the constructs of the finding's own stack.
+    ...(networkPath && {
+      networkPath: networkPath.map((hop) => ({
+        ...hop,
+        names: hop.names.map((name) => (name.includes('/') ? rename(name) : name)),
+      })),
+    }),
+    ...(fix && { fix: { ...fix, summary: rename(fix.summary) } }),
+    ...(suggestedFix && {
+      suggestedFix: {
+        ...suggestedFix,
+        summary: rename(suggestedFix.summary),
+        reason: rename(suggestedFix.reason),
+      },
+    }),
+  };
+}

@@ -1,0 +1,110 @@
+import { filterObjects } from '../../../base/common/index.ts';
+import { NO_TEMPORARY_DIRECTORY } from '../output/read-only.ts';
+import { getUnknownHostHint } from './host-names.ts';
+import {
+  type ContainerSnapshot,
+  type FailedServiceSnapshot,
+  findContainerDefinition,
+  type ServiceFailureCause,
+} from './service-snapshot.ts';
+
+const LOCALHOST_REFUSED =
+  /refused.*(localhost|127\.0\.0\.1|::1)|(localhost|127\.0\.0\.1|::1).*refused/i;
+
+/** Errors from common runtimes for a single-label hostname that does not resolve. */
+const UNKNOWN_HOST =
+  /(?:ENOTFOUND|EAI_AGAIN|bad address|host name|in upstream|dial tcp: lookup|resolve host:?|UnknownHostException:?|getaddrinfo for|server host)\s+["'`]?([a-z0-9][a-z0-9_-]*)(?![\w.-])/i;
+
+/** Recognizes common template mistakes in a container's last log lines. */
+export function explainExit(
+  service: FailedServiceSnapshot,
+  name: string,
+  logTail: readonly string[],
+): Pick<ServiceFailureCause, 'hint' | 'unknownHost'> {
+  const { definition } = service;
+  const { ContainerDefinitions: all, NetworkMode: network, Volumes } = definition?.properties ?? {};
+  const containers = filterObjects(all);
+  const denied = logTail.filter((line) => /permission denied|EACCES/i.test(line));
+  const mounts = filterObjects(containers.find(({ Name }) => Name === name)?.['MountPoints']);
+  const lacksTemporary = logTail.some((line) => NO_TEMPORARY_DIRECTORY.test(line));
+  const mount = mounts.find(
+    ({ ContainerPath: path }) =>
+      (lacksTemporary && path === '/tmp') || denied.some((line) => line.includes(String(path))),
+  );
+  if (mount !== undefined) {
+    const volume = filterObjects(Volumes).find(({ Name }) => Name === mount['SourceVolume']);
+    return {
+      hint:
+        volume?.['EFSVolumeConfiguration'] === undefined
+          ? 'Only root can write to a new volume, unless the image declares the directory as a VOLUME. Change its owner in the Dockerfile and then declare it, or change its owner first from a container that runs as root.'
+          : 'Only root can write to a new EFS file system. Mount it through an access point with a PosixUser and its own root directory.',
+    };
+  }
+  const explainHost = (host: string) => ({
+    hint: getUnknownHostHint(service, host),
+    unknownHost: host,
+  });
+  const misspelled = service.hostNames?.unknown.find(
+    ({ container, host }) =>
+      container === name && logTail.some((line) => DNS_FAILURE.test(line) && line.includes(host)),
+  );
+  if (misspelled !== undefined) return explainHost(misspelled.host);
+  const zone = getCloudMapHint(service, logTail);
+  if (zone !== undefined) return { hint: zone };
+  if (hasEntryPointWithoutCommand(findContainerDefinition(service, name)))
+    return { hint: MISSING_COMMAND_HINT };
+  const host = logTail.map((line) => UNKNOWN_HOST.exec(line)?.[1]).findLast(Boolean);
+  if (host !== undefined && host !== 'localhost') return explainHost(host);
+  if (network === 'host' || !logTail.some((line) => LOCALHOST_REFUSED.test(line)))
+    return {
+      hint: "Check the container's last log lines, then correct its image, command or configuration.",
+    };
+  return {
+    hint:
+      network === 'awsvpc' && containers.length > 1
+        ? 'A connection to localhost was refused, and the containers in a task start at the same time. Use DependsOn to wait until the other container is HEALTHY, or retry the connection.'
+        : 'A connection to localhost was refused, and localhost is the container itself. Pass it the address of the service that it needs.',
+  };
+}
+
+export const MISSING_COMMAND_HINT =
+  "Setting EntryPoint also discards the image's CMD. Set Command to the program to run.";
+
+/** Entry points that do nothing without arguments. */
+const LAUNCHER =
+  /entrypoint|\.sh$|(^|\/)((ba|da|a|z)?sh|python[\d.]*|node|ruby|php|java|tini|dumb-init)$/;
+
+export function hasEntryPointWithoutCommand(containerDef: ContainerSnapshot | undefined): boolean {
+  const { EntryPoint: words, Command } = containerDef?.properties ?? {};
+  if (!Array.isArray(words) || (Array.isArray(Command) && Command.length > 0)) return false;
+  const last = String(words.at(-1));
+  return (
+    last === '--' ||
+    (words.length === 2 && last === '-c') ||
+    (words.length === 1 && LAUNCHER.test(last))
+  );
+}
+
+const DNS_FAILURE =
+  /host not found|ENOTFOUND|EAI_AGAIN|not known|(not|n't|failed to|failure in name) resol|no such host/i;
+
+/** A Cloud Map name needs a registered task and a VPC with DNS hostnames. */
+function getCloudMapHint(
+  { resources }: FailedServiceSnapshot,
+  logTail: readonly string[],
+): string | undefined {
+  const lines = logTail.filter((line) => DNS_FAILURE.test(line));
+  const zone = resources.find(
+    ({ type, properties }) =>
+      type === 'AWS::ServiceDiscovery::PrivateDnsNamespace' &&
+      lines.some((line) => line.includes(`.${properties['Name']}`)),
+  );
+  if (zone === undefined) return undefined;
+  const { Name: name, Vpc: id } = zone.properties;
+  const vpc = resources.find(({ physicalId }) => physicalId === id);
+  const hostNames = String(vpc?.properties['EnableDnsHostnames'] ?? false);
+  if (vpc !== undefined && hostNames === 'false')
+    return `Names in ${name} resolve only in a VPC with DNS hostnames. Set EnableDnsHostnames to true on ${vpc.logicalId}.`;
+  const condition = vpc === undefined ? ` and ${id} has EnableDnsHostnames set` : '';
+  return `A name in ${name} resolves only if its service has a running task${condition}. Add that service to this service's DependsOn.`;
+}

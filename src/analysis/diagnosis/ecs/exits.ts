@@ -1,0 +1,191 @@
+import { filterObjects, SECOND_MS } from '../../../base/common/index.ts';
+import {
+  type ContainerView,
+  getEndTimeMs,
+  getUptimeMs,
+  type TaskView,
+} from '../../../base/events/index.ts';
+import { suggestMemoryFixes } from '../fixes/memory.ts';
+import { explainExit, hasEntryPointWithoutCommand, MISSING_COMMAND_HINT } from './exit-hints.ts';
+import { findExitedContainer } from './exited-container.ts';
+import { diagnoseWrongPlatform } from './platform.ts';
+import {
+  type ContainerSnapshot,
+  createPropertyFix,
+  type FailedServiceSnapshot,
+  findContainerDefinition,
+  findStoppedTasks,
+  formatTaskCount,
+  listContainers,
+  locateContainer,
+  type ServiceFailureCause,
+} from './service-snapshot.ts';
+import { diagnoseTaskMemory } from './task-memory.ts';
+
+/** Conventional meanings of exit codes (ECS rule 6.16). */
+export const EXIT_CODE_MEANINGS: { readonly [code: number]: string } = {
+  1: 'The application reported an error.',
+  126: 'The program exists but cannot be executed.',
+  127: 'The command was not found.',
+  134: 'The process aborted (SIGABRT).',
+  137: 'The process was killed (SIGKILL).',
+  139: 'The process crashed with a segmentation fault (SIGSEGV).',
+  143: 'The process was terminated (SIGTERM).',
+};
+/** On AWS, a task without health checks counts as healthy after this long (ECS rule 2.10). */
+const AWS_MIN_UPTIME_SECONDS = 40;
+const LOCAL_MIN_UPTIME_SECONDS = 3;
+export const WRONG_ARCHITECTURE = /exec format error/;
+
+/** Explains tasks that stopped because an essential container exited. */
+export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceFailureCause[] {
+  const stopped = findStoppedTasks(service, 'EssentialContainerExited');
+  const container =
+    stopped &&
+    findExitedContainer(
+      stopped.task,
+      service.definition,
+      service.findEssentialExit(stopped.task.taskId),
+    );
+  if (stopped === undefined || container === undefined) return [];
+  const { name, exitCode, reason, logTail } = container;
+  const containerDef = findContainerDefinition(service, name);
+  const at = locateContainer(service, name);
+  const affected = formatTaskCount(stopped.count);
+  if (reason?.startsWith('OutOfMemoryError'))
+    return [
+      diagnoseTaskMemory(service, container, affected) ??
+        diagnoseOutOfMemory(service, container, stopped.task, affected),
+    ];
+  if (logTail.some((line) => WRONG_ARCHITECTURE.test(line)))
+    return [diagnoseWrongPlatform(service, container, affected)];
+  const script = diagnoseShellArguments(containerDef);
+  const uptime = Math.round(getUptimeMs(stopped.task) / SECOND_MS);
+  const tooShort = hasHealthChecks(service) ? {} : explainShortUptime(uptime);
+  if (exitCode === 0)
+    return [{ ...(script ?? diagnoseCleanExit(service, name, at, affected)), ...tooShort }];
+  const explained = explainExit(service, name, logTail);
+  return [
+    {
+      code: 'CONTAINER-EXITED',
+      title: `Container ${name} stops with exit code ${exitCode}${getEndTimeMs(stopped.task) === null ? '' : ` after ${uptime} s`} (${affected})`,
+      ...at,
+      ...explained,
+      hint: [EXIT_CODE_MEANINGS[exitCode ?? -1], explained.hint].filter(Boolean).join(' '),
+      ...tooShort,
+    },
+  ];
+}
+
+function hasHealthChecks({ service, definition }: FailedServiceSnapshot): boolean {
+  const containers = listContainers(definition);
+  return (
+    filterObjects(service.properties['LoadBalancers']).length > 0 ||
+    containers.some(({ HealthCheck }) => HealthCheck !== undefined)
+  );
+}
+
+/** Explains why a service is stable with local timing but not on AWS. */
+function explainShortUptime(uptime: number): Pick<ServiceFailureCause, 'because'> {
+  if (uptime < LOCAL_MIN_UPTIME_SECONDS || uptime >= AWS_MIN_UPTIME_SECONDS) return {};
+  return {
+    because: `On AWS, a task without health checks must run for ${AWS_MIN_UPTIME_SECONDS} s to count as healthy; these run for ${uptime} s`,
+  };
+}
+
+/**
+ * `sh -c` runs only the next item and treats the rest as script parameters. For example, `[sh, -c,
+ * node, server.js]` runs `node` without a file, which exits at once.
+ */
+function diagnoseShellArguments(
+  containerDef: ContainerSnapshot | undefined,
+): ServiceFailureCause | undefined {
+  const { EntryPoint, Command } = containerDef?.properties ?? {};
+  const words = [EntryPoint, Command].flatMap((given) => (Array.isArray(given) ? given : []));
+  const at = words.indexOf('-c');
+  const rest = words.slice(at + 1).map(String);
+  const isShell = at > 0 && /(^|\/)(ba|da|a|z)?sh$/.test(String(words[at - 1]));
+  if (containerDef === undefined || !isShell || rest.length < 2 || /\s/.test(rest[0] ?? ''))
+    return undefined;
+  const member = Array.isArray(Command) && Command.length > 0 ? 'Command' : 'EntryPoint';
+  return {
+    code: 'ESSENTIAL-ENDED',
+    title: `Essential container ${String(containerDef.properties['Name'])} stops with exit code 0: ${words[at - 1]} -c runs only ${rest[0]}`,
+    resource: containerDef.resource,
+    path: [...containerDef.path, member],
+    hint: `The shell does not pass "${rest.slice(1).join(' ')}" to ${rest[0]}. Put the whole command in one item after -c, as ${JSON.stringify(rest.join(' '))}, or run it without a shell.`,
+  };
+}
+
+function diagnoseOutOfMemory(
+  service: FailedServiceSnapshot,
+  { name, image, reason }: ContainerView,
+  { deployment }: TaskView,
+  affected: string,
+): ServiceFailureCause {
+  const containerDef = findContainerDefinition(service, name);
+  const { containers = [] } = (deployment && service.view.definitions[deployment]) || {};
+  const limit = containers.find((container) => container.name === name)?.memoryMebibytes;
+  const declared = containerDef?.properties['Memory'];
+  const written = declared ?? service.definition?.properties['Memory'];
+  // Evidence from AWS has no task size, so fall back to the template.
+  const mebibytes = limit ?? Number(written);
+  const { memory } = service.getBehavior(image, name) ?? {};
+  const isNeedKnown = memory !== undefined && memory.isGuessed !== true;
+  const allowed = Number.isNaN(mebibytes) ? written : `${mebibytes} MiB`;
+  return {
+    code: 'OUT-OF-MEMORY',
+    title: `Container ${name} exceeds its memory limit${allowed === undefined ? '' : ` of ${allowed}`} (exit code 137, ${affected})`,
+    resource: containerDef?.resource ?? service.service,
+    path: declared === undefined ? ['Memory'] : [...(containerDef?.path ?? []), 'Memory'],
+    hint: isNeedKnown
+      ? "Raise the memory limit, or reduce the application's memory use."
+      : "The container was killed at its limit, so its actual requirement is unknown. Raise the memory limit, or reduce the application's memory use.",
+    because: reason ?? '',
+    remedies:
+      containerDef === undefined || Number.isNaN(mebibytes)
+        ? []
+        : suggestMemoryFixes(service, containerDef, mebibytes),
+  };
+}
+
+const SIDECAR_IMAGES =
+  /x-?ray|fluent|envoy|cloudwatch-agent|otel|opentelemetry|collector|datadog|newrelic|service-connect|firelens/i;
+
+/** Whether the container serves requests, or all other essential containers are sidecars. */
+function isMainContainer({ service, definition }: FailedServiceSnapshot, name: string): boolean {
+  const containers = listContainers(definition);
+  const declared = containers.find(({ Name }) => Name === name);
+  const loadBalancers = filterObjects(service.properties['LoadBalancers']);
+  const serves =
+    filterObjects(declared?.['PortMappings']).length > 0 ||
+    loadBalancers.some(({ ContainerName }) => ContainerName === name);
+  const others = containers.filter(
+    (container) => container !== declared && container['Essential'] !== false,
+  );
+  return serves || others.every(({ Image }) => SIDECAR_IMAGES.test(String(Image)));
+}
+
+function diagnoseCleanExit(
+  service: FailedServiceSnapshot,
+  name: string,
+  at: Pick<ServiceFailureCause, 'resource' | 'path'>,
+  affected: string,
+): ServiceFailureCause {
+  const isMain = isMainContainer(service, name);
+  const hint = isMain
+    ? 'A task stops when an essential container exits, and the service then replaces it. Run a long-lived process, or use RunTask or a scheduled task for a job that finishes.'
+    : `A task stops when any essential container exits. If the other containers should keep running, set Essential to false on ${name}.`;
+  const summary = `Set Essential to false on container ${name}`;
+  return {
+    code: 'ESSENTIAL-ENDED',
+    title: `Essential container ${name} stops with exit code 0 (${affected})`,
+    ...at,
+    hint: hasEntryPointWithoutCommand(findContainerDefinition(service, name))
+      ? MISSING_COMMAND_HINT
+      : hint,
+    remedies: isMain
+      ? []
+      : [createPropertyFix(at.resource, [...at.path, 'Essential'], false, summary)],
+  };
+}

@@ -1,0 +1,68 @@
+import {
+  type ContainerInference,
+  type InferredFault,
+  toFaultFacts,
+} from '../../../input/images/index.ts';
+import { addCaveat } from '../fixes/margins.ts';
+import {
+  createPropertyFix,
+  type FailedServiceSnapshot,
+  findContainerDefinition,
+  listContainers,
+  type ServiceFailureCause,
+} from './service-snapshot.ts';
+import { listTargetPorts } from './service-targets.ts';
+
+/** Explains a failure by the mistake that the container's definition and image prove, if any. */
+export function addInferredFault(
+  service: FailedServiceSnapshot,
+  cause: ServiceFailureCause,
+): ServiceFailureCause {
+  const [member, index] = cause.path;
+  if (cause.resource !== service.definition || member !== 'ContainerDefinitions') return cause;
+  const name = String(listContainers(service.definition)[Number(index)]?.['Name']);
+  const inference = service.findInference(name);
+  const fault = inference && selectFault(cause, inference);
+  if (!fault?.isProven) return cause;
+  const explained = toInferredCause(service, name, fault);
+  const remedies = [...(explained?.remedies ?? []), ...(cause.remedies ?? [])];
+  return { ...cause, ...explained, remedies };
+}
+
+function selectFault({ code }: ServiceFailureCause, { start, healthCheck }: ContainerInference) {
+  if (code === 'CHECK-FAILS') return healthCheck;
+  if (code === 'CONTAINER-WAITS') return start?.kind === 'command' ? start : healthCheck;
+  const startCodes = [
+    'PROGRAM-MISSING',
+    'CONTAINER-REFUSED',
+    'CONTAINER-EXITED',
+    'ESSENTIAL-ENDED',
+  ];
+  return startCodes.includes(code) ? start : undefined;
+}
+
+/** Finds a container that provably refuses a load balancer's connection to a port. */
+export function findRefusingContainer(service: FailedServiceSnapshot) {
+  return listTargetPorts(service)
+    .flatMap(({ name, port }) => {
+      const fault = service.findInference(name)?.checkTarget(port);
+      return fault?.isProven ? [{ name, port, fault }] : [];
+    })
+    .at(0);
+}
+
+export function toInferredCause(
+  service: FailedServiceSnapshot,
+  name: string,
+  fault: InferredFault,
+): Omit<ServiceFailureCause, 'code'> | undefined {
+  const { title, hint, evidence, property, fix, caveat } = fault;
+  const container = findContainerDefinition(service, name);
+  if (container === undefined) return undefined;
+  const { resource } = container;
+  const path = [...container.path, ...property];
+  const remedies = fix
+    ? [addCaveat(createPropertyFix(resource, path, fix.value, fix.summary), caveat)]
+    : [];
+  return { title, hint, resource, path, because: evidence, remedies, facts: toFaultFacts(fault) };
+}

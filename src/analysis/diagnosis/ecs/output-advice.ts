@@ -1,0 +1,63 @@
+import { findErrorLines } from '../../../base/common/index.ts';
+import {
+  type ContainerView,
+  isFailedTask,
+  listFailedContainers,
+} from '../../../base/events/index.ts';
+import type { FindingCode } from '../../../base/findings/index.ts';
+import { explainReadOnlyWrite } from '../output/read-only.ts';
+import { explainMissingTls } from '../output/tls.ts';
+import {
+  type FailedServiceSnapshot,
+  findContainerDefinition,
+  locateContainer,
+  type ServiceFailureCause,
+} from './service-snapshot.ts';
+
+const EXIT_CODES: readonly FindingCode[] = ['CONTAINER-EXITED', 'ESSENTIAL-ENDED'];
+const CHECK_CODES: readonly FindingCode[] = ['CHECK-FAILS', 'TARGET-UNHEALTHY', 'CONTAINER-WAITS'];
+/** The lines above an error can say what the program was doing. */
+const LINES_BEFORE_ERROR = 4;
+
+/** Adds the setting that the output of a failing container points to. */
+export function addOutputAdvice(
+  service: FailedServiceSnapshot,
+  cause: ServiceFailureCause,
+): ServiceFailureCause {
+  const isExit = EXIT_CODES.includes(cause.code);
+  if (!isExit && !CHECK_CODES.includes(cause.code)) return cause;
+  const task = service.view.tasks.find(
+    (one) => isFailedTask(one) && one.containers.some(({ logTail }) => logTail.length > 0),
+  );
+  for (const container of task === undefined ? [] : listFailedContainers(task)) {
+    const advice = explainOutput(service, container);
+    if (advice === undefined) continue;
+    if (cause.code === 'CONTAINER-EXITED') return { ...cause, ...advice };
+    // The container kept running, so the error may be harmless.
+    const hint = `The output of ${container.name} shows a likely cause. ${advice.hint} If that is not the cause: ${cause.hint}`;
+    return { ...cause, hint };
+  }
+  return cause;
+}
+
+function explainOutput(
+  service: FailedServiceSnapshot,
+  { name, logTail, healthOutput = '' }: ContainerView,
+): Partial<ServiceFailureCause> | undefined {
+  // A program may have survived an earlier error.
+  const [error = 0] = findErrorLines(logTail);
+  const lines = [...logTail.slice(Math.max(0, error - LINES_BEFORE_ERROR)), healthOutput];
+  const hint = explainMissingTls(lines, service.resources);
+  if (hint !== undefined) return { hint };
+  const write = explainReadOnlyWrite(
+    lines.filter((line) => !/\b(warn(ing)?|info|notice)\b/i.test(line) || line.includes('PHP ')),
+    findContainerDefinition(service, name)?.properties ?? {},
+  );
+  if (write === undefined) return undefined;
+  const { volumePath } = write;
+  return {
+    hint: write.hint,
+    ...locateContainer(service, name, ...write.property),
+    ...(volumePath !== undefined && { facts: { volumePath } }),
+  };
+}

@@ -1,0 +1,112 @@
+import type { LogicalId } from '../../../base/common/index.ts';
+import type { PreconditionFailure, ResourceEvent } from '../../../base/events/index.ts';
+import type { FindingCode, FixCandidate, RawFinding } from '../../../base/findings/index.ts';
+import { type DiagnosisContext, locateResource, type UnfinishedResource } from '../context.ts';
+import { suggestPreconditionFixes } from '../fixes/preconditions.ts';
+import { suggestWaiting } from '../fixes/waiting.ts';
+import { replacePhysicalIds } from '../logical-names.ts';
+import { nameNetworkPath, summarizeRelatedFailures } from './network-path.ts';
+import { ownsProperty, type ServiceResources } from './service-snapshot.ts';
+
+const CODES: { readonly [Kind in PreconditionFailure['kind']]: FindingCode } = {
+  network: 'TASK-CANNOT-REACH',
+  permission: 'TASK-NOT-ALLOWED',
+  missing: 'TASK-LACKS',
+  capacity: 'NO-ROOM',
+};
+
+/** The resources whose absence can cause each kind of failure. */
+const NEEDED_TYPES: { readonly [Kind in PreconditionFailure['kind']]?: RegExp } = {
+  network:
+    /^AWS::EC2::(NatGateway|Route|SecurityGroup(In|E)gress|SubnetRouteTableAssociation|VPCEndpoint)$/,
+  permission: /^AWS::IAM::(Managed|Role)?Policy$/,
+  missing:
+    /^AWS::(EFS::MountTarget|Logs::LogGroup|SecretsManager::Secret(TargetAttachment)?|SSM::Parameter)$/,
+};
+
+export type ServiceAtTime = Pick<ResourceEvent, 'logicalId' | 'atMs'>;
+
+/** Reports each failed precondition at the property to change, or else at the service. */
+export function diagnosePreconditions(
+  context: DiagnosisContext,
+  { logicalId, atMs }: ServiceAtTime,
+  failures: readonly PreconditionFailure[],
+  given?: ServiceResources,
+): readonly RawFinding[] {
+  if (failures.length === 0) return [];
+  const service = given ?? context.findServiceSnapshot(logicalId, atMs);
+  const unfinished = context.listUnfinished(logicalId, atMs);
+  const named = failures.map((failure) => ({
+    ...failure,
+    text: replacePhysicalIds(context.names, failure.text),
+  }));
+  return groupByFix(named).map(([failure, ...related]) => {
+    const { kind, title, text, hint, reason, networkPath } = failure;
+    const [property] = [failure.statement, failure.at].flatMap((at) => {
+      const owner = service?.resources.find((resource) => ownsProperty(resource, at));
+      return owner && at ? [{ logicalId: owner.logicalId, path: at.path }] : [];
+    });
+    const id = property?.logicalId ?? logicalId;
+    const { advice, remedies } = explainOrder(failure, logicalId, unfinished) ?? { advice: hint };
+    return {
+      code: CODES[kind],
+      severity: 'error',
+      logicalId: id,
+      title: title === undefined ? text : replacePhysicalIds(context.names, title),
+      where: locateResource(context.findSource(id), id, property?.path),
+      evidence: [
+        { source: kind === 'capacity' ? 'service-event' : 'task', atMs, text: reason },
+        ...summarizeRelatedFailures(failure, related).map((other) => ({
+          source: 'inference' as const,
+          atMs,
+          text: replacePhysicalIds(context.names, other),
+        })),
+      ],
+      ...(networkPath && { networkPath: nameNetworkPath(context, logicalId, networkPath) }),
+      hint: title === undefined ? advice : `${text}. ${advice}`,
+      ...(failure.isEmptySecret && { facts: { isEmptySecret: true } }),
+      remedies: [
+        ...(remedies ?? []),
+        ...(service === undefined ? [] : suggestPreconditionFixes(failure, named, service)),
+      ],
+    };
+  });
+}
+
+/** Explains a failure that a resource of the template would have prevented, had it been ready. */
+function explainOrder(
+  { kind, hint }: PreconditionFailure,
+  service: LogicalId,
+  unfinished: readonly UnfinishedResource[],
+): { readonly advice: string; readonly remedies?: readonly FixCandidate[] } | undefined {
+  const awaited = unfinished
+    .filter(({ type }) => NEEDED_TYPES[kind]?.test(type))
+    .map(({ logicalId }) => logicalId);
+  if (awaited.length === 0) return undefined;
+  return {
+    advice: `The stack had not finished creating ${awaited.join(', ')}. If the tasks need ${awaited.length === 1 ? 'it' : 'them'}, add DependsOn to ${service}. Otherwise, ${hint.charAt(0).toLowerCase()}${hint.slice(1)}`,
+    remedies: [suggestWaiting(service, awaited)],
+  };
+}
+
+type FailureGroup = [PreconditionFailure, ...PreconditionFailure[]];
+
+/**
+ * One missing route can block images, secrets and logs in several subnets, yet needs only one fix.
+ * A group mentions each error and each resource once.
+ */
+function groupByFix(failures: readonly PreconditionFailure[]): readonly FailureGroup[] {
+  const groups = new Map<string, FailureGroup>();
+  for (const failure of failures) {
+    const { kind, at, hint, text, reason } = failure;
+    const property = at ? `${at.type} ${at.path.join('/')}` : hint;
+    const key = kind === 'network' ? property : text;
+    const group = groups.get(key);
+    const isCovered =
+      group?.some((other) => other.reason === reason) &&
+      group.some((other) => other.at?.id === at?.id);
+    if (group === undefined) groups.set(key, [failure]);
+    else if (!isCovered) group.push(failure);
+  }
+  return [...groups.values()];
+}

@@ -1,0 +1,223 @@
+import { getAtPath } from '../../../base/common/index.ts';
+import type { PreconditionFailure } from '../../../base/events/index.ts';
+import type { FixCandidate } from '../../../base/findings/index.ts';
+import { hasTightMemory } from '../ecs/capacity.ts';
+import {
+  createPropertyFix,
+  type FailedServiceSnapshot,
+  ownsProperty,
+  type ResourceSnapshot,
+  type ServiceResources,
+  toPropertyPath,
+} from '../ecs/service-snapshot.ts';
+import { enableKey } from './kms-key.ts';
+import { addCaveat, getDependableMemory, TIGHT_MEMORY } from './margins.ts';
+import { suggestPermissionFixes, toTemplateArn } from './permissions.ts';
+import { shrinkTask } from './task-size.ts';
+import { addVpcEndpoints } from './vpc-endpoints.ts';
+
+const HTTPS_PORT = 443;
+const DNS_SWITCHES = ['PrivateDnsEnabled', 'EnableDnsHostnames', 'EnableDnsSupport'];
+const DATABASE_NAMES = ['DBName', 'DatabaseName'];
+
+/** @param all - All of the service's failures, so that one fix covers a whole role or group. */
+export function suggestPreconditionFixes(
+  failure: PreconditionFailure,
+  all: readonly PreconditionFailure[],
+  service: ServiceResources | FailedServiceSnapshot,
+): readonly FixCandidate[] {
+  switch (failure.kind) {
+    case 'network': {
+      if (failure.endpoint !== undefined) return addVpcEndpoints(service.resources, all);
+      if (DNS_SWITCHES.includes(String(failure.at?.path[0])))
+        return setProperty(service, failure, true);
+      const isEgress = failure.at?.path[0] === 'SecurityGroupEgress';
+      const lacks = collectMissingRules(failure, all);
+      if (lacks.length === 0 && !isEgress) return assignPublicIp(service.service);
+      return isEgress
+        ? allowEgress(service.resources, failure, lacks)
+        : allowIngress(service.resources, failure, lacks);
+    }
+    case 'permission':
+      return suggestPermissionFixes(failure, all, service);
+    case 'missing':
+      if (DATABASE_NAMES.includes(String(failure.at?.path[0])))
+        return setProperty(service, failure, 'app');
+      if (failure.meant !== undefined) return useExpectedValue(service, failure);
+      if (failure.at?.path.at(-1) === 'RootDirectory')
+        return fixRootDirectory(service.resources, failure);
+      return failure.at?.path[0] === 'Enabled'
+        ? service.resources.filter((resource) => ownsProperty(resource, failure.at)).map(enableKey)
+        : createLogGroup(service, failure);
+    case 'capacity':
+      if (failure.fits) {
+        const { member, amount } = failure.fits;
+        return shrinkTask(service, member, member === 'Cpu' ? amount : getDependableMemory(amount));
+      }
+      return raiseMaxSize(
+        service.resources.find((resource) => ownsProperty(resource, failure.at)),
+        failure,
+      ).map((fix) =>
+        addCaveat(
+          fix,
+          'instances' in service && hasTightMemory(service) ? TIGHT_MEMORY : undefined,
+        ),
+      );
+  }
+}
+
+function setProperty(
+  { resources }: ServiceResources,
+  { at }: PreconditionFailure,
+  value: string | boolean,
+): readonly FixCandidate[] {
+  const owner = resources.find((resource) => ownsProperty(resource, at));
+  if (owner === undefined || at === null) return [];
+  const summary = `Set ${at.path.join('.')} to ${value} on ${owner.logicalId}`;
+  return [createPropertyFix(owner, at.path, value, summary)];
+}
+
+function raiseMaxSize(
+  group: ResourceSnapshot | undefined,
+  { needs, at }: PreconditionFailure,
+): readonly FixCandidate[] {
+  if (group === undefined || needs === undefined || at === null) return [];
+  const summary = `Allow ${group.logicalId} to scale to ${needs} instances`;
+  return [createPropertyFix(group, at.path, String(needs), summary)];
+}
+
+function assignPublicIp(service: ResourceSnapshot): readonly FixCandidate[] {
+  const path = ['NetworkConfiguration', 'AwsvpcConfiguration', 'AssignPublicIp'];
+  const isSet = getAtPath(service.properties, path) === 'ENABLED';
+  return isSet
+    ? []
+    : [createPropertyFix(service, path, 'ENABLED', 'Assign a public IP to each task')];
+}
+
+type MissingRule = NonNullable<PreconditionFailure['lacks']>;
+
+/** A load balancer can use several ports of a task, so a group may lack several rules. */
+function collectMissingRules(
+  { at, lacks }: PreconditionFailure,
+  all: readonly PreconditionFailure[],
+): readonly MissingRule[] {
+  if (lacks === undefined) return [];
+  const isSame = (item: PreconditionFailure['at']) =>
+    item?.id === at?.id && item?.path[0] === at?.path[0];
+  const related = all.flatMap((item) => (isSame(item.at) ? (item.lacks ?? []) : []));
+  return [...new Map([lacks, ...related].map((item) => [JSON.stringify(item), item])).values()];
+}
+
+/** Allows traffic from the client's security group, or from the whole VPC if it has none. */
+function allowIngress(
+  resources: readonly ResourceSnapshot[],
+  { at }: PreconditionFailure,
+  lacks: readonly MissingRule[],
+): readonly FixCandidate[] {
+  const group = resources.find((resource) => ownsProperty(resource, at));
+  const vpc = resources.find(({ physicalId }) => physicalId === group?.properties['VpcId']);
+  const rules = lacks.flatMap(({ ports, from, cidr }) => {
+    const source = resources.find(({ physicalId }) => physicalId !== null && physicalId === from);
+    const peer =
+      cidr !== undefined
+        ? { CidrIp: cidr }
+        : source === undefined
+          ? vpc && { CidrIp: { 'Fn::GetAtt': [vpc.logicalId, 'CidrBlock'] } }
+          : { SourceSecurityGroupId: { 'Fn::GetAtt': [source.logicalId, 'GroupId'] } };
+    const [FromPort, ToPort] = ports;
+    const text = `${formatPorts(ports)} from ${cidr ?? (source ?? vpc)?.logicalId}`;
+    return peer ? [{ rule: { IpProtocol: 'tcp', FromPort, ToPort, ...peer }, text }] : [];
+  });
+  if (group === undefined || rules.length < lacks.length) return [];
+  const path = toPropertyPath(group, ['SecurityGroupIngress', '-']);
+  const summary = `Allow inbound ${rules.map(({ text }) => text).join(' and ')} in ${group.logicalId}`;
+  return [{ summary, edits: rules.map(({ rule }) => ({ path, value: rule })) }];
+}
+
+/** Uses a CIDR block: mutual group references form a cycle, and AWS services have no group. */
+function allowEgress(
+  resources: readonly ResourceSnapshot[],
+  { at }: PreconditionFailure,
+  lacks: readonly MissingRule[],
+): readonly FixCandidate[] {
+  const group = resources.find((resource) => ownsProperty(resource, at));
+  if (group === undefined) return [];
+  const ranges =
+    lacks.length === 0 ? [[HTTPS_PORT, HTTPS_PORT] as const] : lacks.map(({ ports }) => ports);
+  const path = toPropertyPath(group, ['SecurityGroupEgress', '-']);
+  const edits = ranges.map(([FromPort, ToPort]) => {
+    return { path, value: { IpProtocol: 'tcp', FromPort, ToPort, CidrIp: '0.0.0.0/0' } };
+  });
+  const summary = `Allow outbound ${ranges.map(formatPorts).join(' and ')} in ${group.logicalId}`;
+  return [{ summary, edits }];
+}
+
+function formatPorts([from, to]: readonly [number, number]): string {
+  return from === to ? `TCP ${from}` : `TCP ${from}-${to}`;
+}
+
+/** Handles an expected region, SSM parameter ARN, or physical ID with an optional suffix. */
+function useExpectedValue(
+  { resources, definition, service }: ServiceResources,
+  { at, meant: expected = '' }: PreconditionFailure,
+): readonly FixCandidate[] {
+  if (definition === undefined || at === null) return [];
+  if (service.physicalId?.split(':')[3] === expected) {
+    return [
+      createPropertyFix(definition, at.path, { Ref: 'AWS::Region' }, "Use the stack's region"),
+    ];
+  }
+  if (expected.includes(':ssm:')) {
+    const value = toTemplateArn(expected, { resources, service });
+    const summary = "Use the parameter ARN that the role's policies allow";
+    return [createPropertyFix(definition, at.path, value, summary)];
+  }
+  const target = resources.find(({ physicalId }) => physicalId && expected.startsWith(physicalId));
+  if (!target?.physicalId) return [];
+  const rest = expected.slice(target.physicalId.length);
+  const name = { Ref: target.logicalId };
+  const value = rest === '' ? name : { 'Fn::Sub': `\${${target.logicalId}}${rest}` };
+  const summary = `Reference ${target.logicalId} in the format that ${service === definition ? 'App Runner' : 'ECS'} expects`;
+  return [createPropertyFix(definition, at.path, value, summary)];
+}
+
+function fixRootDirectory(
+  resources: readonly ResourceSnapshot[],
+  { at }: PreconditionFailure,
+): readonly FixCandidate[] {
+  const resource = resources.find((item) => ownsProperty(item, at));
+  if (resource === undefined || at === null) return [];
+  if (resource.type !== 'AWS::EFS::AccessPoint') {
+    return [
+      createPropertyFix(resource, at.path, '/', 'Mount the root directory of the file system'),
+    ];
+  }
+  const id = (member: string) => getAtPath(resource.properties, ['PosixUser', member]) ?? '0';
+  const owner = { OwnerUid: id('Uid'), OwnerGid: id('Gid'), Permissions: '0755' };
+  const summary = `Add CreationInfo so that ${resource.logicalId} creates its root directory`;
+  return [createPropertyFix(resource, [...at.path, 'CreationInfo'], owner, summary)];
+}
+
+/** The task definition references the new log group, so the group is created first. */
+function createLogGroup(
+  { definition }: ServiceResources,
+  { at }: PreconditionFailure,
+): readonly FixCandidate[] {
+  const name = at === null ? undefined : getAtPath(definition?.properties, at.path);
+  if (definition === undefined || at?.path.at(-1) !== 'awslogs-group') return [];
+  if (typeof name !== 'string') return [];
+  const logicalId = `${definition.logicalId}Logs`;
+  const group = {
+    Type: 'AWS::Logs::LogGroup',
+    Properties: { LogGroupName: name, RetentionInDays: 30 },
+  };
+  return [
+    {
+      summary: `Add log group ${name} to the stack`,
+      edits: [
+        { path: ['Resources', logicalId], value: group },
+        { path: toPropertyPath(definition, at.path), value: { Ref: logicalId } },
+      ],
+    },
+  ];
+}

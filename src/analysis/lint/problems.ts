@@ -1,0 +1,32 @@
+import type { LogicalId, Path } from '../../base/common/index.ts';
+import { describeEdit, type FixCandidate } from '../../base/findings/index.ts';
+import type { RuleViolation } from '../../cloudformation/resources/index.ts';
+import type { LintProblem } from './rule.ts';
+
+/** Returns the path of a resource property from the template root. */
+export function toPropertyPath(logicalId: LogicalId, ...steps: Path): Path {
+  return ['Resources', logicalId, 'Properties', ...steps];
+}
+
+export function suggestDependsOn(
+  logicalId: LogicalId,
+  ...dependencies: readonly LogicalId[]
+): FixCandidate {
+  const path = ['Resources', logicalId, 'DependsOn', '-'];
+  return {
+    summary: `Make ${logicalId} depend on ${dependencies.join(' and ')}`,
+    edits: dependencies.map((value) => ({ path, value })),
+  };
+}
+
+/** Reports a service's validation error, with a fix candidate if the correct value is known. */
+export function toRequestProblem(logicalId: LogicalId, error: RuleViolation): LintProblem {
+  const { message, hint, right: value } = error;
+  const path = toPropertyPath(logicalId, ...error.path);
+  const problem: LintProblem = { code: 'SERVICE-REQUEST', path, title: message, hint };
+  if (value === undefined) return problem;
+  return {
+    ...problem,
+    remedies: [{ summary: describeEdit(path, value), edits: [{ path, value }] }],
+  };
+}

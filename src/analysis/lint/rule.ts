@@ -1,0 +1,124 @@
+import type { ActorSubject } from '../../aws/actors/index.ts';
+import type { JsonValue, Path, SourceSpan } from '../../base/common/index.ts';
+import type { FindingCode, RawFinding } from '../../base/findings/index.ts';
+import type { ImageProfiles } from '../../input/images/index.ts';
+import type { CompiledTemplate, StackModel } from '../../input/language/index.ts';
+import type { CheckedResource, LintResource } from './check-resources.ts';
+
+/**
+ * The points at which commands run rules.
+ *
+ * - `request`: every command that submits a template.
+ * - `preflight`, then `template`: `validate`, and `diff` and `deploy` when they explain a failure.
+ *   Every resource counts as new.
+ * - `validate`: `validate` only, taking the saved state into account.
+ * - `rejected`: `validate`, on the literal properties of a template that does not compile.
+ * - `plan`: every planned deployment, whatever its outcome.
+ * - `changes`: like `plan`, but reported only for resources that the deployment changes.
+ * - `cross-stack`: after all stacks of a command have been deployed.
+ */
+export type LintPass =
+  | 'request'
+  | 'preflight'
+  | 'template'
+  | 'validate'
+  | 'rejected'
+  | 'plan'
+  | 'changes'
+  | 'cross-stack';
+
+export interface LintRule {
+  /** The rule's file under `rules/`, without the extension. */
+  readonly id: string;
+  readonly code: FindingCode;
+  readonly severity: RawFinding['severity'];
+  /** Selects `context.targets`. The rule is skipped if the stack has none of the listed types. */
+  readonly resourceTypes: readonly string[] | 'any';
+  /** Whether the rule sees an Express service as the service and task definition it stands for. */
+  readonly expandsExpress?: true;
+  /** A race that creation cannot lose is not reported, unless deletion can lose it. */
+  readonly racesOnDelete?: true;
+  readonly appliesOn: readonly LintPass[];
+  /** The documentation or bug report that shows AWS behaves this way. */
+  readonly source: string;
+  check(context: LintContext): readonly LintProblem[];
+}
+
+/** A problem reported by a rule. `code` and `severity` default to those of the rule. */
+export interface LintProblem
+  extends Partial<Pick<RawFinding, 'code' | 'severity' | 'evidence' | 'remedies' | 'facts'>> {
+  /** The path from the template root. It determines the finding's resource and location. */
+  readonly path?: Path | undefined;
+  /** The source location, for a problem without a path. */
+  readonly span?: SourceSpan | undefined;
+  /** For a race: how long the prerequisite can be late without failing the stack. Defaults to 0. */
+  readonly toleranceSeconds?: number;
+  readonly title: string;
+  readonly hint: string;
+}
+
+/** A template, and what the command knows about its deployment. */
+export interface LintInput
+  extends Pick<
+    CompiledTemplate,
+    | 'template'
+    | 'locate'
+    | 'preflightError'
+    | 'preflightFailure'
+    | 'preflightHint'
+    | 'preflightPath'
+    | 'preflightSpan'
+  > {
+  readonly model: LintModel;
+  /** Set by `runLintPass`. */
+  readonly pass?: LintPass;
+  /** Schema validation results, in the passes that validate properties. */
+  readonly checked?: readonly CheckedResource[];
+  /** The capabilities that the request acknowledges. */
+  readonly capabilities?: readonly string[];
+  readonly fromAssembly?: boolean;
+  /** What Dockerfiles and registries say about images. */
+  readonly profiles?: ImageProfiles | undefined;
+  /** Whether containers really run, which makes inference unnecessary. */
+  readonly runsContainers?: boolean;
+  /** Whether a scenario describes an `Image`. */
+  readonly isImageDescribed?: (image: JsonValue | undefined) => boolean;
+  readonly otherStacks?: readonly OtherStack[];
+  /** Whether the deployment creates or replaces the resource. Defaults to true. */
+  readonly isNew?: (resource: LintResource) => boolean;
+  /** Whether the deployment moves an existing service to a new target group. */
+  readonly hasNewTargetGroup?: (service: LintResource) => boolean;
+  /** Returns the former value of a list or object property that the update removes. */
+  readonly findRemovedValue?: (resource: LintResource, path: Path) => JsonValue | undefined;
+  /** Whether a scenario or another stack determines the container instances. */
+  readonly hasKnownInstances?: boolean;
+  /** Whether the log group is known either to exist or not to exist. */
+  readonly isLogGroupKnown?: (name: string) => boolean;
+  /** Whether an actor of a deployed stack may have changed the subject before the service started. */
+  readonly hasDeployedActor?: (service: LintResource, subject: ActorSubject) => boolean;
+}
+
+export interface LintContext extends LintInput {
+  /** All resources of the stack, in template order. */
+  readonly resources: readonly LintResource[];
+  /** The resources that match the rule's `resourceTypes`. */
+  readonly targets: readonly LintResource[];
+  readonly checked: readonly CheckedResource[];
+  readonly isNew: (resource: LintResource) => boolean;
+}
+
+/** A stack model. For a template that does not compile, only the resources are available. */
+export interface LintModel
+  extends Partial<Pick<StackModel, 'outputs' | 'capabilities' | 'invented'>> {
+  readonly resources: { readonly [logicalId: string]: LintResource };
+}
+
+/** Another stack deployed by the same command. */
+export interface OtherStack {
+  readonly stackName: string;
+  readonly resources: readonly LintResource[];
+  /** Whether the stack is created after the one being checked. */
+  readonly isCreatedLater: boolean;
+  /** The resources that the command created in it. */
+  readonly created: readonly { readonly logicalId: string; readonly physicalId: string | null }[];
+}

@@ -1,0 +1,44 @@
+import { getAtPath } from '../../../../base/common/index.ts';
+import { APP_RUNNER_PATHS, inferAppRunnerService } from '../../../../input/images/index.ts';
+import type { LintResource } from '../../check-resources.ts';
+import { toInferredProblem } from '../../inferred-containers.ts';
+import { toPropertyPath } from '../../problems.ts';
+import type { LintContext, LintProblem, LintRule } from '../../rule.ts';
+
+/** Finds App Runner services whose container exits, or does not answer the health check. */
+export const failingContainerRule: LintRule = {
+  id: 'apprunner/failing-container',
+  code: 'PORT-NOT-EXPOSED',
+  severity: 'warning',
+  resourceTypes: ['AWS::AppRunner::Service'],
+  appliesOn: ['validate', 'plan'],
+  source: 'AWS App Runner Developer Guide, Configuring App Runner health checks',
+  check: (context) => context.targets.flatMap((service) => checkService(service, context) ?? []),
+};
+
+function checkService(
+  { logicalId, properties }: LintResource,
+  { runsContainers, isImageDescribed, profiles, model: { invented } }: LintContext,
+): LintProblem | undefined {
+  const image = getAtPath(properties, APP_RUNNER_PATHS.image);
+  if (runsContainers || isImageDescribed?.(image)) return undefined;
+  const { start, listener, servesOnlyIndex } =
+    inferAppRunnerService(logicalId, properties, { profiles, invented }) ?? {};
+  const base = toPropertyPath(logicalId);
+  if (start !== undefined) {
+    const code = start.kind === 'exit' ? 'IMAGE-ENDS' : 'PROGRAM-MISSING';
+    return { ...toInferredProblem(start, base), code };
+  }
+  if (listener !== undefined) return toInferredProblem(listener, base);
+  const path = getAtPath(properties, APP_RUNNER_PATHS.healthPath);
+  const isHttp = getAtPath(properties, ['HealthCheckConfiguration', 'Protocol']) === 'HTTP';
+  if (!servesOnlyIndex || !isHttp || typeof path !== 'string') return undefined;
+  if (/^\/(index\.html)?(\?|$)/.test(path) || invented?.includes(path)) return undefined;
+  return {
+    code: 'PATH-NOT-SERVED',
+    path: [...base, ...APP_RUNNER_PATHS.healthPath],
+    title: `${logicalId} does not serve the health check path ${path}`,
+    hint: `The stock image ${image} has no such page, so App Runner's health checks fail. Set HealthCheckConfiguration.Path to / until you use your own image.`,
+    facts: { value: '/' },
+  };
+}

@@ -1,0 +1,50 @@
+import { isObject, type JsonObject, type JsonValue } from '../../../../base/common/index.ts';
+import { findDisputedValues } from '../../../../cloudformation/resources/index.ts';
+import { toPropertyPath } from '../../problems.ts';
+import type { LintProblem, LintRule } from '../../rule.ts';
+
+/** Reports values that AWS's documentation forbids but published templates use. */
+export const disputedValueRule: LintRule = {
+  id: 'cloudformation/disputed-value',
+  code: 'MAY-BE-REJECTED',
+  severity: 'warning',
+  resourceTypes: 'any',
+  appliesOn: ['template', 'plan'],
+  source: 'The disputed rules of each resource type; CloudFormation rule T26',
+  check: ({ targets, model, template, isNew }) => [
+    ...checkMappings(template.body),
+    ...targets.flatMap((resource) => {
+      const { logicalId, type, properties } = resource;
+      return findDisputedValues(type, properties, model.invented)
+        .filter(() => isNew(resource))
+        .map(({ message, path, hint }) => ({
+          path: toPropertyPath(logicalId, ...path),
+          title: message,
+          hint,
+        }));
+    }),
+  ],
+};
+
+/** Reports each mapping once. */
+function checkMappings({ Mappings }: JsonObject): readonly LintProblem[] {
+  return listMembers(Mappings).flatMap(([name, mapping]) =>
+    listMembers(mapping)
+      .flatMap(([key, values]) =>
+        listMembers(values)
+          .filter(
+            ([, value]) => Array.isArray(value) && value.some((item) => typeof item === 'object'),
+          )
+          .map(([attribute]) => ({
+            path: ['Mappings', name, key, attribute],
+            title: `Mapping ${name} has a list whose items are not strings`,
+            hint: 'CloudFormation documents only strings and lists of strings, although published templates use such lists. Move the value into the property that uses it.',
+          })),
+      )
+      .slice(0, 1),
+  );
+}
+
+function listMembers(value: JsonValue | undefined): readonly [string, JsonValue][] {
+  return Object.entries(isObject(value) ? value : {});
+}

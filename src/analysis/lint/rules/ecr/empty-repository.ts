@@ -1,0 +1,154 @@
+import type { ActorSubject } from '../../../../aws/actors/index.ts';
+import { filterObjects, getAtPath, type JsonValue } from '../../../../base/common/index.ts';
+import { APP_RUNNER_PATHS } from '../../../../input/images/index.ts';
+import { hasActorBefore, OWN_STACK } from '../../actors.ts';
+import type { LintResource } from '../../check-resources.ts';
+import { toPropertyPath } from '../../problems.ts';
+import { filterByType, findServiceTaskDefinition } from '../../references.ts';
+import type { LintContext, LintProblem, LintRule } from '../../rule.ts';
+
+const REPOSITORY = 'AWS::ECR::Repository';
+const APP_RUNNER_SERVICE = 'AWS::AppRunner::Service';
+
+interface EmptyRepository {
+  readonly name: string;
+  /** The stack that creates it, if that is not the service's stack. */
+  readonly otherStack?: string;
+  /** Matches the JSON of an `Image` in this repository. */
+  readonly pattern: RegExp;
+  readonly subject: ActorSubject;
+}
+
+/** A service's use of an image in an empty repository. */
+interface Use {
+  readonly service: string;
+  readonly repository: EmptyRepository;
+  readonly problem: LintProblem;
+}
+
+/** Finds services whose image is in a repository that the same command creates. */
+export const emptyRepositoryRule: LintRule = {
+  id: 'ecr/empty-repository',
+  code: 'IMAGE-NOT-PULLED',
+  severity: 'warning',
+  resourceTypes: ['AWS::ECS::Service', APP_RUNNER_SERVICE],
+  expandsExpress: true,
+  appliesOn: ['validate', 'plan', 'cross-stack'],
+  source: 'Amazon ECS Developer Guide, CannotPullContainer task errors',
+  check(context) {
+    const repositories = listEmptyRepositories(context);
+    if (repositories.length === 0 || usesExternalCacheRule(context.resources)) return [];
+    const uses = context.targets.flatMap((target): Use | readonly Use[] => {
+      const { logicalId: service, type, properties } = target;
+      const findRepository = (image: JsonValue | undefined) =>
+        context.isImageDescribed?.(image)
+          ? undefined
+          : repositories.find(
+              ({ pattern, subject }) =>
+                pattern.test(JSON.stringify(image ?? null)) &&
+                !hasActorBefore(context, target, subject),
+            );
+      if (type === APP_RUNNER_SERVICE) {
+        const repository = findRepository(getAtPath(properties, APP_RUNNER_PATHS.image));
+        return repository
+          ? { service, repository, problem: describeAppRunnerProblem(service, repository) }
+          : [];
+      }
+      const definition = findServiceTaskDefinition({ properties }, context.resources);
+      if (definition === undefined || Number(properties['DesiredCount'] ?? 1) === 0) return [];
+      const containers = filterObjects(definition.properties['ContainerDefinitions']);
+      return containers.flatMap(({ Image: image }, index) => {
+        const repository = findRepository(image);
+        if (repository === undefined) return [];
+        const problem = {
+          path: toPropertyPath(definition.logicalId, 'ContainerDefinitions', index, 'Image'),
+          title: `${service} cannot start tasks until its image is pushed to ${repository.name}`,
+          hint: `On AWS, the repository is empty because this stack creates it. Push the image while the stack waits, deploy the repository first in a separate stack, or start with DesiredCount 0.`,
+        };
+        return { service, repository, problem };
+      });
+    });
+    return context.otherStacks === undefined
+      ? uses.map(({ problem }) => problem)
+      : summarizeOtherStacks(uses);
+  },
+};
+
+/** A repository has its own stack so that images can be pushed in between, so this is one note. */
+function summarizeOtherStacks(uses: readonly Use[]): readonly LintProblem[] {
+  const [first] = uses;
+  if (first === undefined) return [];
+  const stacks = new Set(uses.map(({ repository }) => repository.otherStack));
+  const others = new Set(uses.map(({ service }) => service).filter((id) => id !== first.service));
+  const also = others.size === 0 ? '' : ` This also applies to ${[...others].join(', ')}.`;
+  const hint = `On AWS, the repository is empty if one command creates all stacks. Deploy ${[...stacks].join(' and ')} first and push the image, then deploy the rest.${also}`;
+  return [{ ...first.problem, severity: 'note', hint }];
+}
+
+function describeAppRunnerProblem(service: string, { name }: EmptyRepository): LintProblem {
+  return {
+    path: toPropertyPath(service, ...APP_RUNNER_PATHS.image),
+    title: `${service} cannot start until its image is pushed to ${name}`,
+    hint: `On AWS, the repository is empty because this stack creates it, so App Runner fails to pull the image. Deploy the repository first in a separate stack, and push the image before you create the service.`,
+  };
+}
+
+/** Looks in the other stacks during the cross-stack pass, and otherwise in the stack itself. */
+function listEmptyRepositories({
+  resources,
+  isNew,
+  otherStacks,
+}: LintContext): readonly EmptyRepository[] {
+  if (otherStacks === undefined) {
+    return filterByType(resources, REPOSITORY)
+      .filter(isNew)
+      .map((repository) => ({
+        name: repository.logicalId,
+        pattern: toReferencePattern(repository),
+        subject: toSubject(repository, OWN_STACK),
+      }));
+  }
+  return otherStacks.flatMap((stack) =>
+    filterByType(stack.resources, REPOSITORY).flatMap((repository) => {
+      const { logicalId } = repository;
+      const { physicalId } =
+        stack.created.find((resource) => resource.logicalId === logicalId) ?? {};
+      if (!physicalId) return [];
+      const pattern = new RegExp(`/${physicalId.replaceAll('.', '\\.')}[:@"]`);
+      return {
+        name: `${stack.stackName}/${logicalId}`,
+        otherStack: stack.stackName,
+        pattern,
+        subject: toSubject(repository, stack.stackName, physicalId),
+      };
+    }),
+  );
+}
+
+function toSubject(repository: LintResource, stack: string, physicalId?: string): ActorSubject {
+  const name = physicalId ?? repository.properties['RepositoryName'];
+  const names = typeof name === 'string' ? [name] : [];
+  return { kind: 'repository', names, resource: { ...repository, stack } };
+}
+
+/** A role that may import upstream images is evidence of a cache rule outside the template. */
+function usesExternalCacheRule(resources: readonly LintResource[]): boolean {
+  return (
+    filterByType(resources, 'AWS::ECR::PullThroughCacheRule').length === 0 &&
+    resources.some(
+      ({ type, properties }) =>
+        type.startsWith('AWS::IAM::') &&
+        JSON.stringify(properties).includes('ecr:BatchImportUpstreamImage'),
+    )
+  );
+}
+
+/** Matches a reference, a variable in `Fn::Sub`, or a URI with the repository's literal name. */
+function toReferencePattern({
+  logicalId,
+  properties: { RepositoryName: name },
+}: LintResource): RegExp {
+  const reference = `["{]${logicalId}["}.]`;
+  if (typeof name !== 'string') return new RegExp(reference);
+  return new RegExp(`${reference}|\\.dkr\\.ecr\\.[^/]+/${name.replace(/[^\w/-]/g, '\\$&')}[:@"]`);
+}

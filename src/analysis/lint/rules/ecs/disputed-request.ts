@@ -1,0 +1,74 @@
+import {
+  type EcsRequestError,
+  findDisputedDefinitionSettings,
+  findForbiddenDefinitionSettings,
+  findForbiddenServiceSettings,
+  findIncompleteRoutes,
+  findToleratedDefinitionSettings,
+} from '../../../../aws/ecs/index.ts';
+import { parseListenerRoute } from '../../../../aws/elbv2/index.ts';
+import { maskPlaceholders } from '../../../../aws/resources/index.ts';
+import type { JsonObject, JsonValue } from '../../../../base/common/index.ts';
+import { toEcsRequest } from '../../../../cloudformation/resources/index.ts';
+import type { LintResource } from '../../check-resources.ts';
+import { getRequestRef, toEcsProblem } from '../../ecs-problems.ts';
+import { filterByType, findServiceTaskDefinition } from '../../references.ts';
+import type { LintProblem, LintRule } from '../../rule.ts';
+
+const SERVICE = 'AWS::ECS::Service';
+const TASK_DEFINITION = 'AWS::ECS::TaskDefinition';
+
+/** Reports ECS settings that the simulation accepts but AWS may reject. */
+export const disputedRequestRule: LintRule = {
+  id: 'ecs/disputed-request',
+  code: 'MAY-BE-REJECTED',
+  severity: 'warning',
+  resourceTypes: [SERVICE, TASK_DEFINITION],
+  appliesOn: ['template', 'plan'],
+  source: 'ECS rules 1.36, 1.144, 1.204 to 1.206, 4.61, 6.11 and 6.71',
+  check({ targets, model }) {
+    const toRequest = ({ properties }: LintResource) =>
+      toEcsRequest(maskPlaceholders(properties, model.invented ?? []) as JsonObject);
+    const findRoute = (reference: JsonValue | undefined) => {
+      const route = model.resources[getRequestRef(reference) ?? ''];
+      return route && parseListenerRoute(route.type, route.properties);
+    };
+    const definitions = filterByType(targets, TASK_DEFINITION);
+    const services = filterByType(targets, SERVICE).map((resource) => ({
+      resource,
+      request: toRequest(resource),
+      definition: findServiceTaskDefinition(resource, definitions),
+    }));
+    return [
+      ...definitions.flatMap((resource) => {
+        const users = services.flatMap(({ definition, request }) =>
+          definition === resource ? [request] : [],
+        );
+        const request = toRequest(resource);
+        return [
+          ...toProblems(resource, findDisputedDefinitionSettings(request, users)),
+          ...toProblems(resource, findForbiddenDefinitionSettings(request)),
+          ...toProblems(
+            resource,
+            findToleratedDefinitionSettings(request, users),
+            'DOCUMENTATION-DIFFERS',
+          ),
+        ];
+      }),
+      ...services.flatMap(({ resource, request, definition }) =>
+        toProblems(resource, [
+          ...findIncompleteRoutes(request, findRoute),
+          ...findForbiddenServiceSettings(request, definition && toRequest(definition)),
+        ]),
+      ),
+    ];
+  },
+};
+
+function toProblems(
+  { logicalId }: LintResource,
+  errors: readonly EcsRequestError[],
+  code: LintRule['code'] = 'MAY-BE-REJECTED',
+): readonly LintProblem[] {
+  return errors.map((error) => ({ ...toEcsProblem(logicalId, error), code }));
+}

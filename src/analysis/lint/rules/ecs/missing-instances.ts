@@ -1,0 +1,45 @@
+import { isSpecified } from '../../../../aws/ecs/index.ts';
+import { getMember } from '../../../../base/common/index.ts';
+import { toPropertyPath } from '../../problems.ts';
+import { OPAQUE_TYPE, refersTo } from '../../references.ts';
+import type { LintRule } from '../../rule.ts';
+
+const CAPACITY_TYPES =
+  /^AWS::(AutoScaling::AutoScalingGroup|EC2::(Instance|EC2Fleet|SpotFleet)|ECS::CapacityProvider|CloudFormation::Stack)$/;
+
+/** A cluster with a generated name is certain to stay empty, which the deployment itself shows. */
+export const missingInstancesRule: LintRule = {
+  id: 'ecs/missing-instances',
+  code: 'NO-INSTANCES',
+  severity: 'warning',
+  resourceTypes: ['AWS::ECS::Service'],
+  appliesOn: ['plan'],
+  source: 'Amazon ECS Developer Guide, "Amazon ECS service event messages"',
+  check({ targets, resources, model, isNew, hasKnownInstances }) {
+    if (hasKnownInstances || resources.some(({ type }) => CAPACITY_TYPES.test(type))) return [];
+    return targets.flatMap(({ logicalId, properties }) => {
+      const { Cluster: reference, LaunchType: launchType, DesiredCount: count } = properties;
+      const cluster = model.resources[String(getMember(reference, 'Ref'))];
+      if (cluster?.properties['ClusterName'] === undefined || !isNew(cluster)) return [];
+      // A custom resource or a third-party type that is given the cluster may launch instances.
+      if (
+        resources.some(
+          (other) => OPAQUE_TYPE.test(other.type) && refersTo(other, cluster.logicalId),
+        )
+      )
+        return [];
+      const hasStrategy =
+        isSpecified(properties['CapacityProviderStrategy']) ||
+        isSpecified(cluster.properties['DefaultCapacityProviderStrategy']) ||
+        resources.some(({ type }) => type === 'AWS::ECS::ClusterCapacityProviderAssociations');
+      const usesInstances = launchType === 'EC2' || (launchType === undefined && !hasStrategy);
+      if (!usesInstances || String(count) === '0' || properties['SchedulingStrategy'] === 'DAEMON')
+        return [];
+      return {
+        path: toPropertyPath(logicalId, 'Cluster'),
+        title: `${logicalId} runs on EC2, but the template launches no instances for the new cluster ${cluster.logicalId}`,
+        hint: 'The deployment hangs unless instances outside the template join the cluster. Add an Auto Scaling group of ECS instances, or use LaunchType FARGATE.',
+      };
+    });
+  },
+};

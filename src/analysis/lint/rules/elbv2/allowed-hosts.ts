@@ -1,0 +1,91 @@
+import {
+  filterObjects,
+  getMember,
+  isObject,
+  type JsonValue,
+} from '../../../../base/common/index.ts';
+import { findHostList } from '../../../../input/images/index.ts';
+import { parseSub, parseSubArgument } from '../../../../input/language/index.ts';
+import { listTargetContainers, type TargetContainer } from '../../inferred-containers.ts';
+import type { LintContext, LintProblem, LintRule } from '../../rule.ts';
+
+/** Finds applications that accept only host names, behind a health check that sends an address. */
+export const allowedHostsRule: LintRule = {
+  id: 'elbv2/allowed-hosts',
+  code: 'HOST-NOT-ALLOWED',
+  severity: 'warning',
+  resourceTypes: ['AWS::ECS::Service'],
+  expandsExpress: true,
+  appliesOn: ['validate', 'plan'],
+  source: 'Elastic Load Balancing user guides, Troubleshoot your load balancers',
+  check(context) {
+    const problems = listTargetContainers(context).flatMap((one) => checkTarget(one, context));
+    return [...new Map(problems.map((problem) => [problem.path?.join(), problem])).values()];
+  },
+};
+
+function checkTarget(
+  { container: { spec, path, definition }, group, port }: TargetContainer,
+  { model: { invented = [] } }: LintContext,
+): LintProblem | [] {
+  if (group === undefined) return [];
+  const { Protocol = 'HTTP', HealthCheckProtocol = Protocol, Matcher } = group.properties;
+  const checkPort = String(group.properties['HealthCheckPort'] ?? port);
+  if (!/^HTTPS?$/.test(String(HealthCheckProtocol))) return [];
+  if (checkPort !== 'traffic-port' && checkPort !== String(port)) return [];
+  const variables = filterObjects(definition['Environment']);
+  const findIndex = (name: string) => variables.findIndex(({ Name }) => Name === name);
+  const list = findHostList(spec, (name) => toHostNames(variables[findIndex(name)]?.['Value']));
+  if (list === undefined || mayAccept(getMember(Matcher, 'HttpCode'), list.status)) return [];
+  const { variable, status, advice } = list;
+  // A placeholder could stand for a wildcard.
+  if (invented.some((text) => spec.environment.get(variable)?.includes(text))) return [];
+  const index = findIndex(variable);
+  const origin =
+    index < 0 ? `the environment of ${spec.profile?.origin}` : "the container's environment";
+  const address = /^HTTP/.test(String(Protocol)) ? "the target's" : "the load balancer's";
+  return {
+    path: [...path, ...(index < 0 ? ['Image'] : ['Environment', index, 'Value'])],
+    title: `Container ${spec.name} may reject the load balancer's health checks, because ${variable} lists only names`,
+    evidence: [
+      {
+        source: 'inference',
+        atMs: null,
+        text: `${variable} in ${origin} matches no private IP address, and a health check sends ${address} address as Host`,
+      },
+    ],
+    hint: `Unless the application's code admits that address, it answers ${status} and the target never becomes healthy. ${advice}`,
+  };
+}
+
+function mayAccept(codes: JsonValue | undefined, status: number): boolean {
+  if (isObject(codes)) return true;
+  return String(codes ?? '200')
+    .split(',')
+    .map((range) => range.split('-').map(Number))
+    .some(([from = 0, to = from]) => !(status < from || status > to));
+}
+
+/** Resolves an expression whose only references are domain names, such as that of a load balancer. */
+function toHostNames(value: JsonValue | undefined): string | undefined {
+  const isDomain = (attribute: JsonValue | undefined) =>
+    /(DNS|Domain)Name$/.test(String(attribute));
+  if (typeof value === 'string') return value.includes('{{resolve:') ? undefined : value;
+  if (isDomain(getMember(value, 'Fn::GetAtt'))) return 'example.com';
+  const sub = parseSubArgument(getMember(value, 'Fn::Sub') ?? null);
+  if (sub !== undefined) {
+    const parts = parseSub(sub.text).pieces.map((piece) =>
+      toHostNames(
+        piece.type === 'text'
+          ? piece.text
+          : (sub.variables[piece.name] ?? { 'Fn::GetAtt': piece.name }),
+      ),
+    );
+    return parts.includes(undefined) ? undefined : parts.join('');
+  }
+  const join = getMember(value, 'Fn::Join');
+  const [separator, items] = Array.isArray(join) ? join : [];
+  if (typeof separator !== 'string' || !Array.isArray(items)) return undefined;
+  const parts = items.map(toHostNames);
+  return parts.includes(undefined) ? undefined : parts.join(separator);
+}

@@ -1,0 +1,100 @@
+import {
+  EXPRESS_SERVICE,
+  filterObjects,
+  isObject,
+  type JsonObject,
+} from '../../../../base/common/index.ts';
+import { hasUnknownPortVariable } from '../../../../input/images/index.ts';
+import {
+  listTargetContainers,
+  type TargetContainer,
+  toInferredProblem,
+} from '../../inferred-containers.ts';
+import { toPropertyPath } from '../../problems.ts';
+import type { LintProblem, LintRule } from '../../rule.ts';
+
+/** Finds load balancers that request a closed port, or a path that a stock server does not serve. */
+export const unansweredTargetRule: LintRule = {
+  id: 'elbv2/unanswered-target',
+  code: 'PORT-NOT-EXPOSED',
+  severity: 'warning',
+  resourceTypes: ['AWS::ECS::Service'],
+  expandsExpress: true,
+  appliesOn: ['validate', 'plan'],
+  source: 'Dockerfile reference, EXPOSE',
+  check: (context) =>
+    listTargetContainers(context).flatMap(
+      (target) =>
+        checkTrafficPort(target) ?? checkHealthPort(target) ?? checkHealthPath(target) ?? [],
+    ),
+};
+
+function checkTrafficPort({
+  service,
+  definition,
+  container,
+  port,
+  index,
+}: TargetContainer): LintProblem | undefined {
+  const fault = container.checkTarget(port);
+  if (fault === undefined) return undefined;
+  const problem = toInferredProblem(fault, container.path);
+  if (fault.openPort !== undefined) {
+    return {
+      ...problem,
+      path: toPropertyPath(service.logicalId, 'LoadBalancers', index, 'ContainerPort'),
+    };
+  }
+  // The proxy of Service Connect or App Mesh can reach a loopback address.
+  const proxy =
+    service.properties['ServiceConnectConfiguration'] ??
+    definition.properties['ProxyConfiguration'];
+  return proxy === undefined ? problem : undefined;
+}
+
+/** An intentional health check port is normally mapped by one of the containers. */
+function checkHealthPort({
+  definition,
+  container: { spec },
+  port,
+  group,
+}: TargetContainer): LintProblem | undefined {
+  const checkPort = Number(group?.properties['HealthCheckPort']);
+  const containers = filterObjects(definition.properties['ContainerDefinitions']);
+  const mapsPort = ({ ContainerPort, HostPort, ContainerPortRange }: JsonObject) =>
+    ContainerPortRange !== undefined ||
+    [Number(ContainerPort), Number(HostPort)].includes(checkPort);
+  const isKnown =
+    hasUnknownPortVariable(spec) ||
+    containers.flatMap(({ PortMappings }) => filterObjects(PortMappings)).some(mapsPort) ||
+    containers.some((container) => mayConfigurePort(container, checkPort));
+  if (group === undefined || !Number.isInteger(checkPort) || isKnown) return undefined;
+  // Health checks use TCP or HTTP, so a UDP target needs another port for them.
+  if (group.properties['Protocol'] === 'UDP') return undefined;
+  return {
+    path: toPropertyPath(group.logicalId, 'HealthCheckPort'),
+    title: `No container of ${definition.logicalId} maps health check port ${checkPort}`,
+    hint: `On AWS, the load balancer marks the target unhealthy if nothing listens on that port. Remove HealthCheckPort to check the traffic port (${port}).`,
+  };
+}
+
+function checkHealthPath({ container, group }: TargetContainer): LintProblem | undefined {
+  if (group === undefined || !container.servesOnlyIndex) return undefined;
+  const { HealthCheckPath: path = '/', HealthCheckProtocol: protocol, Matcher } = group.properties;
+  const codes = isObject(Matcher) ? String(Matcher['HttpCode']) : '200';
+  const isServed = typeof path !== 'string' || /^(HTTP:\d+)?\/(index\.html)?(\?|$)/.test(path);
+  if (isServed || protocol === 'TCP' || /4\d\d/.test(codes)) return undefined;
+  return {
+    code: 'PATH-NOT-SERVED',
+    path: toPropertyPath(group.logicalId, 'HealthCheckPath'),
+    title: `Container ${container.spec.name} does not serve the health check path ${path}`,
+    hint: `The stock image ${container.spec.image} has no such page, so the target is unhealthy on AWS. Set HealthCheckPath to / until you use your own image${group.type === EXPRESS_SERVICE ? '' : ', or add 404 to the Matcher'}.`,
+  };
+}
+
+/** Whether the container's settings mention the port or come from files that cannot be read here. */
+function mayConfigurePort(container: JsonObject, port: number): boolean {
+  const { Environment, Command, EntryPoint, EnvironmentFiles } = container;
+  const settings = JSON.stringify([Environment, Command, EntryPoint]);
+  return EnvironmentFiles !== undefined || new RegExp(`(?<!\\d)${port}(?!\\d)`).test(settings);
+}

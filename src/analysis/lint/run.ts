@@ -1,0 +1,132 @@
+import { isObject, type JsonObject, type LogicalId } from '../../base/common/index.ts';
+import { getPolicy, type RawFinding, toFindingTarget } from '../../base/findings/index.ts';
+import {
+  containsNewName,
+  hasUnconfirmedConstraints,
+  isIgnoredViolation,
+  mayDifferInCase,
+} from '../../cloudformation/properties/index.ts';
+import {
+  expandExpressServices,
+  findPossiblyNewValues,
+} from '../../cloudformation/resources/index.ts';
+import type { Registry, TypeFacts } from '../../cloudformation/schemas/index.ts';
+import type { CompiledTemplate } from '../../input/language/index.ts';
+import { packageLocalPaths } from '../../input/language/index.ts';
+import type { Template } from '../../input/template/index.ts';
+import { type CheckedResource, checkResources } from './check-resources.ts';
+import { restateExpressFinding } from './express-findings.ts';
+import { mergeMisspellings } from './misspellings.ts';
+import { rateRace } from './races.ts';
+import { filterByType, listDeclaredResources } from './references.ts';
+import { LINT_RULES } from './registry.ts';
+import type { LintInput, LintPass, LintProblem, LintRule } from './rule.ts';
+
+export function runLintPass(pass: LintPass, input: LintInput): readonly RawFinding[] {
+  const rules = LINT_RULES.filter(({ appliesOn }) => appliesOn.includes(pass));
+  return rules.flatMap((rule) => runLintRule(rule, { ...input, pass }));
+}
+
+export function runLintRule(rule: LintRule, input: LintInput): readonly RawFinding[] {
+  const { resourceTypes } = rule;
+  const declared = Object.values(input.model.resources);
+  const resources = rule.expandsExpress ? expandExpressServices(declared) : declared;
+  const targets = resourceTypes === 'any' ? resources : filterByType(resources, ...resourceTypes);
+  if (resourceTypes !== 'any' && targets.length === 0) return [];
+  const context = { checked: [], isNew: () => true, ...input, resources, targets };
+  const isRace = getPolicy(rule).warning === 'create-risk' && !rule.racesOnDelete;
+  const problems = rule.check(context).flatMap((problem): LintProblem | [] => {
+    const { toleranceSeconds, ...reported } = problem;
+    const rating = isRace ? rateRace(problem, context) : 'open';
+    if (rating === 'won') return [];
+    if (rating === 'open') return reported;
+    const hint = `With typical timing on AWS, this does not fail the stack. ${problem.hint}`;
+    return { ...reported, severity: 'note', hint };
+  });
+  const findings = problems.map(({ path, span = path && input.locate(path), ...problem }) => ({
+    code: rule.code,
+    severity: rule.severity,
+    evidence: [],
+    ...toFindingTarget(span, path),
+    ...problem,
+  }));
+  if (!rule.expandsExpress) return findings;
+  return findings.map((finding) => restateExpressFinding(finding, input.model, input.locate));
+}
+
+/** Checks a template that CloudFormation accepts. Failures of the whole stack come first. */
+export function lintTemplate(
+  compiled: CompiledTemplate,
+  checked: readonly CheckedResource[],
+): readonly RawFinding[] {
+  return [
+    ...runLintPass('preflight', compiled),
+    ...runSortedPass('template', { ...compiled, checked }),
+  ];
+}
+
+/** Checks a template that does not compile. Skips conditional resources, which may not exist. */
+export function lintRejectedTemplate(
+  template: Template,
+  registry: Registry,
+): readonly RawFinding[] {
+  const resources = listDeclaredResources(template).flatMap(
+    ([logicalId, { Type: type, Properties, Condition }]) => {
+      if (typeof type !== 'string' || Condition !== undefined) return [];
+      const properties = packageLocalPaths(type, isObject(Properties) ? Properties : {});
+      return { logicalId, type, properties, dependsOn: [] };
+    },
+  );
+  return runSortedPass('rejected', {
+    template,
+    locate: template.locate,
+    model: {
+      resources: Object.fromEntries(resources.map((resource) => [resource.logicalId, resource])),
+    },
+    checked: checkResources(resources, registry),
+  });
+}
+
+/** Finds the problems of a planned deployment that running it would not reveal. */
+export function lintPlan(
+  input: LintInput,
+  registry: Registry,
+  isChanged: (logicalId: LogicalId) => boolean,
+): readonly RawFinding[] {
+  // The deployment itself reports schema errors, so only the ignored ones are of interest.
+  const hasNewValue = (facts: TypeFacts, properties: JsonObject) =>
+    findPossiblyNewValues(facts, properties).length > 0;
+  const candidates = Object.values(input.model.resources).filter(({ type, properties }) => {
+    const facts = registry.facts(type);
+    return (
+      facts !== undefined &&
+      (facts.lenient ||
+        hasNewValue(facts, properties) ||
+        hasUnconfirmedConstraints(facts) ||
+        mayDifferInCase(facts, properties) ||
+        containsNewName(facts, properties))
+    );
+  });
+  const checked = checkResources(candidates, registry, input.model.invented)
+    .map((result) => ({
+      ...result,
+      violations: result.violations.filter((violation) =>
+        isIgnoredViolation(result.facts, violation),
+      ),
+    }))
+    .filter(
+      ({ facts, properties, violations }) =>
+        facts.lenient || violations.length > 0 || hasNewValue(facts, properties),
+    );
+  return [
+    ...runLintPass('plan', input),
+    ...runSortedPass('changes', { ...input, checked }).filter(
+      ({ logicalId }) => logicalId === null || isChanged(logicalId),
+    ),
+  ];
+}
+
+function runSortedPass(pass: LintPass, input: LintInput): readonly RawFinding[] {
+  const findings = mergeMisspellings(runLintPass(pass, input), input.template.body);
+  return findings.toSorted((a, b) => (a.where?.line ?? 0) - (b.where?.line ?? 0));
+}

@@ -1,0 +1,188 @@
+import type {
+  EpochMs,
+  JsonValue,
+  LogicalId,
+  NetworkHop,
+  Path,
+  SourceSpan,
+} from '../common/index.ts';
+import type { FailureCause } from '../events/index.ts';
+import type { FindingCode } from './catalog.ts';
+import type { CdkChange, Fix, SuggestedFix } from './fix.ts';
+
+/** A problem found by lint or diagnosis. `FindingResult` is its form in the result document. */
+export interface Finding {
+  readonly code: FindingCode;
+  readonly severity: 'error' | 'warning' | 'note';
+  readonly stackName: string;
+  readonly logicalId: string | null;
+  readonly constructPath?: string;
+  readonly appSource?: Pick<SourceSpan, 'file' | 'line' | 'column'>;
+  readonly title: string;
+  /** The location to change, if it is in the template. */
+  readonly where: FindingLocation | null;
+  readonly evidence: readonly FindingEvidence[];
+  readonly hint?: string;
+  readonly command?: string;
+  readonly networkPath?: readonly NetworkHop[];
+  readonly fix?: Fix;
+  readonly suggestedFix?: SuggestedFix;
+  readonly cdkFix?: readonly CdkChange[];
+  /** Untested fix candidates, smallest first. Stored change sets persist this key. */
+  readonly remedies?: readonly FixCandidate[];
+  readonly facts?: FindingFacts;
+  /** The failure that the finding explains. */
+  readonly cause?: FailureCause;
+  /** Identifies the problem within its code, if the resource and the location do not. */
+  readonly key?: string;
+}
+
+/** A finding of a rule, which does not know the stack's name. */
+export type RawFinding = Omit<Finding, 'stackName'>;
+
+export function assignToStack(
+  finding: RawFinding,
+  stackName: string,
+  constructPath?: string,
+): Finding {
+  return { ...finding, stackName, ...(constructPath !== undefined && { constructPath }) };
+}
+
+/** Whether two findings, possibly from different runs, report the same problem. */
+export function isSameProblem(a: RawFinding, b: RawFinding): boolean {
+  const identify = ({ key, logicalId, where }: RawFinding): string =>
+    key ?? `${logicalId} ${where?.path.join('/')}`;
+  return a.code === b.code && identify(a) === identify(b);
+}
+
+/** Whether a candidate is worth trying although the stack is stable. */
+export function hasWarningFix({ remedies = [] }: Finding): boolean {
+  return remedies.some(({ succeedsIf }) => succeedsIf === 'fewer-findings');
+}
+
+export function isErrorFinding({ severity }: Pick<Finding, 'severity'>): boolean {
+  return severity === 'error';
+}
+
+/** The data behind a finding, for advice that is not a template change. */
+export interface FindingFacts {
+  /** The port on which the container listens. */
+  readonly openPort?: number;
+  readonly missingProgram?: string;
+  readonly isEmptySecret?: boolean;
+  /** A directory of a read-only root file system that needs a volume. */
+  readonly volumePath?: string;
+  /** The service runs no tasks yet, so the problem cannot stop the operation. */
+  readonly isIdle?: true;
+  /** The failing tasks belong to a rollback that is in progress, not to the failed update. */
+  readonly isDuringRollback?: true;
+  /** The fault follows from a Dockerfile, so it holds for any name of the image. */
+  readonly isFromDockerfile?: true;
+  /** A `CMD` for the image that may correct the fault. */
+  readonly imageCommand?: readonly string[];
+  /** A value for the property at `where` that may correct the fault. */
+  readonly value?: JsonValue;
+  /** Missing rules between stacks. A group outside the finding's stack is `<stack>/<logical ID>`. */
+  readonly remoteRule?: { readonly client: string; readonly server: string; readonly port: number };
+  /** What a role may not use. A resource outside the finding's stack is `<stack>/<logical ID>`. */
+  readonly missingGrants?: {
+    readonly role?: string;
+    readonly grants: readonly { readonly resource: string; readonly methods: readonly string[] }[];
+  };
+  readonly missingEndpoint?: {
+    readonly vpc: string;
+    readonly service: string;
+    readonly isGateway: boolean;
+  };
+  /** Observed calls that a role lacks permission for. Another stack's IDs are `<stack>/<logical ID>`. */
+  readonly deniedCalls?: {
+    readonly role: string;
+    readonly grants: readonly {
+      readonly action: string;
+      readonly resource?: string;
+      /** What follows the resource's ARN, such as an object key. */
+      readonly part?: string;
+      /** Set instead of `resource` for a parameter path. */
+      readonly arn?: string;
+    }[];
+  };
+  /** The resource before the update. */
+  readonly deployed?: {
+    /** Set if it differs from that of the finding. */
+    readonly logicalId?: string;
+    readonly constructPath?: string;
+    /** The property at `where`: null if it was not set, and omitted unless it is a plain value. */
+    readonly value?: JsonValue;
+  };
+}
+
+export interface FixCandidate {
+  /** An imperative phrase, such as "Assign a public IP to each task". */
+  readonly summary: string;
+  /** Values to set, by path from the template root. A final `-` appends to a list. */
+  readonly edits: readonly { readonly path: Path; readonly value: JsonValue }[];
+  /**
+   * A candidate succeeds if the stack stabilizes. With `fewer-findings`, it is also tried for a
+   * warning about a stable stack, and succeeds if fewer findings of that code remain.
+   */
+  readonly succeedsIf?: 'fewer-findings';
+  /** Why a successful trial does not verify the change, such as "the startup time is unknown". */
+  readonly caveat?: string;
+}
+
+export interface FindingLocation extends SourceSpan {
+  /** From the template root. */
+  readonly path: Path;
+}
+
+export interface FindingEvidence {
+  readonly source:
+    | 'stack-event'
+    | 'service-event'
+    | 'task'
+    | 'container-log'
+    | 'build-log'
+    | 'template'
+    | 'inference';
+  readonly atMs: EpochMs | null;
+  readonly text: string;
+}
+
+/** The resource that a finding is about. */
+export interface FindingSubject {
+  readonly logicalId: LogicalId;
+  readonly type: string;
+  /** Resolves a path from the template root to its source location. */
+  locate(path: Path): SourceSpan;
+}
+
+export function locateProperty({ logicalId, locate }: FindingSubject, path: Path): FindingLocation {
+  const steps = ['Resources', logicalId, 'Properties', ...path];
+  return { ...locate(steps), path: steps };
+}
+
+/** Derives a finding's resource and location from a position in the template. */
+export function toFindingTarget(
+  span: SourceSpan | undefined,
+  path: Path = [],
+): Pick<RawFinding, 'logicalId' | 'where'> {
+  const [section, logicalId] = path;
+  return {
+    logicalId: section === 'Resources' && typeof logicalId === 'string' ? logicalId : null,
+    where: span === undefined ? null : { ...span, path },
+  };
+}
+
+/** Summarizes a fix candidate. Structured values are left to the diff. */
+export function describeEdits(edits: FixCandidate['edits']): string {
+  const summary = edits
+    .map(({ path, value }) =>
+      typeof value === 'object' ? `change ${path.at(-1)}` : `set ${path.at(-1)} to ${value}`,
+    )
+    .join(' and ');
+  return summary.charAt(0).toUpperCase() + summary.slice(1);
+}
+
+export function describeEdit(path: Path, value: JsonValue): string {
+  return describeEdits([{ path, value }]);
+}

@@ -1,0 +1,37 @@
+import { assertDefined, type EpochMs, type RandomState } from '../../base/common/index.ts';
+import type { EventRecord } from '../../base/events/index.ts';
+import type { DynamicReference } from '../../input/language/index.ts';
+import type { Registry, ResourceProvider, TypeFacts } from '../schemas/index.ts';
+import type { EngineFailure } from './failures.ts';
+import type { EngineState, Operation, Stack } from './model.ts';
+
+export interface EngineContext {
+  readonly state: EngineState;
+  readonly nowMs: EpochMs;
+  readonly random: RandomState;
+  readonly record: EventRecord;
+  readonly registry: Registry;
+  /** Returns a type's handlers, bound to the stack's account. */
+  getProvider(stack: Stack, typeName: string): ResourceProvider;
+  /** Whether the stack's account has a resource with this primary identifier. */
+  hasResource(stack: Stack, typeName: string, identifier: string): boolean;
+  resolveReference(stack: Stack, reference: DynamicReference): DynamicReferenceResult;
+  /** Returns the comma-separated names of the stacks that import an export, if any. */
+  formatImporters(stack: Stack, exportName: string): string | undefined;
+}
+
+export interface OperationScope {
+  readonly context: EngineContext;
+  readonly stack: Stack;
+  readonly operation: Operation;
+}
+
+export type DynamicReferenceResult =
+  | { readonly type: 'value'; readonly value: string }
+  | { readonly type: 'kept' } // The secret exists. Its value is not copied into state.
+  | { readonly type: 'assumed'; readonly text: string }
+  | ({ readonly type: 'refused' } & EngineFailure);
+
+export function getTypeFacts(registry: Registry, type: string): TypeFacts {
+  return assertDefined(registry.facts(type), `Unknown resource type ${type}`);
+}

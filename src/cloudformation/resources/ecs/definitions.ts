@@ -1,0 +1,79 @@
+import { ecsFailures } from '../../../aws/ecs/index.ts';
+import { type DetailedFailure, getMember } from '../../../base/common/index.ts';
+import type { NameReference, ResourceDefinition } from '../definition.ts';
+
+function toHandlerFailure(
+  operation: string,
+  { message, detail }: DetailedFailure,
+): DetailedFailure {
+  return { message: `Invalid request provided: ${operation}: ${message}`, detail };
+}
+
+function referToCapacityProviders(operation: string): NameReference {
+  return {
+    type: 'AWS::ECS::CapacityProvider',
+    property: 'Name',
+    names: ({ CapacityProviders: names }) => (Array.isArray(names) ? names : []),
+    failure: () => toHandlerFailure(operation, ecsFailures.capacityProviderNotFound.create()),
+  };
+}
+
+export const ecsDefinitions: readonly ResourceDefinition[] = [
+  {
+    type: 'AWS::ECS::CapacityProvider',
+    nameReferences: [
+      {
+        type: 'AWS::AutoScaling::AutoScalingGroup',
+        property: 'AutoScalingGroupName',
+        names: ({ AutoScalingGroupProvider: group }) => [getMember(group, 'AutoScalingGroupArn')],
+        failure: () =>
+          toHandlerFailure(
+            'CreateCapacityProvider error',
+            ecsFailures.scalingGroupNotFound.create(),
+          ),
+      },
+    ],
+  },
+  {
+    type: 'AWS::ECS::Cluster',
+    nameReferences: [referToCapacityProviders('CreateCluster Invalid Request')],
+  },
+  {
+    type: 'AWS::ECS::ClusterCapacityProviderAssociations',
+    nameReferences: [referToCapacityProviders('Create ClusterCapacityProviderAssociations')],
+  },
+  {
+    type: 'AWS::ECS::ExpressGatewayService',
+    nameReferences: [
+      {
+        type: 'AWS::ECS::Cluster',
+        property: 'ClusterName',
+        names: ({ Cluster }) => [Cluster],
+        failure: () => ecsFailures.clusterNotFound.create(),
+      },
+    ],
+    waitsForTasks: true,
+  },
+  {
+    type: 'AWS::ECS::Service',
+    // The cluster and task definition must exist (ECS rules 1.20, 1.76).
+    nameReferences: [
+      {
+        type: 'AWS::ECS::Cluster',
+        property: 'ClusterName',
+        names: ({ Cluster }) => [Cluster],
+        failure: () => ecsFailures.clusterNotFound.create(),
+      },
+      {
+        type: 'AWS::ECS::TaskDefinition',
+        property: 'Family',
+        names: ({ TaskDefinition }) => [String(TaskDefinition).replace(/:\d+$/, '')],
+        failure: () =>
+          toHandlerFailure('Create Service', ecsFailures.taskDefinitionNotFound.create()),
+      },
+    ],
+    waitsForTasks: true,
+  },
+  { type: 'AWS::ECS::Daemon', waitsForTasks: true },
+  { type: 'AWS::ECS::TaskSet', waitsForTasks: true },
+];

@@ -1,0 +1,50 @@
+import type { Hang, RolloutStatus } from '../../../aws/ecs/index.ts';
+import { getServiceTimeoutMs, type JsonObject } from '../../../base/common/index.ts';
+
+export interface StabilizationOptions {
+  /** The longest wait for any service. `isSet` is true if the user chose it. */
+  readonly limitMs: number;
+  readonly isSet: boolean;
+  /** How certain a hang must be to end the wait early. */
+  readonly giveUpOn: 'nothing' | 'proven' | 'likely';
+  /** Whether to report the service's reason instead of AWS's generic one (ECS rules 8.28, 8.29). */
+  readonly reportsServiceReason: boolean;
+  /** See decisions.md#scheduler-details. */
+  readonly pollIntervalSeconds: number;
+}
+
+/** A timeout that the user chose replaces CloudFormation's, even if it is longer. */
+export function getWaitLimitMs(
+  { limitMs, isSet }: Pick<StabilizationOptions, 'limitMs' | 'isSet'>,
+  properties: JsonObject,
+): number {
+  return isSet ? limitMs : Math.min(limitMs, getServiceTimeoutMs(properties));
+}
+
+export function findTerminalHang(
+  status: RolloutStatus,
+  { giveUpOn }: StabilizationOptions,
+): Hang | undefined {
+  if (giveUpOn === 'nothing') return undefined;
+  const hang = status.hang();
+  return hang?.certainty === 'likely' && giveUpOn === 'proven' ? undefined : hang;
+}
+
+/** A repeating failure that lasts until the default timeout counts as a proven hang. */
+export function describeWaitEnd(
+  { isSet }: StabilizationOptions,
+  terminalHang: Hang | undefined,
+  status: RolloutStatus,
+) {
+  if (terminalHang !== undefined)
+    return { limit: 'default' as const, hang: toRecordedHang(terminalHang) };
+  if (isSet) return { limit: 'set' as const };
+  const hang = status.hang();
+  return hang?.repeats === true
+    ? { limit: 'default' as const, hang: { ...toRecordedHang(hang), certainty: 'proven' as const } }
+    : { limit: 'default' as const };
+}
+
+function toRecordedHang({ kind, certainty, because }: Hang): Omit<Hang, 'repeats'> {
+  return { kind, certainty, because };
+}

@@ -1,0 +1,161 @@
+import {
+  isDeferredValue,
+  listResourcesOfType,
+  maskPlaceholders,
+  type ResourceStore,
+  toKnownString,
+  type UniquenessScope,
+} from '../../../aws/resources/index.ts';
+import {
+  type Environment,
+  getMember,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+  withBlockers,
+} from '../../../base/common/index.ts';
+import type { HandlerRequest } from '../../schemas/index.ts';
+import type {
+  ResourceConflict,
+  ResourceFailure,
+  RuleViolation,
+  UnmetPrecondition,
+} from '../definition.ts';
+import { findDisputedEc2Tags } from '../ec2/tags.ts';
+import { getResourceDefinition } from '../registry.ts';
+import { listReferrers } from './rules.ts';
+import { selectFailures, selectWarnings } from './sources.ts';
+
+type RequestedProperties = Pick<HandlerRequest, 'desired' | 'placeholders'>;
+
+/** Finds the values that AWS may reject. Placeholders are skipped. */
+export function findDisputedValues(
+  typeName: string,
+  properties: JsonObject,
+  placeholders: readonly string[] = [],
+): readonly RuleViolation[] {
+  const { disputedRule, requestRules = [] } = getResourceDefinition(typeName);
+  const isEc2 = typeName.startsWith('AWS::EC2::');
+  if (!isEc2 && disputedRule === undefined && requestRules.length === 0) return [];
+  const masked = maskPlaceholders(properties, placeholders) as JsonObject;
+  return [
+    ...(disputedRule?.(masked) ?? []),
+    ...(isEc2 ? findDisputedEc2Tags(masked) : []),
+    ...selectWarnings(requestRules.flatMap((rule) => rule(masked))),
+  ];
+}
+
+/** Applies a type's request rules. Placeholders are skipped: the user cannot correct them. */
+export function validateResourceRequest(
+  typeName: string,
+  properties: JsonObject,
+  placeholders: readonly string[] = [],
+): readonly RuleViolation[] {
+  const { requestRules = [] } = getResourceDefinition(typeName);
+  const masked = maskPlaceholders(properties, placeholders) as JsonObject;
+  return [
+    ...selectFailures(requestRules.flatMap((rule) => rule(masked))),
+    ...validateReferences(typeName, masked),
+  ];
+}
+
+/** Returns the first failed precondition. Unresolved values and placeholders are skipped. */
+export function checkPreconditions(
+  typeName: string,
+  { desired, placeholders = [] }: RequestedProperties,
+  store: ResourceStore,
+  ownId?: string,
+  env?: Environment,
+): UnmetPrecondition | undefined {
+  const { preconditions } = getResourceDefinition(typeName);
+  if (preconditions === undefined) return undefined;
+  const properties = maskPlaceholders(desired, placeholders) as JsonObject;
+  const others = placeholders.length === 0 ? store : { invented: placeholders, ...store };
+  return preconditions.map((check) => check(properties, others, ownId, env)).find(Boolean);
+}
+
+/** Finds a violation of a type's uniqueness rule. Unresolved values and placeholders are skipped. */
+export function findResourceConflict(
+  typeName: string,
+  { desired, placeholders = [] }: RequestedProperties,
+  storesWithin: (scope: UniquenessScope) => readonly ResourceStore[],
+  ownId?: string,
+): ResourceConflict | undefined {
+  const { unique } = getResourceDefinition(typeName);
+  if (unique === undefined) return undefined;
+  const properties = maskPlaceholders(desired, placeholders) as JsonObject;
+  if (typeof unique === 'function') {
+    // A value such as a CIDR block may be built from a numeric placeholder.
+    const isKnown = (value: string) =>
+      !placeholders.some((placeholder) => value.includes(placeholder));
+    return storesWithin('region')
+      .map((store) => unique(properties, store, isKnown, ownId))
+      .find(Boolean);
+  }
+  const key = unique.key(properties);
+  const name = key.at(-1);
+  if (name === undefined || name === '' || key.some(isDeferredValue)) return undefined;
+  const serialized = serializeKey(key);
+  const owner = storesWithin(unique.scope)
+    .flatMap((store) => listResourcesOfType(store, typeName))
+    .find(([id, model]) => id !== ownId && serializeKey(unique.key(model)) === serialized);
+  return owner && { name: String(name), by: owner[0], ...unique.failure?.(properties) };
+}
+
+/** @param listUsers - lists what uses the resource from outside the store */
+export function checkDependents(
+  typeName: string,
+  identifier: string,
+  store: ResourceStore,
+  listUsers?: (identifier: string) => readonly string[],
+): ResourceFailure | undefined {
+  const { dependents } = getResourceDefinition(typeName);
+  if (dependents === undefined) return undefined;
+  const isActive = (type: string, id: string, model: JsonObject) =>
+    getResourceDefinition(type).holdsReferences?.(model, id, store) ?? true;
+  const users = [
+    ...(listUsers?.(identifier) ?? []),
+    ...listReferrers(dependents.by, identifier, store, isActive),
+  ];
+  return users.length === 0 ? undefined : withBlockers(dependents.failure(identifier), users);
+}
+
+/** Finds values of the wrong kind, such as a subnet ID for a VPC or a name for an ARN. */
+function validateReferences(typeName: string, properties: JsonObject): readonly RuleViolation[] {
+  const visit = (
+    value: JsonValue | undefined,
+    names: readonly string[],
+    path: Path,
+  ): readonly RuleViolation[] => {
+    if (Array.isArray(value)) {
+      return value.flatMap((item, index) => visit(item, names, [...path, index]));
+    }
+    const [name, ...rest] = names;
+    if (name !== undefined) return visit(getMember(value, name), rest, [...path, name]);
+    const error = validateReference(typeName, path, toKnownString(value) ?? '');
+    return error === undefined ? [] : [error];
+  };
+  const paths = Object.keys(getResourceDefinition(typeName).references ?? {});
+  return paths.flatMap((path) => visit(properties, path.split('.'), []));
+}
+
+/** Validates the ID or ARN at `path`. Skips empty strings and dynamic references. */
+export function validateReference(
+  typeName: string,
+  path: Path,
+  text: string,
+): (RuleViolation & { readonly expectsArn: boolean }) | undefined {
+  if (text === '' || text.includes('{{')) return undefined;
+  const kinds = Object.entries(getResourceDefinition(typeName).references ?? {});
+  const dottedPath = path.filter((step) => typeof step === 'string').join('.');
+  const kind = kinds.find(([key]) => key === dottedPath)?.[1];
+  if (kind === undefined || text.startsWith(kind.prefix)) return undefined;
+  return { message: kind.message(text), path, hint: kind.hint, expectsArn: kind.prefix === 'arn:' };
+}
+
+/** Treats a number and its string form as equal. */
+function serializeKey(key: readonly (JsonValue | undefined)[]): string {
+  return JSON.stringify(
+    key.map((part) => (part === undefined ? null : (toKnownString(part) ?? part))),
+  );
+}

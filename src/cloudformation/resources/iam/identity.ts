@@ -1,0 +1,210 @@
+import {
+  containsUnresolved,
+  isDeferredValue,
+  listEntries,
+  toKnownString,
+} from '../../../aws/resources/index.ts';
+import {
+  DEFAULT_REGION,
+  defineFailure,
+  getMember,
+  getPartition,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+} from '../../../base/common/index.ts';
+import type { Precondition, ResourceDefinition, RuleViolation, UniqueKey } from '../definition.ts';
+import { collectStrings, rejectIf } from '../generic/rules.ts';
+import { validateIdentityPolicy } from './policy-grammar.ts';
+
+interface LocatedStatement {
+  readonly value: JsonObject;
+  readonly path: Path;
+}
+
+/** AWS managed policies that are common in ECS stacks, by ARN path. */
+const POLICIES: { readonly [path: string]: readonly string[] } = {
+  'service-role/': [
+    'AWSLambdaBasicExecutionRole',
+    'AWSLambdaVPCAccessExecutionRole',
+    'AmazonEC2ContainerServiceAutoscaleRole',
+    'AmazonEC2ContainerServiceEventsRole',
+    'AmazonEC2ContainerServiceforEC2Role',
+    'AmazonEC2ContainerServiceRole',
+    'AmazonECSInfrastructureRolePolicyForVolumes',
+    'AmazonECSTaskExecutionRolePolicy',
+    'AWSAppRunnerServicePolicyForECRAccess',
+    'AWSCodeDeployRole',
+  ],
+  '': [
+    'AmazonEC2ContainerRegistryReadOnly',
+    'AmazonEC2ContainerRegistryPowerUser',
+    'AmazonSSMManagedInstanceCore',
+    'AmazonSSMReadOnlyAccess',
+    'AWSCodeDeployRoleForECS',
+    'AmazonS3ReadOnlyAccess',
+    'CloudWatchAgentServerPolicy',
+    'CloudWatchLogsFullAccess',
+    'AWSXRayDaemonWriteAccess',
+    'SecretsManagerReadWrite',
+  ],
+};
+
+const POLICY_PATHS: ReadonlyMap<string, string> = new Map(
+  Object.entries(POLICIES).flatMap(([path, names]) => names.map((name) => [name, path] as const)),
+);
+
+const ARN_HINT = "Use the resource's Arn attribute, with !GetAtt or in !Sub, instead of !Ref.";
+
+const RESOURCE_NOT_ARN = defineFailure(
+  'resource-not-arn',
+  'Resource {resource} must be in ARN format or "*".',
+  { variants: /must be in ARN format or "\*"/, hint: ARN_HINT },
+);
+const WRONG_POLICY_PARTITION = defineFailure('wrong-policy-partition', 'Invalid ARN partition', {
+  path: ['ManagedPolicyArns'],
+  hint: `The ARN is in another partition. Use \${AWS::Partition} in !Sub, or ManagedPolicy.fromAwsManagedPolicyName in the CDK.`,
+});
+const WRONG_RESOURCE_PARTITION = defineFailure(
+  'wrong-resource-partition',
+  'Partition "{partition}" is not valid for resource "{arn}".',
+  {
+    variants: /^Partition "[^"]*" is not valid for resource/,
+    hint: `The ARN is in another partition. Use \${AWS::Partition} in !Sub (Aws.PARTITION in the CDK), or the resource's Arn attribute.`,
+  },
+);
+
+/**
+ * The ARN of an AWS managed policy must include the correct path.
+ * Source: AWS managed policy reference (ARNs); IAM API reference, AttachRolePolicy: `NoSuchEntity`.
+ */
+function validateManagedPolicyArns(principal: JsonObject): readonly RuleViolation[] {
+  return listEntries(principal['ManagedPolicyArns']).flatMap(([index, item]) => {
+    const arn = toKnownString(item) ?? '';
+    const [, start = '', path = '', name = ''] =
+      /^(arn:[\w-]+:iam::aws:policy\/)(.*\/)?([^/]+)$/.exec(arn) ?? [];
+    const known = POLICY_PATHS.get(name);
+    if (known === undefined || known === path) return [];
+    const right = `${start}${known}${name}`;
+    return {
+      message: `Policy ${arn} does not exist or is not attachable.`,
+      path: ['ManagedPolicyArns', index],
+      hint: `Use ${right}.`,
+      right,
+    };
+  });
+}
+
+/**
+ * Source: IAM user guide, "IAM JSON policy elements": Action, Resource; messages observed on AWS.
+ */
+function validateActionsAndResources(properties: JsonObject): readonly RuleViolation[] {
+  return listIdentityStatements(properties).flatMap(({ value, path }) => [
+    ...listElementValues(value, 'Action', path).flatMap((action) =>
+      rejectIf(
+        action.text !== '*' && !action.text.includes(':'),
+        'Actions/Conditions must be prefaced by a vendor, e.g., iam, sdb, ec2, etc.',
+        action.path,
+        action.text.includes('.')
+          ? `Use ${action.text.replace('.', ':')}.`
+          : `Add the service prefix, as in s3:${action.text}.`,
+      ),
+    ),
+    ...listElementValues(value, 'Resource', path).flatMap((resource) =>
+      rejectIf(
+        !/^(arn:|\*)/i.test(resource.text),
+        RESOURCE_NOT_ARN.create({ resource: resource.text }),
+        resource.path,
+        ARN_HINT,
+      ),
+    ),
+  ]);
+}
+
+function listPolicyResources(properties: JsonObject): readonly string[] {
+  return listIdentityStatements(properties).flatMap(({ value, path }) =>
+    ['Resource', 'NotResource'].flatMap((element) =>
+      listElementValues(value, element, path).map(({ text }) => text),
+    ),
+  );
+}
+
+function listIdentityStatements({ PolicyDocument: own, Policies: inline }: JsonObject) {
+  return [
+    ...listResolvedStatements(own, ['PolicyDocument']),
+    ...listEntries(inline).flatMap(([index, policy]) => {
+      const path = ['Policies', index, 'PolicyDocument'];
+      return listResolvedStatements(getMember(policy, 'PolicyDocument'), path);
+    }),
+  ];
+}
+
+export function listResolvedStatements(
+  document: JsonValue | undefined,
+  path: Path,
+): readonly LocatedStatement[] {
+  const statement = getMember(document, 'Statement');
+  const at = [...path, 'Statement'];
+  if (isObject(statement))
+    return isDeferredValue(statement) ? [] : [{ value: statement, path: at }];
+  return listEntries(statement).flatMap(([index, value]) =>
+    isObject(value) && !isDeferredValue(value) ? [{ value, path: [...at, index] }] : [],
+  );
+}
+
+/** Returns the resolved values of an element that is a string or a list. */
+export function listElementValues(
+  statement: JsonObject,
+  element: string,
+  path: Path,
+): readonly { readonly text: string; readonly path: Path }[] {
+  const value = statement[element];
+  const items = Array.isArray(value)
+    ? listEntries(value).map(([index, item]) => ({ item, path: [...path, element, index] }))
+    : [{ item: value, path: [...path, element] }];
+  return items.flatMap(({ item, path: at }) => {
+    const text = toKnownString(item);
+    return text === undefined ? [] : [{ text, path: at }];
+  });
+}
+
+export function measurePolicy(document: JsonValue | undefined): number {
+  if (document === undefined || containsUnresolved(document)) return 0;
+  return JSON.stringify(document).replace(/\s/g, '').length;
+}
+
+/**
+ * IAM accepts only ARNs in its own partition.
+ * Source: IAM user guide, "Amazon Resource Names"; messages from
+ * https://github.com/runs-on/runs-on/issues/518
+ */
+const checkPolicyPartition: Precondition = (principal, _store, _ownId, env) => {
+  if (env === undefined || env.region === DEFAULT_REGION) return undefined;
+  const partition = getPartition(env.region);
+  const isForeign = (arn: string) =>
+    (/^arn:(aws[\w-]*):/.exec(arn)?.[1] ?? partition) !== partition;
+  const attached = collectStrings(principal, 'ManagedPolicyArns');
+  if (attached.some(isForeign)) return WRONG_POLICY_PARTITION.create();
+  const foreign = listPolicyResources(principal).find(isForeign);
+  if (foreign === undefined) return undefined;
+  return WRONG_RESOURCE_PARTITION.create({
+    partition: String(foreign.split(':')[1]),
+    arn: foreign,
+  });
+};
+
+/** IAM names are case-insensitive. */
+export function uniqueIamName(name: string): UniqueKey {
+  return {
+    scope: 'account',
+    key: (properties) => [toKnownString(properties[name])?.toLowerCase()],
+  };
+}
+
+/** Shared by every type that has or attaches identity-based policies. */
+export const IDENTITY = {
+  requestRules: [validateIdentityPolicy, validateActionsAndResources, validateManagedPolicyArns],
+  preconditions: [checkPolicyPartition],
+  failures: [RESOURCE_NOT_ARN, WRONG_POLICY_PARTITION, WRONG_RESOURCE_PARTITION],
+} satisfies Partial<ResourceDefinition>;

@@ -1,0 +1,64 @@
+import {
+  containsUnresolved,
+  isDeferredValue,
+  toKnownString,
+} from '../../../aws/resources/index.ts';
+import {
+  defineFailure,
+  getMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  toArray,
+} from '../../../base/common/index.ts';
+import type { ResourceDefinition } from '../definition.ts';
+import { rejectIf } from '../generic/rules.ts';
+
+const INVALID_PRINCIPAL = defineFailure(
+  'dependency-not-ready',
+  'Policy contains a statement with one or more invalid principals.',
+  { variants: /invalid principal/i },
+);
+
+/**
+ * The policy must allow its own update. The caller is unknown, so any user, role or account is
+ * accepted.
+ * Source: KMS developer guide, "Default key policy"; KMS API reference, CreateKey: Policy.
+ */
+function validateKeyPolicy({ KeyPolicy, BypassPolicyLockoutSafetyCheck: bypass }: JsonObject) {
+  const value = getMember(KeyPolicy, 'Statement');
+  const statements = isObject(value) ? [value] : toArray(value);
+  return rejectIf(
+    (bypass ?? false) === false && statements.length > 0 && !statements.some(allowsPolicyUpdate),
+    'The new key policy will not allow you to update the key policy in the future.',
+    ['KeyPolicy'],
+    'Add a statement that allows kms:* for Principal: { AWS: arn:aws:iam::<account>:root }.',
+  );
+}
+
+function allowsPolicyUpdate(statement: JsonValue): boolean {
+  if (!isObject(statement) || isDeferredValue(statement)) return true;
+  const { Effect: effect, Action: action, Principal: principal } = statement;
+  if (effect === 'Deny') return false;
+  const isAwsPrincipal =
+    !isObject(principal) || isDeferredValue(principal) || principal['AWS'] !== undefined;
+  const actions = Array.isArray(action) ? action : [action ?? '*'];
+  return (
+    isAwsPrincipal &&
+    (containsUnresolved(action) ||
+      actions.some((item) => matchesPutKeyPolicy(toKnownString(item) ?? '')))
+  );
+}
+
+function matchesPutKeyPolicy(action: string): boolean {
+  const literal = action.replaceAll(/[^\w:*?]/g, '\\$&');
+  const pattern = literal.replaceAll(/\*+/g, '.*').replaceAll('?', '.');
+  return new RegExp(`^${pattern}$`, 'i').test('kms:PutKeyPolicy');
+}
+
+export const kmsKey: ResourceDefinition = {
+  type: 'AWS::KMS::Key',
+  requestRules: [validateKeyPolicy],
+  missingPrincipal: () => INVALID_PRINCIPAL.create(),
+  failures: [INVALID_PRINCIPAL],
+};

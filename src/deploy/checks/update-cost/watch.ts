@@ -1,0 +1,77 @@
+import type { Finding } from '../../../base/findings/index.ts';
+import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
+import type { Session } from '../../workspace/transaction.ts';
+import { watchAvailability } from './availability.ts';
+import { findDataLoss } from './data-loss.ts';
+import { findEndpointChanges } from './endpoints.ts';
+import type { DesiredTemplate, StackTransition } from './transition.ts';
+
+/** Locates findings in the new template. */
+export type TemplateSource = Pick<DesiredTemplate, 'locate' | 'template'>;
+
+export interface CostWatch {
+  /** Call this after each round: with local timing, a task can stop and be replaced in one instant. */
+  observe(): void;
+  listFindings(): readonly Finding[];
+}
+
+/**
+ * Finds the data loss and downtime of an update that is about to start. An update that does not
+ * complete is judged by the changes that it requested for the stacks that it reached.
+ */
+export function watchUpdateCost(
+  { world, registry }: Pick<Session, 'world' | 'registry'>,
+  root: Stack,
+  { model, tags }: Pick<Stack, 'model' | 'tags'>,
+  { locate, template }: TemplateSource = {},
+): CostWatch {
+  const listTree = () => listStackTree(world.engine, root);
+  const isLive = ({ deletedAtMs }: Stack) => deletedAtMs === null;
+  const copies = new Map(
+    listTree()
+      .filter(isLive)
+      .map((stack) => [stack, copyStack(stack)]),
+  );
+  const previous = root.operations.at(-1);
+  const requested = new Map<Stack, DesiredTemplate>([
+    [root, { model, tags, ...(locate && { locate }), ...(template && { template }) }],
+  ]);
+  const availability = watchAvailability(world, root);
+  const toTransition = (stack: Stack, isComplete: boolean): StackTransition => {
+    const before = copies.get(stack) ?? { ...stack, model: withoutResources(stack), resources: {} };
+    if (isComplete && !isLive(stack))
+      return { before, desired: { ...stack, model: withoutResources(stack) }, after: {} };
+    const desired = requested.get(stack) ?? stack;
+    return { before, desired, after: isComplete ? stack.resources : undefined };
+  };
+  return {
+    observe() {
+      for (const stack of copies.keys()) {
+        if (!requested.has(stack) && stack.operation?.phase === 'updating')
+          requested.set(stack, { model: stack.model, tags: stack.tags });
+      }
+      availability.observe();
+    },
+    listFindings() {
+      const isComplete = root.status === 'UPDATE_COMPLETE' && root.operations.at(-1) !== previous;
+      const transitions = listTree()
+        .filter((stack) => copies.has(stack) || isLive(stack))
+        .map((stack) => toTransition(stack, isComplete));
+      return [
+        ...transitions.flatMap((transition) => findDataLoss(transition, registry)),
+        ...availability.listFindings(transitions),
+        ...(isComplete ? findEndpointChanges(transitions, registry) : []),
+      ];
+    },
+  };
+}
+
+/** The engine changes a resource's fields, but replaces its properties and model as a whole. */
+function copyStack(stack: Stack): Stack {
+  const resources = Object.entries(stack.resources).map(([id, resource]) => [id, { ...resource }]);
+  return { ...stack, resources: Object.fromEntries(resources) };
+}
+
+function withoutResources({ model }: Stack): Stack['model'] {
+  return { ...model, resources: {} };
+}

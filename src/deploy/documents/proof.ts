@@ -1,0 +1,120 @@
+import type { AssumptionKind } from '../../base/events/index.ts';
+import {
+  type AreaCoverage,
+  combineCoverage,
+  type Proof,
+  type ProofArea,
+  type ResultDocument,
+  type StackResult,
+} from '../../output/result/index.ts';
+
+/** What the account shows about a deployed stack and its nested stacks. */
+export interface StackCoverage {
+  readonly areas: readonly AreaCoverage[];
+  /** The images of its services that did not run and that no scenario describes. */
+  readonly unknownImages: readonly UnknownImage[];
+  /** Whether a role, a network or instances are outside the stacks. */
+  readonly usesExternalResources: boolean;
+  readonly isRealTime: boolean;
+}
+
+export interface UnknownImage {
+  readonly image: string;
+  /** `private` images need credentials, and `invented` ones exist in no registry. */
+  readonly source: 'build' | 'public' | 'private' | 'invented';
+  readonly hasDockerfile: boolean;
+  readonly isLinux: boolean;
+}
+
+interface CoveredReport {
+  readonly result: StackResult;
+  readonly assumptions: readonly string[];
+  readonly assumptionKinds?: ReadonlyMap<string, AssumptionKind>;
+  readonly coverage?: StackCoverage;
+}
+
+/** Riskiest first. Most custom resources are the CDK's own, and rarely fail. */
+const RISK_ORDER: readonly (AssumptionKind | undefined)[] = [
+  'container-start',
+  'health',
+  'permissions',
+  'network',
+  'capacity',
+  'dependency',
+  undefined,
+  'custom-resource',
+];
+
+/** With containers, only the AWS prediction evaluates these. */
+const PREDICTED_AREAS: readonly ProofArea[] = ['permissions', 'network'];
+
+export function orderByRisk(reports: readonly CoveredReport[]): readonly string[] {
+  return sortByKind(
+    reports.flatMap(({ assumptions }) => assumptions),
+    mapKinds(reports),
+  );
+}
+
+function sortByKind(texts: readonly string[], kinds: ReadonlyMap<string, AssumptionKind>) {
+  const getRank = (text: string) => RISK_ORDER.indexOf(kinds.get(text));
+  return texts.toSorted((a, b) => getRank(a) - getRank(b));
+}
+
+/** Combines the assumptions and proofs of deployments that `check` made in separate accounts. */
+export function mergeProofs(
+  results: readonly ResultDocument[],
+): Pick<ResultDocument, 'assumptions' | 'proof'> {
+  const proofs = results.flatMap(({ proof }) => proof ?? []);
+  const kinds = new Map(proofs.flatMap(({ assumptionKinds }) => Object.entries(assumptionKinds)));
+  const assumptions = sortByKind([...new Set(results.flatMap((one) => one.assumptions))], kinds);
+  if (proofs.length === 0 || proofs.length < results.length) return { assumptions };
+  // `check` can only change the runtime, and does so for every account that runs something.
+  const steps = results
+    .filter(({ stacks }) => stacks.some(runsContainers))
+    .map(({ proof }) => proof?.next);
+  const isShared = steps.every((step) => step?.options[0] === '--runtime');
+  const next = steps.find((step) => step?.command === undefined) ?? steps[0];
+  const areas = combineCoverage(proofs.flatMap((proof) => proof.areas));
+  return {
+    assumptions,
+    proof: { areas, assumptionKinds: Object.fromEntries(kinds), ...(isShared && next && { next }) },
+  };
+}
+
+function runsContainers({ services, appRunnerServices = [] }: StackResult): boolean {
+  return appRunnerServices.length > 0 || services.some(({ runningCount }) => runningCount > 0);
+}
+
+/** Returns undefined unless the result is stable. */
+export function buildProof(
+  { verdict, inventions }: ResultDocument,
+  reports: readonly CoveredReport[],
+): Proof | undefined {
+  if (verdict !== 'stable' || reports.length === 0) return undefined;
+  const texts = new Set(reports.flatMap(({ assumptions }) => assumptions));
+  const kinds = [...mapKinds(reports)].filter(([text]) => texts.has(text));
+  const assumed = new Set<string>(kinds.map(([, kind]) => kind));
+  const areas = combineCoverage(reports.flatMap(listAreas)).map((item): AreaCoverage => {
+    const { area, status, reasons } = item;
+    if (status === 'unchecked' && reasons.length === 0) return { ...item, reasons: ['no service'] };
+    if (status !== 'checked') return item;
+    if (area === 'requests' && inventions.length > 0)
+      return { area, status: 'partial', reasons: ['with placeholder values'] };
+    return assumed.has(area) ? { area, status: 'partial', reasons: ['with assumptions'] } : item;
+  });
+  return { areas, assumptionKinds: Object.fromEntries(kinds) };
+}
+
+function listAreas({ coverage, result }: CoveredReport): readonly AreaCoverage[] {
+  const { areas = [], isRealTime = false } = coverage ?? {};
+  if (!isRealTime || result.onAws !== undefined) return areas;
+  return areas.map((item) =>
+    PREDICTED_AREAS.includes(item.area)
+      ? { area: item.area, status: 'unchecked', reasons: ['no AWS prediction'] }
+      : item,
+  );
+}
+
+function mapKinds(reports: readonly CoveredReport[]): ReadonlyMap<string, AssumptionKind> {
+  return new Map(reports.flatMap(({ assumptionKinds = [] }) => [...assumptionKinds]));
+}

@@ -1,0 +1,257 @@
+import { isObject, type LogicalId, UserError } from '../../base/common/index.ts';
+import { listStackTree } from '../../cloudformation/engine/index.ts';
+import {
+  buildUnchangedResult,
+  buildUndeployedResult,
+  type SkippedStack,
+} from '../../output/result/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import type { StackSettings } from '../../runtime/world/index.ts';
+import { describeRejection } from '../documents/rejection.ts';
+import { isScenarioUntried } from '../pipeline/earlier-scenario.ts';
+import { inspectStacks } from '../pipeline/pipeline.ts';
+import {
+  addConnectionLoss,
+  getLiveStack,
+  hasServices,
+  isDeployed,
+  isStableEverywhere,
+  mergeRejectedRemoval,
+  mergeRemoval,
+  type StackOutcome,
+} from '../pipeline/stack-outcome.ts';
+import { reviewUnchangedStack } from '../pipeline/unchanged-stack.ts';
+import { createPendingOutputs } from '../planning/pending-outputs.ts';
+import { type StackPlan, toChangeSetType, toCreateRequest } from '../planning/plan-deploy.ts';
+import {
+  type DeployContext,
+  getSession,
+  listPlannedTree,
+  planTarget,
+  resolveSettings,
+} from '../planning/plan-stacks.ts';
+import { findDeleteBlocker } from '../planning/stack-guards.ts';
+import { computeDeployOrder } from '../planning/stack-order.ts';
+import { SERVICE_TOKEN_TYPES } from '../seeding/functions.ts';
+import { applyProtection, readProtection } from '../targets/protection.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { getRegistry, type Session } from '../workspace/transaction.ts';
+import { isAborted, type OperationRunner } from './run-operation.ts';
+import { toStoredSettings } from './start-plan.ts';
+import { tryTasks } from './try-tasks.ts';
+
+/**
+ * Deploys independent stacks in parallel. A failed stack blocks only its dependents.
+ *
+ * @param planned - The plans made before the first stack started
+ * @param skipped - Receives the stacks that are not deployed
+ */
+export async function deployStacks(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  planned: readonly StackPlan[],
+  runner: OperationRunner,
+  skipped: SkippedStack[] = [],
+): Promise<readonly StackOutcome[]> {
+  const order = computeDeployOrder(planned, getRegistry());
+  const pending: PendingStack[] = [];
+  for (const [index, target] of targets.entries()) {
+    const before = (order[index] ?? []).flatMap((at) => pending[at] ?? []);
+    // Deploying a dependency can change the plan.
+    const plan = before.length === 0 ? planned[index] : undefined;
+    pending.push({ target, done: deployAfter(context, target, before, plan, runner) });
+  }
+  const settled = await Promise.allSettled(pending.map(({ done }) => done));
+  const finished = settled.flatMap((end) => {
+    if (end.status === 'rejected') throw end.reason;
+    if ('result' in end.value) return end.value;
+    skipped.push(end.value);
+    return [];
+  });
+  const isSkipped = context.inspectsOnlyFailures && finished.every(isStableEverywhere);
+  const done = isSkipped ? finished : await inspectStacks(finished, { ...context, tryTasks });
+  await followAll(context, done, runner);
+  if (context.request.remove) context.beforeRemoval?.();
+  const outcomes = context.request.remove ? await removeAll(context, done, runner) : done;
+  for (const { world } of outcomes) context.tx.session(world.kind).commit();
+  const kind = outcomes.find(({ world }) => isRealTime(world))?.world.kind;
+  return addConnectionLoss(outcomes, runner.lost, kind);
+}
+
+interface PendingStack {
+  readonly target: StackTarget;
+  readonly done: Promise<StackOutcome | SkippedStack>;
+}
+
+async function deployAfter(
+  context: DeployContext,
+  target: StackTarget,
+  before: readonly PendingStack[],
+  planned: StackPlan | undefined,
+  runner: OperationRunner,
+): Promise<StackOutcome | SkippedStack> {
+  const { note, retriesSkipped } = context.request;
+  const { stackName } = target;
+  for (const earlier of before) {
+    const done = await earlier.done;
+    if ('result' in done && isDeployed(done.result)) continue;
+    const blockedBy = earlier.target.stackName;
+    const why = `it depends on ${blockedBy}, which did not deploy successfully`;
+    if (!retriesSkipped) note?.(`Skipping stack ${stackName}: ${why}`);
+    return { stackName, reason: 'dependency', blockedBy };
+  }
+  if (!isAborted(runner)) return deployOne(context, target, planned, runner);
+  note?.(`Skipping stack ${stackName}: the command was aborted`);
+  return { stackName, reason: 'aborted' };
+}
+
+/** Implements `--follow`: keeps scheduling and reporting until Ctrl-C. */
+async function followAll(
+  { tx, request }: DeployContext,
+  done: readonly StackOutcome[],
+  runner: OperationRunner,
+): Promise<void> {
+  const running = done.find((outcome) => {
+    const stack = getLiveStack(outcome);
+    const family = stack === undefined ? [] : listStackTree(outcome.world.engine, stack);
+    return isRealTime(outcome.world) && family.some(hasServices);
+  });
+  if (!request.follow || !running || isAborted(runner)) return;
+  for (const { result } of done) request.note?.(`Stack ${result.stackName} is in ${result.status}`);
+  const action = request.ephemeral ? 'remove the containers' : 'leave the containers running';
+  request.note?.(`Following services. Press Ctrl-C to exit and ${action}`);
+  const effect = request.ephemeral ? 'removing the containers' : 'leaving the containers running';
+  await runner.follow(tx.session(running.world.kind), effect);
+}
+
+async function deployOne(
+  context: DeployContext,
+  target: StackTarget,
+  planned: StackPlan | undefined,
+  runner: OperationRunner,
+): Promise<StackOutcome> {
+  const settings = resolveSettings(context, target);
+  const session = getSession(context, target);
+  try {
+    const plan = planned ?? planTarget(context, target);
+    const isUntried = isScenarioUntried(
+      plan,
+      settings.scenario,
+      session.world.settings[plan.stackId],
+    );
+    const marked: StackSettings = isUntried ? { ...settings, isScenarioUntried: true } : settings;
+    const done = await executePlan(context, session, marked, plan, runner);
+    applyProtection(getLiveStack(done), plan.protection ?? readProtection(context.request));
+    return done;
+  } catch (error) {
+    // The rejection only surfaced once the dependencies were deployed. They are kept.
+    if (!(error instanceof UserError)) throw error;
+    const { failure, findings } = describeRejection(error, target.stackName, target.template);
+    const result = buildUndeployedResult(target.stackName, failure);
+    return {
+      result,
+      settings,
+      world: session.world,
+      findings,
+      assumptions: target.template.warnings,
+    };
+  }
+}
+
+async function executePlan(
+  context: DeployContext,
+  session: Session,
+  settings: StackSettings,
+  planned: StackPlan,
+  runner: OperationRunner,
+): Promise<StackOutcome> {
+  const { request } = context;
+  const { compiled, existing, step, changes } = planned;
+  const { seed, scenario } = settings;
+  const assumptions = [...planned.assumptions, ...listIgnoredFunctions(context, scenario, planned)];
+  const { world } = session;
+  const common = { settings, world, plan: planned, compiled };
+  if (step === 'create-anew' && existing !== undefined) {
+    const { stackName, status } = existing;
+    request.note?.(`Stack ${stackName} is in ${status}; deleting it before creating it again`);
+    const ended = await runner.run(session, { type: 'delete', stack: existing }, seed);
+    const isDeleted = existing.deletedAtMs !== null; // Otherwise the name is still taken.
+    if (!isDeleted || isAborted(runner)) return { ...ended, ...common, ended };
+  }
+  if (step !== 'nothing' || existing === undefined) {
+    const type = toChangeSetType(step);
+    const plan = { ...toCreateRequest(planned, request), type, settings, assumptions, changes };
+    const ended = await runner.run(session, { type: 'deploy', plan, source: compiled }, seed);
+    return { ...ended, ...common, ended };
+  }
+  world.settings[planned.stackId] = toStoredSettings(settings, compiled.model);
+  const { body } = compiled.model; // Earlier releases did not save it.
+  if (body && !existing.model.body) existing.model = { ...existing.model, body };
+  const settled = isRealTime(world) ? await runner.settle(session, existing, seed) : undefined;
+  const review = reviewUnchangedStack(
+    world,
+    existing,
+    settled?.result ?? buildUnchangedResult(existing),
+  );
+  return {
+    ...common,
+    unchanged: existing,
+    result: review.result,
+    ...(settled && { nested: settled.nested }),
+    findings: [...(settled?.findings ?? []), ...review.findings],
+    assumptions: [...assumptions, ...(settled?.assumptions ?? []), ...review.assumptions],
+  };
+}
+
+function listIgnoredFunctions(
+  context: DeployContext,
+  scenario: StackSettings['scenario'],
+  planned: StackPlan,
+): readonly string[] {
+  const functions = scenario?.world['functions'];
+  const named = Object.keys(isObject(functions) ? functions : {});
+  // The logical ID can belong to a nested stack.
+  const family =
+    named.length === 0 ? [] : listPlannedTree(context, planned, createPendingOutputs());
+  const others = named.filter((id) => {
+    const types = family.flatMap(
+      ({ compiled }) => compiled.model.resources[id as LogicalId]?.type ?? [],
+    );
+    return types.length > 0 && !types.some((type) => SERVICE_TOKEN_TYPES.has(type));
+  });
+  return others.map(
+    (id) =>
+      `Scenario key world.functions.${id} is ignored because that resource is not a function or topic`,
+  );
+}
+
+/** Implements `--rm`: deletes the stacks in reverse order, whatever their outcome. */
+async function removeAll(
+  context: DeployContext,
+  done: readonly StackOutcome[],
+  runner: OperationRunner,
+): Promise<readonly StackOutcome[]> {
+  const outcomes: StackOutcome[] = [];
+  for (const outcome of done.toReversed())
+    outcomes.unshift(await removeOne(context, outcome, runner));
+  return outcomes;
+}
+
+/** Leaves an unfinished operation for the next command to resume. */
+async function removeOne(
+  { tx }: DeployContext,
+  done: StackOutcome,
+  runner: OperationRunner,
+): Promise<StackOutcome> {
+  const stack = getLiveStack(done);
+  if (runner.isBlocked && stack?.operation)
+    await runner.resume(tx.session(done.world.kind), (active) => active === stack);
+  if (stack === undefined || stack.operation !== null || runner.lost !== undefined) return done;
+  const blocker = findDeleteBlocker(tx.worlds, stack);
+  if (blocker !== undefined) return mergeRejectedRemoval(done, blocker);
+  const { settings, world } = done;
+  return mergeRemoval(
+    done,
+    await runner.run(tx.session(world.kind), { type: 'delete', stack }, settings.seed),
+  );
+}

@@ -1,0 +1,148 @@
+import type { Account } from '../../aws/account/index.ts';
+import {
+  type ActorLookup,
+  formatActorAssumption,
+  toSecretSubject,
+} from '../../aws/actors/index.ts';
+import { getSecretKeys } from '../../aws/secretsmanager/index.ts';
+import { getParameter, isAssumedParameter } from '../../aws/ssm/index.ts';
+import { suggestChoices, withDetail } from '../../base/common/index.ts';
+import type { DynamicReferenceResult, Stack } from '../../cloudformation/engine/index.ts';
+import { ENGINE_FAILURES } from '../../cloudformation/engine/index.ts';
+import type { DynamicReference } from '../../input/language/index.ts';
+
+/**
+ * Resolves a dynamic reference for a resource. Plain SSM values are returned; secrets are only
+ * checked for existence (CloudFormation rules D1 to D6).
+ *
+ * @param findActor - finds actors that have finished, because a reference is resolved only once
+ */
+export function resolveAccountReference(
+  account: Account,
+  reference: DynamicReference,
+  findActor: ActorLookup = () => undefined,
+): DynamicReferenceResult {
+  switch (reference.service) {
+    case 'ssm':
+    case 'ssm-secure':
+      return resolveParameter(account, reference, findActor);
+    case 'secretsmanager': {
+      const { secretId } = reference;
+      const result = resolveSecret(account, reference);
+      const subject = toSecretSubject(account.secrets, account.other, secretId);
+      const actor = result.type === 'refused' && subject ? findActor(subject) : undefined;
+      if (actor === undefined) return result;
+      const claim = `Secret ${secretId} contains the referenced value`;
+      return { type: 'assumed', text: formatActorAssumption(claim, actor) };
+    }
+    case 'malformed':
+      return reject(
+        'Incorrect format is used in a dynamic reference',
+        'Use {{resolve:ssm:name:version}} or {{resolve:secretsmanager:name:SecretString:key}}.',
+      );
+  }
+}
+
+/** Whether the reference names a secret that this stack has not created yet. */
+export function isSecretPending({ model, resources }: Stack, reference: DynamicReference): boolean {
+  if (reference.service !== 'secretsmanager') return false;
+  return Object.values(model.resources).some(({ type, logicalId, properties }) => {
+    const matches =
+      type === 'AWS::SecretsManager::Secret' && properties['Name'] === reference.secretId;
+    const status = resources[logicalId]?.status ?? 'CREATE_IN_PROGRESS';
+    return matches && status === 'CREATE_IN_PROGRESS';
+  });
+}
+
+function resolveParameter(
+  { ssm, other }: Account,
+  { service, name, version }: Extract<DynamicReference, { readonly name: string }>,
+  findActor: ActorLookup,
+): DynamicReferenceResult {
+  const found = getParameter(ssm, other, version === undefined ? name : `${name}:${version}`);
+  const claim = `SSM parameter ${name} exists and has a valid value`;
+  const isDescribed = Object.hasOwn(ssm.parameters, name);
+  const actor = isDescribed ? undefined : findActor({ kind: 'parameter', names: [name] });
+  if (actor !== undefined) return { type: 'assumed', text: formatActorAssumption(claim, actor) };
+  if (found === undefined && isAssumedParameter(ssm, other, name)) {
+    return { type: 'assumed', text: claim };
+  }
+  if (found === undefined) {
+    return reject(
+      `Unable to fetch parameters [${name}] from parameter store for this account.`,
+      'Create the parameter first, or correct its name and version.',
+    );
+  }
+  if (service === 'ssm-secure') return { type: 'kept' };
+  if (found.type !== 'SecureString') return { type: 'value', value: found.value };
+  return reject(
+    `Non-secure ssm prefix was used for secure parameter ${name}`,
+    'Use {{resolve:ssm-secure:name:version}}.',
+  );
+}
+
+function resolveSecret(
+  { secrets, other }: Account,
+  { secretId, jsonKey }: Extract<DynamicReference, { readonly secretId: string }>,
+): DynamicReferenceResult {
+  const keys = getSecretKeys(secrets, other, secretId);
+  switch (keys) {
+    case 'missing':
+      return refuseMissingSecret(secretId);
+    case 'no-value':
+      return {
+        type: 'refused',
+        ...withDetail(SECRET_MISSING, {
+          summary: `Secret ${secretId} has no value`,
+          hint: 'Store a value in the secret first. In a template, set SecretString or GenerateSecretString.',
+        }),
+        message: `${SECRET_MISSING.message} value for staging label: AWSCURRENT`,
+      };
+    case 'unknown':
+      return {
+        type: 'assumed',
+        text: `Secret ${secretId} exists and contains the referenced value`,
+      };
+    case null:
+      if (jsonKey === undefined) return UNRESOLVED;
+      return reject(
+        'Could not parse SecretString JSON',
+        `Secret ${secretId} is not a JSON object. Remove the key ${jsonKey} from the reference, or store the secret as JSON.`,
+      );
+    default:
+      return jsonKey === undefined || keys.includes(jsonKey)
+        ? UNRESOLVED
+        : refuseMissingKey(secretId, jsonKey, keys);
+  }
+}
+
+function refuseMissingKey(
+  secretId: string,
+  key: string,
+  keys: readonly string[],
+): DynamicReferenceResult {
+  const instruction = 'Correct the key in the reference, or add it to the secret first.';
+  const failure = withDetail(ENGINE_FAILURES.secretKeyMissing.create(), {
+    summary: `Secret ${secretId} has no key ${key}`,
+    hint: suggestChoices(instruction, 'Keys of the secret', key, keys),
+  });
+  return { type: 'refused', ...failure };
+}
+
+const SECRET_MISSING = ENGINE_FAILURES.secretMissing.create();
+export const NO_SECRET = {
+  type: 'refused',
+  ...SECRET_MISSING,
+  message: `${SECRET_MISSING.message}.`,
+} satisfies DynamicReferenceResult;
+
+function refuseMissingSecret(secretId: string): DynamicReferenceResult {
+  const summary = `Secret ${secretId} does not exist`;
+  return { type: 'refused', ...withDetail(NO_SECRET, { summary }) };
+}
+
+const UNRESOLVED: DynamicReferenceResult = { type: 'kept' };
+
+function reject(message: string, hint: string): DynamicReferenceResult {
+  return { type: 'refused', message, detail: { kind: 'unresolved-reference', hint } };
+}

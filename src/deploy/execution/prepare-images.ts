@@ -1,0 +1,106 @@
+import { toEnvironmentKey } from '../../base/common/index.ts';
+import { findStack, listStackTree } from '../../cloudformation/engine/index.ts';
+import { buildUndeployedResult } from '../../output/result/index.ts';
+import { requireBackend } from '../../runtime/backends/backends.ts';
+import type { RuntimeKind } from '../../runtime/world/index.ts';
+import type { StackReport } from '../documents/result-document.ts';
+import { describeFailedBuild, type FailedBuild } from '../pipeline/build-findings.ts';
+import type { PlannedBuild } from '../planning/image-builds.ts';
+import { type DeployContext, resolveSettings } from '../planning/plan-stacks.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import type { OperationRunner } from './run-operation.ts';
+
+type BuiltImages = NonNullable<StackTarget['builtImages']>;
+
+export type PreparedImages =
+  | { readonly targets: readonly StackTarget[] }
+  /** `localProblem` is set if only this machine is at fault. */
+  | { readonly reports: readonly StackReport[]; readonly localProblem?: string };
+
+/** Builds images before any stack changes, and returns the targets with their local names. */
+export async function prepareImages(
+  context: DeployContext,
+  kind: RuntimeKind,
+  targets: readonly StackTarget[],
+  builds: readonly PlannedBuild[],
+  runner: OperationRunner,
+): Promise<PreparedImages> {
+  const { tx, request } = context;
+  const { server } = requireBackend(tx.workspace.backends, kind);
+  const registry =
+    request.registry ??
+    targets.map((target) => resolveSettings(context, target).containers?.registry).find(Boolean);
+  const results = await runner.runCancelable('canceling the image builds', async (signal) =>
+    server?.build?.(builds, { signal, registry, ...(request.note && { note: request.note }) }),
+  );
+  if (runner.interrupted)
+    return { reports: targets.map(({ stackName }) => reportUnbuilt(stackName, [])) };
+  const built: { readonly build: PlannedBuild; readonly image: string }[] = [];
+  const failed: FailedBuild[] = [];
+  for (const build of builds) {
+    const result = results?.get(build.reference);
+    if (result === undefined) continue;
+    if ('image' in result) built.push({ build, image: result.image });
+    else {
+      const failure = { ...result.failure, ...(build.isDiscovered && { isLocal: true }) };
+      failed.push({ ...result, failure, build });
+    }
+  }
+  const [first] = failed;
+  const selectBuilt = ({ stackName }: StackTarget): BuiltImages =>
+    Object.fromEntries(
+      built
+        .filter(({ build }) => build.ownImage === undefined || build.owner.stackName === stackName)
+        .map(({ build, image }) => [build.ownImage ?? build.reference, image]),
+    );
+  if (first === undefined)
+    return { targets: targets.map((item) => addBuiltImages(context, item, selectBuilt(item))) };
+  const reports = [...new Set(failed.map(({ build }) => build.owner.stackName))].map((name) =>
+    reportUnbuilt(
+      name,
+      failed.filter(({ build }) => build.owner.stackName === name),
+    ),
+  );
+  const localProblem = `image ${first.build.name} cannot be built on this machine: ${first.failure.message}`;
+  return failed.every(isLocal) ? { reports, localProblem } : { reports };
+}
+
+function isLocal({ failure }: FailedBuild): boolean {
+  return failure.isLocal;
+}
+
+/** Keeps the earlier builds that the deployed stack uses, because a rollback needs them. */
+function addBuiltImages(
+  context: DeployContext,
+  target: StackTarget,
+  built: BuiltImages,
+): StackTarget {
+  const { place, stackName } = target;
+  const world = context.tx.findSession(place, stackName)?.world;
+  const stack = world && findStack(world.engine, place, stackName);
+  if (world === undefined || stack === undefined) return { ...target, builtImages: built };
+  const earlier = resolveSettings(context, target).containers?.built ?? {};
+  const state = world.docker[toEnvironmentKey(place)];
+  if (state?.images !== undefined) {
+    // What was learned about an image does not apply to a new build of it.
+    const isCurrent = (image: string): boolean =>
+      !(image in built) || built[image] === earlier[image];
+    state.images = Object.fromEntries(
+      Object.entries(state.images).filter(([image]) => isCurrent(image)),
+    );
+  }
+  const deployed = JSON.stringify(listStackTree(world.engine, stack));
+  const kept = Object.entries(earlier).filter(([image]) => deployed.includes(`"${image}"`));
+  return { ...target, builtImages: { ...Object.fromEntries(kept), ...built } };
+}
+
+function reportUnbuilt(stackName: string, failed: readonly FailedBuild[]): StackReport {
+  const verdict = failed.every(isLocal) ? 'undetermined' : 'failed';
+  const reason = verdict === 'failed' ? 'An image build failed' : 'An image was not built';
+  const failure = { logicalId: '<stack>', reason, code: 'ImageNotBuilt', then: null };
+  return {
+    result: { ...buildUndeployedResult(stackName, { ...failure, source: 'engine' }), verdict },
+    findings: failed.flatMap(describeFailedBuild),
+    assumptions: [],
+  };
+}

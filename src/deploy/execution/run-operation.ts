@@ -1,0 +1,321 @@
+import { addMs } from '../../base/common/index.ts';
+import {
+  interruptOperation,
+  listActiveStacks,
+  type Stack,
+} from '../../cloudformation/engine/index.ts';
+import type {
+  ConnectOptions,
+  RuntimeConnection,
+  RuntimeTraits,
+} from '../../runtime/backends/backend.ts';
+import { getTraits, isRealTime, requireBackend } from '../../runtime/backends/backends.ts';
+import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
+import { createInbox } from '../../runtime/loop/inbox.ts';
+import type { World } from '../../runtime/world/index.ts';
+import type { OperationOutcome } from '../pipeline/stack-outcome.ts';
+import type { Progress } from '../requests/index.ts';
+import {
+  type FunctionFiles,
+  type FunctionRunner,
+  openFunctions,
+} from '../seeding/run-functions.ts';
+import type { Session, Transaction } from '../workspace/transaction.ts';
+import { findClusterBlocks } from './cluster-blocks.ts';
+import { type ControllerConfig, createEngineContext } from './controllers.ts';
+import { createProgressReporter } from './progress.ts';
+import { reportOperation } from './report-operation.ts';
+import {
+  getSettleDeadlineMs,
+  isStackSettled,
+  type RunContext,
+  runWorld,
+  syncTime,
+} from './run-world.ts';
+import { type SettleOutcome, settleServices } from './settle-services.ts';
+import { type OperationRequest, type StartedOperation, startOperation } from './start-plan.ts';
+import { createWaitNotes } from './wait-notes.ts';
+import { watchTasks } from './watch-tasks.ts';
+import { createWorldLoop, type WorldLoop } from './world-loop.ts';
+
+export interface RunnerOptions {
+  /** The runtime that a deployment requests. With another one, it contacts no cluster to clean up. */
+  readonly runtime?: string;
+  readonly stabilizeTimeoutMs?: number;
+  readonly failFast?: boolean;
+  /** Whether progress output should name the stack. */
+  readonly hasManyStacks?: boolean;
+  /** The account is discarded afterward, so Ctrl-C abandons an operation that takes real time. */
+  readonly ephemeral?: boolean;
+  /** The command removes the data that policies keep. */
+  readonly volumes?: boolean;
+  /** Forward container output. */
+  readonly follow?: boolean;
+  /** If set, custom resource functions are run, using these assets. */
+  readonly functionFiles?: FunctionFiles;
+  readonly predict?: boolean;
+  /** With `predict`, the age until which tasks without health checks are watched. 0 watches none. */
+  readonly watchMs?: number;
+  /** Replays function results in a prediction. */
+  readonly functions?: FunctionRunner | undefined;
+}
+
+export function resolveStabilization(
+  { stabilization }: RuntimeTraits,
+  { stabilizeTimeoutMs, failFast }: RunnerOptions,
+): ControllerConfig['stabilizing'] {
+  return {
+    limitMs: stabilizeTimeoutMs ?? stabilization.timeoutMs,
+    isSet: stabilizeTimeoutMs !== undefined,
+    giveUpOn: (failFast ?? stabilization.failFast) ? stabilization.hangCertainty : 'nothing',
+    pollIntervalSeconds: stabilization.pollSeconds,
+  };
+}
+
+const INTERRUPT_EFFECT = 'bringing the stack to a consistent state';
+
+/** Runs the operations of one command concurrently. They share an inbox, so Ctrl-C reaches all. */
+export interface OperationRunner {
+  /** Starts an operation and waits for it to end. */
+  run(session: Session, request: OperationRequest, seed: number): Promise<OperationOutcome>;
+  /** Waits for the services of an unchanged stack to return to a steady state. */
+  settle(session: Session, stack: Stack, seed: number): Promise<SettleOutcome>;
+  /** Finishes the operations that an earlier command left in progress. */
+  resume(
+    session: Session,
+    shouldCancel: (stack: Stack) => boolean,
+    options?: { readonly skipsBlocked: boolean },
+  ): Promise<readonly OperationOutcome[]>;
+  /** Keeps a real-time world running until Ctrl-C. */
+  follow(session: Session, effect: string): Promise<void>;
+  /** Runs work outside a stack operation. Ctrl-C aborts its signal. */
+  runCancelable<T>(effect: string, work: (signal: AbortSignal) => Promise<T>): Promise<T>;
+  readonly interrupted: boolean;
+  /** Whether an operation is left in progress because the cluster cannot run its tasks. */
+  readonly isBlocked: boolean;
+  /** The function results so far, for predictions to replay. */
+  readonly functions: FunctionRunner | undefined;
+  /** The reason a runtime connection was lost, if one was. */
+  readonly lost: string | undefined;
+  /** Waits briefly for external work and leaves containers running. */
+  close(): Promise<void>;
+}
+
+/** An aborted command starts no further operations. */
+export function isAborted({ interrupted, isBlocked, lost }: OperationRunner): boolean {
+  return interrupted || isBlocked || lost !== undefined;
+}
+
+export function createRunner(
+  tx: Transaction,
+  options: RunnerOptions,
+  known: SensitiveValues,
+  progress: Progress,
+): OperationRunner {
+  const inbox = createInbox();
+  const { functionFiles: files } = options;
+  const functions = files === undefined ? options.functions : openFunctions(files, inbox);
+  const { backends, clock, stateDir, store } = tx.workspace;
+  const opening = new Map<World, Promise<RuntimeConnection>>();
+  const connections = new Set<RuntimeConnection>();
+  const findLoss = () => [...connections].find(({ lost }) => lost !== undefined)?.lost;
+  let interrupted = false;
+  let isBlocked = false;
+  let watches = 0;
+  let isWatchCanceled = false;
+  const listen = (effect: string) =>
+    progress.interruptible?.(() => {
+      isWatchCanceled = true;
+      const hasOperations = tx.worlds.some(({ engine }) => listActiveStacks(engine).length > 0);
+      interrupted ||= watches === 0 || hasOperations;
+      inbox.write({ type: 'signal', signal: 'SIGINT' });
+    }, effect);
+  const defaultEffect = options.ephemeral ? 'discarding the throwaway account' : INTERRUPT_EFFECT;
+  listen(defaultEffect);
+
+  const toOptions = ({ world, save }: Session): ConnectOptions => {
+    const { note, output } = progress;
+    return {
+      world,
+      worlds: tx.worlds,
+      stateDir,
+      ...(options.ephemeral && { isEphemeral: true }),
+      ...(options.volumes && { removesVolumes: true }),
+      journal: store.journal,
+      inbox,
+      known,
+      save,
+      progress: { ...(note && { note }), ...(output && options.follow && { output }) },
+    };
+  };
+  const open = (session: Session) =>
+    requireBackend(backends, session.world.kind).open(toOptions(session));
+  const createContext = async (session: Session): Promise<RunContext> => {
+    const { world, registry } = session;
+    const pending = opening.get(world) ?? open(session);
+    opening.set(world, pending);
+    const connection = await pending;
+    connections.add(connection);
+    const learn = (hidden: SensitiveValues['hidden']) => {
+      known.hidden = { ...known.hidden, ...hidden };
+    };
+    const base = { registry, stabilizing: resolveStabilization(getTraits(world), options), learn };
+    // A fork that reuses this configuration must not reach the stored worlds.
+    const listSiblings = (own: World) => (own === world ? tx.listOtherSessions(world) : []);
+    const config = { ...base, listSiblings, ...(functions && { functions }) };
+    const shared = { config, connection, clock, inbox, progress, isInterrupted: () => interrupted };
+    if (!isRealTime(world)) return shared;
+    const watching = {
+      ageMs: options.predict === true ? (options.watchMs ?? 0) : 0,
+      start() {
+        watches += 1;
+        isWatchCanceled = interrupted;
+        listen('predicting the AWS outcome from the observations so far');
+      },
+      isCanceled: () => isWatchCanceled,
+      stop() {
+        watches -= 1;
+        listen(defaultEffect);
+      },
+    };
+    const onBlocked = () => {
+      isBlocked = true;
+    };
+    return { ...shared, watching, onBlocked, abandonsOnInterrupt: options.ephemeral === true };
+  };
+  const loop = createWorldLoop(progress, options.hasManyStacks);
+  return {
+    get interrupted() {
+      return interrupted;
+    },
+    get isBlocked() {
+      return isBlocked;
+    },
+    get functions() {
+      return functions?.replay();
+    },
+    get lost() {
+      return findLoss();
+    },
+    async run(session, request, seed) {
+      const context = await createContext(session);
+      const { world } = session;
+      syncTime(world, clock);
+      const release = loop.begin(
+        world,
+        request.type === 'deploy' ? request.plan : request.stack,
+        seed,
+      );
+      try {
+        const started = startOperation(
+          session,
+          createEngineContext(world, context.config),
+          request,
+        );
+        return await awaitOperation(session, context, loop, started);
+      } finally {
+        release();
+      }
+    },
+    async settle(session, stack, seed) {
+      const context = await createContext(session);
+      syncTime(session.world, clock);
+      const release = loop.begin(session.world, stack, seed);
+      try {
+        return await settleServices(session, context, stack, loop);
+      } finally {
+        release();
+      }
+    },
+    async resume(session, shouldCancel, { skipsBlocked } = { skipsBlocked: false }) {
+      const outcomes: OperationOutcome[] = [];
+      for (const stack of listActiveStacks(session.world.engine)) {
+        if (findLoss() !== undefined) break;
+        progress.note?.(
+          `Stack ${stack.stackName} is in ${stack.status}; resuming that operation first`,
+        );
+        const context = await createContext(session);
+        const { operation } = stack; // Null if it finished alongside an earlier stack.
+        if (operation !== null && shouldCancel(stack)) interruptOperation(operation);
+        const changes = Object.keys(stack.resources).length;
+        outcomes.push(await awaitOperation(session, context, loop, { stack, changes }));
+      }
+      if (skipsBlocked) isBlocked = false;
+      return outcomes;
+    },
+    async follow(session, effect) {
+      const context = await createContext(session);
+      let isOver = false;
+      progress.interruptible?.(() => {
+        isOver = true;
+        inbox.write({ type: 'signal', signal: 'SIGINT' });
+      }, effect);
+      const until = () => isOver || context.connection.lost !== undefined;
+      const { entries } = session.world.record;
+      await runWorld(
+        session,
+        context,
+        until,
+        createProgressReporter(progress, [], false, entries.length),
+      );
+    },
+    async runCancelable(effect, work) {
+      const cancel = new AbortController();
+      progress.interruptible?.(() => {
+        interrupted = true;
+        cancel.abort();
+      }, effect);
+      try {
+        return await work(cancel.signal);
+      } finally {
+        cancel.abort(); // Work that is left after an error must not outlive the command.
+        listen(defaultEffect);
+      }
+    },
+    async close() {
+      functions?.close();
+      for (const connection of connections) await connection.close();
+      for (const { kind } of tx.worlds.filter(
+        (world) => isRealTime(world) && !opening.has(world),
+      )) {
+        const { server } = requireBackend(backends, kind);
+        const isRequested = (options.runtime ?? kind) === kind;
+        if (isRequested || server?.probe !== undefined)
+          await server?.removeUnused?.(toOptions(tx.session(kind)));
+      }
+    },
+  };
+}
+
+async function awaitOperation(
+  session: Session,
+  context: RunContext,
+  loop: WorldLoop,
+  { stack, changes, cost }: StartedOperation,
+): Promise<OperationOutcome> {
+  const { world } = session;
+  const { connection } = context;
+  const { model } = stack;
+  const sinceMs = addMs(world.nowMs, 1); // A canceled operation has the chance to roll back.
+  const findBlocks = () =>
+    stack.operation === null ? [] : findClusterBlocks(world, stack, sinceMs);
+  const isOver = () =>
+    connection.lost !== undefined ||
+    findBlocks().length > 0 ||
+    (context.abandonsOnInterrupt === true && context.isInterrupted()) ||
+    isStackSettled(world, stack, context.isInterrupted());
+  const wakeAtMs = () => getSettleDeadlineMs(stack);
+  const notes = isRealTime(world) ? createWaitNotes(world, stack, context) : undefined;
+  const observe = () => {
+    cost?.observe();
+    notes?.update();
+  };
+  await loop.until({ session, context, stack, isOver, wakeAtMs, observe });
+  const blocks = findBlocks();
+  if (blocks.length > 0) context.onBlocked?.();
+  if (!context.isInterrupted()) await notes?.finish();
+  await watchTasks(session, context, loop, stack, notes?.update);
+  if (!context.isInterrupted()) await Promise.all([connection.flush?.(), notes?.finish()]);
+  const lost = stack.operation === null ? undefined : connection.lost;
+  return reportOperation(session, context.config, { stack, model, changes, lost, blocks, cost });
+}

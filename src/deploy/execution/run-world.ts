@@ -1,0 +1,130 @@
+import { addMs, type EpochMs, SECOND_MS } from '../../base/common/index.ts';
+import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import type { RuntimeConnection } from '../../runtime/backends/backend.ts';
+import { getTraits, isRealTime } from '../../runtime/backends/backends.ts';
+import { simulatedConnection } from '../../runtime/backends/simulation/connection.ts';
+import { createInbox, type Inbox } from '../../runtime/loop/inbox.ts';
+import { type Controller, runUntil } from '../../runtime/loop/loop.ts';
+import type { World } from '../../runtime/world/index.ts';
+import type { Progress } from '../requests/index.ts';
+import { createAlarmController } from '../seeding/alarm-controller.ts';
+import { createCapacityController } from '../seeding/capacity-controller.ts';
+import { createClusterController } from '../seeding/cluster-controller.ts';
+import type { Session } from '../workspace/transaction.ts';
+import { DEFAULT_CLOCK, type WorkspaceClock } from '../workspace/workspace.ts';
+import { type ControllerConfig, createControllers } from './controllers.ts';
+import { createStallDetector } from './stall-detection.ts';
+
+export interface RunContext {
+  readonly config: ControllerConfig;
+  readonly inbox: Inbox;
+  readonly progress: Progress;
+  readonly connection: RuntimeConnection;
+  readonly clock: WorkspaceClock;
+  readonly watching?: TaskWatch;
+  /** After Ctrl-C, do not wait for the operation to end. */
+  readonly abandonsOnInterrupt?: boolean;
+  isInterrupted(): boolean;
+  /** Called when the cluster keeps an operation from finishing. */
+  onBlocked?(): void;
+}
+
+/** Controls how containers are watched after their operation. */
+export interface TaskWatch {
+  /** The age at which a task without health checks counts as healthy. 0 turns watching off. */
+  readonly ageMs: number;
+  start(): void;
+  /** Ctrl-C ends the watch but not the command. */
+  isCanceled(): boolean;
+  stop(): void;
+}
+
+/** Creates the context for running a forked world that nobody observes. */
+export function createForkContext(config: ControllerConfig): RunContext {
+  return {
+    config,
+    inbox: createInbox(),
+    progress: {},
+    connection: simulatedConnection,
+    clock: DEFAULT_CLOCK,
+    isInterrupted: () => false,
+  };
+}
+
+/** Real-time worlds keep aging between commands. */
+export function syncTime(world: World, clock: WorkspaceClock): void {
+  if (isRealTime(world)) world.nowMs = Math.max(world.nowMs, clock.now()) as EpochMs;
+  // An instant that `serve` has reached keeps its wall-clock time, so new events need a later one.
+  else if (world.nowMs === world.wallClock?.reachedMs) world.nowMs = addMs(world.nowMs, 1);
+}
+
+/** @param wakeAtMs - The next time at which `isDone` can change without an event */
+export async function runWorld(
+  session: Session,
+  { config, inbox, connection, clock }: RunContext,
+  isDone: () => boolean,
+  watch: (world: World) => void,
+  wakeAtMs: () => EpochMs | undefined = () => undefined,
+): Promise<void> {
+  const { world } = session;
+  const realTime = isRealTime(world);
+  syncTime(world, clock);
+  let saved = -1;
+  const save = () => {
+    // Persist events and queued work before the runtime acts on them.
+    if (!realTime || (world.record.appended === saved && !connection.hasQueuedWork())) return;
+    saved = world.record.appended;
+    session.save();
+  };
+  const scenarios = createScenarioControllers(world);
+  const functions =
+    config.functions === undefined ? [] : [config.functions.createController(world)];
+  const timer = { step: () => undefined, nextDueMs: wakeAtMs };
+  const controllers = [
+    ...scenarios,
+    ...functions,
+    ...createControllers(world, config, connection),
+    timer,
+  ];
+  const fastForward = createStallDetector(world, config.stabilizing, scenarios);
+  await runUntil(isDone, world, {
+    controllers,
+    ...(!realTime && { fastForward }),
+    clock: realTime ? clock.realTime : clock.simulated,
+    inbox,
+    onInstant(now) {
+      save(); // Save first, so that reported events survive a kill.
+      watch(now);
+    },
+  });
+  save();
+}
+
+export function createScenarioControllers(world: World): readonly Controller[] {
+  const common = [createAlarmController(world), createClusterController(world)];
+  // Real containers run locally, regardless of the template's instances.
+  return isRealTime(world) ? common : [...common, createCapacityController(world)];
+}
+
+/** How long to wait after an operation for containers that are starting or stopping. */
+export const SETTLE_TIMEOUT_MS = 10 * SECOND_MS;
+
+/** Returns undefined while the operation is in progress. */
+export function getSettleDeadlineMs({ operation, operations }: Stack): EpochMs | undefined {
+  const last = operations.at(-1);
+  return operation !== null || last === undefined
+    ? undefined
+    : addMs(last.finishedAtMs, SETTLE_TIMEOUT_MS);
+}
+
+export function isStackSettled(world: World, stack: Stack, isInterrupted: boolean): boolean {
+  const untilMs = getSettleDeadlineMs(stack);
+  if (untilMs === undefined) return false;
+  return isInterrupted || world.nowMs >= untilMs || isAtRest(world, stack);
+}
+
+/** Whether no task of the stack or its nested stacks is starting or stopping. */
+export function isAtRest(world: World, stack: Stack): boolean {
+  const names = new Set(listStackTree(world.engine, stack).map(({ stackName }) => stackName));
+  return !getTraits(world).hasTasksInTransition?.(world, names);
+}

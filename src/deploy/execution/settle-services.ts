@@ -1,0 +1,187 @@
+import {
+  createDaemonLostFinding,
+  createServiceDownFinding,
+} from '../../analysis/diagnosis/index.ts';
+import { createEcs, type Ecs } from '../../aws/ecs/index.ts';
+import {
+  addMs,
+  assertDefined,
+  isEcsServiceType,
+  type JsonObject,
+  type LogicalId,
+  type ServiceArn,
+  type StackId,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
+import { type FailureCause, isLocalProblem } from '../../base/events/index.ts';
+import { assignToStack, type Finding } from '../../base/findings/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import { getWaitLimitMs } from '../../cloudformation/resources/providers.ts';
+import {
+  buildUnchangedResult,
+  type StackResult,
+  toFailureFields,
+} from '../../output/result/index.ts';
+import { createEcsContext, type World } from '../../runtime/world/index.ts';
+import { getCurrentServices } from '../pipeline/diagnosis-context.ts';
+import { diagnoseLocalProblems, listStackAssumptions } from '../pipeline/findings.ts';
+import { getLocalListeners, listListenerAssumptions } from '../pipeline/local-listeners.ts';
+import { listLiveMembers, type StackMember } from '../pipeline/stack-results.ts';
+import type { Session } from '../workspace/transaction.ts';
+import { findClusterBlocks } from './cluster-blocks.ts';
+import type { ControllerConfig } from './controllers.ts';
+import { isAtRest, type RunContext } from './run-world.ts';
+import type { WorldLoop } from './world-loop.ts';
+
+/** The state of an unchanged stack's services. */
+export interface SettleOutcome {
+  readonly result: StackResult;
+  readonly nested: readonly StackResult[];
+  readonly findings: readonly Finding[];
+  readonly assumptions: readonly string[];
+}
+
+const BUSY_POLL_MS = 50;
+
+/** Waits for all services, including nested ones, as a newly invoked handler would. */
+export async function settleServices(
+  session: Session,
+  context: RunContext,
+  stack: Stack,
+  loop: WorldLoop,
+): Promise<SettleOutcome> {
+  const { world } = session;
+  const { connection, config, inbox } = context;
+  const { isSet } = config.stabilizing;
+  const sinceMs = world.nowMs;
+  const ecs = createEcs(createEcsContext(world, toEnvironmentKey(stack.place)));
+  const members = listLiveMembers(world, stack);
+  const resources = members.flatMap((member) => listServices(member.stack));
+  const services = resources.map(({ physicalId }) => physicalId as ServiceArn);
+  const getLimitMs = (properties: JsonObject) => getWaitLimitMs(config.stabilizing, properties);
+  const limitMs = Math.max(getLimitMs({}), ...resources.map((item) => getLimitMs(item.properties)));
+  for (const service of services) ecs.resetFailureStreaks(service);
+  const getDeadlineMs = () =>
+    addMs(sinceMs, limitMs + Math.max(0, ...services.map((service) => ecs.getDelayMs(service))));
+  const findDownServices = (member: StackMember) =>
+    listServices(member.stack).flatMap((resource) => checkService(ecs, resource, config) ?? []);
+  const isOver = () =>
+    connection.lost !== undefined ||
+    context.isInterrupted() ||
+    world.nowMs >= getDeadlineMs() ||
+    findClusterBlocks(world, stack, sinceMs).length > 0 ||
+    // Exits from before this command may still be in the inbox.
+    (inbox.isEmpty &&
+      !connection.isBusy() &&
+      isAtRest(world, stack) &&
+      members.flatMap(findDownServices).every(({ cause }) => cause.hang !== undefined));
+  // External work can finish without an event.
+  const wakeAtMs = () => (connection.isBusy() ? addMs(world.nowMs, BUSY_POLL_MS) : getDeadlineMs());
+  await loop.until({ session, context, stack, isOver, wakeAtMs });
+  if (!context.isInterrupted()) await connection.flush?.();
+
+  const lost = connection.lost;
+  const blocks = findClusterBlocks(world, stack, sinceMs);
+  const isBlocked = blocks.length > 0;
+  if (isBlocked) context.onBlocked?.();
+  const down = new Map(
+    isBlocked ? [] : members.map((member) => [member.stack.stackId, findDownServices(member)]),
+  );
+  const isCutOff = isBlocked || lost !== undefined;
+  const outcomes = members.map((member) =>
+    buildMemberResult(world, member, down, { isSet, isCutOff }),
+  );
+  const [root, ...nested] = outcomes;
+  return {
+    result: assertDefined(root, 'the root stack is the first member').result,
+    nested: nested.map(({ result }) => result),
+    findings: [
+      ...(lost === undefined
+        ? []
+        : [assignToStack(createDaemonLostFinding(lost, world.kind), stack.stackName)]),
+      ...blocks,
+      ...outcomes.flatMap(({ findings }) => findings),
+    ],
+    assumptions: [
+      ...listStackAssumptions(world, stack),
+      ...members.flatMap((member) => listListenerAssumptions(world, member.stack)),
+    ],
+  };
+}
+
+function buildMemberResult(
+  world: World,
+  { stack, paths }: StackMember,
+  down: ReadonlyMap<StackId, readonly DownService[]>,
+  { isSet, isCutOff }: { readonly isSet: boolean; readonly isCutOff: boolean },
+) {
+  const { record, nowMs } = world;
+  const currentServices = getCurrentServices(world, stack);
+  const isStackProblem = ({ service, cause }: DownService) =>
+    !isLocalProblem(record, service, cause.reason);
+  const all = down.get(stack.stackId) ?? [];
+  const own = all.filter(isStackProblem).map(({ cause, logicalId, service }) => {
+    const view = currentServices.find(({ serviceArn }) => serviceArn === service);
+    const source = stack.model.resources[logicalId]?.source;
+    return assignToStack(
+      createServiceDownFinding({ logicalId, atMs: nowMs, cause, source, view }),
+      stack.stackName,
+    );
+  });
+  const [first] = [...paths].flatMap(([stackId, path]) =>
+    (down.get(stackId) ?? []).map((service) => ({
+      ...service,
+      logicalId: `${path}${service.logicalId}`,
+    })),
+  );
+  const verdict =
+    first !== undefined && isLocalProblem(record, first.service, first.cause.reason)
+      ? 'undetermined'
+      : toWaitVerdict(first?.cause.hang, isSet);
+  const failure = first && {
+    logicalId: first.logicalId,
+    ...toFailureFields(first.cause),
+    then: null,
+  };
+  const unchanged = buildUnchangedResult(stack, {
+    record,
+    currentServices,
+    down: failure && { failure, verdict },
+  });
+  const result = { ...unchanged, ...getLocalListeners(world, stack) };
+  return {
+    result: isCutOff ? { ...result, verdict: 'undetermined' as const } : result,
+    findings: [...(verdict === 'undetermined' ? diagnoseLocalProblems(world, stack) : []), ...own],
+  };
+}
+
+/** `isSet` means that the user chose the timeout (`decisions.md#hang-verdict`). */
+function toWaitVerdict(hang: FailureCause['hang'], isSet: boolean) {
+  if (hang !== undefined) return 'would-hang';
+  return isSet ? 'failed' : 'undetermined';
+}
+
+interface DownService {
+  readonly logicalId: LogicalId;
+  readonly service: ServiceArn;
+  readonly cause: FailureCause;
+}
+
+function listServices({ resources }: Stack) {
+  return Object.values(resources).filter(({ type }) => isEcsServiceType(type));
+}
+
+/** Returns undefined if the service is steady. */
+function checkService(
+  ecs: Ecs,
+  { logicalId, physicalId }: Stack['resources'][LogicalId],
+  { stabilizing: { giveUpOn } }: ControllerConfig,
+): DownService | undefined {
+  const service = physicalId as ServiceArn;
+  const watched = ecs.getCurrentRollout(service);
+  const rollout = watched && ecs.getRolloutStatus(watched);
+  if (rollout === undefined || rollout.state === 'steady') return undefined;
+  const hang = giveUpOn === 'nothing' ? undefined : rollout.hang();
+  const cause: FailureCause = { ...rollout.reason(), limit: 'default', ...(hang && { hang }) };
+  return { logicalId, service, cause };
+}

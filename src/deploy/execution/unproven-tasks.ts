@@ -1,0 +1,121 @@
+/** Finds the containers of a completed stack whose failure would still fail the operation on AWS. */
+import { type AppRunnerService, getAwsDeployMs } from '../../aws/apprunner/index.ts';
+import { describeNewTarget } from '../../aws/elbv2/index.ts';
+import {
+  addMs,
+  type EpochMs,
+  isEcsServiceType,
+  SECOND_MS,
+  type ServiceArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
+import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import { getAccount, type World } from '../../runtime/world/index.ts';
+
+export interface UnprovenTask {
+  /** When AWS would stop waiting for it, if all goes well. */
+  readonly provenAtMs: EpochMs;
+  /** A clause that says what AWS waits for. */
+  readonly why: string;
+  readonly isTarget?: true;
+}
+
+/**
+ * Ignores tasks and App Runner instances that started after `sinceMs`.
+ *
+ * @param settleMs - The age at which a task without health checks counts as healthy
+ */
+export function listUnprovenTasks(
+  world: World,
+  stack: Stack,
+  settleMs: number,
+  sinceMs: EpochMs,
+): readonly UnprovenTask[] {
+  if (!/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) return [];
+  const { nowMs } = world;
+  const { balancing: state, other: store } = getAccount(world, toEnvironmentKey(stack.place));
+  const waitForAge = (startedAtMs: EpochMs | null, ageMs: number, why: string) =>
+    startedAtMs === null || startedAtMs > sinceMs || startedAtMs + ageMs <= nowMs
+      ? []
+      : [{ provenAtMs: addMs(startedAtMs, ageMs), why: `${why} ${ageMs / SECOND_MS} s` }];
+  const tasks = listRunningTasks(world, stack).flatMap((task): readonly UnprovenTask[] => {
+    const { id, health, startedAtMs, unconfirmed } = task;
+    if (health === null)
+      return waitForAge(
+        startedAtMs,
+        settleMs,
+        'AWS counts a task without health checks as healthy after',
+      );
+    if (unconfirmed === undefined || (startedAtMs ?? nowMs) > sinceMs) return [];
+    const targets = Object.keys(health.targets).flatMap(
+      (targetGroup) => describeNewTarget({ state, store, nowMs }, { task: id, targetGroup }) ?? [],
+    );
+    if (targets.length === 0)
+      return [{ provenAtMs: nowMs, why: 'AWS waits until all health checks of a task pass' }];
+    return targets.map(({ healthyAtMs, intervalMs }) => ({
+      provenAtMs: healthyAtMs,
+      isTarget: true,
+      why: `AWS waits for the load balancer's health check, which runs every ${intervalMs / SECOND_MS} s`,
+    }));
+  });
+  const instances = listDeployedServices(world, stack).flatMap((service) =>
+    listLiveInstances(service).flatMap(({ startedAtMs }) =>
+      waitForAge(
+        startedAtMs,
+        getAwsDeployMs(service),
+        'App Runner completes a deployment when its instances have run for about',
+      ),
+    ),
+  );
+  return [...tasks, ...instances];
+}
+
+/** Whether a service has yet to start the replacement of a task or instance. */
+export function lacksTasks(world: World, stack: Stack): boolean {
+  const running = listRunningTasks(world, stack);
+  const { services } = getAccount(world, toEnvironmentKey(stack.place)).ecs;
+  const lacksTask = (arn: ServiceArn) =>
+    running.filter(({ service }) => service === arn).length < (services[arn]?.desiredCount ?? 0);
+  return (
+    [...listServiceArns(world, stack)].some(lacksTask) ||
+    listDeployedServices(world, stack).some(
+      (service) => service.startsAtMs > world.nowMs || listLiveInstances(service).length === 0,
+    )
+  );
+}
+
+function listRunningTasks(world: World, stack: Stack) {
+  const services = listServiceArns(world, stack);
+  return Object.values(getAccount(world, toEnvironmentKey(stack.place)).ecs.tasks).filter(
+    ({ service, lastStatus }) =>
+      service !== null && services.has(service) && lastStatus === 'RUNNING',
+  );
+}
+
+function listServiceArns(world: World, stack: Stack): ReadonlySet<ServiceArn> {
+  const services = listResources(world, stack).filter(({ type }) => isEcsServiceType(type));
+  return new Set(services.map(({ physicalId }) => physicalId as ServiceArn));
+}
+
+/** Lists the App Runner services that the stack's latest operation deployed successfully. */
+function listDeployedServices(world: World, stack: Stack): readonly AppRunnerService[] {
+  const { services = {} } = getAccount(world, toEnvironmentKey(stack.place)).apprunner ?? {};
+  const sinceMs = stack.operations.at(-1)?.startedAtMs ?? world.nowMs;
+  return listResources(world, stack)
+    .flatMap(({ physicalId }) => services[physicalId ?? ''] ?? [])
+    .filter(
+      ({ operations: [latest], instances, failures }) =>
+        latest?.status === 'SUCCEEDED' &&
+        latest.startedAtMs >= sinceMs &&
+        instances.length + failures.length > 0,
+    );
+}
+
+function listLiveInstances({ instances }: AppRunnerService) {
+  return instances.filter(({ status }) => status === 'checking' || status === 'healthy');
+}
+
+/** Includes nested stacks. */
+function listResources({ engine }: World, stack: Stack) {
+  return listStackTree(engine, stack).flatMap(({ resources }) => Object.values(resources));
+}

@@ -1,0 +1,31 @@
+import { hasWarningFix } from '../../base/findings/index.ts';
+import { isStableEverywhere, type StackOutcome } from '../pipeline/stack-outcome.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
+import { keepReproducedCandidates, type PredictedRun } from '../prediction/predict.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import type { Transaction } from '../workspace/transaction.ts';
+
+/**
+ * Adds the fixes that succeed in trial deployments.
+ *
+ * @param start - The state in which each trial starts
+ * @param repeat - Repeats the deployment in that state, if it may not reproduce the findings
+ */
+export async function addFixes(
+  context: DeployContext,
+  start: Transaction,
+  targets: readonly StackTarget[],
+  done: readonly StackOutcome[],
+  repeat?: () => Promise<PredictedRun>,
+): Promise<readonly StackOutcome[]> {
+  const isStable = done.every(isStableEverywhere);
+  if (isStable && !done.some(({ findings }) => findings.some(hasWarningFix))) return done;
+  const baseline = await repeat?.();
+  const fixable = done.map((outcome) =>
+    baseline
+      ? { ...outcome, findings: keepReproducedCandidates(outcome.findings, baseline) }
+      : outcome,
+  );
+  const { addFixesToStacks } = await import('./try-fixes.ts'); // Most runs need no trial.
+  return addFixesToStacks(context, start, targets, fixable);
+}

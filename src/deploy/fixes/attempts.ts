@@ -1,0 +1,135 @@
+import {
+  getAtPath,
+  isObject,
+  type JsonValue,
+  type Path,
+  toPointer,
+} from '../../base/common/index.ts';
+import type { Finding, FixCandidate } from '../../base/findings/index.ts';
+import {
+  editTemplate,
+  parseTemplate,
+  type Template,
+  type TemplateEdit,
+} from '../../input/template/index.ts';
+import { findNestedTemplate, rereadNestedTemplate } from '../targets/nested-template.ts';
+import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
+import { describeRiskyEdit } from './caveats.ts';
+import {
+  type FixChange,
+  getCurrentValue,
+  listChangeVariants,
+  type TemplateScope,
+} from './value-sources.ts';
+
+/** One way to apply a fix candidate. */
+export interface Attempt extends FixChange {
+  readonly finding: Finding;
+  /** The findings of earlier trials that the change also addresses. */
+  readonly revealed: readonly Finding[];
+  readonly summary: string;
+  /** The logical IDs of the resources that are meant to change. */
+  readonly changed: readonly string[];
+  /** Why a successful trial does not verify the change. */
+  readonly caveat: string | undefined;
+}
+
+export function listAttempts(
+  finding: Finding,
+  target: StackTarget,
+  parameters: StackTarget['parameters'],
+): readonly Attempt[] {
+  const { severity, remedies = [] } = finding;
+  if (severity === 'note' || remedies.length === 0) return [];
+  const scope = createScope(findTemplate(finding, target), target, parameters);
+  const getValue = (path: Path) => getCurrentValue(scope, path);
+  return remedies.flatMap(({ summary, edits: all, caveat }: FixCandidate) => {
+    const edits = all.filter(({ path, value }) => !isSameValue(getValue(path), value));
+    const overwritesResource = edits.some(({ path }) => path.length === 2 && getValue(path));
+    if (edits.length === 0 || overwritesResource) return [];
+    const changed = edits.map(({ path }) => String(path[1]));
+    const risk = caveat ?? describeRiskyEdit(edits, getValue);
+    return listChangeVariants(scope, edits).map((change) => {
+      const others = (change.users ?? []).filter((id) => !changed.includes(id));
+      const shared = others.length === 0 ? undefined : `it also affects ${others.join(', ')}`;
+      return { ...change, finding, revealed: [], summary, changed, caveat: risk ?? shared };
+    });
+  });
+}
+
+/** CloudFormation does not distinguish `80` from `"80"`. */
+function isSameValue(a: JsonValue | undefined, b: JsonValue): boolean {
+  const toText = (value: JsonValue | undefined) =>
+    typeof value === 'object' ? JSON.stringify(value) : String(value);
+  return a !== undefined && toText(a) === toText(b);
+}
+
+function createScope(
+  template: Template,
+  target: StackTarget,
+  parameters: StackTarget['parameters'],
+): TemplateScope {
+  const { place } = target;
+  const own = { 'AWS::Region': place.region, 'AWS::AccountId': place.accountId, ...parameters };
+  const root: TemplateScope = { template: target.template, parameters: own };
+  if (template === target.template) return root;
+  const resources = Object.entries(getAtPath(target.template.body, ['Resources']) ?? {});
+  const [parent, ...others] = resources.filter(([, resource]) => {
+    const url = getAtPath(resource, ['Properties', 'TemplateURL']);
+    const file = typeof url === 'string' ? findNestedTemplate(url, target.files) : undefined;
+    return file !== undefined && toDisplayPath(file) === template.file;
+  });
+  const nested: TemplateScope = { template, parameters: {} };
+  if (parent === undefined || others.length > 0) return nested;
+  const path = ['Resources', parent[0], 'Properties', 'Parameters'];
+  return { ...nested, parent: { scope: root, path } };
+}
+
+/** A finding in a nested stack refers to that stack's template. */
+function findTemplate({ stackName, where }: Finding, target: StackTarget): Template {
+  const { template } = target;
+  if (stackName === target.stackName || where === null || where.file === template.file) {
+    return template;
+  }
+  return parseTemplate(rereadNestedTemplate(where.file, target.files), where.file);
+}
+
+export function revealsNewFailure({ finding, ...first }: Attempt, next: Attempt): boolean {
+  if (next.template.file !== first.template.file) return false;
+  const { code, logicalId, where } = next.finding;
+  const isSame =
+    code === finding.code &&
+    logicalId === finding.logicalId &&
+    `${where?.path}` === `${finding.where?.path}`;
+  const known = listChangedPaths(first);
+  return !isSame && listChangedPaths(next).every((path) => !known.includes(path));
+}
+
+function listChangedPaths({ edits, parameters }: FixChange): readonly string[] {
+  return [...edits.map(({ path }) => toPointer(path)), ...Object.keys(parameters)];
+}
+
+export function combineAttempts(first: Attempt, next: Attempt): Attempt {
+  return {
+    ...first,
+    summary: `${first.summary}, and ${next.summary.charAt(0).toLowerCase()}${next.summary.slice(1)}`,
+    edits: [...first.edits, ...next.edits],
+    revealed: [...first.revealed, next.finding],
+    changed: [...first.changed, ...next.changed],
+    caveat: first.caveat ?? next.caveat,
+    parameters: { ...first.parameters, ...next.parameters },
+  };
+}
+
+export async function applyEdits({ template, edits }: Attempt): Promise<Template | undefined> {
+  if (edits.length === 0) return template;
+  if (edits.some((edit) => overwritesIntrinsics(template, edit))) return undefined;
+  const text = await editTemplate(template, edits);
+  return text === undefined ? undefined : parseTemplate(text, template.file);
+}
+
+/** Such an edit would replace intrinsic functions in a list with the values of this run. */
+function overwritesIntrinsics({ body }: Template, { path, value }: TemplateEdit): boolean {
+  const old = getAtPath(body, path);
+  return Array.isArray(old) && Array.isArray(value) && old.some(isObject) && !value.some(isObject);
+}

@@ -1,0 +1,78 @@
+/** Warns about the AWS calls of containers that the template would not allow on AWS. */
+import { findCredentialsRole } from '../../../aws/ecs/index.ts';
+import { toEnvironmentKey } from '../../../base/common/index.ts';
+import { type Finding, isSameProblem } from '../../../base/findings/index.ts';
+import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
+import {
+  createEcsContext,
+  isUndeleted,
+  type ReplayedCall,
+  type World,
+} from '../../../runtime/world/index.ts';
+import type { StackReport } from '../../documents/result-document.ts';
+import { mapLogicalIds } from '../diagnosis-context.ts';
+import { toStackFinding } from '../findings.ts';
+import { listApiClients } from '../resource-access/clients.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../stack-outcome.ts';
+import type { Caller } from './caller.ts';
+import { listObservedCalls, listRunningTasks, resolveCalls } from './observed.ts';
+import { reviewPermissions } from './permissions.ts';
+import { reviewRoutes } from './routes.ts';
+
+/**
+ * Runs after all stacks are deployed, because a later stack may add a policy or an endpoint. The
+ * trial of a fix evaluates the same calls against the changed template.
+ */
+export function addAwsCallWarnings(done: readonly StackOutcome[]): readonly StackOutcome[] {
+  if (!done.every(({ result }) => isDeployed(result))) return done;
+  return done.map((outcome) => {
+    const { world } = outcome;
+    const root = getLiveStack(outcome);
+    const observed = listObservedCalls(world);
+    if (root === undefined || observed.length === 0) return outcome;
+    const reviews = listStackTree(world.engine, root)
+      .filter(isUndeleted)
+      .flatMap((stack) => listCallers(world, stack, observed))
+      .flatMap((caller) =>
+        [reviewPermissions(caller), reviewRoutes(caller)].map(({ findings, assumed }) => ({
+          findings: findings.map((finding) => toStackFinding(caller.stack, finding)),
+          // The run with containers has already listed them.
+          assumed: world.seen === undefined ? assumed : [],
+        })),
+      );
+    return {
+      ...outcome,
+      findings: [...outcome.findings, ...reviews.flatMap(({ findings }) => findings)],
+      assumptions: [...outcome.assumptions, ...new Set(reviews.flatMap(({ assumed }) => assumed))],
+    };
+  });
+}
+
+/** Containers run without EC2 instances, so only the prediction knows their role and network. */
+export function listPredictedCallWarnings(
+  { result, nested = [], findings }: StackReport,
+  predicted: readonly Finding[],
+): readonly Finding[] {
+  const stacks = [result, ...nested].map(({ stackName }) => stackName);
+  return predicted.filter(
+    (one) =>
+      (one.code === 'AWS-CALL-DENIED' || one.code === 'AWS-CALL-UNREACHABLE') &&
+      stacks.includes(one.stackName) &&
+      !findings.some((local) => local.stackName === one.stackName && isSameProblem(local, one)),
+  );
+}
+
+function listCallers(world: World, stack: Stack, observed: readonly ReplayedCall[]): Caller[] {
+  const key = toEnvironmentKey(stack.place);
+  const context = createEcsContext(world, key);
+  return listApiClients(context, stack).flatMap((client) => {
+    const calls = resolveCalls(world, observed, stack, client.logicalId);
+    if (calls.length === 0) return [];
+    const findInstanceRole = () => {
+      const spec = listRunningTasks(world, key).find(({ owner }) => owner === client.arn);
+      return spec && findCredentialsRole(context, spec.task);
+    };
+    const role = client.role ?? findInstanceRole();
+    return { world, stack, client, role, calls, names: mapLogicalIds(world, stack) };
+  });
+}

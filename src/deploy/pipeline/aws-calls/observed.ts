@@ -1,0 +1,104 @@
+/** Carries the calls that containers made into simulations, where physical IDs can differ. */
+import { snapshotInstances } from '../../../aws/apprunner/index.ts';
+import { snapshotTasks } from '../../../aws/ecs/index.ts';
+import type { WorkloadSpec } from '../../../aws/task-runtime/index.ts';
+import type { EnvironmentKey } from '../../../base/common/index.ts';
+import type { Stack, StackResource } from '../../../cloudformation/engine/index.ts';
+import type { ApplicationCall } from '../../../runtime/containers/index.ts';
+import {
+  createEcsContext,
+  isUndeleted,
+  type ReplayedCall,
+  toQualifiedStackName,
+  type World,
+} from '../../../runtime/world/index.ts';
+import { listNamedResources, type NamedResource } from '../resource-access/references.ts';
+
+/** A call, with the ARN that its resource has in one world. */
+export interface ResolvedCall extends ApplicationCall {
+  /** The resource of a stack that `resource` is, or is a part of. */
+  readonly target?: NamedResource;
+}
+
+/** Lists the calls of the tasks that are running. Those of a task that stops are outdated. */
+export function listObservedCalls(world: World): readonly ReplayedCall[] {
+  if (world.seen !== undefined) return world.seen.calls ?? [];
+  return Object.entries(world.docker).flatMap(([key, { tasks }]) => {
+    if (!Object.values(tasks).some(({ awsCalls }) => awsCalls)) return [];
+    const resources = indexResources(world);
+    return listRunningTasks(world, key as EnvironmentKey).flatMap(({ task, owner }) => {
+      const service = owner === null ? undefined : findResourcePath(world, owner);
+      if (service === undefined) return [];
+      return (tasks[task]?.awsCalls ?? []).map((call) => ({
+        service,
+        ...replaceArn(call, resources),
+      }));
+    });
+  });
+}
+
+export function listRunningTasks(world: World, key: EnvironmentKey): readonly WorkloadSpec[] {
+  return [
+    ...snapshotTasks(createEcsContext(world, key)),
+    ...snapshotInstances(world.accounts[key]?.apprunner),
+  ].flatMap(({ phase, spec }) => (phase === 'stopping' ? [] : spec));
+}
+
+/** Returns the distinct calls of one service. */
+export function resolveCalls(
+  world: World,
+  observed: readonly ReplayedCall[],
+  stack: Stack,
+  logicalId: string,
+): readonly ResolvedCall[] {
+  const path = toResourcePath(world, stack, logicalId);
+  const own = observed.filter(({ service }) => service === path);
+  if (own.length === 0) return [];
+  const resources = indexResources(world);
+  return [...new Map(own.map((one) => [JSON.stringify(one), one])).values()].flatMap((one) => {
+    if (one.target === undefined) return one.call;
+    const target = resources.get(one.target);
+    return target ? { ...one.call, resource: target.arn + one.call.resource, target } : [];
+  });
+}
+
+function replaceArn(
+  call: ApplicationCall,
+  resources: ReadonlyMap<string, NamedResource>,
+): Omit<ReplayedCall, 'service'> {
+  const { resource = '', service } = call;
+  for (const [target, { arn }] of resources) {
+    // A parameter is not a part of another one whose name is a prefix of its own.
+    if (resource === arn || (service !== 'ssm' && resource.startsWith(`${arn}/`)))
+      return { target, call: { ...call, resource: resource.slice(arn.length) } };
+  }
+  return { call };
+}
+
+function indexResources(world: World): ReadonlyMap<string, NamedResource> {
+  const resources = listNamedResources(Object.values(world.engine.stacks).filter(isUndeleted));
+  return new Map(
+    resources.flatMap((one) =>
+      one.owner ? [[toResourcePath(world, one.owner.stack, one.owner.logicalId), one]] : [],
+    ),
+  );
+}
+
+export function findOwner({ engine }: World, matches: (resource: StackResource) => boolean) {
+  for (const stack of Object.values(engine.stacks).filter(isUndeleted)) {
+    const resource = Object.values(stack.resources).find(matches);
+    if (resource !== undefined) return { stack, resource };
+  }
+  return undefined;
+}
+
+function findResourcePath(world: World, id: string): string | undefined {
+  const owner = findOwner(world, ({ physicalId }) => physicalId === id);
+  return owner && toResourcePath(world, owner.stack, owner.resource.logicalId);
+}
+
+/** The name of a nested stack is generated, so its logical ID stands for it. */
+function toResourcePath(world: World, stack: Stack, logicalId: string): string {
+  const parent = stack.parentId && findResourcePath(world, stack.stackId);
+  return `${parent ?? toQualifiedStackName(stack.place, stack.stackName)}/${logicalId}`;
+}

@@ -1,0 +1,138 @@
+/** An image that is built without a platform gets the architecture of the machine that builds it. */
+import os from 'node:os';
+import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
+import { filterObjects, getAtPath, type JsonValue } from '../../base/common/index.ts';
+import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
+import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import { expandExpressServices } from '../../cloudformation/resources/index.ts';
+import { findImageProfile } from '../../input/images/index.ts';
+import { findImageBehavior } from '../../input/scenario/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import { getKnownImages } from '../../runtime/loop/known-images.ts';
+import { toStackFinding } from './findings.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
+
+type Architecture = 'amd64' | 'arm64';
+
+interface ImageUse {
+  readonly logicalId: string;
+  readonly image: string;
+  readonly container: string;
+  /** Unknown if the container instance determines it. */
+  readonly architecture: Architecture | undefined;
+}
+
+interface UnpinnedBuild extends ImageUse {
+  readonly stack: Stack;
+  readonly name: string;
+  readonly isAsset: boolean;
+}
+
+const APP_RUNNER_IMAGE = ['SourceConfiguration', 'ImageRepository', 'ImageIdentifier'];
+
+/**
+ * Warns if this machine would build an image for another architecture than its tasks have, and
+ * otherwise states the assumption. A runtime with containers checks the real image instead.
+ */
+export function checkBuildPlatforms(
+  outcome: StackOutcome,
+  machine: Architecture = os.arch() === 'arm64' ? 'arm64' : 'amd64',
+): StackOutcome {
+  const { world, result, findings, assumptions } = outcome;
+  const isSimulated = !isRealTime(world) && world.seen === undefined;
+  const root = isSimulated && isDeployed(result) ? getLiveStack(outcome) : undefined;
+  if (root === undefined) return outcome;
+  const builds = listStackTree(world.engine, root).flatMap((stack) =>
+    listUnpinnedBuilds(outcome, stack),
+  );
+  const isForeign = ({ architecture = machine }: ImageUse) => architecture !== machine;
+  const foreign = new Map(builds.filter(isForeign).map((build) => [build.image, build]));
+  const assumed = builds.filter((build) => !isForeign(build)).map(describeAssumption);
+  return {
+    ...outcome,
+    findings: [...findings, ...[...foreign.values()].map((build) => toWarning(build, machine))],
+    assumptions: [...assumptions, ...new Set(assumed)],
+  };
+}
+
+function listUnpinnedBuilds({ world, plan }: StackOutcome, stack: Stack): readonly UnpinnedBuild[] {
+  const known = getKnownImages(world, stack);
+  if (known.profiles === undefined) return [];
+  return listImageUses(stack).flatMap((use) => {
+    const { image, container } = use;
+    const profile = known.profiles?.[container] ?? findImageProfile(known.profiles, image);
+    const tag = image.slice(image.lastIndexOf(':') + 1);
+    const asset = known.builds?.[tag];
+    const isPinned =
+      (profile?.platforms ?? asset?.platform) !== undefined ||
+      plan?.target.imageAssets?.[tag]?.buildOptions?.some((item) =>
+        item.startsWith('--platform'),
+      ) ||
+      findImageBehavior(known, image, [], container).behavior.platforms !== undefined;
+    // A project's own pipeline builds its images, on a platform that is not this machine's.
+    if (profile?.source !== 'dockerfile' || profile.match !== undefined || isPinned) return [];
+    return { ...use, stack, name: profile.origin, isAsset: asset !== undefined };
+  });
+}
+
+function listImageUses(stack: Stack): readonly ImageUse[] {
+  const resources = expandExpressServices(Object.values(stack.resources));
+  return resources.flatMap((service): readonly ImageUse[] => {
+    if (service.type === 'AWS::AppRunner::Service') {
+      const image = String(getAtPath(service.properties, APP_RUNNER_IMAGE));
+      const { logicalId } = service;
+      return [{ logicalId, image, container: '', architecture: 'amd64' }];
+    }
+    const definition = findServiceTaskDefinition(service, resources);
+    if (service.type !== 'AWS::ECS::Service' || definition === undefined) return [];
+    const { logicalId, properties } = definition;
+    const { LaunchType, CapacityProviderStrategy } = service.properties;
+    const architecture = toArchitecture(
+      getAtPath(properties, ['RuntimePlatform', 'CpuArchitecture']),
+      JSON.stringify([LaunchType, CapacityProviderStrategy]).includes('"FARGATE'),
+    );
+    return filterObjects(properties['ContainerDefinitions']).map(({ Name, Image }) => {
+      return { logicalId, image: String(Image), container: String(Name), architecture };
+    });
+  });
+}
+
+function toArchitecture(
+  requested: JsonValue | undefined,
+  isFargate: boolean,
+): Architecture | undefined {
+  if (requested === 'ARM64') return 'arm64';
+  return isFargate || requested === 'X86_64' ? 'amd64' : undefined;
+}
+
+function describeFix({ isAsset, architecture }: UnpinnedBuild): string {
+  if (isAsset)
+    return `set platform${architecture ? `: Platform.LINUX_${architecture.toUpperCase()}` : ''} on the image asset`;
+  return `build with --platform${architecture ? ` linux/${architecture}` : ''}`;
+}
+
+function describeAssumption(build: UnpinnedBuild): string {
+  const machine = build.architecture
+    ? `an ${build.architecture} machine`
+    : "the instances' architecture";
+  return `Images without a platform are built on ${machine} (to be sure, ${describeFix(build)})`;
+}
+
+function toWarning(build: UnpinnedBuild, machine: Architecture): Finding {
+  const { stack, logicalId, name, architecture, isAsset } = build;
+  const { source } = stack.model.resources[logicalId] ?? {};
+  return toStackFinding(stack, {
+    code: 'WRONG-PLATFORM',
+    severity: 'warning',
+    ...toFindingTarget(source, ['Resources', logicalId]),
+    title: `This machine would build an ${machine} image for ${logicalId}, which runs on ${architecture}`,
+    evidence: [
+      {
+        source: 'inference',
+        atMs: null,
+        text: `No platform is set in ${name}${isAsset ? ' or on its asset' : ''}, so the image gets that of the machine that builds it`,
+      },
+    ],
+    hint: `The container would exit with "exec format error". Unless the image is always built for ${architecture} elsewhere, ${describeFix(build)}.`,
+  });
+}

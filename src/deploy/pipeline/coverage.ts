@@ -1,0 +1,174 @@
+import { isEcsServiceType, type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import type { AreaCoverage, ProofArea } from '../../output/result/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import { createEcsContext } from '../../runtime/world/index.ts';
+import type { StackCoverage, UnknownImage } from '../documents/proof.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
+import { assessImages } from './coverage-images.ts';
+import {
+  assessInfrastructure,
+  CHECKED,
+  type Level,
+  partial,
+  unchecked,
+} from './coverage-infrastructure.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
+import { findUnsimulatedResources } from './unsimulated-resources.ts';
+
+type Levels = { readonly [Area in ProofArea]?: Level };
+
+interface ServiceCoverage {
+  readonly levels: Levels;
+  readonly unknownImages?: readonly UnknownImage[];
+  readonly usesExternalResources?: boolean;
+}
+
+const SERVICE_AREAS = ['permissions', 'network', 'capacity', 'container-start', 'health'] as const;
+
+/** Derives from the account how far each deployment checked each area. */
+export function addCoverage(
+  done: readonly StackOutcome[],
+  { request }: DeployContext,
+): readonly StackOutcome[] {
+  return done.map((outcome) => {
+    const root = isDeployed(outcome.result) ? getLiveStack(outcome) : undefined;
+    return root ? { ...outcome, coverage: assessStack(outcome, root, request) } : outcome;
+  });
+}
+
+function assessStack(
+  outcome: StackOutcome,
+  root: Stack,
+  request: DeployContext['request'],
+): StackCoverage {
+  const { world, ended } = outcome;
+  const stacks = listStackTree(world.engine, root);
+  const services = stacks.flatMap((stack) =>
+    Object.values(stack.resources).flatMap((resource) => {
+      const isEcs = isEcsServiceType(resource.type);
+      if (!isEcs && resource.type !== 'AWS::AppRunner::Service') return [];
+      if (ended === undefined) return [withLevel(unchecked('no changes'))];
+      return [(isEcs ? assessEcsService : assessAppRunner)(outcome, stack, resource, request)];
+    }),
+  );
+  const hasGaps = stacks.some((stack) => findUnsimulatedResources(world, stack).length > 0);
+  const sent = hasGaps ? partial('a resource is not simulated') : CHECKED;
+  const all: readonly Levels[] = [
+    { requests: ended === undefined ? unchecked('no changes') : sent },
+    ...services.map(({ levels }) => levels),
+  ];
+  return {
+    areas: all.flatMap((levels) =>
+      (['requests', ...SERVICE_AREAS] as const).flatMap((area): AreaCoverage[] => {
+        const level = levels[area];
+        return level === undefined ? [] : [{ area, ...level }];
+      }),
+    ),
+    unknownImages: services.flatMap(({ unknownImages = [] }) => unknownImages),
+    usesExternalResources: services.some(({ usesExternalResources }) => usesExternalResources),
+    isRealTime: isRealTime(world),
+  };
+}
+
+function limit(level: Level, reason: string): Level {
+  return level.status === 'checked' ? partial(reason) : level;
+}
+
+function withLevel(level: Level): ServiceCoverage {
+  return { levels: Object.fromEntries(SERVICE_AREAS.map((area) => [area, level])) };
+}
+
+function assessEcsService(
+  { world, result }: StackOutcome,
+  stack: Stack,
+  { logicalId, physicalId }: Stack['resources'][keyof Stack['resources']],
+  request: DeployContext['request'],
+): ServiceCoverage {
+  const context = createEcsContext(world, toEnvironmentKey(stack.place));
+  const { services, taskDefinitions, tasks } = context.state;
+  const service = services[physicalId as ServiceArn];
+  const revision = service?.deployments[0]?.revision;
+  const definition = revision && taskDefinitions[revision.taskDefinition];
+  if (service === undefined || definition === undefined)
+    return withLevel(unchecked('no task was started'));
+  if (definition.assumed) {
+    const level = unchecked('task definition outside the template');
+    return { ...withLevel(level), usesExternalResources: true };
+  }
+  const own = Object.values(tasks).filter((task) => task.service === service.arn);
+  const { usesExternalResources, ...account } = assessInfrastructure(
+    context,
+    service,
+    definition,
+    own,
+  );
+  const sinceMs = Date.parse(result.startedAt ?? '');
+  if (!own.some(({ createdAtMs, startedAtMs }) => createdAtMs >= sinceMs && startedAtMs !== null)) {
+    // Only the preconditions of the next task were evaluated.
+    const reason = service.desiredCount === 0 ? 'desired count of 0' : 'no new task was started';
+    const tried = {
+      permissions: limit(account.permissions, reason),
+      network: limit(account.network, reason),
+    };
+    return { levels: { ...withLevel(unchecked(reason)).levels, ...tried }, usesExternalResources };
+  }
+  const containers = definition.containerDefinitions;
+  const { start, health, unknownImages } = assessImages(
+    { world, stack, logicalId, request },
+    containers.map(({ image, name, unread }) => ({
+      image,
+      name,
+      needsLogin: unread.includes('repositoryCredentials'),
+      isLinux: definition.platform.startsWith('linux'),
+    })),
+  );
+  const hasHealthCheck =
+    containers.some(({ essential, healthCheck }) => essential && healthCheck !== undefined) ||
+    ['loadBalancers', 'vpcLatticeConfigurations', 'gatewayConnectors'].some((key) => {
+      const targets = revision?.settings[key];
+      return Array.isArray(targets) && targets.length > 0;
+    });
+  const { hasExternalTargets, permissions, network, capacity } = account;
+  // The registry decides which permissions and which route a pull needs.
+  const isRegistryKnown = unknownImages.every(({ source }) => source !== 'invented');
+  const toPullLevel = (level: Level) =>
+    isRegistryKnown ? level : limit(level, 'placeholder image');
+  const known =
+    hasExternalTargets && health.status === 'checked'
+      ? partial('target group outside the template')
+      : health;
+  return {
+    levels: {
+      permissions: toPullLevel(permissions),
+      network: toPullLevel(network),
+      capacity,
+      'container-start': start,
+      health: hasHealthCheck ? known : unchecked('a service has no health check'),
+    },
+    unknownImages,
+    usesExternalResources,
+  };
+}
+
+function assessAppRunner(
+  { world, result, nested = [] }: StackOutcome,
+  stack: Stack,
+  { logicalId, physicalId }: Stack['resources'][keyof Stack['resources']],
+  request: DeployContext['request'],
+): ServiceCoverage {
+  const service = [result, ...nested]
+    .flatMap(({ appRunnerServices = [] }) => appRunnerServices)
+    .find(({ serviceArn }) => serviceArn === physicalId);
+  const isDeployedNow = (service?.operations[0]?.startedAt ?? '') >= (result.startedAt ?? '');
+  if (!service?.image || !isDeployedNow) return withLevel(unchecked('no image was deployed'));
+  const { start, health, unknownImages } = assessImages({ world, stack, logicalId, request }, [
+    { image: service.image, name: logicalId, needsLogin: false, isLinux: true },
+  ]);
+  const managed = unchecked('managed by App Runner');
+  const permissions = partial("App Runner's image and secrets only");
+  return {
+    levels: { permissions, network: managed, capacity: managed, 'container-start': start, health },
+    unknownImages,
+  };
+}

@@ -1,0 +1,72 @@
+import type { Finding } from '../../base/findings/index.ts';
+
+const MAX_LISTED = 5;
+
+/**
+ * Merges findings that differ only in their resource. An error in the body of a loop affects every
+ * generated resource but is written once, so it is reported on the first and lists the others.
+ */
+export function deduplicateFindings(findings: readonly Finding[]): readonly Finding[] {
+  const groups = new Map<string, Finding[]>();
+  for (const finding of findings) {
+    const key = toGroupKey(finding);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [finding]);
+    else group.push(finding);
+  }
+  return [...groups.values()].flatMap(([first, ...others]) =>
+    first === undefined ? [] : [others.length === 0 ? first : mentionOthers(first, others)],
+  );
+}
+
+function toGroupKey({ stackName, code, title, logicalId, where, evidence }: Finding): string {
+  const messages = [title, ...evidence.map(({ text }) => text)];
+  const texts = messages.map((text) =>
+    logicalId === null ? text : text.replaceAll(logicalId, ''),
+  );
+  const location = where === null ? [logicalId] : [where.file, where.line, where.column];
+  return JSON.stringify([stackName, code, ...location, ...texts]);
+}
+
+function mentionOthers(first: Finding, others: readonly Finding[]): Finding {
+  const ids = [...new Set(others.flatMap(({ logicalId }) => logicalId ?? []))];
+  const names = ids.filter((id) => id !== first.logicalId);
+  if (names.length === 0) return first;
+  const omitted = names.length - MAX_LISTED;
+  const text = `Also applies to ${names.slice(0, MAX_LISTED).join(', ')}${omitted > 0 ? ` and ${omitted} more` : ''}`;
+  return { ...first, evidence: [...first.evidence, { source: 'template', atMs: null, text }] };
+}
+
+/**
+ * Merges errors that have one cause, such as a missing route that stops several services. The first
+ * remains, and gains the evidence of the others.
+ */
+export function mergeSharedCauses(findings: readonly Finding[]): readonly Finding[] {
+  const merged = new Map<string | Finding, Finding>();
+  for (const finding of findings) {
+    const key = identifyCause(finding) ?? finding;
+    const first = merged.get(key);
+    merged.set(key, first === undefined ? finding : addEvidence(first, finding));
+  }
+  return [...merged.values()];
+}
+
+function identifyCause(finding: Finding): string | undefined {
+  const { severity, stackName, code, logicalId, where, title, hint, networkPath } = finding;
+  if (severity !== 'error' || where === null) return undefined;
+  const blocked = networkPath?.find(({ problem }) => problem !== undefined);
+  // One route serves every outbound destination, whereas a rule allows one peer.
+  const isOutboundRoute =
+    code === 'TASK-CANNOT-REACH' &&
+    networkPath?.at(-1)?.kind === 'destination' &&
+    (blocked?.kind === 'route-table' || blocked?.kind === 'gateway');
+  const cause = isOutboundRoute ? blocked : [title, hint];
+  return JSON.stringify([stackName, code, logicalId, where, cause]);
+}
+
+function addEvidence(first: Finding, other: Finding): Finding {
+  const added = other.evidence.filter(
+    ({ text }) => !first.evidence.some((item) => item.text === text),
+  );
+  return { ...first, evidence: [...first.evidence, ...added] };
+}

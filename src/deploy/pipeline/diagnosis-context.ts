@@ -1,0 +1,269 @@
+import {
+  type DiagnosisContext,
+  type ResourceSnapshot,
+  replacePhysicalIds,
+} from '../../analysis/diagnosis/index.ts';
+import { addFailureDetails, readServiceEvents } from '../../analysis/evidence/index.ts';
+import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
+import {
+  type EpochMs,
+  extractName,
+  isEcsServiceType,
+  type LogicalId,
+  type TaskId,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
+import {
+  type EventRecord,
+  expandValidationErrors,
+  findEssentialExit,
+  findFailedPhysicalId,
+  type InstancesStartedEvent,
+  omitEarlierTasks,
+  type RecordedEvent,
+  type ServiceEndedEvent,
+  type ServiceView,
+} from '../../base/events/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import { expandExpressServices } from '../../cloudformation/resources/index.ts';
+import { getTaskSetServiceArn } from '../../cloudformation/resources/providers.ts';
+import {
+  createVariableReader,
+  findImageProfile,
+  inferAppRunnerService,
+  inferTaskDefinition,
+} from '../../input/images/index.ts';
+import { findImageBehavior } from '../../input/scenario/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import { listDeployedSources } from '../../runtime/loop/deployed-variables.ts';
+import { getKnownImages } from '../../runtime/loop/known-images.ts';
+import { findServiceView, getImageFacts, type World } from '../../runtime/world/index.ts';
+import { findFailingClients } from './connection-failures.ts';
+import { referToGroup } from './group-references.ts';
+import { listUnfinishedResources } from './unfinished-resources.ts';
+
+export function createDiagnosisContext(
+  stack: Stack,
+  world: World,
+  services: readonly ServiceView[],
+): DiagnosisContext {
+  const { record } = world;
+  let names: ReadonlyMap<string, string> | undefined;
+  const isOwn = (event: RecordedEvent) => !('stackId' in event) || event.stackId === stack.stackId;
+  const diagnosis: DiagnosisContext = {
+    record: {
+      ...record,
+      entries: record.entries.filter(isOwn).flatMap(expandValidationErrors).map(addFailureDetails),
+    },
+    isNested: stack.parentId !== undefined,
+    get names() {
+      names ??= mapLogicalIds(world, stack);
+      return names;
+    },
+    get resources() {
+      return snapshotResources(stack, record);
+    },
+    findSource: (logicalId: LogicalId) => stack.model.resources[logicalId]?.source,
+    findServiceView(logicalId: LogicalId, atMs: EpochMs) {
+      const arn = findServiceArn(stack, logicalId, record);
+      const view =
+        findWaitEnd(record, arn, atMs)?.view ??
+        services.find(({ serviceArn }) => serviceArn === arn);
+      return view && omitEarlierTasks(view, record);
+    },
+    listPreconditionFailures: (logicalId: LogicalId, atMs: EpochMs) =>
+      findWaitEnd(record, findServiceArn(stack, logicalId, record), atMs)?.obstacles ?? [],
+    listBlockedConnections: (logicalId: LogicalId, atMs: EpochMs) =>
+      findWaitEnd(record, findServiceArn(stack, logicalId, record), atMs)?.connections ?? [],
+    listUnfinished: (logicalId: LogicalId, atMs: EpochMs) =>
+      listUnfinishedResources(stack, record, logicalId, atMs),
+    referToGroup: (physicalId: string) => referToGroup(world, stack, physicalId),
+    get isCdk() {
+      return Object.values(stack.model.resources).some(({ constructPath }) => constructPath);
+    },
+    describeAppRunnerImage({ logicalId, properties }, container) {
+      const known = getKnownImages(world, stack, logicalId);
+      const { image = '', command, name } = container ?? {};
+      const { behavior, named } = findImageBehavior(known, image, command, name);
+      const platforms = findImageProfile(known.profiles, image)?.platforms;
+      const isKnown = named || isRealTime(world) || world.seen !== undefined;
+      return {
+        behavior: { ...(platforms && { platforms }), ...behavior },
+        inference: isKnown ? undefined : inferAppRunnerService(logicalId, properties, known),
+      };
+    },
+    findServiceSnapshot(logicalId: LogicalId, atMs: EpochMs) {
+      const view = diagnosis.findServiceView(logicalId, atMs);
+      const ended = findWaitEnd(record, view?.serviceArn, atMs) ?? { instances: [] };
+      return view && createServiceSnapshot(world, stack, logicalId, { ...ended, view });
+    },
+  };
+  return diagnosis;
+}
+
+/**
+ * Finds the last snapshot of a service up to `atMs`. Among simultaneous snapshots the first wins,
+ * because the rollback starts at the same instant and removes the tasks' dependencies.
+ */
+function findWaitEnd(
+  { entries }: EventRecord,
+  service: string | null | undefined,
+  atMs: EpochMs,
+): ServiceEndedEvent | undefined {
+  const isEnd = (event: RecordedEvent): event is ServiceEndedEvent =>
+    event.type === 'ecs-service-ended' && event.service === service && event.atMs <= atMs;
+  const newest = entries.findLast(isEnd);
+  return entries.filter(isEnd).find((event) => event.atMs === newest?.atMs);
+}
+
+export function createServiceSnapshot(
+  world: World,
+  stack: Stack,
+  logicalId: LogicalId,
+  {
+    view,
+    instances,
+    occupants = [],
+    hostNames,
+  }: Pick<ServiceEndedEvent, 'view' | 'instances' | 'occupants' | 'hostNames'>,
+) {
+  const { record } = world;
+  const snapshots = snapshotResources(stack, record);
+  const service = snapshots.find((snapshot) => snapshot.logicalId === logicalId);
+  if (service === undefined) return undefined;
+  const known = getKnownImages(world, stack, logicalId);
+  const definition = findServiceTaskDefinition(service, snapshots);
+  return {
+    service,
+    resources: snapshots,
+    view,
+    instances,
+    occupants,
+    hostNames,
+    findFailingClients: () => findFailingClients(world, stack, service, view, snapshots),
+    events: readServiceEvents(record, view.serviceArn),
+    definition,
+    started: findInstanceLaunches(world, stack, String(service.properties['Cluster'] ?? 'default')),
+    findEssentialExit: (task: TaskId) => findEssentialExit(record, task),
+    findRedirect: (targetGroup: string) =>
+      Object.values(view.definitions)
+        .toSorted((one, other) => other.sinceMs - one.sinceMs)
+        .flatMap(({ containers }) => containers)
+        .map(({ image }) => getImageFacts(world, toEnvironmentKey(stack.place))[image])
+        .map((facts) => facts?.redirects?.[targetGroup])
+        .find((location) => location !== undefined),
+    getBehavior: (image: string, container: string) => {
+      const platforms = findImageProfile(known.profiles, image)?.platforms;
+      return {
+        ...(platforms && { platforms }),
+        ...findImageBehavior(known, image, [], container).behavior,
+      };
+    },
+    findInference(container: string) {
+      if (isRealTime(world) || world.seen !== undefined) return undefined;
+      const sources = [...snapshots, ...listDeployedSources(world, stack.place)];
+      const readVariable = definition && createVariableReader(definition, sources);
+      return inferTaskDefinition(definition?.properties ?? {}, { ...known, readVariable }).find(
+        ({ spec }) => spec.name === container && !findImageBehavior(known, spec.image).named,
+      );
+    },
+  };
+}
+
+/** Excludes instances that joined another cluster defined in a stack. */
+function findInstanceLaunches(
+  world: World,
+  stack: Stack,
+  cluster: string,
+): readonly InstancesStartedEvent[] {
+  const started = world.record.entries.filter((event) => event.type === 'instances-started');
+  if (started.length === 0) return [];
+  const names = mapLogicalIds(world, stack);
+  return started
+    .filter((entry) => entry.cluster === extractName(cluster) || !names.has(entry.cluster ?? ''))
+    .map((entry) => ({ ...entry, text: replacePhysicalIds(names, entry.text) }));
+}
+
+/** A shorter physical ID could be an ordinary word in a message. */
+const MIN_PHYSICAL_ID_LENGTH = 4;
+
+/**
+ * Maps physical IDs to logical IDs. Those of other stacks are qualified, as in
+ * `network/PrivateTable`.
+ */
+export function mapLogicalIds(
+  { engine, record }: World,
+  subject: Stack,
+): ReadonlyMap<string, string> {
+  const stacks = Object.values(engine.stacks).filter(({ stackId }) => stackId !== subject.stackId);
+  return new Map(
+    [...stacks, subject].flatMap((stack) =>
+      // A resource that was replaced and rolled back has had two physical IDs.
+      sortOwnersLast([
+        ...Object.values(stack.resources),
+        ...snapshotResources(stack, record),
+      ]).flatMap(({ logicalId, physicalId }) => {
+        if (physicalId === null || physicalId.length < MIN_PHYSICAL_ID_LENGTH) return [];
+        const name = stack === subject ? logicalId : `${stack.stackName}/${logicalId}`;
+        return [[physicalId, name] as const];
+      }),
+    ),
+  );
+}
+
+/** A `BucketPolicy` shares its physical ID with its bucket. The owner has the shorter type name. */
+function sortOwnersLast(snapshots: readonly ResourceSnapshot[]): readonly ResourceSnapshot[] {
+  return snapshots.toSorted((entry, other) => other.type.length - entry.type.length);
+}
+
+/**
+ * Returns the resources as the operation requested them, before any rollback deleted or restored
+ * them.
+ */
+export function snapshotResources(
+  { stackId, resources }: Stack,
+  { entries }: EventRecord,
+): readonly ResourceSnapshot[] {
+  const ids = new Map<string, string>();
+  const changed = new Map<string, ResourceSnapshot>();
+  for (const event of entries) {
+    if (event.type !== 'stack-resource' || event.stackId !== stackId) continue;
+    if (event.physicalId !== '' && !ids.has(event.logicalId)) {
+      ids.set(event.logicalId, event.physicalId);
+    }
+    for (const entry of event.changed ?? []) {
+      if (!changed.has(entry.logicalId)) changed.set(entry.logicalId, entry);
+    }
+  }
+  const snapshots = Object.values(resources).map(
+    ({ logicalId, type, physicalId, properties }) =>
+      changed.get(logicalId) ?? {
+        logicalId,
+        type,
+        properties,
+        physicalId: ids.get(logicalId) ?? physicalId,
+      },
+  );
+  return expandExpressServices(snapshots);
+}
+
+/** For a task set, returns the ARN of its service. */
+function findServiceArn(
+  { stackId, resources, place }: Stack,
+  logicalId: LogicalId,
+  record: EventRecord,
+): string | null | undefined {
+  const resource = resources[logicalId];
+  if (resource?.type !== 'AWS::ECS::TaskSet') {
+    return findFailedPhysicalId(record, stackId, logicalId) ?? resource?.physicalId;
+  }
+  return getTaskSetServiceArn(resource.model, place);
+}
+
+export function getCurrentServices(world: World, stack: Stack): readonly ServiceView[] {
+  return Object.values(stack.resources).flatMap(({ type, physicalId }) => {
+    if (!isEcsServiceType(type)) return [];
+    const view = findServiceView(world, toEnvironmentKey(stack.place), physicalId);
+    return view === undefined ? [] : [view];
+  });
+}

@@ -1,0 +1,160 @@
+import { diagnoseReplacementConflict } from '../../analysis/diagnosis/index.ts';
+import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
+import type { LogicalId } from '../../base/common/index.ts';
+import { isFailureKind, parseMissingSecretKey } from '../../base/events/index.ts';
+import {
+  assignToStack,
+  type Finding,
+  getPolicy,
+  isErrorFinding,
+} from '../../base/findings/index.ts';
+import type { StackModel } from '../../input/language/index.ts';
+import { lintPlannedStack } from '../planning/check-request.ts';
+import type { StackPlan } from '../planning/plan-deploy.ts';
+import {
+  type DeployContext,
+  expandNestedRejections,
+  listDeployedNested,
+} from '../planning/plan-stacks.ts';
+import { addCausingChanges } from './causing-changes.ts';
+import { deduplicateFindings } from './deduplicate.ts';
+import type { StackOutcome } from './stack-outcome.ts';
+
+type LocatedPlan = Pick<StackPlan, 'compiled' | 'target' | 'changeSet'> &
+  Partial<Pick<StackPlan, 'existing' | 'lintFindings'>>;
+
+/** Adds details from static checks of a stack's templates, including nested ones. */
+export function locateFindings(
+  { findings, plan }: StackOutcome,
+  context: DeployContext,
+): readonly Finding[] {
+  if (plan === undefined) return findings;
+  const own = expandNestedRejections(context, plan, enrichFindings(findings, plan));
+  const isNestedError = (finding: Finding): boolean =>
+    finding.stackName !== plan.target.stackName && isErrorFinding(finding);
+  if (!own.some(isNestedError)) return own;
+  return listDeployedNested(context, plan).reduce(
+    (located, nested) => enrichFindings(located, { ...nested, changeSet: [] }),
+    own,
+  );
+}
+
+/**
+ * Adds exact source locations and related lint findings to the findings of a run. A lint error that
+ * explains a failure replaces the generic finding.
+ */
+export function enrichFindings(
+  findings: readonly Finding[],
+  analysis: LocatedPlan,
+): readonly Finding[] {
+  const { target, compiled, changeSet, existing } = analysis;
+  const [{ stackName }, { model }] = [target, compiled];
+  if (!findings.some(isErrorFinding)) {
+    return findings.map((candidate) =>
+      candidate.stackName === stackName ? locateProperty(candidate, analysis) : candidate,
+    );
+  }
+  const linted = analysis.lintFindings ?? lintPlannedStack(analysis);
+  const known = [...findReplacementConflicts(findings, analysis), ...linted];
+  const merged = findings.flatMap((candidate) => {
+    if (candidate.stackName !== stackName) return [candidate]; // Nested stacks have their own templates.
+    const located = addCausingChanges(
+      locateProperty(candidate, analysis),
+      changeSet,
+      existing?.model,
+    );
+    return mergeRelated(located, findRelatedLintFindings(located, known, model));
+  });
+  // An operation that fails validation reaches none of the template's other errors.
+  const unreached = findings.some(isValidationFailure) ? linted.filter(isErrorFinding) : [];
+  return deduplicateFindings([...new Set([...merged, ...unreached])]); // Services may share a task definition.
+}
+
+function isValidationFailure({ cause }: Finding): boolean {
+  return cause?.isEarly === true || isFailureKind(cause?.detail, 'validation-failed');
+}
+
+function findReplacementConflicts(
+  findings: readonly Finding[],
+  { target: { stackName }, compiled: { model, locate }, changeSet }: LocatedPlan,
+): readonly Finding[] {
+  return changeSet.flatMap(({ LogicalResourceId: id, Replacement, Details }) => {
+    const resource = model.resources[id as LogicalId];
+    if (Replacement === 'False' || resource === undefined) return [];
+    const conflict = findings.find(
+      ({ logicalId, cause }) => logicalId === id && isFailureKind(cause?.detail, 'name-conflict'),
+    );
+    const name = conflict?.cause?.detail?.values?.['name'];
+    const changed = Details.filter(({ Target }) => Target.RequiresRecreation !== 'Never');
+    const properties = [...new Set(changed.flatMap(({ Target }) => Target.Name ?? []))];
+    if (name === undefined || properties.length === 0) return [];
+    const finding = diagnoseReplacementConflict({ ...resource, locate }, name, properties);
+    return finding === undefined ? [] : assignToStack(finding, stackName, resource.constructPath);
+  });
+}
+
+function locateProperty(finding: Finding, { compiled }: LocatedPlan): Finding {
+  const own = finding.where?.path;
+  const path = own?.[2] === 'Properties' ? own : finding.cause?.detail?.templatePath;
+  if (path === undefined) return finding;
+  return { ...finding, where: { ...compiled.locate(path), path } };
+}
+
+/**
+ * Returns lint findings for the failed resource and its task definition. Those that the failure
+ * quotes come first.
+ */
+function findRelatedLintFindings(
+  { code, logicalId, evidence }: Finding,
+  known: readonly Finding[],
+  { resources }: StackModel,
+): readonly Finding[] {
+  if (code === 'STACK-FAILED') return known.filter((candidate) => candidate.code === code);
+  const resource = resources[logicalId ?? ''];
+  if (resource === undefined) return [];
+  const ids: readonly (LogicalId | null | undefined)[] = [
+    logicalId,
+    findServiceTaskDefinition(resource, Object.values(resources))?.logicalId,
+  ];
+  const isQuoted = ({ title }: Finding) => evidence.some(({ text }) => text.includes(title));
+  const related = known.filter(
+    (candidate) => candidate.severity !== 'note' && ids.includes(candidate.logicalId),
+  );
+  return [...related.filter(isQuoted), ...related.filter((candidate) => !isQuoted(candidate))];
+}
+
+/** Whether a failure is the one that a lint warning predicted. */
+function confirmsWarning({ cause, evidence }: Finding, { code }: Finding): boolean {
+  switch (code) {
+    case 'ECS-ROLLOUT-HOLDS':
+      return cause?.hang?.kind === 'holds';
+    case 'SERVICE-BEFORE-LISTENER':
+      return isFailureKind(cause?.detail, 'target-group-not-attached');
+    case 'FUNCTION-IN-TEXT':
+      return isFailureKind(cause?.detail, 'cluster-not-found', 'invalid-role');
+    case 'CREATED-TOO-EARLY':
+      return (
+        isFailureKind(cause?.detail, 'dependency-not-ready') ||
+        evidence.some(({ text }) => ATTACHED_SECRET_KEY.test(parseMissingSecretKey(text) ?? ''))
+      );
+    default:
+      return false;
+  }
+}
+
+/** Keys that a SecretTargetAttachment adds to its secret. */
+const ATTACHED_SECRET_KEY = /^(host|port|dbname|engine|db\w+Identifier)$/;
+
+/** A confirmed warning becomes the error, with the failure as its evidence. */
+function mergeRelated(finding: Finding, related: readonly Finding[]): readonly Finding[] {
+  const confirmed = related.find((warning) => confirmsWarning(finding, warning));
+  if (confirmed !== undefined && !related.some(isErrorFinding)) {
+    const others = related.filter((candidate) => candidate !== confirmed);
+    const evidence = [...finding.evidence, ...confirmed.evidence];
+    return [{ ...confirmed, severity: 'error', evidence }, ...others];
+  }
+  const errors = related.filter(isErrorFinding);
+  const others = related.filter(({ severity }) => severity !== 'error');
+  const isExplained = errors.length > 0 && getPolicy(finding).title === 'generic';
+  return [...errors, ...(isExplained ? [] : [finding]), ...others];
+}

@@ -1,0 +1,152 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { quoteShellWord } from '../../base/common/index.ts';
+import { maskNoEcho } from '../../input/language/index.ts';
+import type { NextStep } from '../../output/result/index.ts';
+import type { UnknownImage } from '../documents/proof.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
+import type { ResolvedDeploy } from '../requests/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import type { StackOutcome } from './stack-outcome.ts';
+
+interface StepContext extends DeployContext {
+  /** Set if Docker is available but an image is not. */
+  readonly lacksImages?: boolean;
+}
+
+type Step = Omit<NextStep, 'command'>;
+
+/** Functions and parameter types that read what other stacks created. */
+const READS_ACCOUNT = /ImportValue|GetStackOutput|AWS::SSM::Parameter::|\{\{resolve:|TemplateURL/;
+/** Arguments that may hold a secret: a URL with a user, or text that a terminal cannot show. */
+const UNPRINTABLE = /:\/\/[^/]*@|\p{C}/u;
+
+/** Chooses the options that would remove the largest unknown of a stable deployment. */
+export function suggestNextStep(
+  context: StepContext,
+  targets: readonly StackTarget[],
+  done: readonly StackOutcome[],
+): NextStep | undefined {
+  const { request } = context;
+  if (!canRepeat(context, targets, done)) return undefined;
+  const step = chooseStep(context, done);
+  if (step === undefined) return undefined;
+  // A saved stack keeps its runtime, and is not deployed again without a change.
+  const isSaved = !request.ephemeral && !step.options.includes('--from-aws');
+  const options = [...step.options, ...(isSaved ? ['--ephemeral'] : [])];
+  const command = canPrint(request, done)
+    ? formatCommand(request.command ?? [], options)
+    : undefined;
+  return { purpose: step.purpose, options, ...(command && { command }) };
+}
+
+/** Whether the same command would work in an empty account. */
+function canRepeat(
+  { request, tx }: DeployContext,
+  targets: readonly StackTarget[],
+  done: readonly StackOutcome[],
+): boolean {
+  const { changeSet, resourcesToImport, importExistingResources, scenario } = request;
+  if ((changeSet ?? resourcesToImport) !== undefined || importExistingResources) return false;
+  if (request.ephemeral) return true;
+  const usesSavedInputs = done.some(
+    ({ plan, settings }) =>
+      (plan?.target.retainedParameters ?? []).length > 0 ||
+      (scenario === undefined && Boolean(settings.scenario)),
+  );
+  const names = new Set(targets.map(({ stackName }) => stackName));
+  const hasOtherStacks = tx.worlds.some(({ engine }) =>
+    Object.values(engine.stacks).some(
+      ({ stackName, parentId, deletedAtMs }) =>
+        parentId === undefined && deletedAtMs === null && !names.has(stackName),
+    ),
+  );
+  const readsAccount = () =>
+    targets.some(({ template }) => READS_ACCOUNT.test(JSON.stringify(template.body)));
+  return !usesSavedInputs && !(hasOtherStacks && readsAccount());
+}
+
+function chooseStep(
+  { request, lacksImages }: StepContext,
+  done: readonly StackOutcome[],
+): Step | undefined {
+  const coverage = done.flatMap((outcome) => outcome.coverage ?? []);
+  const images = coverage.flatMap(({ unknownImages }) => unknownImages);
+  const isCheck = request.command?.[0] === 'check';
+  const isReal = coverage.some(({ isRealTime }) => isRealTime);
+  if (isReal && !request.predict) return undefined;
+  // `check` builds the Dockerfiles that it finds.
+  const canRun = ({ image, source, hasDockerfile, isLinux }: UnknownImage) =>
+    isLinux &&
+    (source === 'build' ||
+      source === 'public' ||
+      Object.hasOwn(request.images, image) ||
+      (isCheck && hasDockerfile));
+  const isSimulationOnly = request.scenario !== undefined || request.fromAws || lacksImages;
+  if (images.length > 0 && images.every(canRun) && !isSimulationOnly)
+    return { purpose: 'run the containers (needs Docker)', options: ['--runtime', 'docker'] };
+  if (isCheck) return undefined;
+  const inferred = suggestDockerfile(request, images);
+  if (inferred !== undefined) return inferred;
+  const readsAws = request.runtime === 'auto' || request.runtime === 'simulation';
+  const conflicts =
+    request.fromAws || (request.base ?? request.account ?? request.scenario) !== undefined;
+  if (
+    readsAws &&
+    !conflicts &&
+    coverage.some(({ usesExternalResources }) => usesExternalResources)
+  ) {
+    const purpose = 'read what is outside the template from your AWS account (read-only)';
+    return { purpose, options: ['--from-aws'] };
+  }
+  if (!request.checkImages && images.some(({ source }) => source === 'public'))
+    return { purpose: 'ask the registries whether the images exist', options: ['--check-images'] };
+  return undefined;
+}
+
+/** Names a Dockerfile only if one image of the user's own lacks it. The purpose states the guess. */
+function suggestDockerfile(
+  { target, dockerfiles, builds }: ResolvedDeploy,
+  images: readonly UnknownImage[],
+): Step | undefined {
+  const own = images.filter(({ source }) => source === 'private' || source === 'invented');
+  const [image, ...others] = new Set(own.map((item) => item.image));
+  if (image === undefined || others.length > 0 || (dockerfiles ?? builds) !== undefined)
+    return undefined;
+  const file = [join(dirname(target), 'Dockerfile'), 'Dockerfile'].find((path) => existsSync(path));
+  if (file === undefined || maskNoEcho(image) !== image) return undefined;
+  return {
+    purpose: `infer how the image starts, if ${file} builds it`,
+    options: ['--dockerfile', `${image}=${file}`],
+  };
+}
+
+function canPrint(request: ResolvedDeploy, done: readonly StackOutcome[]): boolean {
+  const { command, target, base, baseParameters, parameterOverrides } = request;
+  if (command === undefined || target === '-' || base === '-') return false;
+  const declared = done.flatMap(({ compiled }) => Object.entries(compiled?.model.parameters ?? {}));
+  const isPublic = (key: string) => {
+    const matches = declared.filter(([name]) => name === key.slice(key.lastIndexOf(':') + 1));
+    return matches.length > 0 && matches.every(([, { noEcho }]) => !noEcho);
+  };
+  return (
+    Object.keys({ ...parameterOverrides, ...baseParameters }).every(isPublic) &&
+    !request.app?.includes('=') && // It may set an environment variable to a secret.
+    !command.some((arg) => UNPRINTABLE.test(arg))
+  );
+}
+
+/** Drops the options that the new ones replace, and keeps what follows `--` last. */
+function formatCommand(argv: readonly string[], options: readonly string[]): string {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  const replaced = ['--state-dir', ...(options.includes('--runtime') ? ['--runtime'] : [])];
+  const kept = argv
+    .slice(0, end)
+    .filter(
+      (arg, index) =>
+        !replaced.some(
+          (flag) => arg === flag || arg.startsWith(`${flag}=`) || argv[index - 1] === flag,
+        ),
+    );
+  return ['overcast-cfn', ...kept, ...options, ...argv.slice(end)].map(quoteShellWord).join(' ');
+}

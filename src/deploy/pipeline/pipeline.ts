@@ -1,0 +1,118 @@
+import type { Finding } from '../../base/findings/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import type { World } from '../../runtime/world/index.ts';
+import type { StackReport } from '../documents/result-document.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
+import type { WarningOptions } from '../requests/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { addAccountAssumptions } from './account-assumptions.ts';
+import { addAppSources } from './app-sources.ts';
+import { addAwsCallWarnings } from './aws-calls/index.ts';
+import { addStaleImageWarnings } from './build-findings.ts';
+import { checkBuildPlatforms } from './build-platforms.ts';
+import { addCacheWarnings } from './cache-warnings.ts';
+import { toCdkTerms } from './cdk-terms.ts';
+import { addConnectionWarnings } from './connections.ts';
+import { addCoverage } from './coverage.ts';
+import { mergeSharedCauses } from './deduplicate.ts';
+import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
+import { locateFindings } from './failure-locations.ts';
+import { addHelperScriptWarnings } from './helper-scripts.ts';
+import { addIdleServiceWarnings, type InspectionContext } from './idle-services.ts';
+import { excuseInventedFailures } from './invented-failures.ts';
+import { demoteInventedFixes } from './invented-fixes.ts';
+import { demoteInventedWarnings } from './invented-warnings.ts';
+import { addNestedPlaceholders } from './nested-placeholders.ts';
+import { nameParameterDefaults } from './parameter-defaults.ts';
+import { addCrossStackWarnings, addPlanWarnings } from './plan-warnings.ts';
+import { addResourceAccessWarnings, omitObservedAccess } from './resource-access/index.ts';
+import { explainRetainedNames } from './retained-names.ts';
+import type { StackOutcome } from './stack-outcome.ts';
+import { markUnreadFacts } from './unread-facts.ts';
+import { suppressWarnings } from './warning-policy.ts';
+
+interface StageOptions extends Pick<WarningOptions, 'ignore'> {
+  /** All stacks of the command, including those without a report. */
+  readonly targets: readonly StackTarget[];
+  readonly worlds: readonly World[];
+  /** The scenario passed to the command, as opposed to a stored one. */
+  readonly scenario?: Scenario | undefined;
+}
+
+export interface ReportOptions extends StageOptions {
+  /** The stages that do not apply to the command. */
+  readonly omit?: readonly (keyof typeof PIPELINE.report)[];
+}
+
+type Outcomes = readonly StackOutcome[];
+type Reports = readonly StackReport[];
+type InspectionStage = (done: Outcomes, context: InspectionContext) => Outcomes | Promise<Outcomes>;
+type ReportStage = (reports: Reports, options: StageOptions) => Reports | Promise<Reports>;
+
+/** Every stage that adds, merges or rewrites findings, in order. */
+const PIPELINE = {
+  // These need the deployed stacks, so they precede `--rm`. Predictions and trials repeat them.
+  inspect: {
+    'resource-access': addResourceAccessWarnings,
+    locate: forEachStack(locateFindings),
+    'retained-names': forEachStack(explainRetainedNames),
+    'parameter-defaults': forEachStack(nameParameterDefaults),
+    'nested-placeholders': addNestedPlaceholders,
+    'plan-warnings': forEachStack(addPlanWarnings),
+    'untried-scenario': forEachStack(addUntriedScenario),
+    'cross-stack': forEachStack((outcome, _, all) => addCrossStackWarnings(outcome, all)),
+    'stale-images': forEachStack(addStaleImageWarnings),
+    'pull-through-cache': forEachStack(addCacheWarnings),
+    'helper-scripts': forEachStack(addHelperScriptWarnings),
+    'build-platforms': (all) => all.map((outcome) => checkBuildPlatforms(outcome)),
+    'account-assumptions': (all) => all.map(addAccountAssumptions),
+    connections: addConnectionWarnings,
+    'aws-calls': addAwsCallWarnings,
+    'observed-access': forEachStack(({ findings }) => omitObservedAccess(findings)),
+    'idle-services': addIdleServiceWarnings,
+    coverage: addCoverage,
+  } satisfies Record<string, InspectionStage>,
+  // The caller adds the AWS prediction and verified fixes here, because they run deployments.
+  report: {
+    'cdk-terms': (reports, { targets }) => toCdkTerms(reports, targets),
+    'shared-causes': (reports) =>
+      reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),
+    'invented-values': (reports) => reports.map(excuseInventedFailures),
+    'invented-warnings': (reports) => reports.map(demoteInventedWarnings),
+    'invented-fixes': (reports) => reports.map(demoteInventedFixes),
+    suppressions: (reports, { ignore = [], worlds }) =>
+      reports.map((report) => suppressWarnings(report, ignore, worlds)),
+    'earlier-scenario': (reports, { scenario, worlds, targets }) =>
+      scenario ? reports : reports.map((report) => markEarlierScenario(report, worlds, targets)),
+    'unread-facts': (reports, { scenario }) => markUnreadFacts(reports, scenario),
+    'app-sources': (reports, { targets }) => addAppSources(reports, targets),
+  } satisfies Record<string, ReportStage>,
+};
+
+/** Runs the first part of the pipeline on stacks whose operations have ended. */
+export async function inspectStacks(done: Outcomes, context: InspectionContext): Promise<Outcomes> {
+  let current = done;
+  for (const stage of Object.values<InspectionStage>(PIPELINE.inspect))
+    current = await stage(current, context);
+  return current;
+}
+
+/** Runs the second part of the pipeline, after which the reports are ready for the result document. */
+export async function completeFindings(
+  reports: Reports,
+  { omit = [], ...options }: ReportOptions,
+): Promise<Reports> {
+  let current = reports;
+  for (const [name, stage] of Object.entries<ReportStage>(PIPELINE.report)) {
+    if (omit.some((omitted) => omitted === name)) continue;
+    current = await stage(current, options);
+  }
+  return current;
+}
+
+function forEachStack(
+  revise: (outcome: StackOutcome, context: DeployContext, all: Outcomes) => readonly Finding[],
+): InspectionStage {
+  return (all, context) =>
+    all.map((outcome) => ({ ...outcome, findings: revise(outcome, context, all) }));
+}

@@ -1,0 +1,158 @@
+import { lintPlan, type OtherStack, runLintPass } from '../../analysis/lint/index.ts';
+import { type EnvironmentKey, toEnvironmentKey } from '../../base/common/index.ts';
+import { type Finding, getPolicy } from '../../base/findings/index.ts';
+import type { ResourceChange } from '../../cloudformation/change-sets/index.ts';
+import type { StackModel } from '../../input/language/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import type { World } from '../../runtime/world/index.ts';
+import { assignToTarget } from '../documents/template-paths.ts';
+import type { StackPlan } from '../planning/plan-deploy.ts';
+import { toChangeSetType } from '../planning/plan-deploy.ts';
+import { type DeployContext, listDeployedNested } from '../planning/plan-stacks.ts';
+import type { Session } from '../workspace/transaction.ts';
+import { getRegistry } from '../workspace/transaction.ts';
+import { deduplicateFindings } from './deduplicate.ts';
+import { createActorLookup } from './deployed-actors.ts';
+import { getImageKnowledge } from './image-knowledge.ts';
+import { createLogGroupLookup } from './known-log-groups.ts';
+import { findRemovedValue } from './removed-values.ts';
+import { getLiveStack, type StackOutcome } from './stack-outcome.ts';
+
+interface LintSession extends Pick<Session, 'world'> {
+  readonly scenario?: Scenario | null;
+}
+
+/** Adds the warnings that apply however the operation ends, without duplicates. */
+export function addPlanWarnings(outcome: StackOutcome, context: DeployContext): readonly Finding[] {
+  const { findings, plan } = outcome;
+  if (plan === undefined) return findings;
+  const warnings = [...plan.warnings, ...lintPlannedTree(plan, outcome, context)];
+  return [
+    ...findings.filter((finding) => !isExplained(finding, warnings, plan.compiled.model)),
+    ...warnings.filter(
+      (warning) => !isReported(warning, findings) && !isConfirmed(warning, findings),
+    ),
+  ];
+}
+
+function lintPlannedTree(
+  plan: StackPlan,
+  { world, settings: { scenario } }: StackOutcome,
+  context: DeployContext,
+): readonly Finding[] {
+  const session = { world, scenario };
+  // An unchanged stack keeps its warnings, so that repeating a command does not clear them.
+  if (plan.step === 'nothing') {
+    return runPlanRules(plan, session).filter(
+      (finding) => finding.severity === 'warning' && getPolicy(finding).warning !== 'create-risk',
+    );
+  }
+  const { builds, profiles } = plan.target;
+  const images = { ...(builds && { builds }), ...(profiles && { profiles }) };
+  const nested = toChangeSetType(plan.step) === 'CREATE' ? listDeployedNested(context, plan) : [];
+  return [
+    ...(plan.hasAllWarnings ? [] : runPlanRules(plan, session, plan.changeSet)),
+    ...nested.flatMap(({ compiled, target }) =>
+      runPlanRules({ compiled, target: { ...target, ...images } }, session),
+    ),
+  ];
+}
+
+/** Both findings name the same inferred evidence. */
+function isConfirmed({ evidence }: Finding, findings: readonly Finding[]): boolean {
+  const inferred = evidence.find(({ source }) => source === 'inference')?.text;
+  return findings.some((finding) => finding.evidence.some(({ text }) => text === inferred));
+}
+
+/** Runs the plan rules. Without a change set, as for a nested stack, every resource counts as new. */
+export function runPlanRules(
+  { compiled, target }: Pick<StackPlan, 'compiled' | 'target'>,
+  { world, scenario }: LintSession,
+  changeSet?: readonly ResourceChange[],
+): readonly Finding[] {
+  const hasChange = (logicalId: string, matches: (change: ResourceChange) => boolean) =>
+    changeSet?.some((change) => change.LogicalResourceId === logicalId && matches(change)) ?? true;
+  const createsTargetGroup = (changeSet ?? []).some(
+    (change) =>
+      change.ResourceType === 'AWS::ElasticLoadBalancingV2::TargetGroup' && createsResource(change),
+  );
+  const findings = lintPlan(
+    {
+      ...compiled,
+      ...getImageKnowledge(target, scenario),
+      runsContainers: isRealTime(world) || world.seen !== undefined,
+      isNew: ({ logicalId }) => hasChange(logicalId, createsResource),
+      hasNewTargetGroup: ({ logicalId }) =>
+        createsTargetGroup && hasChange(logicalId, changesLoadBalancers),
+      findRemovedValue: ({ logicalId }, path) => findRemovedValue(changeSet, logicalId, path),
+      hasKnownInstances: hasKnownInstances(world.accounts[toEnvironmentKey(target.place)]),
+      isLogGroupKnown: createLogGroupLookup(world, target.place),
+      hasDeployedActor: createActorLookup(world, target.place, compiled.model),
+    },
+    getRegistry(),
+    (logicalId) => hasChange(logicalId, () => true),
+  );
+  return deduplicateFindings(assignToTarget(findings, target));
+}
+
+function hasKnownInstances(account: World['accounts'][EnvironmentKey] | undefined): boolean {
+  if (account === undefined) return false;
+  return !account.ecs.assumesInstances || Object.keys(account.autoscaling.fleets).length > 0;
+}
+
+function createsResource({ Action, Replacement }: ResourceChange): boolean {
+  return Action === 'Add' || Replacement === 'True';
+}
+
+function changesLoadBalancers({ Details }: ResourceChange): boolean {
+  return Details.some(({ Target }) => Target.Name === 'LoadBalancers');
+}
+
+/** Checks a stack against the other stacks deployed by the same command. */
+export function addCrossStackWarnings(
+  done: StackOutcome,
+  outcomes: readonly StackOutcome[],
+): readonly Finding[] {
+  const [model, target] = [getLiveStack(done)?.model, done.plan?.target];
+  if (model === undefined || target === undefined || outcomes.length === 1) return done.findings;
+  const position = outcomes.indexOf(done);
+  const otherStacks = outcomes.flatMap(({ ended }, index): OtherStack | [] => {
+    if (ended === undefined || index === position) return [];
+    return {
+      stackName: ended.stack.stackName,
+      resources: Object.values(ended.stack.model.resources),
+      isCreatedLater: index > position && ended.result.operation === 'CREATE',
+      created: ended.result.resources.filter(({ status }) => status === 'CREATE_COMPLETE'),
+    };
+  });
+  const { template } = target;
+  const findings = runLintPass('cross-stack', {
+    template,
+    locate: template.locate,
+    model,
+    otherStacks,
+    hasDeployedActor: createActorLookup(done.world, target.place, model),
+  });
+  const added = assignToTarget(findings, target).filter(
+    (finding) => !isReported(finding, done.findings),
+  );
+  return [...done.findings, ...added];
+}
+
+function isReported({ code, logicalId }: Finding, findings: readonly Finding[]): boolean {
+  return findings.some((finding) => finding.code === code && finding.logicalId === logicalId);
+}
+
+/** SERVICE-NOT-STABLE adds nothing to a specific error about the service or its dependencies. */
+function isExplained(
+  { code, logicalId }: Finding,
+  others: readonly Finding[],
+  { resources }: StackModel,
+): boolean {
+  const related = [logicalId, ...(resources[logicalId ?? '']?.dependsOn ?? [])];
+  return (
+    code === 'SERVICE-NOT-STABLE' &&
+    others.some((other) => other.severity === 'error' && related.includes(other.logicalId))
+  );
+}

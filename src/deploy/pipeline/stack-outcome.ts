@@ -1,0 +1,137 @@
+import { createDaemonLostFinding } from '../../analysis/diagnosis/index.ts';
+import { isEcsServiceType, type UserError } from '../../base/common/index.ts';
+import type { EventRecord } from '../../base/events/index.ts';
+import { assignToStack } from '../../base/findings/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import { getWorstVerdict, type StackResult, type Verdict } from '../../output/result/index.ts';
+import type { RuntimeKind, StackSettings, World } from '../../runtime/world/index.ts';
+import { describeRejection } from '../documents/rejection.ts';
+import type { StackReport } from '../documents/result-document.ts';
+import type { StackPlan } from '../planning/plan-deploy.ts';
+
+export interface OperationOutcome extends StackReport {
+  readonly stack: Stack;
+  /** Includes the events of nested stacks. */
+  readonly record: EventRecord;
+  readonly nested: readonly StackResult[];
+}
+
+/** The outcome of deploying one stack. */
+export interface StackOutcome extends StackReport {
+  readonly settings: StackSettings;
+  readonly world: World;
+  /** Absent if the request was rejected, or an earlier command started the operation. */
+  readonly plan?: StackPlan;
+  readonly ended?: OperationOutcome;
+  /** Set instead of `ended` if there were no changes. */
+  readonly unchanged?: Stack;
+}
+
+/** Whether the stack is stable both locally and in the AWS prediction. */
+export function isStableEverywhere({ result: { verdict, onAws } }: StackReport): boolean {
+  return verdict === 'stable' && (onAws === undefined || onAws.verdict === 'stable');
+}
+
+/** Replaces the given verdicts, both locally and in the AWS prediction. */
+export function markUndetermined(stack: StackResult, verdicts: readonly Verdict[]): StackResult {
+  const replace = (verdict: Verdict): Verdict =>
+    verdicts.includes(verdict) ? 'undetermined' : verdict;
+  const { verdict, onAws } = stack;
+  return {
+    ...stack,
+    verdict: replace(verdict),
+    ...(onAws && { onAws: { ...onAws, verdict: replace(onAws.verdict) } }),
+  };
+}
+
+/** Whether dependent stacks can proceed. */
+export function isDeployed({ verdict, failure, status }: StackOutcome['result']): boolean {
+  if (verdict === 'stable') return true;
+  return (
+    (verdict === 'undetermined' || verdict === 'reverted') &&
+    failure === null &&
+    /^(CREATE|UPDATE|IMPORT)_COMPLETE$/.test(status ?? '')
+  );
+}
+
+/** Returns undefined if the request was rejected or the stack is deleted. */
+export function getLiveStack({ ended, unchanged }: StackOutcome): Stack | undefined {
+  const stack = ended?.stack ?? unchanged;
+  return stack?.deletedAtMs === null ? stack : undefined;
+}
+
+export function hasServices({ resources }: Pick<Stack, 'resources'>): boolean {
+  return Object.values(resources).some(
+    ({ type, status }) => isEcsServiceType(type) && status !== 'DELETE_COMPLETE',
+  );
+}
+
+/** Adds a failed `--rm` deletion to the outcome. */
+export function mergeRemoval(
+  done: StackOutcome,
+  { result, findings }: OperationOutcome,
+): StackOutcome {
+  if (result.verdict === 'stable') {
+    const nested = done.nested?.map(omitListeners);
+    return { ...done, result: omitListeners(done.result), ...(nested && { nested }) };
+  }
+  const { status, statusReason } = result;
+  return {
+    ...done,
+    result: {
+      ...done.result,
+      status,
+      statusReason,
+      verdict: getWorstVerdict([done.result.verdict, result.verdict]),
+      failure: done.result.failure ?? result.failure,
+      beforeRemoval: { verdict: done.result.verdict, status: done.result.status },
+    },
+    findings: [...done.findings, ...findings],
+  };
+}
+
+/** The local URLs of a deleted stack no longer answer. */
+function omitListeners({
+  listeners,
+  databases,
+  localOutputs,
+  ...result
+}: StackResult): StackResult {
+  return result;
+}
+
+/** Adds a rejected `--rm` deletion to the outcome. */
+export function mergeRejectedRemoval(done: StackOutcome, error: UserError): StackOutcome {
+  const { result, findings } = done;
+  const { failure, findings: errors } = describeRejection(error, result.stackName);
+  return {
+    ...done,
+    result: {
+      ...result,
+      verdict: getWorstVerdict([result.verdict, 'failed']),
+      failure: result.failure ?? failure,
+      beforeRemoval: { verdict: result.verdict, status: result.status },
+    },
+    findings: [...findings, ...errors],
+  };
+}
+
+/** Reports a lost runtime connection once, on the last stack that the command reached. */
+export function addConnectionLoss<T extends Pick<OperationOutcome, 'result' | 'findings'>>(
+  all: readonly T[],
+  why: string | undefined,
+  kind?: RuntimeKind,
+): readonly T[] {
+  const isReported = all.some(({ findings }) =>
+    findings.some(({ code }) => code === 'ENGINE-LOST'),
+  );
+  const last = all.at(-1);
+  if (why === undefined || isReported || last === undefined) return all;
+  const { result, findings } = last;
+  const updated: T = {
+    ...last,
+    result: { ...result, verdict: getWorstVerdict([result.verdict, 'undetermined']) },
+    findings: [assignToStack(createDaemonLostFinding(why, kind), result.stackName), ...findings],
+  };
+  return [...all.slice(0, -1), updated];
+}

@@ -1,0 +1,133 @@
+import {
+  getAtPath,
+  isObject,
+  type JsonValue,
+  type LogicalId,
+  type StackId,
+  suggestName,
+  UserError,
+} from '../../base/common/index.ts';
+import {
+  assignToStack,
+  FINDING_CODES,
+  type Finding,
+  isFindingCode,
+  toFindingTarget,
+} from '../../base/findings/index.ts';
+import type { ResourceModel, StackModel } from '../../input/language/index.ts';
+import type { World } from '../../runtime/world/index.ts';
+import { flattenResults, type StackReport } from '../documents/result-document.ts';
+import type { WarningOptions } from '../requests/index.ts';
+
+/** The key in a resource's `Metadata` that holds `{ ignore: [CODE] }`. */
+const METADATA_KEY = 'overcast-cfn';
+
+type ModelsByStackName = ReadonlyMap<string, Pick<StackModel, 'resources'>>;
+
+/** @throws UserError if an option has an unknown value */
+export function validateWarningOptions({ failOn, ignore = [] }: WarningOptions): void {
+  if (failOn !== undefined && failOn !== 'error' && failOn !== 'warning') {
+    throw new UserError('InvalidOption', `--fail-on: "${failOn}" is not a valid severity`, {
+      hint: 'Use warning or error.',
+    });
+  }
+  const unknown = ignore.find((code) => !isFindingCode(code));
+  if (unknown === undefined) return;
+  throw new UserError('InvalidOption', `--ignore: "${unknown}" is not a finding code`, {
+    hint: suggestCode(unknown),
+  });
+}
+
+/** Sets suppressed warnings and notes aside. Errors remain, because they explain the verdict. */
+export function suppressWarnings(
+  report: StackReport,
+  ignore: readonly string[],
+  worlds: readonly World[],
+): StackReport {
+  const { result, compiled, findings, nestedModels = [] } = report;
+  // A stored model lacks this command's changes after a rollback or with --no-execute.
+  const requested = compiled ? [[result.stackName, compiled.model] as const] : [];
+  const models = new Map([...findStoredModels(report, worlds), ...nestedModels, ...requested]);
+  const isSuppressed = (finding: Finding): boolean =>
+    finding.severity !== 'error' &&
+    (ignore.includes(finding.code) ||
+      listSubjects(finding, models).some((resource) =>
+        readIgnoredCodes(resource)?.includes(finding.code),
+      ));
+  const all = [...findings, ...(compiled ? lintSuppressions(models) : [])];
+  return {
+    ...report,
+    findings: all.filter((finding) => !isSuppressed(finding)),
+    suppressed: all.filter(isSuppressed),
+  };
+}
+
+/** Includes nested and deleted stacks. */
+function findStoredModels(
+  report: StackReport,
+  worlds: readonly World[],
+): readonly (readonly [string, StackModel])[] {
+  return flattenResults([report]).flatMap(({ stackName, stackId }) =>
+    worlds.flatMap(({ engine }) => {
+      const stack = engine.stacks[stackId as StackId];
+      return stack === undefined ? [] : [[stackName, stack.model] as const];
+    }),
+  );
+}
+
+/** A finding about a service can point to a line of another resource, such as its task definition. */
+function listSubjects(
+  { stackName, logicalId, where }: Finding,
+  models: ModelsByStackName,
+): readonly ResourceModel[] {
+  const located = toFindingTarget(undefined, where?.path).logicalId;
+  const resources = models.get(stackName)?.resources ?? {};
+  return [logicalId, located].flatMap((id) => resources[id as LogicalId] ?? []);
+}
+
+/** Returns undefined if the key is malformed. */
+function readIgnoredCodes({ metadata }: ResourceModel): readonly string[] | undefined {
+  const settings = getAtPath(metadata, [METADATA_KEY]);
+  if (settings === undefined) return [];
+  const value = isObject(settings) ? settings['ignore'] : undefined;
+  const codes: readonly (JsonValue | undefined)[] = Array.isArray(value) ? value : [value];
+  return codes.every((code) => typeof code === 'string') ? codes : undefined;
+}
+
+function lintSuppressions(models: ModelsByStackName): readonly Finding[] {
+  return [...models].flatMap(([stackName, { resources }]) =>
+    Object.values(resources).flatMap((resource) =>
+      listSuppressionProblems(resource).map((problem) => {
+        const { source, logicalId, constructPath } = resource;
+        const target = toFindingTarget(source, ['Resources', logicalId]);
+        return assignToStack(
+          { code: 'SUPPRESSION-INVALID', severity: 'warning', evidence: [], ...target, ...problem },
+          stackName,
+          constructPath,
+        );
+      }),
+    ),
+  );
+}
+
+function listSuppressionProblems(resource: ResourceModel): { title: string; hint: string }[] {
+  const codes = readIgnoredCodes(resource);
+  const subject = `The Metadata of ${resource.logicalId}`;
+  if (codes === undefined) {
+    const hint = `List the codes to suppress as ${METADATA_KEY}: { ignore: [CODE] }.`;
+    return [{ title: `${subject} has a malformed ${METADATA_KEY} key`, hint }];
+  }
+  return codes
+    .filter((code) => !isFindingCode(code))
+    .map((code) => ({
+      title: `${subject} ignores "${code}", which is not a finding code`,
+      hint: suggestCode(code),
+    }));
+}
+
+function suggestCode(text: string): string {
+  const code = suggestName(text, FINDING_CODES);
+  return code === undefined
+    ? 'Use the code that follows the title of the finding, such as PORT-NOT-EXPOSED.'
+    : `Did you mean ${code}?`;
+}

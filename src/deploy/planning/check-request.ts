@@ -1,0 +1,145 @@
+import { checkResources, lintTemplate, runLintPass } from '../../analysis/lint/index.ts';
+import {
+  deriveSeed,
+  type Environment,
+  formatArn,
+  type StackId,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
+import { assignToStack, type Finding } from '../../base/findings/index.ts';
+import { findStack } from '../../cloudformation/engine/index.ts';
+import type { Registry } from '../../cloudformation/schemas/index.ts';
+import { type CompiledTemplate, type CompileInputs, compile } from '../../input/language/index.ts';
+import { omitSecrets, type Template } from '../../input/template/index.ts';
+import { countOperations, getSeedSuffix, type World } from '../../runtime/world/index.ts';
+import { assignToTarget } from '../documents/template-paths.ts';
+import { validateAnnotations } from '../targets/cdk/annotations.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { digestSecret } from '../workspace/secret-digests.ts';
+import { describeRetainedParameters, needsRecreation } from '../workspace/stored-parameters.ts';
+import { getRegistry } from '../workspace/transaction.ts';
+import { createLookups, type LookupAssumptions } from './lookups.ts';
+import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
+
+/** A request that CloudFormation would accept. */
+export interface CheckedStack {
+  readonly target: StackTarget;
+  readonly stackId: StackId;
+  readonly compiled: CompiledTemplate;
+  readonly assumptions: readonly string[];
+  readonly warnings: readonly Finding[];
+}
+
+export interface PlanOptions {
+  readonly invent: boolean;
+  readonly onChoice?: CompileInputs['onChoice'];
+  readonly capabilities: readonly string[];
+  readonly rollbackDisabled?: boolean;
+  /**
+   * Import named resources that already exist instead of creating them (CloudFormation rule C11).
+   */
+  readonly importsExisting?: boolean;
+  /** Worlds whose exports and outputs are visible. Defaults to the stack's own. */
+  readonly worlds?: readonly World[];
+}
+
+/**
+ * Compiles and validates a request without comparing it with the deployed stack.
+ *
+ * @throws UserError if CloudFormation would reject it
+ */
+export function checkRequest(
+  world: World,
+  registry: Registry,
+  target: StackTarget,
+  options: PlanOptions,
+  pending: PendingOutputs = createPendingOutputs(),
+): CheckedStack {
+  const { stackName, place, template, files, pendingParameters = [], annotations = [] } = target;
+  validateAnnotations(annotations);
+  const existing = findStack(world.engine, place, stackName);
+  const isNew = existing === undefined || needsRecreation(existing);
+  const stackId = isNew ? generateStackId(world, place, stackName) : existing.stackId;
+  const assumed: LookupAssumptions = { texts: [] };
+  const result = compile(
+    template,
+    {
+      ...place,
+      stackName,
+      stackId,
+      parameters: target.parameters,
+      invent: options.invent,
+      invented: target.invented ?? [],
+      substitutions: files.substitutions,
+      onChoice: options.onChoice,
+      ...(target.parentResource && { parentResource: target.parentResource }),
+      digest: (name, value) => digestSecret(stackId, name, value),
+    },
+    createLookups(
+      { world, worlds: options.worlds ?? [world], place, registry, files, pendingParameters },
+      assumed,
+      pending,
+    ),
+  );
+  const inventions = [...(target.inventions ?? []), ...result.inventions];
+  const body = {
+    original: toStorableText(template),
+    ...(result.template.body !== template.body && {
+      processed: JSON.stringify(omitSecrets(result.template.body)),
+    }),
+  };
+  const compiled = { ...result, model: { ...result.model, body }, inventions };
+
+  return {
+    target,
+    stackId,
+    compiled,
+    assumptions: [
+      ...(target.assumptions ?? []),
+      ...describeRetainedParameters(target),
+      ...assumed.texts,
+      ...compiled.assumptions,
+    ],
+    warnings: [
+      ...annotations,
+      ...runLintPass('request', {
+        ...compiled,
+        template,
+        capabilities: options.capabilities,
+        fromAssembly: target.fromAssembly,
+      }).map((finding) => assignToStack(finding, stackName)),
+    ],
+  };
+}
+
+/** Returns the static findings that can explain a failure of the stack. */
+export function lintPlannedStack({
+  compiled,
+  target: { stackName },
+}: Pick<CheckedStack, 'compiled' | 'target'>): readonly Finding[] {
+  const { resources, invented } = compiled.model;
+  const checked = checkResources(Object.values(resources), getRegistry(), invented);
+  return assignToTarget(lintTemplate(compiled, checked), { ...compiled, stackName });
+}
+
+/** Keeps the text as written, unless it contains secrets or is wrapped in `get-template` output. */
+function toStorableText({ text, body, wrapper }: Template): string {
+  const safe = omitSecrets(body);
+  return safe === body && wrapper !== 'object' ? text : JSON.stringify(safe, null, 1);
+}
+
+export function listOutputNames({ model }: CompiledTemplate): OutputNames {
+  const exports = Object.values(model.outputs).flatMap(({ exportName }) => exportName ?? []);
+  return { exports, outputs: Object.keys(model.outputs) };
+}
+
+/** The ID is deterministic and known before any resource exists (CloudFormation rule F28). */
+function generateStackId(world: World, env: Environment, stackName: string): StackId {
+  const count = countOperations(world, env, stackName);
+  const digits = deriveSeed(`${toEnvironmentKey(env)} ${stackName} ${count}${getSeedSuffix(world)}`)
+    .toString(16)
+    .padStart(8, '0');
+  const more = deriveSeed(`${digits} ${stackName}`).toString(16).padStart(8, '0');
+  const uuid = `${digits}-${more.slice(0, 4)}-11f0-a${more.slice(4, 7)}-0${more}${digits.slice(0, 3)}`;
+  return formatArn('cloudformation', env, `stack/${stackName}/${uuid}`) as StackId;
+}

@@ -1,0 +1,127 @@
+import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
+import {
+  filterObjects,
+  getMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  UserError,
+} from '../../base/common/index.ts';
+import { expandExpressServices, NESTED_STACK } from '../../cloudformation/resources/index.ts';
+import type { ResourceModel, StackModel } from '../../input/language/index.ts';
+import type { RuntimeSummary } from '../../output/result/index.ts';
+import type { Backend } from '../../runtime/backends/backend.ts';
+import { BACKENDS, requireBackend } from '../../runtime/backends/backends.ts';
+import type { RuntimeKind } from '../../runtime/world/index.ts';
+import type { ResolvedDeploy } from '../requests/index.ts';
+
+const APP_RUNNER = 'AWS::AppRunner::Service';
+
+export interface RuntimeChoice {
+  readonly kind: RuntimeKind;
+  readonly why: string;
+  /** Set if a runtime for containers is available but an image is not. */
+  readonly fallback?: NonNullable<RuntimeSummary['fallback']>;
+}
+
+/**
+ * Uses the requested runtime, or else the first that can run all images (`docs/reference/cli.md`).
+ *
+ * @param models - Returns the new stacks, including nested ones; called only if needed
+ * @param buildable - The images that the runtime would build
+ */
+export async function chooseRuntime(
+  request: ResolvedDeploy,
+  models: () => readonly StackModel[],
+  backends: readonly Backend[] = BACKENDS,
+  buildable: readonly string[] = [],
+): Promise<RuntimeChoice> {
+  if (request.scenario !== undefined)
+    return { kind: 'simulation', why: 'a scenario was specified' };
+  if (request.runtime !== 'auto') {
+    const result = await requireBackend(backends, request.runtime).server?.probe?.([]);
+    if (result?.usable !== false) return { kind: request.runtime, why: 'as requested' };
+    throw new UserError('EngineUnavailable', result.why, { hint: result.hint });
+  }
+  const images: string[] = [];
+  for (const image of models().flatMap(listServiceImages)) {
+    if ('unknown' in image) return { kind: 'simulation', why: image.unknown };
+    images.push(request.images[image.reference] ?? image.reference);
+  }
+  if (images.length === 0) return { kind: 'simulation', why: 'no service runs an image' };
+  let choice: RuntimeChoice = { kind: 'simulation', why: 'no other runtime is enabled' };
+  for (const { kind, server } of backends) {
+    if (server?.probe === undefined) continue;
+    const built = server.build ? buildable.filter((image) => images.includes(image)) : [];
+    const others = [...new Set(images)].filter((image) => !built.includes(image));
+    const result = await server.probe(others);
+    if (result.usable)
+      return { kind, why: describeImages(built.length, others.length, result.why) };
+    const fallback = result.lacksImage && ({ fallback: 'image-unavailable' } as const);
+    choice = { kind: 'simulation', why: result.why, ...fallback };
+  }
+  return choice;
+}
+
+function describeImages(builtCount: number, otherCount: number, others: string): string {
+  if (builtCount === 0) return others;
+  const built = `${builtCount === 1 ? '1 image is' : `${builtCount} images are`} built from source`;
+  return otherCount === 0 ? built : `${built}; otherwise, ${others}`;
+}
+
+type Image = { readonly reference: string } | { readonly unknown: string };
+
+/** Excludes nested stacks. */
+export function listServiceImages({ resources }: StackModel): readonly Image[] {
+  const images: Image[] = [];
+  const all = expandExpressServices(Object.values(resources));
+  for (const { type, properties, logicalId } of all) {
+    if (type === NESTED_STACK && typeof properties['TemplateURL'] !== 'string') {
+      images.push({ unknown: `the template of ${logicalId} is not known until deployment` });
+    }
+    if (type === APP_RUNNER)
+      images.push(...listContainerImages([...listContainers({ type, properties })], logicalId));
+    if (type !== 'AWS::ECS::Service') continue;
+    const definition = findServiceTaskDefinition({ properties }, all);
+    if (definition === undefined) {
+      images.push({ unknown: `the task definition of ${logicalId} is not in the template` });
+    } else {
+      images.push(
+        ...listContainerImages(definition.properties['ContainerDefinitions'], definition.logicalId),
+      );
+    }
+  }
+  return images;
+}
+
+/** Lists the containers of a task definition, or the image of an App Runner service as one. */
+export function listContainers({
+  type,
+  properties,
+}: Pick<ResourceModel, 'type' | 'properties'>): readonly JsonObject[] {
+  if (type === 'AWS::ECS::TaskDefinition') return filterObjects(properties['ContainerDefinitions']);
+  const repository = getMember(properties['SourceConfiguration'], 'ImageRepository');
+  if (type !== APP_RUNNER || repository === undefined) return [];
+  return [{ Image: getMember(repository, 'ImageIdentifier') ?? null }];
+}
+
+function listContainerImages(
+  containers: JsonValue | undefined,
+  logicalId: string,
+): readonly Image[] {
+  if (!Array.isArray(containers)) return [];
+  return containers.map((container) => {
+    const reference = isObject(container) ? container['Image'] : undefined;
+    const known = typeof reference === 'string' && !reference.includes('{{resolve:');
+    return known
+      ? { reference }
+      : { unknown: `an image of ${logicalId} is not known until deployment` };
+  });
+}
+
+/** Converts a task definition's `RuntimePlatform` to a platform such as `linux/arm64`. */
+export function formatTaskPlatform(platform: JsonValue | undefined): string {
+  const isWindows = String(getMember(platform, 'OperatingSystemFamily')).startsWith('WINDOWS');
+  const isArm = getMember(platform, 'CpuArchitecture') === 'ARM64';
+  return `${isWindows ? 'windows' : 'linux'}/${isArm ? 'arm64' : 'amd64'}`;
+}

@@ -1,0 +1,135 @@
+import { formatActorAssumption } from '../../aws/actors/index.ts';
+import { listAvailabilityZones } from '../../aws/ec2/index.ts';
+import { getParameter, isAssumedParameter } from '../../aws/ssm/index.ts';
+import { type Environment, getOwnMember, toEnvironmentKey } from '../../base/common/index.ts';
+import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
+import { findPropertySchemas } from '../../cloudformation/properties/index.ts';
+import {
+  listAttributeNames,
+  type Registry,
+  suggestTypeName,
+} from '../../cloudformation/schemas/index.ts';
+import {
+  createPendingToken,
+  type StackOutputReference,
+  type TemplateLookups,
+} from '../../input/language/index.ts';
+import { findDeployedActor, listAllStacks, type World } from '../../runtime/world/index.ts';
+import { readIncludedFile, type TemplateFiles } from '../targets/included-files.ts';
+import {
+  createPendingOutputs,
+  getPendingOutputs,
+  hasPendingExport,
+  type PendingOutputs,
+} from './pending-outputs.ts';
+
+/** Collects assumptions during compilation, to be reported if it succeeds. */
+export interface LookupAssumptions {
+  readonly texts: string[];
+}
+
+/** The assumed CDK bootstrap version (`decisions.md#assumptions`). */
+const BOOTSTRAP_VERSION = '32';
+const BOOTSTRAP_NAME = /^\/cdk-bootstrap\/[^/]+\/version$/;
+
+export interface LookupScope {
+  readonly world: World;
+  /** Worlds whose exports, outputs and SSM parameters are visible. */
+  readonly worlds: readonly World[];
+  readonly place: Environment;
+  readonly registry: Registry;
+  readonly files: TemplateFiles;
+  /** SSM parameters that this stack or a later one creates. */
+  readonly pendingParameters?: readonly string[];
+}
+
+export function createLookups(
+  { world, worlds, place, registry, files, pendingParameters = [] }: LookupScope,
+  assumed: LookupAssumptions,
+  pending: PendingOutputs = createPendingOutputs(),
+): TemplateLookups {
+  const account = world.accounts[toEnvironmentKey(place)];
+  return {
+    ssmParameter(name) {
+      const found = [world, ...worlds].map(({ accounts }) => {
+        const { ssm, other } = accounts[toEnvironmentKey(place)] ?? {};
+        return ssm && other && getParameter(ssm, other, name);
+      });
+      const known = found.find((parameter) => parameter !== undefined);
+      const actor = Object.hasOwn(account?.ssm.parameters ?? {}, name)
+        ? undefined
+        : findDeployedActor(world, place, { kind: 'parameter', names: [name] });
+      if (actor !== undefined) {
+        assumed.texts.push(formatActorAssumption(`SSM parameter ${name} has a valid value`, actor));
+        return 'assumed';
+      }
+      if (known !== undefined) return known;
+      if (account !== undefined && !isAssumedParameter(account.ssm, account.other, name)) {
+        return undefined;
+      }
+      if (pendingParameters.includes(name)) return 'later';
+      if (!BOOTSTRAP_NAME.test(name)) return 'assumed';
+      assumed.texts.push(`The account is bootstrapped (${name} is ${BOOTSTRAP_VERSION})`);
+      return { type: 'String', value: BOOTSTRAP_VERSION };
+    },
+    exportValue(name) {
+      const upcoming = hasPendingExport(pending, place, name)
+        ? createPendingToken(name)
+        : undefined;
+      const external = getOwnMember(account?.exports, name)?.toString();
+      return findExport(worlds, place, name) ?? upcoming ?? external;
+    },
+    listExports: () => [
+      ...listLiveStacks(worlds, place).flatMap(({ exports }) => Object.keys(exports)),
+      ...Object.keys(account?.exports ?? {}),
+    ],
+    listSsmParameters: () =>
+      Object.entries(account?.ssm.parameters ?? {}).flatMap(([name, { versions }]) =>
+        versions.length === 0 ? [] : name,
+      ),
+    listStackOutputs: ({ stackName, ...env }) =>
+      listLiveStacks(worlds, env)
+        .filter((stack) => stack.stackName === stackName)
+        .flatMap(({ outputs }) => Object.keys(outputs)),
+    stackOutput: (output) => findStackOutput(output, worlds, pending),
+    availabilityZones: listAvailabilityZones,
+    listAttributes(typeName) {
+      const facts = registry.facts(typeName);
+      return facts === undefined ? undefined : listAttributeNames(facts);
+    },
+    isKnownType: (typeName) => registry.facts(typeName) !== undefined,
+    suggestType: (typeName) => suggestTypeName(typeName, registry.typeNames()),
+    findPropertySchemas(typeName, path) {
+      const facts = registry.facts(typeName);
+      return facts === undefined ? [] : findPropertySchemas(facts, path);
+    },
+    includedFile: (location) => readIncludedFile(location, files),
+  };
+}
+
+function findStackOutput(
+  { stackName, outputName, ...place }: StackOutputReference,
+  worlds: readonly World[],
+  pending: PendingOutputs,
+): ReturnType<TemplateLookups['stackOutput']> {
+  const stacks = worlds.flatMap(({ engine }) => findStack(engine, place, stackName) ?? []);
+  for (const { outputs } of stacks) {
+    const value = Object.hasOwn(outputs, outputName) ? outputs[outputName] : undefined;
+    if (value !== undefined) return { value };
+  }
+  const upcoming = getPendingOutputs(pending, { place, stackName });
+  if (upcoming?.has(outputName)) return { value: createPendingToken(`${stackName}.${outputName}`) };
+  return stacks.length === 0 && upcoming === undefined ? 'no-stack' : 'no-output';
+}
+
+function findExport(worlds: readonly World[], env: Environment, name: string): string | undefined {
+  const owner = listLiveStacks(worlds, env).find(({ exports }) => Object.hasOwn(exports, name));
+  return owner?.exports[name];
+}
+
+function listLiveStacks(worlds: readonly World[], env: Environment): readonly Stack[] {
+  return listAllStacks(worlds).filter(
+    ({ place, deletedAtMs }) =>
+      toEnvironmentKey(place) === toEnvironmentKey(env) && deletedAtMs === null,
+  );
+}

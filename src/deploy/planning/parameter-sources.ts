@@ -1,0 +1,33 @@
+import { getOwnMember } from '../../base/common/index.ts';
+import { findStack } from '../../cloudformation/engine/index.ts';
+import type { World } from '../../runtime/world/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+
+/** A stack whose links to other stacks of the command are not in its template. */
+export interface LinkedTarget extends StackTarget {
+  /** The names of the stacks to deploy first. */
+  readonly dependsOn?: readonly string[];
+  /** Parameters that take an output of one of those stacks. */
+  readonly parameterSources?: {
+    readonly [parameter: string]: { readonly stack: string; readonly output: string };
+  };
+}
+
+/**
+ * Sets the parameters whose source stacks are deployed. Until then they have their defaults or
+ * placeholders, which never reach a deployment: a stack is planned again after its dependencies.
+ */
+export function applyParameterSources(target: LinkedTarget, worlds: readonly World[]): StackTarget {
+  if (target.parameterSources === undefined) return target;
+  const values = Object.entries(target.parameterSources).flatMap(([name, { stack, output }]) =>
+    worlds.flatMap(({ engine }) => {
+      const value = getOwnMember(findStack(engine, target.place, stack)?.outputs, output);
+      return value === undefined ? [] : [[name, String(value)] as const];
+    }),
+  );
+  return { ...target, parameters: { ...target.parameters, ...Object.fromEntries(values) } };
+}
+
+export function isListedDependency({ dependsOn = [] }: LinkedTarget, other: StackTarget): boolean {
+  return dependsOn.includes(other.stackName);
+}

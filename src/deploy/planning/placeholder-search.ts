@@ -1,0 +1,196 @@
+import { isEcsServiceType, UserError } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
+import type { Registry } from '../../cloudformation/schemas/index.ts';
+import type { PlaceholderChoice } from '../../input/language/index.ts';
+import type { World } from '../../runtime/world/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { checkRequest, type PlanOptions } from './check-request.ts';
+import { compileStackTree } from './nested-plans.ts';
+import { createPendingOutputs } from './pending-outputs.ts';
+import {
+  createProximityTest,
+  isRejectedOption,
+  isRetainedConflict,
+  type Proximity,
+  type SurveyedTemplate,
+} from './placeholder-suspects.ts';
+
+/** How many other sets of values `--invent` tries (`docs/reference/cli.md#placeholders`). */
+const RETRIES_MAX = 12;
+const REJECTIONS: readonly string[] = ['TEMPLATE-REFUSED', 'INPUT-UNUSABLE', 'STACK-FAILED'];
+
+/** The outcome of one set of values. It must have changed nothing. */
+export interface PlaceholderAttempt {
+  readonly targets: readonly StackTarget[];
+  readonly findings: readonly Finding[];
+}
+
+/** The templates of a stack, and the values in them that `--invent` can change. */
+interface Survey {
+  readonly tree: readonly SurveyedTemplate[];
+  readonly choices: readonly PlaceholderChoice[];
+}
+
+interface PlaceholderSearch<T> {
+  survey(target: StackTarget): Survey;
+  run(targets: readonly StackTarget[]): Promise<T>;
+}
+
+/** A choice that can have caused an error. */
+interface Suspect {
+  readonly choice: PlaceholderChoice;
+  readonly error: Finding;
+  readonly proximity: Proximity;
+  readonly survey: Survey;
+  readonly target: StackTarget;
+}
+
+interface Retry extends Suspect {
+  readonly index: number;
+  readonly targets: readonly StackTarget[];
+}
+
+export function surveyPlaceholders(
+  world: World,
+  registry: Registry,
+  target: StackTarget,
+  options: PlanOptions,
+): Survey {
+  const choices: PlaceholderChoice[] = [];
+  const listening = {
+    ...options,
+    onChoice: (choice: PlaceholderChoice) => void choices.push(choice),
+  };
+  try {
+    const root = checkRequest(world, registry, target, listening);
+    const stacks = compileStackTree(world, registry, root, listening, createPendingOutputs());
+    return { tree: stacks.map(({ compiled }) => compiled), choices };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return { tree: [{ template: target.template }], choices }; // The attempt reports the error.
+  }
+}
+
+/**
+ * Changes one placeholder at a time, starting with those closest to an error. Returns the first
+ * attempt without errors, or else the last that reached errors of the template, or else `first`.
+ */
+export async function searchPlaceholders<T extends PlaceholderAttempt>(
+  first: T,
+  { survey, run }: PlaceholderSearch<T>,
+): Promise<T> {
+  const queue = listRetries(first, listSuspects(first, survey));
+  let best = first;
+  for (let tried = 0; tried < RETRIES_MAX; ) {
+    const retry = queue.shift();
+    if (retry === undefined) break;
+    const changed = applyRetry(retry);
+    if (hidesError(retry, survey(changed))) continue;
+    tried += 1;
+    const attempt = await run(retry.targets.map((one) => (one === retry.target ? changed : one)));
+    const errors = listErrors(attempt);
+    if (errors.length === 0) return attempt;
+    if (errors.some((error) => toErrorKey(error) === toErrorKey(retry.error))) continue;
+    const suspects = listSuspects(attempt, survey);
+    const next = listRetries(attempt, suspects);
+    // A rejection comes before any other error, so reaching one is no progress, and passing one is.
+    const isRejected = errors.some(({ code }) => REJECTIONS.includes(code));
+    const isProgress = retry.proximity !== 'neighbor' && !isRejected;
+    if (suspects.some((suspect) => isChanged(suspect) && suspect.proximity !== 'neighbor')) {
+      if (isProgress && best === first && retry.error.code === 'TEMPLATE-REFUSED') best = attempt;
+      queue.push(...next); // The new value may only have moved the error.
+      continue;
+    }
+    if (isProgress) best = attempt;
+    queue.unshift(...next);
+  }
+  return best;
+}
+
+function listErrors({ findings }: PlaceholderAttempt): readonly Finding[] {
+  return findings.filter(({ severity }) => severity === 'error');
+}
+
+function toErrorKey({ code, logicalId, where }: Finding): string {
+  return `${code} ${logicalId} ${where?.path} ${where?.line}`;
+}
+
+const PROXIMITIES: readonly Proximity[] = ['value', 'condition', 'neighbor'];
+
+/** Lists each choice once, the closest first. */
+function listSuspects(
+  attempt: PlaceholderAttempt,
+  surveyTarget: (target: StackTarget) => Survey,
+): readonly Suspect[] {
+  // Another name would only avoid the retained resource, which the real name will not.
+  const errors = listErrors(attempt).filter(
+    (error) => !isRetainedConflict(error) && !isRejectedOption(error),
+  );
+  const all = attempt.targets.flatMap((target) => {
+    const own = errors.filter(({ stackName }) =>
+      `${stackName}-`.startsWith(`${target.stackName}-`),
+    );
+    if (own.length === 0) return [];
+    const survey = surveyTarget(target);
+    return own.flatMap((error) => {
+      const getProximity = createProximityTest(error, survey.tree);
+      return survey.choices.flatMap((choice) => {
+        const proximity = getProximity(choice);
+        return proximity === undefined ? [] : [{ choice, error, proximity, survey, target }];
+      });
+    });
+  });
+  const sorted = PROXIMITIES.flatMap((level) => all.filter(({ proximity }) => proximity === level));
+  return sorted.filter(
+    (suspect) =>
+      suspect ===
+      sorted.find(
+        ({ choice, target }) => choice.key === suspect.choice.key && target === suspect.target,
+      ),
+  );
+}
+
+function isChanged({ target, choice }: Suspect): boolean {
+  return target.files.substitutions?.choices?.[choice.key] !== undefined;
+}
+
+/** Suspects of the same proximity take turns, so that one with many values cannot use every retry. */
+function listRetries({ targets }: PlaceholderAttempt, suspects: readonly Suspect[]): Retry[] {
+  const isNeighbor = ({ proximity }: Suspect) => Number(proximity === 'neighbor');
+  return suspects
+    .filter((suspect) => !isChanged(suspect))
+    .flatMap((suspect) =>
+      Array.from({ length: Math.min(suspect.choice.count - 1, RETRIES_MAX) }, (_, index) => ({
+        ...suspect,
+        targets,
+        index: index + 1,
+      })),
+    )
+    .sort((a, b) => isNeighbor(a) - isNeighbor(b) || a.index - b.index);
+}
+
+function applyRetry({ target, choice, index }: Retry): StackTarget {
+  const { substitutions } = target.files;
+  const choices = { ...substitutions?.choices, [choice.key]: index };
+  return { ...target, files: { ...target.files, substitutions: { ...substitutions, choices } } };
+}
+
+/** A value that turns off a service, or the resource that failed, proves nothing about it. */
+function hidesError({ error, proximity, survey }: Retry, changed: Survey): boolean {
+  const [before = [], after = []] = [survey, changed].map(({ tree }) =>
+    tree.flatMap(({ model }) => Object.values(model?.resources ?? {})),
+  );
+  const countServices = (resources: typeof before) =>
+    resources.filter(
+      ({ type, properties }) =>
+        (isEcsServiceType(type) || type === 'AWS::AppRunner::Service' || type === NESTED_STACK) &&
+        String(properties['DesiredCount']) !== '0',
+    ).length;
+  const hasFailed = (resources: typeof before) =>
+    resources.some(({ logicalId }) => logicalId === error.logicalId);
+  return (
+    countServices(after) < countServices(before) ||
+    (proximity !== 'value' && hasFailed(before) && !hasFailed(after))
+  );
+}

@@ -1,0 +1,238 @@
+import { deriveSeed, UserError } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import { findStack } from '../../cloudformation/engine/index.ts';
+import type { NoEchoValues } from '../../input/language/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
+import type { ContainerSettings, RuntimeKind, StackSettings } from '../../runtime/world/index.ts';
+import { reportRejection } from '../documents/rejection.ts';
+import type { StackReport } from '../documents/result-document.ts';
+import type { ResolvedDeploy } from '../requests/index.ts';
+import type { FunctionRunner } from '../seeding/run-functions.ts';
+import { parseAwsEndpoint } from '../targets/aws-endpoint.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { applyPreviousValues } from '../workspace/stored-parameters.ts';
+import type { Session, Transaction } from '../workspace/transaction.ts';
+import { checkRequest, listOutputNames } from './check-request.ts';
+import { planRootStack } from './nested-imports.ts';
+import {
+  collectNestedNoEcho,
+  compileDeployedNested,
+  compileStackTree,
+  expandNestedRejection,
+} from './nested-plans.ts';
+import { applyParameterSources } from './parameter-sources.ts';
+import { addPending, createPendingOutputs, type PendingOutputs } from './pending-outputs.ts';
+import type { StackPlan } from './plan-deploy.ts';
+import { assertWithinTaskLimit } from './task-limit.ts';
+
+export interface DeployContext {
+  readonly tx: Transaction;
+  readonly request: ResolvedDeploy;
+  /** The scenario passed to the command, as opposed to a stored one. */
+  readonly scenario: Scenario | undefined;
+  readonly known: SensitiveValues;
+  /** The runtime for new stacks. */
+  readonly defaultRuntime: RuntimeKind;
+  /** Replays function results in a prediction. */
+  readonly functions?: FunctionRunner | undefined;
+  /** Set if nothing reads the findings of a run in which all stacks are stable. */
+  readonly inspectsOnlyFailures?: boolean;
+  /** Called before `--rm` deletes the stacks. */
+  beforeRemoval?(): void;
+}
+
+export function getSession(
+  { tx, defaultRuntime }: DeployContext,
+  { place, stackName }: StackTarget,
+): Session {
+  return tx.findSession(place, stackName) ?? tx.session(defaultRuntime);
+}
+
+export interface DeployPlan {
+  readonly all: readonly StackPlan[];
+  readonly pending: PendingOutputs;
+}
+
+/** Plans every stack before any is deployed. One rejection rejects them all. */
+export function planAll(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): DeployPlan | { readonly rejection: StackReport; readonly seed: number } {
+  const pending = createPendingOutputs();
+  const all: StackPlan[] = [];
+  for (const target of targets) {
+    try {
+      const planned = planTarget(context, target, pending);
+      all.push(planned);
+      addPending(pending, target, listOutputNames(planned.compiled));
+    } catch (error) {
+      const { seed } = resolveSettings(context, target);
+      return { rejection: reportRejection(error, target.stackName, target.template), seed };
+    }
+  }
+  assertWithinTaskLimit(all.flatMap((planned) => listPlannedTree(context, planned, pending)));
+  return { all, pending };
+}
+
+/**
+ * Collects NoEcho values for unfinished operations, which resume before planning. Validation errors
+ * are ignored here because planning reports them.
+ */
+export function collectNoEchoValues(context: DeployContext, targets: readonly StackTarget[]): void {
+  const pending = createPendingOutputs();
+  for (const target of targets) {
+    const [world, registry, { place, stackName }, options] = toPlanArguments(context, target);
+    const existing = findStack(world.engine, place, stackName);
+    if (existing !== undefined) {
+      rememberNoEcho(context, collectNestedNoEcho(world, registry, existing, options));
+    }
+    try {
+      const { compiled } = checkRequest(...toPlanArguments(context, target), pending);
+      addPending(pending, target, listOutputNames(compiled));
+      rememberNoEcho(context, compiled.hidden);
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+    }
+  }
+}
+
+/** @throws UserError if CloudFormation would reject the request */
+export function planTarget(
+  context: DeployContext,
+  target: StackTarget,
+  pending?: PendingOutputs,
+): StackPlan {
+  const planned = planRootStack(...toPlanArguments(context, target), pending);
+  rememberNoEcho(context, planned.compiled.hidden);
+  return planned;
+}
+
+export function listPlannedTree(
+  context: DeployContext,
+  planned: StackPlan,
+  pending: PendingOutputs,
+) {
+  const [world, registry, , options] = toPlanArguments(context, planned.target);
+  return compileStackTree(world, registry, planned, options, pending);
+}
+
+export function listDeployedNested(context: DeployContext, { target, stackId }: StackPlan) {
+  const [world, registry, , options] = toPlanArguments(context, target);
+  const stack = world.engine.stacks[stackId];
+  return stack === undefined ? [] : compileDeployedNested(world, registry, stack, options);
+}
+
+export function expandNestedRejections(
+  context: DeployContext,
+  planned: StackPlan,
+  findings: readonly Finding[],
+): readonly Finding[] {
+  if (!findings.some(({ severity }) => severity === 'error')) return findings;
+  const [world, registry, , options] = toPlanArguments(context, planned.target);
+  return [planned, ...listDeployedNested(context, planned)].reduce<readonly Finding[]>(
+    (expanded, parent) =>
+      expanded.flatMap((finding) =>
+        finding.stackName === parent.target.stackName
+          ? expandNestedRejection(world, registry, parent, options, finding)
+          : [finding],
+      ),
+    findings,
+  );
+}
+
+/** Fills in the values that the deployed stack retains. */
+export function resolveTarget(context: DeployContext, target: StackTarget): StackTarget {
+  const { world } = getSession(context, target);
+  const { scenario, substitutions } = resolveSettings(context, target);
+  const files = { ...target.files, ...(substitutions && { substitutions }) };
+  const existing = findStack(world.engine, target.place, target.stackName);
+  const linked = applyParameterSources({ ...target, files }, context.tx.worlds);
+  return applyPreviousValues(linked, existing, scenario);
+}
+
+export function toPlanArguments(context: DeployContext, target: StackTarget) {
+  const { world, registry } = getSession(context, target);
+  const withStored = resolveTarget(context, target);
+  const { invent, capabilities, disableRollback, onFailure, execute } = context.request;
+  const rollbackDisabled = disableRollback || onFailure === 'DO_NOTHING' || !execute;
+  const { importExistingResources: importsExisting } = context.request;
+  const known = { invent, capabilities, rollbackDisabled, importsExisting };
+  const options = { ...known, worlds: context.tx.worlds };
+  return [world, registry, withStored, options] as const;
+}
+
+function rememberNoEcho({ known }: DeployContext, hidden: NoEchoValues): void {
+  known.hidden = { ...known.hidden, ...hidden };
+}
+
+/**
+ * Merges the command's options with the stored settings (`decisions.md#stack-settings`). The
+ * default seed derives from the stack name, so that runs are reproducible.
+ */
+export function resolveSettings(context: DeployContext, target: StackTarget): StackSettings {
+  const { request, scenario } = context;
+  const { stackName, place } = target;
+  const { engine, settings, kind } = getSession(context, target).world;
+  const existing = findStack(engine, place, stackName);
+  const deployed = existing === undefined ? undefined : settings[existing.stackId];
+  const stored = target.settings ?? deployed;
+  const images = { ...stored?.substitutions?.images, ...target.files.substitutions?.images };
+  const substitutions = {
+    ...target.files.substitutions,
+    ...(Object.keys(images).length > 0 && { images }),
+  };
+  return {
+    runtime: kind,
+    timing: deployed?.timing ?? request.timing ?? 'local', // Fixed at creation.
+    seed: request.seed ?? stored?.seed ?? deriveSeed(stackName),
+    scenario: aliasAssetImages(scenario ?? stored?.scenario ?? null, target.builds),
+    assets: target.files.assets,
+    ...(target.files.projectTemplates && { projectTemplates: target.files.projectTemplates }),
+    ...(target.files.readObject && { readsS3: true }),
+    ...(target.files.changed && { changedTemplates: target.files.changed }),
+    ...(target.builds && { builds: target.builds }),
+    ...(target.profiles && { profiles: target.profiles }),
+    ...(request.invent && { invents: true }),
+    ...(Object.keys(substitutions).length > 0 && { substitutions }),
+    ...(isRealTime({ kind })
+      ? { containers: resolveContainerSettings(request, target, stored?.containers) }
+      : {}),
+  };
+}
+
+/** Applies scenario entries keyed by asset name to the asset's image tag. */
+export function aliasAssetImages(
+  scenario: Scenario | null,
+  builds: StackTarget['builds'] = {},
+): Scenario | null {
+  if (scenario === null) return null;
+  const named = Object.entries(builds).flatMap(([tag, { name = '' }]) => {
+    const behavior = Object.hasOwn(scenario.images, name) ? scenario.images[name] : undefined;
+    return behavior === undefined ? [] : [[`*:${tag}`, behavior] as const];
+  });
+  return { ...scenario, images: { ...scenario.images, ...Object.fromEntries(named) } };
+}
+
+function resolveContainerSettings(
+  request: ResolvedDeploy,
+  { builtImages }: StackTarget,
+  stored: ContainerSettings | undefined,
+): ContainerSettings {
+  const { publish, images, awsEndpoint, builds = {}, registry = stored?.registry } = request;
+  const built = builtImages ?? stored?.built;
+  // A build ends an earlier replacement of the same image.
+  const earlier = Object.entries(stored?.images ?? {}).filter(
+    ([from]) => !Object.hasOwn(builds, from),
+  );
+  const endpoint = awsEndpoint === undefined ? stored?.awsEndpoint : parseAwsEndpoint(awsEndpoint);
+  return {
+    ...(endpoint !== undefined && { awsEndpoint: endpoint }),
+    publish: publish ?? stored?.publish ?? '127.0.0.1',
+    images: { ...Object.fromEntries(earlier), ...images },
+    ...(built && { built }),
+    ...(registry !== undefined && { registry }),
+    ...((request.allowPrivileged ?? stored?.allowsPrivileged) && { allowsPrivileged: true }),
+  };
+}

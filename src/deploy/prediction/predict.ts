@@ -1,0 +1,301 @@
+import { switchToAwsTiming, type Timing } from '../../aws/ecs/index.ts';
+import { type Finding, isSameProblem } from '../../base/findings/index.ts';
+import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
+import {
+  buildPrediction,
+  getWorstVerdict,
+  type Prediction,
+  type StackResult,
+} from '../../output/result/index.ts';
+import type { RuntimeKind, World } from '../../runtime/world/index.ts';
+import { flattenResults, type StackReport } from '../documents/result-document.ts';
+import { deployStacks } from '../execution/deploy-stacks.ts';
+import { createRunner, type OperationRunner } from '../execution/run-operation.ts';
+import { listPredictedCallWarnings } from '../pipeline/aws-calls/index.ts';
+import type { OperationOutcome } from '../pipeline/stack-outcome.ts';
+import type { StackPlan } from '../planning/plan-deploy.ts';
+import { type DeployContext, planAll } from '../planning/plan-stacks.ts';
+import type { ResolvedDeploy } from '../requests/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { forkTransaction, type Transaction } from '../workspace/transaction.ts';
+
+/** The outcome of repeating operations in a forked world. */
+export interface PredictedRun {
+  readonly results: readonly StackResult[];
+  readonly findings: readonly Finding[];
+  /** Set only if image behavior was observed in containers. */
+  readonly assumptions?: readonly string[];
+  readonly assumptionKinds?: StackReport['assumptionKinds'];
+  /** IDs of resources that the container run had to assume but this run found. */
+  readonly elsewhere?: readonly string[];
+}
+
+/**
+ * Repeats a deployment in a fork of the earlier state.
+ *
+ * @param timing - `aws` also applies to services created with another preset
+ * @param planned - Plans to reuse; omit them if the template has changed
+ */
+export async function predictDeploy(
+  context: DeployContext,
+  before: Transaction,
+  targets: readonly StackTarget[],
+  timing: Timing,
+  planned: readonly StackPlan[] = [],
+): Promise<PredictedRun> {
+  const tx = forkWithTiming(before, timing);
+  const quiet: ResolvedDeploy = {
+    ...(timing === 'aws' ? omitLocalLimits : omitProgress)(context.request),
+    timing,
+    remove: false,
+    follow: false,
+  };
+  const known = { ...context.known };
+  const functions = context.functions?.replay();
+  const runner = createRunner(tx, { ...quiet, functions }, known, {});
+  const forked: DeployContext = { ...context, tx, request: quiet, known };
+  const plans =
+    planned.length === 0 ? planOrder(forked, targets) : planned.map((plan) => rebindPlan(tx, plan));
+  return toPredictedRun(tx, await deployStacks(forked, targets, plans, runner));
+}
+
+/**
+ * The order of stacks follows from their plans. Without it, a stack would start before the exports
+ * that it imports exist. A rejection is reported when its stack is deployed.
+ */
+function planOrder(context: DeployContext, targets: readonly StackTarget[]): readonly StackPlan[] {
+  if (targets.length < 2) return [];
+  const plan = planAll(context, targets);
+  return 'rejection' in plan ? [] : plan.all;
+}
+
+function toPredictedRun({ worlds }: Transaction, done: readonly StackReport[]): PredictedRun {
+  const isObserved = worlds.some(({ seen }) => seen !== undefined);
+  return {
+    results: flattenResults(done),
+    findings: done.flatMap(({ findings }) =>
+      isObserved ? findings.map(stripTimestamps) : findings,
+    ),
+    ...(isObserved && {
+      assumptions: done.flatMap(({ assumptions }) => assumptions),
+      assumptionKinds: new Map(done.flatMap(({ assumptionKinds = [] }) => [...assumptionKinds])),
+    }),
+    elsewhere: worlds.flatMap(({ seen }) => seen?.elsewhere ?? []),
+  };
+}
+
+/**
+ * Returns the state from which to repeat operations, with real-time worlds converted to
+ * simulations.
+ */
+export async function prepareReplay(
+  realTime: RuntimeKind | undefined,
+  before: Transaction,
+  after: Transaction,
+  outcomes: readonly OperationOutcome[],
+): Promise<Transaction> {
+  if (realTime === undefined) return before;
+  const { forkAsSimulation } = await import('./to-simulation.ts');
+  return forkAsSimulation(before, after, outcomes, realTime);
+}
+
+/** Predicted times are unrelated to those of the local containers. */
+function stripTimestamps(finding: Finding): Finding {
+  return { ...finding, evidence: finding.evidence.map((item) => ({ ...item, atMs: null })) };
+}
+
+export function forkWithTiming(before: Transaction, timing: Timing): Transaction {
+  const tx = forkTransaction(before);
+  if (timing === 'aws') for (const world of tx.worlds) applyAwsTiming(world);
+  return tx;
+}
+
+function applyAwsTiming({ settings, accounts }: World): void {
+  for (const stack of Object.values(settings)) stack.timing = 'aws';
+  for (const { ecs } of Object.values(accounts)) switchToAwsTiming(ecs);
+}
+
+/** Repeats any operation in a fork with AWS timing. */
+export async function predictOperation(
+  before: Transaction,
+  run: (tx: Transaction, runner: OperationRunner) => Promise<readonly OperationOutcome[]>,
+): Promise<PredictedRun> {
+  const tx = forkWithTiming(before, 'aws');
+  const runner = createRunner(tx, {}, { hidden: {}, secrets: {} }, {});
+  return toPredictedRun(tx, await run(tx, runner));
+}
+
+/** Points the plan at the fork's copy of the existing stack. */
+function rebindPlan({ worlds }: Transaction, planned: StackPlan): StackPlan {
+  const { existing } = planned;
+  if (existing === undefined) return planned;
+  const { place, stackName } = existing;
+  const copy = worlds
+    .map(({ engine }) => findStack(engine, place, stackName))
+    .find((stack): stack is Stack => stack !== undefined);
+  return { ...planned, existing: copy };
+}
+
+function omitProgress(request: ResolvedDeploy): ResolvedDeploy {
+  const { note, recorded, view, output, interruptible, ...rest } = request;
+  return rest;
+}
+
+/** Local wait limits do not apply on AWS. */
+function omitLocalLimits(request: ResolvedDeploy): ResolvedDeploy {
+  const { stabilizeTimeoutMs, failFast, ...rest } = omitProgress(request);
+  return rest;
+}
+
+/**
+ * Adds each stack's prediction and, if it is worse than the local result, the findings behind it.
+ */
+export function addPredictions<T extends StackReport>(
+  reports: readonly T[],
+  {
+    results,
+    findings,
+    assumptions = [],
+    assumptionKinds = new Map(),
+    elsewhere = [],
+  }: PredictedRun,
+): readonly T[] {
+  const predicted = new Map(results.map((result) => [toStablePath(result, results), result]));
+  const names = new Map<string, string>(); // Predicted stack name to local stack name.
+  const merged = reports.map((report) => {
+    const family = [report.result, ...(report.nested ?? [])];
+    const withPrediction = (result: StackResult): StackResult => {
+      const match = predicted.get(toStablePath(result, family));
+      if (match === undefined) return result;
+      names.set(match.stackName, result.stackName);
+      return {
+        ...result,
+        onAws: hasLocalProblem(report) ? toCautiousPrediction(match) : buildPrediction(match),
+      };
+    };
+    const nested = report.nested?.map(withPrediction);
+    return { ...report, result: withPrediction(report.result), ...(nested && { nested }) };
+  });
+  const found = findings.map((finding) => localizeFinding(names, finding));
+  const foundElsewhere = new Set(elsewhere);
+  const added = assumptions.map((text) => replaceNames(names, text));
+  const kinds = [...assumptionKinds].map(
+    ([text, kind]) => [replaceNames(names, text), kind] as const,
+  );
+  return merged.map((item, index) => ({
+    ...item,
+    ...(index === 0 && { assumptionKinds: new Map([...(item.assumptionKinds ?? []), ...kinds]) }),
+    findings: [...addAwsOnlyErrors(item, found), ...listPredictedCallWarnings(item, found)],
+    assumptions: [
+      ...item.assumptions.filter(
+        (text) => !text.split(/[,.:;)]*(?:\s|$)|[/(]/).some((id) => foundElsewhere.has(id)),
+      ),
+      ...(index === 0 ? added : []),
+    ],
+  }));
+}
+
+/** A container of another platform ran locally, so it never printed the simulation's error. */
+function removeSimulatedOutput(finding: Finding): Finding {
+  if (finding.code !== 'WRONG-PLATFORM') return finding;
+  const evidence = finding.evidence.filter(({ source }) => source !== 'container-log');
+  return { ...finding, evidence };
+}
+
+/** The error about a connection that a container turned out to need replaces the warning. */
+function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): readonly Finding[] {
+  const findings = report.findings.filter(
+    (local) =>
+      local.code !== 'CONNECTION-BLOCKED' ||
+      local.severity === 'error' ||
+      !predicted.some(
+        (other) =>
+          isSameProblem(other, local) && isAwsOnlyError({ ...report, findings: [] }, other),
+      ),
+  );
+  const added = predicted.filter((one) => isAwsOnlyError({ ...report, findings }, one));
+  return [...added.map(removeSimulatedOutput), ...findings];
+}
+
+function hasLocalProblem({ findings }: StackReport): boolean {
+  return findings.some(({ code }) => code === 'ONLY-HERE');
+}
+
+/** Containers that could not run locally are assumed to work, so only a failure is conclusive. */
+function toCautiousPrediction(run: StackResult): Prediction {
+  const prediction = buildPrediction(run);
+  if (run.verdict !== 'stable' || run.changes === 0) return prediction;
+  const dominatedBy = 'the outcome depends on containers that cannot start on this machine';
+  return { ...prediction, verdict: 'undetermined', dominatedBy };
+}
+
+/** A fix can be verified only if the simulation reproduces the failure. */
+export function keepReproducedCandidates(
+  findings: readonly Finding[],
+  baseline: PredictedRun,
+): readonly Finding[] {
+  return findings.map((finding) => {
+    const match =
+      baseline.findings.find((other) => isSameProblem(other, finding)) ??
+      baseline.findings.find(({ code }) => code === finding.code);
+    const { remedies = [] } = match ?? {};
+    if (match !== undefined && hasMeasuredGracePeriod(finding)) return finding;
+    return match === undefined || remedies.length > 0 ? { ...finding, remedies } : finding;
+  });
+}
+
+/** The local run measured the startup time, whereas the simulation only tries common values. */
+function hasMeasuredGracePeriod({ remedies = [] }: Finding): boolean {
+  return remedies.some(
+    ({ edits, caveat }) =>
+      caveat === undefined && edits[0]?.path.at(-1) === 'HealthCheckGracePeriodSeconds',
+  );
+}
+
+/**
+ * Identifies a stack by its root's environment and name and the logical IDs below it. Stack IDs and
+ * nested stack names differ between runs.
+ */
+function toStablePath(
+  { stackId, stackName, parent }: StackResult,
+  others: readonly StackResult[],
+): string {
+  const parentStack = others.find((result) => parent !== null && result.stackId === parent);
+  const own = parentStack?.resources.find(({ physicalId }) => physicalId === stackId);
+  if (parentStack === undefined || own === undefined)
+    return `${stackId?.split('/')[0]} ${stackName}`;
+  return `${toStablePath(parentStack, others)}/${own.logicalId}`;
+}
+
+function localizeFinding(names: ReadonlyMap<string, string>, finding: Finding): Finding {
+  const { stackName, title, evidence, key } = finding;
+  return {
+    ...finding,
+    stackName: names.get(stackName) ?? stackName,
+    title: replaceNames(names, title),
+    ...(key && { key: replaceNames(names, key) }),
+    evidence: evidence.map((item) => ({ ...item, text: replaceNames(names, item.text) })),
+  };
+}
+
+function replaceNames(names: ReadonlyMap<string, string>, text: string): string {
+  return [...names].reduce(
+    (replaced, [predicted, local]) => replaced.replaceAll(predicted, local),
+    text,
+  );
+}
+
+function isWorseOnAws({ verdict, onAws }: StackResult): boolean {
+  return onAws !== undefined && getWorstVerdict([verdict, onAws.verdict]) !== verdict;
+}
+
+function isAwsOnlyError({ result, nested = [], findings }: StackReport, finding: Finding): boolean {
+  const { code, logicalId, stackName, severity } = finding;
+  const family = [result, ...nested];
+  return (
+    severity === 'error' &&
+    family.some(isWorseOnAws) &&
+    family.some((stack) => stack.stackName === stackName) &&
+    !findings.some((other) => other.code === code && other.logicalId === logicalId)
+  );
+}

@@ -1,0 +1,67 @@
+import { assignToStack, type Finding, toFindingTarget } from '../../base/findings/index.ts';
+import type { StackPlan } from '../planning/plan-deploy.ts';
+import type { PreviewFailure, UpdatePreview } from './update-preview.ts';
+
+export interface PreviewFinding {
+  readonly finding: Finding;
+  /** The progress note. Omitted if the list of changes shows the finding. */
+  readonly note?: string;
+}
+
+/**
+ * @param blocked - The reasons why changed exports fail the update
+ * @param inferred - What is inferred about the containers
+ */
+export function listPreviewFindings(
+  planned: StackPlan,
+  { failure, costs, warnings }: UpdatePreview,
+  blocked: readonly string[],
+  inferred: readonly Finding[],
+): readonly PreviewFinding[] {
+  const { target, compiled } = planned;
+  const ofStack = { stackName: target.stackName, logicalId: null, isInRolloutPlan: false };
+  const failures =
+    blocked.length > 0 || failure === undefined
+      ? blocked.map((reason) => ({ ...ofStack, reason }))
+      : [failure];
+  const missing = compiled.preflightFailure;
+  return [
+    ...(missing === undefined
+      ? []
+      : [{ finding: toFailureFinding(planned, { ...ofStack, reason: missing }) }]),
+    ...planned.warnings.map((finding) => ({ finding, note: formatFindingNote(finding) })),
+    ...failures.map((one) => ({
+      finding: toFailureFinding(planned, one),
+      ...(!one.isInRolloutPlan && { note: `The update will fail: ${one.reason}` }),
+    })),
+    ...costs.map((finding) => ({ finding })),
+    ...warnings.map((finding) => ({ finding, note: `After this deployment: ${finding.title}` })),
+    ...inferred.map((finding) => ({ finding, note: `Warning: ${finding.title}` })),
+  ];
+}
+
+export function formatFindingNote({ title, hint }: Finding): string {
+  return hint === undefined ? title : `${title.replace(/\.$/, '')}. ${hint}`;
+}
+
+function toFailureFinding(
+  { target, compiled }: StackPlan,
+  { stackName, logicalId, reason }: PreviewFailure,
+): Finding {
+  const isOwn = stackName === target.stackName && logicalId !== null;
+  const resource = isOwn ? compiled.model.resources[logicalId] : undefined;
+  return assignToStack(
+    {
+      ...toFindingTarget(resource?.source, ['Resources', logicalId ?? '']),
+      code: logicalId === null ? 'STACK-FAILED' : 'RESOURCE-FAILED',
+      // A placeholder from `--invent` can be the cause.
+      severity: compiled.inventions.length === 0 ? 'error' : 'warning',
+      logicalId,
+      title: reason,
+      evidence: [],
+      hint: 'Run "overcast-cfn deploy" with the same arguments for a diagnosis.',
+    },
+    stackName,
+    resource?.constructPath,
+  );
+}

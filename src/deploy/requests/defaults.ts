@@ -1,0 +1,66 @@
+import type { JsonObject } from '../../base/common/index.ts';
+import type {
+  DeleteRequest,
+  DeployRequest,
+  DiffRequest,
+  ExecuteRequest,
+  RollbackRequest,
+  ValidateRequest,
+} from './operations.ts';
+import type { DoctorRequest } from './queries.ts';
+
+const COMMON = { stateDir: '.overcast-cfn', lockTimeoutMs: 60_000 };
+
+const TARGET = { ...COMMON, stacks: [], parameterOverrides: {}, capabilities: [], invent: false };
+
+export const DEFAULTS = {
+  common: COMMON,
+  deploy: {
+    ...TARGET,
+    disableRollback: false,
+    importExistingResources: false,
+    runtime: 'auto',
+    images: {},
+    follow: false,
+    runFunctions: false,
+    checkImages: false,
+    predict: true,
+    watchMs: 40_000,
+    remove: false,
+    execute: true,
+  },
+  delete: { ...COMMON, retainResources: [], predict: true },
+  execute: { ...COMMON, predict: true, watchMs: 40_000 },
+  rollback: { ...COMMON, resourcesToSkip: [], predict: true },
+  doctor: { ...COMMON, clean: false },
+  serve: { ...COMMON, port: 4566, runtime: 'simulation', speed: 60 },
+  validate: TARGET,
+  diff: { ...TARGET, importExistingResources: false },
+} as const;
+
+/** The path of a scenario file, or the content of one as an object. */
+export type ScenarioInput = string | JsonObject;
+
+/** The internal form of a request: the workspace holds the state, and inputs may be objects. */
+export type WorkspaceRequest<Request> = Omit<Request, 'scenario' | 'stateDir'> & {
+  /** The template as an object or as text. `target` then only names it and is not read. */
+  readonly templateBody?: JsonObject | string;
+  /** The same for `base`. */
+  readonly baseTemplateBody?: JsonObject | string;
+  readonly scenario?: ScenarioInput;
+};
+
+/** A request with its defaults applied. */
+export type WithDefaults<Request, Defaults> = WorkspaceRequest<Request> & {
+  readonly [Key in keyof Defaults & keyof Request]-?: NonNullable<Request[Key]>;
+};
+export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy> & {
+  /** The caller deploys the stacks behind a failed one separately, so no note calls them skipped. */
+  readonly retriesSkipped?: true;
+};
+export type ResolvedExecute = WithDefaults<ExecuteRequest, typeof DEFAULTS.execute>;
+export type ResolvedDelete = WithDefaults<DeleteRequest, typeof DEFAULTS.delete>;
+export type ResolvedRollback = WithDefaults<RollbackRequest, typeof DEFAULTS.rollback>;
+export type ResolvedValidate = WithDefaults<ValidateRequest, typeof DEFAULTS.validate>;
+export type ResolvedDiff = WithDefaults<DiffRequest, typeof DEFAULTS.diff>;
+export type ResolvedDoctor = WithDefaults<DoctorRequest, typeof DEFAULTS.doctor>;

@@ -1,0 +1,176 @@
+import type { KubernetesOptions } from '../../runtime/backends/cluster-options.ts';
+import type { AwsAccess, CommonOptions, Progress } from './common.ts';
+
+export type { KubernetesOptions };
+
+/** Options that decide which warnings are reported and whether they fail the command. */
+export interface WarningOptions {
+  /** With `warning`, a stable result that has warnings sets `failedOnWarnings`. @default 'error' */
+  readonly failOn?: 'error' | 'warning';
+  /** The codes of warnings and notes to suppress. The verdict does not change. @default [] */
+  readonly ignore?: readonly string[];
+}
+
+/** Options for `validate`. */
+export interface ValidateRequest extends CommonOptions, WarningOptions, Pick<Progress, 'note'> {
+  /** A template, a cloud assembly, the directory of a `cdk.json`, or `-` for `standardInput`. */
+  readonly target: string;
+  /** A command that synthesizes a CDK app into `target` first. @default - no app is run */
+  readonly app?: string;
+  /** Context values for the CDK app, which override `cdk.json`. @default {} */
+  readonly context?: { readonly [key: string]: string };
+  /** The template text if `target` is `-`. @default '' */
+  readonly standardInput?: string;
+  /** The stacks to select from a cloud assembly. @default - all stacks */
+  readonly stacks?: readonly string[];
+  /** The stack name for a template file. @default - the file name without its extension */
+  readonly stackName?: string;
+  /** Parameter values, which override `parametersFile` and the scenario. @default {} */
+  readonly parameterOverrides?: { readonly [name: string]: string };
+  /** A JSON file of parameter values in an AWS CLI format. @default - none */
+  readonly parametersFile?: string;
+  /** Acknowledged capabilities, such as `CAPABILITY_IAM`. @default [] */
+  readonly capabilities?: readonly string[];
+  /** The path of the Dockerfile of an image or container, to infer its behavior. @default {} */
+  readonly dockerfiles?: { readonly [image: string]: string };
+  /** Generate placeholders for missing parameters, imports and image tokens. @default false */
+  readonly invent?: boolean;
+  /** Images for the tokens that a pipeline replaces, such as `IMAGE_URI`. @default {} */
+  readonly images?: { readonly [from: string]: string };
+}
+
+/** Options for `diff`. */
+export interface DiffRequest extends ValidateRequest {
+  /** A JSON file as for `create-change-set --resources-to-import`. @default - none */
+  readonly resourcesToImport?: string;
+  /** Import named resources that already exist instead of creating them. @default false */
+  readonly importExistingResources?: boolean;
+  /** Stack tags. @default - the stack's current tags */
+  readonly tags?: { readonly [key: string]: string };
+}
+
+interface OperationOptions extends CommonOptions, Progress {
+  /** Also simulate the operation with AWS timing. Makes no calls to AWS. @default true */
+  readonly predict?: boolean;
+  /** How long a service may take to stabilize. @default - 3 or 36 hours as on AWS, or 10 minutes with containers */
+  readonly stabilizeTimeoutMs?: number;
+}
+
+interface RolloutOptions extends OperationOptions {
+  /** Stop at a proven hang, or with containers at a likely one. @default - true with containers */
+  readonly failFast?: boolean;
+}
+
+/** Options for `deploy`. */
+export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, KubernetesOptions {
+  /** The action to take if stack creation fails. @default 'ROLLBACK' */
+  readonly onFailure?: 'ROLLBACK' | 'DO_NOTHING' | 'DELETE';
+  /** Keep the resources of a failed operation. @default false */
+  readonly disableRollback?: boolean;
+  /** The timeout for stack creation. @default - none */
+  readonly timeoutInMinutes?: number;
+  /** A JSON stack policy file, which applies from the next update. @default - unchanged */
+  readonly stackPolicy?: string;
+  /** Prevent the stack from being deleted. @default - unchanged, or false for a new stack */
+  readonly terminationProtection?: boolean;
+  /**
+   * Where tasks run. `auto` uses Docker if all images are available or can be built, and never
+   * Kubernetes. @default 'auto'
+   */
+  readonly runtime?: 'auto' | 'simulation' | 'docker' | 'kubernetes';
+  /** Replacements for image tokens and, with containers, for any image of the template. @default {} */
+  readonly images?: { readonly [from: string]: string };
+  /** Containers only: the directory from which to build an image of the template. @default {} */
+  readonly builds?: { readonly [image: string]: string };
+  /**
+   * Kubernetes only: the repository prefix to which built images are pushed, such as
+   * `registry.example.com/team`. An existing stack keeps its own. @default - none
+   */
+  readonly registry?: string;
+  /** Containers only: the address on which host ports are published. @default '127.0.0.1' */
+  readonly publish?: string;
+  /**
+   * Containers only: the URL of an emulator that receives the containers' AWS calls, or `default` for
+   * one in a container. An existing stack keeps its own. @default 'default'
+   */
+  readonly awsEndpoint?: string;
+  /** Containers only: a JSON file with the values of secrets and SSM parameters. @default - none */
+  readonly secretsFile?: string;
+  /** Containers only: keep scheduling tasks and streaming output until interrupted. @default false */
+  readonly follow?: boolean;
+  /** The scheduler's timing preset. An existing stack keeps its own. @default 'local' */
+  readonly timing?: 'local' | 'aws';
+  /** Run Node.js custom resource handlers instead of assuming success. @default false */
+  readonly runFunctions?: boolean;
+  /** Ask each image's registry for its manifest and configuration. @default false */
+  readonly checkImages?: boolean;
+  /** Containers with `predict`: watch tasks without health checks up to this age. 0 watches no task at all. @default 40000 */
+  readonly watchMs?: number;
+  /** The random seed. @default - the stack's stored seed, or one derived from its name */
+  readonly seed?: number;
+  /** Delete the stacks afterward, whatever the outcome. @default false */
+  readonly remove?: boolean;
+  /** Use a throwaway account: ignore `stateDir`, and remove all containers. @default false */
+  readonly ephemeral?: boolean;
+  /**
+   * The template or cloud assembly to deploy first, so that `target` is an update. With `app`, it
+   * can be another checkout of the CDK project. Implies `ephemeral`. @default - none
+   */
+  readonly base?: string;
+  /** Parameter values for the base only, which override all others. @default {} */
+  readonly baseParameters?: { readonly [name: string]: string };
+  /**
+   * Read what the template refers to, and the deployed stack as the base, from an AWS account. The
+   * deployment stays local. Implies `ephemeral`. @default false
+   */
+  readonly fromAws?: boolean;
+  /** With `fromAws`: a file that receives what was read, as a scenario. @default - none */
+  readonly saveScenario?: string;
+  /** Set to false to only store a change set. @default true */
+  readonly execute?: boolean;
+  /** The name of the stored change set. @default - generated, and reported through `note` */
+  readonly changeSet?: string;
+  /** Command-line arguments to store for `explain --apply` to repeat. @default - none */
+  readonly command?: readonly string[];
+}
+
+/** Options for `executeChangeSet`. */
+export interface ExecuteRequest
+  extends RolloutOptions,
+    WarningOptions,
+    Pick<DeployRequest, 'watchMs'> {
+  /** The name of the stored change set. */
+  readonly changeSet: string;
+  /** The stack that it belongs to. */
+  readonly stackName: string;
+  /** Keep the resources of a failed operation. @default - as stored in the change set */
+  readonly disableRollback?: boolean;
+}
+
+/** Options for `deleteStacks`, which ignores `stabilizeTimeoutMs`. */
+export interface DeleteRequest
+  extends OperationOptions,
+    Pick<ValidateRequest, 'stackName' | 'parameterOverrides' | 'parametersFile'> {
+  /** Delete from a copy of the account, and return the consequences in `deletion`. @default false */
+  readonly dryRun?: boolean;
+  /**
+   * The stacks to delete, in any order. With `dryRun`, the first can be a template file or cloud
+   * assembly, to which `stackName`, `parameterOverrides` and `parametersFile` apply.
+   */
+  readonly stackNames: readonly string[];
+  /** Logical IDs to keep. Valid only for stacks in DELETE_FAILED. @default [] */
+  readonly retainResources?: readonly string[];
+  /**
+   * Also remove the local data that `Retain` and `Snapshot` policies keep, including that of earlier
+   * stacks with these names. Data that another stack uses stays. @default false
+   */
+  readonly volumes?: boolean;
+}
+
+/** Options for `rollBack` and `continueRollback`. */
+export interface RollbackRequest extends RolloutOptions {
+  /** The stack to roll back. */
+  readonly stackName: string;
+  /** Failed resources for `continueRollback` to skip, as `Id` or `NestedStack.Id`. @default [] */
+  readonly resourcesToSkip?: readonly string[];
+}

@@ -1,0 +1,162 @@
+import {
+  type AutoScalingContext,
+  getAutoScalingDueMs,
+  stepAutoScaling,
+} from '../../aws/autoscaling/index.ts';
+import { trackClusterInstances, untrackClusterInstances } from '../../aws/ecs/index.ts';
+import { type EnvironmentKey, type EpochMs, toEnvironmentKey } from '../../base/common/index.ts';
+import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
+import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
+import type { Controller } from '../../runtime/loop/loop.ts';
+import { createEcsContext, type World } from '../../runtime/world/index.ts';
+import { ensureEnvironment } from '../workspace/environments.ts';
+import {
+  describeUnknownInstances,
+  describeUnknownRegistration,
+  getFleetFacts,
+  startsContainerInstances,
+} from './launch-facts.ts';
+
+/**
+ * Simulates the container instances that stacks launch. If a stack launches instances, is created
+ * with services or was requested from `serve`, its clusters have only the instances that join them.
+ * Other stacks' clusters are assumed to have unlimited capacity.
+ */
+export function createCapacityController(world: World): Controller {
+  const visited = new Set<string>();
+  const keys = Object.keys(world.accounts) as EnvironmentKey[];
+  const contexts = keys.map((key) => createScalingContext(world, key));
+  return {
+    step() {
+      for (const context of contexts) stepAutoScaling(context);
+      for (const key of keys) classifyClusters(world, key, visited);
+    },
+    nextDueMs() {
+      const due = contexts.flatMap(({ state }) => getAutoScalingDueMs(state, world.nowMs) ?? []);
+      return due.length === 0 ? undefined : (Math.min(...due) as EpochMs);
+    },
+  };
+}
+
+function createScalingContext(world: World, key: EnvironmentKey): AutoScalingContext {
+  const { autoscaling: state, other: store } = ensureEnvironment(world, key);
+  return {
+    state,
+    store,
+    ecs: createEcsContext(world, key),
+    getMetadata: (name: string) => getFleetFacts(world, name),
+  };
+}
+
+/** @param visited - Skips a cluster until the active stacks or the number of fleets change */
+function classifyClusters(world: World, key: EnvironmentKey, visited: Set<string>): void {
+  const { ecs, autoscaling } = ensureEnvironment(world, key);
+  if (!ecs.assumesInstances) return; // The scenario lists the instances.
+  const fleets = Object.values(autoscaling.fleets);
+  // Another stack affects a cluster only through a fleet that could join any cluster.
+  const isShared = fleets.some(({ registration }) => registration.type === 'unknown');
+  if (isShared) assumeFleetJoins(world, key, visited);
+  for (const { name, root, activity } of listOwnedClusters(world, key, isShared)) {
+    const { arn, status, assumed } = ecs.clusters[name] ?? {};
+    const cacheKey = `${arn} ${fleets.length} ${activity}`;
+    if (assumed || status !== 'ACTIVE' || visited.has(cacheKey)) continue;
+    visited.add(cacheKey);
+    const isOwn = startsContainerInstances(world, root);
+    const isServed = world.stackCalls?.[root.stackId] !== undefined;
+    const isEmpty =
+      isServed || isCreatingServices(world, root) || ecs.instances[name]?.length === 0;
+    if (!isOwn && !isEmpty) continue;
+    const hasKnownFleets = fleets.length > 0;
+    const why = isOwn
+      ? describeUnknownFleet(world, key, root)
+      : (describeUnknownFleet(world, key) ??
+        describeUnknownInstances(world, root) ??
+        (hasKnownFleets ? undefined : describeUnknownRegistration(world, root, name)));
+    if (why === undefined) trackClusterInstances(createEcsContext(world, key), name);
+    else assumeCapacity(world, key, name, why);
+  }
+}
+
+/** A fleet whose cluster is unknown may join an empty cluster that CreateCluster made. */
+function assumeFleetJoins(world: World, key: EnvironmentKey, visited: Set<string>): void {
+  const why = describeUnknownFleet(world, key);
+  if (why === undefined || visited.has(`${key} ${why}`)) return;
+  visited.add(`${key} ${why}`);
+  const owned = new Set(listOwnedClusters(world, key, true).map(({ name }) => name));
+  for (const [name, instances] of Object.entries(ensureEnvironment(world, key).ecs.instances)) {
+    if (instances.length === 0 && !owned.has(name)) assumeCapacity(world, key, name, why);
+  }
+}
+
+/** If so, nothing outside the stack can have registered instances in its new cluster. */
+function isCreatingServices({ engine }: World, root: Stack): boolean {
+  return (
+    root.operation?.kind === 'CREATE' &&
+    listStackTree(engine, root).some(({ model }) =>
+      Object.values(model.resources).some(({ type }) => type === 'AWS::ECS::Service'),
+    )
+  );
+}
+
+interface OwnedCluster {
+  readonly name: string;
+  readonly root: Stack;
+  /** The stacks in progress that can affect the cluster. */
+  readonly activity: string;
+}
+
+/** Lists the clusters of all stacks, or only of the stack trees that have an operation. */
+function listOwnedClusters(
+  { engine }: World,
+  key: EnvironmentKey,
+  includesIdle: boolean,
+): readonly OwnedCluster[] {
+  const getRoot = (stack: Stack) => engine.stacks[stack.rootId ?? stack.stackId] ?? stack;
+  const active = engine.active.flatMap((id) => engine.stacks[id] ?? []);
+  const activities = new Map<Stack, string>();
+  for (const stack of active)
+    activities.set(getRoot(stack), `${activities.get(getRoot(stack)) ?? ''} ${stack.stackId}`);
+  const all = engine.active.join(' ');
+  const stacks = includesIdle
+    ? Object.values(engine.stacks)
+    : [...activities.keys()].flatMap((root) =>
+        hasNestedStacks(root) ? listStackTree(engine, root) : [root],
+      );
+  return stacks
+    .filter(({ place, deletedAtMs }) => deletedAtMs === null && toEnvironmentKey(place) === key)
+    .flatMap((stack) => {
+      const root = getRoot(stack);
+      const activity = includesIdle ? all : (activities.get(root) ?? '');
+      return Object.values(stack.resources).flatMap(({ type, physicalId: name }) =>
+        type === 'AWS::ECS::Cluster' && name !== null ? [{ name, root, activity }] : [],
+      );
+    });
+}
+
+function hasNestedStacks({ resources }: Stack): boolean {
+  return Object.values(resources).some(({ type }) => type === NESTED_STACK);
+}
+
+/** Explains why it is unknown which cluster a fleet joins. Without `root`, checks all stacks. */
+function describeUnknownFleet(world: World, key: EnvironmentKey, root?: Stack): string | undefined {
+  const own = root && listPhysicalIds(world, root);
+  const { fleets } = ensureEnvironment(world, key).autoscaling;
+  const unknown = Object.values(fleets).find(
+    ({ name, registration }) => registration.type === 'unknown' && own?.has(name) !== false,
+  );
+  return unknown?.registration.type === 'unknown'
+    ? `${unknown.name}: ${unknown.registration.why}`
+    : undefined;
+}
+
+function listPhysicalIds({ engine }: World, root: Stack): ReadonlySet<string | null> {
+  const resources = listStackTree(engine, root).flatMap((stack) => Object.values(stack.resources));
+  return new Set(resources.map(({ physicalId }) => physicalId));
+}
+
+function assumeCapacity(world: World, key: EnvironmentKey, cluster: string, why: string): void {
+  untrackClusterInstances(createEcsContext(world, key), cluster);
+  const text = `The instances of cluster ${cluster} have capacity for all of its tasks (${why})`;
+  recordAssumptionOnce(world, text, 'capacity');
+}

@@ -1,0 +1,83 @@
+// The ways in which commands run a CDK app.
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { MINUTE_MS } from '../../base/common/index.ts';
+import { readCdkSettings } from './cdk/settings.ts';
+import {
+  type CdkSynthesis,
+  runBuild,
+  type SynthesisOptions,
+  synthesize,
+} from './cdk/synthesize.ts';
+
+type AppOptions = Pick<SynthesisOptions, 'context' | 'account' | 'region' | 'note'> & {
+  /** The directory of `cdk.json`. */
+  readonly directory: string;
+};
+
+export interface CdkProjectOptions
+  extends AppOptions,
+    Pick<SynthesisOptions, 'variables' | 'invocation'> {
+  /** A temporary directory for the assembly, which the caller removes. */
+  readonly outdir: string;
+  /** Copies assets as a deployment does. Image builds need it, to apply the app's `exclude`. */
+  readonly stagesAssets?: boolean;
+  /** @default 10 minutes */
+  readonly timeoutMs?: number;
+}
+
+const TIMEOUT_MS = 10 * MINUTE_MS;
+
+/**
+ * Synthesizes a project for `check`. It runs only the `app` command of `cdk.json`, bundles nothing,
+ * and shows the app's output only if it fails.
+ *
+ * @throws UserError `InvalidAssembly` if the app fails, with the next step in its hint
+ */
+export async function synthesizeCdkProject(options: CdkProjectOptions): Promise<CdkSynthesis> {
+  const { directory, outdir, stagesAssets, timeoutMs = TIMEOUT_MS } = options;
+  const settings = { ...readCdkSettings(directory), output: outdir };
+  mkdirSync(outdir, { recursive: true, mode: 0o700 });
+  // The assembly is not in the project, where `readContextSubnets` would find the lookups.
+  const vpcs = Object.entries(settings.context).filter(([key]) => key.startsWith('vpc-provider:'));
+  writeFileSync(join(outdir, 'cdk.context.json'), JSON.stringify(Object.fromEntries(vpcs)));
+  // Likewise, the app's command decides the language of fixes.
+  writeFileSync(join(outdir, 'cdk.json'), JSON.stringify({ app: settings.app }));
+  const modes = {
+    skipsBundling: true,
+    skipsStaging: !stagesAssets,
+    isOffline: true,
+    triesAliases: true,
+  };
+  const synthesis = await synthesize(settings, { ...options, ...modes, timeoutMs });
+  if (settings.build === undefined) return synthesis;
+  const unbuilt = `The output of the build command of cdk.json is current (${settings.build} was not run)`;
+  return { ...synthesis, assumptions: [...synthesis.assumptions, unbuilt] };
+}
+
+export interface CdkAppOptions extends AppOptions, Pick<SynthesisOptions, 'skipsStaging'> {
+  /** The command of `--app`, which replaces both `build` and `app` of `cdk.json`. */
+  readonly app?: string | undefined;
+  /** @default - `output` of `cdk.json` */
+  readonly outdir?: string | undefined;
+  readonly runFunctions?: boolean | undefined;
+}
+
+/**
+ * Runs an app for `deploy`, `diff`, `validate` and `ls`. With `--app`, it shows the output, bundles
+ * function code and has no time limit.
+ *
+ * @throws UserError `InvalidAssembly` if the app fails
+ */
+export async function runCdkApp(options: CdkAppOptions): Promise<CdkSynthesis> {
+  const { directory, app, outdir, runFunctions } = options;
+  const project = readCdkSettings(directory);
+  const settings = { ...project, app: app ?? project.app, output: outdir ?? project.output };
+  if (app !== undefined) {
+    return synthesize(settings, { ...options, showsOutput: true, allowsUnchanged: true });
+  }
+  const limited = { ...options, timeoutMs: TIMEOUT_MS, skipsBundling: !runFunctions };
+  await runBuild(settings, limited);
+  return synthesize({ ...settings, build: undefined }, limited);
+}

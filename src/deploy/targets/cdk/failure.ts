@@ -1,0 +1,131 @@
+// Explains a failed CDK app. The output belongs to the app, so it only selects the hint.
+
+import { existsSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { findErrorLines, UserError } from '../../../base/common/index.ts';
+import { suggestInput } from './missing-input.ts';
+import type { CommandFailure } from './process.ts';
+import type { CdkSettings } from './settings.ts';
+import { findMissingRunner, listProjectDirectories } from './toolchain.ts';
+
+const LINES_SHOWN = 8;
+const LINE_LENGTH_MAX = 200;
+/** Stack frames, and the minified source line that Node.js prints above an error of the CDK. */
+const NOISE =
+  /^\s+(at |\.\.\.)|^\s*[\^~]+\s*$|^Node\.js v\d|^npm (notice|warn)|complete log of|^.{1000}/;
+
+const NODE_INSTALLERS = {
+  'pnpm-lock.yaml': 'pnpm install',
+  'yarn.lock': 'yarn install',
+  'bun.lock': 'bun install',
+  'bun.lockb': 'bun install',
+  'package-lock.json': 'npm ci',
+};
+const PYTHON_INSTALLERS = {
+  'uv.lock': 'uv sync',
+  'poetry.lock': 'POETRY_VIRTUALENVS_IN_PROJECT=true poetry install',
+  Pipfile: 'PIPENV_VENV_IN_PROJECT=1 pipenv install --dev',
+  'requirements.txt': 'python3 -m venv .venv && .venv/bin/pip install -r requirements.txt',
+};
+const NODE_TOOLS = ['ts-node', 'tsx', 'tsc', 'projen', 'esbuild'];
+
+/**
+ * @param subject - For example, `The CDK app "node app.js"`
+ * @param invocation - The `check` command that runs the app again
+ */
+export function createAppError(
+  subject: string,
+  { reason, isTimeout, lines }: CommandFailure,
+  settings: CdkSettings,
+  invocation?: string,
+): UserError {
+  // Node.js quotes the source line above a caret. It has the message without its values.
+  const isQuoted = (index: number) => /^\s*\^+\s*$/.test(lines[index + 1] ?? '');
+  const relevant = lines.filter((line, index) => !NOISE.test(line) && !isQuoted(index));
+  const [index = relevant.length] = findErrorLines(relevant);
+  const start = Math.max(0, Math.min(index, relevant.length - LINES_SHOWN));
+  const shown = relevant.slice(start, start + LINES_SHOWN);
+  const step = isTimeout
+    ? 'The app may be waiting for input or the network. Run `cdk synth` to see where it stops.'
+    : suggestStep(relevant.join('\n'), settings, invocation);
+  const output = shown.map((line) => `  ${line.slice(0, LINE_LENGTH_MAX)}`);
+  const problem = isTimeout ? 'did not finish within the time limit' : `failed (${reason})`;
+  return new UserError('InvalidAssembly', `${subject} ${problem}`, {
+    hint: [step, ...(output.length === 0 ? [] : ['Its output:', ...output])].join('\n'),
+  });
+}
+
+/** Whether the app lacks a program, package or file, which no variable can supply. */
+export function isIncompleteInstallation(
+  { lines }: CommandFailure,
+  settings: CdkSettings,
+): boolean {
+  return suggestInstallation(lines.join('\n'), settings) !== undefined;
+}
+
+function suggestStep(output: string, settings: CdkSettings, invocation?: string): string {
+  return (
+    suggestInstallation(output, settings) ??
+    suggestInput(output, invocation) ??
+    suggestBuild(settings) ??
+    'Correct the error. If the app needs input, pass context with -c key=value or set its environment variables.'
+  );
+}
+
+function suggestInstallation(output: string, settings: CdkSettings): string | undefined {
+  const { directory } = settings;
+  const program = /([\w.-]+): (?:command )?not found$|^'([\w.-]+)' is not recognized/m.exec(output);
+  const name = program?.[1] ?? program?.[2];
+  const [, module] = /Cannot find (?:module|package) '([^']+)'/.exec(output) ?? [];
+  if (module !== undefined && (isAbsolute(module) || module.startsWith('.'))) {
+    const step = suggestBuild(settings) ?? 'Build the project, or create the file.';
+    return `${isAbsolute(module) ? relative('.', module) : module} does not exist. ${step}`;
+  }
+  const isNpx = /npx canceled|ENOTCACHED|could not determine executable/.test(output);
+  const runner = findMissingRunner(settings.app ?? '', directory);
+  if (runner !== undefined && (isNpx || name === runner)) {
+    return `${runner} is not installed, and npx did not download it. Add it to the devDependencies of package.json, and install them.`;
+  }
+  if (isNpx || module !== undefined || NODE_TOOLS.includes(name ?? '')) {
+    const step = findInstaller(directory, NODE_INSTALLERS) ?? formatRun('npm install', directory);
+    const isInstalled = existsSync(join(directory, 'node_modules'));
+    const more = isInstalled ? ' If that does not help, add the package to package.json.' : '';
+    return `A package that the app needs is not installed. ${step}${more}`;
+  }
+  const [, library] = /No module named '([^']+)'/.exec(output) ?? [];
+  if (library !== undefined) {
+    const step = findInstaller(directory, PYTHON_INSTALLERS) ?? 'Install the dependencies.';
+    return `The Python module ${library} is not installed. ${step} If you use another virtual environment, activate it.`;
+  }
+  if (name !== undefined) {
+    const step = /\.[cm]?js$/.test(name) ? suggestBuild(settings) : undefined;
+    return `${name} was not found. ${step ?? 'Install it, or add its directory to PATH.'}`;
+  }
+  const [, asset] = /Cannot find (?:asset|image directory|file) at (.+)/.exec(output) ?? [];
+  if (asset === undefined) return undefined;
+  return `The asset ${relative('.', resolve(directory, asset))} does not exist. Build it first.`;
+}
+
+function suggestBuild({ build, app = '', directory }: CdkSettings): string | undefined {
+  if (build !== undefined) return formatRun(build, directory);
+  const script = app.split(' ').find((word) => /^(\.\/)?(dist|build|lib|out|bin)\//.test(word));
+  if (script === undefined || /\.(ts|py)$/.test(script)) return undefined;
+  const isBuilt = ['', '.js'].some((suffix) => existsSync(join(directory, script + suffix)));
+  const isNodeProject = existsSync(join(directory, 'package.json'));
+  return !isBuilt && isNodeProject ? formatRun('npm run build', directory) : undefined;
+}
+
+/** The nearest lock file decides, which can be that of a workspace. */
+function findInstaller(directory: string, installers: { readonly [file: string]: string }) {
+  const found = listProjectDirectories(directory)
+    .flatMap((path) =>
+      Object.entries(installers).map(([name, command]) => ({ file: join(path, name), command })),
+    )
+    .find(({ file }) => existsSync(file));
+  return found && formatRun(found.command, dirname(found.file));
+}
+
+function formatRun(command: string, directory: string): string {
+  const path = relative('.', directory);
+  return `Run \`${command}\`${path === '' ? '' : ` in ${path}`}.`;
+}

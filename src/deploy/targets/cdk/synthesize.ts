@@ -1,0 +1,239 @@
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative, resolve } from 'node:path';
+import { type Environment, type JsonObject, UserError } from '../../../base/common/index.ts';
+import { readSynthesisProblems } from '../../../input/assembly/index.ts';
+import {
+  chooseEnvironment,
+  type EnvironmentChoice,
+  formatEnvironmentOptions,
+  listFittingEnvironments,
+  listUnsetAliases,
+  type RequestedEnvironment,
+} from './environment.ts';
+import { createAppError, isIncompleteInstallation } from './failure.ts';
+import { type CommandFailure, type CommandOptions, runShellCommand } from './process.ts';
+import { type CdkSettings, joinPath } from './settings.ts';
+import { addProjectTools, findMissingRunner, toShellCommand } from './toolchain.ts';
+
+type Variables = { readonly [name: string]: string };
+
+export interface SynthesisOptions
+  extends RequestedEnvironment,
+    Pick<CommandOptions, 'timeoutMs' | 'showsOutput'> {
+  /** Values of `-c`, which override the project's context. */
+  readonly context?: { readonly [key: string]: string } | undefined;
+  /** Receives each command before it runs. */
+  readonly note?: ((text: string) => void) | undefined;
+  /** Leaves function code unbundled, so that the app needs neither Docker nor esbuild. */
+  readonly skipsBundling?: boolean;
+  /** Refers to assets where they are, instead of copying them into the assembly. */
+  readonly skipsStaging?: boolean;
+  /** Defaults for the app's environment variables. */
+  readonly variables?: Variables | undefined;
+  /** If the app fails, runs it again with the other usual variables for the account and Region. */
+  readonly triesAliases?: boolean;
+  /** The command line that runs the app again, for hints. */
+  readonly invocation?: string | undefined;
+  /** Stops npx, Corepack and uv from installing what is missing, except for a TypeScript runner. */
+  readonly isOffline?: boolean;
+  /** Accepts an assembly that the command left unchanged. */
+  readonly allowsUnchanged?: boolean;
+}
+
+export interface CdkSynthesis extends EnvironmentChoice {
+  /** The directory of the cloud assembly. */
+  readonly directory: string;
+  /** The command that ran, unless `app` names an assembly. */
+  readonly command?: string;
+  /** Sentences for the result, about what makes it less certain. */
+  readonly assumptions: readonly string[];
+}
+
+/**
+ * The context that the CDK CLI passes. Validation must not fail the synth, because without
+ * credentials it objects to the dummy values of lookups.
+ */
+const CLI_CONTEXT: JsonObject = {
+  'aws:cdk:enable-path-metadata': true,
+  'aws:cdk:enable-asset-metadata': true,
+  '@aws-cdk/core:failSynthOnValidationErrors': false,
+};
+/** The metadata would hold absolute paths, so that each checkout would have other templates. */
+const UNSTAGED_CONTEXT: JsonObject = {
+  'aws:cdk:disable-asset-staging': true,
+  'aws:cdk:enable-asset-metadata': false,
+};
+const OFFLINE_NPM_VARIABLES = { npm_config_yes: 'false', npm_config_offline: 'true' };
+const OFFLINE_VARIABLES = { COREPACK_ENABLE_NETWORK: '0', UV_OFFLINE: '1' };
+/**
+ * Some constructs build an image even if bundling is off. `echo` succeeds, and prints the image's
+ * hash where the CDK expects a container ID. Windows has no such program.
+ */
+const NO_DOCKER_VARIABLES = process.platform === 'win32' ? {} : { CDK_DOCKER: 'echo' };
+/**
+ * An environment variable holds 128 KiB with its name on Linux, and a quarter of that on Windows.
+ */
+const VARIABLE_BYTES_MAX = process.platform === 'win32' ? 32_000 : 130_000;
+
+/**
+ * Runs the app of `settings` into its output directory, as the CDK CLI does without credentials.
+ * The app runs again if it missed lookups that only one of several cached environments has.
+ *
+ * @throws UserError `InvalidAssembly` if the app fails
+ */
+export async function synthesize(
+  settings: CdkSettings,
+  options: SynthesisOptions,
+): Promise<CdkSynthesis> {
+  const command = requireApp(settings);
+  const first = chooseEnvironment(
+    options,
+    { ...options.variables, ...process.env },
+    settings.context,
+  );
+  const assembly = joinPath(settings.directory, command);
+  if (existsSync(join(assembly, 'manifest.json'))) {
+    return { ...first, directory: assembly, assumptions: [] };
+  }
+  let aliases: Variables = {};
+  const run = async ({ environment }: EnvironmentChoice) => {
+    aliases = await runWithAliases(command, settings, environment, options);
+    return readSynthesisProblems(settings.output);
+  };
+  const path = relative('.', settings.directory);
+  options.note?.(`Running the CDK app${path === '' ? '' : ` in ${path}`}: ${command}`);
+  const runner = options.isOffline ? findMissingRunner(command, settings.directory) : undefined;
+  if (runner !== undefined) options.note?.(`${runner} is not installed, so npx may download it`);
+  let choice = first;
+  const problems = await run(first);
+  const fitting = listFittingEnvironments(first, problems.missingKeys, settings.context);
+  const [environment] = fitting;
+  if (environment !== undefined && fitting.length === 1) {
+    const alternatives = first.alternatives.filter((other) => other !== environment);
+    const reason = "the cached environment that has most of the app's lookups";
+    choice = { environment, source: 'cache', reason, alternatives };
+    options.note?.(`Running it again with ${formatEnvironmentOptions(environment)}`);
+    await run(choice);
+  }
+  const assumptions = [...describeAmbiguity(fitting), ...describeAliases(aliases)];
+  return { ...choice, directory: settings.output, command, assumptions };
+}
+
+function requireApp({ app, directory }: CdkSettings): string {
+  if (app !== undefined) return app;
+  throw new UserError('InvalidAssembly', `${join(directory, 'cdk.json')} has no "app" command`, {
+    hint: 'Add the command that you pass to `cdk --app`, or run `overcast-cfn deploy --app "<command>"` in that directory.',
+  });
+}
+
+function describeAmbiguity(fitting: readonly Environment[]): readonly string[] {
+  if (fitting.length < 2) return [];
+  const choices = fitting.map(formatEnvironmentOptions).join(', or ');
+  return [
+    `The app's lookups have dummy values, because they are cached for several environments. Choose one with ${choices}`,
+  ];
+}
+
+function describeAliases(aliases: Variables): readonly string[] {
+  const names = Object.keys(aliases);
+  if (names.length === 0) return [];
+  const values = [...new Set(Object.values(aliases))].join(' or ');
+  return [
+    `The app failed without a variable for its account or Region, so these were set to ${values}: ${names.join(', ')}`,
+  ];
+}
+
+/** Runs the `build` command of `cdk.json`, if it has one. */
+export async function runBuild(settings: CdkSettings, options: SynthesisOptions): Promise<void> {
+  const { build, directory } = settings;
+  if (build === undefined) return;
+  options.note?.(`Running the build command of cdk.json: ${build}`);
+  const variables = addProjectTools(process.env, directory);
+  const failure = await runShellCommand(build, { ...options, directory, variables });
+  if (failure === undefined) return;
+  throw createAppError(`The build command "${build}"`, failure, { ...settings, build: undefined });
+}
+
+/**
+ * The first attempt has no aliases, because they would replace the defaults in the app's code.
+ *
+ * @returns the aliases that were set
+ */
+async function runWithAliases(
+  command: string,
+  settings: CdkSettings,
+  environment: Environment,
+  options: SynthesisOptions,
+): Promise<Variables> {
+  const subject = `The CDK app "${command}"`;
+  const first = await runApp(subject, command, settings, environment, options);
+  if (first === undefined) return {};
+  const aliases = listUnsetAliases(environment, { ...options.variables, ...process.env });
+  const canHelp = !first.isTimeout && !isIncompleteInstallation(first, settings);
+  if (!options.triesAliases || !canHelp || Object.keys(aliases).length === 0) {
+    throw createAppError(subject, first, settings, options.invocation);
+  }
+  options.note?.('It failed. Running it again with the usual variables for the account and Region');
+  const variables = { ...aliases, ...options.variables };
+  const second = await runApp(subject, command, settings, environment, { ...options, variables });
+  if (second === undefined) return aliases;
+  throw createAppError(subject, second, settings, options.invocation);
+}
+
+async function runApp(
+  subject: string,
+  command: string,
+  settings: CdkSettings,
+  { accountId, region }: Environment,
+  options: SynthesisOptions,
+): Promise<CommandFailure | undefined> {
+  const { directory, output } = settings;
+  const context = passContext({
+    ...settings.context,
+    ...options.context,
+    ...CLI_CONTEXT,
+    ...(options.skipsBundling && { 'aws:cdk:bundling-stacks': [] }),
+    ...(options.skipsStaging && UNSTAGED_CONTEXT),
+  });
+  const variables = {
+    JSII_HOST_STACK_TRACES: '1', // Makes Python and Java apps record source lines.
+    ...addProjectTools({ ...options.variables, ...process.env }, directory),
+    ...(options.isOffline && OFFLINE_VARIABLES),
+    ...(options.isOffline && !findMissingRunner(command, directory) && OFFLINE_NPM_VARIABLES),
+    ...(options.skipsBundling && NO_DOCKER_VARIABLES),
+    CDK_OUTDIR: resolve(output),
+    CDK_DEFAULT_ACCOUNT: accountId,
+    CDK_DEFAULT_REGION: region,
+    ...context.variables,
+  };
+  const readWriteTime = () =>
+    statSync(join(output, 'manifest.json'), { throwIfNoEntry: false })?.mtimeMs;
+  const earlier = options.allowsUnchanged ? undefined : readWriteTime();
+  try {
+    const line = toShellCommand(command, directory, variables);
+    const failure = await runShellCommand(line, { ...options, directory, variables });
+    if (failure !== undefined) return failure;
+  } finally {
+    context.remove();
+  }
+  if (![undefined, earlier].includes(readWriteTime())) return undefined;
+  throw new UserError('InvalidAssembly', `${subject} wrote no cloud assembly`, {
+    hint: 'Check that the app calls app.synth(), and does not set its own outdir.',
+  });
+}
+
+/** Context that is too large for a variable goes into a private temporary file. */
+function passContext(context: JsonObject) {
+  const text = JSON.stringify(context);
+  if (Buffer.byteLength(text) <= VARIABLE_BYTES_MAX) {
+    return { variables: { CDK_CONTEXT_JSON: text }, remove() {} };
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'overcast-cfn-context-'));
+  const file = join(folder, 'context.json');
+  writeFileSync(file, text);
+  return {
+    variables: { CDK_CONTEXT_JSON: '{}', CONTEXT_OVERFLOW_LOCATION_ENV: file },
+    remove: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}

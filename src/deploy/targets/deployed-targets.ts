@@ -1,0 +1,96 @@
+import {
+  getMember,
+  getOwnMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  toStringMap,
+} from '../../base/common/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { parseTemplate } from '../../input/template/index.ts';
+import { keepDeclaredParameters } from './base-targets.ts';
+import { findNestedTemplate } from './nested-template.ts';
+import type { StackTarget } from './targets.ts';
+
+// Converts the `world.stacks` of a scenario to the inputs of a base.
+
+export function findDeployedStack(world: JsonObject, stackName: string): JsonValue | undefined {
+  return getOwnMember(world['stacks'], stackName);
+}
+
+/**
+ * Returns the deployed version of a stack. AWS does not reveal NoEcho values, so the given ones are
+ * taken as unchanged.
+ *
+ * @throws UserError if the template is invalid
+ */
+export function openDeployedTarget(head: StackTarget, deployed: JsonValue): StackTarget {
+  const { stackName, place, fromAssembly, lookedUp, artifact } = head;
+  const text = String(getMember(deployed, 'template'));
+  return keepDeclaredParameters({
+    stackName,
+    place,
+    fromAssembly,
+    ...(lookedUp && { lookedUp }),
+    ...(artifact && { artifact: { id: artifact.id, dependsOn: artifact.dependsOn } }),
+    template: parseTemplate(text, `deployed/${stackName}`),
+    parameters: { ...head.parameters, ...toStringMap(getMember(deployed, 'parameters')) },
+    tags: toStringMap(getMember(deployed, 'tags')),
+    files: { folder: head.files.folder, assets: {}, world: {} },
+  });
+}
+
+export interface DeployInputs {
+  readonly stacks: readonly StackTarget[];
+  readonly scenario: Scenario;
+}
+
+/** Provides the deployed nested templates for the URLs that have no local file. */
+export function addDeployedTemplates(
+  { stacks, scenario }: DeployInputs,
+  deployed: readonly JsonValue[],
+): DeployInputs {
+  const nested = deployed
+    .flatMap((stack) => Object.entries(toStringMap(getMember(stack, 'nested'))))
+    .filter(([url]) => stacks.every(({ files }) => findNestedTemplate(url, files) === undefined))
+    .map(([url, text], index) => ({ url, text, file: `deployed/nested-${index + 1}` }));
+  const { artifacts: local } = scenario.world;
+  const artifacts = {
+    ...Object.fromEntries(nested.map(({ url, file }) => [url, file])),
+    ...(isObject(local) && local),
+  };
+  const world = { ...scenario.world, ...(nested.length > 0 && { artifacts }) };
+  const changed = Object.fromEntries(nested.map(({ file, text }) => [file, text]));
+  return {
+    scenario: { ...scenario, world },
+    stacks: stacks.map((stack) => ({
+      ...stack,
+      files: { ...stack.files, world, ...(nested.length > 0 && { changed }) },
+    })),
+  };
+}
+
+/**
+ * The base is known to be deployed, even if an image, a route or a permission has been removed
+ * since. It therefore gets only the facts that it needs, and SSM values as they were at the time.
+ */
+export function toBaseScenario(scenario: Scenario, deployed: readonly JsonValue[]): Scenario {
+  const { exports = {}, instances, ssm, missing, create_times = {}, vpc_cidr } = scenario.world;
+  const earlier = deployed.flatMap((stack) => Object.entries(toStringMap(getMember(stack, 'ssm'))));
+  const values = earlier.map(([name, value]) => {
+    const type = getMember(getOwnMember(ssm, name), 'type');
+    return [name, type === 'StringList' ? { type, value } : value];
+  });
+  return {
+    ...scenario,
+    images: {},
+    world: {
+      exports,
+      create_times,
+      ...(vpc_cidr !== undefined && { vpc_cidr }),
+      ...(instances !== undefined && { instances }),
+      ssm: { ...(isObject(ssm) && ssm), ...Object.fromEntries(values) },
+      ...((missing !== undefined || instances === undefined) && { missing: {} }),
+    },
+  };
+}

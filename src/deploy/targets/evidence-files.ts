@@ -1,0 +1,160 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { createEvidenceError, isEvidence, parseCliTable } from '../../analysis/evidence/index.ts';
+import { getMember, type JsonValue } from '../../base/common/index.ts';
+import { parseData, parseResponse } from '../../input/template/index.ts';
+import type { EvidenceRequest } from '../requests/index.ts';
+import { createEvidenceReader } from './evidence-reader.ts';
+import { describeFileError } from './read-text.ts';
+import { isFolder } from './targets.ts';
+
+interface EvidenceFiles {
+  /** The documents of each file. */
+  readonly responses: readonly (readonly JsonValue[])[];
+  /** A template that was among the files. */
+  readonly template: string | undefined;
+  /** One sentence for each file of a directory that was skipped. */
+  readonly gaps: readonly string[];
+}
+
+type Parsed = { readonly documents: readonly JsonValue[] } | { readonly problem: string };
+
+/** `[10:01:02]` and `[Container]` start lines of a log, not arrays. */
+const JSON_START = /^\s*(\{|\[\s*([[{"\]]|$)|")/;
+const DEPLOY_LOG = /\| (AWS|Custom)::|\((AWS|Custom)::|CloudFormation events from /;
+const YAML_MEMBER = /^ +\w+: /;
+const YAML_START = /^(---|-( |$)|[A-Za-z][\w-]*:( |$))/;
+
+/**
+ * Reads files, the files of directories, and standard input.
+ *
+ * @throws UserError `InvalidTarget` if a named file is not evidence, no file is, or the input is too large
+ */
+export function readEvidenceFiles({
+  evidence,
+  standardInput = '',
+}: Pick<EvidenceRequest, 'evidence' | 'standardInput'>): EvidenceFiles {
+  const responses: (readonly JsonValue[])[] = [];
+  const templates: string[] = [];
+  const gaps: string[] = [];
+  const sources = evidence.flatMap((path) => {
+    const isListed = path !== '-' && isFolder(path);
+    return (isListed ? listFiles(path) : [path]).map((file) => ({ file, isListed }));
+  });
+  const read = createEvidenceReader(
+    sources.map(({ file }) => file),
+    standardInput,
+  );
+  for (const { file, isListed } of sources) {
+    const text = read(file);
+    const parsed = parseEvidence(text);
+    if (file !== '-' && isTemplate(text)) templates.push(file);
+    else if ('documents' in parsed) responses.push(parsed.documents);
+    else if (isListed) gaps.push(`Skipped ${file}: ${parsed.problem}`);
+    else throw createEvidenceError(file === '-' ? 'standard input' : file, parsed.problem);
+  }
+  if (responses.length === 0)
+    throw createEvidenceError(
+      evidence.join(', '),
+      ['it has no output of a supported command', ...gaps].join('. '),
+    );
+  const [template, ...others] = templates;
+  const skipped = others.map((file) => `Skipped ${file}: only one template is used, ${template}`);
+  return { responses, template, gaps: [...gaps, ...skipped] };
+}
+
+export function listFiles(directory: string): readonly string[] {
+  try {
+    const names = readdirSync(directory).filter((name) => !name.startsWith('.'));
+    return names
+      .sort()
+      .map((name) => join(directory, name))
+      .filter((file) => !isFolder(file));
+  } catch (cause) {
+    throw createEvidenceError(directory, describeFileError(cause));
+  }
+}
+
+function isTemplate(text: string): boolean {
+  if (!/^\s*\{/.test(text)) return /^Resources:/m.test(text);
+  const parsed = text.includes('"Resources"') ? parseData(text) : {};
+  return 'body' in parsed && getMember(parsed.body as JsonValue, 'Resources') !== undefined;
+}
+
+/** Splits text into the responses that it holds. A problem never quotes the content. */
+export function parseEvidence(
+  input: string,
+  isSupported: (value: JsonValue) => boolean = isEvidence,
+): Parsed {
+  // Concatenated files keep their byte order marks, and a copied command its prompt.
+  const text = input
+    .replaceAll('\ufeff', '')
+    .replace(/\r\n?/g, '\n')
+    .replace(/^(```\w*|\/\/ .*|([$%>]|PS [^>\n]*>) aws .*)$/gm, '');
+  if (text.trim() === '') return { problem: 'it is empty' };
+  if (/^(TASKS|CONTAINERS|TASKDEFINITION|STACKS|TARGETHEALTH)\t/m.test(text))
+    return { problem: 'the columns of --output text have no names; use --output json' };
+  const table = parseCliTable(text);
+  const firstLine = /^[^#\s].*/m.exec(text)?.[0] ?? '';
+  const isYaml = table === undefined && YAML_START.test(firstLine);
+  let parsed: Parsed = { documents: [table ?? text] };
+  if (JSON_START.test(text)) parsed = parseAll(text, splitJson(text));
+  else if (isYaml) parsed = parseAll(text, splitYaml(text));
+  if ('documents' in parsed && isSupported([...parsed.documents])) return parsed;
+  // A stop reason, such as `CannotPullContainerError: …`, looks like YAML.
+  if (isYaml && !isYamlResponse(text) && isSupported(text)) return { documents: [text] };
+  return 'problem' in parsed ? parsed : { problem: 'it is not the output of a supported command' };
+}
+
+/** The log of a deployment can also start like YAML, and have indented `name: value` lines. */
+function isYamlResponse(text: string): boolean {
+  return !DEPLOY_LOG.test(text) && text.split('\n').some((line) => YAML_MEMBER.test(line));
+}
+
+/** @param starts - The offsets at which the documents after the first begin. */
+function parseAll(text: string, starts: readonly number[]): Parsed {
+  const documents: JsonValue[] = [];
+  for (const [index, start] of [0, ...starts].entries()) {
+    const part = text.slice(start, starts[index]);
+    if (/^[\s-]*$/.test(part)) continue;
+    const result = parseResponse(part);
+    if ('body' in result) {
+      documents.push(result.body);
+      continue;
+    }
+    // Parses it again at its place in the file, for the line number.
+    const located = parseResponse(text.slice(0, start).replace(/[^\n]+/g, '') + part);
+    return 'problem' in located ? located : result;
+  }
+  return { documents };
+}
+
+/** Finds the end of each top-level value, as in concatenated pages and JSON Lines. */
+function splitJson(text: string): readonly number[] {
+  const ends: number[] = [];
+  let depth = 0;
+  let isInString = false;
+  for (let index = 0; index < text.length; index += 1) {
+    const character = text.charAt(index);
+    if (character === '\\') index += 1;
+    else if (character === '"') isInString = !isInString;
+    else if (!isInString && '[{'.includes(character)) depth += 1;
+    else if (!isInString && ']}'.includes(character)) depth -= 1;
+    if (depth === 0 && !isInString && '"]}'.includes(character)) ends.push(index + 1);
+  }
+  return ends;
+}
+
+/** A document starts at a marker, or where concatenated pages repeat a top-level key. */
+function splitYaml(text: string): readonly number[] {
+  const starts: number[] = [];
+  const keys = new Set<string>();
+  for (const { 0: key, index } of text.matchAll(/^(---$|[A-Za-z][\w-]*:)/gm)) {
+    if (key === '---' || keys.has(key)) {
+      starts.push(index);
+      keys.clear();
+    }
+    keys.add(key);
+  }
+  return starts;
+}

@@ -1,0 +1,97 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { UserError } from '../../base/common/index.ts';
+import type { ImageAsset } from '../../input/assembly/index.ts';
+import { type ImageProfiles, loadDockerfileParser } from '../../input/images/index.ts';
+import type { Template } from '../../input/template/index.ts';
+import type { DeployRequest, ValidateRequest } from '../requests/index.ts';
+import { readText } from './read-text.ts';
+
+interface ProfiledStack {
+  readonly imageAssets?: { readonly [imageTag: string]: ImageAsset };
+  readonly profiles?: ImageProfiles;
+}
+
+const DOCKERFILE_HINT =
+  'Use --dockerfile <image>=<path>, with the path of a Dockerfile or its directory.';
+
+/**
+ * Collects what the command's inputs say about the images of each stack.
+ *
+ * @throws UserError if a file in `dockerfiles` cannot be read or is not a Dockerfile
+ */
+export async function addImageProfiles<Stack extends ProfiledStack>(
+  stacks: readonly Stack[],
+  { dockerfiles, builds }: Pick<DeployRequest, 'dockerfiles' | 'builds'>,
+): Promise<readonly Stack[]> {
+  const given = await readGivenDockerfiles({ ...builds, ...dockerfiles });
+  return Promise.all(
+    stacks.map(async (stack) => {
+      const profiles = { ...(await readAssetDockerfiles(stack)), ...given };
+      return Object.keys(profiles).length === 0 ? stack : { ...stack, profiles };
+    }),
+  );
+}
+
+/** Image names are not resolved yet, so this only looks for their last segment in the inputs. */
+export function describeUnusedDockerfiles(
+  stacks: readonly { readonly template: Template; readonly parameters: object }[],
+  { dockerfiles = {}, images = {} }: Pick<ValidateRequest, 'dockerfiles' | 'images'>,
+): readonly string[] {
+  return Object.keys(dockerfiles).flatMap((image) => {
+    const name = /([\w.-]*)(:[^/]*)?$/.exec(image)?.[1] ?? '';
+    const isUsed = stacks.some(({ template, parameters }) =>
+      JSON.stringify([template.body, parameters, images]).includes(name),
+    );
+    return isUsed
+      ? []
+      : `--dockerfile ${image} may match no image: ${name} is not in the template or its parameters`;
+  });
+}
+
+async function readGivenDockerfiles(paths: {
+  readonly [image: string]: string;
+}): Promise<ImageProfiles> {
+  const entries = Object.entries(paths).map(async ([image, path]) => {
+    const file = isFile(join(path, 'Dockerfile')) ? join(path, 'Dockerfile') : path;
+    const text = readText(file, DOCKERFILE_HINT);
+    const parse = await loadDockerfileParser();
+    const profile = parse({ text, origin: file, readFile: createContextReader(dirname(file)) });
+    if (profile !== undefined) return [image, profile] as const;
+    throw new UserError('InvalidOption', `${file} has no FROM instruction`, {
+      hint: DOCKERFILE_HINT,
+    });
+  });
+  return Object.fromEntries(await Promise.all(entries));
+}
+
+/** Skips an asset whose Dockerfile or target stage is missing. The image build reports that. */
+async function readAssetDockerfiles({ imageAssets = {} }: ProfiledStack): Promise<ImageProfiles> {
+  const entries = Object.entries(imageAssets).map(async ([tag, asset]) => {
+    const { directory, dockerFile, name, target, buildArgs } = asset;
+    if (directory === undefined) return [];
+    const readFile = createContextReader(directory);
+    const text = readFile(dockerFile);
+    if (text === undefined) return [];
+    const origin =
+      name === undefined
+        ? relative('.', join(directory, dockerFile))
+        : `the ${dockerFile} of ${name}`;
+    const profile = (await loadDockerfileParser())({ text, origin, target, buildArgs, readFile });
+    return profile === undefined ? [] : [[`*:${tag}`, profile] as const];
+  });
+  return Object.fromEntries((await Promise.all(entries)).flat());
+}
+
+export function createContextReader(directory: string) {
+  return (path: string): string | undefined => {
+    const file = join(directory, path);
+    return isFile(file)
+      ? readText(file, 'Make the files of the build context readable.')
+      : undefined;
+  };
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
+}

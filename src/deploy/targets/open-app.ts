@@ -1,0 +1,63 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { UserError } from '../../base/common/index.ts';
+import { readContextSubnets } from '../../input/assembly/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
+import { openTargets, type TargetOptions, type Targets } from './targets.ts';
+
+type AppOptions = TargetOptions & { readonly runFunctions?: boolean };
+
+/** Like `openTargets`, but first runs the CDK app if there is one, and adds image profiles. */
+export async function openApp(
+  options: AppOptions,
+  scenario: Scenario | undefined,
+): Promise<Targets> {
+  const hasApp =
+    options.app !== undefined ||
+    (options.templateBody === undefined && isCdkProject(options.target));
+  if (!hasApp && Object.keys(options.context ?? {}).length > 0) {
+    throw new UserError('InvalidOption', `Cannot use --context with ${options.target}`, {
+      hint: 'Context applies when a CDK app runs. Specify the directory of cdk.json, or add --app.',
+    });
+  }
+  const opened = hasApp ? await synthesizeApp(options, scenario) : openTargets(options, scenario);
+  return {
+    ...opened,
+    stacks: await addImageProfiles(opened.stacks, options),
+    notes: [...opened.notes, ...describeUnusedDockerfiles(opened.stacks, options)],
+  };
+}
+
+export function isCdkProject(path: string): boolean {
+  return existsSync(join(path, 'cdk.json')) && !existsSync(join(path, 'manifest.json'));
+}
+
+async function synthesizeApp(
+  options: AppOptions,
+  scenario: Scenario | undefined,
+): Promise<Targets> {
+  const { runCdkApp } = await import('./cdk-app.ts'); // Most commands start no process.
+  const { app, target, account = scenario?.account, region = scenario?.region } = options;
+  const paths = app === undefined ? { directory: target } : { directory: '.', outdir: target };
+  const synthesis = await runCdkApp({ ...options, ...paths, account, region });
+  const { directory, environment, source, reason, assumptions } = synthesis;
+  const isChosen = source === 'cache' || source === 'variables';
+  const chosen = isChosen && { account: environment.accountId, region: environment.region };
+  const rejectsAnnotations = app === undefined && synthesis.command !== undefined;
+  const { stacks, notes } = openTargets(
+    { ...options, ...chosen, target: directory, rejectsAnnotations },
+    scenario,
+  );
+  const lookedUp = readContextSubnets(paths.directory);
+  const choice = `Using account ${environment.accountId} in ${environment.region} (${reason})`;
+  return {
+    stacks: stacks.map((stack) => ({
+      ...stack,
+      lookedUp: { ...stack.lookedUp, ...lookedUp },
+      assumptions,
+    })),
+    notes: [...(isChosen ? [choice] : []), ...notes],
+    appEnvironment: environment,
+  };
+}

@@ -1,0 +1,92 @@
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
+import { decodeText } from '../../base/common/index.ts';
+import { listNestedReferences, type Template } from '../../input/template/index.ts';
+
+const ENTRIES_MAX = 20_000;
+/** CloudFormation's limit for a template in S3. */
+const TEMPLATE_BYTES_MAX = 1024 * 1024;
+const TEMPLATE_NAME = /\.(ya?ml|json|template|cfn?)$/i;
+/** Hidden folders of tools, dependencies and build output, which hold copies of templates. */
+const IGNORED_FOLDER = /^(\.(?!aws$|cloudformation$|cfn$).*|node_modules|cdk\.out|venv)$/;
+
+/**
+ * Lists the other templates of a template's project as absolute paths, if it may need them for a
+ * nested stack or an AWS::Include. The search widens from `folder` to the project's root, and stops
+ * before a folder that has too many entries.
+ */
+export function listProjectTemplates(
+  template: Template,
+  folder: string,
+  invent: boolean,
+): readonly string[] {
+  const isNeeded = listNestedReferences(template.body).some(
+    ({ location }) => invent || typeof location !== 'string' || location.includes('://'),
+  );
+  const hasInclude = invent && JSON.stringify(template.body).includes('"AWS::Include"');
+  if (!isNeeded && !hasInclude) return [];
+  const start = resolve(folder);
+  let files = readFolder(start).flatMap((entry) => (entry.isFile() ? join(start, entry.name) : []));
+  for (const scope of listScopes(start)) {
+    const found = listFiles(scope, start);
+    if (found === undefined) break;
+    files = found;
+  }
+  const own = resolve(template.file);
+  // An included file can hold any part of a template.
+  const isCandidate = (file: string) =>
+    hasInclude ? TEMPLATE_NAME.test(file) : resemblesTemplate(file);
+  return files.filter((file) => file !== own && isCandidate(file)).sort();
+}
+
+/** Returns a folder and its parents up to the repository's root, or else the working directory. */
+function listScopes(start: string): readonly string[] {
+  const folders = [start];
+  for (let folder = start; dirname(folder) !== folder; folder = dirname(folder)) {
+    folders.push(dirname(folder));
+  }
+  const root = folders.findIndex((folder) => existsSync(join(folder, '.git')));
+  return folders.slice(0, 1 + Math.max(0, root < 0 ? folders.indexOf(process.cwd()) : root));
+}
+
+/** Does not follow symbolic links. Returns undefined if there are too many entries. */
+function listFiles(root: string, start: string): string[] | undefined {
+  const files: string[] = [];
+  const folders = [root];
+  let count = 0;
+  for (const folder of folders) {
+    const entries = readFolder(folder);
+    count += entries.length;
+    if (count > ENTRIES_MAX) return undefined;
+    for (const entry of entries) {
+      const path = join(folder, entry.name);
+      const isSearched = !IGNORED_FOLDER.test(entry.name) || (start + sep).startsWith(path + sep);
+      if (entry.isFile()) files.push(path);
+      else if (entry.isDirectory() && isSearched) folders.push(path);
+    }
+  }
+  return files;
+}
+
+function readFolder(folder: string): readonly Dirent[] {
+  return ignoreUnreadable([], () => readdirSync(folder, { withFileTypes: true }));
+}
+
+function resemblesTemplate(file: string): boolean {
+  if (!TEMPLATE_NAME.test(file)) return false;
+  return ignoreUnreadable(false, () => {
+    if (statSync(file).size > TEMPLATE_BYTES_MAX) return false;
+    const text = decodeText(readFileSync(file));
+    return /\bResources["']?\s*:/.test(text) && /\w::\w/.test(text);
+  });
+}
+
+/** The user did not name these files, so one that cannot be read is not an error. */
+function ignoreUnreadable<T>(fallback: T, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Error && 'code' in error) return fallback;
+    throw error;
+  }
+}

@@ -1,0 +1,34 @@
+import { isObject, type JsonValue, UserError } from '../../base/common/index.ts';
+import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
+import { describeFileError, readData } from './read-text.ts';
+
+/** @throws UserError `InvalidOption`, whose message never contains a value */
+export function readSecrets(file: string | undefined): SensitiveValues['secrets'] {
+  if (file === undefined) return {};
+  const content = parseFile(file);
+  const entries = isObject(content) ? Object.entries(content) : undefined;
+  const invalid = entries?.find(([, value]) => typeof value !== 'string' && !isObject(value));
+  if (entries === undefined || invalid !== undefined) {
+    const problem =
+      invalid === undefined ? 'expected an object' : `the value of "${invalid[0]}" is not a string`;
+    throw createFileError(file, problem);
+  }
+  // A secret with several keys can be written as an object.
+  const text = (value: JsonValue) => (typeof value === 'string' ? value : JSON.stringify(value));
+  return Object.fromEntries(entries.map(([name, value]) => [name, text(value)]));
+}
+
+function parseFile(file: string): JsonValue {
+  try {
+    return readData(file, '', createFileError);
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'InvalidTarget') throw error;
+    throw createFileError(file, describeFileError(error.cause));
+  }
+}
+
+function createFileError(file: string, why: string): UserError {
+  return new UserError('InvalidOption', `Cannot use secrets file ${file}: ${why}`, {
+    hint: 'Use the format {"name or ARN of the secret or parameter": "value"}.',
+  });
+}

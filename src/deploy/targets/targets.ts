@@ -1,0 +1,389 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, extname, join, resolve } from 'node:path';
+import {
+  DEFAULT_ACCOUNT,
+  DEFAULT_REGION,
+  type Environment,
+  isObject,
+  type JsonObject,
+  reportInput,
+  UserError,
+} from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import type { ResourceToImport } from '../../cloudformation/change-sets/index.ts';
+import {
+  type ContextSubnets,
+  type ImageAsset,
+  matchesStack,
+  openAssembly,
+  readContextSubnets,
+  readSynthesisProblems,
+  type StackArtifact,
+  selectStacks,
+} from '../../input/assembly/index.ts';
+import type { ImageProfiles } from '../../input/images/index.ts';
+import {
+  type GeneratedPlaceholder,
+  inferEnvironmentFromMappings,
+  isImageToken,
+  type ParentStackResource,
+} from '../../input/language/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { parseTemplate, type Template } from '../../input/template/index.ts';
+import type { ImageBuilds, StackSettings } from '../../runtime/world/index.ts';
+import type { DiffRequest, WithDefaults } from '../requests/index.ts';
+import { type AnnotationOptions, listAnnotationFindings } from './cdk/annotations.ts';
+import { toDisplayPath } from './display-path.ts';
+import type { TemplateFiles } from './included-files.ts';
+import { readParameters } from './parameters-file.ts';
+import { addPendingParameters } from './pending-parameters.ts';
+import { listProjectTemplates } from './project-templates.ts';
+import { readText } from './read-text.ts';
+import { readResourcesToImport } from './resources-to-import.ts';
+
+export { readScenario, readScenarioSource } from './scenario-input.ts';
+export { toDisplayPath };
+
+/** A stack to deploy: its template and inputs. */
+export interface StackTarget {
+  readonly stackName: string;
+  readonly place: Environment;
+  readonly template: Template;
+  readonly files: TemplateFiles;
+  readonly parameters: { readonly [name: string]: string };
+  /** Parameters that keep their previous values. */
+  readonly retainedParameters?: readonly string[];
+  /** If set, only these parameters may keep their values, as with UsePreviousValue. */
+  readonly previousParameters?: readonly string[];
+  readonly tags: { readonly [key: string]: string };
+  /** No tags were specified, so the stack keeps its current ones. */
+  readonly keepsTags?: true;
+  /** If set, the operation imports these resources and changes nothing else. */
+  readonly resourcesToImport?: readonly ResourceToImport[];
+  /** Capabilities are implied, as with `cdk deploy`. */
+  readonly fromAssembly: boolean;
+  /** Existing subnets from the CDK app's context lookups. */
+  readonly lookedUp?: ContextSubnets;
+  readonly builds?: ImageBuilds;
+  readonly imageAssets?: StackArtifact['images'];
+  /** How `check` builds the project's images, by their key in `profiles`. */
+  readonly projectBuilds?: { readonly [key: string]: ProjectBuild };
+  /** The local names of the images that were built for the stack. */
+  readonly builtImages?: { readonly [image: string]: string };
+  /** What Dockerfiles and registries say about the stack's images. */
+  readonly profiles?: ImageProfiles;
+  /** What `--check-images` or the synthesis had to assume. */
+  readonly assumptions?: readonly string[];
+  /** The error annotations of the stack's constructs. */
+  readonly annotations?: readonly Finding[];
+  /** The assembly artifact, with its transitive dependencies. */
+  readonly artifact?: {
+    readonly id: string;
+    readonly dependsOn: readonly string[];
+    readonly metadataFile?: string;
+  };
+  /** SSM parameters that this stack or a later one creates, so they do not exist yet. */
+  readonly pendingParameters?: readonly string[];
+  /** Placeholder strings. Names that contain them are not validated. */
+  readonly invented?: readonly string[];
+  /** For a nested stack: the parent resource that supplies its parameters. */
+  readonly parentResource?: ParentStackResource;
+  /** Environment fields that the user left unset. An existing stack determines them. */
+  readonly unsetEnvFields?: readonly (keyof Environment)[];
+  /** The settings of a stored plan, which replace those of the deployed stack. */
+  readonly settings?: StackSettings;
+  /** Environment fields that `--invent` chose. */
+  readonly inventions?: readonly GeneratedPlaceholder[];
+}
+
+export type ProjectBuild = Required<Pick<ImageAsset, 'name' | 'directory'>> &
+  Pick<ImageAsset, 'dockerFile' | 'target' | 'buildArgs'>;
+
+export type TargetOptions = WithDefaults<
+  DiffRequest,
+  Pick<DiffRequest, 'stacks' | 'parameterOverrides'>
+> &
+  AnnotationOptions;
+
+export interface Targets {
+  readonly stacks: readonly StackTarget[];
+  readonly notes: readonly string[];
+  /** The account and Region that the CDK app received, if one ran. */
+  readonly appEnvironment?: Environment;
+}
+
+const TARGET_HINT =
+  'Specify a template file (.yml, .yaml, .json, .template), "-" for standard input, or a CDK cloud assembly directory.';
+
+const ENV_PARAMETERS = { region: 'AWS::Region', accountId: 'AWS::AccountId' } as const;
+/** A longer name derived from a file name is unrealistic and is treated as a placeholder. */
+const USUAL_NAME_MAX = 24;
+const STACK_NAME = /^[a-zA-Z][-a-zA-Z0-9]{0,127}$/;
+
+/**
+ * Reads the stacks of a target, in deployment order.
+ *
+ * @throws UserError if the target, parameters file or a template is invalid
+ */
+export function openTargets(options: TargetOptions, scenario: Scenario | undefined): Targets {
+  // Every synthesis writes the manifest, also into a directory that does not exist yet.
+  reportInput(join(options.target, 'manifest.json'));
+  const fromFile = readParameters(options.parametersFile, resolveStackName(options));
+  const parameters = { ...scenario?.parameters, ...fromFile.values, ...options.parameterOverrides };
+  const opened = openAll(options, scenario, parameters);
+  const stacks = addImageTokens(opened.stacks, options);
+  const notes = [...fromFile.notes, ...opened.notes];
+  if (options.resourcesToImport === undefined) return { stacks, notes };
+  if (options.importExistingResources) {
+    const message = 'Cannot use --resources-to-import with --import-existing-resources';
+    throw new UserError('InvalidOption', message, {
+      hint: 'The first imports the listed resources and changes nothing else. The second finds resources by name. Choose one.',
+    });
+  }
+  const resourcesToImport = readResourcesToImport(options.resourcesToImport);
+  if (stacks.length > 1) {
+    throw new UserError(
+      'InvalidOption',
+      'Cannot use --resources-to-import with more than one stack',
+      {
+        hint: `Specify one of these stacks after the directory: ${stacks.map(({ stackName }) => stackName).join(', ')}.`,
+      },
+    );
+  }
+  return { stacks: stacks.map((stack) => ({ ...stack, resourcesToImport })), notes };
+}
+
+/** Other images are replaced only in the container runtime, so that their registries are checked. */
+function addImageTokens(
+  stacks: readonly StackTarget[],
+  { images = {} }: TargetOptions,
+): readonly StackTarget[] {
+  const tokens = Object.entries(images).filter(([from]) => isImageToken(from));
+  if (tokens.length === 0) return stacks;
+  const substitutions = { images: Object.fromEntries(tokens) };
+  return stacks.map((stack) => ({ ...stack, files: { ...stack.files, substitutions } }));
+}
+
+/** Like `openTargets`, but without the stacks that the selected ones depend on. */
+export function openSelectedTargets(
+  options: TargetOptions,
+  scenario: Scenario | undefined,
+): readonly StackTarget[] {
+  const { stacks } = openTargets(options, scenario);
+  if (options.stacks.length === 0) return stacks;
+  const named = openAssembly(options.target).stacks.filter((stack) =>
+    options.stacks.some((name) => matchesStack(stack, name)),
+  );
+  return stacks.filter(({ artifact }) => named.some(({ id }) => id === artifact?.id));
+}
+
+function openAll(
+  options: TargetOptions,
+  scenario: Scenario | undefined,
+  parameters: StackTarget['parameters'],
+): Targets {
+  const env = resolveEnvironment(options, scenario);
+  const world = scenario?.world ?? {};
+  const unsetEnvFields = listUnsetEnvFields(options, scenario);
+  if (options.templateBody === undefined && isFolder(options.target)) {
+    return openAssemblyTargets(options, { place: env, unsetEnvFields, parameters, world });
+  }
+  if (options.stacks.length > 0) {
+    throw new UserError(
+      'InvalidOption',
+      `Cannot select stacks from the single template ${options.target}`,
+      { hint: `Remove "${options.stacks.join(' ')}", or specify a CDK cloud assembly directory.` },
+    );
+  }
+  const template = readTemplate(options);
+  const stackName = resolveStackName(options);
+  validateStackName(stackName);
+  const tags = options.tags ?? {};
+  const folder = options.target === '-' ? '.' : dirname(options.target);
+  const projectTemplates = listProjectTemplates(template, folder, options.invent === true);
+  const files: TemplateFiles = {
+    folder,
+    assets: {},
+    world,
+    ...(projectTemplates.length > 0 && { projectTemplates }),
+    ...(options.invent && { invents: true }),
+  };
+  const isDerived = options.stackName === undefined;
+  const invented = isDerived && isUnusualName(stackName, template, options) ? [stackName] : [];
+  const settled = options.invent ? inferEnvironment(template, env, unsetEnvFields) : { place: env };
+  const stack = {
+    stackName,
+    ...settled,
+    unsetEnvFields,
+    template,
+    files,
+    parameters,
+    tags,
+    invented,
+  };
+  const keepsTags = options.tags === undefined && ({ keepsTags: true } as const);
+  const target = { ...stack, ...keepsTags, fromAssembly: false };
+  return { stacks: addPendingParameters([target]), notes: [] };
+}
+
+/** Options take precedence over the scenario. */
+export function resolveEnvironment(
+  { account, region }: { readonly account?: string; readonly region?: string },
+  scenario?: Scenario,
+): Environment {
+  return {
+    accountId: account ?? scenario?.account ?? DEFAULT_ACCOUNT,
+    region: region ?? scenario?.region ?? DEFAULT_REGION,
+  };
+}
+
+function listUnsetEnvFields(
+  { account, region }: TargetOptions,
+  scenario: Scenario | undefined,
+): readonly (keyof Environment)[] {
+  const named = { region: region ?? scenario?.region, accountId: account ?? scenario?.account };
+  return (['region', 'accountId'] as const).filter((field) => named[field] === undefined);
+}
+
+/** For `--invent`: chooses an account and region that the template's mappings cover. */
+function inferEnvironment(
+  { body }: Template,
+  env: Environment,
+  unset: readonly (keyof Environment)[],
+): Pick<StackTarget, 'place' | 'inventions'> {
+  const found = inferEnvironmentFromMappings(body, env, unset);
+  const inventions = unset
+    .filter((field) => found[field] !== env[field])
+    .map(
+      (field) => ({ kind: 'parameter', name: ENV_PARAMETERS[field], value: found[field] }) as const,
+    );
+  return { place: found, inventions };
+}
+
+interface SharedInputs
+  extends Required<Pick<StackTarget, 'place' | 'unsetEnvFields' | 'parameters'>> {
+  readonly world: JsonObject;
+}
+
+function openAssemblyTargets(options: TargetOptions, inputs: SharedInputs): Targets {
+  const assembly = openAssembly(options.target);
+  const chosen = selectStacks(assembly, options.stacks);
+  if (options.stackName !== undefined) {
+    throw new UserError('InvalidOption', 'Cannot use --stack-name with a cloud assembly', {
+      hint: 'The assembly defines its stack names. To select stacks, list them after the directory.',
+    });
+  }
+  const notes = [...assembly.notes];
+  const lookedUp = readContextSubnets(options.target);
+  const problems = readSynthesisProblems(options.target);
+  const stacks = chosen.flatMap((artifact) => {
+    const dependsOn = listTransitiveDependencies(artifact, assembly.stacks);
+    const target = toAssemblyTarget(artifact, inputs, options.tags ?? {});
+    const { id, metadataFile } = artifact;
+    const metadata = metadataFile === undefined ? {} : { metadataFile };
+    const annotations = listAnnotationFindings(problems, artifact, options);
+    const known = { lookedUp, invented: assembly.dummies, annotations };
+    const stack = { ...target, ...known, artifact: { id, dependsOn, ...metadata } };
+    if (hasResources(stack.template)) return [stack];
+    notes.push(`Skipping stack ${artifact.stackName}: it has no resources`);
+    return [];
+  });
+  return { stacks: addPendingParameters(stacks), notes };
+}
+
+function listTransitiveDependencies(
+  { dependencies }: StackArtifact,
+  all: readonly StackArtifact[],
+): string[] {
+  const before = new Set(dependencies);
+  // In reverse order, each stack precedes its dependencies.
+  for (const { id, dependencies: further } of all.toReversed()) {
+    if (before.has(id)) for (const value of further) before.add(value);
+  }
+  return [...before];
+}
+
+/** The app's environment takes precedence. Undeclared parameters are dropped. */
+function toAssemblyTarget(
+  artifact: StackArtifact,
+  { place, unsetEnvFields, parameters: inputs, world }: SharedInputs,
+  tags: StackTarget['tags'],
+): StackTarget {
+  const { stackName, templateFile, account: accountId, region } = artifact;
+  const own = { accountId, region };
+  const template = parseTemplate(readText(templateFile, TARGET_HINT), toDisplayPath(templateFile));
+  const declared = template.body['Parameters'];
+  const names = isObject(declared) ? Object.keys(declared) : [];
+  const all = { ...artifact.assetParameters, ...artifact.parameters, ...inputs };
+  const parameters = Object.fromEntries(
+    Object.entries(all).filter(([name]) => names.includes(name)),
+  );
+  return {
+    stackName,
+    place: { accountId: accountId ?? place.accountId, region: region ?? place.region },
+    unsetEnvFields: unsetEnvFields.filter((field) => own[field] === undefined),
+    template,
+    files: { folder: dirname(templateFile), assets: artifact.files, world },
+    parameters,
+    tags: { ...artifact.tags, ...tags },
+    fromAssembly: true,
+    builds: listImageBuilds(artifact),
+    imageAssets: artifact.images,
+  };
+}
+
+function listImageBuilds({ images }: StackArtifact): ImageBuilds {
+  const built = Object.entries(images).map(([tag, { name, platform }]) => [
+    tag,
+    {
+      ...(name !== undefined && { name }),
+      ...(platform !== undefined && { platform }),
+    },
+  ]);
+  return Object.fromEntries(built);
+}
+
+function hasResources({ body }: Template): boolean {
+  const resources = body['Resources'] ?? {};
+  return !isObject(resources) || Object.keys(resources).length > 0; // See `decisions.md#empty-stacks`.
+}
+
+export function isFolder(target: string): boolean {
+  return statSync(target, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+function readTemplate({ target, standardInput, templateBody }: TargetOptions): Template {
+  if (typeof templateBody === 'string') return parseTemplate(templateBody, target);
+  if (templateBody) return parseTemplate(JSON.stringify(templateBody, null, 1), target);
+  if (target === '-') return parseTemplate(standardInput ?? '', 'standard input');
+  return parseTemplate(readText(target, TARGET_HINT), toDisplayPath(target));
+}
+
+/** Defaults to the name of the file or CDK project, converted to a valid stack name. */
+export function resolveStackName({
+  stackName,
+  target,
+}: Pick<TargetOptions, 'stackName' | 'target'>) {
+  if (stackName !== undefined) return stackName;
+  if (target === '-') return 'stack';
+  const isProject = existsSync(join(target, 'cdk.json'));
+  const name = isProject ? basename(resolve(target)) : basename(target, extname(target));
+  const valid = name.replace(/[^-a-zA-Z0-9]+/g, '-').replace(/^[^a-zA-Z]+/, '');
+  return valid.slice(0, 128) || 'stack';
+}
+
+/** Applies the API's name pattern (CloudFormation rule T10). */
+export function validateStackName(name: string): void {
+  if (STACK_NAME.test(name)) return;
+  throw new UserError(
+    'ValidationError',
+    `1 validation error detected: Value '${name}' at 'stackName' failed to satisfy constraint: Member must satisfy regular expression pattern: [a-zA-Z][-a-zA-Z0-9]*`,
+    { hint: 'Start the name with a letter and use at most 128 letters, digits and hyphens.' },
+  );
+}
+
+/** Names of buckets and repositories cannot have the capitals that a file name can have. */
+function isUnusualName(name: string, { text }: Template, { invent }: TargetOptions): boolean {
+  const isInNames = invent === true && text.includes('AWS::StackName');
+  return name.length > USUAL_NAME_MAX || (isInNames && /[A-Z]/.test(name));
+}

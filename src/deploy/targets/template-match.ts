@@ -1,0 +1,63 @@
+import { resolve } from 'node:path';
+import { unescape as unescapeUrl } from 'node:querystring';
+import { UserError } from '../../base/common/index.ts';
+import type { StackModel } from '../../input/language/index.ts';
+import {
+  describeNestedMismatch,
+  listNestedCandidates,
+  parseTemplate,
+} from '../../input/template/index.ts';
+import { readText } from './read-text.ts';
+
+export type TemplateMatch =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'one'; readonly file: string }
+  | { readonly kind: 'several'; readonly files: readonly string[] }
+  /** The file fits the URL, but is not the template that the parent expects. */
+  | { readonly kind: 'unusable'; readonly file: string; readonly problem: string };
+
+export interface TemplateReference {
+  readonly url: string;
+  /** The names of the parameters that the parent passes. */
+  readonly parameters: readonly string[];
+  readonly parent: Pick<StackModel, 'resources' | 'invented'>;
+}
+
+/**
+ * Finds the template whose path shares the most trailing segments with a URL. Passed parameters
+ * decide between equally good paths, but never select a worse one.
+ */
+export function matchTemplate(
+  { url, parameters, parent }: TemplateReference,
+  templates: readonly string[],
+): TemplateMatch {
+  const path = unescapeUrl(url.replace(/[?#].*/, ''));
+  // A real key prefix ends with a slash, which a placeholder lacks.
+  const variants = [
+    path,
+    ...(parent.invented ?? []).map((text) => path.replaceAll(text, '/')),
+  ].filter((text) => text.includes('/'));
+  if (variants.length === 0) return { kind: 'none' };
+  const own = new Set(Object.values(parent.resources).map(({ source }) => resolve(source.file)));
+  const others = templates.filter((file) => !own.has(file));
+  const [parentFile = ''] = own;
+  const fitting = listNestedCandidates(variants, others, parentFile).map((file) => ({
+    file,
+    problem: findProblem(file, parameters),
+  }));
+  const files = fitting.filter(({ problem }) => problem === undefined).map(({ file }) => file);
+  if (files.length > 1) return { kind: 'several', files };
+  if (files[0] !== undefined) return { kind: 'one', file: files[0] };
+  const { file, problem } = fitting[0] ?? {};
+  return file && problem ? { kind: 'unusable', file, problem } : { kind: 'none' };
+}
+
+function findProblem(file: string, parameters: readonly string[]): string | undefined {
+  try {
+    const { body } = parseTemplate(readText(file, 'Restore the file.'), file);
+    return describeNestedMismatch(body, parameters);
+  } catch (error) {
+    if (error instanceof UserError) return 'cannot be read as a template';
+    throw error;
+  }
+}

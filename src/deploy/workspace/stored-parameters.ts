@@ -1,0 +1,94 @@
+import { isObject, type JsonObject } from '../../base/common/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import { findToken, hasDigest } from '../../input/language/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { digestSecret } from './secret-digests.ts';
+
+/** A deployment deletes and recreates a stack in these statuses (`decisions.md#redeployment`). */
+const RECREATE_STATUSES = new Set(['ROLLBACK_COMPLETE', 'REVIEW_IN_PROGRESS']);
+
+export function needsRecreation({ status }: Pick<Stack, 'status'>): boolean {
+  return RECREATE_STATUSES.has(status);
+}
+
+/**
+ * Fills in unspecified parameters and tags from the deployed stack, like `aws cloudformation
+ * deploy` and `cdk deploy`. Previous values override the stored scenario and template defaults.
+ */
+export function applyPreviousValues(
+  target: StackTarget,
+  existing: Stack | undefined,
+  scenario: Scenario | null | undefined,
+): StackTarget {
+  const declared = getDeclarations(target);
+  const all = existing && !needsRecreation(existing) ? getPreviousValues(existing, declared) : {};
+  const previous = Object.fromEntries(
+    Object.entries(all).filter(([name]) => target.previousParameters?.includes(name) ?? true),
+  );
+  const known = Object.entries({ ...scenario?.parameters, ...previous });
+  // A placeholder may have stood in for an empty default, and an explicit value would prevent that.
+  const hasPlaceholders = (existing?.model.invented ?? []).length > 0;
+  const isEmptyDefault = (name: string, value: unknown) =>
+    hasPlaceholders && value === '' && previous[name] === '' && getDefault(declared, name) === '';
+  const retained = Object.fromEntries(
+    known.filter(
+      ([name, value]) =>
+        name in declared && !Object.hasOwn(target.parameters, name) && !isEmptyDefault(name, value),
+    ),
+  );
+  const fromStack = Object.keys(retained).filter((name) => Object.hasOwn(previous, name));
+  const keepsTags = target.keepsTags && existing !== undefined && !needsRecreation(existing);
+  return {
+    ...target,
+    tags: keepsTags ? existing.tags : target.tags,
+    parameters: { ...retained, ...target.parameters },
+    retainedParameters: fromStack,
+    files: { ...target.files, world: scenario?.world ?? target.files.world },
+  };
+}
+
+/**
+ * Omits placeholders so that they are generated again. A NoEcho value stays masked unless its
+ * digest matches the template's default.
+ */
+export function getPreviousValues(
+  { model, stackId }: Pick<Stack, 'model' | 'stackId'>,
+  declared: JsonObject,
+): { readonly [name: string]: string } {
+  const { parameters, invented = [] } = model;
+  const values = Object.entries(parameters).flatMap(([name, { type, noEcho, shown, value }]) => {
+    if (!noEcho) return invented.includes(shown) ? [] : [[name, shown]];
+    if (type.startsWith('AWS::SSM::')) return []; // The SSM parameter name is not stored.
+    const defaultValue = getDefault(declared, name);
+    const isDefault =
+      defaultValue !== undefined && hasDigest(value, digestSecret(stackId, name, defaultValue));
+    return isDefault ? [] : [[name, [value].flat().join(',')]];
+  });
+  return Object.fromEntries(values);
+}
+
+function getDefault(declared: JsonObject, name: string): string | undefined {
+  const declaration = declared[name];
+  const defaultValue = isObject(declaration) ? declaration['Default'] : undefined;
+  return defaultValue === undefined ? undefined : String(defaultValue);
+}
+
+/** Reports retained values that are masked or differ from the template's default. */
+export function describeRetainedParameters(target: StackTarget): readonly string[] {
+  const declared = getDeclarations(target);
+  return (target.retainedParameters ?? []).flatMap((name) => {
+    const value = target.parameters[name] ?? '';
+    if (findToken(value) !== undefined) {
+      return `NoEcho parameter ${name} keeps its previous value, which is not stored, so conditions cannot compare it`;
+    }
+    const defaultValue = getDefault(declared, name);
+    if (defaultValue === undefined || defaultValue === value) return [];
+    return `Parameter ${name} keeps its previous value "${value}"; the default "${defaultValue}" applies only to new stacks (change it with --parameter-overrides ${name}=…)`;
+  });
+}
+
+export function getDeclarations({ template }: Pick<StackTarget, 'template'>): JsonObject {
+  const declared = template.body['Parameters'];
+  return isObject(declared) ? declared : {};
+}

@@ -1,0 +1,81 @@
+import type { StackId } from '../../base/common/index.ts';
+import { MASK } from '../../input/language/index.ts';
+import {
+  getWorstVerdict,
+  type ResultDocument,
+  type StackResult,
+} from '../../output/result/index.ts';
+import { getLatestOperation, listAllStacks } from '../../runtime/world/index.ts';
+import type { Outcome } from '../requests/index.ts';
+import type { Transaction } from './transaction.ts';
+
+/** Saves each stack's result for `explain`, which otherwise rebuilds it from the record. */
+export function saveResults(
+  tx: Transaction,
+  outcome: Outcome,
+  command?: readonly string[],
+): Outcome {
+  const { result } = outcome;
+  // The proof describes the whole command, and its next step depends on the state at that time.
+  const { proof: _, ...saved } = result;
+  for (const member of result.stacks) {
+    // Nested stacks are saved with their root. Unchanged stacks had no operation.
+    if (member.parent !== null || member.startedAt === null) continue;
+    const stack = tx.worlds
+      .map(({ engine }) => engine.stacks[member.stackId as StackId])
+      .find((found) => found !== undefined);
+    const operation = stack && getLatestOperation(stack);
+    if (operation === undefined) continue;
+    const args = command?.map((arg) => maskArgument(arg, tx));
+    const stored: StoredResult = {
+      result: filterDocument(saved, member),
+      ...(args && { command: args }),
+    };
+    tx.workspace.store.saveResult(operation.id, stored);
+  }
+  return outcome;
+}
+
+export type StoredResult = Pick<Outcome, 'result' | 'command'>;
+
+/** NoEcho values must not be persisted (CloudFormation rule P17). */
+function maskArgument(arg: string, { worlds }: Pick<Transaction, 'worlds'>): string {
+  const [, prefix = '', name = ''] =
+    /^((?:--parameter-overrides=)?(?:ParameterKey=)?([A-Za-z0-9]+)(?:,ParameterValue)?=)/.exec(
+      arg,
+    ) ?? [];
+  const isHidden = listAllStacks(worlds).some(
+    ({ model }) => model.parameters[name]?.noEcho === true,
+  );
+  return isHidden ? `${prefix}${MASK}` : arg;
+}
+
+/** Reduces a document to one stack, its nested stacks and the stacks that it blocked. */
+function filterDocument(result: ResultDocument, stack: StackResult): ResultDocument {
+  const isOnlyRoot = result.stacks.every((member) => member === stack || member.parent !== null);
+  if (isOnlyRoot) return result;
+  const family = new Set([stack.stackId]);
+  const stacks = result.stacks.filter((member) => {
+    if (member !== stack && !family.has(member.parent)) return false;
+    family.add(member.stackId);
+    return true;
+  });
+  const names = new Set(stacks.map(({ stackName }) => stackName));
+  const localVerdict = getWorstVerdict(stacks.map(({ verdict }) => verdict));
+  const expected = stacks.flatMap(({ onAws }) => (onAws === undefined ? [] : [onAws.verdict]));
+  const { skippedStacks: all = [], ...rest } = result;
+  const blocking = new Set(names);
+  const skippedStacks = all.filter(({ stackName, blockedBy }) => {
+    if (blockedBy !== undefined && !blocking.has(blockedBy)) return false;
+    blocking.add(stackName);
+    return true;
+  });
+  return {
+    ...rest,
+    ...(skippedStacks.length > 0 && { skippedStacks }),
+    stacks,
+    localVerdict,
+    verdict: getWorstVerdict([localVerdict, ...expected]),
+    diagnosis: result.diagnosis.filter(({ stackName }) => names.has(stackName)),
+  };
+}

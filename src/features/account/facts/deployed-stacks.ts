@@ -1,0 +1,117 @@
+import { type JsonObject, mapPairs } from '../../../base/common/index.ts';
+import { readAll, tryRead } from '../../../base/sdk/index.ts';
+import { NESTED_STACK } from '../../../cloudformation/resources/index.ts';
+import {
+  addDeployedTemplates,
+  openDeployedTarget,
+} from '../../../deploy/targets/deployed-targets.ts';
+import { listNestedResources } from '../../../deploy/targets/nested-template.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { findStack, listExistingResources } from '../stack-tree.ts';
+import { compileStacks } from './compile-stacks.ts';
+import { type Facts, isOwned } from './facts.ts';
+
+/** A deployment creates such a stack from the start. */
+const WITHOUT_RESOURCES = ['REVIEW_IN_PROGRESS', 'ROLLBACK_COMPLETE', 'DELETE_COMPLETE'];
+/** The template of such a stack describes resources that it does not have. */
+const HALF_DEPLOYED = ['CREATE_FAILED', 'UPDATE_FAILED'];
+
+/** Reads the deployed version of a stack, if it has one. */
+export async function readDeployedStack(facts: Facts, head: StackTarget): Promise<void> {
+  const { stackName } = head;
+  await tryRead(`the deployed stack ${stackName}`, facts.unread.stacks, async () => {
+    const stack = await findStack(facts.reader, stackName);
+    const status = stack?.StackStatus ?? '';
+    if (stack === undefined || WITHOUT_RESOURCES.includes(status)) return;
+    if (HALF_DEPLOYED.includes(status))
+      facts.unread.resources.push(
+        `Stack ${stackName} is in ${status}, so it may not match its template`,
+      );
+    // Each nested stack is named as in `toProvisionalName`.
+    const templates = new Map<string, string>();
+    const template = await readTree(facts, stack.StackId ?? stackName, stackName, templates);
+    const parameters = (stack.Parameters ?? []).filter(
+      ({ ParameterValue }) => ParameterValue !== '****',
+    );
+    const resolved = parameters.filter(({ ResolvedValue }) => ResolvedValue !== undefined);
+    const entry = {
+      status,
+      ...toSection('parameters', mapPairs(parameters, 'ParameterKey', 'ParameterValue')),
+      ...toSection('ssm', mapPairs(resolved, 'ParameterValue', 'ResolvedValue')),
+      ...toSection('tags', mapPairs(stack.Tags, 'Key', 'Value')),
+      template,
+    };
+    facts.stacks.set(stackName, await addNestedTemplates(facts, head, entry, templates));
+  });
+}
+
+/** Returns the stack's template, and collects its resources and nested templates. */
+async function readTree(
+  facts: Facts,
+  StackName: string,
+  path: string,
+  templates: Map<string, string>,
+): Promise<string> {
+  const { reader, owned } = facts;
+  const addOwned = (type: string, id: string) =>
+    owned.set(type, (owned.get(type) ?? new Set()).add(id));
+  addOwned(NESTED_STACK, StackName);
+  const { StackResourceSummaries: resources = [] } = await readAll(
+    reader,
+    'cloudformation',
+    'ListStackResources',
+    { StackName },
+  );
+  for (const { type, physicalId: id, logicalId } of listExistingResources({ resources })) {
+    if (id === '') continue;
+    addOwned(type, id);
+    const name = `${path}-${logicalId}`;
+    if (type === NESTED_STACK) templates.set(name, await readTree(facts, id, name, templates));
+  }
+  const readTemplate = async (TemplateStage: 'Original' | 'Processed') =>
+    (await reader.read('cloudformation', 'GetTemplate', { StackName, TemplateStage }))
+      .TemplateBody ?? '';
+  const original = await readTemplate('Original');
+  // Included files and macros are not available locally.
+  return /Fn::Transform|!Transform/.test(original) ? readTemplate('Processed') : original;
+}
+
+/** Finds the URL of each nested template, one level of nesting at a time. */
+async function addNestedTemplates(
+  facts: Facts,
+  head: StackTarget,
+  entry: JsonObject,
+  templates: ReadonlyMap<string, string>,
+): Promise<JsonObject> {
+  if (templates.size === 0) return entry;
+  const inputs = {
+    stacks: [openDeployedTarget(head, entry)],
+    scenario: { ...facts.own, world: {} },
+  };
+  const { stacks } = await compileStacks(addDeployedTemplates(inputs, [entry]));
+  const nested = Object.fromEntries(
+    stacks.flatMap((parent) =>
+      listNestedResources(parent).flatMap(({ logicalId, properties: { TemplateURL: url } }) => {
+        const text = templates.get(`${parent.target.stackName}-${logicalId}`);
+        return typeof url === 'string' && text !== undefined ? [[url, text]] : [];
+      }),
+    ),
+  );
+  const isComplete = Object.keys(nested).length <= Object.keys(entry['nested'] ?? {}).length;
+  return isComplete ? entry : addNestedTemplates(facts, head, { ...entry, nested }, templates);
+}
+
+function toSection(name: string, section: JsonObject): JsonObject {
+  return Object.keys(section).length === 0 ? {} : { [name]: section };
+}
+
+/** Returns the exports of all other stacks. The deployment creates its own. */
+export async function readExports(facts: Facts): Promise<ReadonlyMap<string, string>> {
+  const all = await tryRead('the exports', facts.unread.exports, () =>
+    readAll(facts.reader, 'cloudformation', 'ListExports', {}),
+  );
+  const others = all?.Exports?.filter(
+    ({ ExportingStackId: id = '' }) => !isOwned(facts, NESTED_STACK, id),
+  );
+  return new Map(Object.entries(mapPairs(others, 'Name', 'Value')));
+}

@@ -1,0 +1,147 @@
+import {
+  getOwnMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+} from '../../../base/common/index.ts';
+import type { AccountReader } from '../../../base/sdk/index.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
+
+type MissingKind =
+  | 'clusters'
+  | 'log_groups'
+  | 'roles'
+  | 'secrets'
+  | 'security_groups'
+  | 'ssm'
+  | 'subnets';
+
+/** What has been read so far, in the form of a scenario. */
+export interface Facts {
+  readonly reader: AccountReader;
+  readonly accountId: string;
+  /** The user's scenario. What it describes is not read. */
+  readonly own: Scenario;
+  /** The physical IDs of the deployed stacks and their resources, by type. The base creates them. */
+  readonly owned: Map<string, Set<string>>;
+  readonly exports: Map<string, string>;
+  readonly ssm: Map<string, JsonValue>;
+  readonly secrets: Map<string, true>;
+  readonly logGroups: string[];
+  readonly instances: JsonObject[];
+  readonly missingImages: string[];
+  readonly resources: Map<string, Map<string, JsonObject>>;
+  readonly missing: Map<MissingKind, string[]>;
+  readonly stacks: Map<string, JsonObject>;
+  readonly unread: { readonly [Kind in 'exports' | 'stacks' | 'resources']: string[] };
+}
+
+export function createFacts(reader: AccountReader, own: Scenario): Facts {
+  return {
+    reader,
+    accountId: String(own.account),
+    own,
+    owned: new Map(),
+    exports: new Map(),
+    ssm: new Map(),
+    secrets: new Map(),
+    logGroups: [],
+    instances: [],
+    missingImages: [],
+    resources: new Map(),
+    missing: new Map(),
+    stacks: new Map(),
+    unread: { exports: [], stacks: [], resources: [] },
+  };
+}
+
+export function addResource(
+  { resources }: Facts,
+  type: string,
+  id: string,
+  model: JsonObject,
+): void {
+  resources.set(type, (resources.get(type) ?? new Map()).set(id, model));
+}
+
+export function addMissing({ missing }: Facts, kind: MissingKind, name: string): void {
+  missing.set(kind, [...(missing.get(kind) ?? []), name]);
+}
+
+export function isOwned({ owned }: Facts, type: string, id: string): boolean {
+  return owned.get(type)?.has(id) === true;
+}
+
+/** Whether the user's scenario describes an item, lists it as missing, or has a complete list. */
+export function isDescribed(
+  { own: { world } }: Facts,
+  kind: MissingKind,
+  name: string,
+  type = '',
+): boolean {
+  const has = (section: JsonValue | undefined) =>
+    Array.isArray(section) ? section.includes(name) : getOwnMember(section, name) !== undefined;
+  return [
+    world[kind],
+    getOwnMember(world['missing'], kind),
+    getOwnMember(world['resources'], type),
+  ].some(has);
+}
+
+/** Combines the facts with the user's scenario, which takes precedence. Order is deterministic. */
+export function toScenario(facts: Facts): Scenario {
+  const { own } = facts;
+  const read = {
+    exports: toSortedObject(facts.exports),
+    ssm: toSortedObject(facts.ssm),
+    secrets: toSortedObject(facts.secrets),
+    log_groups: facts.logGroups.toSorted(),
+    instances: facts.instances.toSorted((a, b) =>
+      JSON.stringify(a).localeCompare(JSON.stringify(b)),
+    ),
+    resources: toSortedObject(
+      [...facts.resources].map(([type, all]) => [type, toSortedObject(all)]),
+    ),
+    unread: omitEmpty(toSortedLists(Object.entries(facts.unread))),
+  };
+  const { unread, ...described } = own.world;
+  const world = {
+    missing: toSortedLists(facts.missing),
+    ...omitEmpty(read),
+    stacks: toSortedObject(facts.stacks),
+  };
+  const images = facts.missingImages
+    .toSorted()
+    .map((image) => [image, { pull: ['not-found'], output: [] }]);
+  return {
+    ...own,
+    images: { ...Object.fromEntries(images), ...own.images },
+    world: mergeSections(world, described, 2),
+  };
+}
+
+function mergeSections(read: JsonObject, own: JsonObject, depth: number): JsonObject {
+  const merged = { ...read };
+  for (const [key, value] of Object.entries(own)) {
+    const other = getOwnMember(read, key);
+    if (Array.isArray(value) && Array.isArray(other)) merged[key] = [...value, ...other];
+    else if (depth > 0 && isObject(value) && isObject(other))
+      merged[key] = mergeSections(other, value, depth - 1);
+    else merged[key] = value;
+  }
+  return merged;
+}
+
+function toSortedObject(entries: Iterable<readonly [string, JsonValue]>): JsonObject {
+  return Object.fromEntries([...entries].sort(([a], [b]) => a.localeCompare(b)));
+}
+
+function toSortedLists(entries: Iterable<readonly [string, readonly string[]]>): JsonObject {
+  return toSortedObject([...entries].map(([key, items]) => [key, [...new Set(items)].sort()]));
+}
+
+function omitEmpty(sections: JsonObject): JsonObject {
+  return Object.fromEntries(
+    Object.entries(sections).filter(([, value]) => Object.keys(value ?? {}).length > 0),
+  );
+}

@@ -1,0 +1,202 @@
+import {
+  type JsonObject,
+  parseObject,
+  pickMembers,
+  toStrings,
+} from '../../../base/common/index.ts';
+import {
+  type Aws,
+  type ReadInput,
+  type ReadOutput,
+  readAll,
+  tryRead,
+} from '../../../base/sdk/index.ts';
+import { toBatches } from '../stack-services.ts';
+import { addMissing, addResource, type Facts, isDescribed, isOwned } from './facts.ts';
+
+// Converts EC2's descriptions to the properties of CloudFormation resources.
+
+const SUBNET = 'AWS::EC2::Subnet';
+const GROUP = 'AWS::EC2::SecurityGroup';
+const ENDPOINT = 'AWS::EC2::VPCEndpoint';
+const MAX_FILTER_VALUES = 200;
+
+const ROUTE_PROPERTIES = [
+  'DestinationCidrBlock',
+  'DestinationIpv6CidrBlock',
+  'DestinationPrefixListId',
+  'CarrierGatewayId',
+  'CoreNetworkArn',
+  'EgressOnlyInternetGatewayId',
+  'GatewayId',
+  'InstanceId',
+  'LocalGatewayId',
+  'NatGatewayId',
+  'NetworkInterfaceId',
+  'TransitGatewayId',
+  'VpcPeeringConnectionId',
+] as const;
+
+/** Reads subnets with the routes and endpoints of their VPCs, and security groups. */
+export async function readNetwork(facts: Facts, ids: readonly string[]): Promise<void> {
+  const subnets = ids.filter(
+    (id) =>
+      id.startsWith('subnet-') &&
+      !isOwned(facts, SUBNET, id) &&
+      !isDescribed(facts, 'subnets', id, SUBNET),
+  );
+  await readSubnets(facts, subnets);
+  const endpointGroups = [...(facts.resources.get(ENDPOINT)?.values() ?? [])].flatMap(
+    ({ SecurityGroupIds }) => toStrings(SecurityGroupIds),
+  );
+  const groups = [...new Set([...ids, ...endpointGroups])].filter(
+    (id) =>
+      id.startsWith('sg-') &&
+      !isOwned(facts, GROUP, id) &&
+      !isDescribed(facts, 'security_groups', id, GROUP),
+  );
+  await tryRead(`security groups ${groups.join(', ')}`, facts.unread.resources, async () => {
+    const found = (await describe(facts, 'DescribeSecurityGroups', 'group-id', groups)).flatMap(
+      ({ SecurityGroups = [] }) => SecurityGroups,
+    );
+    for (const id of groups) {
+      const group = found.find(({ GroupId }) => GroupId === id);
+      if (group === undefined) addMissing(facts, 'security_groups', id);
+      else addResource(facts, GROUP, id, toGroup(facts, group));
+    }
+  });
+}
+
+/** A filter omits unknown IDs, whereas a list of IDs would fail the whole request. */
+async function describe<
+  Operation extends `Describe${'RouteTables' | 'SecurityGroups' | 'Subnets' | 'VpcEndpoints'}`,
+>({ reader }: Facts, operation: Operation, Name: string, values: readonly string[]) {
+  const all: ReadOutput<'ec2', Operation>[] = [];
+  for (const Values of toBatches(values, MAX_FILTER_VALUES)) {
+    const input = { Filters: [{ Name, Values }] } as ReadInput<'ec2', Operation>;
+    all.push(await readAll(reader, 'ec2', operation, input));
+  }
+  return all;
+}
+
+/** Records subnets only with both routes and endpoints, because either can provide access. */
+async function readSubnets(facts: Facts, ids: readonly string[]): Promise<void> {
+  await tryRead(`subnets ${ids.join(', ')}`, facts.unread.resources, async () => {
+    const found = (await describe(facts, 'DescribeSubnets', 'subnet-id', ids)).flatMap(
+      ({ Subnets = [] }) => Subnets,
+    );
+    for (const id of ids) {
+      if (!found.some(({ SubnetId }) => SubnetId === id)) addMissing(facts, 'subnets', id);
+    }
+    // The endpoints of a VPC that another account shares are not visible.
+    const subnets = found.filter(({ OwnerId = facts.accountId }) => OwnerId === facts.accountId);
+    const vpcs = [...new Set(subnets.flatMap(({ VpcId }) => VpcId ?? []))];
+    const tables = await describe(facts, 'DescribeRouteTables', 'vpc-id', vpcs);
+    const endpoints = await describe(facts, 'DescribeVpcEndpoints', 'vpc-id', vpcs);
+    for (const subnet of subnets)
+      addSubnet(
+        facts,
+        subnet,
+        tables.flatMap(({ RouteTables = [] }) => RouteTables),
+      );
+    for (const endpoint of endpoints.flatMap(({ VpcEndpoints = [] }) => VpcEndpoints))
+      addEndpoint(facts, endpoint);
+  });
+}
+
+function addSubnet(facts: Facts, subnet: Aws.Subnet, tables: readonly Aws.RouteTable[]): void {
+  const { SubnetId = '', VpcId } = subnet;
+  const own = tables.filter((table) => table.VpcId === VpcId);
+  const table =
+    own.find(({ Associations }) => Associations?.some((link) => link.SubnetId === SubnetId)) ??
+    own.find(({ Associations }) => Associations?.some(({ Main }) => Main));
+  addResource(facts, SUBNET, SubnetId, {
+    ...pickMembers(subnet, [
+      'VpcId',
+      'CidrBlock',
+      'AvailabilityZone',
+      'MapPublicIpOnLaunch',
+      'Ipv6Native',
+    ]),
+    ...pickMembers(subnet.Ipv6CidrBlockAssociationSet?.[0], ['Ipv6CidrBlock']),
+  });
+  const RouteTableId = table?.RouteTableId ?? '';
+  if (table === undefined || isOwned(facts, 'AWS::EC2::RouteTable', RouteTableId)) return;
+  addResource(facts, 'AWS::EC2::SubnetRouteTableAssociation', SubnetId, { SubnetId, RouteTableId });
+  addResource(facts, 'AWS::EC2::RouteTable', RouteTableId, pickMembers(table, ['VpcId']));
+  for (const route of table.Routes ?? []) {
+    const {
+      DestinationCidrBlock: ipv4,
+      DestinationIpv6CidrBlock: ipv6,
+      DestinationPrefixListId: list,
+      GatewayId: gateway = '',
+    } = route;
+    const isImplicit = gateway === 'local' || (list !== undefined && gateway.startsWith('vpce-'));
+    const id = `${RouteTableId}|${ipv4 ?? ipv6 ?? list}`;
+    if (isImplicit || route.State === 'blackhole' || isOwned(facts, 'AWS::EC2::Route', id))
+      continue;
+    addResource(facts, 'AWS::EC2::Route', id, {
+      RouteTableId,
+      ...pickMembers(route, ROUTE_PROPERTIES),
+    });
+  }
+}
+
+function addEndpoint(facts: Facts, endpoint: Aws.VpcEndpoint): void {
+  const { VpcEndpointId: Id = '', State = '', Groups = [], PolicyDocument = '' } = endpoint;
+  if (!/^(available|pending)$/i.test(State) || isOwned(facts, ENDPOINT, Id)) return;
+  const policy = parseObject(PolicyDocument);
+  addResource(facts, ENDPOINT, Id, {
+    Id,
+    ...pickMembers(endpoint, [
+      'VpcId',
+      'ServiceName',
+      'VpcEndpointType',
+      'PrivateDnsEnabled',
+      'RouteTableIds',
+      'SubnetIds',
+    ]),
+    SecurityGroupIds: Groups.flatMap(({ GroupId }) => GroupId ?? []),
+    ...(policy && { PolicyDocument: policy }),
+  });
+}
+
+/** In CloudFormation, a group without egress rules would allow all outbound traffic. */
+const NO_TRAFFIC = { IpProtocol: 'icmp', CidrIp: '255.255.255.255/32' };
+
+function toGroup(facts: Facts, group: Aws.SecurityGroup): JsonObject {
+  const egress = toRules(facts, group.IpPermissionsEgress, 'Destination');
+  return {
+    ...pickMembers(group, ['VpcId']),
+    SecurityGroupIngress: toRules(facts, group.IpPermissions, 'Source'),
+    SecurityGroupEgress: egress.length > 0 ? egress : [NO_TRAFFIC],
+  };
+}
+
+function toRules(
+  facts: Facts,
+  permissions: readonly Aws.IpPermission[] | undefined,
+  side: 'Source' | 'Destination',
+): JsonObject[] {
+  return (permissions ?? []).flatMap((permission) => {
+    const {
+      IpRanges = [],
+      Ipv6Ranges = [],
+      PrefixListIds = [],
+      UserIdGroupPairs = [],
+    } = permission;
+    const peers: JsonObject[] = [
+      ...IpRanges.map(({ CidrIp = '' }) => ({ CidrIp })),
+      ...Ipv6Ranges.map(({ CidrIpv6 = '' }) => ({ CidrIpv6 })),
+      ...PrefixListIds.map(({ PrefixListId = '' }) => ({ [`${side}PrefixListId`]: PrefixListId })),
+      // A group of the deployed stack has another ID locally. Like a prefix list, it may match any peer.
+      ...UserIdGroupPairs.map(({ GroupId: id = '' }) => ({
+        [`${side}${isOwned(facts, GROUP, id) ? 'PrefixList' : 'SecurityGroup'}Id`]: id,
+      })),
+    ];
+    return peers.map((peer) => ({
+      ...pickMembers(permission, ['IpProtocol', 'FromPort', 'ToPort']),
+      ...peer,
+    }));
+  });
+}

@@ -1,0 +1,143 @@
+import { listNetworkIds } from '../../../aws/ec2/index.ts';
+import {
+  containsPlaceholder,
+  extractName,
+  filterObjects,
+  getAtPath,
+  type JsonValue,
+} from '../../../base/common/index.ts';
+import { expandExpressServices } from '../../../cloudformation/resources/index.ts';
+import {
+  findToken,
+  MASK,
+  type ResourceModel,
+  replaceDynamicReferences,
+} from '../../../input/language/index.ts';
+import type { CompiledStack } from './compile-stacks.ts';
+
+/** The names of things outside the templates, by what is needed of them. */
+export type References = {
+  readonly [Kind in
+    | 'imports'
+    | 'parameterValues'
+    | 'parameterNames'
+    | 'secrets'
+    | 'logGroups'
+    | 'roles'
+    | 'images'
+    | 'network'
+    | 'clusters'
+    | 'instanceClusters']: Set<string>;
+};
+
+type AddReference = (kind: keyof References, value: JsonValue | undefined) => void;
+
+/** Lists the references whose values are known before the deployment. */
+export function listReferences(stacks: readonly CompiledStack[]): References {
+  const found: References = {
+    imports: new Set(),
+    parameterValues: new Set(),
+    parameterNames: new Set(),
+    secrets: new Set(),
+    logGroups: new Set(),
+    roles: new Set(),
+    images: new Set(),
+    network: new Set(),
+    clusters: new Set(),
+    instanceClusters: new Set(),
+  };
+  // A parent passes its placeholders to its nested stacks.
+  const invented = stacks.flatMap(({ target, compiled }) => [
+    ...(compiled.model.invented ?? []),
+    ...(target.fromAssembly ? (target.invented ?? []) : []),
+  ]);
+  const add: AddReference = (kind, value) => {
+    if (typeof value !== 'string' || value === '' || value === MASK) return;
+    const isKnown =
+      findToken(value) === undefined &&
+      !value.includes('{{') &&
+      !containsPlaceholder(value, invented);
+    if (isKnown) found[kind].add(value);
+  };
+  for (const { target, compiled } of stacks) {
+    const { imports, parameters, resources } = compiled.model;
+    for (const name of imports) add('imports', name);
+    for (const { type, shown } of Object.values(parameters)) {
+      if (type.startsWith('AWS::SSM::Parameter::Value')) add('parameterValues', shown);
+    }
+    for (const resource of Object.values(resources)) {
+      addDynamicReferences(resource, add);
+      for (const id of listNetworkIds(resource.properties)) add('network', id);
+    }
+    for (const resource of expandExpressServices(Object.values(resources))) {
+      if (resource.type === 'AWS::ECS::Service') addCluster(resource, add);
+      if (resource.type === 'AWS::ECS::TaskDefinition')
+        addTaskReferences(resource, target.place.region, add);
+    }
+  }
+  return found;
+}
+
+function addDynamicReferences({ properties }: ResourceModel, add: AddReference): void {
+  replaceDynamicReferences(properties, (reference) => {
+    if (reference.service === 'secretsmanager') add('secrets', reference.secretId);
+    else if (reference.service !== 'malformed') {
+      const { service, name, version } = reference;
+      add(
+        service === 'ssm' ? 'parameterValues' : 'parameterNames',
+        version ? `${name}:${version}` : name,
+      );
+    }
+    return undefined;
+  });
+}
+
+function addCluster({ properties }: ResourceModel, add: AddReference): void {
+  const { Cluster: cluster, LaunchType: type, CapacityProviderStrategy: strategy } = properties;
+  if (typeof cluster !== 'string') return;
+  add('clusters', extractName(cluster));
+  if (!JSON.stringify(type ?? strategy ?? '').includes('FARGATE'))
+    add('instanceClusters', extractName(cluster));
+}
+
+function addTaskReferences({ properties }: ResourceModel, region: string, add: AddReference): void {
+  add('roles', properties['ExecutionRoleArn']);
+  add('roles', properties['TaskRoleArn']);
+  for (const container of filterObjects(properties['ContainerDefinitions'])) {
+    add('images', container['Image']);
+    add('secrets', getAtPath(container, ['RepositoryCredentials', 'CredentialsParameter']));
+    const getOption = (name: string) => getAtPath(container, ['LogConfiguration', 'Options', name]);
+    if ((getOption('awslogs-region') ?? region) === region)
+      add('logGroups', getOption('awslogs-group'));
+    const sources = [['Secrets'], ['LogConfiguration', 'SecretOptions']]
+      .flatMap((path) => filterObjects(getAtPath(container, path)))
+      .map(({ ValueFrom }) => ValueFrom);
+    for (const source of sources.filter((value) => typeof value === 'string')) {
+      if (source.includes(':secretsmanager:'))
+        add('secrets', source.split(':').slice(0, 7).join(':'));
+      else add('parameterNames', source);
+    }
+  }
+}
+
+/** Whether a template creates a resource with this name, or a custom resource might. */
+export function isCreatedBy(
+  stacks: readonly CompiledStack[],
+  type: string,
+  property: string,
+  name: string,
+): boolean {
+  return listResources(stacks).some(({ type: other, properties }) =>
+    other === type
+      ? stripSlash(String(properties[property])) === stripSlash(name)
+      : 'ServiceToken' in properties && JSON.stringify(properties).includes(name),
+  );
+}
+
+export function listResources(stacks: readonly CompiledStack[]): readonly ResourceModel[] {
+  return stacks.flatMap(({ compiled }) => Object.values(compiled.model.resources));
+}
+
+function stripSlash(name: string): string {
+  return name.replace(/^\//, '');
+}

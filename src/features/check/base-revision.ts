@@ -1,0 +1,237 @@
+// Reads the version of a project that `check --base` updates.
+
+import { mkdirSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { getMember, toEnvironmentKey } from '../../base/common/index.ts';
+import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import {
+  isSameStack,
+  keepDeclaredParameters,
+  omitChangedAssetNames,
+  selectRelated,
+} from '../../deploy/targets/base-targets.ts';
+import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
+import {
+  findBaseApp,
+  listsStacks,
+  loadBaseProject,
+  type Project,
+  type ProjectApp,
+  type ProjectVersion,
+  pairStacks,
+  type Revision,
+  readProjectConfig,
+  resolveRevision,
+  shareInstallation,
+} from '../../input/discovery/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { addProjectImages } from './group-images.ts';
+import type { LoadedProject } from './load-project.ts';
+import { type OpenedPart, openProjectApp } from './open-app.ts';
+import { openProject, resolveProjectPath } from './open-project.ts';
+import type { StackGroup } from './stack-groups.ts';
+import { replaceStandInDefaults } from './stand-in-defaults.ts';
+import type { PartialResult } from './unchecked.ts';
+
+export interface BaseRevision extends ProjectVersion {
+  readonly revision: Revision;
+  /** The copy of the repository. */
+  readonly root: string;
+  /** The work tree's project, with the choices of the pairing and the stacks that it added. */
+  readonly head: Project;
+}
+
+/** The stacks to deploy before a group, or why they cannot be read. */
+export interface GroupBase {
+  readonly stacks: readonly LinkedTarget[];
+  readonly unreadable?: PartialResult | undefined;
+}
+
+/** @throws UserError if the revision cannot be read */
+export function readBaseRevision(
+  name: string,
+  head: LoadedProject,
+  { config: file, environment }: CheckRequest,
+  outdir: string,
+): BaseRevision {
+  const { project } = head;
+  const revision = resolveRevision(project.directory, name);
+  const root = join(outdir, 'base');
+  mkdirSync(root);
+  const config = readProjectConfig(project.directory, { file, environment });
+  const base = loadBaseProject(revision, root, config, { file, environment });
+  if (project.apps.length > 0) shareInstallation(revision, root, base);
+  const pairs = pairStacks(head, base);
+  const emptied = config !== undefined && listsStacks(config) ? [] : pairs.emptied;
+  return {
+    revision,
+    root,
+    files: base.files,
+    project: { ...base.project, stacks: sortStacks(pairs.base) },
+    head: {
+      ...project,
+      stacks: sortStacks([...project.stacks, ...emptied]),
+      choices: [...project.choices, ...base.choices, ...pairs.choices],
+    },
+  };
+}
+
+/** Puts dependencies first, and forgets those that are not among the stacks. */
+function sortStacks(stacks: Project['stacks']): Project['stacks'] {
+  const byName = new Map(stacks.map((stack) => [stack.name, stack]));
+  return listNeeded([...byName.keys()], byName).map((stack) => ({
+    ...stack,
+    dependsOn: stack.dependsOn?.filter((name) => byName.has(name)) ?? [],
+    parameterSources: Object.fromEntries(
+      Object.entries(stack.parameterSources ?? {}).filter(([, source]) => byName.has(source.stack)),
+    ),
+  }));
+}
+
+/** Lists the named stacks, each after those that it depends on. */
+function listNeeded<Stack extends { readonly dependsOn?: readonly string[] }>(
+  names: readonly string[],
+  byName: ReadonlyMap<string, Stack>,
+): readonly Stack[] {
+  const seen = new Set<string>();
+  const visit = (name: string): readonly Stack[] => {
+    const stack = byName.get(name);
+    if (stack === undefined || seen.has(name)) return [];
+    seen.add(name);
+    return [...(stack.dependsOn ?? []).flatMap(visit), stack];
+  };
+  return names.flatMap(visit);
+}
+
+/** Reads the templates of the base and synthesizes its apps, as far as the groups update them. */
+export async function openBaseStacks(
+  base: BaseRevision,
+  groups: readonly StackGroup[],
+  input: CheckRequest,
+  scenario: Scenario | undefined,
+): Promise<ReadonlyMap<StackGroup, GroupBase>> {
+  // These options describe the images of the change.
+  const { dockerfiles, ...options } = input;
+  const request = { ...options, note: createBaseNote(base, input) };
+  const { project, files, head, root } = base;
+  const addImages = async (part: OpenedPart): Promise<OpenedPart> => {
+    const opened = { ...part, groups: replaceStandInDefaults(part.groups, files).groups };
+    // A simulation needs no Dockerfile to start the old tasks.
+    if (request.runtime !== 'docker') return opened;
+    const loaded = { project, files, listsImages: project.images.length > 0 };
+    return { ...opened, groups: (await addProjectImages(opened.groups, loaded, request)).groups };
+  };
+  const templates = await addImages(
+    await openProject({ ...project, apps: [] }, request, scenario, root),
+  );
+  const bases = new Map<StackGroup, GroupBase>();
+  for (const group of groups.filter(({ app }) => app === undefined)) {
+    bases.set(group, selectTemplates(templates, group.stacks));
+  }
+  for (const app of head.apps) {
+    const own = groups.filter((group) => group.app === app);
+    const old = locateBaseApp(base, app);
+    if (old === undefined || own.length === 0) continue;
+    const located = { ...old, includesAll: () => Promise.resolve(true) };
+    const place = findOnlyPlace(own.flatMap(({ stacks }) => stacks));
+    const opened = await addImages(
+      await openProjectApp(located, { ...project, ...place }, request, scenario),
+    );
+    for (const group of own) bases.set(group, selectAppStacks(opened, group.stacks, app));
+  }
+  return bases;
+}
+
+/** An app that loses its last service is still an update to check. */
+export async function hasBaseService(
+  base: BaseRevision,
+  app: ProjectApp,
+  input: CheckRequest,
+  scenario: Scenario | undefined,
+): Promise<boolean> {
+  const old = locateBaseApp(base, app);
+  if (old === undefined) return false;
+  const request = { ...input, note: createBaseNote(base, input) };
+  const located = { ...old, outdir: `${old.outdir}.probe` };
+  return (await openProjectApp(located, base.project, request, scenario)).groups.length > 0;
+}
+
+/** Names the revision instead of its temporary copy. */
+function createBaseNote({ root, revision }: BaseRevision, { note }: CheckRequest) {
+  const copy = relative('.', root);
+  const shorten = (text: string) =>
+    text.replaceAll(`${copy}${sep}`, `${revision.name}:`).replaceAll(copy, revision.name);
+  return (text: string) => note?.(`base: ${shorten(text)}`);
+}
+
+function locateBaseApp({ project, head, root }: BaseRevision, app: ProjectApp) {
+  const old = findBaseApp(app, head, project);
+  return (
+    old && {
+      ...old,
+      variables: { ...app.variables, ...old.variables },
+      stacks: [],
+      directory: resolveProjectPath(project, old.directory),
+      outdir: `${root}-${head.apps.indexOf(app)}.out`,
+      isBase: true,
+    }
+  );
+}
+
+/** Otherwise each version would take the default environment from its own cached lookups. */
+function findOnlyPlace(stacks: readonly LinkedTarget[]): Pick<Project, 'account' | 'region'> {
+  const [place, other] = new Map(
+    stacks.map((one) => [toEnvironmentKey(one.place), one.place]),
+  ).values();
+  return place && !other ? { account: place.accountId, region: place.region } : {};
+}
+
+function selectTemplates(
+  { groups, unchecked }: OpenedPart,
+  head: readonly LinkedTarget[],
+): GroupBase {
+  const all = new Map(groups.flatMap(({ stacks }) => stacks.map((one) => [one.stackName, one])));
+  const names = head.map(({ stackName }) => stackName);
+  const stacks = listNeeded(names, all).map((old) => {
+    const next = head.find(({ stackName }) => stackName === old.stackName);
+    const { place, unsetEnvFields = [] } = next ?? head[0] ?? old;
+    const identity = next && { invented: next.invented ?? [], inventions: next.inventions ?? [] };
+    return shareValues({ ...old, place, unsetEnvFields, ...identity }, next);
+  });
+  const unreadable = unchecked.find(({ result }) =>
+    result.stacks.some(({ stackName }) => names.includes(stackName)),
+  );
+  return { stacks, unreadable };
+}
+
+function selectAppStacks(
+  { groups, unchecked }: OpenedPart,
+  head: readonly LinkedTarget[],
+  app: ProjectApp,
+): GroupBase {
+  const findNext = (old: LinkedTarget) => head.find((next) => isSameStack(old, next));
+  const all = groups.flatMap(({ stacks }) =>
+    groups.length === 1 || stacks.some(findNext) ? stacks : [],
+  );
+  const needed = app.stacks?.length ? selectRelated(all, head) : all;
+  const stacks = needed.map((old) => {
+    const lookedUp = { ...head[0]?.lookedUp, ...old.lookedUp };
+    return shareValues(omitChangedAssetNames({ ...old, lookedUp }, head), findNext(old));
+  });
+  return { stacks, unreadable: unchecked[0] };
+}
+
+/** A placeholder in the base would make a value that only the work tree knows look like a change. */
+function shareValues(old: LinkedTarget, next: LinkedTarget | undefined): LinkedTarget {
+  const declared = getDeclarations(old);
+  const isMissing = ([name]: readonly [string, unknown]) =>
+    Object.hasOwn(declared, name) &&
+    getMember(declared[name], 'Default') === undefined &&
+    old.parameterSources?.[name] === undefined;
+  const shared = Object.entries(next?.parameters ?? {}).filter(isMissing);
+  return keepDeclaredParameters({
+    ...old,
+    parameters: { ...Object.fromEntries(shared), ...old.parameters },
+  });
+}

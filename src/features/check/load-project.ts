@@ -1,0 +1,48 @@
+import { UserError } from '../../base/common/index.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import { isFolder } from '../../deploy/targets/targets.ts';
+import {
+  applyProjectConfig,
+  discoverProject,
+  listProjectFiles,
+  type Project,
+  type ProjectFiles,
+  readProjectConfig,
+} from '../../input/discovery/index.ts';
+
+export interface LoadedProject {
+  readonly project: Project;
+  readonly files: ProjectFiles;
+  /** Whether the configuration lists the images, so that no others are searched for. */
+  readonly listsImages: boolean;
+}
+
+/**
+ * Discovers a project and applies its configuration.
+ *
+ * @throws UserError if the directory or the configuration is invalid
+ */
+export function loadProject(request: CheckRequest): LoadedProject {
+  const { project: discovered, files } = discoverWithoutConfig(request);
+  const { config: file, environment } = request;
+  const config = readProjectConfig(files.directory, { file, environment });
+  const project = applyProjectConfig(discovered, config, files);
+  return { project, files, listsImages: config?.settings.images !== undefined };
+}
+
+export function discoverWithoutConfig({
+  directory = '.',
+  environment,
+}: CheckRequest): LoadedProject {
+  validateDirectory(directory);
+  const files = listProjectFiles(directory);
+  const project = discoverProject(files, environment === undefined ? {} : { environment });
+  return { project, files, listsImages: false };
+}
+
+function validateDirectory(directory: string): void {
+  if (isFolder(directory)) return;
+  throw new UserError('InvalidOption', `"${directory}" is not a directory`, {
+    hint: 'Specify the directory of a project. For one template, use "overcast-cfn deploy <template> --ephemeral --invent".',
+  });
+}

@@ -1,0 +1,90 @@
+import { relative } from 'node:path';
+import { assertDefined } from '../../base/common/index.ts';
+import { mergeProofs } from '../../deploy/documents/proof.ts';
+import type { WarningOptions } from '../../deploy/requests/index.ts';
+import { getWorstVerdict, type ResultDocument } from '../../output/result/index.ts';
+import type { OpenedPart } from './open-app.ts';
+import type { PartialResult } from './unchecked.ts';
+
+/** Combines the results of separate accounts, of which there must be at least one. */
+export function mergeResults(
+  parts: readonly PartialResult[],
+  { failOn }: WarningOptions,
+): ResultDocument {
+  const results = makeNamesUnique(parts);
+  const collect = <Item>(list: (result: ResultDocument) => readonly Item[] | undefined) =>
+    results.flatMap((result) => list(result) ?? []);
+  const deployed = results.find(({ stacks }) => stacks.some(({ operation }) => operation !== null));
+  const { runtime } = assertDefined(deployed ?? results[0], 'there is a result');
+  const verdict = getWorstVerdict(results.map((result) => result.verdict));
+  const diagnosis = collect((result) => result.diagnosis);
+  const skippedStacks = collect((result) => result.skippedStacks);
+  const suppressed = collect((result) => result.suppressed);
+  const inventions = collect((result) => result.inventions);
+  const bases = results.flatMap((result) => result.base ?? []);
+  const base = bases.find((one) => !one.deployed) ?? bases[0];
+  const hasWarnings = diagnosis.some(({ severity }) => severity === 'warning');
+  return {
+    schemaVersion: 1,
+    verdict,
+    localVerdict: getWorstVerdict(results.map((result) => result.localVerdict)),
+    runtime: { ...runtime, deterministic: results.every((one) => one.runtime.deterministic) },
+    wallSeconds: Math.max(...results.map((result) => result.wallSeconds)),
+    ...mergeProofs(results),
+    inventions: [...new Map(inventions.map((one) => [JSON.stringify(one), one])).values()],
+    stacks: collect((result) => result.stacks),
+    ...(skippedStacks.length > 0 && { skippedStacks }),
+    diagnosis,
+    ...(suppressed.length > 0 && { suppressed }),
+    ...(failOn === 'warning' && verdict === 'stable' && hasWarnings && { failedOnWarnings: true }),
+    ...(base && { base }),
+  };
+}
+
+/** Stacks are renamed only in the result, because their names become part of resource names. */
+function makeNamesUnique(parts: readonly PartialResult[]): readonly ResultDocument[] {
+  const listNames = ({ stacks, skippedStacks = [] }: ResultDocument) =>
+    new Set([...stacks, ...skippedStacks].map(({ stackName }) => stackName));
+  const counts = new Map<string, number>();
+  for (const name of parts.flatMap(({ result }) => [...listNames(result)]))
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  return parts.map(({ origin, result }) => {
+    const own = listNames(result);
+    const rename = (name: string) =>
+      own.has(name) && counts.get(name) !== 1 ? `${name} (${origin})` : name;
+    const renameItem = <Item extends { readonly stackName: string }>(item: Item): Item => ({
+      ...item,
+      stackName: rename(item.stackName),
+    });
+    const { stacks, diagnosis, skippedStacks = [], suppressed = [] } = result;
+    return {
+      ...result,
+      stacks: stacks.map((stack) => ({
+        ...renameItem(stack),
+        parent: stack.parent && rename(stack.parent),
+      })),
+      diagnosis: diagnosis.map(renameItem),
+      suppressed: suppressed.map(renameItem),
+      skippedStacks: skippedStacks.map((stack) => ({
+        ...renameItem(stack),
+        ...(stack.blockedBy !== undefined && { blockedBy: rename(stack.blockedBy) }),
+      })),
+    };
+  });
+}
+
+/** Replaces the paths of temporary assemblies, which no longer exist when the result is read. */
+export function relocateAssemblies(
+  result: ResultDocument,
+  assemblies: OpenedPart['assemblies'],
+): ResultDocument {
+  if (assemblies.length === 0) return result;
+  const toJsonText = (path: string) => JSON.stringify(path).slice(1, -1);
+  let text = JSON.stringify(result);
+  for (const { actual, shown } of assemblies) {
+    // One form of the path can contain the other.
+    for (const path of [actual, relative('.', actual)].sort((a, b) => b.length - a.length))
+      text = text.replaceAll(toJsonText(path), () => toJsonText(shown));
+  }
+  return JSON.parse(text);
+}

@@ -1,0 +1,138 @@
+import { isAbsolute, join } from 'node:path';
+import { formatChoices, suggestName, UserError } from '../../base/common/index.ts';
+import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import { keepDeclaredParameters } from '../../deploy/targets/base-targets.ts';
+import { openTargets, resolveStackName } from '../../deploy/targets/targets.ts';
+import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
+import type {
+  Project,
+  ProjectApp,
+  ProjectChoice,
+  ProjectStack,
+} from '../../input/discovery/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { type OpenedPart, openProjectApp, toTargetOptions } from './open-app.ts';
+import { groupLinkedStacks } from './stack-groups.ts';
+import { reportUnusable } from './unchecked.ts';
+
+/**
+ * Reads the templates of a project and synthesizes its apps. Whatever fails becomes a result.
+ *
+ * @param outdir - An existing directory that receives the assemblies
+ * @param hadService - Keeps an app without a service, if its earlier version had one
+ */
+export async function openProject(
+  project: Project,
+  request: CheckRequest,
+  scenario: Scenario | undefined,
+  outdir: string,
+  hadService?: (app: ProjectApp) => Promise<boolean>,
+): Promise<OpenedPart> {
+  const parts = [openTemplates(project, request, scenario)];
+  for (const [index, app] of project.apps.entries()) {
+    const paths = {
+      directory: resolveProjectPath(project, app.directory),
+      outdir: join(outdir, `${index}.out`),
+      ...(hadService && { includesAll: () => hadService(app) }),
+    };
+    const part = await openProjectApp({ ...app, ...paths }, project, request, scenario);
+    parts.push({ ...part, groups: part.groups.map((group) => ({ ...group, app })) });
+  }
+  return {
+    groups: parts.flatMap(({ groups }) => groups),
+    unchecked: parts.flatMap(({ unchecked }) => unchecked),
+    choices: parts.flatMap(({ choices }) => choices),
+    assemblies: parts.flatMap(({ assemblies }) => assemblies),
+  };
+}
+
+export function resolveProjectPath({ directory }: Project, path: string): string {
+  return isAbsolute(path) ? path : join(directory, path);
+}
+
+function openTemplates(
+  project: Project,
+  request: CheckRequest,
+  scenario: Scenario | undefined,
+): OpenedPart {
+  const stacks: LinkedTarget[] = [];
+  const unchecked: OpenedPart['unchecked'][number][] = [];
+  for (const stack of project.stacks) {
+    try {
+      stacks.push(...openTemplate(stack, project, request, scenario));
+    } catch (error) {
+      unchecked.push({ origin: stack.template, result: reportUnusable(error, stack.name) });
+    }
+  }
+  const shared = { ...scenario?.parameters, ...request.parameterOverrides };
+  return {
+    groups: groupLinkedStacks(
+      stacks.map(keepDeclaredParameters),
+      new Map(project.stacks.map(({ name, group }) => [name, group])),
+    ),
+    unchecked,
+    choices: stacks.flatMap((stack) => listIgnoredParameters(stack, shared)),
+    assemblies: [],
+  };
+}
+
+function openTemplate(
+  stack: ProjectStack,
+  project: Project,
+  request: CheckRequest,
+  scenario: Scenario | undefined,
+): readonly LinkedTarget[] {
+  const { name, parametersFile, parameterSources = {}, dependsOn = [] } = stack;
+  const target = resolveProjectPath(project, stack.template);
+  const { stacks, notes } = openTargets(
+    {
+      ...toTargetOptions(target, { ...project, ...stack }, request),
+      ...(name !== resolveStackName({ target }) && { stackName: name }),
+      ...(parametersFile && { parametersFile: resolveProjectPath(project, parametersFile) }),
+    },
+    scenario,
+  );
+  for (const note of notes) request.note?.(note);
+  const given = { ...scenario?.parameters, ...request.parameterOverrides };
+  return stacks.map((opened) => {
+    const sources = Object.entries(parameterSources).filter(
+      ([key]) => Object.hasOwn(getDeclarations(opened), key) && !Object.hasOwn(given, key),
+    );
+    return {
+      ...opened,
+      dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
+      ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
+    };
+  });
+}
+
+/** Like `aws cloudformation deploy`, a stack ignores the values that it does not declare. */
+function listIgnoredParameters(stack: LinkedTarget, shared: object): readonly ProjectChoice[] {
+  const declared = getDeclarations(stack);
+  const names = Object.keys(stack.parameters).filter(
+    (name) => !Object.hasOwn(declared, name) && !Object.hasOwn(shared, name),
+  );
+  if (names.length === 0) return [];
+  const reason = `the template does not declare ${names.join(', ')}`;
+  return [{ kind: 'parameters', subject: stack.stackName, chosen: null, reason }];
+}
+
+/** @throws UserError if no stack declares one of the names, and none was left unread */
+export function validateParameterOverrides(
+  { groups, unchecked }: OpenedPart,
+  { parameterOverrides = {} }: CheckRequest,
+): void {
+  if (unchecked.length > 0) return;
+  const stacks = groups.flatMap((group) => group.stacks);
+  const declared = new Set(stacks.flatMap((stack) => Object.keys(getDeclarations(stack))));
+  const unknown = Object.keys(parameterOverrides).find((name) => !declared.has(name));
+  if (unknown === undefined) return;
+  const suggestion = suggestName(unknown, [...declared]);
+  throw new UserError('InvalidOption', `--parameter-overrides: no stack declares ${unknown}`, {
+    hint:
+      suggestion === undefined
+        ? `Declared parameters: ${formatChoices(unknown, declared)}.`
+        : `Did you mean ${suggestion}?`,
+  });
+}

@@ -1,0 +1,136 @@
+import { basename, resolve } from 'node:path';
+import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
+import {
+  type CheckRequest,
+  DEFAULTS,
+  type Outcome,
+  type ResolvedDeploy,
+} from '../../deploy/requests/index.ts';
+import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
+import { readScenario } from '../../deploy/targets/targets.ts';
+import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import type { Project } from '../../input/discovery/index.ts';
+import { validateOptions } from '../stacks/deploy.ts';
+import { hasBaseService, readBaseRevision } from './base-revision.ts';
+import { omitBorrowedStacks } from './borrowed-stacks.ts';
+import { addProjectImages } from './group-images.ts';
+import { type LoadedProject, loadProject } from './load-project.ts';
+import { mergeResults, relocateAssemblies } from './merge-results.ts';
+import { openProject, resolveProjectPath, validateParameterOverrides } from './open-project.ts';
+import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from './run-group.ts';
+import type { StackGroup } from './stack-groups.ts';
+import { replaceStandInDefaults } from './stand-in-defaults.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
+import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
+import { createGroupUpdater } from './update-group.ts';
+
+const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
+
+/** Checks a project. The store of the workspace is never opened. */
+export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
+  const request = { ...input, note: createUniqueNotes(input) };
+  const loaded = loadProject(request);
+  return withTemporaryDirectory((outdir) => checkProject(workspace, loaded, request, outdir));
+}
+
+async function checkProject(
+  workspace: Workspace,
+  loaded: LoadedProject,
+  request: CheckRequest,
+  outdir: string,
+): Promise<Outcome> {
+  const base =
+    request.base === undefined
+      ? undefined
+      : readBaseRevision(request.base, loaded, request, outdir);
+  const project = base?.head ?? loaded.project;
+  const shared = toDeployRequest(project, request);
+  validateOptions(shared);
+  validateWarningOptions(shared);
+  const scenario = readScenario(shared.scenario);
+  const opened = await openProject(
+    project,
+    request,
+    scenario,
+    outdir,
+    base && ((app) => hasBaseService(base, app, request, scenario)),
+  );
+  if (opened.groups.length > 0) validateParameterOverrides(opened, request);
+  const replaced = replaceStandInDefaults(opened.groups, loaded.files);
+  const { groups, choices } = await addProjectImages(replaced.groups, loaded, request);
+  const stacks = groups.flatMap((group) => group.stacks);
+  for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
+  const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
+  const inputs = { scenario, runtimeReason };
+  const deploy = base
+    ? await createGroupUpdater(workspace, shared, inputs, { base, groups, request })
+    : createGroupDeployer(workspace, shared, inputs);
+  const { parts, interrupted } = await runGroups(groups, deploy);
+  const all = [...opened.unchecked, ...omitBorrowedStacks(parts)];
+  const result = {
+    ...mergeResults(all.length === 0 ? [reportEmptyProject(project)] : all, request),
+    project: {
+      directory: project.directory,
+      choices: [...project.choices, ...opened.choices, ...replaced.choices, ...choices],
+    },
+  };
+  const copies = base ? [{ actual: base.root, shown: `${request.base}:` }] : [];
+  return { result: relocateAssemblies(result, [...opened.assemblies, ...copies]), interrupted };
+}
+
+/** Returns what the deployments of all groups have in common. */
+function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
+  const { directory, config, environment, context, base, dockerfiles, ...options } = request;
+  const { runtime = 'simulation', ignore = [] } = request;
+  // A configured scenario describes simulated images, and the option overrides it.
+  const configured = runtime === 'simulation' ? project.scenario : undefined;
+  return {
+    ...DEFAULTS.deploy,
+    ...(configured !== undefined && { scenario: resolveProjectPath(project, configured) }),
+    ...options,
+    target: project.directory,
+    runtime,
+    ignore: [...project.ignore, ...ignore],
+    capabilities: CAPABILITIES,
+    invent: true,
+    retriesSkipped: true,
+  };
+}
+
+async function runGroups(groups: readonly StackGroup[], deploy: GroupDeployer) {
+  const parts: PartialResult[] = [];
+  for (const [index, { stacks, ...group }] of groups.entries()) {
+    for (const { result, interrupted } of await runGroup(stacks, deploy)) {
+      parts.push({ ...group, result });
+      if (!interrupted && !lacksRuntime(result)) continue;
+      const unreached = groups.slice(index + 1).map((later) => ({
+        ...later,
+        result: {
+          ...result,
+          stacks: [],
+          diagnosis: [],
+          suppressed: [],
+          skippedStacks: later.stacks.map(
+            ({ stackName }) => ({ stackName, reason: 'aborted' }) as const,
+          ),
+        },
+      }));
+      return { parts: [...parts, ...unreached], interrupted };
+    }
+  }
+  return { parts, interrupted: false };
+}
+
+function reportEmptyProject(project: Project): PartialResult {
+  const name = basename(resolve(project.directory));
+  return { origin: name, result: reportUnusable(createEmptyProjectError(project), name) };
+}
+
+/** Every account would repeat the notes about the command's options. */
+function createUniqueNotes({ note }: CheckRequest): (text: string) => void {
+  const seen = new Set<string>();
+  return (text) => {
+    if (!seen.has(text)) note?.(text);
+    seen.add(text);
+  };
+}

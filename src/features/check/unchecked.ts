@@ -1,0 +1,61 @@
+import { UserError } from '../../base/common/index.ts';
+import { assignToStack } from '../../base/findings/index.ts';
+import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
+import { buildResultDocument, summarizeRuns } from '../../deploy/documents/result-document.ts';
+import type { Project } from '../../input/discovery/index.ts';
+import { buildUndeployedResult, type ResultDocument } from '../../output/result/index.ts';
+import type { StackGroup } from './stack-groups.ts';
+
+/** The result for one part of a project. */
+export interface PartialResult extends Omit<StackGroup, 'stacks'> {
+  readonly result: ResultDocument;
+}
+
+/**
+ * Reports an input that cannot be used. What is an invalid option for `deploy`, such as a malformed
+ * parameters file, here concerns only one stack.
+ *
+ * @throws the error itself if it is a bug
+ */
+export function reportUnusable(error: unknown, stackName: string): ResultDocument {
+  const isOption = error instanceof UserError && error.code === 'InvalidOption';
+  const cause = isOption ? new UserError('InvalidTarget', error.message, error) : error;
+  return buildRejectedOutcome(cause, stackName, 0).result;
+}
+
+/** An app that fails on this machine says nothing about its stacks. */
+export function reportUnsynthesized({ message, hint }: UserError, name: string): ResultDocument {
+  const stack = buildUndeployedResult(name, {
+    logicalId: '<stack>',
+    reason: message,
+    source: 'engine',
+    code: 'AppNotSynthesized',
+    then: null,
+  });
+  const finding = assignToStack(
+    {
+      code: 'APP-NOT-SYNTHESIZED',
+      severity: 'error',
+      logicalId: null,
+      title: message,
+      where: null,
+      evidence: [],
+      hint,
+    },
+    name,
+  );
+  const result = { ...stack, verdict: 'undetermined' } as const;
+  const summary = summarizeRuns([], [{ result, findings: [finding], assumptions: [] }]);
+  return buildResultDocument({ ...summary, seed: 0 });
+}
+
+export function createEmptyProjectError({ directory, apps }: Project): UserError {
+  const place = directory === '.' ? 'the working directory' : directory;
+  return apps.length > 0
+    ? new UserError('InvalidTarget', `No CDK app in ${place} has a container service`, {
+        hint: 'If a context value enables the service, pass it with -c <key>=<value>. To simulate other stacks, use "overcast-cfn deploy".',
+      })
+    : new UserError('InvalidTarget', `Found nothing to check in ${place}`, {
+        hint: 'Specify a directory with a cdk.json, a cloud assembly, or a template that has an ECS or App Runner service. Files that Git ignores are skipped.',
+      });
+}

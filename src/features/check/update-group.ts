@@ -1,0 +1,61 @@
+import { UserError } from '../../base/common/index.ts';
+import { buildBaseFailure } from '../../deploy/pipeline/base-failure.ts';
+import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
+import type { CheckRequest, ResolvedDeploy } from '../../deploy/requests/index.ts';
+import { isSameStack } from '../../deploy/targets/base-targets.ts';
+import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import { deployOnce } from '../stacks/deploy.ts';
+import {
+  deployEphemeral,
+  describeRemovedStack,
+  type OpenedInputs,
+  updateBase,
+} from '../stacks/deploy-ephemeral.ts';
+import { type BaseRevision, openBaseStacks } from './base-revision.ts';
+import type { GroupDeployer } from './run-group.ts';
+import type { StackGroup } from './stack-groups.ts';
+
+const INSTRUCTION = 'Use another revision, or remove --base to check the new version alone.';
+
+/** Like `createGroupDeployer`, but first deploys each group as it was in the base. */
+export async function createGroupUpdater(
+  workspace: Workspace,
+  shared: ResolvedDeploy,
+  { scenario, runtimeReason }: Required<Pick<OpenedInputs, 'scenario' | 'runtimeReason'>>,
+  {
+    base,
+    groups,
+    request,
+  }: { base: BaseRevision; groups: readonly StackGroup[]; request: CheckRequest },
+): Promise<GroupDeployer> {
+  if (describesAccount(scenario)) {
+    throw new UserError('InvalidOption', 'Cannot use --base with facts from an AWS account', {
+      hint: 'The scenario already has the deployed stacks. Remove --base, or use another scenario.',
+    });
+  }
+  const bases = await openBaseStacks(base, groups, request, scenario);
+  const { name: target } = base.revision;
+  return async (stacks) => {
+    const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
+    const { stacks: all = [], unreadable } = (group && bases.get(group)) ?? {};
+    if (unreadable !== undefined) {
+      const outcome = { result: unreadable.result, interrupted: false };
+      return buildBaseFailure(outcome, target, scenario !== undefined, INSTRUCTION);
+    }
+    // A stack that was rejected is left out of the next attempt on both sides.
+    const rejected = group?.stacks.filter((stack) => !stacks.includes(stack)) ?? [];
+    const old = all.filter(({ stackName }) => !rejected.some((one) => one.stackName === stackName));
+    const names = stacks.map(({ stackName }) => stackName);
+    const head = { stacks, notes: [], scenario, runtimeReason };
+    const assumptions = old
+      .filter((one) => one.fromAssembly && !group?.app?.stacks?.length)
+      .filter((one) => !stacks.some((next) => isSameStack(one, next)))
+      .map(({ stackName }) => describeRemovedStack(stackName));
+    const versions = { head, base: old, target, assumptions, instruction: INSTRUCTION };
+    return deployEphemeral(
+      workspace,
+      { ...shared, stacks: names, stackName: names[0] ?? '' },
+      (account, resolved) => updateBase(account, resolved, versions, deployOnce),
+    );
+  };
+}

@@ -1,0 +1,398 @@
+import { createStackWaitFinding } from '../../analysis/diagnosis/index.ts';
+import {
+  buildObservedRecord,
+  HANG_REASON,
+  hasTripped,
+  inferPreconditionFailures,
+  type ObservedOperation,
+  type ObservedWait,
+  selectAwaited,
+  selectRolledBack,
+} from '../../analysis/evidence/index.ts';
+import type { EpochMs, OperationId } from '../../base/common/index.ts';
+import {
+  append,
+  type EventRecord,
+  isFailureKind,
+  type PreconditionFailure,
+  readUnhealthyTarget,
+} from '../../base/events/index.ts';
+import {
+  assignToStack,
+  type Finding,
+  getPolicy,
+  isErrorFinding,
+} from '../../base/findings/index.ts';
+import { addVerifiedFix } from '../../deploy/fixes/try-fixes.ts';
+import { enrichFindings } from '../../deploy/pipeline/failure-locations.ts';
+import { diagnoseStack } from '../../deploy/pipeline/findings.ts';
+import { type DryRun, prepareDryRun } from '../../deploy/prediction/dry-run.ts';
+import { keepReproducedCandidates, predictDeploy } from '../../deploy/prediction/predict.ts';
+import { forkTransaction } from '../../deploy/workspace/transaction.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { buildStackResult, type StackResult, type Verdict } from '../../output/result/index.ts';
+import { applyAppRunnerVerdicts, recordAppRunnerFailures } from './observed-apprunner.ts';
+import { describeMissingEvidence, listServiceDoubts, listYoungServices } from './observed-gaps.ts';
+import { inferAwsScenario } from './observed-scenario.ts';
+import {
+  type AwsStack,
+  assumeCreateOperation,
+  type MatchedService,
+  NO_SOURCE,
+  type ObservedStack,
+} from './observed-stack.ts';
+import { listServiceWaits, type ServiceWait } from './recovery-waits.ts';
+
+const OPERATION = 'seen-on-aws' as OperationId;
+
+export interface StackExplanation {
+  readonly result: StackResult;
+  readonly findings: readonly Finding[];
+  readonly assumptions: readonly string[];
+  readonly waits?: readonly ServiceWait[] | undefined;
+}
+
+/** Diagnoses one stack on AWS, without its nested stacks. */
+export async function explainObservedStack(
+  observed: ObservedStack,
+  aws: AwsStack,
+): Promise<StackExplanation> {
+  const { dryRun, operation } = observed;
+  const { stack, services } = aws;
+  const scenario = inferAwsScenario(dryRun?.context.scenario, services, {
+    parts: Object.values(stack.resources),
+    refusals: services.flatMap(findStartFailures),
+  });
+  const known = operation ?? assumeCreateOperation(stack, services);
+  const { result, explained, ...whole } = diagnoseOperation(observed, aws, known, scenario);
+  const waits = listServiceWaits(observed, aws);
+  const findings = separateRollbacks(observed, aws, known, scenario, waits) ?? whole.findings;
+  // A service can fail although the events do not show the operation waiting for it.
+  const others = services.filter(
+    ({ resource }) =>
+      known.kind !== 'DELETE' &&
+      !explained.has(resource.logicalId) &&
+      !waits.some(({ wait }) => wait.isRollback && wait.logicalId === resource.logicalId),
+  );
+  const later = others.flatMap((service) => {
+    const { runningCount, desiredCount } = service.observed.view;
+    const isCause = runningCount === 0 && desiredCount > 0 && !findings.some(isErrorFinding);
+    const assumed = assumeCreateOperation(stack, [service]);
+    const found = diagnoseOperation(
+      observed,
+      { ...aws, appRunnerServices: [] },
+      assumed,
+      scenario,
+    ).findings.filter(isErrorFinding);
+    return found.map(
+      (finding): Finding => ({
+        ...finding,
+        severity: isCause ? 'error' : 'warning',
+        // CloudFormation is not waiting for this service.
+        evidence: finding.evidence.filter(({ text }) => text !== HANG_REASON),
+      }),
+    );
+  });
+  const all = [...findings, ...later];
+  const tried = dryRun ? await addFixes(dryRun, scenario, all) : all;
+  const doubts =
+    result.verdict === 'stable' && known.kind !== 'DELETE' ? listServiceDoubts(aws) : [];
+  const isOpen = doubts.length + later.length + known.gaps.length > 0;
+  // CloudFormation fails a service some time after its circuit breaker has tripped.
+  const isLost = waits.some(({ service, wait }) => hasTripped(service, wait));
+  const verdict = isLost ? 'failed' : decideVerdict(result, later.some(isErrorFinding), isOpen);
+  return {
+    result: { ...result, verdict: applyAppRunnerVerdicts(verdict, known, aws.appRunnerServices) },
+    waits,
+    findings: [...tried, ...(operation?.waits ?? []).map((wait) => createWaitFinding(wait, aws))],
+    assumptions: [
+      ...known.gaps,
+      ...doubts,
+      ...aws.appRunnerServices.flatMap((service) => service.doubts),
+      ...(result.verdict === 'stable'
+        ? listYoungServices(aws)
+        : describeMissingEvidence(observed, aws)),
+      ...listFixAssumptions(tried),
+      ...(dryRun && dryRun.context.scenario === undefined ? tried.flatMap(describeUntriedFix) : []),
+    ],
+  };
+}
+
+/** If a rollback fails too, its tasks must not hide why the update failed. Diagnoses each on its own. */
+function separateRollbacks(
+  observed: ObservedStack,
+  aws: AwsStack,
+  known: ObservedOperation,
+  scenario: Scenario,
+  waits: readonly ServiceWait[],
+): readonly Finding[] | undefined {
+  const failing = waits.filter(
+    ({ wait, deployment }) =>
+      (wait.isRollback || deployment.isEcsRollback) && deployment.progress !== 'progressing',
+  );
+  if (failing.length === 0) return undefined;
+  const narrow = (select: typeof selectAwaited) =>
+    aws.services.map((service) => {
+      const found = failing.find(({ wait }) => wait.logicalId === service.resource.logicalId);
+      return found ? { ...service, observed: select(service.observed, found.wait) } : service;
+    });
+  const diagnose = (services: readonly MatchedService[], operation: ObservedOperation) =>
+    diagnoseOperation(observed, { ...aws, services }, operation, scenario).findings;
+  const others = known.waits.filter(
+    (wait) => !wait.isRollback || !failing.some((item) => item.wait === wait),
+  );
+  const current = narrow(selectAwaited).filter((service) => !aws.services.includes(service));
+  const ofRollback = diagnose(current, assumeCreateOperation(aws.stack, current))
+    .filter(isErrorFinding)
+    // The rollback deploys the previous template, which no fix can change.
+    .map(({ remedies: _, ...finding }) => ({
+      ...finding,
+      title: `During the rollback: ${finding.title}`,
+      facts: { ...finding.facts, isDuringRollback: true as const },
+      where: null,
+    }));
+  return [...diagnose(narrow(selectRolledBack), { ...known, waits: others }), ...ofRollback];
+}
+
+/** An operation in progress can still succeed unless a resource failed or a hang was detected. */
+function decideVerdict(
+  { verdict, status, events }: StackResult,
+  isDown: boolean,
+  isOpen: boolean,
+): Verdict {
+  if (verdict === 'stable') return isDown ? 'failed' : isOpen ? 'undetermined' : 'stable';
+  if (verdict === 'would-hang') return verdict;
+  const hasFailed =
+    /ROLLBACK/.test(`${status}`) || events.some((event) => event.status.endsWith('_FAILED'));
+  if (hasFailed) return 'failed';
+  return status?.endsWith('_IN_PROGRESS') ? 'undetermined' : verdict;
+}
+
+function findStartFailures({ resource, definition, observed }: MatchedService) {
+  return inferPreconditionFailures(observed, {
+    service: { id: observed.view.serviceArn, properties: resource.properties },
+    definition: definition && {
+      id: definition.physicalId ?? '',
+      properties: definition.properties,
+    },
+  });
+}
+
+function diagnoseOperation(
+  { dryRun }: ObservedStack,
+  aws: AwsStack,
+  known: ObservedOperation,
+  scenario: Scenario,
+) {
+  const { stack, services } = aws;
+  const { kind, startedAtMs } = known;
+  const record = buildRecord(aws, known, dryRun);
+  const { world } = (dryRun?.context.tx ?? forkTransaction({ worlds: [] })).session('simulation');
+  const settings = { runtime: 'simulation', timing: 'aws', seed: 0, scenario } as const;
+  const snapshot = { ...world, record, settings: { [stack.stackId]: settings } };
+  const finishedAtMs = [...record.entries, ...services.map(({ observed }) => observed.view)].reduce(
+    (latest, { atMs }) => Math.max(latest, atMs) as EpochMs,
+    startedAtMs,
+  );
+  const result = buildStackResult({
+    stack,
+    record,
+    kind,
+    startedAtMs,
+    finishedAtMs,
+    paths: new Map([[stack.stackId, '']]),
+    changes: Object.keys(stack.resources).length,
+    currentServices: [],
+    runtime: 'simulation',
+    undetermined: false,
+    cutOff: false,
+  });
+  const own = diagnoseStack(stack, snapshot, []).map((finding) =>
+    finding.where?.file === NO_SOURCE.file ? { ...finding, where: null } : finding,
+  );
+  const enriched = dryRun ? enrichFindings(own, dryRun.planned) : own;
+  // A static check can replace the finding of a resource that AWS rejected. Its other errors are dropped.
+  const replaced = own.filter(({ code }) => !enriched.some((finding) => finding.code === code));
+  const findings = enriched.filter(
+    (finding) =>
+      !isErrorFinding(finding) ||
+      replaced.length > 0 ||
+      own.some(({ code }) => code === finding.code),
+  );
+  const explained = new Set(
+    record.entries.flatMap((event) =>
+      event.type === 'stack-resource' && event.cause ? event.logicalId : [],
+    ),
+  );
+  return {
+    result: omitPlaceholders(result, record),
+    findings: findings.map((finding) => omitLocalCommand(nameCause(finding, kind))),
+    explained,
+  };
+}
+
+/** Static checks normally name these causes, but a rollback has replaced the template that failed. */
+function nameCause(finding: Finding, kind: ObservedOperation['kind']): Finding {
+  const { code, cause, logicalId } = finding;
+  if (
+    code === 'RESOURCE-FAILED' &&
+    kind === 'UPDATE' &&
+    isFailureKind(cause?.detail, 'name-conflict')
+  ) {
+    return { ...finding, code: 'NAME-TAKEN', title: `The name of ${logicalId} is already in use` };
+  }
+  if (code !== 'SERVICE-NOT-STABLE' || cause?.hang?.kind !== 'holds') return finding;
+  return {
+    ...finding,
+    code: 'ECS-ROLLOUT-HOLDS',
+    title: `The deployment configuration of ${logicalId} blocks the update`,
+    hint: 'ECS can neither start nor stop a task. Increase MaximumPercent, or decrease MinimumHealthyPercent.',
+  };
+}
+
+/** `continue-rollback` is for local stacks. STACK-BLOCKED has the command for AWS, if one is needed. */
+function omitLocalCommand({ hint, ...finding }: Finding): Finding {
+  const rest = hint?.replace(/ ?After fixing the cause, run continue-rollback\..*$/, '');
+  return { ...finding, ...(rest && { hint: rest }) };
+}
+
+function omitPlaceholders(result: StackResult, { entries }: EventRecord): StackResult {
+  // A change set that failed validation leaves the status of the previous operation.
+  const isInvalid = entries.some((event) => 'validationErrors' in event);
+  const isComplete = result.status === `${result.operation}_COMPLETE` && !isInvalid;
+  return {
+    ...result,
+    // A failure during the cleanup does not fail an update.
+    ...(isComplete && { verdict: 'stable', failure: null }),
+    resources: result.resources.map((item) =>
+      item.source?.file === NO_SOURCE.file ? { ...item, source: null } : item,
+    ),
+    services: result.services.map((service) => ({
+      ...service,
+      tasks: service.tasks.filter(({ taskArn }) => taskArn !== ''),
+    })),
+  };
+}
+
+function buildRecord(
+  aws: AwsStack,
+  known: ObservedOperation,
+  dryRun: DryRun | undefined,
+): EventRecord {
+  const { stack, services, toAwsIds } = aws;
+  const resources = Object.values(stack.resources).map(
+    ({ logicalId, type, physicalId, properties }) => ({
+      logicalId,
+      type,
+      physicalId,
+      properties,
+    }),
+  );
+  const findService = (id: string) =>
+    services.find(({ resource }) => resource.logicalId === id)?.observed;
+  const record = buildObservedRecord(known, OPERATION, resources, findService);
+  recordAppRunnerFailures(record, aws.appRunnerServices);
+  const simulated = dryRun?.world.record.entries ?? [];
+  for (const event of simulated) {
+    if (event.type === 'instances-started')
+      append(record, { ...toAwsIds(event), atMs: known.startedAtMs });
+  }
+  for (const service of services) {
+    const { view, events } = service.observed;
+    const ended = simulated
+      .filter((event) => event.type === 'ecs-service-ended')
+      .find((event) => toAwsIds(event.service) === view.serviceArn);
+    // The sizes of instances are known only if the template launches them or the scenario has them.
+    const hasInstances = !events.some(({ kind }) => kind === 'no-instances');
+    const isDescribed = dryRun?.context.scenario?.world['instances'] !== undefined;
+    const instances = (ended?.instances ?? []).filter(
+      ({ startedBy }) => hasInstances && (startedBy || isDescribed),
+    );
+    for (const event of events) append(record, event);
+    append(record, {
+      // Backdated, so that the current state also explains earlier events.
+      type: 'ecs-service-ended',
+      atMs: known.startedAtMs,
+      service: view.serviceArn,
+      view: { ...view, desiredCount: getDesiredCount(service) },
+      obstacles: selectObstacles(service, toAwsIds(ended?.obstacles ?? [])),
+      instances: toAwsIds(instances),
+    });
+  }
+  return record;
+}
+
+/** Deleting a service, as a rollback does, sets its desired count to 0. */
+function getDesiredCount({ resource, observed: { response, view } }: MatchedService): number {
+  const isDeleted = (response['status'] ?? 'ACTIVE') !== 'ACTIVE';
+  const declared = Number(resource.properties['DesiredCount']);
+  return isDeleted && declared > 0 ? declared : view.desiredCount;
+}
+
+/**
+ * Prefers what the template proves, if it accounts for the observed error: which route or rule is
+ * missing, or that access is denied because a name is wrong.
+ */
+function selectObstacles(
+  service: MatchedService,
+  simulated: readonly PreconditionFailure[],
+): readonly PreconditionFailure[] {
+  const observed = findStartFailures(service);
+  const unhealthy = service.observed.events.findLast(({ kind }) => kind === 'unhealthy-target');
+  if (observed.length === 0) {
+    const { targetGroup, codes } = readUnhealthyTarget(unhealthy?.detail);
+    const isUnreachable = targetGroup !== '' && codes === undefined;
+    return simulated.filter(({ reason }) => isUnreachable && reason.includes(targetGroup));
+  }
+  return observed.flatMap((failure) => {
+    const action = /is not authorized to perform: \S+/.exec(failure.reason)?.[0];
+    const proven = simulated.filter(({ kind, reason }) =>
+      kind === 'missing'
+        ? action && reason.includes(action)
+        : kind === 'network' && kind === failure.kind,
+    );
+    return proven.length === 0
+      ? failure
+      : proven.map((item) => ({ ...item, reason: failure.reason }));
+  });
+}
+
+function createWaitFinding(wait: ObservedWait, { stack }: AwsStack): Finding {
+  const source = stack.model.resources[wait.logicalId]?.source;
+  const waiting = {
+    ...wait,
+    type: stack.resources[wait.logicalId]?.type || wait.type,
+    properties: stack.resources[wait.logicalId]?.properties ?? {},
+    source: source === NO_SOURCE ? undefined : source,
+  };
+  return assignToStack(createStackWaitFinding(waiting), stack.stackName);
+}
+
+async function addFixes(
+  { planned: { target } }: DryRun,
+  scenario: Scenario,
+  findings: readonly Finding[],
+): Promise<readonly Finding[]> {
+  if (!findings.some(({ remedies = [], where }) => remedies.length > 0 && where)) return findings;
+  const context = prepareDryRun(target, scenario);
+  const baseline = await predictDeploy(context, context.tx, [target], 'aws');
+  const reproduced = keepReproducedCandidates(findings, baseline);
+  return addVerifiedFix(context, context.tx, { target, findings: reproduced, targets: [target] });
+}
+
+function describeUntriedFix({ code, fix, severity }: Finding): string | [] {
+  const unknown = getPolicy({ code }).unobserved;
+  if (unknown === undefined || fix !== undefined || severity !== 'error') return [];
+  return `No fix for ${code} was verified. To try one, describe ${unknown} with --scenario`;
+}
+
+function listFixAssumptions(findings: readonly Finding[]): readonly string[] {
+  const fixed = findings.filter(({ fix, suggestedFix }) => fix ?? suggestedFix);
+  if (fixed.length === 0) return [];
+  return [
+    'The fix was tried in a simulation in which images behave like their latest tasks on AWS',
+    ...(fixed.some(({ code }) => code === 'OUT-OF-MEMORY')
+      ? ['A process that ran out of memory needs 1.5 times its limit']
+      : []),
+  ];
+}

@@ -1,0 +1,83 @@
+/** Chooses the gentlest way out of a status that rejects a deployment (stacks-on-aws.md#free-the-stack). */
+import { SERVICE_TYPE } from '../../analysis/evidence/index.ts';
+import type { StackEventResult, StackResult } from '../../output/result/index.ts';
+import {
+  type Advice,
+  adviseDeletion,
+  describeDeletion,
+  describeRollback,
+  listLastEvents,
+  type StackTree,
+  toStackAdvice,
+} from './recovery-advice.ts';
+
+const RETRY =
+  'Correct the cause and deploy again with rollback disabled, which keeps the resources that succeeded';
+
+/** Returns undefined if the stack is in progress or accepts a deployment. */
+export function adviseOnStatus(tree: StackTree): Advice | undefined {
+  switch (tree.root.status) {
+    case 'ROLLBACK_COMPLETE':
+      return adviseDeletion(
+        'To create the stack again, first delete it. The rollback has already deleted its resources, except those that it retained',
+        tree,
+      );
+    case 'CREATE_FAILED':
+      return [`${RETRY}. Deleting the stack instead ${describeDeletion(tree)}`];
+    case 'ROLLBACK_FAILED':
+    case 'DELETE_FAILED':
+      return adviseDeletion(
+        `The stack can only be deleted. Save what you need, remove whatever blocks the deletion, then delete the stack. This ${describeDeletion(tree)}`,
+        tree,
+      );
+    case 'UPDATE_FAILED':
+      return toStackAdvice(
+        `${RETRY}. Or return to the previous version, which ${describeRollback(tree)}`,
+        'rollback-stack',
+        tree,
+      );
+    case 'UPDATE_ROLLBACK_FAILED':
+      return adviseOnFailedRollback(tree);
+    default:
+      return undefined;
+  }
+}
+
+/** A retry comes first, unless it has been tried, or would deploy failing tasks again. */
+function adviseOnFailedRollback(tree: StackTree): Advice {
+  const { root, stacks } = tree;
+  const failures = stacks.flatMap((stack) =>
+    listRollbackFailures(stack).map(({ logicalId, type }) => ({
+      id: stack.parent === null ? logicalId : `${stack.stackName}.${logicalId}`,
+      type,
+    })),
+  );
+  const attempts = root.events.filter(
+    ({ physicalId, status }) => physicalId === root.stackId && status === 'UPDATE_ROLLBACK_FAILED',
+  );
+  const skipped = failures.filter(({ type }) => attempts.length > 1 || type === SERVICE_TYPE);
+  const toAdvice = (text: string) => toStackAdvice(text, 'continue-update-rollback', tree);
+  if (skipped.length === 0) {
+    return toAdvice(
+      'Correct the cause, then continue the rollback. If it fails again, this command shows how to skip the resources',
+    );
+  }
+  return [
+    ...toAdvice(
+      'If you can correct the cause, do that and omit --resources-to-skip. Otherwise, continue the rollback without the resources that failed. They stay as they are, and may lose resources that the update added. Make them match the template before the next update, or it may fail',
+    ),
+    '--resources-to-skip',
+    ...skipped.map(({ id }) => id),
+  ];
+}
+
+/** Only resources that failed during the rollback can be skipped. */
+function listRollbackFailures({ events, stackId }: StackResult): readonly StackEventResult[] {
+  const start = events.findLastIndex(
+    ({ physicalId, status }) => physicalId === stackId && status === 'UPDATE_ROLLBACK_IN_PROGRESS',
+  );
+  return listLastEvents(start < 0 ? [] : events.slice(start)).filter(
+    ({ status, statusReason }) =>
+      status === 'UPDATE_FAILED' && !/cancell?ed/i.test(statusReason ?? ''),
+  );
+}

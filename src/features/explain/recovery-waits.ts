@@ -1,0 +1,61 @@
+import {
+  type AwaitedDeployment,
+  assessAwaitedDeployment,
+  type DescribeResponses,
+  hasTaskFailed,
+  type ObservedService,
+  type ObservedWait,
+} from '../../analysis/evidence/index.ts';
+import { MINUTE_MS } from '../../base/common/index.ts';
+import type { AwsStack, ObservedStack } from './observed-stack.ts';
+
+/** A service that CloudFormation is creating, updating or rolling back. */
+export interface ServiceWait {
+  readonly wait: ObservedWait;
+  readonly service: ObservedService;
+  readonly deployment: AwaitedDeployment;
+  /** Another task definition of the service, whose tasks are running without failures. */
+  readonly workingDefinition: string | undefined;
+}
+
+/** A task that has run for less may be about to crash. */
+const PROVEN_MS = 2 * MINUTE_MS;
+
+export function listServiceWaits(
+  { operation, responses }: ObservedStack,
+  { services }: AwsStack,
+): readonly ServiceWait[] {
+  return (operation?.waits ?? []).flatMap((wait) => {
+    const service = services.find(
+      ({ resource }) => resource.logicalId === wait.logicalId,
+    )?.observed;
+    if (service === undefined || wait.kind === 'DELETE') return [];
+    const deployment = assessAwaitedDeployment(service, wait);
+    const workingDefinition = findWorkingDefinition(service, responses);
+    return { wait, service, deployment, workingDefinition };
+  });
+}
+
+function findWorkingDefinition(
+  { view, readAtMs = view.atMs }: ObservedService,
+  { taskDefinitions }: DescribeResponses,
+): string | undefined {
+  const [primary, ...earlier] = view.deployments;
+  return earlier.find(({ id, taskDefinition, failedTasks, rolloutState }) => {
+    const tasks = view.tasks.filter(({ deployment }) => deployment === id);
+    const isProven = tasks.some(
+      ({ startedAtMs, stopCode }) =>
+        stopCode === null && readAtMs - (startedAtMs ?? readAtMs) >= PROVEN_MS,
+    );
+    const isUnhealthy = tasks.some(({ containers }) =>
+      containers.some(({ healthStatus }) => healthStatus === 'UNHEALTHY'),
+    );
+    const hasFailed = failedTasks > 0 || rolloutState === 'FAILED' || tasks.some(hasTaskFailed);
+    // UpdateService rejects a task definition that has been deregistered.
+    const isActive = taskDefinitions.some(
+      (item) => item['taskDefinitionArn'] === taskDefinition && item['status'] === 'ACTIVE',
+    );
+    const isOther = taskDefinition !== primary?.taskDefinition;
+    return isOther && isActive && isProven && !isUnhealthy && !hasFailed;
+  })?.taskDefinition;
+}

@@ -1,0 +1,267 @@
+/** The public commands. Each opens the state directory of its request as a workspace. */
+
+import type {
+  ApiServer,
+  AwsExplainRequest,
+  AwsOutcome,
+  CheckRequest,
+  CommonOptions,
+  DeleteOutcome,
+  DeleteRequest,
+  DeployRequest,
+  DiffOutcome,
+  DiffRequest,
+  DoctorItem,
+  DoctorRequest,
+  EvidenceRequest,
+  ExecRequest,
+  ExecuteRequest,
+  ExplainRequest,
+  FollowRequest,
+  Listing,
+  Outcome,
+  ReadOptions,
+  RollbackRequest,
+  ServeRequest,
+  ServiceExplainRequest,
+} from '../deploy/requests/index.ts';
+import { openWorkspace } from '../deploy/workspace/workspace.ts';
+import { runChangeSet } from './stacks/change-sets.ts';
+import { runDelete } from './stacks/delete.ts';
+import { runDeploy } from './stacks/deploy.ts';
+import { runDiff } from './stacks/diff.ts';
+import { runDoctor } from './stacks/doctor.ts';
+import { runExplain, runPrintScenario } from './stacks/explain.ts';
+import type { AppStack, AppStacksRequest } from './stacks/list-app-stacks.ts';
+import {
+  queryEvents,
+  queryOutputs,
+  queryResources,
+  queryServices,
+  queryStack,
+  queryStacks,
+} from './stacks/read.ts';
+import { runContinueRollback, runRollback } from './stacks/rollback.ts';
+
+export { UserError } from '../base/common/index.ts';
+export type * from '../deploy/requests/index.ts';
+export { type AppliedFix, applyFix } from './stacks/apply-fix.ts';
+/** @internal `overcast-cfn/testing` publishes it as `simulate`. */
+export { deployInMemory } from './stacks/deploy-in-memory.ts';
+export { validate } from './stacks/validate.ts';
+
+/**
+ * Creates or updates the stacks of a template or cloud assembly and waits for the result.
+ * Independent stacks deploy in parallel. Stacks that depend on a failed one are skipped.
+ * Requests that CloudFormation would reject return the verdict `invalid`.
+ *
+ * @throws UserError if an option is invalid
+ */
+export async function deploy(request: DeployRequest): Promise<Outcome> {
+  return runDeploy(openWorkspace(request), request);
+}
+
+/**
+ * Finds the CDK apps and templates of a project, and deploys them in throwaway accounts. It runs the
+ * `app` command of each `cdk.json`, acknowledges all capabilities and generates placeholders for
+ * missing values. A stack that cannot be read or is rejected does not hide the others.
+ *
+ * @throws UserError if an option, the configuration or the scenario is invalid
+ */
+export async function check(request: CheckRequest = {}): Promise<Outcome> {
+  const { runCheck } = await import('./check/run-check.ts');
+  return runCheck(openWorkspace({}), request);
+}
+
+/**
+ * Writes what `check` would find to the project's configuration file, and returns its path.
+ *
+ * @internal Only the CLI uses it.
+ */
+export async function initProject(request: CheckRequest): Promise<string> {
+  const { runInit } = await import('./check/init-project.ts');
+  return runInit(request);
+}
+
+/** Executes a change set that `deploy` stored with `execute: false`. */
+export async function executeChangeSet(request: ExecuteRequest): Promise<Outcome> {
+  return runChangeSet(openWorkspace(request), request);
+}
+
+/** Deletes stacks, importers before exporters. Like DeleteStack, it ignores unknown names. */
+export async function deleteStacks(request: DeleteRequest): Promise<DeleteOutcome> {
+  return runDelete(openWorkspace(request), request);
+}
+
+/** Rolls back a stack that failed with rollback disabled. Deletes it if it was never stable. */
+export async function rollBack(request: RollbackRequest): Promise<Outcome> {
+  return runRollback(openWorkspace(request), request);
+}
+
+/** Continues the rollback of a stack in UPDATE_ROLLBACK_FAILED. */
+export async function continueRollback(request: RollbackRequest): Promise<Outcome> {
+  return runContinueRollback(openWorkspace(request), request);
+}
+
+/** Returns the change sets that `deploy` would execute. Changes nothing and takes no lock. */
+export async function diff(request: DiffRequest): Promise<DiffOutcome> {
+  return runDiff(openWorkspace(request), request);
+}
+
+/**
+ * Reads a stack from an AWS account and explains its last operation. Sends only read operations.
+ * A read that fails is listed in `assumptions`, and the verdict is then never `stable`.
+ *
+ * @throws UserError `UnknownStack` or `AccountUnreadable` if the stack cannot be described
+ */
+export async function explainFromAws(request: AwsExplainRequest): Promise<AwsOutcome> {
+  const { runExplainFromAws } = await import('./explain/explain-aws.ts');
+  return runExplainFromAws(request);
+}
+
+/**
+ * Reads an ECS service from an AWS account and explains its latest deployment, whichever tool
+ * started it. Sends only read operations. A deployment that was rolled back is `reverted`.
+ *
+ * @throws UserError `InvalidOption`, `UnknownService` or `AccountUnreadable`
+ */
+export async function explainService(request: ServiceExplainRequest): Promise<AwsOutcome> {
+  const { runExplainService } = await import('./explain/explain-service.ts');
+  return runExplainService(request);
+}
+
+/**
+ * Explains why a stack hangs or failed on AWS, from saved output of describe calls and, optionally,
+ * its template. Makes no calls to AWS. Fixes are verified in a simulation in which images behave
+ * like the observed tasks.
+ *
+ * @throws UserError if a file is invalid
+ */
+export async function explainEvidence(request: EvidenceRequest): Promise<Outcome> {
+  const { runExplainEvidence } = await import('./explain/explain-evidence.ts');
+  return runExplainEvidence(request);
+}
+
+/** Checks the installation, the state directory and Docker, and finds orphaned containers. */
+export async function doctor(request: DoctorRequest): Promise<readonly DoctorItem[]> {
+  return runDoctor(openWorkspace(request), request);
+}
+
+/**
+ * Returns the result of a stack's last operation, or a saved result. Runs nothing.
+ *
+ * @throws UserError `UnknownStack`; `InvalidOption` if several stacks exist and none is specified;
+ *   `InvalidTarget` if `resultFile` is not a result document
+ */
+export async function explain(request: ExplainRequest): Promise<Outcome> {
+  return runExplain(openWorkspace(request), request);
+}
+
+/** Returns a YAML scenario that reproduces a stack's last operation without containers. */
+export async function printScenario(request: ExplainRequest): Promise<string> {
+  return runPrintScenario(openWorkspace(request), request);
+}
+
+/**
+ * Serves the AWS API for the stacks and services of the state directory, on the loopback interface.
+ *
+ * @throws UserError if an option is invalid, or the port or the runtime is not available
+ */
+export async function serve(request: ServeRequest = {}): Promise<ApiServer> {
+  const { runServe } = await import('./serve/run-serve.ts');
+  return runServe(openWorkspace(request), request);
+}
+
+/**
+ * Lists the stacks of the CDK app in the working directory.
+ *
+ * @internal Only the CLI uses it.
+ */
+export async function listAppStacks(request: AppStacksRequest): Promise<readonly AppStack[]> {
+  const { runListAppStacks } = await import('./stacks/list-app-stacks.ts');
+  return runListAppStacks(request);
+}
+
+/** Lists the stacks that are not deleted, in the format of DescribeStacks. */
+export function listStacks(options: CommonOptions): Listing {
+  return queryStacks(openWorkspace(options), options);
+}
+
+/**
+ * Describes a stack by name or ID, in the format of DescribeStacks.
+ *
+ * @throws UserError `UnknownStack`
+ */
+export function describeStack(options: CommonOptions, name: string): Listing {
+  return queryStack(openWorkspace(options), options, name);
+}
+
+/** Lists the events of one or all stacks, oldest first, in the format of DescribeStackEvents. */
+export function stackEvents(options: CommonOptions, name?: string): Listing {
+  return queryEvents(openWorkspace(options), options, name);
+}
+
+/** Lists the resources of one or all stacks, in the format of DescribeStackResources. */
+export function stackResources(options: CommonOptions, name?: string): Listing {
+  return queryResources(openWorkspace(options), options, name);
+}
+
+/** Lists the outputs of one or all stacks, in the format of DescribeStacks, with any `LocalUrl`. */
+export function stackOutputs(options: CommonOptions, name?: string): Listing {
+  return queryOutputs(openWorkspace(options), options, name);
+}
+
+/** Lists the ECS services of one or all stacks, in the format of DescribeServices. */
+export async function listServices(options: ReadOptions, stack?: string): Promise<Listing> {
+  return queryServices(openWorkspace(options), options, stack);
+}
+
+/**
+ * Lists tasks in the format of DescribeTasks.
+ *
+ * @param service - a service, task, database or stack, by any name that a command prints, its
+ *   construct path or an unambiguous part of that. Omit it for the only stack that has services.
+ * @throws UserError `UnknownService`; `InvalidOption` if the name is ambiguous
+ */
+export async function listTasks(options: ReadOptions, service?: string): Promise<Listing> {
+  const { queryTasks } = await import('./stacks/tasks.ts');
+  return queryTasks(openWorkspace(options), options, service);
+}
+
+/**
+ * Returns the latest output of containers. That of a stack is in order of time, and each item names
+ * its `service`.
+ *
+ * @param target - a name, as for `listTasks`
+ * @param tail - the most lines to return for each container, by default 1,000
+ * @throws UserError `UnknownService`; `InvalidOption` if the name is ambiguous
+ */
+export async function containerLogs(
+  options: ReadOptions,
+  target?: string,
+  container?: string,
+  tail?: number,
+): Promise<Listing> {
+  const { queryLogs } = await import('./stacks/logs.ts');
+  return queryLogs(openWorkspace(options), options, target, container, tail);
+}
+
+/**
+ * Streams container output until the signal aborts, the target is deleted or the task stops.
+ *
+ * @internal Only the CLI uses it, and its types would require those of Node.js.
+ */
+export async function followLogs(request: FollowRequest): Promise<void> {
+  const { runFollowLogs } = await import('./stacks/logs.ts');
+  return runFollowLogs(openWorkspace(request), request);
+}
+
+/**
+ * Runs a command in a task, a service's newest running task or a database. Returns its exit code.
+ *
+ * @internal Only the CLI uses it, and its types would require those of Node.js.
+ */
+export async function execCommand(request: ExecRequest): Promise<number> {
+  const { runExec } = await import('./stacks/exec.ts');
+  return runExec(openWorkspace(request), request);
+}

@@ -1,0 +1,72 @@
+import { tryRead } from '../../../../base/sdk/index.ts';
+import type { AppRunnerService, Handoff, Inventory, InventoryStack } from '../../index.ts';
+import { readCertificates } from '../certificates.ts';
+import { readRebuildFacts } from './read-rebuild-facts.ts';
+import { readService } from './read-service.ts';
+import { readStacks } from './read-stacks.ts';
+import { COPILOT_TAGS, type InventoryContext } from './reading.ts';
+
+/**
+ * Reads a service, and either its Copilot environment or, after a handoff, the facts of a rebuild.
+ *
+ * @throws ReadError if the service or its tags cannot be read
+ */
+export async function readInventory(
+  reading: InventoryContext,
+  arn: string,
+  handoff: Handoff | undefined,
+): Promise<Inventory> {
+  const { reader, access, location, gaps } = reading;
+  const capturedAt = new Date((access.now ?? Date.now)()).toISOString();
+  const service = await readService(reading, arn);
+  const { [COPILOT_TAGS.app]: tagged, [COPILOT_TAGS.env]: stage } = service.tags[arn] ?? {};
+  const { app, env } = handoff ?? { app: tagged, env: stage };
+  const copilot = app && env ? { app, env } : undefined;
+  const stacks = copilot ? await readStacks(reading, copilot) : [];
+  const others = await Promise.all(
+    listIds(stacks, 'AWS::AppRunner::Service')
+      .filter((id) => id !== arn)
+      .map((id) => tryRead(`service ${id}`, gaps, () => readService(reading, id))),
+  );
+  const check = (one: AppRunnerService) => (copilot && !handoff ? checkWebAcl(one, stacks) : one);
+  const services = [check(service), ...others.flatMap((one) => (one ? check(one) : []))] as const;
+  const hosts = services.flatMap(({ domains }) => domains.map(({ name }) => name));
+  const certificates = await tryRead('the certificates', gaps, () =>
+    readCertificates(reader, hosts),
+  );
+  const keptStacks = stacks.map(({ name }) => name);
+  const facts = handoff && { ...(await readRebuildFacts(reading, service, handoff)), keptStacks };
+  return {
+    kind: 'inventory',
+    ...location,
+    capturedAt,
+    ...(copilot && { copilot }),
+    services,
+    stacks: handoff ? [] : stacks,
+    Certificates: certificates ?? [],
+    ...(facts && { rebuild: facts }),
+    gaps: gaps.toSorted(),
+  };
+}
+
+function listIds(stacks: readonly InventoryStack[], type: string): readonly string[] {
+  const resources = stacks.flatMap((stack) => stack.resources);
+  return resources.flatMap((one) => (one.type === type && one.physicalId) || []);
+}
+
+/** The stack that declares the web ACL or its association is the owner. */
+function checkWebAcl(service: AppRunnerService, stacks: readonly InventoryStack[]) {
+  if (service.WebACL === undefined) return service;
+  const { ARN } = service.WebACL;
+  const arn = service.Service.ServiceArn;
+  const hasOwner =
+    listIds(stacks, 'AWS::WAFv2::WebACL').some((id) => ARN.endsWith(`/${id.split('|')[1]}`)) ||
+    listIds(stacks, 'AWS::WAFv2::WebACLAssociation').includes(`${arn}|${ARN}`);
+  if (hasOwner) return service;
+  const blocker = {
+    key: 'web_acl_owner',
+    message: `No stack of the environment declares ${ARN} or its association, so its owner is unknown.`,
+    hint: "Import the association into the workload's add-ons stack as an AWS::WAFv2::WebACLAssociation.",
+  };
+  return { ...service, blockers: [...service.blockers, blocker] };
+}

@@ -1,0 +1,14 @@
+import type { Reading } from '../../../../base/sdk/index.ts';
+import type { Location } from '../../index.ts';
+import type { LiveAccess } from '../account.ts';
+
+export interface InventoryContext extends Reading {
+  readonly access: LiveAccess;
+  readonly location: Location;
+}
+
+export const COPILOT_TAGS = {
+  app: 'copilot-application',
+  env: 'copilot-environment',
+  workload: 'copilot-service',
+} as const;

@@ -1,0 +1,169 @@
+import { dirname, join } from 'node:path';
+import type { AccountReader } from '../../../base/sdk/index.ts';
+import { parseTime } from '../../internal/index.ts';
+import {
+  checkTwin,
+  findPosition,
+  formatStepScript,
+  includeAmendment,
+  listAmendmentSteps,
+  listRollbackSteps,
+  listSteps,
+  type MigrationReport,
+  normalizeName,
+  type Observation,
+  type RebuildManifest,
+  type Step,
+} from '../index.ts';
+import { type LiveAccess, readAccount } from './account.ts';
+import { readAdoptionStatus } from './adoption-status.ts';
+import { readCertificates } from './certificates.ts';
+import { readDocumentWithoutValues } from './documents.ts';
+import { readProgress } from './read-progress.ts';
+import {
+  getAppRunnerWork,
+  getEcsWork,
+  readAppRunnerService,
+  readEcsService,
+  readScalableTarget,
+  readTargetHealth,
+  readTaskDefinition,
+} from './verify/live.ts';
+import { readRecords } from './zones.ts';
+
+/** Reports the step that an adoption or a rebuild has reached, and the next one. */
+export function runStatus(
+  request: LiveAccess & { readonly manifest: string },
+): Promise<MigrationReport> {
+  const manifest = readDocumentWithoutValues(request.manifest, 'adoption', 'rebuild');
+  const directory = dirname(request.manifest);
+  if (manifest.kind === 'adoption')
+    return readAccount(request, manifest, (reader) =>
+      readAdoptionStatus(reader, manifest, directory),
+    );
+  return readAccount(request, manifest.migration, async (reader) =>
+    describeStatus(manifest, await observe(reader, manifest, directory), directory),
+  );
+}
+
+async function observe(
+  reader: AccountReader,
+  manifest: RebuildManifest,
+  directory: string,
+): Promise<Observation> {
+  const { migration, staged } = manifest;
+  const live = { reader, migration };
+  const { host, zone, generatedAt } = migration;
+  const [certificates, service, target, health, records, appRunner] = await Promise.all([
+    readCertificates(reader, [host]),
+    readEcsService(live),
+    readScalableTarget(live),
+    readTargetHealth(live),
+    readRecords(reader, zone, host),
+    readAppRunnerService(live),
+  ]);
+  const running = (service?.deployments ?? []).filter(
+    ({ status, runningCount }) => status !== 'PRIMARY' && runningCount !== 0,
+  );
+  const [definition, ...earlier] = await Promise.all(
+    (service && migration.work ? [service, ...running] : []).map(({ taskDefinition }) =>
+      readTaskDefinition(live, taskDefinition),
+    ),
+  );
+  const ecsWork = getEcsWork(migration, definition ?? {});
+  const isStarted = (target?.MaxCapacity ?? 0) > 0;
+  const isStopped = !isStarted && service?.desiredCount === 0;
+  const arn = staged['cert-requested']?.arn;
+  return {
+    hasCertificate: certificates.some((certificate) =>
+      arn === undefined
+        ? normalizeName(certificate.DomainName ?? '') === host &&
+          parseTime(certificate.CreatedAt) >= Date.parse(generatedAt)
+        : certificate.CertificateArn === arn,
+    ),
+    hasService: service !== undefined,
+    isStarted,
+    isStopped,
+    hasFailedDeployment: (service?.deployments ?? []).some(
+      ({ status, rolloutState }) => status === 'PRIMARY' && rolloutState === 'FAILED',
+    ),
+    healthyTargets: health.filter(({ State }) => State === 'healthy').length,
+    desiredCount: service?.desiredCount,
+    records,
+    appRunnerStatus: appRunner.Status,
+    revision: service?.taskDefinition,
+    appRunnerWork: getAppRunnerWork(migration, appRunner),
+    isCopyable: !!definition && [...checkTwin(migration, { arn: '', definition })].length === 0,
+    isOffRevision: ecsWork === 'off',
+    ecsWork: isStopped ? 'off' : ecsWork,
+    hasOldWorkers: earlier.some((other) => getEcsWork(migration, other) === 'on'),
+    ...readProgress(manifest, directory),
+  };
+}
+
+function describeStatus(
+  manifest: RebuildManifest,
+  seen: Observation,
+  directory: string,
+): MigrationReport {
+  const { migration } = manifest;
+  const position = includeAmendment(manifest, seen, findPosition(manifest, seen));
+  const { reached, next, rollback, emergency, isRollingBack, weights, blockers } = position;
+  const format = (step: Step | undefined) => step && formatStepScript(step, migration, directory);
+  const runbook = [
+    ...listSteps(migration),
+    ...listAmendmentSteps(migration),
+    ...listRollbackSteps(migration),
+  ];
+  const isInRunbook = (step: Step) => runbook.some(({ id }) => id === step.id);
+  const isRolledBack = isRollingBack && next === undefined && blockers.length === 0;
+  const { deleted = [] } = seen;
+  // After a manual change, the last step that the account shows is not the last one that ran.
+  const isOffRunbook = position.mustRollBack && blockers.some(({ key }) => key === 'manual_change');
+  const progress = reached ? `at step ${reached.id}` : 'not started';
+  const state = isOffRunbook ? 'interrupted by a manual change' : progress;
+  const lines = [
+    `The migration of ${migration.appRunner.name} is ${isRolledBack ? 'rolled back' : isRollingBack ? 'being rolled back' : state}.`,
+    seen.hasService && `  Healthy ECS targets: ${seen.healthyTargets}`,
+    weights && `  Weights: App Runner ${weights[0]}, ECS ${weights[1]}`,
+    migration.work &&
+      `  Background work: App Runner ${seen.appRunnerWork}${seen.hasService ? `, ECS ${seen.ecsWork}` : ''}`,
+    seen.appRunnerStatus === 'PAUSED' &&
+      '  App Runner is paused. Resume it before traffic returns.',
+    seen.ecsWork === 'on' &&
+      deleted.length > 0 &&
+      `  The last plan lacked ${deleted.join(', ')}, so the rollback returns traffic first and stops the tasks. If you have restored that, run the blocked step again instead.`,
+    ...(emergency && emergency !== next
+      ? ['In an emergency, this returns all traffic to App Runner:', format(emergency)]
+      : []),
+    ...(rollback && rollback.id !== next?.id
+      ? [
+          `To roll back, start at step ${rollback.id}.`,
+          !isInRunbook(rollback) && rollback !== emergency && format(rollback),
+        ]
+      : []),
+    position.mustRollBack &&
+      next &&
+      'The migration cannot continue from here, so the next steps roll it back.',
+    next &&
+      `Next: ${next.id} (${next.title}). ${isInRunbook(next) ? `Read its notes in ${join(directory, 'RUNBOOK.md')}, and run:` : `${next.text} Run:`}`,
+    format(next),
+  ];
+  return {
+    blockers,
+    summary: lines.filter((line) => typeof line === 'string'),
+    details: {
+      mode: 'rebuild',
+      step: reached?.id ?? null,
+      next: next?.id ?? null,
+      // Released, although it replaces the name of the command that other documents have here.
+      command: format(next) ?? null,
+      nextCommand: format(next) ?? null,
+      emergencyCommand: format(emergency) ?? null,
+      rollback: rollback?.id ?? null,
+      rollbackCommand: format(rollback) ?? null,
+      isRollingBack,
+      weights: weights ? [...weights] : null,
+    },
+  };
+}

@@ -1,0 +1,163 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Verdict } from '../../../output/result/index.ts';
+import { readText } from '../../internal/index.ts';
+import {
+  type Blocker,
+  describeFit,
+  describeProof,
+  findCloudFormationBlockers,
+  formatCloudFormation,
+  formatDecisionsTemplate,
+  formatReport,
+  type MigrationReport,
+  MOVED_TAG,
+  needsDigest,
+  type ProofStep,
+  parseDecisions,
+  type Source,
+  type Translation,
+  translateService,
+  UNVERIFIED,
+} from '../index.ts';
+import type { LiveAccess } from './account.ts';
+import { readSource, type SourceRequest } from './translate-source.ts';
+import { writeGeneratedFiles } from './write-files.ts';
+
+export interface TranslateRequest extends SourceRequest {
+  /** A file that does not exist yet has no decisions. */
+  readonly decisions: string;
+  readonly out: string;
+  readonly format: 'fargate' | 'express';
+  /** If set, a tag for which no digest is decided is resolved in its registry. */
+  readonly resolveWith?: LiveAccess | undefined;
+}
+
+const TEMPLATE = 'template.yml';
+const REPORT = 'REPORT.md';
+const DECISIONS_TEMPLATE = 'decisions.template.yml';
+
+/** Translates an App Runner service, simulates the result, and writes the template and the report. */
+export async function translate(
+  request: TranslateRequest,
+): Promise<MigrationReport & { readonly verdict?: Verdict }> {
+  const { out, decisions: file, region, account, scenario } = request;
+  const source = readSource(request);
+  const text = existsSync(file)
+    ? readText(file, 'Specify a decisions file in YAML format.')
+    : undefined;
+  const decided = text ? parseDecisions(text, file) : {};
+  const pin = await findDigest(source, decided.image_digest, request);
+  const decisions = { ...decided, ...(pin.digest && { image_digest: pin.digest }) };
+  const translation = checkOutput(
+    source,
+    translateService(source, decisions, request.format),
+    pin.blocker,
+  );
+  const isUndecided = needsDigest(source) && !pin.digest && request.format === 'fargate';
+  const { model, missingDecisions, unusedDecisions, notes } = translation;
+  const template = model && { file: join(out, TEMPLATE), text: formatCloudFormation(model) };
+  let proof: readonly ProofStep[] = [];
+  if (model && template) {
+    const { proveTemplate } = await import('./translate-proof.ts');
+    const options = {
+      ...(region && { region }),
+      ...(account && { account }),
+      ...(scenario && { scenario }),
+    };
+    proof = await proveTemplate(model, template, options);
+  }
+  const files = [
+    ...(template ? [{ name: TEMPLATE, content: template.text, isPrivate: true }] : []),
+    { name: REPORT, content: formatReport(translation, proof) },
+  ];
+  const edited = writeGeneratedFiles(out, files);
+  const written = edited.length > 0 ? [] : files.map(({ name }) => join(out, name));
+  const verdict = proof.at(-1)?.verdict;
+  const indent = (line: string) => `  ${line}`;
+  const summary = [
+    ...(text === undefined ? [`${file} does not exist, so no decisions are made yet.`] : []),
+    ...unusedDecisions.map((key) => `Ignoring ${key}, which does not apply to this service.`),
+    ...pin.summary,
+    ...(translation.expressFit
+      ? ['Fit for Express Mode:', ...describeFit(translation).map(indent)]
+      : []),
+    ...written.map((path) => `Wrote ${path}`),
+    ...(missingDecisions.length > 0 || isUndecided
+      ? [writeDecisionsTemplate(source, request)]
+      : []),
+    ...(!model && existsSync(join(out, TEMPLATE))
+      ? [`${join(out, TEMPLATE)} is from an earlier run.`]
+      : []),
+    ...(model
+      ? [`Parameters to supply: ${model.inputs.map(({ name }) => name).join(', ') || 'none'}`]
+      : []),
+    ...(verdict ? ['', `${verdict.toUpperCase()}: ${model?.name} on ECS, in simulation`] : []),
+    ...describeProof(proof).map(indent),
+    ...(verdict && verdict !== 'stable'
+      ? [
+          `For details, deploy ${template?.file} with --invent --parameter-overrides StartTasks=true.`,
+        ]
+      : []),
+    ...(verdict ? [UNVERIFIED] : []),
+  ];
+  const details = {
+    service: translation.serviceName,
+    files: written,
+    missingDecisions: missingDecisions.map(({ key }) => key),
+    unusedDecisions,
+    imageDigest: needsDigest(source) ? pin.digest?.split('@').at(-1) : undefined,
+    parameters: model?.inputs,
+    expressFit: translation.expressFit,
+    notes,
+    verdict,
+    proof,
+  };
+  return {
+    blockers: [...translation.blockers, ...missingDecisions, ...edited],
+    summary,
+    details: JSON.parse(JSON.stringify(details)),
+    ...(verdict && { verdict }),
+  };
+}
+
+/** A decision takes precedence, so that repeating the command cannot change the image. */
+async function findDigest(
+  source: Source,
+  decided: string | undefined,
+  { resolveWith, decisions }: TranslateRequest,
+): Promise<{ digest?: string | undefined; blocker?: Blocker; summary: readonly string[] }> {
+  if (!needsDigest(source)) return { digest: decided, summary: [] };
+  if (decided)
+    return { digest: decided, summary: [`Using image_digest from ${decisions}. ${MOVED_TAG}`] };
+  if (!resolveWith) return { summary: [] };
+  const found = await (await import('./translate-image.ts')).resolveImage(source, resolveWith);
+  if (typeof found !== 'string') return { blocker: found, summary: [] };
+  const advice = `Resolved the tag. ${MOVED_TAG} To keep this digest, add it to ${decisions}:`;
+  return { digest: found, summary: [advice, `  image_digest: ${found}`] };
+}
+
+/** @param unresolved - Why the tag could not be resolved. It replaces the advice to resolve it. */
+function checkOutput(source: Source, translation: Translation, unresolved?: Blocker): Translation {
+  const found = findCloudFormationBlockers(source, translation.model);
+  const blockers = translation.blockers.map((blocker) =>
+    blocker.key === 'ImageIdentifier' ? (unresolved ?? blocker) : blocker,
+  );
+  return {
+    ...translation,
+    ...(found.length > 0 && { model: undefined }),
+    blockers: [...blockers, ...found],
+  };
+}
+
+/** Returns what happened. An edited template does not block, because it may be the decisions file. */
+function writeDecisionsTemplate(source: Source, { out, decisions }: TranslateRequest): string {
+  const path = join(out, DECISIONS_TEMPLATE);
+  const file = {
+    name: DECISIONS_TEMPLATE,
+    content: formatDecisionsTemplate(source),
+    isPrivate: true,
+  };
+  if (writeGeneratedFiles(out, [file]).length > 0) return `Kept ${path}, which was edited.`;
+  return `Wrote ${path}. Copy its keys to ${decisions} and answer them.`;
+}

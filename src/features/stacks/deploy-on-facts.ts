@@ -1,0 +1,107 @@
+import { getMember, isObject, type JsonValue, UserError } from '../../base/common/index.ts';
+import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
+import { NO_DRIFT } from '../../deploy/pipeline/account-assumptions.ts';
+import { buildBaseFailure } from '../../deploy/pipeline/base-failure.ts';
+import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
+import {
+  addDeployedTemplates,
+  findDeployedStack,
+  openDeployedTarget,
+  toBaseScenario,
+} from '../../deploy/targets/deployed-targets.ts';
+import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
+import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import { type Deploy, deployBase } from './deploy-ephemeral.ts';
+
+const NOT_UPDATABLE = /_IN_PROGRESS$|^(DELETE|\w*ROLLBACK)_FAILED$/;
+const BASE_INSTRUCTION =
+  'To check the new version alone, save the facts with --save-scenario, remove world.stacks from the file, and use it with --scenario.';
+
+/**
+ * Deploys in a throwaway account with a scenario that describes a real one, as an update of the
+ * stacks in `world.stacks`.
+ *
+ * @throws UserError if an option or a deployed template is invalid
+ */
+export async function deployOnFacts(
+  { clock }: Workspace,
+  input: ResolvedDeploy,
+  head: Targets & { readonly scenario: Scenario },
+  deploy: Deploy,
+): Promise<Outcome> {
+  if (!input.execute) {
+    throw new UserError('InvalidOption', 'Cannot use --no-execute with facts from an AWS account', {
+      hint: 'A change set cannot be executed later, because no state is saved. Remove --no-execute.',
+    });
+  }
+  const { world } = head.scenario;
+  const { unread } = world;
+  // Without the exports or the previous parameters, a missing value proves nothing.
+  const invent =
+    input.invent || (getMember(unread, 'exports') ?? getMember(unread, 'stacks')) !== undefined;
+  const request: ResolvedDeploy = { ...input, ephemeral: true, runtime: 'simulation', invent };
+  const pairs = head.stacks.flatMap((stack) => {
+    const deployed = findDeployedStack(world, stack.stackName);
+    return deployed === undefined ? [] : [{ stack, deployed }];
+  });
+  for (const { stack, deployed } of pairs) {
+    const error = checkStatus(stack, String(getMember(deployed, 'status')));
+    if (error !== undefined) return buildRejectedOutcome(error, stack.stackName, input.seed ?? 0);
+  }
+  const entries = pairs.map(({ deployed }) => deployed);
+  const base = addDeployedTemplates(
+    {
+      stacks: pairs.map(({ stack, deployed }) => openDeployedTarget(stack, deployed)),
+      scenario: toBaseScenario(head.scenario, entries),
+    },
+    entries,
+  );
+  const workspace = createWorkspace({ clock });
+  const target = `deployed/${pairs.map(({ stack }) => stack.stackName).join(',')}`;
+  const failure = await deployBase(
+    workspace,
+    { ...request, invent: true, predict: false, runFunctions: false, capabilities: CAPABILITIES },
+    { ...base, notes: [] },
+    deploy,
+  );
+  if (failure !== undefined) return buildBaseFailure(failure, target, false, BASE_INSTRUCTION);
+  // Each prediction copies the scenario, and no longer needs the templates.
+  const scenario = { ...head.scenario, world: { ...world, stacks: {} } };
+  const { result, interrupted } = await deploy(workspace, request, {
+    ...addDeployedTemplates({ stacks: head.stacks, scenario }, entries),
+    notes: head.notes,
+    runtimeReason: 'a local copy of the AWS account; nothing is deployed to AWS',
+  });
+  const assumptions = [
+    ...result.assumptions,
+    ...pairs.flatMap(({ stack, deployed }) => listBaseAssumptions(stack, deployed)),
+  ];
+  const summary = pairs.length > 0 && { base: { target, deployed: true } };
+  return { interrupted, result: { ...result, assumptions, ...summary } };
+}
+
+const CAPABILITIES = ['CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
+
+function checkStatus({ stackName }: StackTarget, status: string): UserError | undefined {
+  if (!NOT_UPDATABLE.test(status)) return undefined;
+  const message = `Stack:${stackName} is in ${status} state and can not be updated.`;
+  return new UserError('ValidationError', message, {
+    hint: `Run "overcast-cfn explain ${stackName} --from-aws" for the cause and the command that frees the stack.`,
+  });
+}
+
+function listBaseAssumptions({ stackName, template }: StackTarget, deployed: JsonValue): string[] {
+  const { Parameters: declared } = template.body;
+  const hidden = Object.entries(isObject(declared) ? declared : {}).filter(
+    ([, declaration]) => String(getMember(declaration, 'NoEcho')) === 'true',
+  );
+  return [
+    NO_DRIFT,
+    `No other stack imports an export of stack ${stackName} that changes`,
+    ...hidden.map(([name]) => `NoEcho parameter ${name} has not changed (AWS does not reveal it)`),
+    ...(getMember(deployed, 'nested') === undefined
+      ? []
+      : [`Nested templates of ${stackName} that have no local file have not changed`]),
+  ];
+}

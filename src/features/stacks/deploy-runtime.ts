@@ -1,0 +1,189 @@
+import { UserError } from '../../base/common/index.ts';
+import {
+  chooseRuntime,
+  listServiceImages,
+  type RuntimeChoice,
+} from '../../deploy/planning/choose-runtime.ts';
+import { listImageBuilds } from '../../deploy/planning/image-builds.ts';
+import type { PendingOutputs } from '../../deploy/planning/pending-outputs.ts';
+import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
+import { findImportRuntime } from '../../deploy/planning/plan-import.ts';
+import {
+  type DeployContext,
+  type DeployPlan,
+  listPlannedTree,
+  resolveSettings,
+} from '../../deploy/planning/plan-stacks.ts';
+import type { StackTarget } from '../../deploy/targets/targets.ts';
+import { getRegistry } from '../../deploy/workspace/transaction.ts';
+import { isImageToken } from '../../input/language/index.ts';
+import type { ClusterLocation } from '../../output/result/index.ts';
+import { isRealTime, requireBackend } from '../../runtime/backends/backends.ts';
+import { listKubernetesOptions } from '../../runtime/backends/cluster-options.ts';
+import type { RuntimeKind } from '../../runtime/world/index.ts';
+
+/** A stack keeps the runtime it was created with (`decisions.md#stack-settings`). */
+export function validateRuntime(
+  { tx, request }: DeployContext,
+  { place, stackName }: StackTarget,
+): void {
+  const current = tx.findSession(place, stackName)?.world.kind;
+  const requested = request.scenario === undefined ? request.runtime : 'simulation';
+  if (current === undefined || requested === 'auto' || requested === current) return;
+  throw new UserError(
+    'NotAvailable',
+    `Stack ${stackName} was created with the ${current} runtime`,
+    {
+      hint: `A stack cannot change its runtime. Run "overcast-cfn delete ${stackName}" first, or use a different --stack-name.`,
+    },
+  );
+}
+
+/** Unless a runtime is specified, a new stack uses the one that holds the resources it imports. */
+export function inferRuntimeFromImports(
+  { tx, request }: DeployContext,
+  targets: readonly StackTarget[],
+): RuntimeKind | undefined {
+  const isChosen = request.scenario !== undefined || request.runtime !== 'auto';
+  const isNew = targets.every(({ place, stackName }) => !tx.findSession(place, stackName));
+  const kind =
+    isChosen || !isNew ? undefined : findImportRuntime(tx.worlds, getRegistry(), targets);
+  if (kind !== 'kubernetes') return kind;
+  throw new UserError('NotAvailable', 'The resources to import are in the kubernetes runtime', {
+    hint: 'Add --runtime kubernetes. A cluster is never chosen automatically.',
+  });
+}
+
+/** Existing stacks keep their runtime. All new stacks share one choice. */
+export async function selectRuntime(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  { all: planned, pending }: DeployPlan,
+  importRuntime: RuntimeKind | undefined,
+): Promise<RuntimeChoice> {
+  const { tx, request } = context;
+  if (importRuntime !== undefined)
+    return { kind: importRuntime, why: 'it has the resources to import' };
+  const kinds = targets.map(({ place, stackName }) => tx.findSession(place, stackName)?.world.kind);
+  const fresh = planned.filter((_, index) => kinds[index] === undefined);
+  const [kind] = kinds;
+  if (fresh.length > 0 || kind === undefined) {
+    // Docker could run a local image that ECS cannot pull.
+    const profiles = targets.flatMap((target) => Object.entries(target.profiles ?? {}));
+    const [missing] = profiles.find(([, { exists }]) => exists === false) ?? [];
+    if (missing !== undefined && request.runtime === 'auto') {
+      return { kind: 'simulation', why: `image ${missing} is not in its registry` };
+    }
+    const [denied] = profiles.find(([, { deniesAnonymous }]) => deniesAnonymous) ?? [];
+    if (denied !== undefined && request.runtime === 'auto') {
+      return { kind: 'simulation', why: `image ${denied} cannot be pulled without credentials` };
+    }
+    const models = () => fresh.flatMap((plan) => listModels(context, plan, pending));
+    const builds =
+      request.scenario === undefined && request.runtime === 'auto'
+        ? listImageBuilds(context, { all: fresh, pending })
+        : [];
+    const buildable = builds.map(({ reference }) => reference);
+    return chooseRuntime(request, models, tx.workspace.backends, buildable);
+  }
+  const all = targets.length === 1 ? `stack ${targets[0]?.stackName} was` : 'the stacks were';
+  const why =
+    request.scenario === undefined ? `${all} created with it` : 'a scenario was specified';
+  return { kind, why };
+}
+
+/** Assigns the runtime's world to a cluster, if the runtime has one. The next save stores it. */
+export async function placeWorld(
+  { tx, request }: DeployContext,
+  kind: RuntimeKind | undefined,
+): Promise<ClusterLocation | undefined> {
+  const locate = kind && requireBackend(tx.workspace.backends, kind).server?.locate;
+  if (kind === undefined || locate === undefined) return undefined;
+  const { world } = tx.session(kind);
+  world.cluster = await locate(world, request);
+  return world.cluster;
+}
+
+/** @throws UserError if the stack's runtime would refuse to run its tasks */
+export async function validateTasks(
+  context: DeployContext,
+  kind: RuntimeKind,
+  plan: StackPlan,
+  pending: PendingOutputs,
+): Promise<void> {
+  const { server } = requireBackend(context.tx.workspace.backends, kind);
+  await server?.validateTasks?.(
+    listPlannedTree(context, plan, pending).map(({ compiled }) => compiled),
+    context.request.allowPrivileged ??
+      resolveSettings(context, plan.target).containers?.allowsPrivileged === true,
+  );
+}
+
+/** Includes nested stacks. */
+function listModels(context: DeployContext, planned: StackPlan, pending: PendingOutputs) {
+  return listPlannedTree(context, planned, pending).map(({ compiled }) => compiled.model);
+}
+
+export function noteIgnoredTiming(context: DeployContext, target: StackTarget): void {
+  const { timing: requested, note } = context.request;
+  const { timing } = resolveSettings(context, target);
+  if (requested === undefined || requested === timing) return;
+  const { stackName } = target;
+  note?.(
+    `note: --timing ${requested} has no effect because stack ${stackName} was created with --timing ${timing}`,
+  );
+}
+
+/** The images that stand in for AWS services, which no template names. */
+const BACKING_IMAGE = /^(postgres|mysql|mariadb|redis|valkey\/valkey|haproxy|motoserver\/moto):\d/;
+
+export function noteIgnoredOptions(
+  context: DeployContext,
+  kind: RuntimeKind,
+  { all, pending }: DeployPlan,
+): void {
+  const { request } = context;
+  const replaced = Object.keys(request.images);
+  const images = replaced.filter((image) => !isImageToken(image));
+  for (const token of replaced.filter(isImageToken)) {
+    const stacks = all.flatMap((plan) => listPlannedTree(context, plan, pending));
+    const texts = stacks.map(({ target, compiled }) => [
+      target.template.body,
+      compiled.assumptions,
+    ]);
+    if (!JSON.stringify(texts).includes(token))
+      request.note?.(`note: --image ${token} does not match any image in the template`);
+  }
+  const builds = Object.keys(request.builds ?? {});
+  if (kind !== 'kubernetes') {
+    for (const option of listKubernetesOptions(request))
+      request.note?.(`note: ${option} has no effect without --runtime kubernetes`);
+  }
+  if (isRealTime({ kind })) {
+    if (images.length + builds.length === 0) return;
+    const named = all
+      .flatMap((plan) => listModels(context, plan, pending))
+      .flatMap(listServiceImages);
+    const references = named.flatMap((image) => ('reference' in image ? [image.reference] : []));
+    for (const image of images.filter((value) => !references.includes(value))) {
+      if (BACKING_IMAGE.test(image)) continue;
+      request.note?.(`note: --image ${image} does not match any image in the template`);
+    }
+    for (const image of builds.filter((value) => !references.includes(value))) {
+      request.note?.(`note: --build ${image} does not match the image of any service`);
+    }
+    return;
+  }
+  if (builds.length > 0) request.note?.('note: --build only reads the Dockerfile in simulation');
+  const { follow, secretsFile, publish } = request;
+  const input = {
+    '--follow': follow,
+    '--secrets-file': secretsFile !== undefined,
+    '--image': images.length > 0,
+    '--publish': publish !== undefined,
+    '--aws-endpoint': request.awsEndpoint !== undefined,
+  };
+  for (const [option, isGiven] of Object.entries(input)) {
+    if (isGiven) request.note?.(`note: ${option} has no effect in simulation`);
+  }
+}

@@ -1,0 +1,349 @@
+import { toEnvironmentKey, UserError } from '../../base/common/index.ts';
+import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
+import type { StackReport } from '../../deploy/documents/result-document.ts';
+import { prepareImages } from '../../deploy/execution/prepare-images.ts';
+import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
+import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
+import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
+import type { RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
+import { listImageBuilds, validateBuildDirectories } from '../../deploy/planning/image-builds.ts';
+import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
+import {
+  collectNoEchoValues,
+  type DeployContext,
+  type DeployPlan,
+  getSession,
+  planAll,
+  resolveSettings,
+} from '../../deploy/planning/plan-stacks.ts';
+import { buildChangeSet, storeChangeSet } from '../../deploy/planning/store-change-set.ts';
+import { previewUpdate } from '../../deploy/prediction/update-preview.ts';
+import {
+  DEFAULTS,
+  type DeployRequest,
+  type Outcome,
+  type Progress,
+  type ResolvedDeploy,
+  type WorkspaceRequest,
+} from '../../deploy/requests/index.ts';
+import { seedWorld } from '../../deploy/seeding/seed-world.ts';
+import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
+import { openApp } from '../../deploy/targets/open-app.ts';
+import { readStackPolicy } from '../../deploy/targets/protection.ts';
+import { readSecrets } from '../../deploy/targets/secret-values.ts';
+import { readScenario, resolveStackName, type StackTarget } from '../../deploy/targets/targets.ts';
+import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
+import { saveResults } from '../../deploy/workspace/stored-results.ts';
+import { runTransaction } from '../../deploy/workspace/transaction.ts';
+import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import { buildUndeployedResult } from '../../output/result/index.ts';
+import { isRealTime, selectContainerRuntime } from '../../runtime/backends/backends.ts';
+import {
+  formatCluster,
+  validateKubernetesOptions,
+} from '../../runtime/backends/cluster-options.ts';
+import type { RuntimeKind } from '../../runtime/world/index.ts';
+import type { OpenedInputs } from './deploy-ephemeral.ts';
+import { planWithPlaceholders } from './deploy-placeholders.ts';
+import {
+  inferRuntimeFromImports,
+  noteIgnoredOptions,
+  noteIgnoredTiming,
+  placeWorld,
+  selectRuntime,
+  validateRuntime,
+  validateTasks,
+} from './deploy-runtime.ts';
+import { buildDeployResult, type PredictedContext, resumePending, runPlans } from './run-plans.ts';
+
+export async function runDeploy(
+  workspace: Workspace,
+  input: WorkspaceRequest<DeployRequest>,
+): Promise<Outcome> {
+  const request: ResolvedDeploy = { ...DEFAULTS.deploy, ...input };
+  validateOptions(request);
+  validateKubernetesOptions(request);
+  validateBuildDirectories(request);
+  validateWarningOptions(request);
+  if (request.fromAws) {
+    const { deployFromAws } = await import('./deploy-from-aws.ts');
+    return deployFromAws(workspace, request, deployOnce);
+  }
+  if (request.base === undefined && !request.ephemeral) return deployOnce(workspace, request);
+  const { deployEphemeral } = await import('./deploy-ephemeral.ts');
+  return deployEphemeral(workspace, request, deployOnce);
+}
+
+export async function deployOnce(
+  workspace: Workspace,
+  input: ResolvedDeploy,
+  opened?: OpenedInputs,
+): Promise<Outcome> {
+  const notes = bufferNotes(input, opened?.runtimeReason);
+  const request: ResolvedDeploy = { ...input, note: notes.note };
+  try {
+    const scenario = opened?.scenario ?? readScenario(request.scenario);
+    if (opened === undefined && describesAccount(scenario)) {
+      const { deployOnFacts } = await import('./deploy-on-facts.ts');
+      const targets = await openApp(input, scenario);
+      return await deployOnFacts(workspace, input, { ...targets, scenario }, deployOnce);
+    }
+    const known = { hidden: {}, secrets: readSecrets(request.secretsFile) };
+
+    const { stacks: named, notes: messages } = opened ?? (await openApp(input, scenario));
+    const unknown = findUnknownScenarioNames(request.scenario, named, request.stacks);
+    for (const note of [...messages, ...unknown]) request.note?.(note);
+    const waiting = { ...request, note: (text: string) => input.note?.(text) };
+    return await runTransaction(workspace, waiting, `deploy ${request.target}`, async (tx) => {
+      const stacks = locateTargets(named, tx.worlds, request);
+      const context = { tx, request, scenario, known, defaultRuntime: 'simulation' } as const;
+      const targets = await addRegistryProfiles(context, stacks);
+      return saveResults(tx, await deployTargets(context, targets, notes.runtime), request.command);
+    });
+  } catch (error) {
+    return buildRejectedOutcome(error, resolveStackName(request), request.seed ?? 0);
+  } finally {
+    notes.end();
+  }
+}
+
+async function addRegistryProfiles(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): Promise<readonly StackTarget[]> {
+  if (!context.request.checkImages) return targets;
+  const plan = seedAndPlan(context, targets);
+  if ('rejection' in plan) return targets; // The deployment reports it.
+  const { checkImages } = await import('../../deploy/planning/check-images.ts');
+  return checkImages(context, targets, plan);
+}
+
+/** Holds notes back so that the line naming the runtime is printed first. */
+function bufferNotes({ note }: Progress, runtimeReason?: string) {
+  let waiting: string[] | undefined = [];
+  const end = () => {
+    const messages = waiting ?? [];
+    waiting = undefined;
+    for (const text of messages) note?.(text);
+  };
+  return {
+    note: (text: string) => {
+      if (waiting === undefined) note?.(text);
+      else waiting.push(text);
+    },
+    runtime({ kind, why }: RuntimeChoice) {
+      note?.(`runtime: ${kind} (${runtimeReason ?? why})`);
+      end();
+    },
+    end,
+  };
+}
+
+export function validateOptions(request: ResolvedDeploy): void {
+  const { scenario, runtime, stackPolicy } = request;
+  if (request.baseParameters !== undefined && request.base === undefined) {
+    throw new UserError('InvalidOption', '--base-parameters requires --base', {
+      hint: 'Specify the deployed version with --base. It can be the same file as the target.',
+    });
+  }
+  const { profile, endpointUrl, saveScenario } = request;
+  if (!request.fromAws && (profile ?? endpointUrl ?? saveScenario) !== undefined) {
+    const message = '--profile, --endpoint-url and --save-scenario require --from-aws';
+    throw new UserError('InvalidOption', message, {
+      hint: 'Add --from-aws to read from an AWS account. The deployment stays local.',
+    });
+  }
+  if (stackPolicy !== undefined) readStackPolicy(stackPolicy);
+  if (scenario === undefined || runtime === 'auto' || !isRealTime({ kind: runtime })) return;
+  throw new UserError('InvalidOption', `Cannot use --scenario with --runtime ${runtime}`, {
+    hint: 'A scenario describes simulated images and does not affect real containers. Remove one of the options.',
+  });
+}
+
+async function deployTargets(
+  context: DeployContext,
+  requested: readonly StackTarget[],
+  reportRuntime: (choice: RuntimeChoice) => void,
+): Promise<Outcome> {
+  const { tx, request, known } = context;
+  let targets = requested;
+  for (const target of targets) validateRuntime(context, target);
+  const files = targets.map((target) => target.files.assets);
+  const functionFiles = request.runFunctions ? Object.assign({}, ...files) : undefined;
+  const hasManyStacks = targets.length > 1;
+  const options = { ...request, hasManyStacks, ...(functionFiles && { functionFiles }) };
+  const runner = createRunner(tx, options, known, request);
+  try {
+    const sessions = targets.flatMap(
+      ({ place, stackName }) => tx.findSession(place, stackName) ?? [],
+    );
+    // Only `serve` leaves a simulated operation in progress. Its events share the world's record.
+    const served = tx.worlds.filter(
+      (world) => !isRealTime(world) && world.engine.active.length > 0,
+    );
+    const live = sessions.filter(({ world }) => isRealTime(world));
+    const liveKind = selectContainerRuntime(live.map(({ world }) => world.kind));
+    // An operation must not resume if the options name another cluster.
+    if (live.some(({ world }) => world.engine.active.length > 0))
+      await placeWorld(context, liveKind);
+    for (const session of new Set([...live, ...served.map(({ kind }) => tx.session(kind))])) {
+      collectNoEchoValues(context, targets);
+      const aborted = await resumePending(context, session, runner);
+      if (aborted !== undefined) return aborted;
+    }
+    const importRuntime = inferRuntimeFromImports(context, targets);
+    const planning = { ...context, defaultRuntime: importRuntime ?? context.defaultRuntime };
+    const attempt = await planWithPlaceholders(planning, targets, (stacks) =>
+      seedAndPlan(planning, stacks),
+    );
+    const { plan: first, prediction } = attempt;
+    targets = attempt.targets;
+    if ('rejection' in first) return await reportRejection(context, targets, first, runner);
+    const choice = await selectRuntime(context, targets, first, importRuntime);
+    const kinds = targets.map((target) => getKind(context, target, choice));
+    const cluster = await placeWorld(context, selectContainerRuntime(kinds));
+    reportRuntime(choice);
+    if (cluster !== undefined) request.note?.(`cluster: ${formatCluster(cluster)}`);
+    noteIgnoredOptions(context, cluster ? 'kubernetes' : choice.kind, first);
+    for (const target of targets) noteIgnoredTiming(context, target);
+    const mayFallBack = request.runtime === 'auto' && !importRuntime && sessions.length === 0;
+    return await buildAndDeploy(
+      { ...context, prediction },
+      { targets, first, choice, mayFallBack },
+      runner,
+    );
+  } finally {
+    await runner.close();
+  }
+}
+
+function getKind(
+  { tx }: DeployContext,
+  { place, stackName }: StackTarget,
+  choice: RuntimeChoice,
+): RuntimeKind {
+  return tx.findSession(place, stackName)?.world.kind ?? choice.kind;
+}
+
+interface ChosenDeploy {
+  readonly targets: readonly StackTarget[];
+  /** The plan from which the runtime was chosen. */
+  readonly first: DeployPlan;
+  readonly choice: RuntimeChoice;
+  /** Whether to simulate the stacks if this machine cannot build an image. */
+  readonly mayFallBack: boolean;
+}
+
+async function buildAndDeploy(
+  context: PredictedContext,
+  { targets, first, choice, mayFallBack }: ChosenDeploy,
+  runner: OperationRunner,
+): Promise<Outcome> {
+  const simulate = async (fallback: RuntimeChoice['fallback']) => {
+    const simulated = { ...context, lacksImages: fallback !== undefined };
+    return markFallback(await deployAll(simulated, targets, first.all, runner), fallback);
+  };
+  const { tx, request } = context;
+  const getPlanKind = ({ target }: StackPlan) => getKind(context, target, choice);
+  const inContainers = first.all.filter((plan) => isRealTime({ kind: getPlanKind(plan) }));
+  const [kind = choice.kind] = inContainers.map(getPlanKind);
+  for (const plan of inContainers) await validateTasks(context, kind, plan, first.pending);
+  const builds = listImageBuilds(context, { ...first, all: inContainers });
+  const prepared =
+    builds.length === 0 ? { targets } : await prepareImages(context, kind, targets, builds, runner);
+  if ('reports' in prepared) {
+    const { reports, localProblem: why } = prepared;
+    if (why === undefined || !mayFallBack) {
+      const worlds = tx.worlds.filter((world) => world.kind === kind);
+      const result = await buildDeployResult(
+        { ...context, defaultRuntime: kind },
+        targets,
+        reports,
+        { worlds },
+      );
+      return { result, interrupted: runner.interrupted };
+    }
+    request.note?.(`runtime: simulation (${why})`);
+    return simulate('build-unavailable');
+  }
+  if (!isRealTime(choice) && builds.length === 0) return simulate(choice.fallback);
+  // The first plan only served to choose the runtime. Plan again in that runtime's world.
+  const chosen: PredictedContext = {
+    ...context,
+    defaultRuntime: choice.kind,
+    prediction: undefined,
+  };
+  const aborted = await resumePending(chosen, tx.session(kind), runner);
+  if (aborted !== undefined) return aborted;
+  const second = seedAndPlan(chosen, prepared.targets);
+  if ('rejection' in second) return reportRejection(context, targets, second, runner);
+  return deployAll(chosen, prepared.targets, second.all, runner);
+}
+
+function markFallback(outcome: Outcome, fallback: RuntimeChoice['fallback']): Outcome {
+  if (fallback === undefined) return outcome;
+  const { result } = outcome;
+  return { ...outcome, result: { ...result, runtime: { ...result.runtime, fallback } } };
+}
+
+function seedAndPlan(context: DeployContext, targets: readonly StackTarget[]) {
+  for (const target of targets) {
+    const { world } = getSession(context, target);
+    seedWorld(world, toEnvironmentKey(target.place), context.scenario, target.lookedUp);
+  }
+  return planAll(context, targets);
+}
+
+async function deployAll(
+  context: PredictedContext,
+  targets: readonly StackTarget[],
+  planned: readonly StackPlan[],
+  runner: OperationRunner,
+): Promise<Outcome> {
+  if (context.request.execute) return runPlans(context, targets, planned, runner);
+  const reports: StackReport[] = [];
+  for (const plan of planned) reports.push(await createChangeSet(context, plan));
+  const settings = planned[0] && resolveSettings(context, planned[0].target);
+  const worlds = context.tx.worlds.filter(({ kind }) => kind === context.defaultRuntime);
+  const result = await buildDeployResult(context, targets, reports, { worlds, settings });
+  // Nothing ran outside the process.
+  const runtime = { ...result.runtime, deterministic: true };
+  return { result: { ...result, runtime }, interrupted: false };
+}
+
+async function reportRejection(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  { rejection, seed }: { readonly rejection: StackReport; readonly seed: number },
+  { interrupted }: OperationRunner,
+): Promise<Outcome> {
+  const { predict, execute } = context.request;
+  const fixes =
+    predict && execute ? await import('../../deploy/fixes/validation-fixes.ts') : undefined;
+  const report = (await fixes?.addValidationFix(context, targets, rejection)) ?? rejection;
+  const run = { worlds: [], settings: { seed, timing: 'local' } } as const;
+  return { result: await buildDeployResult(context, targets, [report], run), interrupted };
+}
+
+/** Implements `--no-execute`. */
+async function createChangeSet(context: DeployContext, planned: StackPlan): Promise<StackReport> {
+  const { request, scenario } = context;
+  const { target, compiled, changes, warnings, assumptions } = planned;
+  const result = { ...buildUndeployedResult(target.stackName, null), changes };
+  const report = { result, findings: warnings, assumptions, compiled };
+  if (planned.step === 'nothing') {
+    request.note?.(`Stack ${target.stackName} has no changes, so no change set was created`);
+    return report;
+  }
+  const session = getSession(context, target);
+  const { world, registry } = session;
+  const { costs } = await previewUpdate(world, registry, planned, scenario);
+  const changeSet = buildChangeSet(session, planned, resolveSettings(context, target), request);
+  const { name, stackName } = storeChangeSet(world, changeSet);
+  session.commit();
+  const command = `overcast-cfn deploy --change-set ${name} --stack-name ${stackName}`;
+  request.note?.(
+    `Created change set ${name} for stack ${stackName}. To execute it, run: ${command}`,
+  );
+  return { ...report, findings: [...costs, ...warnings] };
+}

@@ -1,0 +1,146 @@
+import { buildProof } from '../../deploy/documents/proof.ts';
+import {
+  buildResultDocument,
+  type StackReport,
+  summarizeRuns,
+} from '../../deploy/documents/result-document.ts';
+import { deployStacks } from '../../deploy/execution/deploy-stacks.ts';
+import { isAborted, type OperationRunner } from '../../deploy/execution/run-operation.ts';
+import { addFixes } from '../../deploy/fixes/add-fixes.ts';
+import { suggestNextStep } from '../../deploy/pipeline/next-step.ts';
+import { completeFindings, type ReportOptions } from '../../deploy/pipeline/pipeline.ts';
+import { addConnectionLoss, type StackOutcome } from '../../deploy/pipeline/stack-outcome.ts';
+import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
+import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
+import { explainLateCheckFailures } from '../../deploy/prediction/late-check-failures.ts';
+import {
+  addPredictions,
+  type PredictedRun,
+  predictDeploy,
+  prepareReplay,
+} from '../../deploy/prediction/predict.ts';
+import type { Outcome } from '../../deploy/requests/index.ts';
+import type { StackTarget } from '../../deploy/targets/targets.ts';
+import {
+  forkTransaction,
+  type Session,
+  type Transaction,
+} from '../../deploy/workspace/transaction.ts';
+import { maskNoEchoDeep } from '../../input/language/index.ts';
+import type { ResultDocument, SkippedStack } from '../../output/result/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import { getStackSettings, type StackSettings, type World } from '../../runtime/world/index.ts';
+
+export interface PredictedContext extends DeployContext {
+  /** The AWS prediction, if choosing placeholders has already made it. */
+  readonly prediction?: PredictedRun | undefined;
+  /** Set if Docker is available but an image is not. */
+  readonly lacksImages?: boolean;
+}
+
+/** Deploys planned stacks, predicts their outcome on AWS and tries fixes. */
+export async function runPlans(
+  context: PredictedContext,
+  targets: readonly StackTarget[],
+  planned: readonly StackPlan[],
+  runner: OperationRunner,
+  omit: ReportOptions['omit'] = [],
+): Promise<Outcome> {
+  const { tx, request } = context;
+  const before = request.predict ? forkTransaction(tx) : undefined;
+  let after = tx;
+  const beforeRemoval = (): void => {
+    after = forkTransaction(tx);
+  };
+  const skippedStacks: SkippedStack[] = [];
+  const done = await deployStacks(
+    before ? { ...context, beforeRemoval } : context,
+    targets,
+    planned,
+    runner,
+    skippedStacks,
+  );
+  const rerun: PredictedContext = {
+    ...context,
+    functions: runner.functions,
+    defaultRuntime: 'simulation',
+  };
+  const outcomes =
+    before === undefined || isAborted(runner)
+      ? done
+      : await addPredictionsAndFixes(rerun, { before, after }, targets, planned, done);
+  const run = { worlds: done.map(({ world }) => world), settings: done[0]?.settings, omit };
+  const result = await buildDeployResult(context, targets, outcomes, { ...run, skippedStacks });
+  const proof = runner.interrupted ? undefined : buildProof(result, outcomes);
+  if (proof === undefined) return { result, interrupted: runner.interrupted };
+  const next = suggestNextStep(context, targets, outcomes);
+  const proven = { ...result, proof: maskNoEchoDeep({ ...proof, ...(next && { next }) }) };
+  return { result: proven, interrupted: false };
+}
+
+/** `before` is the state before the command; `after` is its final state, ahead of `--rm`. */
+async function addPredictionsAndFixes(
+  context: PredictedContext,
+  { before, after }: { readonly before: Transaction; readonly after: Transaction },
+  targets: readonly StackTarget[],
+  planned: readonly StackPlan[],
+  done: readonly StackOutcome[],
+): Promise<readonly StackOutcome[]> {
+  const realTime = done.find(({ world }) => isRealTime(world))?.world.kind;
+  const finished = done.flatMap((outcome) => outcome.ended ?? []);
+  const start = await prepareReplay(realTime, before, after, finished);
+  const predicting = { ...context, inspectsOnlyFailures: realTime === undefined };
+  const expected =
+    context.prediction ?? (await predictDeploy(predicting, start, targets, 'aws', planned));
+  const repeat = realTime && (async () => expected);
+  const predicted = addPredictions(done, expected);
+  const explained = realTime ? predicted.map(explainLateCheckFailures) : predicted;
+  return addFixes(context, start, targets, explained, repeat);
+}
+
+/** Resumes unfinished operations. Returns an outcome only if the command must stop. */
+export async function resumePending(
+  context: DeployContext,
+  session: Session,
+  runner: OperationRunner,
+): Promise<Outcome | undefined> {
+  const resumed = await runner.resume(session, () => false);
+  if (!isAborted(runner)) return undefined;
+  session.commit();
+  const { world } = session;
+  const reports = addConnectionLoss(resumed, runner.lost, world.kind);
+  const settings = resumed[0] && getStackSettings(world, resumed[0].stack);
+  const result = await buildDeployResult(context, [], reports, { worlds: [world], settings });
+  return { result, interrupted: runner.interrupted };
+}
+
+interface DeployRun extends Pick<ReportOptions, 'omit'> {
+  /** The worlds in which the stacks ran. */
+  readonly worlds: readonly World[];
+  readonly settings?: Pick<StackSettings, 'seed' | 'timing'> | undefined;
+  /** Defaults to the targets without a report. */
+  readonly skippedStacks?: readonly SkippedStack[];
+}
+
+export async function buildDeployResult(
+  { tx, request, scenario, defaultRuntime }: DeployContext,
+  targets: readonly StackTarget[],
+  reports: readonly StackReport[],
+  { worlds, settings, omit = [], skippedStacks = listUnreached(targets, reports) }: DeployRun,
+): Promise<ResultDocument> {
+  const { ignore = [], failOn = 'error' } = request;
+  const options = { targets, worlds: tx.worlds, scenario, ignore, omit };
+  const summary = summarizeRuns(worlds, await completeFindings(reports, options), defaultRuntime);
+  const { seed = 0, timing = 'local' } = settings ?? request;
+  return buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });
+}
+
+function listUnreached(
+  targets: readonly StackTarget[],
+  reports: readonly StackReport[],
+): readonly SkippedStack[] {
+  if (targets.length < 2) return [];
+  return targets
+    .filter(({ stackName }) => !reports.some(({ result }) => result.stackName === stackName))
+    .map(({ stackName }) => ({ stackName, reason: 'aborted' }));
+}

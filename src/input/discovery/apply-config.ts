@@ -1,0 +1,109 @@
+// Combines `overcast-cfn.yml` with what discovery found.
+
+import { existsSync } from 'node:fs';
+import { join, posix, relative } from 'node:path';
+import { type Path, UserError } from '../../base/common/index.ts';
+import type { ProjectConfig } from './config.ts';
+import { configureStacks } from './config-stacks.ts';
+import type { Project, ProjectApp, ProjectChoice, ProjectFiles } from './model.ts';
+
+/**
+ * Overrides the discovered project with the settings that the configuration has.
+ *
+ * @throws UserError `InvalidOption` if a setting refers to a file or stack that does not exist
+ */
+export function applyProjectConfig(
+  discovered: Project,
+  config: ProjectConfig | undefined,
+  files: ProjectFiles,
+): Project {
+  if (config === undefined) return discovered;
+  validatePaths(config, files.directory);
+  const { account, region, scenario, ignore, images, apps } = config.settings;
+  const { stacks, choices } = configureStacks(discovered, config, files);
+  return {
+    ...discovered,
+    ...(account !== undefined && { account }),
+    ...(region !== undefined && { region }),
+    ...(scenario !== undefined && { scenario }),
+    ...(ignore !== undefined && { ignore }),
+    ...(images !== undefined && { images }),
+    apps: configureApps(discovered, config),
+    stacks,
+    choices: [
+      describeConfig(config, files.directory),
+      ...choices.filter(({ kind }) => kind !== 'app' || apps === undefined),
+    ],
+  };
+}
+
+function describeConfig(config: ProjectConfig, directory: string): ProjectChoice {
+  const { environment, environments } = config;
+  const subject = relative(directory, config.file).replaceAll('\\', '/');
+  const alternatives = environments.filter((name) => name !== environment);
+  if (environment !== undefined) {
+    const reason = 'selected with --environment';
+    return { kind: 'configuration', subject, chosen: environment, alternatives, reason };
+  }
+  return alternatives.length === 0
+    ? { kind: 'configuration', subject, chosen: subject, reason: 'overrides discovery' }
+    : {
+        kind: 'configuration',
+        subject,
+        chosen: 'the top level',
+        alternatives,
+        reason: 'select an environment with --environment',
+      };
+}
+
+function configureApps(discovered: Project, { settings }: ProjectConfig): readonly ProjectApp[] {
+  const has = (directory: string, name: string) =>
+    existsSync(join(discovered.directory, directory, name));
+  const apps = Object.entries(settings.apps ?? {}).map(([directory, entry]): ProjectApp => {
+    const found = discovered.apps.find((app) => posix.normalize(app.directory) === directory);
+    const isAssembly = !has(directory, 'cdk.json') && has(directory, 'manifest.json');
+    return { directory, ...(isAssembly && { isAssembly }), ...found, ...entry };
+  });
+  return (settings.apps === undefined ? discovered.apps : apps).map((app) => ({
+    ...app,
+    parameters: { ...settings.parameters, ...app.parameters },
+  }));
+}
+
+/** A file or directory that a setting names. */
+export interface ConfiguredPath {
+  readonly setting: Path;
+  /** One of these must exist. */
+  readonly candidates: readonly string[];
+}
+
+export function listConfiguredPaths({ settings }: ProjectConfig): readonly ConfiguredPath[] {
+  const { scenario, stacks = {}, apps = {}, images = [] } = settings;
+  const at = (setting: Path, path: string | undefined) =>
+    path === undefined ? [] : [{ setting, candidates: [path] }];
+  return [
+    ...at(['scenario'], scenario),
+    ...Object.entries(stacks).flatMap(([name, { template, parametersFile }]) => [
+      ...at(['stacks', name, 'template'], template),
+      ...at(['stacks', name, 'parametersFile'], parametersFile),
+    ]),
+    ...Object.keys(apps).map((directory) => ({
+      setting: ['apps', directory],
+      candidates: ['cdk.json', 'manifest.json'].map((name) => posix.join(directory, name)),
+    })),
+    ...images.flatMap(({ dockerfile, context }, index) => [
+      ...at(['images', index, 'dockerfile'], dockerfile),
+      ...at(['images', index, 'context'], context),
+    ]),
+  ];
+}
+
+function validatePaths(config: ProjectConfig, directory: string): void {
+  for (const { setting, candidates } of listConfiguredPaths(config)) {
+    if (candidates.some((path) => existsSync(join(directory, path)))) continue;
+    throw new UserError('InvalidOption', `${candidates[0]} does not exist`, {
+      hint: "Correct or remove the entry. Paths are relative to the project's directory.",
+      span: config.locate(setting),
+    });
+  }
+}

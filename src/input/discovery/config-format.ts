@@ -1,0 +1,190 @@
+// The keys of `overcast-cfn.yml`. The reader and the JSON Schema come from the same definitions.
+
+import { posix } from 'node:path';
+import { isObject, type JsonObject, suggestName, UserError } from '../../base/common/index.ts';
+import { FINDING_CODES, isFindingCode } from '../../base/findings/index.ts';
+import {
+  account,
+  createScenarioError,
+  defineParser,
+  documented,
+  listOf,
+  mapOf,
+  oneOf,
+  orEmpty,
+  orNone,
+  parameterValue,
+  region,
+  type ScenarioNode,
+  shape,
+  stringMatching,
+  text,
+  type ValueParser,
+} from '../scenario/index.ts';
+import { parseYamlDocument } from '../template/index.ts';
+import type { ProjectImage, StackOutputName } from './model.ts';
+
+/** Normalizes to the form that discovery uses. */
+function normalizePath(path: string): string {
+  return posix.normalize(path.replaceAll('\\', '/')).replace(/(?<=.)\/$/, '');
+}
+
+const ABSOLUTE_PATH = /^([/\\]|[A-Za-z]:)/;
+
+function parsePath(node: ScenarioNode): string {
+  const value = text(node);
+  if (value !== '' && !ABSOLUTE_PATH.test(value)) return normalizePath(value);
+  throw createScenarioError(
+    node,
+    `must be a relative path, but is "${value}"`,
+    "Specify the path from the project's directory, such as infra/service.yml.",
+  );
+}
+
+const path = defineParser(
+  { type: 'string', minLength: 1, not: { pattern: ABSOLUTE_PATH.source } },
+  parsePath,
+);
+
+const STACK_NAME = /^[A-Za-z][A-Za-z0-9-]{0,127}$/;
+const stackName = stringMatching(STACK_NAME, 'a stack name', 'web-service');
+
+/** A mapping whose keys are validated and converted too. */
+function mapByKey<T>(key: ValueParser<string>, member: ValueParser<T>) {
+  const members = mapOf(member);
+  return defineParser({ ...members.schema, propertyNames: key.schema }, (node) =>
+    Object.fromEntries(
+      Object.entries(members(node)).map(([name, value]) => [
+        key({ ...node, value: name, path: [...node.path, name] }),
+        value,
+      ]),
+    ),
+  );
+}
+
+// The schema does not list the codes, so that it also fits the files of later releases.
+const findingCode = defineParser({ type: 'string', pattern: '^[A-Z][A-Z0-9-]*$' }, (node) => {
+  const code = text(node);
+  if (isFindingCode(code)) return code;
+  const suggestion = suggestName(code, FINDING_CODES);
+  throw createScenarioError(
+    node,
+    `must be a finding code, but is "${code}"`,
+    suggestion === undefined
+      ? 'Use the code that follows the title of the finding, such as PORT-NOT-EXPOSED.'
+      : `Did you mean ${suggestion}?`,
+  );
+});
+
+const values = orNone(mapOf(parameterValue));
+
+const outputShape = shape({ stack: stackName, output: text }, ['stack', 'output']);
+const valueOrOutput = defineParser(
+  { anyOf: [parameterValue.schema, outputShape.schema] },
+  (node): string | StackOutputName => {
+    if (!isObject(node.value)) return parameterValue(node);
+    const { stack = '', output = '' } = outputShape(node);
+    return { stack, output };
+  },
+);
+
+const stack = shape({
+  template: documented('The CloudFormation or SAM template.', path),
+  parametersFile: documented('A file in a format of --parameters-file.', path),
+  parameters: documented(
+    'Values, or outputs of other stacks. They override the file.',
+    orNone(mapOf(valueOrOutput)),
+  ),
+  dependsOn: documented('Stacks to deploy first, in the same account.', orNone(listOf(stackName))),
+  account,
+  region,
+});
+
+const app = shape({
+  context: documented('Context values, as with -c.', values),
+  variables: documented(
+    'Environment variables of the app, unless they are set. No secrets.',
+    values,
+  ),
+  stacks: documented('The stacks to check. By default, all.', orNone(listOf(text))),
+  parameters: documented('Parameter values for the stacks of the app.', values),
+});
+
+const imageShape = shape(
+  {
+    image: documented('An image or a container name, as in --dockerfile.', text),
+    stack: documented('Limits the entry to one stack.', text),
+    dockerfile: path,
+    context: documented('The build context. By default, the directory of the Dockerfile.', path),
+    target: documented('The build stage.', text),
+    buildArgs: values,
+    unknownArgs: documented(
+      'Build arguments whose values only the pipeline knows.',
+      orNone(listOf(text)),
+    ),
+    match: documented(
+      'Set to guessed if the Dockerfile might not be the right one.',
+      oneOf('guessed'),
+    ),
+  },
+  ['image', 'dockerfile'],
+);
+const image = defineParser(
+  imageShape.schema,
+  (node): ProjectImage => ({ image: '', dockerfile: '', ...imageShape(node) }),
+);
+
+const SETTINGS = {
+  account: documented('The 12-digit AWS account ID, in quotes.', account),
+  region,
+  scenario: documented('A scenario file.', path),
+  ignore: documented('The codes of warnings to suppress.', orNone(listOf(findingCode))),
+  parameters: documented('Values for every stack that declares the parameter.', values),
+  stacks: documented(
+    'Stacks by name. If an entry has a template, only the listed stacks are checked.',
+    orNone(mapByKey(stackName, orEmpty(stack))),
+  ),
+  apps: documented(
+    'The CDK apps to check, by the directory of cdk.json or of a cloud assembly.',
+    orNone(mapByKey(path, orEmpty(app))),
+  ),
+  images: documented('How images are built.', orNone(listOf(image))),
+};
+
+const settings = shape(SETTINGS);
+const document = orEmpty(
+  shape({
+    ...SETTINGS,
+    environments: documented(
+      'Settings that override the top level when --environment names them.',
+      orNone(mapOf(orEmpty(settings))),
+    ),
+  }),
+);
+
+export type StackSettings = ReturnType<typeof stack>;
+export type AppSettings = ReturnType<typeof app>;
+export type ProjectSettings = ReturnType<typeof settings>;
+
+/** The source of `data/configuration.schema.json`. */
+export const CONFIGURATION_SCHEMA: JsonObject = {
+  $schema: 'http://json-schema.org/draft-07/schema#',
+  title: 'overcast-cfn configuration',
+  ...document.schema,
+};
+
+/**
+ * @param file - the path to show in messages
+ * @throws UserError `InvalidOption` at the first invalid value
+ */
+export function parseConfig(source: string, file: string) {
+  try {
+    const { body, locate } = parseYamlDocument(source, file);
+    const node = { value: body ?? {}, path: [], locate, noun: 'configuration' };
+    return { ...document(node), locate };
+  } catch (error) {
+    // The parsers are those of scenario files.
+    if (!(error instanceof UserError)) throw error;
+    throw new UserError('InvalidOption', error.message, { hint: error.hint, span: error.span });
+  }
+}

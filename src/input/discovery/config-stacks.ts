@@ -1,0 +1,199 @@
+// Applies the `stacks` and `parameters` of a configuration, and links the stacks again with them.
+
+import { getMember, type Path, suggestName, toObject, UserError } from '../../base/common/index.ts';
+import { parseTemplate, type Template } from '../template/index.ts';
+import { getEntry, type ProjectConfig } from './config.ts';
+import type { StackSettings } from './config-format.ts';
+import { linkStacks } from './links.ts';
+import type {
+  NamedValues,
+  ParsedStack,
+  Project,
+  ProjectChoice,
+  ProjectFiles,
+  ProjectStack,
+} from './model.ts';
+import { parseParameterFile, selectValues } from './parameter-values.ts';
+import { inferPlace, sharePlaces } from './stack-places.ts';
+
+type NamedTemplate = Pick<ProjectStack, 'name' | 'template'>;
+/** A malformed template has no `template`. Checking the stack reports its error. */
+type ConfiguredStack = Omit<ParsedStack, 'template'> & { readonly template: Template | undefined };
+
+/** Whether the configuration replaces the discovered stacks, instead of amending them. */
+export function listsStacks({ settings: { stacks } }: ProjectConfig): boolean {
+  const entries = Object.values(stacks ?? {});
+  return entries.length === 0 ? stacks !== undefined : entries.some(({ template }) => template);
+}
+
+/** @throws UserError `InvalidOption` for an unknown stack or a circular dependency */
+export function configureStacks(
+  discovered: Project,
+  config: ProjectConfig,
+  files: ProjectFiles,
+): Pick<Project, 'stacks' | 'choices'> {
+  const { stacks: entries, parameters, account, region } = config.settings;
+  if ([entries, parameters, account, region].every((value) => value === undefined)) {
+    return { stacks: discovered.stacks, choices: discovered.choices };
+  }
+  const listed = Object.entries(entries ?? {}).map(([name, entry]): NamedTemplate => {
+    const template = entry.template ?? discovered.stacks.find((one) => one.name === name)?.template;
+    if (template !== undefined) return { name, template };
+    throw createUnknownStackError(config, ['stacks', name], name, discovered.stacks);
+  });
+  const selected = listsStacks(config) ? listed : discovered.stacks;
+  const configured = selected.map((stack) => configureStack(stack, discovered, config, files));
+  const given = configured.map(({ stack }) => stack);
+  const linked = linkAll(sortByDependencies(configured, config), files);
+  const isCurrent = ({ kind, subject }: ProjectChoice) => {
+    if (kind !== 'parameters')
+      return kind !== 'dependency' && !(kind === 'template' && listsStacks(config));
+    const users = given.filter(({ template }) => template === subject);
+    if (users.length === 0) return !discovered.stacks.some(({ template }) => template === subject);
+    return users.some(({ name }) => getEntry(entries, name)?.parametersFile === undefined);
+  };
+  const choices = [...discovered.choices.filter(isCurrent), ...linked.choices];
+  return {
+    stacks: linked.stacks,
+    choices: [...new Map(choices.map((choice) => [JSON.stringify(choice), choice])).values()],
+  };
+}
+
+function configureStack(
+  { name, template: path }: NamedTemplate,
+  { candidates = [] }: Project,
+  { settings }: ProjectConfig,
+  files: ProjectFiles,
+): ConfiguredStack {
+  const { parameters: own = {}, ...entry }: StackSettings = getEntry(settings.stacks, name) ?? {};
+  const found = candidates.find(({ stack }) => stack.template === path);
+  const template = found?.template ?? readTemplate(files, path);
+  const declared = toObject(getMember(template?.body, 'Parameters'));
+  const { parametersFile: file } = entry;
+  const isOtherFile = file !== undefined && file !== found?.stack.parametersFile;
+  const known = isOtherFile ? readValues(files, file, template) : (found?.parameters ?? {});
+  const inherited: Partial<ProjectStack> = isOtherFile
+    ? inferPlace(known, undefined)
+    : { ...found?.stack };
+  const shared = Object.entries(settings.parameters ?? {}).filter(([key]) =>
+    Object.hasOwn(declared, key),
+  );
+  const values = { ...inherited.parameters };
+  const sources = { ...inherited.parameterSources };
+  for (const [key, value] of [...shared, ...Object.entries(own)]) {
+    delete values[key];
+    delete sources[key];
+    if (typeof value === 'string') values[key] = value;
+    else sources[key] = value;
+  }
+  const { account = inherited.account, region = inherited.region } = settings;
+  const dependsOn = [
+    ...(entry.dependsOn ?? []),
+    ...Object.values(sources).map(({ stack }) => stack),
+  ];
+  const stack: ProjectStack = {
+    ...inherited,
+    ...(account !== undefined && { account }),
+    ...(region !== undefined && { region }),
+    ...entry,
+    name,
+    template: path,
+    parameters: values,
+    parameterSources: sources,
+    dependsOn: [...new Set(dependsOn)],
+  };
+  const hasService = found?.hasService ?? true;
+  return { stack, template, parameters: { ...known, ...values }, hasService, isNameDerived: false };
+}
+
+/** Returns undefined if the file is missing or malformed. */
+export function readTemplate(files: ProjectFiles, path: string): Template | undefined {
+  try {
+    return parseTemplate(files.read(path) ?? '', path);
+  } catch (error) {
+    if (error instanceof UserError) return undefined;
+    throw error;
+  }
+}
+
+function readValues(
+  files: ProjectFiles,
+  path: string,
+  template: Template | undefined,
+): NamedValues {
+  const { entries } = parseParameterFile(path, files.read(path) ?? '');
+  return selectValues(entries, getMember(template?.body, 'Parameters')).values;
+}
+
+function linkAll(stacks: readonly ConfiguredStack[], files: ProjectFiles) {
+  const parsed = stacks.flatMap(({ template, ...rest }) => (template ? { ...rest, template } : []));
+  let linked = linkStacks(parsed, files);
+  // Linking keeps only what a service needs, but every configured stack is checked.
+  const kept = new Set(linked.stacks.map(({ name }) => name));
+  if (kept.size < parsed.length) {
+    const roots = parsed.map((one) =>
+      kept.has(one.stack.name) ? one : { ...one, hasService: true },
+    );
+    linked = linkStacks(roots, files);
+  }
+  const malformed = stacks.flatMap(({ template, stack }) => (template ? [] : stack));
+  return { stacks: [...sharePlaces(linked.stacks, parsed), ...malformed], choices: linked.choices };
+}
+
+function sortByDependencies(
+  stacks: readonly ConfiguredStack[],
+  config: ProjectConfig,
+): readonly ConfiguredStack[] {
+  const byName = new Map(stacks.map((one) => [one.stack.name, one]));
+  const sorted = new Set<ConfiguredStack>();
+  const visit = (current: ConfiguredStack, chain: readonly string[]) => {
+    if (sorted.has(current)) return;
+    const { name, dependsOn = [], parameterSources = {} } = current.stack;
+    for (const other of dependsOn) {
+      const key = Object.keys(parameterSources).find(
+        (one) => parameterSources[one]?.stack === other,
+      );
+      const setting = [
+        'stacks',
+        name,
+        ...(key === undefined ? ['dependsOn'] : ['parameters', key]),
+      ];
+      const next = byName.get(other);
+      if (next === undefined) {
+        throw createUnknownStackError(
+          config,
+          setting,
+          other,
+          stacks.map(({ stack }) => stack),
+        );
+      }
+      if (chain.includes(other)) {
+        const cycle = [...chain.slice(chain.indexOf(other)), other].join(' → ');
+        throw new UserError('InvalidOption', `The stacks depend on each other: ${cycle}`, {
+          hint: 'Remove one of the dependencies.',
+          span: config.locate(setting),
+        });
+      }
+      visit(next, [...chain, other]);
+    }
+    sorted.add(current);
+  };
+  for (const one of stacks) visit(one, [one.stack.name]);
+  return [...sorted];
+}
+
+function createUnknownStackError(
+  config: ProjectConfig,
+  setting: Path,
+  name: string,
+  stacks: readonly NamedTemplate[],
+): UserError {
+  const names = stacks.map((stack) => stack.name);
+  const suggestion = suggestName(name, names);
+  return new UserError('InvalidOption', `The project has no stack named ${name}`, {
+    hint: suggestion
+      ? `Did you mean "${suggestion}"?`
+      : `List it under "stacks" with its template. Known stacks: ${names.join(', ') || 'none'}.`,
+    span: config.locate(setting),
+  });
+}

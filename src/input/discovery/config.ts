@@ -1,0 +1,151 @@
+// Finds `overcast-cfn.yml`, and merges the settings of one environment with its top level.
+
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  decodeText,
+  type Path,
+  reportInput,
+  type SourceSpan,
+  suggestName,
+  UserError,
+} from '../../base/common/index.ts';
+import { type ProjectSettings, parseConfig } from './config-format.ts';
+
+export const CONFIG_FILES = ['overcast-cfn.yml', 'overcast-cfn.yaml'] as const;
+const MAX_CONFIG_BYTES = 1_000_000;
+
+export interface ConfigOptions {
+  /** Relative to the working directory. By default, the file in the project's directory. */
+  readonly file?: string | undefined;
+  readonly environment?: string | undefined;
+}
+
+export interface ProjectConfig {
+  /** Relative to the working directory, or absolute. */
+  readonly file: string;
+  /** The environment whose settings are included. */
+  readonly environment?: string;
+  readonly environments: readonly string[];
+  readonly settings: ProjectSettings;
+  /** Finds a setting in the environment, or else at the top level. */
+  locate(path: Path): SourceSpan;
+}
+
+/**
+ * @returns undefined if the project has no configuration
+ * @throws UserError `InvalidOption` if the file is invalid or lacks the environment
+ */
+export function readProjectConfig(
+  directory: string,
+  options: ConfigOptions = {},
+): ProjectConfig | undefined {
+  const file = options.file ?? findConfigFile(directory);
+  if (file === undefined) return undefined;
+  const { environments = {}, locate, ...top } = parseConfig(readSource(file), file);
+  const names = Object.keys(environments);
+  const { environment } = options;
+  // Without environments in the file, the name only selects parameter files.
+  if (environment === undefined || names.length === 0) {
+    return { file, environments: names, settings: top, locate };
+  }
+  const overrides = getEntry(environments, environment);
+  if (overrides === undefined) {
+    const suggestion = suggestName(environment, names);
+    throw new UserError('InvalidOption', `${file} has no environment "${environment}"`, {
+      hint: suggestion ? `Did you mean "${suggestion}"?` : `Use one of: ${names.join(', ')}.`,
+      span: locate(['environments']),
+    });
+  }
+  return {
+    file,
+    environment,
+    environments: names,
+    settings: mergeSettings(top, overrides),
+    locate: (path) =>
+      locate(hasPath(overrides, path) ? ['environments', environment, ...path] : path),
+  };
+}
+
+export function findConfigFile(directory: string): string | undefined {
+  const candidates = CONFIG_FILES.map((name) => join(directory, name));
+  for (const file of candidates) reportInput(file);
+  const [file, other] = candidates.filter((candidate) => existsSync(candidate));
+  if (other === undefined) return file;
+  throw new UserError('InvalidOption', `Both ${file} and ${other} exist`, {
+    hint: 'Remove one of them.',
+  });
+}
+
+function readSource(file: string): string {
+  reportInput(file);
+  const reject = (reason: string, cause?: unknown) =>
+    new UserError('InvalidOption', `Cannot read the configuration ${file}: ${reason}`, {
+      hint: 'Specify a YAML file such as the one that "overcast-cfn check --init" writes.',
+      cause,
+    });
+  if (!existsSync(file)) throw reject('no such file');
+  const stats = statSync(file);
+  if (!stats.isFile()) throw reject('it is not a file');
+  if (stats.size > MAX_CONFIG_BYTES) throw reject('it is larger than 1 MB');
+  try {
+    return decodeText(readFileSync(file));
+  } catch (cause) {
+    throw reject(cause instanceof Error ? cause.message : String(cause), cause);
+  }
+}
+
+function hasPath(value: unknown, [step, ...rest]: Path): boolean {
+  if (step === undefined) return true;
+  if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step)) return false;
+  return hasPath(Reflect.get(value, step), rest);
+}
+
+/** Mappings merge by key. Lists and other values replace those of the top level. */
+function mergeSettings(top: ProjectSettings, overrides: ProjectSettings): ProjectSettings {
+  const shared = overrides.parameters ?? {};
+  // A value that the environment sets for all stacks also overrides the top level's stack entries.
+  const omitShared = <T>(values: { readonly [name: string]: T } = {}) =>
+    Object.fromEntries(Object.entries(values).filter(([name]) => !Object.hasOwn(shared, name)));
+  const stacks = mergeEntries(top.stacks, overrides.stacks, (first, second) => ({
+    ...first,
+    ...(first?.account && overrides.account && { account: overrides.account }),
+    ...(first?.region && overrides.region && { region: overrides.region }),
+    ...second,
+    parameters: { ...omitShared(first?.parameters), ...second?.parameters },
+  }));
+  const apps = mergeEntries(top.apps, overrides.apps, (first, second) => ({
+    ...first,
+    ...second,
+    context: { ...first?.context, ...second?.context },
+    ...(first?.variables && { variables: { ...first.variables, ...second?.variables } }),
+    parameters: { ...omitShared(first?.parameters), ...second?.parameters },
+  }));
+  return {
+    ...top,
+    ...overrides,
+    parameters: { ...top.parameters, ...shared },
+    ...(stacks && { stacks }),
+    ...(apps && { apps }),
+  };
+}
+
+type Entries<T> = { readonly [name: string]: T } | undefined;
+
+function mergeEntries<T>(
+  first: Entries<T>,
+  second: Entries<T>,
+  merge: (first: T | undefined, second: T | undefined) => T,
+): Entries<T> {
+  if (first === undefined && second === undefined) return undefined;
+  return Object.fromEntries(
+    Object.keys({ ...first, ...second }).map((name) => [
+      name,
+      merge(getEntry(first, name), getEntry(second, name)),
+    ]),
+  );
+}
+
+export function getEntry<T>(entries: Entries<T>, name: string): T | undefined {
+  return entries !== undefined && Object.hasOwn(entries, name) ? entries[name] : undefined;
+}

@@ -1,0 +1,63 @@
+import { posix } from 'node:path';
+import { asNonEmptyString, getMember } from '../../base/common/index.ts';
+import { parseData } from '../template/index.ts';
+import type { ProjectApp, ProjectChoice, ProjectFiles } from './model.ts';
+import { isTestData } from './test-data.ts';
+
+/** A variable of a project generator, as in the CDK's own templates or cookiecutter. */
+const GENERATOR_VARIABLE = /\{\{|%name[.%]/;
+
+/** Finds the CDK apps, and the assemblies that none of them produces. */
+export function findApps(files: ProjectFiles): { apps: ProjectApp[]; choices: ProjectChoice[] } {
+  const apps: ProjectApp[] = [];
+  const choices: ProjectChoice[] = [];
+  const outputs: string[] = [];
+  const skip = (subject: string, reason: string) =>
+    choices.push({ kind: 'app', subject, chosen: null, reason });
+  for (const path of listNamed(files, 'cdk.json')) {
+    const directory = posix.dirname(path);
+    const { app, output = 'cdk.out' } = readSettings(files.read(path) ?? '');
+    if (app === undefined) skip(path, 'it has no "app"');
+    else if (isTestData(path, files)) skip(path, 'test data');
+    else if (GENERATOR_VARIABLE.test(path + app)) skip(path, 'the source of a project generator');
+    else {
+      apps.push({ directory });
+      outputs.push(posix.join(directory, output), posix.join(directory, 'cdk.out'));
+    }
+  }
+  const marked = new Set(listNamed(files, 'cdk.out').map((path) => posix.dirname(path)));
+  for (const path of listNamed(files, 'manifest.json')) {
+    const directory = posix.dirname(path);
+    const name = posix.basename(directory);
+    const isAssembly = name === 'cdk.out' || marked.has(directory);
+    if (!isAssembly || name.startsWith('assembly-') || outputs.includes(directory)) continue;
+    const isCopy = apps.some((app) => !app.isAssembly && contains(app.directory, directory));
+    if (isTestData(path, files)) skip(directory, 'test data');
+    else if (isCopy) skip(directory, 'an assembly inside a CDK app');
+    else {
+      apps.push({ directory, isAssembly: true });
+      const reason = 'an assembly that no CDK app of the project produces';
+      choices.push({ kind: 'app', subject: directory, chosen: directory, reason });
+    }
+  }
+  return { apps, choices };
+}
+
+function listNamed({ paths }: ProjectFiles, name: string): readonly string[] {
+  const suffix = `/${name}`;
+  return paths.filter((path) => path === name || path.endsWith(suffix));
+}
+
+function contains(outer: string, inner: string): boolean {
+  return outer === '.' || inner.startsWith(`${outer}/`);
+}
+
+/** A malformed file that mentions an app counts as one, so that synthesis reports the error. */
+function readSettings(text: string): { app?: string | undefined; output?: string | undefined } {
+  const result = parseData(text);
+  if ('problem' in result) return { app: /"app"\s*:(.*)/.exec(text)?.[1] };
+  const [app, output] = ['app', 'output'].map((key) =>
+    asNonEmptyString(getMember(result.body, key)),
+  );
+  return { app, output };
+}

@@ -1,0 +1,110 @@
+import {
+  getMember,
+  isEcsServiceType,
+  isObject,
+  toObject,
+  UserError,
+} from '../../base/common/index.ts';
+import { parseTemplate, type Template } from '../template/index.ts';
+import type { ProjectFiles } from './model.ts';
+import { isTestData } from './test-data.ts';
+
+export interface FoundTemplate {
+  readonly path: string;
+  /** Undefined if the file is malformed. */
+  readonly template: Template | undefined;
+  /** Does not consider nested stacks. */
+  readonly hasService: boolean;
+  readonly hasTaskDefinition: boolean;
+  /** Why the file is not something that the project deploys as it is. */
+  readonly skipReason: string | undefined;
+}
+
+const RESOURCE_TYPE = /\bType["']?\s*:\s*["']?\w+::\w/;
+const SERVICE_TYPE =
+  /^[^#\n]*?\bType["']?\s*:\s*["']?AWS::(ECS::(Service|ExpressGatewayService|Daemon)|AppRunner::Service)\b/m;
+const TOP_LEVEL_RESOURCES = /^["']?Resources["']?\s*:|^[ \t]*["']?AWSTemplateFormatVersion/m;
+/** CodeDeploy's file also has `Resources` of the type `AWS::ECS::Service`. */
+const APP_SPEC = /\bResources"?\s*:\s*(-|\[\s*\{)\s*"?TargetService\b/;
+const APP_SPEC_TYPE = /\bTargetService\W+Type\W+AWS::ECS::Service\b/g;
+const SYNTHESIZED = /AWS::CDK::Metadata|aws:cdk:path|\/cdk-bootstrap\//;
+const SERVERLESS_VARIABLE = /^[^#\n]*\$\{(self:|opt:|sls:|file\()/m;
+const RAIN_DIRECTIVE = /^[^#\n]*!Rain::/m;
+/** A statement or an unquoted expression of Jinja, Go templates, Handlebars or ERB. */
+const ENGINE_SYNTAX = /(?:^|^[^#\n]*?[:-] )[ \t]*(\{%|\{#|<%|\{\{(?!resolve:))([^\n"'\\]*)/gm;
+const ENGINE_EXTENSION = /\.(j2|jinja2?|erb)(\.|$)/i;
+
+/** Reads those of `paths` that are templates, or that define a container service in another way. */
+export function findTemplates(
+  files: ProjectFiles,
+  paths: readonly string[],
+  hasCdkApp: boolean,
+): readonly FoundTemplate[] {
+  return paths.flatMap((path): FoundTemplate[] => {
+    const text = files.read(path) ?? '';
+    if (!RESOURCE_TYPE.test(text) || isAppSpec(text, path)) return [];
+    const mentionsService =
+      /::(ECS|AppRunner)::/.test(text) && SERVICE_TYPE.test(text.replace(APP_SPEC_TYPE, ''));
+    const skip = (skipReason: string) => [
+      {
+        path,
+        template: undefined,
+        hasService: mentionsService,
+        hasTaskDefinition: false,
+        skipReason,
+      },
+    ];
+    if (hasCdkApp && SYNTHESIZED.test(text)) return skip('synthesized by the CDK');
+
+    if (isTestData(path, files)) return skip('test data');
+    const template = tryParse(text, path);
+    const tool = findPreprocessor(path, text, template);
+    if (tool !== undefined) return skip(`a source for ${tool}, not a finished template`);
+    const isTemplate = template
+      ? isObject(template.body['Resources'])
+      : TOP_LEVEL_RESOURCES.test(text) || /^\s*\{[\s\S]*"Resources"\s*:/.test(text);
+    if (!isTemplate) return skip('it has no top-level Resources section');
+    const types = Object.values(toObject(template?.body['Resources'])).map((resource) =>
+      String(getMember(resource, 'Type')),
+    );
+    // The text also reveals a service inside Fn::ForEach, or one that is indented wrongly.
+    const hasService = mentionsService || types.some(isServiceType);
+    const hasTaskDefinition = types.includes('AWS::ECS::TaskDefinition');
+    return [{ path, template, hasService, hasTaskDefinition, skipReason: undefined }];
+  });
+}
+
+/** A template can contain such a file, for example in a build spec. */
+function isAppSpec(text: string, path: string): boolean {
+  if (!APP_SPEC.test(text) || text.includes('AWSTemplateFormatVersion')) return false;
+  return !isObject(tryParse(text, path)?.body['Resources']);
+}
+
+function isServiceType(type: string): boolean {
+  return isEcsServiceType(type) || type === 'AWS::AppRunner::Service';
+}
+
+/** The error is reported when the stack is checked. */
+function tryParse(text: string, path: string): Template | undefined {
+  try {
+    return parseTemplate(text, path);
+  } catch (error) {
+    if (error instanceof UserError) return undefined;
+    throw error;
+  }
+}
+
+function findPreprocessor(path: string, text: string, template?: Template): string | undefined {
+  if (text.includes('${') && SERVERLESS_VARIABLE.test(text)) return 'the Serverless Framework';
+  if (text.includes('!Rain::') && RAIN_DIRECTIVE.test(text)) return 'Rain';
+  if (/(^|\/)copilot\/.*\/(addons|overrides)\//.test(path)) return 'Copilot';
+  if (ENGINE_EXTENSION.test(path)) return 'a template engine';
+  if (!/\{[{%#]|<%/.test(text)) return undefined;
+  // Scripts and documents inside a template may use the same syntax, but they stay strings.
+  const strings = JSON.stringify(template?.body ?? '');
+  const isSource = [...text.matchAll(ENGINE_SYNTAX)].some(
+    ([, start, rest = '']) =>
+      !strings.includes(`${start}${rest.split(/\s/, 2).join(' ').trimEnd()}`),
+  );
+  return isSource ? 'a template engine' : undefined;
+}

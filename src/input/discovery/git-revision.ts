@@ -1,0 +1,167 @@
+// Copies a commit out of a Git repository. Only commands that read objects are used, because
+// checkout, archive and diff run hooks or filters, and apply attributes such as export-ignore.
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { UserError } from '../../base/common/index.ts';
+
+const BATCH_BYTES = 64 * 1024 * 1024;
+const SYMBOLIC_LINK = '120000';
+const EXECUTABLE = '100755';
+const SUBMODULE = '160000';
+
+export interface Revision {
+  /** As the user wrote it. */
+  readonly name: string;
+  readonly commit: string;
+  /** The top directory of the work tree. */
+  readonly root: string;
+  /** The path from `root` to the project. Empty, or ends with `/`. */
+  readonly prefix: string;
+}
+
+interface TreeEntry {
+  readonly mode: string;
+  readonly id: string;
+  readonly bytes: number;
+  readonly path: string;
+}
+
+/** @throws UserError `InvalidOption` if Git, the repository or the revision is missing */
+export function resolveRevision(directory: string, name: string): Revision {
+  const query = ['rev-parse', '--is-shallow-repository', '--show-toplevel', '--show-prefix'];
+  const repository = runGit(directory, query);
+  if (repository.status !== 0) {
+    throw new UserError(
+      'InvalidOption',
+      `--base: ${resolve(directory)} is not in a Git work tree`,
+      {
+        hint: `Run the command in a clone of the project. Git reports: ${summarize(repository.stderr)}`,
+      },
+    );
+  }
+  const [shallow, root = '', prefix = ''] = repository.stdout.toString().split('\n');
+  // On standard input, the name cannot be taken for an option.
+  const answer = /^[^\0\r\n]+$/.test(name)
+    ? runGit(root, ['cat-file', '--batch-check'], `${name}^{commit}\n`).stdout.toString()
+    : '';
+  const commit = /^([0-9a-f]+) commit \d+\n$/.exec(answer)?.[1];
+  if (commit !== undefined) return { name, commit, root, prefix };
+  const problem = `--base: "${name}" is not a revision of this repository`;
+  if (existsSync(name)) {
+    throw new UserError('InvalidOption', problem, {
+      hint: 'Specify a branch, tag or commit. To compare with a file, use "overcast-cfn deploy --base".',
+    });
+  }
+  throw shallow === 'true'
+    ? new UserError('InvalidOption', `${problem}, which is a shallow clone`, {
+        hint: 'Run "git fetch origin <branch or commit>" and use --base FETCH_HEAD. With actions/checkout, set fetch-depth: 0.',
+      })
+    : new UserError('InvalidOption', problem, {
+        hint: 'Specify a branch, tag or commit, such as origin/main or HEAD. You might need to fetch it first.',
+      });
+}
+
+/**
+ * Writes the files of the revision to an empty directory.
+ *
+ * @returns the paths of its submodules, which are not written
+ * @throws UserError `InvalidOption` if the clone lacks objects
+ */
+export function exportRevision(revision: Revision, target: string): readonly string[] {
+  const listing = readObjects(revision, ['ls-tree', '-r', '-l', '-z', revision.commit]);
+  const entries = listing.toString().split('\0').flatMap(parseTreeEntry);
+  // With all directories in place first, nothing can be written through a link.
+  for (const parent of new Set(entries.map(({ path }) => dirname(path)))) {
+    mkdirSync(join(target, parent), { recursive: true });
+  }
+  const links: [content: Buffer, file: string][] = [];
+  for (const batch of splitBySize(entries.filter(({ mode }) => mode !== SUBMODULE))) {
+    const ids = batch.map(({ id }) => `${id}\n`).join('');
+    const output = readObjects(revision, ['cat-file', '--batch'], ids);
+    let offset = 0;
+    for (const { mode, id, bytes, path } of batch) {
+      const header = `${id} blob ${bytes}\n`;
+      const start = offset + header.length;
+      if (output.toString('latin1', offset, start) !== header) {
+        throw createMissingObjectError(revision, `${path} is missing`);
+      }
+      const content = output.subarray(start, start + bytes);
+      const file = join(target, path);
+      offset = start + bytes + 1;
+      // Like Git for Windows, which needs a privilege for links, write the target as a file.
+      if (mode === SYMBOLIC_LINK && process.platform !== 'win32') {
+        links.push([Buffer.from(content), file]);
+      } else {
+        writeFileSync(file, content, { mode: mode === EXECUTABLE ? 0o777 : 0o666 });
+      }
+    }
+  }
+  for (const [content, file] of links) if (!existsSync(file)) symlinkSync(content, file);
+  return entries.filter(({ mode }) => mode === SUBMODULE).map(({ path }) => path);
+}
+
+/** Omits the paths that Git refuses to check out. */
+function parseTreeEntry(line: string): readonly TreeEntry[] {
+  const [, mode, id = '', size, path = ''] = /^(\d+) \w+ (\w+) +(\S+)\t(.+)$/s.exec(line) ?? [];
+  const isUnsafe = path.split(/[/\\]/).some((name) => /^(\.\.?|\.git)$/i.test(name));
+  return mode === undefined || isUnsafe ? [] : [{ mode, id, bytes: Number(size) || 0, path }];
+}
+
+function* splitBySize(entries: readonly TreeEntry[]): Generator<readonly TreeEntry[]> {
+  let batch: TreeEntry[] = [];
+  let bytes = 0;
+  for (const entry of entries) {
+    batch.push(entry);
+    bytes += entry.bytes;
+    if (bytes < BATCH_BYTES) continue;
+    yield batch;
+    [batch, bytes] = [[], 0];
+  }
+  if (batch.length > 0) yield batch;
+}
+
+function readObjects(revision: Revision, args: readonly string[], input?: string): Buffer {
+  const { status, stdout, stderr } = runGit(revision.root, args, input);
+  if (status !== 0) throw createMissingObjectError(revision, summarize(stderr));
+  return stdout;
+}
+
+function createMissingObjectError({ name }: Revision, reason: string): UserError {
+  return new UserError('InvalidOption', `--base: cannot read the files of ${name}: ${reason}`, {
+    hint: 'The command downloads nothing. In a partial clone, check out the revision once, or clone without --filter.',
+  });
+}
+
+function summarize(stderr: Buffer): string {
+  return stderr.toString().trim().split('\n', 1).join('');
+}
+
+function runGit(directory: string, args: readonly string[], input = '') {
+  // A hook inherits these, and they would make any directory the top of the work tree.
+  const { GIT_DIR, GIT_WORK_TREE, GIT_INDEX_FILE, ...inherited } = process.env;
+  const { error, ...result } = spawnSync(
+    'git',
+    ['-C', resolve(directory), '-c', 'core.fsmonitor=', ...args],
+    {
+      // Windows searches the working directory for programs.
+      cwd: dirname(process.execPath),
+      // A partial clone would otherwise fetch missing objects, with the commands in its settings.
+      env: {
+        ...inherited,
+        GIT_NO_LAZY_FETCH: '1',
+        GIT_ALLOW_PROTOCOL: '',
+        GIT_OPTIONAL_LOCKS: '0',
+      },
+      input,
+      maxBuffer: Number.POSITIVE_INFINITY,
+    },
+  );
+  // Git closes its input if it fails early, and the status says why.
+  if (error === undefined || result.status !== null) return result;
+  throw new UserError('InvalidOption', `--base: cannot run Git (${error.message})`, {
+    hint: 'Install Git and add it to the PATH, or compare two templates with "overcast-cfn deploy --base".',
+    cause: error,
+  });
+}

@@ -1,0 +1,148 @@
+import { posix } from 'node:path';
+import { findProfileKey, UNKNOWN } from '../images/index.ts';
+import { isImageToken } from '../language/index.ts';
+import { listDescribedBuilds } from './images/build-files.ts';
+import {
+  type ImageStack,
+  listStackContainers,
+  type StackContainer,
+  type StackContainers,
+} from './images/containers.ts';
+import { inferContext, isDockerfile } from './images/dockerfiles.ts';
+import { type Candidate, type ImageMatch, matchImage } from './images/match.ts';
+import { classifyImage, isKnown, splitImageName } from './images/names.ts';
+import type { ProjectChoice, ProjectFiles, ProjectImage } from './model.ts';
+
+export interface FoundImages {
+  readonly images: readonly ProjectImage[];
+  readonly choices: readonly ProjectChoice[];
+}
+
+type Matches = ReadonlyMap<StackContainer, ImageMatch | undefined>;
+
+const SECRET_NAME = /secret|token|passw|credential|key|auth/i;
+
+/** Finds the Dockerfile of each image that the project builds, if only one fits. */
+export async function findImages(
+  files: ProjectFiles,
+  stacks: readonly ImageStack[],
+): Promise<FoundImages> {
+  const dockerfiles = files.paths.filter(isDockerfile);
+  if (dockerfiles.length === 0) return { images: [], choices: [] };
+  const cached = cacheFiles(files);
+  const listed = stacks.map((stack) => ({ ...listStackContainers(cached, stack), stack }));
+  const containers = listed.flatMap((item) => item.containers);
+  const isOwn = containers.map(classifyImage).some((kind) => /private|public/.test(kind));
+  const builds = isOwn ? listDescribedBuilds(files, new Set(dockerfiles)) : [];
+  const evidence = { files: cached, dockerfiles, builds, containers };
+  const matches = new Map(containers.map((item) => [item, matchImage(item, evidence)]));
+  const images = new Map<string, ProjectImage>();
+  const choices = new Map<string, ProjectChoice>();
+  for (const { stack, ...own } of listed) {
+    for (const container of own.containers) {
+      const match = matches.get(container);
+      if (match === undefined) continue;
+      const key = chooseKey(container, own, matches);
+      const choice = toChoice(stack.name, container, match, key);
+      choices.set(JSON.stringify(choice), choice);
+      const [candidate] = match.candidates;
+      if (choice.chosen === null || key === undefined || candidate === undefined) continue;
+      images.set(`${stack.name} ${key}`, {
+        image: key,
+        stack: stack.name,
+        ...describeBuild(cached, candidate),
+        match: match.isCertain ? 'stated' : 'guessed',
+      });
+    }
+  }
+  return { images: [...images.values()], choices: [...choices.values()] };
+}
+
+function cacheFiles(files: ProjectFiles): ProjectFiles {
+  const texts = new Map<string, string | undefined>();
+  const read = (path: string) => {
+    if (!texts.has(path)) texts.set(path, files.read(path));
+    return texts.get(path);
+  };
+  return { directory: files.directory, paths: files.paths, read };
+}
+
+/** Returns a key of `--dockerfile` that selects the container, and none that has another image. */
+function chooseKey(
+  container: StackContainer,
+  { containers, isComplete }: StackContainers,
+  matches: Matches,
+): string | undefined {
+  const toNames = (item: StackContainer) => `${matches.get(item)?.candidates.map(formatCandidate)}`;
+  const others = containers.filter((other) => toNames(other) !== toNames(container));
+  const { text } = container.image;
+  const { repository, tag } = splitImageName(text);
+  const isNamed = /[a-z]/.test(repository) && !isImageToken(repository.replaceAll(UNKNOWN, 'x'));
+  // A name that is entirely unknown may turn out to be anything.
+  const isDistinct = others.every(({ name }) => /[a-z]/i.test(name));
+  const keys = [
+    ...(isKnown(container.name) ? [container.name] : []),
+    ...(isNamed ? [repository, `${repository}:${tag}`] : []),
+    ...(isDistinct && /[a-z]/i.test(container.name) ? [container.name] : []),
+    ...(isComplete ? [UNKNOWN] : []),
+  ];
+  return keys
+    .map((key) => key.replaceAll(UNKNOWN, '*'))
+    .find((key) =>
+      others.every(
+        ({ name, image }) => !findProfileKey([key], name) && !findProfileKey([key], image.text),
+      ),
+    );
+}
+
+function formatCandidate({ dockerfile, target }: Candidate): string {
+  return target === undefined ? dockerfile : `${dockerfile} (stage ${target})`;
+}
+
+function toChoice(
+  stackName: string,
+  { name, logicalId }: StackContainer,
+  { candidates, reason }: ImageMatch,
+  key: string | undefined,
+): ProjectChoice {
+  const subject = `${stackName}/${isKnown(name) && name !== 'Main' ? name : logicalId}`;
+  const alternatives = candidates.map(formatCandidate);
+  const [only] = alternatives;
+  if (only !== undefined && alternatives.length === 1 && key !== undefined)
+    return { kind: 'dockerfile', subject, chosen: only, reason };
+  const problem =
+    alternatives.length > 1 ? 'several fit' : 'no name distinguishes the container from the others';
+  const flag = `--dockerfile ${key === undefined || key.includes('*') ? '<image>' : key}=<path>`;
+  return {
+    kind: 'dockerfile',
+    subject,
+    chosen: null,
+    alternatives,
+    reason: `${problem}; choose with ${flag}, or images in overcast-cfn.yml`,
+  };
+}
+
+/** An argument is unknown if it is computed, may be a secret, or differs between the builds. */
+function describeBuild(
+  files: ProjectFiles,
+  { dockerfile, target, builds }: Candidate,
+): Omit<ProjectImage, 'image'> {
+  const context =
+    builds.find((build) => build.context !== undefined)?.context ?? inferContext(files, dockerfile);
+  const all = Object.entries(Object.assign({}, ...builds.map(({ buildArgs }) => buildArgs)));
+  const known = all.flatMap(([name, value]) => {
+    const text = String(value);
+    const isSame = builds.every(({ buildArgs }) => buildArgs[name] === text);
+    const isSecret = SECRET_NAME.test(name) || /:\S*@/.test(text);
+    return isSame && !isSecret && !text.includes(UNKNOWN) ? [[name, text] as const] : [];
+  });
+  const buildArgs = Object.fromEntries(known);
+  const unknownArgs = all.flatMap(([name]) => (Object.hasOwn(buildArgs, name) ? [] : name));
+  return {
+    dockerfile,
+    ...(context !== posix.dirname(dockerfile) && { context }),
+    ...(target !== undefined && { target }),
+    ...(known.length > 0 && { buildArgs }),
+    ...(unknownArgs.length > 0 && { unknownArgs }),
+  };
+}

@@ -1,0 +1,180 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { posix, relative, resolve, sep } from 'node:path';
+import {
+  getAtPath,
+  type JsonObject,
+  type JsonValue,
+  toObject,
+  UserError,
+} from '../../../base/common/index.ts';
+import { APP_RUNNER_PATHS, UNKNOWN } from '../../images/index.ts';
+import { parseTemplate, type Template } from '../../template/index.ts';
+import type { NamedValues, ProjectFiles } from '../model.ts';
+import {
+  evaluateCondition,
+  evaluateText,
+  type PartialText,
+  selectBranch,
+  type TemplateScope,
+} from './template-text.ts';
+
+export interface ImageStack {
+  readonly name: string;
+  readonly template: Template;
+  readonly parameters: NamedValues;
+  /** The files that a cloud assembly uploads, by object key. They include nested templates. */
+  readonly assets?: { readonly [key: string]: { readonly path?: string } };
+}
+
+/** A container before deployment. Its texts can contain `UNKNOWN`. */
+export interface StackContainer {
+  readonly name: string;
+  readonly image: PartialText;
+  /** The logical ID of the task definition or service. */
+  readonly logicalId: string;
+  /** What else is named after it, such as the task family and the nested stack. */
+  readonly owners: readonly string[];
+  /** The path of its template in the project. */
+  readonly template: string;
+  /** The container ports that are known before deployment. */
+  readonly ports?: readonly string[];
+  /** Whether App Runner takes its image from a private repository of Amazon ECR. */
+  readonly needsEcr?: boolean;
+}
+
+export interface StackContainers {
+  readonly containers: readonly StackContainer[];
+  /** False if there may be more, such as in a nested template that was not found. */
+  readonly isComplete: boolean;
+}
+
+interface Visit extends TemplateScope {
+  /** The templates from the root stack to this one. */
+  readonly paths: readonly string[];
+  readonly owners: readonly string[];
+}
+
+const NESTED_TYPES = ['AWS::CloudFormation::Stack', 'AWS::Serverless::Application'];
+/** Limits the work for templates that nest each other many times. */
+const NESTED_STACKS_MAX = 500;
+
+/** Lists the containers of a stack and of the stacks nested in it. */
+export function listStackContainers(files: ProjectFiles, stack: ImageStack): StackContainers {
+  const containers: StackContainer[] = [];
+  let isComplete = true;
+  const given = Object.entries({ ...stack.parameters, 'AWS::StackName': stack.name }).map(
+    ([name, text]) => [name, { text, sources: [] }],
+  );
+  const root = relative(files.directory, resolve(stack.template.file)).replaceAll(sep, '/');
+  const { body } = stack.template;
+  const visits: Visit[] = [
+    { body, parameters: Object.fromEntries(given), paths: [root], owners: [stack.name] },
+  ];
+  for (const visit of visits) {
+    for (const [logicalId, resource] of Object.entries(toObject(visit.body['Resources']))) {
+      const { Type: type, Condition = null, Properties } = toObject(resource);
+      if (logicalId.startsWith('Fn::')) isComplete = false;
+      if (evaluateCondition({ Condition }, visit) === false) continue;
+      const properties = toObject(Properties);
+      containers.push(...listContainers(logicalId, String(type), properties, visit));
+      if (!NESTED_TYPES.includes(String(type))) continue;
+      const nested =
+        visits.length < NESTED_STACKS_MAX && openNested(files, stack, properties, visit);
+      if (nested) visits.push({ ...nested, owners: [logicalId, ...visit.owners] });
+      else isComplete = false;
+    }
+  }
+  return { containers, isComplete };
+}
+
+function listContainers(
+  logicalId: string,
+  type: string,
+  properties: JsonObject,
+  visit: Visit,
+): readonly StackContainer[] {
+  const toContainer = (name: JsonValue | undefined, image: JsonValue | undefined) => ({
+    name: evaluateText(name, visit).text,
+    image: evaluateText(image, visit),
+    logicalId,
+    owners: [
+      evaluateText(properties['Family'] ?? properties['ServiceName'], visit).text,
+      logicalId,
+      ...visit.owners,
+    ],
+    template: visit.paths.at(-1) ?? '',
+  });
+  if (type === 'AWS::ECS::ExpressGatewayService')
+    return [toContainer('Main', getAtPath(properties, ['PrimaryContainer', 'Image']))];
+  if (type === 'AWS::AppRunner::Service') {
+    const image = getAtPath(properties, APP_RUNNER_PATHS.image);
+    const kind = getAtPath(properties, [
+      'SourceConfiguration',
+      'ImageRepository',
+      'ImageRepositoryType',
+    ]);
+    const needsEcr = evaluateText(kind, visit).text === 'ECR';
+    return image === undefined ? [] : [{ ...toContainer(UNKNOWN, image), needsEcr }];
+  }
+  if (type !== 'AWS::ECS::TaskDefinition') return [];
+  const definitions = selectBranch(properties['ContainerDefinitions'], visit);
+  return (Array.isArray(definitions) ? definitions : [undefined]).flatMap((item) => {
+    const { Name: name, Image: image, PortMappings, Ref } = toObject(selectBranch(item, visit));
+    const ports = [selectBranch(PortMappings, visit) ?? []]
+      .flat()
+      .map((mapping) => evaluateText(toObject(mapping)['ContainerPort'], visit).text)
+      .filter((port) => /^\d+$/.test(port));
+    return Ref === 'AWS::NoValue' ? [] : { ...toContainer(name, image), ports };
+  });
+}
+
+function openNested(
+  files: ProjectFiles,
+  { assets = {} }: ImageStack,
+  properties: JsonObject,
+  parent: Visit,
+): Omit<Visit, 'owners'> | undefined {
+  const url = evaluateText(properties['TemplateURL'] ?? properties['Location'], parent).text;
+  const asset = Object.entries(assets).find(([key]) => url.endsWith(`/${key}`))?.[1].path;
+  const path = asset ?? findTemplatePath(files, url, parent.paths);
+  if (path === undefined || parent.paths.includes(path)) return undefined;
+  const text = asset && existsSync(asset) ? readFileSync(asset, 'utf8') : files.read(path);
+  const body = readTemplateBody(text ?? '', path);
+  const parameters = Object.entries(toObject(properties['Parameters'])).map(([name, value]) => [
+    name,
+    evaluateText(value, parent),
+  ]);
+  return (
+    body && { body, parameters: Object.fromEntries(parameters), paths: [...parent.paths, path] }
+  );
+}
+
+/** Resolves a relative path, or finds the only file that shares the most segments with a URL. */
+function findTemplatePath(
+  { paths }: ProjectFiles,
+  url: string,
+  enclosing: readonly string[],
+): string | undefined {
+  const local = posix.join(posix.dirname(enclosing.at(-1) ?? ''), url);
+  if (paths.includes(local)) return local;
+  const segments = url.split(new RegExp(`[/${UNKNOWN}]`));
+  let found = paths;
+  for (let count = 1; count <= segments.length; count += 1) {
+    const suffix = segments.slice(-count).join('/');
+    found = found.filter(
+      (path) => (path === suffix || path.endsWith(`/${suffix}`)) && !enclosing.includes(path),
+    );
+    if (found.length <= 1) break;
+  }
+  return found.length === 1 ? found[0] : undefined;
+}
+
+/** Returns undefined for a malformed template, which is reported if it is deployed. */
+export function readTemplateBody(text: string, path: string): JsonObject | undefined {
+  try {
+    return parseTemplate(text, path).body;
+  } catch (error) {
+    if (error instanceof UserError) return undefined;
+    throw error;
+  }
+}

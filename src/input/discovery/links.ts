@@ -1,0 +1,105 @@
+// Finds the stacks that a stack with a service depends on.
+
+import { assertDefined } from '../../base/common/index.ts';
+import { assignGroups, listInOrder } from './links/groups.ts';
+import { createNestedOpener } from './links/nested.ts';
+import type { Bindings } from './links/patterns.ts';
+import { selectProviders } from './links/providers.ts';
+import { readInterface, type StackInterface } from './links/stack-interface.ts';
+import {
+  addVariable,
+  completeBindings,
+  getDeclaration,
+  resolvePattern,
+  type Variables,
+} from './links/variables.ts';
+import type { ParsedStack, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
+
+const PSEUDO_PARAMETERS = ['AWS::AccountId', 'AWS::Partition', 'AWS::Region', 'AWS::URLSuffix'];
+
+/**
+ * Returns the stacks with a service and those that they depend on, with dependencies first. Derived
+ * stack names and unset parameters get values with which imports and exports agree.
+ */
+export function linkStacks(
+  parsed: readonly ParsedStack[],
+  files: ProjectFiles,
+): { stacks: ProjectStack[]; choices: ProjectChoice[] } {
+  const variables: Variables = new Map();
+  const pseudoParameters = new Map(
+    PSEUDO_PARAMETERS.map((name) => [name, addVariable(variables, { kind: 'fixed' })]),
+  );
+  const context = { variables, pseudoParameters, openNested: createNestedOpener(files) };
+  const all = parsed.map((stack) => readInterface(stack, context));
+  const { dependencies, choices, ...links } = findDependencies(all, variables);
+  const services = all.filter((stack) => stack.parsed.hasService);
+  const ordered = listInOrder(services, dependencies);
+  const derived = ordered.filter((stack) => stack.parsed.isNameDerived).map(({ name }) => name);
+  const bindings = assertDefined(
+    completeBindings(variables, links.bindings, derived),
+    'accepted bindings can be completed',
+  );
+  const resolve = (pattern: string) => resolvePattern(pattern, variables, bindings);
+  const getName = (stack: StackInterface) =>
+    stack.parsed.isNameDerived ? resolve(stack.name) : stack.parsed.stack.name;
+  const separated = assignGroups(ordered, dependencies, resolve);
+  const stacks = ordered.map((stack): ProjectStack => {
+    const chosen = [...stack.parameters]
+      .filter(([, symbol]) => bindings.has(symbol))
+      .filter(([, symbol]) => resolve(symbol) !== getDeclaration(variables, symbol)?.defaultValue)
+      .map(([key, symbol]) => [key, resolve(symbol)] as const);
+    const dependsOn = (dependencies.get(stack) ?? []).map(getName);
+    const group = separated.groups.get(stack);
+    const given = stack.parsed.stack;
+    if (chosen.length > 0) {
+      const keys = chosen.map(([key]) => key).join(', ');
+      const reason = 'set so that imports and exports agree';
+      choices.push({ kind: 'parameters', subject: given.template, chosen: keys, reason });
+    }
+    return {
+      ...given,
+      name: getName(stack),
+      ...(chosen.length > 0 && {
+        parameters: { ...Object.fromEntries(chosen), ...given.parameters },
+      }),
+      ...(dependsOn.length > 0 && { dependsOn }),
+      ...(group && { group: getName(group) }),
+    };
+  });
+  return { stacks, choices: [...choices, ...separated.choices] };
+}
+
+function findDependencies(all: readonly StackInterface[], variables: Variables) {
+  const named = all.filter(({ parsed }) => !parsed.isNameDerived);
+  let bindings: Bindings = new Map(named.map(({ name, parsed }) => [name, parsed.stack.name]));
+  const dependencies = new Map<StackInterface, readonly StackInterface[]>();
+  const dependents = new Map<StackInterface, readonly StackInterface[]>();
+  const choices: ProjectChoice[] = [];
+  const pending = new Set(all.filter(({ parsed }) => parsed.hasService));
+  for (const consumer of pending) {
+    // A stack that depends on the consumer would close a cycle.
+    const excluded = new Set(listInOrder([consumer], dependents));
+    const candidates = all.filter((stack) => !excluded.has(stack) && isNearby(stack, consumer));
+    const related = new Set(listInOrder([...excluded], dependencies));
+    const selection = selectProviders({ consumer, candidates, related, variables }, bindings);
+    const declared = all.filter(({ parsed }) =>
+      consumer.parsed.stack.dependsOn?.includes(parsed.stack.name),
+    );
+    const providers = new Set([...declared, ...selection.matches.map(({ provider }) => provider)]);
+    bindings = selection.bindings;
+    choices.push(...selection.choices);
+    dependencies.set(consumer, [...providers]);
+    for (const provider of providers) {
+      dependents.set(provider, [...(dependents.get(provider) ?? []), consumer]);
+      pending.add(provider);
+    }
+  }
+  return { dependencies, bindings, choices };
+}
+
+/** Exports are only visible in their own account and Region. */
+function isNearby({ parsed: a }: StackInterface, { parsed: b }: StackInterface): boolean {
+  return (['account', 'region'] as const).every(
+    (key) => !a.stack[key] || !b.stack[key] || a.stack[key] === b.stack[key],
+  );
+}

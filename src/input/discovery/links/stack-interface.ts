@@ -1,0 +1,175 @@
+// Reads what a stack offers to other stacks, and what it needs from them.
+
+import {
+  getMember,
+  isObject,
+  type JsonValue,
+  toArray,
+  toObject,
+} from '../../../base/common/index.ts';
+import { parseIntrinsic, readParameters } from '../../language/index.ts';
+import type { Template } from '../../template/index.ts';
+import type { ParsedStack } from '../model.ts';
+import { createEvaluator, type Evaluator } from './evaluate.ts';
+import { type Pattern, toPattern } from './patterns.ts';
+import { addVariable, resolvePattern, type Variables } from './variables.ts';
+
+/** An export, an SSM parameter, or `<stack>.<output>`. */
+export interface SharedName {
+  readonly kind: 'export' | 'ssm' | 'output';
+  readonly pattern: Pattern;
+}
+
+/** Something that only one stack of an account can have. Without a pattern, it can be any value. */
+export interface Claim {
+  readonly what: string;
+  /** False for a number that is unique only within a listener or a load balancer. */
+  readonly isName: boolean;
+  readonly pattern: Pattern | undefined;
+}
+
+/** Includes nested stacks. */
+export interface StackInterface {
+  readonly parsed: ParsedStack;
+  /** The variable for the stack's name. */
+  readonly name: string;
+  /** The variable of each parameter that the user did not set. */
+  readonly parameters: ReadonlyMap<string, string>;
+  readonly offers: SharedName[];
+  readonly needs: SharedName[];
+  readonly claims: Claim[];
+}
+
+export interface InterfaceContext {
+  readonly variables: Variables;
+  /** The values of pseudo parameters that all stacks share. */
+  readonly pseudoParameters: ReadonlyMap<string, Pattern | undefined>;
+  /** Returns undefined if the project does not have the template of a nested stack. */
+  openNested(parent: Template, resource: JsonValue): Template | undefined;
+}
+
+type References = ReadonlyMap<string, Pattern | undefined>;
+
+const MAX_NESTED_STACKS = 200;
+const SSM_REFERENCE = /\{\{resolve:ssm:((?:\$\{[^{}]*\}|[\w./-])+)/g;
+const NAME_PROPERTY = /^(\w*?)(?:Name|Identifier|Id)$/;
+const NUMBER_PROPERTIES: ReadonlyMap<JsonValue | undefined, string> = new Map([
+  ['AWS::ElasticLoadBalancingV2::ListenerRule', 'Priority'],
+  ['AWS::ElasticLoadBalancingV2::Listener', 'Port'],
+]);
+
+export function readInterface(parsed: ParsedStack, context: InterfaceContext): StackInterface {
+  const { variables } = context;
+  const name =
+    addVariable(variables, {
+      kind: 'stack',
+      name: parsed.stack.name,
+      isDerived: parsed.isNameDerived,
+    }) ?? '';
+  const parameters = new Map<string, string>();
+  const references = new Map<string, Pattern | undefined>([['AWS::StackName', name]]);
+  for (const [key, declaration] of readParameters(parsed.template, [])) {
+    if (Object.hasOwn(parsed.parameters, key)) {
+      references.set(key, toPattern(parsed.parameters[key] ?? ''));
+    } else if (
+      !Object.hasOwn(parsed.stack.parameterSources ?? {}, key) &&
+      toPattern(declaration.defaultValue ?? '') !== undefined
+    ) {
+      const symbol = addVariable(variables, { kind: 'parameter', declaration });
+      references.set(key, symbol);
+      if (symbol !== undefined) parameters.set(key, symbol);
+    }
+  }
+  const found: StackInterface = { parsed, name, parameters, offers: [], needs: [], claims: [] };
+  for (const output of Object.keys(toObject(parsed.template.body['Outputs'])))
+    add(found.offers, 'output', toPattern(output) && `${name}.${output}`);
+  const pending = [{ template: parsed.template, references }];
+  for (const scope of pending) {
+    const nested = readTemplate(scope.template, scope.references, found, context);
+    if (pending.length < MAX_NESTED_STACKS) pending.push(...nested);
+  }
+  return found;
+}
+
+/** Adds to `found`, and returns the nested stacks. */
+function readTemplate(
+  template: Template,
+  given: References,
+  found: StackInterface,
+  { variables, pseudoParameters, openNested }: InterfaceContext,
+) {
+  const references = new Map([...pseudoParameters, ...given]);
+  for (const [key, { kind, defaultValue }] of readParameters(template, [])) {
+    if (!given.has(key) && defaultValue !== undefined) references.set(key, toPattern(defaultValue));
+    if (!kind.fromSsm) continue;
+    add(found.needs, 'ssm', references.get(key));
+    references.delete(key);
+  }
+  const evaluator = createEvaluator(
+    template.body,
+    (key) => references.get(key),
+    (pattern) => resolvePattern(pattern, variables, new Map()),
+  );
+  const listActive = (section: string) =>
+    Object.values(toObject(template.body[section])).filter(
+      (entry) => evaluator.testCondition(getMember(entry, 'Condition')) !== false,
+    );
+  const [resources, outputs] = [listActive('Resources'), listActive('Outputs')];
+  collectNeeds([resources, outputs, template.body['Globals'] ?? null], evaluator, found.needs);
+  for (const output of outputs) {
+    const pattern = evaluator.toName(getMember(getMember(output, 'Export'), 'Name'));
+    add(found.offers, 'export', pattern);
+    if (pattern !== undefined) found.claims.push({ what: 'export name', isName: true, pattern });
+  }
+  return resources.flatMap((resource) => {
+    readResource(resource, evaluator, found);
+    const child = openNested(template, resource);
+    if (child === undefined) return [];
+    const passed = toObject(getMember(getMember(resource, 'Properties'), 'Parameters'));
+    const values = Object.entries(passed).map(([k, v]) => [k, evaluator.toName(v)] as const);
+    return [{ template: child, references: new Map(values) }];
+  });
+}
+
+function readResource(resource: JsonValue, { toName }: Evaluator, found: StackInterface): void {
+  const type = getMember(resource, 'Type');
+  const properties = toObject(getMember(resource, 'Properties'));
+  if (typeof type !== 'string') return;
+  if (type === 'AWS::SSM::Parameter') add(found.offers, 'ssm', toName(properties['Name']));
+  for (const [key, value] of Object.entries(properties)) {
+    const isNumber = NUMBER_PROPERTIES.get(type) === key;
+    const noun = NAME_PROPERTY.exec(key)?.[1];
+    const isName = noun !== undefined && type.endsWith(noun);
+    if (!isNumber && !isName) continue;
+    const claim = { what: `${key} of ${type}`, isName, pattern: toName(value) };
+    if (isNumber || claim.pattern !== undefined) found.claims.push(claim);
+  }
+}
+
+function collectNeeds(value: JsonValue, evaluator: Evaluator, needs: SharedName[]): void {
+  const { toName, testCondition } = evaluator;
+  if (typeof value === 'string') {
+    for (const [, text = ''] of value.matchAll(SSM_REFERENCE))
+      add(needs, 'ssm', toName({ 'Fn::Sub': text }));
+    return;
+  }
+  const { name, argument } = parseIntrinsic(value) ?? {};
+  if (name === 'Fn::ImportValue') add(needs, 'export', toName(argument));
+  if (name === 'Fn::GetStackOutput') {
+    const { StackName: stack = null, OutputName: output = null, ...location } = toObject(argument);
+    if (Object.keys(location).length === 0)
+      add(needs, 'output', toName({ 'Fn::Join': ['.', [stack, output]] }));
+  }
+  let children = isObject(value) ? Object.values(value) : toArray(value);
+  if (name === 'Fn::If') {
+    const [condition, ...branches] = toArray(argument);
+    const isTrue = testCondition(condition);
+    children = branches.filter((_, index) => isTrue !== (index === 1));
+  }
+  for (const child of children) collectNeeds(child, evaluator, needs);
+}
+
+function add(names: SharedName[], kind: SharedName['kind'], pattern: Pattern | undefined): void {
+  if (pattern && !names.some((other) => other.kind === kind && other.pattern === pattern))
+    names.push({ kind, pattern });
+}

@@ -1,0 +1,123 @@
+// Decides which stack or app of an earlier revision each one of the work tree updates.
+
+import { isObject } from '../../base/common/index.ts';
+import { readTemplate } from './config-stacks.ts';
+import type { Project, ProjectApp, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
+
+export interface ProjectVersion {
+  readonly project: Project;
+  readonly files: ProjectFiles;
+}
+
+export interface StackPairs {
+  /** The stacks of the base, under the names of those that update them. */
+  readonly base: readonly ProjectStack[];
+  /** Stacks whose templates still exist, but were not discovered because they lost their service. */
+  readonly emptied: readonly ProjectStack[];
+  readonly choices: readonly ProjectChoice[];
+}
+
+/** Git's threshold for a rename. */
+const MIN_SIMILARITY = 0.5;
+
+export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPairs {
+  const [headPaths, basePaths] = [new Set(head.files.paths), new Set(base.files.paths)];
+  const successors = new Map<ProjectStack, ProjectStack>();
+  const unpaired = new Set(head.project.stacks);
+  const pair = (score: (next: ProjectStack, old: ProjectStack) => number | boolean) => {
+    const olds = base.project.stacks.filter((old) => !successors.has(old));
+    const scored = [...unpaired]
+      .flatMap((next) => olds.map((old) => ({ next, old, value: Number(score(next, old)) })))
+      .filter(({ value }) => value >= MIN_SIMILARITY)
+      .sort((a, b) => b.value - a.value);
+    for (const { next, old } of scored) {
+      if (!successors.has(old) && unpaired.delete(next)) successors.set(old, next);
+    }
+  };
+  const isMove = (next: ProjectStack, old: ProjectStack) =>
+    !basePaths.has(next.template) && !headPaths.has(old.template);
+  const [headIds, baseIds] = [createIdReader(head.files), createIdReader(base.files)];
+  pair((next, old) => next.template === old.template && next.name === old.name);
+  pair((next, old) => next.template === old.template);
+  pair((next, old) => next.name === old.name);
+  pair((next, old) => isMove(next, old) && compare(headIds(next.template), baseIds(old.template)));
+
+  const names = new Map([...successors].map(([old, next]) => [old.name, next.name]));
+  const taken = new Set(head.project.stacks.map(({ name }) => name));
+  const unmatched = base.project.stacks.filter((old) => !successors.has(old));
+  const renamed = base.project.stacks
+    .filter((old) => successors.has(old) || !taken.has(old.name))
+    .map((old) => rename(old, names));
+  // Discovery skips a template that had no service yet, but its stack is deployed all the same.
+  const undiscovered = [...unpaired]
+    .filter(({ template }) => basePaths.has(template))
+    .map((stack) => keepExistingFiles(stack, basePaths));
+  const emptied = unmatched
+    .filter(({ name, template }) => headPaths.has(template) && !taken.has(name))
+    .filter(({ template }) => !head.project.stacks.some((next) => next.template === template))
+    .map((old) => keepExistingFiles(rename(old, names), headPaths));
+  const choices = [
+    ...[...successors].flatMap(([old, next]) => describePair(old, next)),
+    ...unmatched.filter(({ template }) => !headPaths.has(template)).map(describeRemoval),
+  ];
+  return { base: [...renamed, ...undiscovered], emptied, choices };
+}
+
+/** A moved app is recognized only if no other app was added or removed. */
+export function findBaseApp(app: ProjectApp, head: Project, base: Project): ProjectApp | undefined {
+  const listOwn = ({ apps }: Project, other: Project) =>
+    apps.filter(({ directory }) => !other.apps.some((one) => one.directory === directory));
+  const [added, removed] = [listOwn(head, base), listOwn(base, head)];
+  const same = base.apps.find(({ directory }) => directory === app.directory);
+  return same ?? (added.length === 1 && removed.length === 1 ? removed[0] : undefined);
+}
+
+function describeRemoval({ name, template }: ProjectStack): ProjectChoice {
+  const reason = `only in the base; stack ${name} is assumed to stay deployed`;
+  return { kind: 'template', subject: template, chosen: null, reason };
+}
+
+function describePair(old: ProjectStack, next: ProjectStack): readonly ProjectChoice[] {
+  const choice = { kind: 'template', subject: next.template } as const;
+  if (old.template !== next.template) {
+    return [{ ...choice, chosen: old.template, reason: 'taken as its version in the base' }];
+  }
+  const reason = `taken as an update of stack ${old.name} in the base`;
+  return old.name === next.name ? [] : [{ ...choice, chosen: next.name, reason }];
+}
+
+/** Parameters that hold the name of a stack, for its exports, follow that name. */
+function rename(stack: ProjectStack, names: ReadonlyMap<string, string>): ProjectStack {
+  const toNew = (name: string) => names.get(name) ?? name;
+  const { parameters = {}, parameterSources = {}, dependsOn = [] } = stack;
+  const mapValues = <T>(entries: { readonly [key: string]: T }, change: (value: T) => T) =>
+    Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, change(value)]));
+  return {
+    ...stack,
+    name: toNew(stack.name),
+    parameters: mapValues(parameters, (value) =>
+      dependsOn.includes(value) ? toNew(value) : value,
+    ),
+    parameterSources: mapValues(parameterSources, (one) => ({ ...one, stack: toNew(one.stack) })),
+    dependsOn: dependsOn.map(toNew),
+  };
+}
+
+function keepExistingFiles(stack: ProjectStack, paths: ReadonlySet<string>): ProjectStack {
+  const { parametersFile = '', ...rest } = stack;
+  return paths.has(parametersFile) ? stack : rest;
+}
+
+function createIdReader(files: ProjectFiles): (path: string) => ReadonlySet<string> {
+  const known = new Map<string, ReadonlySet<string>>();
+  return (path) => {
+    const resources = known.has(path) ? undefined : readTemplate(files, path)?.body['Resources'];
+    const ids = known.get(path) ?? new Set(isObject(resources) ? Object.keys(resources) : []);
+    known.set(path, ids);
+    return ids;
+  };
+}
+
+function compare(a: ReadonlySet<string>, b: ReadonlySet<string>): number {
+  return [...a].filter((id) => b.has(id)).length / Math.max(a.size, b.size, 1);
+}

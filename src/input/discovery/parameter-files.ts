@@ -1,0 +1,140 @@
+// Finds parameter files and the templates that they belong to.
+
+import { posix } from 'node:path';
+import { toObject } from '../../base/common/index.ts';
+import { listClosestFiles } from '../template/index.ts';
+import type { FoundTemplate } from './find-templates.ts';
+import type { ProjectFiles } from './model.ts';
+import { parseParameterFile, type StackSettings } from './parameter-values.ts';
+import {
+  countSharedFolders,
+  getStem,
+  keepBest,
+  listFolders,
+  listOwnWords,
+  rankEnvironment,
+} from './path-words.ts';
+import { SAM_CONFIG } from './sam-config.ts';
+import { isTestData } from './test-data.ts';
+
+interface Receiver {
+  readonly path: string;
+  readonly declared: ReadonlySet<string>;
+  /** The words that a file for this template would have in its path. */
+  readonly words: readonly string[];
+}
+
+const EXTENSION =
+  /\.(ya?ml|json|txt|properties|ini|env|conf|cfg|param(eter)?s)(\.(example|sample|dist))?$/i;
+const LIKELY_PATH = /param|overrides|cloudformation|cfn/i;
+const EXAMPLE_WORD = /^(examples?|samples?|dist)$/;
+const UNMARKED_FILES_MAX = 2000;
+const TEXT_LENGTH_MAX = 200_000;
+
+/** @param marked - files whose start resembles a template or a parameter file */
+export function matchParameterFiles(
+  files: ProjectFiles,
+  marked: readonly string[],
+  templates: readonly FoundTemplate[],
+): readonly StackSettings[] {
+  const receivers = templates.flatMap(toReceiver);
+  const names = new Set(receivers.flatMap(({ declared }) => [...declared]));
+  const known = new Set(templates.map(({ path }) => path));
+  const candidates = [...new Set([...marked, ...listUnmarked(files, receivers)])].filter(
+    (path) => !known.has(path) && !SAM_CONFIG.test(path) && !isTestData(path, files),
+  );
+  return candidates.sort().flatMap((path) => {
+    const text = files.read(path) ?? '';
+    if (text.length > TEXT_LENGTH_MAX || !text.match(/\w+/g)?.some((word) => names.has(word)))
+      return [];
+    const { entries, isStandard, templatePath } = parseParameterFile(path, text);
+    const { match, matched } =
+      templatePath === undefined
+        ? matchByContent(path, [...entries.keys()], receivers)
+        : { match: 'git-sync' as const, matched: matchByPath(path, templatePath, receivers) };
+    return matched.map(({ path: template }) => {
+      const label = path.split('/').slice(countSharedFolders(path, template)).join('/');
+      return { template, source: path, label, entries, ...(isStandard && { file: path }), match };
+    });
+  });
+}
+
+/** A plain map of names and values has no marker, so its path has to suggest it. */
+function listUnmarked({ paths }: ProjectFiles, receivers: readonly Receiver[]): readonly string[] {
+  const folders = new Set(receivers.map(({ path }) => path.slice(0, path.lastIndexOf('/') + 1)));
+  const isBeside = (path: string) => {
+    const folder = path.slice(0, path.lastIndexOf('/') + 1);
+    return folders.has(folder) || folders.has(folder.replace(/(env|config)\w*\/([^/]+\/)?$/, ''));
+  };
+  return paths
+    .filter((path) => EXTENSION.test(path) && (LIKELY_PATH.test(path) || isBeside(path)))
+    .filter((path) => !/(^|\/)\.env[^/]*$/.test(path))
+    .slice(0, UNMARKED_FILES_MAX);
+}
+
+function toReceiver({ path, template }: FoundTemplate): readonly Receiver[] {
+  if (template === undefined) return [];
+  const declared = new Set(Object.keys(toObject(template.body['Parameters'])));
+  const names = [getStem(path), listFolders(path).at(-1) ?? ''];
+  const words = names.map(listOwnWords).find((own) => own.length > 0) ?? [];
+  return [{ path, declared, words }];
+}
+
+/** Git sync names the template from the repository's root, which may be above the project. */
+function matchByPath(
+  file: string,
+  named: string,
+  receivers: readonly Receiver[],
+): readonly Receiver[] {
+  const exact = [posix.join('.', named), posix.join(posix.dirname(file), named)];
+  const paths = receivers.map(({ path }) => path);
+  const found = exact.find((path) => paths.includes(path));
+  const closest = found === undefined ? listClosestFiles([named], paths) : [found];
+  return closest.length === 1 ? receivers.filter(({ path }) => path === closest[0]) : [];
+}
+
+function matchByContent(
+  file: string,
+  keys: readonly string[],
+  receivers: readonly Receiver[],
+): { match: StackSettings['match']; matched: readonly Receiver[] } {
+  const countDeclared = ({ declared }: Receiver) => keys.filter((key) => declared.has(key)).length;
+  const closeness = ({ path }: Receiver) =>
+    countSharedFolders(file, path) * 2 + Number(posix.dirname(file) === posix.dirname(path));
+  const possible = receivers.filter((receiver) => countDeclared(receiver) > 0);
+  const fitting = possible.filter((receiver) => countDeclared(receiver) * 2 >= keys.length);
+
+  const named = fitting.filter(({ path, words }) => {
+    const own = listOwnWords(file.split('/').slice(countSharedFolders(file, path)).join('/'));
+    return words.length > 0 && words.every((word) => own.includes(word));
+  });
+  if (named.length > 0) {
+    const nearest = keepBest(keepBest(named, countDeclared), closeness);
+    return { match: 'name', matched: keepBest(nearest, ({ words }) => words.length) };
+  }
+
+  const nearest = keepBest(possible, ({ path }) => countSharedFolders(file, path));
+  const complete = keepBest(
+    nearest.filter((receiver) => countDeclared(receiver) === keys.length),
+    closeness,
+  );
+  const hasOwnName = listOwnWords(getStem(file)).some(
+    (word) => rankEnvironment(word) < 0 && !EXAMPLE_WORD.test(word),
+  );
+  if (hasOwnName) {
+    const isCertain = complete.length === 1 && keys.length > 1;
+    return { match: 'keys', matched: isCertain ? complete : [] };
+  }
+  if (complete.length > 0) return { match: 'place', matched: complete };
+  // One file often holds the parameters of all templates of a directory.
+  const covered = keys.filter((key) => nearest.some(({ declared }) => declared.has(key)));
+  return { match: 'place', matched: covered.length * 2 > keys.length ? nearest : [] };
+}
+
+/** Whether the path says that the file has to be copied and filled in. */
+export function isExample(label: string): boolean {
+  return (
+    listOwnWords(label).some((word) => EXAMPLE_WORD.test(word)) ||
+    /param\w*[._-]template\.|\.(template|te?mpl|tpl)$/i.test(label)
+  );
+}

@@ -1,0 +1,45 @@
+import { closeSync, constants, openSync, readFileSync, readSync, statSync } from 'node:fs';
+import { decodeText } from '../../base/common/index.ts';
+import type { ProjectFiles } from './model.ts';
+
+/** Five times CloudFormation's limit for a template, as in the template parser. */
+const FILE_BYTES_MAX = 5_000_000;
+const START = Buffer.allocUnsafe(16_384);
+
+/** The user did not name these files, so one that cannot be read is not an error. */
+export function ignoreUnreadable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Error && 'code' in error) return undefined;
+    throw error;
+  }
+}
+
+/** Returns undefined unless the path is a readable text file of a usual size. */
+export function readSmallFile(file: string): string | undefined {
+  return ignoreUnreadable(() => {
+    const stats = statSync(file, { throwIfNoEntry: false });
+    if (!stats?.isFile() || stats.size > FILE_BYTES_MAX) return undefined;
+    const text = decodeText(readFileSync(file));
+    return text.includes('\0') ? undefined : text;
+  });
+}
+
+/** Reads enough of a file to recognize its kind. */
+export function readFileStart(files: ProjectFiles, path: string): string {
+  const text = ignoreUnreadable(() => {
+    const handle = openSync(
+      `${files.directory}/${path}`,
+      constants.O_RDONLY | constants.O_NONBLOCK,
+    );
+    try {
+      const length = readSync(handle, START, 0, START.length, null);
+      const isUtf16 = length > 3 && (START[2] === 0 || START[3] === 0);
+      return isUtf16 ? decodeText(START.subarray(0, length)) : START.toString('latin1', 0, length);
+    } finally {
+      closeSync(handle);
+    }
+  });
+  return text ?? files.read(path) ?? '';
+}

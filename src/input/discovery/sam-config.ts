@@ -1,0 +1,114 @@
+import { posix } from 'node:path';
+import {
+  asNonEmptyString,
+  getAtPath,
+  type JsonObject,
+  type JsonValue,
+  toObject,
+} from '../../base/common/index.ts';
+import type { ProjectChoice, ProjectFiles } from './model.ts';
+import {
+  isUnfilled,
+  type ParameterEntries,
+  parseSettingsFile,
+  type StackSettings,
+  toEntries,
+  unquote,
+} from './parameter-values.ts';
+import { getStem, listOwnWords } from './path-words.ts';
+
+export const SAM_CONFIG = /(?:^|\/)samconfig([^/]*)\.(?:toml|ya?ml)$/;
+/** In the order in which the SAM CLI looks for them. */
+const DEFAULT_TEMPLATES = ['template.yaml', 'template.yml', 'template.json'];
+const VALUE = String.raw`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|(?:\\.|[^\s"\\])*`;
+const LONG_OVERRIDE = new RegExp(`ParameterKey=["']?(\\w+)["']?,ParameterValue=(${VALUE})`, 'g');
+const SHORT_OVERRIDE = new RegExp(`(?:^|\\s)["']?(\\w+)["']?=(${VALUE})`, 'g');
+const INCLUDE_DEPTH_MAX = 4;
+
+/** Reads each environment of each SAM configuration that belongs to one of `templates`. */
+export function readSamConfigs(
+  files: ProjectFiles,
+  templates: readonly string[],
+): { settings: StackSettings[]; choices: ProjectChoice[] } {
+  const settings: StackSettings[] = [];
+  const choices: ProjectChoice[] = [];
+  const paths = files.paths.filter((path) => path.includes('samconfig') && SAM_CONFIG.test(path));
+  // The SAM CLI reads a file with another name only on request.
+  for (const path of paths.sort((a, b) => getStem(a).length - getStem(b).length)) {
+    const body = parseSettingsFile(path, files.read(path) ?? '');
+    if (body === undefined) {
+      choices.push({ kind: 'parameters', subject: path, chosen: null, reason: 'it is malformed' });
+    }
+    for (const [environment, commands] of Object.entries(toObject(body))) {
+      const [global, build, deploy] = ['global', 'build', 'deploy'].map((command) =>
+        toObject(getAtPath(commands, [command, 'parameters'])),
+      );
+      const options = { ...global, ...deploy };
+      const template = findTemplate(path, environment, [options, build ?? {}], templates);
+      const [stackName, region] = ['stack_name', 'region'].map((key) => {
+        const value = asNonEmptyString(options[key]);
+        return value === undefined || isUnfilled(value) ? undefined : value;
+      });
+      const entries = readOverrides(options['parameter_overrides'], path, files);
+      if (template === undefined || !(stackName || region || entries.size > 0)) continue;
+      settings.push({
+        template,
+        source: `${path} [${environment}]`,
+        label: `${SAM_CONFIG.exec(path)?.[1]} ${environment}`,
+        entries,
+        ...(stackName && { stackName }),
+        ...(region && { region }),
+        match: 'samconfig',
+      });
+    }
+  }
+  return { settings, choices };
+}
+
+/** `deploy` often names the output of `build`, whose source is then the template. */
+function findTemplate(
+  config: string,
+  environment: string,
+  sections: readonly JsonObject[],
+  templates: readonly string[],
+): string | undefined {
+  const folder = posix.dirname(config);
+  const named = sections
+    .flatMap((section) => asNonEmptyString(section['template_file'] ?? section['template']) ?? [])
+    .filter((path) => !/\.aws-sam|packaged/.test(path))
+    .map((path) => posix.join(folder, path.replaceAll('\\', '/')));
+  if (named.length > 0) return named.find((path) => templates.includes(path));
+  const beside = templates.filter((path) => posix.dirname(path) === folder);
+  const own = listOwnWords(environment).join();
+  return (
+    beside.find((path) => own !== '' && listOwnWords(getStem(path)).join() === own) ??
+    DEFAULT_TEMPLATES.map((name) => posix.join(folder, name)).find((path) =>
+      beside.includes(path),
+    ) ??
+    (beside.length === 1 ? beside[0] : undefined)
+  );
+}
+
+/** Accepts a string of pairs, a map, a `file://` reference, or a list of these. */
+function readOverrides(
+  value: JsonValue | undefined,
+  file: string,
+  files: ProjectFiles,
+  depth = 0,
+): ParameterEntries {
+  if (Array.isArray(value)) {
+    return new Map(value.flatMap((item) => [...readOverrides(item, file, files, depth)]));
+  }
+  if (typeof value !== 'string') {
+    return toEntries(value !== undefined && 'ParameterKey' in toObject(value) ? [value] : value);
+  }
+  if (value.startsWith('file://')) {
+    const path = posix.join(posix.dirname(file), value.slice('file://'.length));
+    if (depth >= INCLUDE_DEPTH_MAX || !files.paths.includes(path)) return new Map();
+    return readOverrides(parseSettingsFile(path, files.read(path) ?? ''), path, files, depth + 1);
+  }
+  const pairs = value.matchAll(value.includes('ParameterKey=') ? LONG_OVERRIDE : SHORT_OVERRIDE);
+  return new Map(
+    [...pairs].map(([, name = '', text = '']) => [name, unquote(text).replace(/\\([ "'])/g, '$1')]),
+  );
+}

@@ -1,0 +1,78 @@
+import { appendChoices } from '../../../base/common/index.ts';
+import { toTemplateError } from '../errors.ts';
+import {
+  assumeSsmValue,
+  createSsmPlaceholder,
+  type ParameterContext,
+} from '../placeholders/generate.ts';
+import type { ParameterDeclaration } from './declarations.ts';
+import { MASK } from './no-echo.ts';
+
+/** The default qualifier of `cdk bootstrap`. */
+const DEFAULT_QUALIFIER = 'hnb659fds';
+
+/** Accepts `name` or `name:version`. Lists are comma-separated (CloudFormation rules P13, P14). */
+export function resolveSsmParameter(
+  name: string,
+  declaration: ParameterDeclaration,
+  sources: ParameterContext,
+): string {
+  const { template, inputs, lookups } = sources;
+  const found = name === '' ? undefined : lookups.ssmParameter(name);
+  const displayName = declaration.noEcho ? MASK : name;
+  if (found === 'assumed' && !inputs.invent) return assumeSsmValue(name, declaration, sources);
+  if (found === undefined || typeof found === 'string') {
+    if (inputs.invent) return createSsmPlaceholder(name, declaration, sources);
+    const isListable = name !== '' && !name.startsWith('/cdk-bootstrap/');
+    const known = (isListable && lookups.listSsmParameters?.()) || [];
+    const hint =
+      found === 'later'
+        ? CREATED_LATER_HINT
+        : appendChoices(
+            formatMissingHint(name, displayName),
+            'Known parameters',
+            displayName,
+            known,
+          );
+    throw toTemplateError(
+      template,
+      formatMissingMessage(displayName, declaration),
+      declaration.at,
+      hint,
+    );
+  }
+  if (found.type === 'SecureString') {
+    const message = `Parameters [${displayName}] referenced by template have types not supported by CloudFormation.`;
+    const hint = 'Use a dynamic reference instead: {{resolve:ssm-secure:name:version}}.';
+    throw toTemplateError(template, message, declaration.at, hint);
+  }
+  if ((found.type === 'StringList') !== declaration.kind.list) {
+    const message = `Types for SSM parameters [${displayName}] defined in CFN template and SSM are incompatible`;
+    const hint = `The SSM parameter is a ${found.type}, but the template expects ${declaration.type}. Change one of the types.`;
+    throw toTemplateError(template, message, declaration.at, hint);
+  }
+  return found.value;
+}
+
+/** AWS was observed to use two messages, depending on whether the parameter has a default. */
+function formatMissingMessage(
+  displayName: string,
+  { name, defaultValue }: ParameterDeclaration,
+): string {
+  return (defaultValue ?? '') === ''
+    ? `Parameter ${name} should either have input value or default value`
+    : `Unable to fetch parameters [${displayName}] from parameter store for this account.`;
+}
+
+const CREATED_LATER_HINT =
+  'The SSM parameter is read before it is created. Deploy the stack that creates it first (addDependency in the CDK), or reference the resource directly.';
+
+function formatMissingHint(name: string, displayName: string): string {
+  if (name === '') return 'Provide the name of an SSM parameter.';
+  const qualifier = /^\/cdk-bootstrap\/([^/]+)\/version$/.exec(name)?.[1];
+  if (qualifier !== undefined) {
+    const option = qualifier === DEFAULT_QUALIFIER ? '' : ` --qualifier ${qualifier}`;
+    return `The account is not bootstrapped in this region. Run \`cdk bootstrap${option}\` first.`;
+  }
+  return `SSM parameter ${displayName} does not exist in the account. Define it in the scenario, or use --invent to generate a placeholder.`;
+}

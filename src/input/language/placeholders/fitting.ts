@@ -1,0 +1,178 @@
+import {
+  filterObjects,
+  getAtPath,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+} from '../../../base/common/index.ts';
+import type { Template } from '../../template/index.ts';
+import { createFakeArn } from './ids.ts';
+import { GAP, generateImagePart, isImageProperty } from './images.ts';
+import { type FittingContext, type PropertyUse, toPropertyUse } from './property-use.ts';
+import { findNameLength, listPropertyValues } from './property-values.ts';
+
+export interface FittingValues {
+  /** Values that the rest of the template requires, best first. */
+  readonly required: readonly string[];
+  /** Values of the property's type, for when its name suggests none. */
+  readonly typed: readonly string[];
+  /** The values that the property's schema lists. */
+  readonly allowed: readonly string[];
+  /** The maximum length, if the value is all or part of a resource name. */
+  readonly nameLength?: number;
+}
+
+/** Finds values for a placeholder that agree with the properties that use it. */
+export function findFittingValues(
+  name: string,
+  paths: readonly Path[],
+  { template, inputs, lookups }: FittingContext,
+): FittingValues {
+  const uses = paths.flatMap((path) => toPropertyUse(template, path) ?? []);
+  const arnKinds = uses.flatMap((use) => findArnKind(use, name) ?? []);
+  const schemas = uses.map((use) => lookups.findPropertySchemas(use.type, use.property));
+  const typed = schemas.map(listTypedValues);
+  // A service that uses the same placeholder as its container already agrees with it.
+  const isInContainer = uses.some(({ property }) =>
+    /^ContainerDefinitions,\d+,(Name|PortMappings,\d+,ContainerPort)$/.test(property.join()),
+  );
+  const independent = uses.filter(({ type }) => !isInContainer || type !== 'AWS::ECS::Service');
+  const isPartOfNumber = uses.some(({ joined }, index) => joined && typed[index]?.[0] === '1');
+  const lengths = uses.flatMap((use) => findNameLength(use) ?? []);
+  return {
+    ...(lengths.length > 0 && { nameLength: Math.min(...lengths) }),
+    required: [
+      ...independent.flatMap((use) => listCounterparts(use, template)),
+      ...uses.flatMap((use) => [...listImageParts(use, name), ...listTaskSizes(use, template)]),
+      ...arnKinds.map((kind) => createFakeArn([kind], name, inputs)),
+      ...uses.flatMap((use) => listPropertyValues(use, name, { template, inputs, lookups })),
+      ...(isPartOfNumber ? ['1'] : []),
+    ],
+    typed: uses.flatMap(({ joined }, index) => (joined ? [] : (typed[index] ?? []))),
+    allowed: uses
+      .flatMap(({ joined }, index) => (joined ? [] : (schemas[index] ?? [])))
+      .flatMap(({ enum: values }) => (Array.isArray(values) ? values.map(String) : [])),
+  };
+}
+
+/** Returns a registry, a repository, a tag or a digest, if the position calls for one. */
+function listImageParts({ type, property, joined }: PropertyUse, name: string): readonly string[] {
+  if (joined === undefined || !isImageProperty(type, property)) return [];
+  const [first, items] = [joined.argument].flat();
+  const toText = (item: JsonValue) => {
+    if (typeof item === 'string') return item;
+    return getAtPath(item, ['Ref']) === name ? GAP : 'x';
+  };
+  const text =
+    joined.name === 'Fn::Join' && Array.isArray(items)
+      ? items.map(toText).join(String(first))
+      : String(first)
+          .replaceAll(`\${${name}}`, GAP)
+          .replace(/\$\{[^}]*\}/g, 'x');
+  const [before = '', after] = text.split(GAP);
+  if (after === undefined) return [];
+  const isPart = before === '' ? /^[/:@]/.test(after) : /[:@]$/.test(before) && after === '';
+  return isPart ? [generateImagePart(before, after, name)] : [];
+}
+
+/** Returns the half of a Fargate task size that goes with the other half, if that is known. */
+function listTaskSizes(
+  { type, property, owner }: PropertyUse,
+  { body }: Template,
+): readonly string[] {
+  if (type !== 'AWS::ECS::TaskDefinition') return [];
+  const readSize = (key: string): number => {
+    const parameter = getAtPath(owner, [key, 'Ref']);
+    return Number(
+      typeof parameter === 'string'
+        ? getAtPath(body, ['Parameters', parameter, 'Default'])
+        : getAtPath(owner, [key]),
+    );
+  };
+  if (property.join() === 'Memory' && readSize('Cpu') > 256) return [String(readSize('Cpu') * 2)];
+  if (property.join() !== 'Cpu' || !(readSize('Memory') > 2048)) return [];
+  return [String(2 ** Math.ceil(Math.log2(readSize('Memory') / 8)))];
+}
+
+function listTypedValues(schemas: readonly JsonObject[]): readonly string[] {
+  const types = schemas.flatMap(({ type }) => type ?? []);
+  if (types.length === 0 || types.includes('string')) return [];
+  if (types.includes('boolean')) return ['false'];
+  if (!types.includes('integer') && !types.includes('number')) return [];
+  return ['1', ...schemas.flatMap(({ minimum }) => (minimum === undefined ? [] : String(minimum)))];
+}
+
+/** ECS accepts a secret's name too, but only an ARN can select a JSON key or match a policy. */
+function findArnKind(use: PropertyUse, name: string): string | undefined {
+  const key = use.property.findLast((step) => typeof step === 'string');
+  if (!startsWithPlaceholder(use, name)) return undefined;
+  if (key === 'CredentialsParameter') return 'secret';
+  if (key === 'ValueFrom')
+    return /["}]:[^:"]*:/.test(JSON.stringify(use.joined?.argument ?? '')) ? 'secret' : undefined;
+  if (key !== 'Resource' || !isObject(use.owner)) return undefined;
+  const actions = JSON.stringify(use.owner['Action'] ?? '');
+  const isSecret = actions.includes('"secretsmanager:');
+  const isParameter = actions.includes('"ssm:');
+  if (/kms|key/i.test(name) && actions.includes('"kms:')) return undefined;
+  if (isParameter && (!isSecret || /ssm|param/i.test(name))) return 'ssm-parameter';
+  return isSecret ? 'secret' : undefined;
+}
+
+function startsWithPlaceholder({ joined }: PropertyUse, name: string): boolean {
+  if (joined === undefined) return true;
+  const { argument } = joined;
+  if (joined.name === 'Fn::Join') return getAtPath(argument, [1, 0, 'Ref']) === name;
+  return String([argument].flat()[0]).startsWith(`\${${name}}`);
+}
+
+/** Returns what the other side of a reference between a service and its task definition says. */
+function listCounterparts(
+  { type, property, joined }: PropertyUse,
+  template: Template,
+): readonly string[] {
+  if (joined !== undefined || !type.startsWith('AWS::ECS::')) return [];
+  const containers = listItems(template, 'AWS::ECS::TaskDefinition', 'ContainerDefinitions');
+  const targets = ['LoadBalancers', 'ServiceRegistries'].flatMap((key) =>
+    listItems(template, 'AWS::ECS::Service', key),
+  );
+  const mapped = containers.filter(({ PortMappings: ports }) => ports !== undefined);
+  const mappings = mapped.flatMap(({ PortMappings: ports }) => filterObjects(ports));
+  switch (property.filter((step) => typeof step === 'string').join('.')) {
+    case 'ContainerDefinitions.Name':
+      return listUnmatched(
+        listLiterals(targets, 'ContainerName'),
+        listLiterals(containers, 'Name'),
+      );
+    case 'ContainerDefinitions.PortMappings.ContainerPort':
+      return listUnmatched(
+        listLiterals(targets, 'ContainerPort'),
+        listLiterals(mappings, 'ContainerPort'),
+      );
+    case 'LoadBalancers.ContainerName':
+    case 'ServiceRegistries.ContainerName':
+      return listLiterals(mapped, 'Name');
+    case 'LoadBalancers.ContainerPort':
+    case 'ServiceRegistries.ContainerPort':
+      return listLiterals(mappings, 'ContainerPort');
+    default:
+      return [];
+  }
+}
+
+function listItems({ body }: Template, type: string, key: string): readonly JsonObject[] {
+  const resources = isObject(body['Resources']) ? Object.values(body['Resources']) : [];
+  return filterObjects(resources)
+    .filter(({ Type }) => Type === type)
+    .flatMap((resource) => filterObjects(getAtPath(resource, ['Properties', key])));
+}
+
+function listLiterals(items: readonly JsonObject[], key: string): readonly string[] {
+  return items.flatMap(({ [key]: value }) =>
+    typeof value === 'string' || typeof value === 'number' ? [String(value)] : [],
+  );
+}
+
+function listUnmatched(wanted: readonly string[], offered: readonly string[]): readonly string[] {
+  return wanted.filter((value) => !offered.includes(value));
+}

@@ -1,0 +1,369 @@
+import { extractName, type Path } from '../../../base/common/index.ts';
+import type { Template } from '../../template/index.ts';
+import type {
+  CompileInputs,
+  CompileReport,
+  GeneratedPlaceholder,
+  TemplateLookups,
+} from '../compile-types.ts';
+import { flattenPath } from '../linked-path.ts';
+import { findConstraintViolation } from '../parameters/constraints.ts';
+import type { ParameterDeclaration } from '../parameters/declarations.ts';
+import { MASK } from '../parameters/no-echo.ts';
+import type { ParameterUses } from '../parameters/references.ts';
+import { listComparedValues, listUsageAlternatives } from './alternatives.ts';
+import { generateCandidates } from './candidates.ts';
+import { chooseValue } from './choices.ts';
+import { type FittingValues, findFittingValues } from './fitting.ts';
+import { toShortSlug } from './ids.ts';
+import { findNestedParameter } from './nested-parameters.ts';
+import { generatePatternSample } from './pattern-sample.ts';
+import { fitName } from './property-values.ts';
+import { hasSelectedParts, listSelectableValues } from './selections.ts';
+import { isStandInDefault } from './stand-ins.ts';
+import { inferUsage, listRepeatedCalls, mergeUsages, type PlaceholderUsage } from './usage.ts';
+
+interface PlaceholderContext {
+  readonly template: Template;
+  readonly inputs: CompileInputs;
+  readonly lookups: TemplateLookups;
+  readonly report: CompileReport;
+}
+
+export type ParameterContext = PlaceholderContext & { readonly uses: ParameterUses };
+
+/**
+ * Generates and records a deterministic value that suits the parameter's type, its constraints (if
+ * possible) and the property that uses it. Lists are comma-separated and default to two subnets or
+ * zones, or one item of any other kind.
+ */
+export function createParameterPlaceholder(
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): string {
+  const { name, kind } = declaration;
+  const value = chooseValue(
+    { kind: 'parameter', name, source: name },
+    generateParameterValue(declaration, context),
+    () => (kind.fromSsm ? [] : listParameterAlternatives(declaration, context)),
+    context.inputs,
+  );
+  recordPlaceholder(declaration, value, context.report);
+  return value;
+}
+
+/** Returns the default, unless it is a stand-in and the inputs select a placeholder for it. */
+export function chooseDefault(
+  written: string,
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): string {
+  if (!isStandInDefault(written, declaration)) return written;
+  const { name, allowedValues } = declaration;
+  if (allowedValues?.includes(written) && written !== '') return written;
+  const value = chooseValue(
+    { kind: 'parameter', name, source: name, isWritten: true },
+    written,
+    () => [
+      generateParameterValue(declaration, context),
+      ...listParameterAlternatives(declaration, context),
+    ],
+    context.inputs,
+  );
+  if (value !== written) recordPlaceholder(declaration, value, context.report);
+  return value;
+}
+
+function listParameterAlternatives(
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): readonly string[] {
+  const { name, kind, allowedValues } = declaration;
+  if (allowedValues !== undefined) return allowedValues;
+  if (kind.element.startsWith('AWS::')) return [];
+  const uses = (context.uses.get(name) ?? []).map((at) => flattenPath(at));
+  return [
+    ...listComparedValues(context.template, name),
+    ...(kind.list ? [] : listAlternatives(name, uses, context)),
+    ...(kind.element === 'Number' ? ['2', '100'] : []),
+  ].filter((value) => findConstraintViolation(value, declaration) === undefined);
+}
+
+/** The first choice follows one use of the value. These follow each use, and then the name. */
+function listAlternatives(
+  name: string,
+  paths: readonly Path[],
+  context: PlaceholderContext,
+): readonly string[] {
+  const { template } = context;
+  const usages = paths.map((at) => inferUsage(template, name, at));
+  const fitting = findFittingValues(name, paths, context);
+  const unfitted = { required: [], typed: [], allowed: [] };
+  const request = { type: 'String', fitting: unfitted, isList: false, seed: name };
+  const byUse = [...usages, mergeUsages(name, [])].map((usage) =>
+    generateValue({ ...request, usage, isValid: () => true }, context),
+  );
+  const slug = toShortSlug(name);
+  const keys = usages.flatMap((usage) => usage.keys);
+  if (keys.length > 0) return keys;
+  const nested = paths.flatMap((at) => findNestedParameter(at, template, context.lookups) ?? []);
+  const specific = [
+    ...nested.flatMap(
+      ({ declaration, ...child }) =>
+        declaration.allowedValues ?? generateParameterValue(declaration, { ...context, ...child }),
+    ),
+    ...fitting.required,
+    ...fitting.allowed,
+    ...listUsageAlternatives(template, name, usages),
+    ...byUse.filter((value) => value !== slug),
+  ];
+  // A name may be too long, or the same as another one.
+  return specific.length > 0 ? specific : [`${slug.replaceAll('-', '').slice(0, 5)}2`];
+}
+
+/** Returns the token, unless the inputs select a placeholder for it. */
+export function createTokenPlaceholder(
+  token: string,
+  at: Path,
+  context: PlaceholderContext,
+): string {
+  const { inventions } = context.report;
+  const existing = inventions.find(({ kind, name }) => kind === 'token' && name === token);
+  if (existing !== undefined) return existing.value;
+  const name = toShortSlug(token).replaceAll('-', '');
+  const value = chooseValue(
+    { kind: 'token', name: token, source: at, isWritten: true },
+    token,
+    () => [generateForUse(name, token, at, context), ...listAlternatives(name, [at], context)],
+    context.inputs,
+  );
+  if (value !== token) inventions.push({ kind: 'token', name: token, value });
+  return value;
+}
+
+export function generateParameterValue(
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): string {
+  const { name, kind } = declaration;
+  return kind.fromSsm ? `/invented/${name}` : generateForDeclaration(declaration, name, context);
+}
+
+/** Replaces any earlier placeholder for the same parameter. */
+export function recordPlaceholder(
+  { name, noEcho }: ParameterDeclaration,
+  value: string,
+  { inventions }: CompileReport,
+): void {
+  const index = inventions.findIndex((entry) => entry.kind === 'parameter' && entry.name === name);
+  const placeholder: GeneratedPlaceholder = {
+    kind: 'parameter',
+    name,
+    value: noEcho ? MASK : value,
+  };
+  if (index === -1) inventions.push(placeholder);
+  else inventions[index] = placeholder;
+}
+
+export function createSsmPlaceholder(
+  ssmName: string,
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): string {
+  const value = generateSsmValue(ssmName, declaration, context);
+  context.report.inventions.push({ kind: 'ssm', ...maskSsmValue(ssmName, value, declaration) });
+  return value;
+}
+
+/** Generates a value for an SSM parameter that is assumed to exist (decisions.md#assumptions). */
+export function assumeSsmValue(
+  ssmName: string,
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): string {
+  const value = generateSsmValue(ssmName, declaration, context);
+  const masked = maskSsmValue(ssmName, value, declaration);
+  context.report.assumptions.push(
+    `SSM parameter ${masked.name} exists with the value ${masked.value}`,
+  );
+  return value;
+}
+
+/** The SSM name is the template parameter's value, so NoEcho masks it too. */
+function maskSsmValue(name: string, value: string, { noEcho }: ParameterDeclaration) {
+  return noEcho ? { name: MASK, value: MASK } : { name, value };
+}
+
+/** The SSM parameter of the CDK's log router image. Captures the tag. */
+const FLUENT_BIT = /^\/aws\/service\/aws-for-fluent-bit\/([\w.-]+)$/;
+
+function generateSsmValue(
+  ssmName: string,
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): string {
+  const tag = FLUENT_BIT.exec(ssmName)?.[1]; // ECR Public hosts the same image
+  if (tag !== undefined) return `public.ecr.aws/aws-observability/aws-for-fluent-bit:${tag}`;
+  // Drop the constraints, which apply only to the name (CloudFormation rule P12).
+  const { at, type, kind, name, noEcho } = declaration;
+  const stored = { at, type, kind, name, noEcho };
+  return chooseValue(
+    { kind: 'ssm', name, source: name },
+    generateForDeclaration(stored, ssmName, context),
+    () => listParameterAlternatives(stored, context),
+    context.inputs,
+  );
+}
+
+/** Generates the value of an export or of a stack output (`stack.Output`). */
+export function createCrossStackPlaceholder(
+  kind: 'export' | 'output',
+  name: string,
+  at: Path,
+  context: PlaceholderContext,
+): string {
+  const { inventions } = context.report;
+  const existing = inventions.find((entry) => entry.kind === kind && entry.name === name);
+  if (existing !== undefined) return existing.value;
+  const shortName = kind === 'output' ? extractName(name) : name; // strip the account and region
+  const value = chooseValue(
+    { kind, name, source: at },
+    generateForUse(shortName, name, at, context),
+    () => listAlternatives(shortName, [at], context),
+    context.inputs,
+  );
+  inventions.push({ kind, name, value });
+  return value;
+}
+
+/** Generates a value that has no constraints of its own. */
+function generateForUse(name: string, seed: string, at: Path, context: PlaceholderContext): string {
+  const { template } = context;
+  const selections = [at, ...listRepeatedCalls(template, at)].flatMap(
+    (path) => inferUsage(template, name, path).selections,
+  );
+  const usage = { ...inferUsage(template, name, at), selections };
+  const fitting = findFittingValues(name, [at], context);
+  const isValid = () => true;
+  return generateValue({ type: 'String', usage, fitting, isList: false, seed, isValid }, context);
+}
+
+function generateForDeclaration(
+  declaration: ParameterDeclaration,
+  seed: string,
+  context: ParameterContext,
+): string {
+  const { name, kind, allowedValues } = declaration;
+  const uses = (context.uses.get(name) ?? []).map((at) => flattenPath(at));
+  const fitting = findFittingValues(name, uses, context);
+  if (allowedValues?.[0] !== undefined) {
+    return fitting.required.find((value) => allowedValues.includes(value)) ?? allowedValues[0];
+  }
+  const usage = mergeUsages(
+    name,
+    uses.map((at) => inferUsage(context.template, name, at)),
+  );
+  const isValid = (value: string) => findConstraintViolation(value, declaration) === undefined;
+  const derive = (candidates: readonly string[]) =>
+    deriveFromConstraints(candidates, declaration, isValid);
+  return generateValue(
+    { type: kind.element, usage, fitting, isList: kind.list, seed, isValid, derive },
+    context,
+  );
+}
+
+interface ValueRequest {
+  readonly type: string; // the element type, for lists
+  readonly usage: PlaceholderUsage;
+  readonly fitting: FittingValues;
+  readonly isList: boolean;
+  readonly seed: string;
+  isValid(value: string): boolean;
+  /** Derives a valid value if no candidate is valid. */
+  derive?(candidates: readonly string[]): string | undefined;
+}
+
+/** Joins several items if the value is a list or will be split. */
+function generateValue(request: ValueRequest, context: PlaceholderContext): string {
+  const { isList, usage } = request;
+  const [split] = usage.selections
+    .flatMap((steps) => steps.slice(0, 1))
+    .sort((a, b) => b.index - a.index);
+  const delimiter = isList ? ',' : split?.delimiter;
+  const description = `${request.type} ${usage.property ?? ''} ${usage.name}`;
+  const isPair = delimiter !== undefined && /subnet|availability_?zone|\bazs?\b/i.test(description);
+  if (delimiter === undefined || delimiter === ':' || (!isList && !isPair)) {
+    return generateItem(request, 0, context);
+  }
+  const minItems = isList ? usage.items : (split?.index ?? 0) + 1;
+  const selections = isList ? usage.selections : usage.selections.map((steps) => steps.slice(1));
+  const items = Array.from({ length: Math.max(isPair ? 2 : 1, minItems) }, (_, item) =>
+    generateItem({ ...request, usage: { ...usage, selections } }, item, context),
+  );
+  return items.join(delimiter);
+}
+
+function generateItem(request: ValueRequest, item: number, context: PlaceholderContext): string {
+  const { inputs, lookups, report } = context;
+  const { usage, seed } = request;
+  const itemSeed = item === 0 ? seed : `${seed} ${item + 1}`;
+  const defaults = generateCandidates(request.type, {
+    usage,
+    item,
+    seed: itemSeed,
+    ordinal: report.inventions.length,
+    env: inputs,
+    zones: lookups.availabilityZones(inputs.region),
+  });
+  const hasEnoughParts = (value: string) =>
+    usage.selections.every((steps) => hasSelectedParts(value, steps));
+  const { required, typed, nameLength } = request.fitting;
+  // IDs and numbers keep their format, and a name may use only a part of a value that is split.
+  const [usual = ''] = defaults;
+  const isName =
+    request.type === 'String' &&
+    usage.selections.length === 0 &&
+    !/^(\d+|[a-z]+-0[\da-f]{16})$/.test(usual);
+  const names = nameLength !== undefined && isName ? [fitName(usual, usage.name, nameLength)] : [];
+  const numbers =
+    typed[0] === '1' ? defaults.slice(0, 1).filter((value) => /^\d+$/.test(value)) : [];
+  const fitting = item === 0 ? [...required, ...numbers, ...typed] : [];
+  const candidates = [
+    ...usage.keys,
+    ...fitting,
+    ...names,
+    ...listSelectableValues(usual, usage, itemSeed, inputs),
+    ...defaults,
+  ];
+  const best = candidates.find((value) => hasEnoughParts(value) && request.isValid(value));
+  if (best !== undefined) return best;
+  const valid = candidates.find((value) => request.isValid(value));
+  return valid ?? request.derive?.(candidates) ?? candidates[0] ?? '';
+}
+
+/** Tries resized candidates, then the numeric bounds, then samples of the pattern. */
+function deriveFromConstraints(
+  candidates: readonly string[],
+  declaration: ParameterDeclaration,
+  isValid: (value: string) => boolean,
+): string | undefined {
+  const { allowedPattern, minValue, maxValue } = declaration;
+  const bounds = [minValue, maxValue].flatMap((bound) => (bound === undefined ? [] : [`${bound}`]));
+  const sized = candidates.map((value) => fitLength(value, declaration));
+  const found = [...sized, ...bounds].find(isValid);
+  if (found !== undefined || allowedPattern === undefined) return found;
+  for (const repeats of REPEATS) {
+    const text = generatePatternSample(allowedPattern, repeats);
+    if (isValid(text)) return text;
+  }
+  return undefined;
+}
+
+const REPEATS: readonly number[] = [0, 1, 2, 4, 8, 12, 16, 32, 64];
+
+function fitLength(value: string, { minLength = 0, maxLength }: ParameterDeclaration): string {
+  const filler = value === '' ? 'a' : value;
+  const repeated = filler.repeat(Math.ceil(Math.min(minLength, 4096) / filler.length));
+  const padded = value.length < minLength ? repeated.slice(0, minLength) : value;
+  return maxLength === undefined ? padded : padded.slice(0, maxLength);
+}

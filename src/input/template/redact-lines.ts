@@ -1,0 +1,42 @@
+import { isObject, type JsonObject, type Path, type SourceSpan } from '../../base/common/index.ts';
+
+type Locate = (path: Path) => SourceSpan;
+
+const REDACTED = '****';
+
+/** Redacts source lines that contain a NoEcho value (CloudFormation rule P17). */
+export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
+  const secretPaths = findSecretPaths(body);
+  if (secretPaths.length === 0) return locate;
+  let lines: ReadonlySet<number> | undefined;
+  return (path) => {
+    lines ??= new Set(secretPaths.map((secretPath) => locate(secretPath).line));
+    const span = locate(path);
+    return lines.has(span.line) ? { ...span, lineText: REDACTED } : span;
+  };
+}
+
+/** Removes the declared values of NoEcho parameters. Returns `body` itself if there are none. */
+export function omitSecrets(body: JsonObject): JsonObject {
+  const names = new Set(findSecretPaths(body).map(([, name]) => name));
+  if (names.size === 0) return body;
+  const declarations = Object.entries(body['Parameters'] as JsonObject).map(([name, value]) => {
+    if (!names.has(name)) return [name, value];
+    const { Default, AllowedValues, ...rest } = value as JsonObject;
+    return [name, rest];
+  });
+  return { ...body, Parameters: Object.fromEntries(declarations) };
+}
+
+/** Both the Default and the AllowedValues of a NoEcho parameter can reveal its value. */
+function findSecretPaths({ Parameters }: JsonObject): readonly Path[] {
+  const declarations = isObject(Parameters) ? Object.entries(Parameters) : [];
+  return declarations.flatMap(([name, declaration]): Path[] => {
+    if (!isObject(declaration)) return [];
+    if (String(declaration['NoEcho'] ?? false).toLowerCase() !== 'true') return [];
+    const { AllowedValues: allowed } = declaration;
+    const items = Array.isArray(allowed) ? allowed.map((_, index) => ['AllowedValues', index]) : [];
+    const paths = Object.hasOwn(declaration, 'Default') ? [['Default'], ...items] : items;
+    return paths.map((secretPath) => ['Parameters', name, ...secretPath]);
+  });
+}

@@ -1,0 +1,24 @@
+import type { SourceSpan } from '../../base/common/index.ts';
+import { type ColorLevel, createPaint } from './paint.ts';
+import { renderSourceExcerpt } from './source-text.ts';
+import { wrapText } from './text.ts';
+
+/** The fields of `UserError` that are printed. */
+export interface PrintableError {
+  readonly message: string;
+  readonly hint: string;
+  readonly span?: SourceSpan;
+}
+
+/** The output ends with a newline. */
+export function renderError({ message, hint, span }: PrintableError, color: ColorLevel): string {
+  const paint = createPaint(color);
+  const [first = '', ...more] = wrapText(message, 0, undefined);
+  const lines = [
+    `${paint.bad('error:')} ${first}`,
+    ...more.map((line) => `       ${line}`),
+    ...(span === undefined ? [] : renderSourceExcerpt(span, 2, paint)),
+    ...(hint === '' ? [] : [`${paint.faint(' hint:')} ${hint}`]),
+  ];
+  return `${lines.join('\n')}\n`;
+}

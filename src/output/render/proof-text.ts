@@ -1,0 +1,80 @@
+import { quoteShellWord } from '../../base/common/index.ts';
+import type { AreaCoverage, NextStep, Proof, ProofArea, ResultDocument } from '../result/index.ts';
+import { sanitizeText } from './text.ts';
+
+const AREA_NAMES: { readonly [Area in ProofArea]: string } = {
+  requests: 'requests',
+  permissions: 'permissions to start tasks',
+  network: 'network',
+  capacity: 'capacity',
+  'container-start': 'container start',
+  health: 'health',
+};
+
+const LABELS: readonly (readonly [AreaCoverage['status'], string])[] = [
+  ['checked', 'Checked'],
+  ['partial', 'In part'],
+  ['unchecked', 'Unknown'],
+];
+
+const SHOWN_ASSUMPTIONS = 3;
+const SHOWN_NAMES = 3;
+/** Shorter sentences have too little in common to count as repeats. */
+const MIN_SHARED_WORDS = 5;
+
+/** Groups the areas by status, with one item for those that have the same reasons. */
+export function describeCoverage(proof: Proof | undefined) {
+  return LABELS.flatMap(([status, label]) => {
+    const names = new Map<string, string[]>();
+    for (const item of proof?.areas.filter((area) => area.status === status) ?? []) {
+      const why = item.reasons.length === 0 ? '' : ` (${item.reasons.join('; ')})`;
+      names.set(why, [...(names.get(why) ?? []), AREA_NAMES[item.area]]);
+    }
+    const items = [...names].map(([why, areas]) => `${areas.join(', ')}${why}`);
+    return items.length === 0 ? [] : [{ label, items }];
+  });
+}
+
+/** Lists the coverage and the riskiest assumptions, for a report. */
+export function summarizeProof({ proof, assumptions }: ResultDocument) {
+  const assumed = foldRepeats(assumptions).slice(0, SHOWN_ASSUMPTIONS);
+  return [...describeCoverage(proof), { label: 'Assumed', items: assumed }].flatMap(
+    ({ label, items }) => items.map((text) => ({ label, text })),
+  );
+}
+
+export function describeNextStep({ purpose, options, command }: NextStep) {
+  const lead = command === undefined ? `To ${purpose}, add these options:` : `To ${purpose}:`;
+  const code = command ?? options.map(quoteShellWord).join(' ');
+  return { lead: sanitizeText(lead), code: sanitizeText(code) };
+}
+
+/** Folds sentences that differ in at most two words into the first of them. */
+export function foldRepeats(sentences: readonly string[]): readonly string[] {
+  const groups: { readonly words: readonly string[]; readonly others: string[][] }[] = [];
+  for (const sentence of sentences) {
+    const words = sentence.split(' ');
+    const group = groups.find((candidate) => isRepeat(candidate.words, words));
+    if (group === undefined) groups.push({ words, others: [] });
+    else group.others.push(listDifferences(group.words, words));
+  }
+  return groups.map(({ words, others }) => `${words.join(' ')}${describeRepeats(others)}`);
+}
+
+function listDifferences(first: readonly string[], words: readonly string[]): string[] {
+  return words.filter((word, index) => word !== first[index]);
+}
+
+function isRepeat(first: readonly string[], words: readonly string[]): boolean {
+  if (first.length !== words.length) return false;
+  const count = listDifferences(first, words).length;
+  return count <= 2 && words.length - count >= MIN_SHARED_WORDS;
+}
+
+function describeRepeats(others: readonly (readonly string[])[]): string {
+  if (others.length === 0) return '';
+  if (others.some((words) => words.length !== 1)) return `; likewise ${others.length} more`;
+  const omitted = others.length - SHOWN_NAMES;
+  const names = others.slice(0, SHOWN_NAMES).join(', ');
+  return `; likewise ${names}${omitted > 0 ? ` and ${omitted} more` : ''}`;
+}

@@ -1,0 +1,49 @@
+import { escapeLogCommands } from '../../../base/common/index.ts';
+import type { FindingResult, ResultDocument } from '../../result/index.ts';
+import { findErrorEvidence } from '../error-evidence.ts';
+import { listSkipMessages } from '../skipped-stacks.ts';
+import { sanitizeText } from '../text.ts';
+import { findRepositoryLocation, type ReportContext, toRepositoryPath } from './context.ts';
+import { formatFindingTitle } from './summaries.ts';
+
+const COMMANDS = { error: 'error', warning: 'warning', note: 'notice' } as const;
+
+/** Renders findings as GitHub Actions workflow commands, which annotate the source lines. */
+export function renderGithubAnnotations(
+  result: ResultDocument,
+  context: Pick<ReportContext, 'folder'>,
+): string {
+  const lines = [
+    ...result.diagnosis.map((finding) => formatAnnotation(finding, context)),
+    ...listSkipMessages(result).map(
+      (text) => `::warning title=Stack skipped::${escapeCommandData(text)}`,
+    ),
+  ];
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+function formatAnnotation(finding: FindingResult, context: Pick<ReportContext, 'folder'>): string {
+  const { code, hint } = finding;
+  const at = findRepositoryLocation(finding);
+  const location = at && {
+    file: toRepositoryPath(at.file, context),
+    line: String(at.line),
+    col: String(at.column),
+  };
+  const properties = Object.entries({ ...location, title: code })
+    .map(
+      ([name, value]) =>
+        `${name}=${escapeCommandData(value).replaceAll(':', '%3A').replaceAll(',', '%2C')}`,
+    )
+    .join(',');
+  const text = [
+    formatFindingTitle(finding),
+    ...findErrorEvidence(finding.evidence).map((item) => sanitizeText(item.text)),
+    ...(hint === undefined ? [] : [`→ ${hint}`]),
+  ].join('\n');
+  return `::${COMMANDS[finding.severity]} ${properties}::${escapeCommandData(text)}`;
+}
+
+function escapeCommandData(text: string): string {
+  return escapeLogCommands(text).replaceAll('%', '%25').replaceAll('\n', '%0A');
+}

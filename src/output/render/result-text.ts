@@ -1,0 +1,327 @@
+import { extractName } from '../../base/common/index.ts';
+import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '../result/index.ts';
+import { formatAppRunnerSummary } from './apprunner-text.ts';
+import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
+import { renderDatabases } from './database-text.ts';
+import { renderFindings } from './finding-text.ts';
+import { createPaint, getStatusColor } from './paint.ts';
+import { isQuiet, renderProject, renderQuietHeading } from './project-text.ts';
+import { describeCoverage, describeNextStep, foldRepeats } from './proof-text.ts';
+import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
+import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
+import { describeSkippedStacks } from './skipped-stacks.ts';
+import { formatSourceLocation } from './source-text.ts';
+import {
+  alignColumns,
+  fitColumns,
+  joinToWidth,
+  pluralize,
+  sanitizeText,
+  wrapText,
+} from './text.ts';
+import {
+  describeExpressMode,
+  describePrediction,
+  explainAwsDifference,
+  explainVerdict,
+  formatCriticalPath,
+  formatStackHeading,
+  formatTotals,
+  getCombinedVerdict,
+  isCollateral,
+} from './verdict-text.ts';
+
+const BRIEF_SERVICES_IN_FULL = 2;
+const BRIEF_SERVICES = 8;
+const BRIEF_LIST = 3;
+const BRIEF_OUTPUTS = 10;
+/** The CDK passes values between stacks through these. */
+const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
+
+/**
+ * Renders the verdict, the first failure, the findings and then the state of the services. Unless
+ * the output is verbose, one failing service fits on one screen.
+ */
+export function renderResult(result: ResultDocument, options: TextOptions): string {
+  const { stacks, diagnosis } = result;
+  const paint = createPaint(options.color);
+  const names = new Set(stacks.map(({ stackName }) => stackName));
+  const unassigned = diagnosis.filter(({ stackName }) => !names.has(stackName));
+  // The stack with the cause comes before nested stacks that were only rolled back with it.
+  const ordered = stacks.toSorted((a, b) => Number(isCollateral(a)) - Number(isCollateral(b)));
+  const isBrief = result.project !== undefined && !options.verbose && stacks.length > 1;
+  const quiet = new Set(isBrief ? ordered.filter((stack) => isQuiet(stack, result)) : []);
+  const blocks = [
+    [...quiet].flatMap((stack) => renderQuietStack(stack, options)),
+    ...ordered
+      .filter((stack) => !quiet.has(stack))
+      .map((stack) => renderStack(stack, result, options)),
+  ].filter((lines) => lines.length > 0);
+  const skipped = describeSkippedStacks(result).map(({ stackName, why }) => {
+    const title = `${paint.warn(paint.strong('SKIPPED'))}  ${paint.strong(stackName)}`;
+    return joinToWidth([title, why], options.width);
+  });
+  const lines = [
+    ...renderProject(result, options),
+    ...(stacks.length === 1 && skipped.length === 0 ? [] : [formatTotals(result, paint), '']),
+    ...joinBlocks([...blocks, ...skipped]),
+    ...renderFindings(unassigned, createRenderContext(options, null)),
+    ...renderFooter(result, options),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** Separates multiline blocks with a blank line. */
+function joinBlocks(blocks: readonly (readonly string[])[]): string[] {
+  return blocks.flatMap((lines, index) => {
+    const previous = blocks[index - 1];
+    const needsGap = previous !== undefined && (previous.length > 1 || lines.length > 1);
+    return needsGap ? ['', ...lines] : lines;
+  });
+}
+
+/** A nested stack without a service is only counted. */
+function renderQuietStack(stack: StackResult, options: TextOptions): string[] {
+  if (isCollateral(stack)) return [];
+  const page = {
+    ...createRenderContext(options, stack.startedAt),
+    constructNames: listConstructNames(stack.resources),
+  };
+  const services = [
+    ...renderServices(stack, false, page),
+    ...renderAppRunnerServices(stack, false, page),
+    ...renderListeners(stack, page),
+    ...renderDatabases(stack, page),
+  ];
+  return stack.parent !== null && services.length === 0
+    ? []
+    : [...renderQuietHeading(stack, page), ...services];
+}
+
+function renderStack(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {
+  const findings = result.diagnosis.filter(({ stackName }) => stackName === stack.stackName);
+  const paths = [...stack.resources, ...findings].map(({ constructPath }) => constructPath);
+  const page: RenderContext = {
+    ...createRenderContext(options, stack.startedAt),
+    constructNames: listConstructNames(stack.resources),
+    shortenPaths: createPathShortener(stack.stackName, paths),
+  };
+  const summary = [
+    explainVerdict(stack, result.runtime),
+    explainAwsDifference(stack, findings),
+    describePrediction(stack),
+    ...(page.verbose ? [describeExpressMode(stack), formatCriticalPath(stack)] : []),
+  ];
+  return [
+    formatStackHeading(stack, result, page),
+    ...summary.flatMap((text) => (text === undefined ? [] : wrapText(text, 0, page.width))),
+    ...renderFailure(stack, result.stacks, findings, page),
+    ...renderFindings(findings, page),
+    ...renderServices(stack, findings.length > 0, page),
+    ...renderAppRunnerServices(stack, findings.length > 0, page),
+    // The outputs of a check refer to an account that no longer exists.
+    ...(result.project === undefined || page.verbose ? renderOutputs(stack, page) : []),
+    ...renderListeners(stack, page),
+    ...renderDatabases(stack, page),
+    ...(page.verbose ? renderResources(stack, page) : []),
+  ];
+}
+
+function renderFailure(
+  stack: StackResult,
+  all: readonly StackResult[],
+  findings: readonly FindingResult[],
+  page: RenderContext,
+): string[] {
+  const { failure } = stack;
+  if (failure === null) return [];
+  const parent = all.find(({ stackId }) => stackId !== null && stackId === stack.parent);
+  if (parent?.failure?.reason === failure.reason) {
+    page.printed.add(sanitizeText(failure.reason)); // Already printed for the parent stack.
+    return [];
+  }
+  // The findings cover both a rejection and a validation run.
+  const isRejected = stack.verdict === 'invalid';
+  if (isRejected && findings.some(({ title }) => title === failure.reason)) return [];
+  if (!isRejected && stack.operation === null) return [];
+  page.printed.add(sanitizeText(failure.reason));
+  const hasLocation = findings.some(({ where }) => where !== null);
+  const then = failure.then === null ? [] : [`The rollback also failed: ${failure.then}`];
+  page.printed.add(sanitizeText(failure.then ?? ''));
+  const id = extractName(failure.logicalId);
+  // A construct path includes the nested stacks, and is shorter than their logical IDs.
+  const origin = all.find(
+    (other) =>
+      other.failure?.reason === failure.reason &&
+      other.resources.some(({ logicalId, constructPath }) => logicalId === id && constructPath),
+  );
+  return [
+    '',
+    origin === undefined || id === failure.logicalId
+      ? formatFailureHeading(stack, failure.logicalId, hasLocation, page)
+      : formatFailureHeading(origin, id, true, page),
+    ...[failure.reason, ...then].flatMap((text) => wrapText(text, 2, page.width)),
+  ];
+}
+
+/** For example, `Service  AWS::ECS::Service  CREATE_FAILED at 00:15.0`. */
+function formatFailureHeading(
+  stack: StackResult,
+  id: string,
+  hasLocation: boolean,
+  page: RenderContext,
+): string {
+  const { paint } = page;
+  if (id === '<stack>') return paint.strong('Stack failure');
+  const resource = stack.resources.find(({ logicalId }) => logicalId === id);
+  const failed = stack.events.find(
+    ({ logicalId, status }) => logicalId === id && status.endsWith('FAILED'),
+  );
+  const source = resource?.source ?? null;
+  for (const name of [id, resource?.constructPath]) if (name) page.printed.add(name);
+  const parts = [
+    paint.strong(sanitizeText(omitResourceStep(page.shortenPaths(resource?.constructPath ?? id)))),
+    resource?.type,
+    failed && `${paint.bad(failed.status)} at ${page.elapsed(failed.at)}`,
+    hasLocation || source === null ? undefined : formatSourceLocation(source),
+    resource?.constructPath ? id : undefined,
+  ];
+  return joinToWidth(
+    parts.filter((part) => part !== undefined),
+    page.width,
+  ).join('\n');
+}
+
+/** A failing stack shows its unstable services in detail, starting with the one that failed. */
+function renderServices(stack: StackResult, hasFindings: boolean, page: RenderContext): string[] {
+  const { services, failure } = stack;
+  const isFailing = stack.verdict !== 'stable';
+  const failedId = failure === null ? null : extractName(failure.logicalId);
+  const isFirst = ({ logicalId }: ServiceResult) => logicalId !== null && logicalId === failedId;
+  const sorted = [...services.filter(isFirst), ...services.filter((service) => !isFirst(service))];
+
+  const unstable = sorted.filter((service) => isFirst(service) || isServiceUnstable(service));
+  const isSuspect = (service: ServiceResult) =>
+    getCombinedVerdict(stack) !== 'stable' && (failure === null || unstable.includes(service));
+  const detailed = page.verbose
+    ? sorted
+    : isFailing
+      ? unstable.slice(0, BRIEF_SERVICES_IN_FULL)
+      : [];
+  const summarized = sorted.filter((service) => !detailed.includes(service));
+  const shown = summarized.slice(0, BRIEF_SERVICES);
+  const omitted = summarized.length - shown.length;
+  return [
+    ...detailed.flatMap((service) => ['', ...renderService(service, isSuspect(service), page)]),
+    ...((isFailing || hasFindings) && shown.length > 0 ? [''] : []),
+    ...shown.map(
+      (service) =>
+        `${isFailing ? '' : '  '}${formatServiceSummary(service, isSuspect(service), page)}`,
+    ),
+    ...(omitted > 0 ? [`  and ${pluralize(omitted, 'more service')} (--verbose)`] : []),
+  ];
+}
+
+function renderAppRunnerServices(
+  { appRunnerServices = [], verdict, operation }: StackResult,
+  hasFindings: boolean,
+  page: RenderContext,
+): string[] {
+  if (appRunnerServices.length === 0 || operation === 'DELETE') return [];
+  const indent = verdict === 'stable' ? '  ' : '';
+  const lines = appRunnerServices.map((service) => indent + formatAppRunnerSummary(service, page));
+  return verdict === 'stable' && !hasFindings ? lines : ['', ...lines];
+}
+
+function renderOutputs(stack: StackResult, page: RenderContext): string[] {
+  const outputs = Object.entries(stack.outputs);
+  if (outputs.length === 0) return [];
+  const declared = outputs.filter(([name]) => !GENERATED_OUTPUT.test(name));
+  const shown = page.verbose ? outputs : declared.slice(0, BRIEF_OUTPUTS);
+  const rows = shown.flatMap(([name, value]) => {
+    const url = stack.localOutputs?.[name];
+    const local =
+      url === undefined ? [] : [[{ text: '' }, { text: `local: ${sanitizeText(url)}` }]];
+    return [[{ text: name }, { text: sanitizeText(value) }], ...local];
+  });
+  const omitted = outputs.length - shown.length;
+  const generated = `${pluralize(omitted, 'output')} that the CDK generated for other stacks`;
+  const more =
+    declared.length > shown.length
+      ? `and ${omitted} more`
+      : `${shown.length > 0 ? 'and ' : ''}${generated}`;
+  return [
+    ...(page.verbose || stack.verdict !== 'stable' ? [''] : []),
+    page.paint.faint('Outputs'),
+    ...fitColumns(rows, page.width && page.width - 2)
+      .flat()
+      .map((line) => `  ${line}`),
+    ...(omitted > 0 ? [`  ${more} (--verbose)`] : []),
+  ];
+}
+
+function renderListeners({ listeners = [] }: StackResult, page: RenderContext): string[] {
+  if (listeners.length === 0) return [];
+  const rows = listeners.map(({ loadBalancer, protocol, port, url }) => [
+    { text: sanitizeText(loadBalancer) },
+    { text: `${protocol}:${port}` },
+    { text: protocol === 'HTTPS' || protocol === 'TLS' ? `${url} (not encrypted)` : url },
+  ]);
+  const commands = listeners.flatMap(({ forwardCommand }) => forwardCommand ?? []);
+  const forwarding = [
+    'These URLs answer only while a deployment runs. To keep them open, use "deploy --follow", or run:',
+    ...commands.map((command) => `  ${sanitizeText(command)}`),
+  ];
+  const lines = [...alignColumns(rows), ...(commands.length > 0 ? forwarding : [])];
+  return [page.paint.faint('Listeners'), ...lines.map((line) => `  ${line}`)];
+}
+
+function renderResources(stack: StackResult, page: RenderContext): string[] {
+  const rows = stack.resources.map(({ logicalId, type, status, physicalId, statusReason }) => [
+    { text: status, color: getStatusColor(status, page.paint) },
+    { text: logicalId },
+    { text: type },
+    { text: sanitizeText([physicalId, statusReason].filter((part) => part).join('  ')) },
+  ]);
+  if (rows.length === 0) return [];
+  const lines = fitColumns(rows, page.width && page.width - 2)
+    .flat()
+    .map((line) => `  ${line}`);
+  return ['', page.paint.faint('Resources'), ...lines];
+}
+
+function renderFooter(result: ResultDocument, options: TextOptions): string[] {
+  const paint = createPaint(options.color);
+  const { assumptions } = result;
+  const placeholders = result.inventions.map(
+    ({ kind, name, value }) => `${kind} ${name} = ${value}`,
+  );
+  const lines = [
+    ...describeCoverage(result.proof).flatMap(({ label, items }) =>
+      renderList(label, items, { ...options, verbose: true }),
+    ),
+    ...renderList('Assumed', options.verbose ? assumptions : foldRepeats(assumptions), options),
+    ...renderList('Placeholders', placeholders, options),
+  ];
+  if (options.verbose) {
+    const { seed, deterministic } = result.runtime;
+    const repeatable = deterministic ? `Seed ${seed}` : 'Not deterministic';
+    lines.push(paint.faint(`${repeatable}, took ${result.wallSeconds} s`));
+  }
+  if (result.proof?.next !== undefined) {
+    const { lead, code } = describeNextStep(result.proof.next);
+    // The command is never wrapped, so that it can be copied.
+    lines.push(...renderList('Next   ', [lead], options), `         ${code}`);
+  }
+  return lines.length === 0 ? [] : ['', ...lines];
+}
+
+function renderList(label: string, items: readonly string[], options: TextOptions): string[] {
+  const shown = options.verbose ? items : items.slice(0, BRIEF_LIST);
+  const omitted = items.length - shown.length;
+  const indent = label.length + 2;
+  const lines = shown.flatMap((item) => wrapText(item, indent, options.width));
+  if (omitted > 0) lines.push(`${' '.repeat(indent)}and ${omitted} more (--verbose)`);
+  const faint = createPaint(options.color).faint(label);
+  return lines.map((line, index) => (index === 0 ? `${faint}  ${line.trimStart()}` : line));
+}

@@ -1,0 +1,285 @@
+import { assertNever, extractName } from '../../base/common/index.ts';
+import {
+  type FindingResult,
+  getWorstVerdict,
+  isUpdateCost,
+  type ResultDocument,
+  type RuntimeSummary,
+  type StackResult,
+  VERDICTS,
+  type Verdict,
+} from '../result/index.ts';
+import { listConstructNames } from './constructs.ts';
+import type { Paint } from './paint.ts';
+import type { RenderContext } from './render-context.ts';
+import { fitsWidth, pluralize, sanitizeText, wrapText } from './text.ts';
+import { formatIsoDuration, formatMinuteRange, formatShortDuration } from './time-text.ts';
+
+/** For example, `FAILED  3 stacks: 1 failed, 2 stable`. */
+export function formatTotals(result: ResultDocument, paint: Paint): string {
+  const skipped = result.skippedStacks?.length ?? 0;
+  if (result.stacks.length + skipped === 0)
+    return `${colorVerdict(result.verdict, paint)}  No stack was changed`;
+  if (result.base?.deployed === false)
+    return `${paint.warn(paint.strong('BASE FAILED'))}  ${pluralize(result.stacks.length, 'stack')}`;
+  const judged = result.stacks.filter((stack) => !isCollateral(stack));
+  const counts = VERDICTS.map((verdict) => ({
+    verdict,
+    count: judged.filter((stack) => getCombinedVerdict(stack) === verdict).length,
+  })).filter(({ count }) => count > 0);
+  const parts = counts.map(({ verdict, count }) => `${count} ${toLabel(verdict).toLowerCase()}`);
+  const collateral = result.stacks.length - judged.length;
+  if (collateral > 0) parts.push(`${collateral} nested without errors`);
+  if (skipped > 0) parts.push(`${skipped} skipped`);
+  const stacks = pluralize(result.stacks.length + skipped, 'stack');
+  const totals = [`${stacks}: ${parts.join(', ')}`, ...listCaveats(result.stacks, result)];
+  return `${colorVerdict(result.verdict, paint)}  ${totals.join('; ')}`;
+}
+
+const FALLBACKS = {
+  'image-unavailable': ' because an image is not available',
+  'build-unavailable': ' because an image cannot be built on this machine',
+} as const;
+
+/** Returns what qualifies the verdict of some stacks, such as `2 warnings`. */
+export function listCaveats(stacks: readonly StackResult[], result: ResultDocument): string[] {
+  const { fallback } = result.runtime;
+  const isSimulated =
+    result.runtime.kind === 'simulation' &&
+    stacks.some(
+      (stack) => (stack.services.length > 0 || stack.appRunnerServices) && hasDeployed(stack),
+    );
+  return [
+    ...summarizeWarnings(
+      stacks.map(({ stackName }) => stackName),
+      result,
+    ),
+    ...(isSimulated ? [`containers not run${fallback ? FALLBACKS[fallback] : ''}`] : []),
+  ];
+}
+
+/** Counts the warnings of some stacks and names data loss and downtime: `2 warnings (DOWNTIME)`. */
+export function summarizeWarnings(
+  stackNames: readonly string[],
+  document: Pick<ResultDocument, 'diagnosis' | 'suppressed' | 'failedOnWarnings'>,
+): string[] {
+  const isOwn = ({ stackName }: Pick<FindingResult, 'stackName'>) => stackNames.includes(stackName);
+  const warnings = document.diagnosis
+    .filter(isOwn)
+    .filter(({ severity }) => severity === 'warning');
+  const suppressed = document.suppressed?.filter(isOwn) ?? [];
+  const remarks = [
+    ...new Set(warnings.filter(isUpdateCost).map(({ code }) => code)),
+    ...(document.failedOnWarnings ? ['--fail-on warning'] : []),
+  ];
+  const suffix = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`;
+  return [
+    ...(warnings.length > 0 ? [`${pluralize(warnings.length, 'warning')}${suffix}`] : []),
+    ...(suppressed.length > 0 ? [`${suppressed.length} suppressed`] : []),
+  ];
+}
+
+function hasDeployed({ operation, duration }: StackResult): boolean {
+  return operation !== null && operation !== 'DELETE' && duration !== null;
+}
+
+/** Distinguishes a failed `--rm` from a failed deployment. */
+export function describeFailedRemoval({ beforeRemoval, status }: StackResult): string | undefined {
+  if (beforeRemoval?.verdict !== 'stable') return undefined;
+  const final = status === null || status === beforeRemoval.status ? '' : ` (${status})`;
+  return `The deployment was stable; only the --rm deletion failed${final}`;
+}
+
+/**
+ * For example, `FAILED  web  ROLLBACK_COMPLETE after 41.5 s (simulated)`. A worse prediction takes
+ * precedence: `WOULD HANG ON AWS  web  …`. A summary that does not fit starts on the next line.
+ */
+export function formatStackHeading(
+  stack: StackResult,
+  result: ResultDocument,
+  { paint, width }: Pick<RenderContext, 'paint' | 'width'>,
+): string {
+  const nested = stack.parent === null ? '' : ` (in ${parseStackName(stack.parent)})`;
+  const name = `${paint.strong(stack.stackName)}${nested}`;
+  const join = (verdict: string, details: readonly string[]) => {
+    const [title, text] = [`${verdict}  ${name}`, details.join('; ')];
+    const line = `${title}  ${text}`;
+    return fitsWidth(line, width) ? line : [title, ...wrapText(text, 2, width)].join('\n');
+  };
+  if (stack.baseVerdict !== undefined) {
+    const isOnlyOnAws = stack.status === 'CREATE_COMPLETE' && stack.baseVerdict !== 'stable';
+    const summary = summarizeStack({ ...stack, verdict: stack.baseVerdict }, result);
+    const remarks = isOnlyOnAws ? ['would not stabilize on AWS'] : [];
+    return join(paint.warn(paint.strong('BASE FAILED')), [summary, ...remarks]);
+  }
+  const worse = getCombinedVerdict(stack);
+  const first = isCollateral(stack)
+    ? paint.faint('NO ERRORS')
+    : colorVerdict(worse, paint, worse === stack.verdict ? '' : ' ON AWS');
+  const summary = describeFailedRemoval(stack) ?? summarizeStack(stack, result);
+  return join(first, [summary, ...listCaveats([stack], result)]);
+}
+
+/** Returns the worse of the local and the predicted verdict (decisions.md#combined-verdict). */
+export function getCombinedVerdict({ verdict, onAws }: StackResult): Verdict {
+  return onAws === undefined ? verdict : getWorstVerdict([verdict, onAws.verdict]);
+}
+
+export function formatCombinedVerdict(stack: StackResult): string {
+  if (stack.baseVerdict !== undefined) return 'base failed';
+  const worse = getCombinedVerdict(stack);
+  return worse === stack.verdict ? worse : `${worse} on AWS`;
+}
+
+/** Whether a nested stack has its root's verdict only because it was rolled back with it. */
+export function isCollateral({ parent, failure, verdict }: StackResult): boolean {
+  return parent !== null && failure === null && (verdict === 'failed' || verdict === 'would-hang');
+}
+
+export function describePrediction(stack: StackResult): string | undefined {
+  const { onAws, operation, changes, failure } = stack;
+  if (onAws === undefined || operation === null || changes === 0) return undefined;
+  if (isCollateral(stack)) return undefined;
+  const { verdict, status, minutes, dominatedBy, risks } = onAws;
+  const time = formatMinuteRange(minutes);
+  const outcomes: { readonly [V in Verdict]: string } = {
+    stable: risks
+      ? `may fail or hang (${risks.join(', ')}); otherwise takes ${time}`
+      : `completes in ${time}`,
+    failed: `fails after ${time} (${status})`,
+    'would-hang': `${failure?.hang === 'likely' ? 'very likely ' : ''}hangs for up to ${formatMinuteRange({ ...minutes, low: minutes.high })}, then ${status}`,
+    reverted: `reports ${status} after ${time}, although the service rolls back`,
+    undetermined: `inconclusive (${status})`,
+    invalid: 'the request is rejected',
+  };
+  if (minutes.high <= 1) return `On AWS: ${outcomes[verdict]}`;
+  const names = listConstructNames(stack.resources);
+  const bottleneck = dominatedBy.replace(/\w+/g, (word) => names.get(word) ?? word);
+  return `On AWS: ${outcomes[verdict]}; ${bottleneck}`;
+}
+
+export function describeExpressMode({ onAws }: StackResult): string | undefined {
+  if (onAws?.express === undefined) return undefined;
+  const { status, minutes } = onAws.express;
+  return `Express mode does not wait for stabilization and would report ${status} in ${formatMinuteRange(minutes)}.`;
+}
+
+/** For example, `Vpc 13 s → Gateway 105 s → Service 75 s`. */
+export function formatCriticalPath({ onAws }: StackResult): string | undefined {
+  const path = onAws?.criticalPath ?? [];
+  if (path.length < 2) return undefined;
+  const steps = path.map(
+    ({ logicalId, seconds }) => `${logicalId} ${formatShortDuration(seconds * 1000)}`,
+  );
+  return `Critical path on AWS: ${steps.join(' → ')}`;
+}
+
+/** Explains why a stack that is stable locally is not expected to stabilize on AWS. */
+export function explainAwsDifference(
+  stack: StackResult,
+  findings: readonly FindingResult[],
+): string | undefined {
+  const worse = getCombinedVerdict(stack);
+  const cause = findings.find(({ severity }) => severity === 'error');
+  if (stack.verdict !== 'stable' || worse === 'stable' || cause === undefined) return undefined;
+  const [evidence] = cause.evidence;
+  // These findings only state that a resource failed; the reason is in the evidence.
+  const isGeneric =
+    cause.code === 'RESOURCE-FAILED' || (cause.code === 'SERVICE-NOT-STABLE' && worse === 'failed');
+  const reason = isGeneric && evidence !== undefined ? evidence.text : cause.title;
+  // A container that fails after the local deployment has completed does not work here either.
+  const hasCrashed = cause.code === 'CONTAINER-EXITED' || cause.code === 'OUT-OF-MEMORY';
+  return `${hasCrashed ? 'Completes' : 'Works'} locally, but ${AWS_OUTCOMES[worse] ?? 'fails'} on AWS: ${reason}`;
+}
+
+const AWS_OUTCOMES: { readonly [V in Verdict]?: string } = {
+  'would-hang': 'hangs',
+  reverted: 'rolls back',
+  undetermined: 'may fail',
+};
+
+/** Returns undefined for self-explanatory verdicts. */
+export function explainVerdict(
+  stack: StackResult,
+  { kind }: Pick<RuntimeSummary, 'kind'>,
+): string | undefined {
+  const { verdict, status, failure, onAws, baseVerdict } = stack;
+  if (stack.serviceDeployment !== undefined) return undefined;
+  if (failure?.code === 'AppNotSynthesized') return undefined;
+  if (baseVerdict !== undefined) return 'This is the base. The update was not tried.';
+  if (kind === 'aws' && verdict === 'undetermined') {
+    return status?.endsWith('_IN_PROGRESS')
+      ? 'The deployment is still in progress.'
+      : 'The operation has ended, but the evidence does not show that the stack is stable.';
+  }
+  if (isCollateral(stack))
+    return 'No resource of this stack failed. The cause is in another stack.';
+  switch (verdict) {
+    case 'would-hang': {
+      // The prediction states the timeout.
+      if (onAws?.verdict === verdict && describePrediction(stack) !== undefined) return undefined;
+      if (kind === 'aws' && !status?.endsWith('_IN_PROGRESS'))
+        return "This deployment hung until CloudFormation's default timeout.";
+      const hang = failure?.hang === 'likely' ? 'very likely hang' : 'hang';
+      return `This deployment would ${hang} until CloudFormation's default timeout (3 h for a rolling service without a bake time).`;
+    }
+    case 'reverted':
+      return `CloudFormation reports ${status}, but the service rolled the update back and still runs the previous version.`;
+    case 'undetermined':
+      if (status?.endsWith('_IN_PROGRESS') && failure === null) {
+        return 'The operation is still in progress or was interrupted.';
+      }
+      return onAws === undefined || onAws.verdict === 'undetermined'
+        ? 'Inconclusive: unsupported feature, unknown value or local problem.'
+        : 'The local outcome does not indicate a problem on AWS.';
+    case 'stable':
+    case 'failed':
+    case 'invalid':
+      return undefined;
+    default:
+      return assertNever(verdict);
+  }
+}
+
+function colorVerdict(verdict: Verdict, paint: Paint, where = ''): string {
+  const text = `${toLabel(verdict)}${where}`;
+  if (verdict === 'stable') return paint.good(paint.strong(text));
+  const isWarning = verdict === 'reverted' || verdict === 'undetermined';
+  return (isWarning ? paint.warn : paint.bad)(paint.strong(text));
+}
+
+function toLabel(verdict: Verdict): string {
+  return verdict.replace('-', ' ').toUpperCase();
+}
+
+function summarizeStack(stack: StackResult, { runtime, diagnosis }: ResultDocument): string {
+  const { status, operation, verdict } = stack;
+  if (stack.serviceDeployment) return sanitizeText(stack.serviceDeployment.summary);
+  if (stack.failure?.code === 'AppNotSynthesized') return 'Not checked';
+  if (verdict === 'invalid') return 'Rejected; nothing was changed';
+  if (stack.failure?.code === 'ImageNotBuilt')
+    return `${stack.failure.reason}; nothing was changed`;
+  if (operation === null || status === null) {
+    const hasWarnings = diagnosis.some(({ severity }) => severity === 'warning');
+    const passed = hasWarnings ? 'No errors found' : 'No problems found';
+    const failed =
+      verdict === 'undetermined' ? 'The deployment may fail' : 'The deployment would fail';
+    const found = verdict === 'stable' ? passed : failed;
+    return `${found} (static checks only)`;
+  }
+  if (stack.duration === null && operation === 'UPDATE') return `No changes (${status})`;
+  const after = stack.duration === null ? '' : ` after ${formatIsoDuration(stack.duration)}`;
+  return `${sanitizeText(status)}${after} (${describeRuntime(runtime)})`;
+}
+
+function describeRuntime({ kind, timing, cluster }: RuntimeSummary): string {
+  if (kind === 'aws') return 'on AWS';
+  const name = { simulation: 'simulated', docker: 'Docker', kubernetes: 'Kubernetes' }[kind];
+  const where = cluster ? sanitizeText(`${name} ${cluster.context}/${cluster.namespace}`) : name;
+  return timing === 'aws' ? `${where}, AWS timing` : where;
+}
+
+/** Accepts a stack ID or a stack name. */
+function parseStackName(parent: string): string {
+  return /:stack\/([^/]+)\//.exec(parent)?.[1] ?? extractName(parent);
+}

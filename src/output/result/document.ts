@@ -1,0 +1,402 @@
+import type { NetworkHop } from '../../base/common/index.ts';
+import { quoteShellWord } from '../../base/common/index.ts';
+import type { DetailedStatus, NetworkBinding } from '../../base/events/index.ts';
+import type { CdkChange, Fix, SuggestedFix, Verdict } from '../../base/findings/index.ts';
+import type { ProjectSummary } from './project.ts';
+import type { Proof } from './proof.ts';
+
+/**
+ * The output of a command that changes or checks stacks. See `docs/reference/result-document.md`
+ * and `data/result.schema.json`. Timestamps are RFC 3339 with milliseconds and durations are ISO
+ * 8601. Fields may be added but are never renamed.
+ */
+export interface ResultDocument {
+  readonly schemaVersion: 1;
+  /** The worst verdict of all stacks, including the predictions for AWS. */
+  readonly verdict: Verdict;
+  /** The worst verdict of all stacks, ignoring the predictions for AWS. */
+  readonly localVerdict: Verdict;
+  readonly runtime: RuntimeSummary;
+  /** The real time that the command took. */
+  readonly wallSeconds: number;
+  /** Facts that could not be checked and were assumed, riskiest first. */
+  readonly assumptions: readonly string[];
+  /** What the run checked. Present if stacks were deployed and the verdict is `stable`. */
+  readonly proof?: Proof;
+  /** Placeholder values generated for missing inputs. */
+  readonly inventions: readonly InventionSummary[];
+  /** Nested stacks have their own entries, after their parent. */
+  readonly stacks: readonly StackResult[];
+  /** The requested stacks that the command did not reach, if any. They are not in `stacks`. */
+  readonly skippedStacks?: readonly SkippedStack[];
+  /** The findings of all stacks. */
+  readonly diagnosis: readonly FindingResult[];
+  /** The findings that `ignore` or resource `Metadata` removed from `diagnosis`, if any. */
+  readonly suppressed?: readonly SuppressedFinding[];
+  /** Set if `failOn` is `warning` and a stable result has warnings. The CLI exits with code 6. */
+  readonly failedOnWarnings?: true;
+  /** Set with `base`. If it was not `deployed`, the update was not tried and is `undetermined`. */
+  readonly base?: { readonly target: string; readonly deployed: boolean };
+  /** Set by `check`. */
+  readonly project?: ProjectSummary;
+}
+
+/** A stack that was left as it was. It has no verdict. */
+export interface SkippedStack {
+  readonly stackName: string;
+  /**
+   * A `dependency` did not deploy, an `importer` of the stack's exports was not deleted, or the
+   * command was `aborted` by an interrupt, a lost runtime, a rejected stack or a failed build.
+   */
+  readonly reason: 'dependency' | 'importer' | 'aborted';
+  /** The name of the dependency or the importer. */
+  readonly blockedBy?: string;
+}
+
+/** A warning or note that is not reported. */
+export type SuppressedFinding = Pick<FindingResult, 'code' | 'stackName' | 'logicalId'>;
+
+export interface RuntimeSummary {
+  /** `aws` means that nothing ran locally and the result describes a real deployment. */
+  readonly kind: 'simulation' | 'docker' | 'kubernetes' | 'aws';
+  /** The timing preset. */
+  readonly timing: 'local' | 'aws';
+  /** The random seed. */
+  readonly seed: number;
+  /** False if anything outside the process took part, such as Docker or user functions. */
+  readonly deterministic: boolean;
+  /** Why `auto` chose simulation although Docker is available. */
+  readonly fallback?: 'image-unavailable' | 'build-unavailable';
+  /** Where the pods run. Only with Kubernetes. */
+  readonly cluster?: ClusterLocation;
+}
+
+/** The namespace of a Kubernetes cluster in which tasks run. */
+export interface ClusterLocation {
+  /** The name of the kubeconfig context. */
+  readonly context: string;
+  readonly namespace: string;
+  /** The URL of the API server. */
+  readonly server: string;
+}
+
+/** A placeholder value generated for a missing input. */
+export interface InventionSummary {
+  readonly kind: 'parameter' | 'export' | 'output' | 'ssm' | 'image' | 'token';
+  readonly name: string;
+  readonly value: string;
+}
+
+export interface StackResult {
+  readonly stackName: string;
+  readonly stackId: string | null;
+  /** The ID of the parent stack, or its name if nothing was deployed. */
+  readonly parent: string | null;
+  /** Null if the request was rejected or only validated. */
+  readonly operation: 'CREATE' | 'UPDATE' | 'DELETE' | 'IMPORT' | null;
+  /** The number of resources added, modified or removed. */
+  readonly changes: number;
+  /** The final CloudFormation status. After a hang, the status that follows the timeout. */
+  readonly status: string | null;
+  readonly statusReason: string | null;
+  /** The local verdict. See `onAws` for the prediction. */
+  readonly verdict: Verdict;
+  readonly startedAt: string | null;
+  readonly finishedAt: string | null;
+  /** Measured on the stack's clock, which may be simulated. */
+  readonly duration: string | null;
+  readonly outputs: { readonly [name: string]: string };
+  readonly exports: { readonly [name: string]: string };
+  /** The load balancer listeners that answer on this machine. Absent if there are none. */
+  readonly listeners?: readonly ListenerResult[];
+  /** The databases and caches that run locally for the stack. Absent if there are none. */
+  readonly databases?: readonly DatabaseResult[];
+  /** The local URL of each output that refers to one of the `listeners` or `databases`. */
+  readonly localOutputs?: { readonly [name: string]: string };
+  /** The resources that have events in this operation. */
+  readonly resources: readonly ResourceResult[];
+  /** Oldest first. */
+  readonly events: readonly StackEventResult[];
+  readonly services: readonly ServiceResult[];
+  /** Absent if the stack has no App Runner service. */
+  readonly appRunnerServices?: readonly AppRunnerServiceResult[];
+  /** The first failure, or null if nothing failed. */
+  readonly failure: FailureResult | null;
+  /** The expected outcome on AWS. Absent if no prediction was requested. */
+  readonly onAws?: Prediction;
+  /** The outcome of the deployment itself, if the deletion that `--rm` requested then failed. */
+  readonly beforeRemoval?: { readonly verdict: Verdict; readonly status: string | null };
+  /** Set if this entry describes a base that did not deploy, instead of the update. */
+  readonly baseVerdict?: Verdict;
+  /** Set if this entry describes an ECS service without a stack. `stackName` is `<cluster>/<name>`. */
+  readonly serviceDeployment?: ServiceDeploymentResult;
+}
+
+/** The deployment that `explain --service` judged. */
+export interface ServiceDeploymentResult {
+  /** The ID of the deployment or task set (`ecs-svc/…`). */
+  readonly id: string | null;
+  /** The ARN of the service deployment. */
+  readonly arn: string | null;
+  readonly taskDefinition: string | null;
+  /** `unknown` means that another controller than ECS has no deployment in progress. */
+  readonly state:
+    | 'in-progress'
+    | 'completed'
+    | 'failed'
+    | 'rolling-back'
+    | 'rolled-back'
+    | 'superseded'
+    | 'deleted'
+    | 'unknown';
+  /** The state in one sentence. */
+  readonly summary: string;
+}
+
+/** A load balancer listener that a container runtime publishes on this machine. */
+export interface ListenerResult {
+  /** The name of the load balancer. */
+  readonly loadBalancer: string;
+  /** Null for a load balancer outside the stacks. */
+  readonly dnsName: string | null;
+  /** The listener's protocol and port on AWS. */
+  readonly protocol: 'HTTP' | 'HTTPS' | 'TCP' | 'TLS';
+  readonly port: number;
+  /** An `http://` or `tcp://` URL. Local listeners are not encrypted. */
+  readonly url: string;
+  /** On Kubernetes, the URL answers only during a deployment, or while this command runs. */
+  readonly forwardCommand?: string;
+}
+
+/** The local server of a database or cache. */
+export interface DatabaseResult {
+  /** The resource that holds the data. It can be in another stack. */
+  readonly logicalId: string;
+  /** The image that runs it. */
+  readonly image: string;
+  /** The host name and port on AWS, which tasks also use locally. */
+  readonly endpoint: string;
+  /** Such as `127.0.0.1:25432`. Null if the server was started without a published port. */
+  readonly localAddress: string | null;
+  /** On Kubernetes, the address answers only while this command runs. */
+  readonly forwardCommand?: string;
+}
+
+/** The expected outcome of the same operation on AWS. */
+export interface Prediction {
+  readonly verdict: Verdict;
+  readonly status: string | null;
+  /** The time until the operation completes or its failure becomes visible. */
+  readonly minutes: { readonly low: number; readonly high: number };
+  /** One sentence that explains what takes most of that time. */
+  readonly dominatedBy: string;
+  /** The chain of resources that determines the duration. Empty if nothing took any time. */
+  readonly criticalPath: readonly PathStep[];
+  /**
+   * The outcome in Express mode, which does not wait for stabilization. Absent if it is the same.
+   */
+  readonly express?: { readonly status: string; readonly minutes: Prediction['minutes'] };
+  /** The codes of warnings that can prevent a `stable` outcome. Absent if there are none. */
+  readonly risks?: readonly string[];
+}
+
+export interface PathStep {
+  readonly logicalId: string;
+  readonly type: string;
+  readonly seconds: number;
+}
+
+/** A source location. Lines and columns start at 1. */
+export interface Position {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+export interface ResourceResult {
+  readonly logicalId: string;
+  readonly physicalId: string | null;
+  readonly type: string;
+  readonly status: string;
+  readonly statusReason: string | null;
+  readonly constructPath: string | null;
+  readonly source: Position | null;
+}
+
+export interface StackEventResult {
+  readonly eventId: string;
+  readonly at: string;
+  readonly logicalId: string;
+  readonly type: string;
+  readonly physicalId: string;
+  readonly status: string;
+  readonly statusReason: string | null;
+  readonly detailedStatus?: DetailedStatus;
+}
+
+/** An ECS service as it was when its handler finished, before any stack rollback. */
+export interface ServiceResult {
+  readonly logicalId: string | null;
+  /** The CDK construct path, if any. */
+  readonly constructPath?: string;
+  readonly serviceArn: string;
+  /** When this snapshot was taken. */
+  readonly at: string;
+  readonly desiredCount: number;
+  readonly runningCount: number;
+  readonly pendingCount: number;
+  readonly deployments: readonly DeploymentResult[];
+  readonly events: readonly ServiceEventResult[];
+  /** Up to 200 active tasks, and the first and last three stopped per deployment and cause. */
+  readonly tasks: readonly TaskResult[];
+  /** The number of active tasks beyond that limit. */
+  readonly tasksOmitted: number;
+}
+
+/** An App Runner service as it was when its handler finished, before any stack rollback. */
+export interface AppRunnerServiceResult {
+  readonly logicalId: string;
+  readonly serviceArn: string;
+  /** The default domain name on AWS. */
+  readonly serviceUrl: string;
+  /** When this snapshot was taken. */
+  readonly at: string;
+  readonly status: string;
+  /** The deployed image. Null for source code, or if no deployment has succeeded. */
+  readonly image: string | null;
+  readonly healthyInstances: number;
+  /** Up to five, newest first. */
+  readonly operations: readonly {
+    readonly id: string;
+    readonly type: string;
+    readonly status: string;
+    readonly startedAt: string;
+    readonly endedAt: string | null;
+  }[];
+  /** The most recent instance failures of the newest deployment, oldest first. */
+  readonly failures: readonly {
+    readonly at: string;
+    readonly message: string;
+    readonly logTail: readonly string[];
+  }[];
+}
+
+export interface DeploymentResult {
+  readonly id: string;
+  readonly status: string;
+  readonly taskDefinition: string;
+  readonly rolloutState: string | null;
+  readonly rolloutStateReason: string | null;
+  readonly desiredCount: number;
+  readonly runningCount: number;
+  readonly pendingCount: number;
+  readonly failedTasks: number;
+}
+
+export interface ServiceEventResult {
+  readonly id: string;
+  readonly at: string;
+  readonly message: string;
+  /** Whether the event indicates a failure. */
+  readonly shape: 'failure' | 'routine';
+  /** The number of similar events that this entry represents. */
+  readonly count: number;
+}
+
+export interface TaskResult {
+  readonly taskArn: string;
+  /** The ID of the deployment that started the task. */
+  readonly deployment: string | null;
+  readonly lastStatus: string;
+  readonly stopCode: string | null;
+  readonly stoppedReason: string | null;
+  /** The number of tasks in the deployment that stopped for the same reason. */
+  readonly alike: number;
+  readonly createdAt: string;
+  readonly startedAt: string | null;
+  readonly stoppingAt: string | null;
+  readonly stoppedAt: string | null;
+  /** For a failed task with several containers, the names of those that made it fail. */
+  readonly failedContainers?: readonly string[];
+  readonly containers: readonly ContainerResult[];
+}
+
+export interface ContainerResult {
+  readonly name: string;
+  readonly lastStatus: string;
+  readonly exitCode: number | null;
+  readonly reason: string | null;
+  /** The last lines of the container's output. */
+  readonly logTail: readonly string[];
+  /** The published ports. Only real containers have them. */
+  readonly networkBindings?: readonly NetworkBinding[];
+}
+
+export interface FailureResult {
+  /** The failed resource, its path in a nested stack (`Compute/Task`), or `<stack>`. */
+  readonly logicalId: string;
+  readonly reason: string;
+  /** Where the reason came from. `engine` is CloudFormation itself. */
+  readonly source: 'service-event' | 'rollout-state' | 'handler' | 'engine';
+  /** The error code of a rejected request. */
+  readonly code?: string;
+  /** How certain it is that the deployment would hang. */
+  readonly hang?: 'proven' | 'likely';
+  /** The reason the rollback failed, if it did. */
+  readonly then: string | null;
+}
+
+/** A problem, with its evidence and advice on how to fix it. */
+export interface FindingResult {
+  /** A stable code, listed in `docs/reference/findings.md`. */
+  readonly code: string;
+  /** Warnings and notes do not affect the verdict. */
+  readonly severity: 'error' | 'warning' | 'note';
+  readonly stackName: string;
+  /** Null if the finding is about the stack as a whole. */
+  readonly logicalId: string | null;
+  /** The resource's construct path, if a CDK app synthesized the template. */
+  readonly constructPath?: string;
+  /** Where the CDK app defines the construct. */
+  readonly appSource?: Position;
+  readonly title: string;
+  /** The template location to change. `path` is slash-separated, from the template root. */
+  readonly where: (Position & { readonly path: string; readonly lineText: string }) | null;
+  readonly evidence: readonly EvidenceResult[];
+  /** For blocked traffic, the hops from the client to the destination. */
+  readonly networkPath?: readonly NetworkHop[];
+  /** The cause and how to fix it. */
+  readonly hint?: string;
+  /** The AWS CLI command that frees a stack on AWS. It is also the last line of `hint`. */
+  readonly command?: string;
+  readonly fix?: Fix;
+  /** A change that needs review before you apply it. Never present together with `fix`. */
+  readonly suggestedFix?: SuggestedFix;
+  /** The changes to make in the CDK app. If `fix` is present, they replace its template change. */
+  readonly cdkFix?: readonly CdkChange[];
+  /** The URL of related documentation. */
+  readonly docs?: string;
+}
+
+export function formatParameterOverrides(parameters: { readonly [name: string]: string }): string {
+  const overrides = Object.entries(parameters).map(([name, value]) =>
+    quoteShellWord(`${name}=${value}`),
+  );
+  return `--parameter-overrides ${overrides.join(' ')}`;
+}
+
+/** An observation that supports a finding. */
+export interface EvidenceResult {
+  readonly source:
+    | 'stack-event'
+    | 'service-event'
+    | 'task'
+    | 'container-log'
+    | 'build-log'
+    | 'template'
+    | 'scenario'
+    | 'account'
+    | 'inference';
+  readonly at: string | null;
+  readonly text: string;
+}

@@ -1,0 +1,44 @@
+import { type EpochMs, toRfc3339 } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import type { FindingResult } from './document.ts';
+
+/** Omits untested fix candidates and raw causes. */
+export function toFindingResult(finding: Finding): FindingResult {
+  const { code, severity, stackName, logicalId, constructPath, title, where, evidence } = finding;
+  const { hint, networkPath, fix, suggestedFix, cdkFix, appSource, command } = finding;
+  return {
+    code,
+    severity,
+    stackName,
+    logicalId,
+    ...(constructPath !== undefined && { constructPath }),
+    title,
+    where: where && { ...where, path: where.path.join('/') },
+    evidence: evidence.map(({ source, atMs, text }) => ({
+      source,
+      at: atMs === null ? null : toRfc3339(atMs),
+      text,
+    })),
+    ...(hint !== undefined && { hint }),
+    ...(networkPath && { networkPath }),
+    ...(fix && { fix }),
+    ...(suggestedFix && { suggestedFix }),
+    ...(cdkFix && { cdkFix }),
+    ...(appSource && { appSource }),
+    ...(command !== undefined && { command }),
+  };
+}
+
+/** Reads a finding of a stored change set, which may include fix candidates. */
+export function fromFindingResult({ where, evidence, ...stored }: FindingResult): Finding {
+  const steps = where?.path ? where.path.split('/') : [];
+  const path = steps.map((step, index) => (index > 1 && /^\d+$/.test(step) ? Number(step) : step));
+  return {
+    ...stored,
+    where: where && { ...where, path },
+    evidence: evidence.map(({ at, ...item }) => ({
+      ...item,
+      atMs: at === null ? null : (Date.parse(at) as EpochMs),
+    })),
+  } as Finding;
+}

@@ -1,0 +1,66 @@
+/** The types of the result document and the functions that build it. */
+
+export {
+  type CdkChange,
+  type Fix,
+  type SuggestedFix,
+  VERDICTS,
+  type Verdict,
+} from '../../base/findings/index.ts';
+export { toAppRunnerResult } from './apprunner-services.ts';
+export {
+  buildStackResult,
+  buildUnchangedResult,
+  buildUndeployedResult,
+  getWorstVerdict,
+  type ServiceInspection,
+  type StackResultInput,
+  toFailureFields,
+} from './build.ts';
+export type { ChangeResult, ChangesDocument, RolloutPlan, StackChanges } from './changes.ts';
+export { buildEmptyChanges, buildStackChanges, toPreviewResult } from './changes.ts';
+export type {
+  DeleteHandler,
+  DeletionDependent,
+  DeletionDocument,
+  DeletionResource,
+  DeletionStack,
+  ResourceAddress,
+  UnmanagedDeletion,
+} from './deletion.ts';
+export type {
+  AppRunnerServiceResult,
+  ClusterLocation,
+  ContainerResult,
+  DeploymentResult,
+  EvidenceResult,
+  FailureResult,
+  FindingResult,
+  InventionSummary,
+  PathStep,
+  Position,
+  Prediction,
+  ResourceResult,
+  ResultDocument,
+  RuntimeSummary,
+  ServiceEventResult,
+  ServiceResult,
+  SkippedStack,
+  StackEventResult,
+  StackResult,
+  TaskResult,
+} from './document.ts';
+export { formatParameterOverrides } from './document.ts';
+export { fromFindingResult, toFindingResult } from './findings.ts';
+export { buildListenerResults, type LocalDatabase } from './listeners.ts';
+export { buildPrediction } from './prediction.ts';
+export type { ProjectChoiceResult, ProjectSummary } from './project.ts';
+export {
+  type AreaCoverage,
+  combineCoverage,
+  type NextStep,
+  type Proof,
+  type ProofArea,
+} from './proof.ts';
+export { addRisks, isUpdateCost } from './risks.ts';
+export { describeVolume, type LocalVolume } from './volumes.ts';

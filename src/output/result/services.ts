@@ -1,0 +1,103 @@
+import { type EpochMs, isEcsServiceType, toRfc3339 } from '../../base/common/index.ts';
+import {
+  type EventRecord,
+  findFailedPhysicalId,
+  getEventShape,
+  isFailedTask,
+  listFailedContainers,
+  listServiceEvents,
+  omitEarlierTasks,
+  type ServiceView,
+} from '../../base/events/index.ts';
+import type { OperationKind, Stack } from '../../cloudformation/engine/index.ts';
+import type { ServiceResult, TaskResult } from './document.ts';
+
+interface ServiceResultInput {
+  readonly stack: Stack;
+  readonly kind: OperationKind;
+  readonly record: EventRecord;
+  /** The current state, used for services whose handler never finished. */
+  readonly currentServices: readonly ServiceView[];
+}
+
+/** Reports each service as it was when its handler finished, before any rollback. */
+export function buildServiceResults({
+  stack,
+  kind,
+  record,
+  currentServices,
+}: ServiceResultInput): readonly ServiceResult[] {
+  const finalViews = new Map<string, ServiceView>();
+  for (const event of record.entries) {
+    if (event.type !== 'ecs-service-ended') continue;
+    // After a create or update, later events belong to the rollback. For a delete, use the last.
+    if (kind === 'DELETE' || !finalViews.has(event.service))
+      finalViews.set(event.service, event.view);
+  }
+  // Skip the resources that an update removes.
+  const resources = Object.values(stack.resources).filter(
+    ({ logicalId }) => kind === 'DELETE' || stack.model.resources[logicalId] !== undefined,
+  );
+  return resources.flatMap(({ logicalId, type, ...resource }) => {
+    if (!isEcsServiceType(type)) return [];
+    const physicalId =
+      findFailedPhysicalId(record, stack.stackId, logicalId) ?? resource.physicalId;
+    if (physicalId === null) return [];
+    const now = currentServices.find(({ serviceArn }) => serviceArn === physicalId);
+    const view = finalViews.get(physicalId) ?? now;
+    if (view === undefined) return [];
+    const constructPath = stack.model.resources[logicalId]?.constructPath;
+    return { ...toServiceResult(logicalId, view, record), ...(constructPath && { constructPath }) };
+  });
+}
+
+function toServiceResult(logicalId: string, view: ServiceView, record: EventRecord): ServiceResult {
+  return {
+    logicalId,
+    serviceArn: view.serviceArn,
+    at: toRfc3339(view.atMs),
+    desiredCount: view.desiredCount,
+    runningCount: view.runningCount,
+    pendingCount: view.pendingCount,
+    deployments: view.deployments.map(({ createdAtMs: _, ...deployment }) => deployment),
+    events: listServiceEvents(record, view.serviceArn).map(({ event, count }) => ({
+      id: event.eventId,
+      at: toRfc3339(event.atMs),
+      message: event.message,
+      shape: getEventShape(event.kind),
+      count,
+    })),
+    tasks: omitEarlierTasks(view, record).tasks.map(toTaskResult),
+    tasksOmitted: view.tasksOmitted,
+  };
+}
+
+function toTaskResult(task: ServiceView['tasks'][number]): TaskResult {
+  const toTimestamp = (ms: EpochMs | null) => (ms === null ? null : toRfc3339(ms));
+  return {
+    taskArn: task.taskArn,
+    deployment: task.deployment,
+    lastStatus: task.lastStatus,
+    stopCode: task.stopCode,
+    stoppedReason: task.stoppedReason,
+    alike: task.alike,
+    createdAt: toRfc3339(task.createdAtMs),
+    startedAt: toTimestamp(task.startedAtMs),
+    stoppingAt: toTimestamp(task.stoppingAtMs),
+    stoppedAt: toTimestamp(task.stoppedAtMs),
+    ...(task.containers.length > 1 &&
+      isFailedTask(task) && {
+        failedContainers: listFailedContainers(task).map(({ name }) => name),
+      }),
+    containers: task.containers.map(
+      ({
+        image,
+        privateIpv4Address,
+        rejectedHost,
+        portsWithoutLoopback,
+        silentPort,
+        ...container
+      }) => container,
+    ),
+  };
+}

@@ -1,0 +1,42 @@
+import { isObject } from '../../../base/common/index.ts';
+import { createBackingServices } from '../../backing/index.ts';
+import {
+  connectToDaemon,
+  createDaemonUnavailableError,
+  createDockerDriver,
+  type DockerContext,
+  isDaemonUnusable,
+  type JournalEntry,
+  parseDaemonOutage,
+} from '../../docker/index.ts';
+import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
+import { createDriverContext, resumeWorld } from '../containers/connection.ts';
+import { createPullReporter } from './pull-progress.ts';
+
+export async function openDocker(options: ConnectOptions): Promise<RuntimeConnection> {
+  const daemon = await connectToDaemon(process.env);
+  const context: DockerContext = {
+    ...createDriverContext(options),
+    daemon,
+    journal: (entry) => options.journal.append(entry),
+    onPull: createPullReporter(options.progress),
+  };
+  const { home, values } = context;
+  const journaled = readJournaledContainers(options);
+  try {
+    const driver = await createDockerDriver(context, (host) =>
+      createBackingServices({ ...options, home, values, host }),
+    );
+    return await resumeWorld(options, driver, parseDaemonOutage, journaled);
+  } catch (error) {
+    throw isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error;
+  }
+}
+
+/** Returns the containers that an unfinished command was about to create. */
+function readJournaledContainers({ journal }: ConnectOptions): readonly string[] {
+  return journal.entries().flatMap((entry) => {
+    const { container } = isObject(entry) ? (entry as Partial<JournalEntry>) : {};
+    return typeof container === 'string' ? [container] : [];
+  });
+}

@@ -1,0 +1,108 @@
+import {
+  createAppRunnerContext,
+  findInstance,
+  findInstanceConnections,
+  findInstanceStartFailure,
+} from '../../../aws/apprunner/index.ts';
+import {
+  canLoadBalancerReach,
+  type EcsState,
+  findTaskConnections,
+  findTaskStartFailure,
+} from '../../../aws/ecs/index.ts';
+import {
+  assertDefined,
+  type EnvironmentKey,
+  getNextWakeMs,
+  type ServiceArn,
+  type TaskDefinitionArn,
+  type TaskId,
+} from '../../../base/common/index.ts';
+import { listPhysicalResources } from '../../../cloudformation/engine/index.ts';
+import { createDeployedReader } from '../../loop/deployed-variables.ts';
+import { getKnownImages } from '../../loop/known-images.ts';
+import { isDue } from '../../loop/loop.ts';
+import {
+  createSimulatedProbe,
+  createSimulatedRuntime,
+  type KnownImages,
+  type SimulatedRuntimeContext,
+  stepSimulatedRuntime,
+} from '../../simulated/index.ts';
+import {
+  bindToWorld,
+  createEcsContext,
+  createLoadBalancerContext,
+  findServiceStack,
+  getAccount,
+  type World,
+} from '../../world/index.ts';
+import type { RuntimeConnection } from '../backend.ts';
+
+export const simulatedConnection: RuntimeConnection = {
+  lost: undefined,
+  controllers: [],
+  attach(world, key) {
+    const context = createSimulationContext(world, key);
+    const ecs = createEcsContext(world, key);
+    const nextDueMs = () => getNextWakeMs(context.state, world.nowMs);
+    return {
+      runtime: createSimulatedRuntime(context),
+      balancing: createLoadBalancerContext(world, key, {
+        probe: createSimulatedProbe(context),
+        reaches: (loadBalancers, check) => canLoadBalancerReach(ecs, loadBalancers, check),
+      }),
+      controller: {
+        step() {
+          if (isDue(nextDueMs(), world)) stepSimulatedRuntime(context);
+        },
+        nextDueMs,
+      },
+    };
+  },
+  hasQueuedWork: () => false,
+  isBusy: () => false,
+  close: async () => undefined,
+};
+
+export function createSimulationContext(
+  world: World,
+  key: EnvironmentKey,
+): SimulatedRuntimeContext {
+  const scenarios = new Map<string, KnownImages>();
+  const state = assertDefined(world.simulated[key], 'the environment has runtime state');
+  const ecs = createEcsContext(world, key);
+  const account = getAccount(world, key);
+  return bindToWorld(world, {
+    state,
+    findScenario(service: ServiceArn | null, definition?: TaskDefinitionArn) {
+      const observed = definition && world.seen?.byDefinition[definition];
+      if (observed !== undefined) return { images: observed };
+      const owner = service ?? definition;
+      if (owner === undefined) return undefined;
+      const known = scenarios.get(owner) ?? findOwnerImages(world, ecs.state, owner);
+      scenarios.set(owner, known);
+      return known;
+    },
+    isObserved: world.seen !== undefined,
+    getVariableReader: (definition: TaskDefinitionArn) => createDeployedReader(world, definition),
+    findStartFailure: (task: TaskId) =>
+      findInstance(account.apprunner, task)
+        ? findInstanceStartFailure(createAppRunnerContext(account, ecs), task)
+        : findTaskStartFailure(ecs, task),
+    listConnections: (task: TaskId) =>
+      findInstanceConnections(account.apprunner, ecs, task) ?? findTaskConnections(ecs, task),
+  });
+}
+
+/** @param owner - A service, or the task definition of a task without one */
+function findOwnerImages(world: World, { services }: EcsState, owner: string): KnownImages {
+  const service = services[owner as ServiceArn];
+  const stack = findServiceStack(world, owner as ServiceArn);
+  if (stack !== undefined) {
+    const resource = listPhysicalResources(stack).find(({ physicalId }) => physicalId === owner);
+    return getKnownImages(world, stack, resource?.logicalId);
+  }
+  const hasProxy = service?.request['serviceConnectConfiguration'] !== undefined;
+  return { images: world.stacklessImages ?? {}, hasProxy };
+}

@@ -1,0 +1,139 @@
+import { formatArn, type ServiceArn } from '../../../base/common/index.ts';
+import { BackingError, toBackingKey } from '../../containers/index.ts';
+import type { EmulatorState } from '../../world/index.ts';
+import type { BackingContext } from '../context.ts';
+import { createEmulatorClient, type EmulatorAddress } from './client.ts';
+import { startMoto } from './moto.ts';
+import { readRequests } from './observer.ts';
+import {
+  deleteObsoleteResources,
+  type ReconcileContext,
+  type ResourceFailure,
+  reconcileResources,
+} from './reconcile.ts';
+import { type EmulatedResource, listEmulatedResources } from './resources.ts';
+import { assignCalls } from './task-calls.ts';
+import { connectToUserEndpoint } from './user-endpoint.ts';
+import { listQueueUrlReplacements } from './variables.ts';
+
+export type EmulatorStatus =
+  | { readonly address: EmulatorAddress; readonly failures: readonly ResourceFailure[] }
+  | { readonly unavailable: string };
+
+/** One emulator, for the duration of a command. */
+export interface Emulator {
+  /** Starts it if necessary, and gives it the deployment's current resources. */
+  update(): Promise<EmulatorStatus>;
+  /** Deletes the resources that the deployment no longer has, and creates nothing. */
+  cleanUp(): Promise<void>;
+  /** Gives each running task the calls that it has made. */
+  collectCalls(): Promise<void>;
+  isStarting(): boolean;
+}
+
+export function toEmulatorKey(accountId: string, endpoint = ''): string {
+  return toBackingKey('aws', `${accountId} ${endpoint}`);
+}
+
+export function createEmulator(context: BackingContext, state: EmulatorState): Emulator {
+  const { host, progress } = context;
+  const { accountId, endpoint } = state;
+  const key = toEmulatorKey(accountId, endpoint);
+  const present = new Set<string>();
+  const noted = new Set<string>();
+  const note = (text: string) => {
+    if (!noted.has(text)) progress.note?.(`note: ${text}`);
+    noted.add(text);
+  };
+  const noteFailures = (failures: readonly ResourceFailure[]) => {
+    for (const { resource, reason } of failures)
+      note(`The ${resource.kind} ${resource.name} is out of date in the AWS emulator: ${reason}`);
+  };
+  const listDesired = () => listEmulatedResources([...context.worlds, context.world], accountId);
+  const createContext = ({ local, remote }: EmulatorAddress): ReconcileContext => ({
+    state,
+    present,
+    createClient: (region) => createEmulatorClient(local, { accountId, region }, host.closing),
+    reveal: (resource) => revealValue(context, accountId, remote, resource),
+    save() {
+      host.closing.throwIfAborted();
+      context.save();
+    },
+  });
+  let address: EmulatorAddress | undefined;
+  let isFilled = false;
+  let startFailure: EmulatorStatus | undefined;
+  const update = async (): Promise<EmulatorStatus> => {
+    const previous = address;
+    address =
+      endpoint === undefined
+        ? await startMoto(host, key, state)
+        : (address ?? (await connectToUserEndpoint(host, key, endpoint, state)));
+    // A restarted container is empty, and has another port.
+    if (address.local !== previous?.local) {
+      present.clear();
+      progress.note?.(`AWS calls from containers go to ${address.local}`);
+    }
+    const failures = await reconcileResources(createContext(address), listDesired());
+    noteFailures(failures);
+    isFilled = true;
+    return { address, failures };
+  };
+  let latest: Promise<unknown> = Promise.resolve();
+  let pending = 0;
+  const serialize = <T>(action: () => Promise<T>): Promise<T> => {
+    pending += 1;
+    const next = Promise.allSettled([latest]).then(action);
+    latest = next;
+    return next.finally(() => {
+      pending -= 1;
+    });
+  };
+  const reportUnavailable = (error: unknown): EmulatorStatus => {
+    if (!(error instanceof BackingError)) throw error;
+    note(`The AWS emulator is unavailable: ${error.message}`);
+    const status = { unavailable: error.message };
+    if (address === undefined) startFailure = status; // Later tasks do not wait for it again.
+    present.clear();
+    return status;
+  };
+  return {
+    update: () => serialize(async () => startFailure ?? update().catch(reportUnavailable)),
+    cleanUp: () =>
+      serialize(async () => {
+        if (endpoint === undefined) return; // The container is removed as a whole.
+        const reconciling = createContext({ local: endpoint, remote: endpoint });
+        await deleteObsoleteResources(reconciling, listDesired()).then(
+          noteFailures,
+          reportUnavailable,
+        );
+      }),
+    async collectCalls() {
+      if (!address?.isObserved) return;
+      try {
+        const requests = await readRequests(address.local, host.closing);
+        await assignCalls(context, { accountId, resources: listDesired() }, requests);
+      } catch (error) {
+        if (!(error instanceof BackingError)) throw error;
+        note(`The AWS calls of containers were not checked: ${error.message}`);
+      }
+    },
+    isStarting: () => pending > 0 && !isFilled,
+  };
+}
+
+function revealValue(
+  { values }: BackingContext,
+  accountId: string,
+  origin: string,
+  { kind, name, arn, region }: EmulatedResource,
+): string | undefined {
+  // The resolver finds the account and Region in the ARN of a service.
+  const owner = formatArn('ecs', { accountId, region }, 'service') as ServiceArn;
+  const value = values.secret(owner, kind === 'secret' ? arn : name);
+  if (typeof value !== 'string') return undefined;
+  return listQueueUrlReplacements([region], accountId, origin).reduce(
+    (text, { from, to }) => text.replaceAll(from, () => to),
+    value,
+  );
+}

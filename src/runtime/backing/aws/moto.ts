@@ -1,0 +1,80 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MINUTE_MS } from '../../../base/common/index.ts';
+import {
+  type BackingContainer,
+  type BackingContainerSpec,
+  BackingError,
+  type BackingHost,
+} from '../../containers/index.ts';
+import type { EmulatorState } from '../../world/index.ts';
+import { type EmulatorAddress, sendRequest } from './client.ts';
+import { buildObserverSettings, hasObserver } from './observer.ts';
+
+export const MOTO_IMAGE = 'motoserver/moto:5.2.7';
+const PORT = 5000;
+const START_TIMEOUT_MS = 2 * MINUTE_MS;
+const POLL_MS = 100;
+
+/** Starts moto's server for one account, and resolves when it responds. */
+export async function startMoto(
+  host: BackingHost,
+  key: string,
+  { accountId, images }: EmulatorState,
+): Promise<EmulatorAddress> {
+  const image = images[MOTO_IMAGE] ?? MOTO_IMAGE;
+  const spec: BackingContainerSpec = {
+    key,
+    image,
+    revision: accountId,
+    environment: [
+      `MOTO_ACCOUNT_ID=${accountId}`,
+      'MOTO_ALLOW_NONEXISTENT_REGION=true',
+      'MOTO_DISABLE_GLOBAL_CORS=true', // Otherwise any web page could read the secrets.
+    ],
+    aliases: [key],
+    listens: [PORT],
+    ports: [{ port: PORT, address: '127.0.0.1' }],
+  };
+  try {
+    return await startServer(host, { ...spec, ...buildObserverSettings(key) });
+  } catch (error) {
+    // A replacement may lack Python or moto's package, and need its own entry point.
+    if (!(error instanceof BackingError) || image === MOTO_IMAGE) throw error;
+    return startServer(host, spec);
+  }
+}
+
+/** A running container is kept with its data, whether or not it has the observer. */
+async function startServer(
+  host: BackingHost,
+  spec: BackingContainerSpec,
+): Promise<EmulatorAddress> {
+  const { key, image } = spec;
+  const container = await host.ensureContainer(spec);
+  const local = `http://127.0.0.1:${container.ports[`${PORT}/tcp`]?.[0]?.HostPort}`;
+  await waitForResponse(container, local, image, host.closing);
+  // Unlike the address, the name survives a restart of the emulator.
+  const remote = `http://${key}:${PORT}`;
+  const isObserved = await hasObserver(local, host.closing);
+  return { local, remote, address: container.address, isAlias: true, isObserved };
+}
+
+async function waitForResponse(
+  container: BackingContainer,
+  origin: string,
+  image: string,
+  closing: AbortSignal,
+): Promise<void> {
+  const untilMs = performance.now() + START_TIMEOUT_MS;
+  for (;;) {
+    try {
+      await sendRequest(`${origin}/moto-api/`, closing);
+      return;
+    } catch (error) {
+      if (!(error instanceof BackingError) || performance.now() > untilMs) throw error;
+    }
+    if (!(await container.isRunning()))
+      throw new BackingError(`${image} exited at startup: ${await container.readLog(1)}`);
+    await sleep(POLL_MS, undefined, { signal: closing });
+  }
+}

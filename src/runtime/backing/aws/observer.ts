@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseObject, type TaskId } from '../../../base/common/index.ts';
+import { findPackageRoot } from '../../../base/data/index.ts';
+import { type BackingContainerSpec, BackingError } from '../../containers/index.ts';
+import { sendRequest } from './client.ts';
+
+/** What the observer keeps of a request. */
+export interface ObservedRequest {
+  /** Set if the request was signed with a task's key. */
+  readonly task?: string;
+  /** Otherwise, the address that it came from. */
+  readonly address?: string;
+  /** The time since the latest such request. */
+  readonly ageMs: number;
+  /** The signing name, which is the IAM prefix for the emulated services. */
+  readonly service: string;
+  readonly region: string;
+  /** For S3, the HTTP method. */
+  readonly operation?: string;
+  /** A name, URL or ARN. */
+  readonly name?: string;
+  /** An object key, or `index/<name>`. */
+  readonly part?: string;
+  /** For S3, the names of the query parameters. */
+  readonly query?: readonly string[];
+}
+
+const CALLS_PATH = '/moto-api/overcast-cfn/calls';
+const SCRIPT_PATH = '/overcast-cfn/observer/main.py';
+
+/** Returns the settings that run moto inside the observer, so that it outlives the command. */
+export function buildObserverSettings(
+  hostname: string,
+): Pick<BackingContainerSpec, 'entryPoint' | 'files'> {
+  const content = readFileSync(join(findPackageRoot(), 'data', 'emulator-observer.py'), 'utf8');
+  return {
+    entryPoint: ['python3', SCRIPT_PATH, hostname],
+    files: [{ path: SCRIPT_PATH, content }],
+  };
+}
+
+/** Returns the access key by which the observer recognizes a task. */
+export function toAccessKey(task: TaskId): string {
+  return `TASK${task}`;
+}
+
+export async function hasObserver(origin: string, closing: AbortSignal): Promise<boolean> {
+  return (await sendRequest(`${origin}${CALLS_PATH}`, closing, { method: 'HEAD' })).status === 204;
+}
+
+export async function readRequests(
+  origin: string,
+  closing: AbortSignal,
+): Promise<readonly ObservedRequest[]> {
+  const { body } = await sendRequest(`${origin}${CALLS_PATH}`, closing);
+  const calls: unknown = parseObject(body)?.['calls'];
+  if (!Array.isArray(calls)) throw new BackingError(`${origin} did not list its calls`);
+  return calls;
+}

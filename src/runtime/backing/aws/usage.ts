@@ -1,0 +1,107 @@
+import { findCredentialsRole, listContainerSettings } from '../../../aws/ecs/index.ts';
+import {
+  getIamSnapshot,
+  listAllowedResources,
+  matchPolicyPattern,
+} from '../../../aws/iam/index.ts';
+import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
+import {
+  type EnvironmentKey,
+  type JsonValue,
+  toEnvironmentKey,
+} from '../../../base/common/index.ts';
+import { createEcsContext, isUndeleted, type World } from '../../world/index.ts';
+import { findAppRunnerRole } from '../workloads.ts';
+import { type EmulatedResource, SERVICES } from './resources.ts';
+
+/** What a task's configuration says about its calls to the services that an emulator provides. */
+export interface AwsUsage {
+  /** The deployment's resources that the task refers to, or that its role grants access to. */
+  readonly used: readonly EmulatedResource[];
+  /** ARNs and ARN patterns that match no resource of the deployment. */
+  readonly external: readonly string[];
+  /** Whether the code can name a resource by itself, because a template chooses the name. */
+  readonly mayUseChosenName: boolean;
+}
+
+const EMULATED_TYPE = /^AWS::(SQS|SNS|S3|DynamoDB|SecretsManager|SSM)::/;
+const NAME_PROPERTIES = ['QueueName', 'TopicName', 'BucketName', 'TableName', 'Name'];
+const PREFIXES = [...new Set(Object.values(SERVICES))];
+const ARN = new RegExp(`arn:[\\w-]+:(?:${PREFIXES.join('|')}):[\\w:/+=.@!-]+`, 'g');
+const QUEUE_URL = /https:\/\/sqs\.([\w-]+)\.amazonaws\.com\/(\d{12})\/([\w.-]+)/g;
+
+export function findAwsUsage(
+  world: World,
+  key: EnvironmentKey,
+  spec: WorkloadSpec,
+  resources: readonly EmulatedResource[],
+): AwsUsage {
+  const ecs = createEcsContext(world, key);
+  const { account, env } = ecs;
+  const texts = spec.containers.flatMap((container) => [
+    ...container.environment.map(({ value }) => value),
+    ...listContainerSettings(account, container).map(({ text }) => text),
+  ]);
+  const iam = getIamSnapshot(account, env);
+  const role = findAppRunnerRole(world, ecs, spec) ?? findCredentialsRole(ecs, spec.task);
+  const grants = PREFIXES.flatMap((service) =>
+    listAllowedResources(iam, role ?? '', service).map((pattern) => ({ service, pattern })),
+  );
+  const candidates = resources.filter(({ kind }) => kind !== 'subscription');
+  const used = candidates.filter(
+    (resource) =>
+      texts.some((text) => containsName(text, resource)) ||
+      grants.some(
+        ({ service, pattern }) => service === SERVICES[resource.kind] && covers(pattern, resource),
+      ),
+  );
+  // Secret values are not searched, because the result is reported.
+  const named = [...spec.containers.flatMap(listArns), ...grants.map(({ pattern }) => pattern)];
+  const external = named.filter(
+    (arn) =>
+      PREFIXES.includes(arn.split(':')[2] ?? '') && !candidates.some((one) => covers(arn, one)),
+  );
+  const injected = spec.containers.flatMap(({ secrets }) => secrets.map((one) => one.valueFrom));
+  const chosen = listChosenNames(world, key);
+  const mayUseChosenName = candidates.some(
+    (resource) =>
+      chosen.includes(resource.name) && !injected.some((text) => containsName(text, resource)),
+  );
+  return { used, external: [...new Set(external)], mayUseChosenName };
+}
+
+/** Lists the names that the templates of an environment give to resources. */
+function listChosenNames({ engine }: World, key: EnvironmentKey): readonly JsonValue[] {
+  return Object.values(engine.stacks)
+    .filter((stack) => isUndeleted(stack) && toEnvironmentKey(stack.place) === key)
+    .flatMap(({ resources }) => Object.values(resources))
+    .filter(({ type }) => EMULATED_TYPE.test(type))
+    .flatMap(({ properties }) => NAME_PROPERTIES.flatMap((name) => properties[name] ?? []));
+}
+
+function listArns({ environment }: ContainerDefinition): readonly string[] {
+  return environment.flatMap(({ value }) =>
+    value.includes('{{resolve:')
+      ? []
+      : (value.replace(QUEUE_URL, 'arn:aws:sqs:$1:$2:$3').match(ARN) ?? []),
+  );
+}
+
+/** Whether an ARN or pattern names the resource or a part of it, such as an object or an index. */
+function covers(pattern: string, { kind, arn }: EmulatedResource): boolean {
+  if (kind === 'secret' && (pattern === arn.slice(0, -7) || pattern.startsWith(`${arn}:`)))
+    return true;
+  // GetParametersByPath is granted on a path, and reads everything below it.
+  if (kind === 'parameter' && arn.startsWith(pattern.replace(/\/?$/, '/'))) return true;
+  const segments = { bucket: 1, table: 2 }[kind as string];
+  const owner = segments === undefined ? pattern : pattern.split('/', segments).join('/');
+  return matchPolicyPattern(owner, arn) !== 'no';
+}
+
+/** Matches a whole word, so that the queue `orders` is not found in `orders-api`. */
+function containsName(text: string, { name, arn }: EmulatedResource): boolean {
+  const [first, ...others] = text.split(name);
+  const isBounded = (after: string, index: number) =>
+    !/[\w-]/.test((others[index - 1] ?? first ?? '').slice(-1) + after.slice(0, 1));
+  return text.includes(arn) || others.some(isBounded);
+}

@@ -1,0 +1,97 @@
+import { lookup } from 'node:dns/promises';
+import { createServer } from 'node:net';
+import { DEFAULT_REGION } from '../../../base/common/index.ts';
+import {
+  BackingError,
+  type BackingHost,
+  HAPROXY_DIRECTORY,
+  HAPROXY_IMAGE,
+} from '../../containers/index.ts';
+import type { EmulatorState } from '../../world/index.ts';
+import {
+  createEmulatorClient,
+  type EmulatorAddress,
+  EmulatorResponseError,
+  readElements,
+} from './client.ts';
+
+/** Checks the emulator of `--aws-endpoint`, and makes a loopback one reachable from containers. */
+export async function connectToUserEndpoint(
+  host: BackingHost,
+  key: string,
+  endpoint: string,
+  { accountId, images }: EmulatorState,
+): Promise<EmulatorAddress> {
+  await checkAccount(endpoint, accountId, host.closing);
+  const url = new URL(endpoint);
+  const loopback = await findLoopbackAddress(url.hostname);
+  if (loopback === undefined) return { local: endpoint, remote: endpoint };
+  if (host.cluster !== undefined)
+    throw new BackingError(`pods cannot reach ${endpoint}, which is a loopback address`);
+  const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+  const gateway = await host.findGateway();
+  const status = gateway === undefined ? 'foreign' : await checkAddress(gateway, port);
+  if (gateway === undefined || status === 'foreign') {
+    // The daemon runs in a virtual machine, which forwards this name to our loopback interface.
+    url.hostname = 'host.docker.internal';
+    return { local: endpoint, remote: url.origin, address: 'host-gateway' };
+  }
+  if (status === 'free') {
+    const path = `${HAPROXY_DIRECTORY}/haproxy.cfg`;
+    const content = formatRelayConfig(`${gateway}:${port}`, `${loopback}:${port}`);
+    await host.ensureContainer({
+      key,
+      image: images[HAPROXY_IMAGE] ?? HAPROXY_IMAGE,
+      revision: `${gateway} ${loopback} ${port}`,
+      usesHostNetwork: true,
+      entryPoint: ['haproxy'],
+      command: ['-db', '-f', path],
+      files: [{ path, content }],
+    });
+  }
+  url.hostname = gateway;
+  return { local: endpoint, remote: url.origin };
+}
+
+/** ARNs work only if the emulator has the stack's account. */
+async function checkAccount(endpoint: string, accountId: string, closing: AbortSignal) {
+  const client = createEmulatorClient(endpoint, { accountId, region: DEFAULT_REGION }, closing);
+  const identity = await client.callQuery('sts', 'GetCallerIdentity').catch((error: unknown) => {
+    if (error instanceof EmulatorResponseError) return ''; // It does not emulate STS.
+    throw error;
+  });
+  const [actual = accountId] = readElements(identity, 'Account');
+  if (actual !== accountId && /^\d{12}$/.test(actual))
+    throw new BackingError(`${endpoint} emulates account ${actual}, not ${accountId}`);
+}
+
+async function findLoopbackAddress(hostname: string): Promise<string | undefined> {
+  const found = await lookup(hostname.replace(/^\[|\]$/g, ''), { all: true });
+  const addresses = found.map(({ address }) => address.replace(/^0\.0\.0\.0$/, '127.0.0.1'));
+  return addresses.find((one) => one.startsWith('127.')) ?? addresses.find((one) => one === '::1');
+}
+
+/** Finds out whether an address belongs to this machine, and whether a server listens on it. */
+function checkAddress(address: string, port: number): Promise<'foreign' | 'in-use' | 'free'> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.on('error', ({ code }: NodeJS.ErrnoException) =>
+      resolve(code === 'EADDRNOTAVAIL' ? 'foreign' : 'in-use'),
+    );
+    server.listen(port, address, () => server.close(() => resolve('free')));
+  });
+}
+
+function formatRelayConfig(from: string, to: string): string {
+  return `global
+  maxconn 1000
+  no strict-limits
+
+listen relay
+  bind ${from}
+  timeout connect 5s
+  timeout client 1h
+  timeout server 1h
+  server emulator ${to}
+`;
+}

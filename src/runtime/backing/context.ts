@@ -1,0 +1,19 @@
+import type { BackingHost, SecretResolver, StateIdentity } from '../containers/index.ts';
+import type { World } from '../world/index.ts';
+
+/** The dependencies of a backing service, for one command. */
+export interface BackingContext {
+  /** The Docker world, which changes while the command runs. */
+  readonly world: World;
+  /** All worlds of the workspace, which may hold secrets and parameters that tasks read. */
+  readonly worlds: readonly World[];
+  /** Everything is removed when the command ends, including retained data. */
+  readonly isEphemeral?: boolean;
+  /** The command removes or reports the data that policies keep. */
+  readonly removesVolumes?: boolean;
+  readonly home: StateIdentity;
+  readonly host: BackingHost;
+  readonly values: SecretResolver;
+  readonly progress: { note?(text: string): void };
+  save(): void;
+}

@@ -1,0 +1,96 @@
+import type { ContainerTask, TaskAdditions } from '../../containers/index.ts';
+import type { DataReference } from './references.ts';
+import type { DataServer } from './servers.ts';
+import { TRUST_PATH } from './start-server.ts';
+
+interface LocalServer {
+  /** The logical ID of the resource that holds the data. */
+  readonly name: string;
+  readonly image: string;
+  /** The image before `--image` was applied. */
+  readonly official: string;
+  readonly address: string;
+  /** The volume with the local certificate authority, if the server has TLS. */
+  readonly trust: string | undefined;
+  readonly whyTransient?: string | undefined;
+}
+
+const OTHER_RUNTIME_HINT = 'Deploy with --runtime simulation.';
+
+/** Both add to the authorities that an image trusts. OpenSSL, Go and .NET read the second. */
+const TRUST_VARIABLES = {
+  NODE_EXTRA_CA_CERTS: `${TRUST_PATH}/ca.pem`,
+  SSL_CERT_DIR: `/etc/ssl/certs:/etc/pki/tls/certs:${TRUST_PATH}`,
+};
+
+const READER_HOST = /^replica\.|-ro[.-]/;
+
+const VERIFIES_CERTIFICATE =
+  /verify[-_](full|ca|identity)|ssl_?root_?cert|ssl[-_]?ca\b|NODE_EXTRA_CA_CERTS|(global|rds)[\w-]*\.pem/i;
+
+export function describeUnavailable(
+  { container, endpoint }: DataReference,
+  reason: string,
+  hint = OTHER_RUNTIME_HINT,
+): TaskAdditions {
+  return {
+    unavailable: [{ container, name: endpoint.host, reason, hint }],
+    assumed: [`${endpoint.host} does not answer locally: ${reason}`],
+  };
+}
+
+/** Describes how a container reaches a running server, and where that differs from AWS. */
+export function describeAccess(
+  task: ContainerTask,
+  reference: DataReference,
+  server: DataServer,
+  { name, image, official, address, trust, whyTransient }: LocalServer,
+): TaskAdditions {
+  const { container, endpoint, port = endpoint.ports[0] ?? server.port } = reference;
+  if (port !== server.port && endpoint.ports.includes(port)) {
+    const reason = `the local server for ${name} listens only on port ${server.port}, not on ${port}`;
+    return describeUnavailable(reference, reason);
+  }
+  // Caches and proxies have publicly trusted certificates on AWS. Databases do not.
+  const isTrusted = endpoint.kind === 'cache' || endpoint.resource.type.includes('DBProxy');
+  const hasAlias = server.hosts.includes(endpoint.host) && task.spec.networkMode !== 'host';
+  const isMember =
+    endpoint.resource.type.endsWith('DBInstance') && !server.hosts.includes(endpoint.host);
+  const mayBeReader = isMember || READER_HOST.test(endpoint.host);
+  const definition = task.spec.containers.find((one) => one.name === container);
+  const settings = JSON.stringify([definition?.environment, definition?.command]);
+  const usesIam = server.hasIamAuthentication && definition?.secrets.length === 0;
+  const lacks = [...server.lacks, ...(usesIam ? ['IAM authentication'] : [])].map((what) => ({
+    container,
+    name: `${what} of ${name}`,
+    reason: `the local ${image} server does not provide it`,
+    hint: OTHER_RUNTIME_HINT,
+  }));
+  const authority = {
+    container,
+    name: `a certificate from Amazon for ${name}`,
+    reason: 'the local server has a certificate from a local authority',
+    hint: `Trust ${TRUST_PATH}/ca.pem in the container when it runs locally.`,
+  };
+  const needsAmazon =
+    !isTrusted && VERIFIES_CERTIFICATE.test(settings) && !settings.includes(TRUST_PATH);
+  return {
+    provided: [endpoint.host],
+    unavailable: [...lacks, ...(needsAmazon ? [authority] : [])],
+    // An alias follows a replaced container, but cannot be added to a running one.
+    hosts: hasAlias ? [] : [{ hostname: endpoint.host, address }],
+    ...(trust !== undefined && { mounts: { [TRUST_PATH]: trust } }),
+    ...(trust !== undefined && isTrusted && { environment: { [container]: TRUST_VARIABLES } }),
+    assumed: [
+      `${name} runs locally as one ${image} server with default parameters`,
+      ...(whyTransient
+        ? [`The data of ${name} lasts only as long as its pod: ${whyTransient}`]
+        : []),
+      ...(mayBeReader ? [`${endpoint.host} accepts writes locally, even if it is a reader`] : []),
+      ...(official === server.image
+        ? []
+        : [`The data of ${name} is not upgraded from ${official} to ${server.image}`]),
+      ...lacks.map((one) => `The local server lacks ${one.name}`),
+    ],
+  };
+}

@@ -1,0 +1,125 @@
+import { randomUUID } from 'node:crypto';
+import {
+  AUTHORITY_HASH_NAME,
+  type BackingContainer,
+  BackingError,
+  type BackingHost,
+  type Certificate,
+  type ContainerFile,
+  issueCertificate,
+} from '../../containers/index.ts';
+import {
+  CONFIG_PATH,
+  type Credentials,
+  DATA_PATH,
+  ENGINES,
+  READY_MARKER,
+  SERVER_CERTIFICATE,
+  SERVER_KEY,
+  VOLUME_PATH,
+} from './engines.ts';
+import type { DataServer } from './servers.ts';
+
+/** The key of the volume with the local certificate authority, and where containers mount it. */
+export const TRUST_VOLUME = 'certificates';
+export const TRUST_PATH = '/overcast-cfn/tls';
+
+export interface ServerLaunch {
+  /** Of both the container and its volume. */
+  readonly key: string;
+  readonly server: DataServer;
+  /** After `--image` has been applied. */
+  readonly image: string;
+  readonly credentials: Credentials;
+  /** The names in the network and in the certificate, including those of members and proxies. */
+  readonly names: readonly string[];
+  /** Undefined if the server has no TLS. */
+  readonly authority: Certificate | undefined;
+}
+
+/** Arguments: the server's possible users, then the command for the image's own entry point. */
+const START_SCRIPT = `set -e
+[ -e ${READY_MARKER} ] || rm -rf ${DATA_PATH}
+mkdir -p ${DATA_PATH} ${CONFIG_PATH}
+chmod 755 ${VOLUME_PATH}
+for owner in $1 root; do id "$owner" > /dev/null 2>&1 && break; done
+chown -R "$owner" ${DATA_PATH} ${CONFIG_PATH}
+shift
+cd ${DATA_PATH}
+exec docker-entrypoint.sh "$@"`;
+
+const READY_TIMEOUT_SECONDS = 240;
+/** The exit code of a command whose container exits. */
+const KILLED = 137;
+
+/**
+ * Starts a server unless it is running, waits for it, and applies the template's settings.
+ *
+ * @throws BackingError
+ */
+export async function startServer(
+  host: BackingHost,
+  launch: ServerLaunch,
+): Promise<BackingContainer> {
+  const { key, server, image, credentials, authority } = launch;
+  const engine = ENGINES[server.engine];
+  const { command, environment, files } = engine.describeStart(server, randomUUID());
+  const trust = authority === undefined || host.cluster ? [] : listTrustFiles(authority);
+  const container = await host.ensureContainer({
+    key,
+    image,
+    revision: JSON.stringify([server.port, server.tls !== 'off', server.isClusterMode]),
+    entryPoint: ['sh', '-c', START_SCRIPT, 'sh', engine.users.join(' ')],
+    command,
+    environment,
+    aliases: launch.names,
+    listens: [server.port],
+    volumes: { [VOLUME_PATH]: key, ...(trust.length > 0 && { [TRUST_PATH]: TRUST_VOLUME }) },
+    files: [
+      ...Object.entries(files).map(([path, content]) => ({ path, content })),
+      ...(authority === undefined ? [] : await createTlsFiles(authority, launch.names)),
+      ...trust,
+    ],
+  });
+  const { script, variables } = engine.configure(server, credentials, container.address);
+  const steps = `set -e
+deadline=$(($(date +%s) + ${READY_TIMEOUT_SECONDS}))
+until ${engine.readyCommand}; do
+  [ "$(date +%s)" -lt $deadline ] || { echo 'No answer within ${READY_TIMEOUT_SECONDS} seconds'; exit 1; }
+  sleep 0.2
+done
+touch ${READY_MARKER}
+${script}`;
+  const values = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
+  const { exitCode, lines } = await container
+    .run(['sh', '-c', steps], { environment: values, isSetup: true })
+    .catch(async (error) => {
+      if (!(error instanceof BackingError) || (await container.isRunning())) throw error;
+      return { exitCode: KILLED, lines: [] };
+    });
+  if (exitCode === 0) return container;
+  const output = exitCode === KILLED ? await container.readLog(20) : lines;
+  const line = output.find((text) => /\b(error|fatal|failed)\b/i.test(text)) ?? output.at(-1);
+  // A server quotes the statement after these words.
+  const [reason = ''] = (line ?? `exit code ${exitCode}`).split(/ (?:at or )?near /);
+  const { password } = credentials;
+  throw new BackingError(
+    `${image} did not start: ${password ? reason.replaceAll(password, '****') : reason}`,
+  );
+}
+
+async function createTlsFiles(authority: Certificate, names: readonly string[]) {
+  const { certificate, key } = await issueCertificate(authority, names);
+  return [
+    // RDS also sends the chain, which decides the error that a client without the CA reports.
+    { path: SERVER_CERTIFICATE, content: `${certificate}${authority.certificate}` },
+    { path: SERVER_KEY, content: key, mode: 0o600 },
+  ];
+}
+
+export function listTrustFiles(authority: Certificate): readonly ContainerFile[] {
+  return [
+    { path: `${TRUST_PATH}/ca.pem`, content: authority.certificate },
+    { path: `${TRUST_PATH}/${AUTHORITY_HASH_NAME}`, content: authority.certificate },
+  ];
+}

@@ -1,0 +1,30 @@
+import type { BackingService } from '../containers/index.ts';
+import { createMetadataService } from './aws/metadata.ts';
+import { createAwsService } from './aws/service.ts';
+import type { BackingContext } from './context.ts';
+import { createDatabaseService } from './data/databases.ts';
+import { createFileSystemService } from './data/file-systems.ts';
+import { createDataVolumeService } from './data/volumes.ts';
+import { createHealthCheckService } from './load-balancers/health-checks.ts';
+import { createLoadBalancerService } from './load-balancers/service.ts';
+import { createClusterNameService } from './names/cluster-names.ts';
+import { createNameService } from './names/service.ts';
+import { createRequirementService } from './requirements.ts';
+
+/** The local replacements for what AWS provides to tasks. */
+const FACTORIES: readonly ((context: BackingContext) => BackingService)[] = [
+  createNameService, // First, so that it can block the hosts of the others.
+  createClusterNameService,
+  createDatabaseService,
+  createFileSystemService,
+  createDataVolumeService,
+  createAwsService,
+  createMetadataService,
+  createLoadBalancerService,
+  createHealthCheckService,
+  createRequirementService,
+];
+
+export function createBackingServices(context: BackingContext): readonly BackingService[] {
+  return FACTORIES.map((create) => create(context));
+}

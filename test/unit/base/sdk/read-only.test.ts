@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { loadSdk } from '../../../../src/base/sdk/index.ts';
+import { createTempDir, spawnCli } from '../../../support/command.ts';
+import { ROOT } from '../../../support/root.ts';
+
+/** Before adding an operation, check that it changes nothing and returns no secret value. */
+const OPERATIONS = {
+  acm: 'DescribeCertificate ListCertificates',
+  'application-autoscaling': 'DescribeScalableTargets',
+  apprunner:
+    'DescribeAutoScalingConfiguration DescribeCustomDomains DescribeService DescribeVpcConnector DescribeVpcIngressConnection ListOperations ListServices ListTagsForResource ListVpcIngressConnections',
+  cloudformation:
+    'DescribeEvents DescribeStackEvents DescribeStacks GetTemplate ListExports ListStackResources',
+  cloudtrail: 'LookupEvents',
+  cloudwatch: 'DescribeAlarms GetMetricStatistics',
+  ec2: 'DescribeInternetGateways DescribeNatGateways DescribeRouteTables DescribeSecurityGroups DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs',
+  ecr: 'BatchGetImage DescribeImages DescribePullThroughCacheRules GetRepositoryPolicy',
+  'ecr-public': 'DescribeImages',
+  ecs: 'DescribeClusters DescribeContainerInstances DescribeServiceDeployments DescribeServiceRevisions DescribeServices DescribeTaskDefinition DescribeTasks ListClusters ListContainerInstances ListServiceDeployments ListServices ListTasks',
+  elasticloadbalancing:
+    'DescribeListenerCertificates DescribeListeners DescribeLoadBalancerAttributes DescribeLoadBalancers DescribeRules DescribeTargetGroups DescribeTargetHealth',
+  iam: 'GetPolicy GetPolicyVersion GetRole GetRolePolicy ListAttachedRolePolicies ListRolePolicies SimulatePrincipalPolicy',
+  logs: 'DescribeDeliveries DescribeDeliveryDestinations DescribeDeliverySources DescribeLogGroups DescribeLogStreams GetLogEvents',
+  route53: 'GetChange GetHostedZone ListHostedZones ListResourceRecordSets',
+  secretsmanager: 'DescribeSecret GetResourcePolicy',
+  ssm: 'DescribeParameters GetParameter',
+  sts: 'GetCallerIdentity',
+  wafv2: 'GetWebACLForResource',
+};
+const ACTIONS = Object.entries(OPERATIONS)
+  .flatMap(([service, names]) => names.split(' ').map((name) => `${service}:${name}`))
+  .sort();
+/** The actions that IAM also requires for `wafv2:GetWebACLForResource`. */
+const DEPENDENT_ACTIONS = ['apprunner:DescribeWebAclForService', 'wafv2:GetWebACL'];
+
+describe('access to AWS', () => {
+  it('is limited to the listed read operations, because the package has no other command', () => {
+    const bundled = Object.entries(loadSdk().clients).flatMap(([service, load]) =>
+      Object.keys(load().commands).map((name) => `${service}:${name}`),
+    );
+    assert.deepEqual(bundled.sort(), ACTIONS);
+  });
+
+  it('matches the IAM policy in the guide', () => {
+    const guide = readFileSync(join(ROOT, 'docs/guides/stacks-on-aws.md'), 'utf8');
+    const [, json = ''] = /^## Permissions$.*?^```json$(.*?)^```$/ms.exec(guide) ?? [];
+    const statements: { Action: string[] }[] = JSON.parse(json).Statement;
+    assert.deepEqual(
+      statements.flatMap(({ Action }) => Action).sort(),
+      [...ACTIONS, ...DEPENDENT_ACTIONS].sort(),
+    );
+  });
+
+  it('loads the SDK, which finds the credentials, only with --from-aws', (t) => {
+    const directory = createTempDir(t);
+    const probe = join(directory, 'probe.cjs');
+    const isLoaded = 'Object.keys(require.cache).some((file) => /dist.sdk|@aws-sdk/.test(file))';
+    writeFileSync(probe, `process.on('exit', () => console.log('loaded:', ${isLoaded}));`);
+    writeFileSync(join(directory, 'web.yml'), 'Resources: {Cluster: {Type: AWS::ECS::Cluster}}');
+    const env = {
+      ...Object.fromEntries(
+        Object.keys(process.env)
+          .filter((name) => name.startsWith('AWS_'))
+          .map((name) => [name, undefined]),
+      ),
+      NODE_OPTIONS: `--require ${JSON.stringify(probe)}`,
+      AWS_CONFIG_FILE: '/dev/null',
+      AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
+      AWS_EC2_METADATA_DISABLED: 'true',
+    };
+    const run = (line: string) => spawnCli(line.split(' '), directory, env);
+    assert.match(run('deploy web.yml --runtime simulation').stdout, /STABLE.*loaded: false/s);
+    assert.match(run('explain web').stdout, /STABLE.*loaded: false/s);
+    const remote = run('explain web --from-aws --endpoint-url http://127.0.0.1:0');
+    assert.match(remote.stderr + remote.stdout, /Cannot determine the AWS Region.*loaded: true/s);
+  });
+});

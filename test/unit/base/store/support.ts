@@ -1,0 +1,26 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+
+export function temporaryFolder(t: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), 'overcast-cfn-store-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** Node.js arguments that run `source` as an ES module with `STORE` and `DIR` defined. */
+export function childScript(source: string, dir: string): string[] {
+  const store = new URL('../../../../src/base/store/index.js', import.meta.url).href;
+  const constants = `const STORE = ${JSON.stringify(store)}; const DIR = ${JSON.stringify(dir)};`;
+  return ['--input-type=module', '--eval', constants + source];
+}
+
+/** Returns a seeded generator of integers below `count`. */
+export function createRandom(seed: number): (count: number) => number {
+  let state = seed;
+  return (count) => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return Math.floor((state / 2 ** 32) * count);
+  };
+}

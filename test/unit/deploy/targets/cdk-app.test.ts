@@ -1,0 +1,214 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { chooseEnvironment } from '../../../../src/deploy/targets/cdk/environment.ts';
+import { runCdkApp, synthesizeCdkProject } from '../../../../src/deploy/targets/cdk-app.ts';
+import { openAssembly, readConstructSources } from '../../../../src/input/assembly/index.ts';
+import { createTempDir } from '../../../support/command.ts';
+import { setEnvironment } from '../../../support/environment.ts';
+import { ROOT } from '../../../support/root.ts';
+
+const zones = (account: string, region: string) =>
+  `availability-zones:account=${account}:region=${region}`;
+const [TEST, LIVE] = ['111111111111', '222222222222'];
+
+/** Records its variables, and looks up a hosted zone. */
+const APP = `
+const fs = require('node:fs');
+const { CDK_OUTDIR: out, CDK_DEFAULT_ACCOUNT: account, CDK_DEFAULT_REGION: region } = process.env;
+const key = 'hosted-zone:account=' + account + ':region=' + region;
+const missing = key in JSON.parse(process.env.CDK_CONTEXT_JSON) ? [] : [{ key, provider: 'hosted-zone' }];
+fs.mkdirSync(out, { recursive: true });
+fs.writeFileSync(out + '/env.json', JSON.stringify(process.env));
+fs.writeFileSync(out + '/manifest.json', JSON.stringify({ version: '36.0.0', missing }));`;
+
+function createProject(t: TestContext, files: { [path: string]: string | object }) {
+  const unset = { CDK_DEFAULT_ACCOUNT: undefined, CDK_DEFAULT_REGION: undefined };
+  setEnvironment(t, { ...unset, VIRTUAL_ENV: undefined, NODE_PATH: join(ROOT, 'node_modules') });
+  const root = createTempDir(t);
+  const all = { '.git/HEAD': '', 'infra/cdk.json': { app: 'app.js' }, 'infra/app.js': APP };
+  for (const [path, content] of Object.entries({ ...all, ...files })) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    const text = typeof content === 'string' ? content : JSON.stringify(content);
+    writeFileSync(join(root, path), text, { mode: 0o755 });
+  }
+  const [directory, outdir] = [join(root, 'infra'), join(root, 'out')];
+  return {
+    root,
+    directory,
+    synthesize: (options = {}) => synthesizeCdkProject({ directory, outdir, ...options }),
+    readVariables: () => JSON.parse(readFileSync(join(outdir, 'env.json'), 'utf8')),
+  };
+}
+
+test('options override the variables of the CDK, which override cached lookups', () => {
+  const one = { [zones(TEST, 'eu-west-2')]: [] };
+  const two = { ...one, [zones(LIVE, 'eu-west-3')]: [] };
+  const choose = (...args: Parameters<typeof chooseEnvironment>) => {
+    const { environment, source } = chooseEnvironment(...args);
+    return `${environment.accountId} ${environment.region} ${source}`;
+  };
+  const variables = { CDK_DEFAULT_ACCOUNT: LIVE, CDK_DEFAULT_REGION: 'sa-east-1' };
+  assert.equal(choose({}, {}, one), `${TEST} eu-west-2 cache`);
+  assert.equal(choose({}, variables, one), `${LIVE} sa-east-1 variables`);
+  assert.equal(choose({ account: TEST }, variables, one), `${TEST} sa-east-1 variables`);
+  assert.equal(choose({ region: 'us-west-1' }, {}, one), '000000000000 us-west-1 options');
+  assert.equal(choose({ region: 'eu-west-3' }, {}, two), `${LIVE} eu-west-3 cache`);
+  assert.equal(choose({}, {}, two), '000000000000 us-east-1 default');
+  assert.throws(() => choose({}, { CDK_DEFAULT_ACCOUNT: 'prod' }, {}), /12 digits/);
+});
+
+test('among several cached environments, only one that fits best is chosen', async (t) => {
+  const zone = (account: string) => ({ [`hosted-zone:account=${account}:region=eu-west-2`]: {} });
+  const cache = (context: object) => createProject(t, { 'infra/cdk.context.json': context });
+  const fitting = await cache({ [zones(TEST, 'eu-west-3')]: [], ...zone(LIVE) }).synthesize();
+  assert.deepEqual(fitting.environment, { accountId: LIVE, region: 'eu-west-2' });
+  assert.deepEqual(fitting.assumptions, []);
+  const tied = await cache({ ...zone(TEST), ...zone(LIVE) }).synthesize();
+  assert.equal(tied.environment.accountId, '000000000000');
+  assert.match(tied.assumptions.join(), /--account 1+ --region eu-west-2, or --account 2+ /);
+});
+
+test('the app gets the tools of the repository, and only deploy runs the build', async (t) => {
+  const { root, directory, synthesize, readVariables } = createProject(t, {
+    'infra/cdk.json': { app: 'launch', build: 'echo > built', context: { a: 'file', b: 'file' } },
+    'infra/cdk.context.json': { b: 'cache', c: 'cache' },
+    'node_modules/.bin/launch': '#!/bin/sh\nexec node app.js',
+    'infra/.venv/lib/python3.12/site-packages/pip/__init__.py': '',
+    'venv/lib/python3.12/site-packages/aws_cdk/__init__.py': '',
+  });
+  const notes: string[] = [];
+  const note = (text: string) => notes.push(text);
+  const { assumptions } = await synthesize({ context: { a: 'flag' }, note });
+  const variables = readVariables();
+  const { a, b, c } = JSON.parse(variables.CDK_CONTEXT_JSON);
+  assert.deepEqual([a, b, c], ['flag', 'file', 'cache']);
+  assert.equal(variables.PATH.split(delimiter)[0], join(root, 'venv/bin'));
+  assert.equal(variables.npm_config_offline, 'true');
+  assert.match(notes.join(), /^Running the CDK app in .*infra: launch$/);
+  assert.match(assumptions.join(), /echo > built was not run/);
+  assert.equal(existsSync(join(directory, 'built')), false);
+  await runCdkApp({ directory });
+  assert.equal(existsSync(join(directory, 'built')), true);
+});
+
+test('assets need no Docker and stay in place', async (t) => {
+  const { root, synthesize } = createProject(t, {
+    'api/Dockerfile': 'FROM scratch',
+    'infra/app.js': `const cdk = require('aws-cdk-lib');
+      const stack = new cdk.Stack(new cdk.App(), 'Shop');
+      new cdk.aws_ecr_assets.DockerImageAsset(stack, 'Api', { directory: '../api' });
+      const bundling = { image: cdk.DockerImage.fromBuild('../api'), command: ['false'] };
+      new cdk.aws_s3_assets.Asset(stack, 'Code', { path: '../api', bundling });`,
+  });
+  const { directory } = await synthesize();
+  const [image] = Object.values(openAssembly(directory).stacks[0]?.images ?? {});
+  assert.equal(image?.directory, join(root, 'api'));
+});
+
+test('an annotated construct is traced to its line in the app', async (t) => {
+  const { directory } = await createProject(t, {
+    'infra/app.js': `const cdk = require('aws-cdk-lib');
+      const stack = new cdk.Stack(new cdk.App(), 'Shop');
+      const queue = new cdk.aws_sqs.Queue(stack, 'Jobs');
+      cdk.Annotations.of(queue).addError('Owner tag is missing');`,
+  }).synthesize();
+  const findSource = readConstructSources([join(directory, 'Shop.metadata.json')]);
+  assert.equal(findSource('Shop/Jobs')?.line, 3);
+});
+
+test('npx may download only a TypeScript runner, and only if the CDK is installed', async (t) => {
+  setEnvironment(t, { npm_config_offline: undefined });
+  const isOffline = async (app: string, files: object) => {
+    const npx = { 'node_modules/.bin/npx': '#!/bin/sh\nexec node app.js' };
+    const project = createProject(t, { 'infra/cdk.json': { app }, ...npx, ...files });
+    await project.synthesize();
+    return project.readVariables().npm_config_offline === 'true';
+  };
+  const library = { 'node_modules/aws-cdk-lib/package.json': {} };
+  assert.equal(await isOffline('npx ts-node app.ts', library), false);
+  assert.equal(await isOffline('npx ts-node app.ts', {}), true);
+  assert.equal(await isOffline('npx tsc && npx tsx app.ts', library), true);
+});
+
+test('only an app that fails gets the other variables for its environment', async (t) => {
+  setEnvironment(t, { AWS_ACCOUNT_ID: undefined, AWS_REGION: 'eu-north-1' });
+  const sound = createProject(t, {});
+  await sound.synthesize();
+  assert.equal(sound.readVariables().AWS_ACCOUNT_ID, undefined);
+  const strict = createProject(t, { 'infra/app.js': `process.env.AWS_ACCOUNT_ID.trim();${APP}` });
+  const { assumptions } = await strict.synthesize({ account: TEST });
+  const { AWS_ACCOUNT_ID, AWS_REGION } = strict.readVariables();
+  assert.deepEqual([AWS_ACCOUNT_ID, AWS_REGION], [TEST, 'eu-north-1']);
+  assert.match(assumptions.join(), /were set to .*AWS_ACCOUNT_ID/);
+});
+
+for (const [message, command] of [
+  ['Missing environment variables: SHOP_NAME, SHOP_ZONE', 'SHOP_NAME=<value> SHOP_ZONE=<value> go'],
+  ['STAGE environment variable is required', 'STAGE=<value> go'],
+  ['SHOP_REPO must be set', 'SHOP_REPO=<value> go'],
+  ['The context value "origins" is required', 'go -c origins=<value>'],
+  ['Missing required context: origins', 'go -c origins=<value>'],
+  ['The context is not valid', undefined],
+]) {
+  test(`the hint for "${message}" has ${command ?? 'no command'}`, async (t) => {
+    const project = createProject(t, { 'infra/app.js': `throw new Error('${message}')` });
+    const { hint } = await project.synthesize({ invocation: 'go' }).catch((error) => error);
+    assert.equal(/un `(.*?)`/.exec(hint)?.[1], command);
+  });
+}
+
+const FAILURES: readonly [string, { [path: string]: string | object }, RegExp][] = [
+  ['a missing package', { 'infra/app.js': 'require("absent")', 'yarn.lock': '' }, /`yarn install`/],
+  [
+    'a runner that npx does not download',
+    {
+      'infra/cdk.json': { app: 'npx tsx app.ts' },
+      'node_modules/aws-cdk-lib/package.json': {},
+      'node_modules/.bin/npx': '#!/bin/sh\necho "npx canceled"; exit 1',
+    },
+    /^tsx is not installed, and npx did not download it/,
+  ],
+  [
+    'a missing program',
+    { 'infra/cdk.json': { app: 'absent-tool synth' } },
+    /^absent-tool was not found/,
+  ],
+  [
+    'missing build output',
+    { 'infra/cdk.json': { app: 'node dist/app', build: 'make app' } },
+    /dist\/app does not exist\. Run `make app`/,
+  ],
+  [
+    'a missing Python module',
+    { 'infra/app.js': `throw "ModuleNotFoundError: No module named 'aws_cdk'"`, 'uv.lock': '' },
+    /aws_cdk is not installed\. Run `uv sync`/,
+  ],
+  [
+    'missing context',
+    { 'infra/app.js': 'new (require("constructs").Construct)().node.getContext("tier")' },
+    /^Pass the context value with -c tier=<value>\.\nIts output:\n.*Error: No context/s,
+  ],
+  [
+    'a missing variable',
+    { 'infra/app.js': 'throw new Error("Environment variable IMAGE_TAG is empty")' },
+    /^Set the environment variable IMAGE_TAG\./,
+  ],
+  ['a secret in its output', { 'infra/app.js': 'throw process.env.SHOP_TOKEN' }, /\n {2}\*{4}\n/],
+  ['no call of synth', { 'infra/app.js': '', 'out/manifest.json': '{}' }, /app\.synth\(\)/],
+  ['no command', { 'infra/cdk.json': {} }, /--app/],
+  ['a malformed cdk.json', { 'infra/cdk.json': '{"app": "a",}' }, /trailing commas/],
+];
+
+for (const [title, files, hint] of FAILURES) {
+  test(`an app with ${title} fails with a next step`, async (t) => {
+    setEnvironment(t, { SHOP_TOKEN: 'not-for-the-log' });
+    await assert.rejects(createProject(t, files).synthesize(), { code: 'InvalidAssembly', hint });
+  });
+}
+
+test('an app that exceeds the time limit is stopped', async (t) => {
+  const { synthesize } = createProject(t, { 'infra/app.js': 'setInterval(() => {}, 1000)' });
+  await assert.rejects(synthesize({ timeoutMs: 100 }), /did not finish within the time limit/);
+});

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path/posix';
+import { test } from 'node:test';
+import { listImports } from '../../../support/imports.ts';
+import { ROOT } from '../../../support/root.ts';
+
+test('importing the library loads only the descriptors and state of the container runtimes', () => {
+  const loaded = new Set(['src/index.ts']);
+  for (const file of loaded) {
+    for (const { kind, specifier } of listImports(readFileSync(join(ROOT, file), 'utf8'))) {
+      if (kind === 'static' && specifier.startsWith('.'))
+        loaded.add(join(dirname(file), specifier));
+    }
+  }
+  assert.deepEqual(
+    [...loaded].filter((file) => /\/(docker|kubernetes|runtime\/containers)\//.test(file)).sort(),
+    [
+      'src/runtime/backends/docker/backend.ts',
+      'src/runtime/backends/kubernetes/backend.ts',
+      'src/runtime/containers/state.ts',
+    ],
+  );
+});
