@@ -15,7 +15,7 @@ import {
   createControllers,
 } from '../../src/deploy/execution/controllers.ts';
 import { createRunner } from '../../src/deploy/execution/run-operation.ts';
-import type { OperationOutcome } from '../../src/deploy/pipeline/stack-outcome.ts';
+import type { OperationOutcome } from '../../src/deploy/outcomes/stack-outcome.ts';
 import type { Session } from '../../src/deploy/workspace/transaction.ts';
 import {
   type ImageBehavior,

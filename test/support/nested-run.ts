@@ -4,7 +4,7 @@ import { assertDefined } from '../../src/base/common/index.ts';
 import { findStack, type Stack } from '../../src/cloudformation/engine/index.ts';
 import { deployStacks } from '../../src/deploy/execution/deploy-stacks.ts';
 import { createRunner, type OperationRunner } from '../../src/deploy/execution/run-operation.ts';
-import type { StackOutcome } from '../../src/deploy/pipeline/stack-outcome.ts';
+import type { StackOutcome } from '../../src/deploy/outcomes/stack-outcome.ts';
 import type { DeployRequest } from '../../src/deploy/requests/index.ts';
 import { toDisplayPath } from '../../src/deploy/targets/targets.ts';
 import type { Session } from '../../src/deploy/workspace/transaction.ts';

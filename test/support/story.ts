@@ -15,7 +15,7 @@ import {
 } from '../../src/base/common/index.ts';
 import { createRecord, type RecordedEvent, type ServiceView } from '../../src/base/events/index.ts';
 import { createControllers } from '../../src/deploy/execution/controllers.ts';
-import type { OperationOutcome } from '../../src/deploy/pipeline/stack-outcome.ts';
+import type { OperationOutcome } from '../../src/deploy/outcomes/stack-outcome.ts';
 import type { Session } from '../../src/deploy/workspace/transaction.ts';
 import { formatEventLine } from '../../src/output/render/index.ts';
 import { createInbox } from '../../src/runtime/loop/inbox.ts';

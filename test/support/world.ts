@@ -5,7 +5,7 @@ import { toEnvironmentKey } from '../../src/base/common/index.ts';
 import type { OnFailure } from '../../src/cloudformation/engine/index.ts';
 import { openRegistry } from '../../src/cloudformation/schemas/index.ts';
 import { createRunner } from '../../src/deploy/execution/run-operation.ts';
-import type { OperationOutcome } from '../../src/deploy/pipeline/stack-outcome.ts';
+import type { OperationOutcome } from '../../src/deploy/outcomes/stack-outcome.ts';
 import { planDeploy } from '../../src/deploy/planning/plan-deploy.ts';
 import type { FunctionFiles } from '../../src/deploy/seeding/run-functions.ts';
 import { seedWorld } from '../../src/deploy/seeding/seed-world.ts';

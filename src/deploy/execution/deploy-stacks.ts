@@ -8,8 +8,6 @@ import {
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { StackSettings } from '../../runtime/world/index.ts';
 import { describeRejection } from '../documents/rejection.ts';
-import { isScenarioUntried } from '../pipeline/earlier-scenario.ts';
-import { inspectStacks } from '../pipeline/pipeline.ts';
 import {
   addConnectionLoss,
   getLiveStack,
@@ -19,8 +17,10 @@ import {
   mergeRejectedRemoval,
   mergeRemoval,
   type StackOutcome,
-} from '../pipeline/stack-outcome.ts';
-import { reviewUnchangedStack } from '../pipeline/unchanged-stack.ts';
+} from '../outcomes/stack-outcome.ts';
+import { reviewUnchangedStack } from '../outcomes/unchanged-stack.ts';
+import { isScenarioUntried } from '../pipeline/earlier-scenario.ts';
+import { inspectStacks } from '../pipeline/pipeline.ts';
 import { createPendingOutputs } from '../planning/pending-outputs.ts';
 import { type StackPlan, toChangeSetType, toCreateRequest } from '../planning/plan-deploy.ts';
 import {

@@ -26,7 +26,7 @@ import {
   type World,
 } from '../../runtime/world/index.ts';
 import type { OtherStacks } from '../handlers/modeled-handler.ts';
-import { splitNestedRecords } from '../pipeline/stack-results.ts';
+import { splitNestedRecords } from '../outcomes/stack-results.ts';
 import {
   createStatusError,
   planDeploy,

@@ -3,7 +3,7 @@ import { isEcsServiceType, toEnvironmentKey } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { maskNoEchoDeep } from '../../input/language/index.ts';
 import { findServiceView, type World } from '../../runtime/world/index.ts';
-import { listUpdatedStackIds } from '../pipeline/stack-record.ts';
+import { listUpdatedStackIds } from '../outcomes/stack-record.ts';
 import type { Progress, ProgressView, StackProgress } from '../requests/index.ts';
 
 /**

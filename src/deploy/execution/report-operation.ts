@@ -5,14 +5,14 @@ import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts'
 import type { StackResult } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { CostWatch } from '../checks/update-cost/watch.ts';
-import { readStackAssumptions } from '../pipeline/findings.ts';
-import type { OperationOutcome } from '../pipeline/stack-outcome.ts';
-import { filterRecord, listUpdatedStackIds, toReportedStack } from '../pipeline/stack-record.ts';
+import { readStackAssumptions } from '../outcomes/findings.ts';
+import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
+import { filterRecord, listUpdatedStackIds, toReportedStack } from '../outcomes/stack-record.ts';
 import {
   buildMemberOutcome,
   listRecordedMembers,
   splitNestedRecords,
-} from '../pipeline/stack-results.ts';
+} from '../outcomes/stack-results.ts';
 import type { Session } from '../workspace/transaction.ts';
 import type { ControllerConfig } from './controllers.ts';
 import { findPostDeploymentProblems } from './post-deployment.ts';

@@ -13,7 +13,7 @@ import { getTraits, isRealTime, requireBackend } from '../../runtime/backends/ba
 import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
 import { createInbox } from '../../runtime/loop/inbox.ts';
 import type { World } from '../../runtime/world/index.ts';
-import type { OperationOutcome } from '../pipeline/stack-outcome.ts';
+import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
 import type { Progress } from '../requests/index.ts';
 import {
   type FunctionFiles,

@@ -23,10 +23,10 @@ import {
   toFailureFields,
 } from '../../output/result/index.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
-import { getCurrentServices } from '../pipeline/diagnosis-context.ts';
-import { diagnoseLocalProblems, listStackAssumptions } from '../pipeline/findings.ts';
-import { getLocalListeners, listListenerAssumptions } from '../pipeline/local-listeners.ts';
-import { listLiveMembers, type StackMember } from '../pipeline/stack-results.ts';
+import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
+import { diagnoseLocalProblems, listStackAssumptions } from '../outcomes/findings.ts';
+import { getLocalListeners, listListenerAssumptions } from '../outcomes/local-listeners.ts';
+import { listLiveMembers, type StackMember } from '../outcomes/stack-results.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { findClusterBlocks } from './cluster-blocks.ts';
 import type { ControllerConfig } from './controllers.ts';

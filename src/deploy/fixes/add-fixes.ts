@@ -1,5 +1,5 @@
 import { hasWarningFix } from '../../base/findings/index.ts';
-import { isStableEverywhere, type StackOutcome } from '../pipeline/stack-outcome.ts';
+import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import { keepReproducedCandidates, type PredictedRun } from '../prediction/predict.ts';
 import type { StackTarget } from '../targets/targets.ts';

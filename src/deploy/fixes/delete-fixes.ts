@@ -7,7 +7,7 @@ import type { World } from '../../runtime/world/index.ts';
 import { flattenResults } from '../documents/result-document.ts';
 import { deployStacks } from '../execution/deploy-stacks.ts';
 import { createRunner } from '../execution/run-operation.ts';
-import type { OperationOutcome } from '../pipeline/stack-outcome.ts';
+import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
 import { prepareDryRun } from '../prediction/dry-run.ts';
 import type { PredictedRun } from '../prediction/predict.ts';
 import { buildReplayScenario } from '../prediction/replay-scenario.ts';

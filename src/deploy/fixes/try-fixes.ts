@@ -8,7 +8,7 @@ import {
   type StackResult,
   type Verdict,
 } from '../../output/result/index.ts';
-import { isStableEverywhere, type StackOutcome } from '../pipeline/stack-outcome.ts';
+import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { type DeployContext, resolveTarget } from '../planning/plan-stacks.ts';
 import { type PredictedRun, predictDeploy } from '../prediction/predict.ts';
 import type { StackTarget } from '../targets/targets.ts';

@@ -1,6 +1,6 @@
 import { toEnvironmentKey } from '../../base/common/index.ts';
 import { listStackTree } from '../../cloudformation/engine/index.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 
 export const NO_DRIFT =
   'The deployed resources still exist and have not been changed outside CloudFormation (no drift)';

@@ -6,8 +6,8 @@ import {
   toFindingResult,
   type Verdict,
 } from '../../output/result/index.ts';
+import { isDeployed } from '../outcomes/stack-outcome.ts';
 import type { Outcome } from '../requests/index.ts';
-import { isDeployed } from './stack-outcome.ts';
 
 /** Lists the stacks of a base that cannot be updated, locally or on AWS. */
 export function listFailedBaseStacks({ stacks }: ResultDocument): readonly StackResult[] {

@@ -4,6 +4,8 @@ import type { AreaCoverage, ProofArea } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { createEcsContext } from '../../runtime/world/index.ts';
 import type { StackCoverage, UnknownImage } from '../documents/proof.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import { findUnsimulatedResources } from '../outcomes/unsimulated-resources.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import { assessImages } from './coverage-images.ts';
 import {
@@ -13,8 +15,6 @@ import {
   partial,
   unchecked,
 } from './coverage-infrastructure.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
-import { findUnsimulatedResources } from './unsimulated-resources.ts';
 
 type Levels = { readonly [Area in ProofArea]?: Level };
 

@@ -10,9 +10,9 @@ import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { StackSettings, World } from '../../runtime/world/index.ts';
 import { flattenResults, type StackReport } from '../documents/result-document.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import type { StackTarget } from '../targets/targets.ts';
-import type { StackOutcome } from './stack-outcome.ts';
 
 /** For a command without a scenario: says which errors may follow from a saved one. */
 export function markEarlierScenario(

@@ -9,6 +9,8 @@ import {
   isErrorFinding,
 } from '../../base/findings/index.ts';
 import type { StackModel } from '../../input/language/index.ts';
+import { deduplicateFindings } from '../outcomes/deduplicate.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { lintPlannedStack } from '../planning/check-request.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import {
@@ -17,8 +19,6 @@ import {
   listDeployedNested,
 } from '../planning/plan-stacks.ts';
 import { addCausingChanges } from './causing-changes.ts';
-import { deduplicateFindings } from './deduplicate.ts';
-import type { StackOutcome } from './stack-outcome.ts';
 
 type LocatedPlan = Pick<StackPlan, 'compiled' | 'target' | 'changeSet'> &
   Partial<Pick<StackPlan, 'existing' | 'lintFindings'>>;

@@ -6,9 +6,9 @@ import {
   selectBranches,
 } from '../../input/language/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
+import { markUndetermined } from '../outcomes/stack-outcome.ts';
 import { isRetainedConflict } from '../planning/placeholder-suspects.ts';
 import { nameInventedImports } from './invented-imports.ts';
-import { markUndetermined } from './stack-outcome.ts';
 
 type CompiledStack = NonNullable<StackReport['compiled']>;
 

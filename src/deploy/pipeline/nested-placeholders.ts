@@ -1,5 +1,5 @@
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { type DeployContext, listDeployedNested } from '../planning/plan-stacks.ts';
-import type { StackOutcome } from './stack-outcome.ts';
 
 /** Lists the placeholders of nested stacks with those of their root stack. */
 export function addNestedPlaceholders(

@@ -4,10 +4,10 @@ import { quoteShellWord } from '../../base/common/index.ts';
 import { maskNoEcho } from '../../input/language/index.ts';
 import type { NextStep } from '../../output/result/index.ts';
 import type { UnknownImage } from '../documents/proof.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
-import type { StackOutcome } from './stack-outcome.ts';
 
 interface StepContext extends DeployContext {
   /** Set if Docker is available but an image is not. */

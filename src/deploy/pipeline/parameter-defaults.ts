@@ -1,6 +1,6 @@
 import { getAtPath, type Path } from '../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
-import type { StackOutcome } from './stack-outcome.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 /**
  * Names the parameter whose default is an invalid value or the image of a failed container. Such a

@@ -1,6 +1,6 @@
 import { getAtPath, type LogicalId } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import type { StackOutcome } from './stack-outcome.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 /** Explains a name conflict with a resource that a deleted stack retained. */
 export function explainRetainedNames({

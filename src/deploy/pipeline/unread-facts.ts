@@ -2,7 +2,7 @@ import { isObject } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
-import { markUndetermined } from './stack-outcome.ts';
+import { markUndetermined } from '../outcomes/stack-outcome.ts';
 
 /** Whether the scenario has the sections of `--save-scenario` that change how `deploy` runs. */
 export function describesAccount(scenario: Scenario | undefined): scenario is Scenario {

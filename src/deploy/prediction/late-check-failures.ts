@@ -1,5 +1,5 @@
 import type { Finding } from '../../base/findings/index.ts';
-import type { StackOutcome } from '../pipeline/stack-outcome.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 /** The start of the stopped reason that goes with each finding. */
 const STOPPED_REASONS: { readonly [code: string]: string } = {

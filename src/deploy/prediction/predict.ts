@@ -8,11 +8,11 @@ import {
   type StackResult,
 } from '../../output/result/index.ts';
 import type { RuntimeKind, World } from '../../runtime/world/index.ts';
+import { listPredictedCallWarnings } from '../checks/aws-calls/index.ts';
 import { flattenResults, type StackReport } from '../documents/result-document.ts';
 import { deployStacks } from '../execution/deploy-stacks.ts';
 import { createRunner, type OperationRunner } from '../execution/run-operation.ts';
-import { listPredictedCallWarnings } from '../pipeline/aws-calls/index.ts';
-import type { OperationOutcome } from '../pipeline/stack-outcome.ts';
+import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import { type DeployContext, planAll } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';

@@ -1,8 +1,8 @@
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { getLatestOperation, getStackSettings, type World } from '../../runtime/world/index.ts';
-import { inferImages, type ObservedServiceDeployment } from '../pipeline/observed-images.ts';
-import { observeStackTree } from '../pipeline/observed-stack-tree.ts';
+import { inferImages, type ObservedServiceDeployment } from '../outcomes/observed-images.ts';
+import { observeStackTree } from '../outcomes/observed-stack-tree.ts';
 
 export function buildReplayScenario(world: World, stack: Stack): Scenario {
   const stored = getStackSettings(world, stack)?.scenario;

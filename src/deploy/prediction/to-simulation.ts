@@ -22,15 +22,15 @@ import {
   toQualifiedStackName,
   type World,
 } from '../../runtime/world/index.ts';
+import { listObservedCalls } from '../checks/aws-calls/observed.ts';
 import { forkAsSimulatedWorld } from '../execution/simulated-fork.ts';
-import { listObservedCalls } from '../pipeline/aws-calls/observed.ts';
 import {
   inferImages,
   type ObservedServiceDeployment,
   observeDeployments,
-} from '../pipeline/observed-images.ts';
-import { observeStackTree } from '../pipeline/observed-stack-tree.ts';
-import type { OperationOutcome } from '../pipeline/stack-outcome.ts';
+} from '../outcomes/observed-images.ts';
+import { observeStackTree } from '../outcomes/observed-stack-tree.ts';
+import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
 import { ensureEnvironment } from '../workspace/environments.ts';
 import { forkTransaction, type Transaction } from '../workspace/transaction.ts';
 

@@ -31,9 +31,9 @@ import { type CostWatch, watchUpdateCost } from '../checks/update-cost/watch.ts'
 import { type ControllerConfig, createEngineContext } from '../execution/controllers.ts';
 import { findPostDeploymentProblems } from '../execution/post-deployment.ts';
 import { createForkContext, runWorld } from '../execution/run-world.ts';
-import { getCurrentServices } from '../pipeline/diagnosis-context.ts';
-import { diagnoseNextTasks } from '../pipeline/findings.ts';
-import { listLiveMembers } from '../pipeline/stack-results.ts';
+import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
+import { diagnoseNextTasks } from '../outcomes/findings.ts';
+import { listLiveMembers } from '../outcomes/stack-results.ts';
 import { type StackPlan, toUpdateRequest } from '../planning/plan-deploy.ts';
 import { aliasAssetImages } from '../planning/plan-stacks.ts';
 import { toStoredScenario } from '../workspace/stored-scenario.ts';

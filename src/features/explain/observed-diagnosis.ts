@@ -24,8 +24,8 @@ import {
   isErrorFinding,
 } from '../../base/findings/index.ts';
 import { addVerifiedFix } from '../../deploy/fixes/try-fixes.ts';
+import { diagnoseStack } from '../../deploy/outcomes/findings.ts';
 import { enrichFindings } from '../../deploy/pipeline/failure-locations.ts';
-import { diagnoseStack } from '../../deploy/pipeline/findings.ts';
 import { type DryRun, prepareDryRun } from '../../deploy/prediction/dry-run.ts';
 import { keepReproducedCandidates, predictDeploy } from '../../deploy/prediction/predict.ts';
 import { forkTransaction } from '../../deploy/workspace/transaction.ts';

@@ -6,7 +6,7 @@ import {
   SECOND_MS,
   summarizeOutput,
 } from '../../base/common/index.ts';
-import { isStillFailing } from '../../deploy/pipeline/observed-images.ts';
+import { isStillFailing } from '../../deploy/outcomes/observed-images.ts';
 import type { AwsStack, ObservedStack } from './observed-stack.ts';
 
 const LOG_LINES_SHOWN = 3;

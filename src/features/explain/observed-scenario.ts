@@ -8,7 +8,7 @@ import {
   type ObservedDeployment,
   observeHealthCheck,
   selectRepresentativeTasks,
-} from '../../deploy/pipeline/observed-images.ts';
+} from '../../deploy/outcomes/observed-images.ts';
 import {
   findImageBehavior,
   type ImageBehavior,

@@ -15,7 +15,7 @@ import {
   type StartedOperation,
   startOperation,
 } from '../../deploy/execution/start-plan.ts';
-import { filterRecord } from '../../deploy/pipeline/stack-record.ts';
+import { filterRecord } from '../../deploy/outcomes/stack-record.ts';
 import { restorePlan } from '../../deploy/planning/restore-plan.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
 import { applyProtection } from '../../deploy/targets/protection.ts';

@@ -5,8 +5,8 @@ import {
 } from '../../deploy/documents/result-document.ts';
 import { tryTasks } from '../../deploy/execution/try-tasks.ts';
 import { addFixes } from '../../deploy/fixes/add-fixes.ts';
+import type { OperationOutcome } from '../../deploy/outcomes/stack-outcome.ts';
 import { completeFindings, inspectStacks } from '../../deploy/pipeline/pipeline.ts';
-import type { OperationOutcome } from '../../deploy/pipeline/stack-outcome.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { restorePlan, restoreRequest } from '../../deploy/planning/restore-plan.ts';
 import { predictDeploy } from '../../deploy/prediction/predict.ts';

@@ -4,7 +4,7 @@ import type { EventRecord } from '../../base/events/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import { buildDeletionDocument } from '../../deploy/checks/deletion/document.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
-import { isDeployed } from '../../deploy/pipeline/stack-outcome.ts';
+import { isDeployed } from '../../deploy/outcomes/stack-outcome.ts';
 import { forkWithTiming } from '../../deploy/prediction/predict.ts';
 import { forkAsSimulation } from '../../deploy/prediction/to-simulation.ts';
 import { DEFAULTS, type DeleteOutcome, type ResolvedDelete } from '../../deploy/requests/index.ts';

@@ -6,8 +6,8 @@ import {
   summarizeRuns,
 } from '../../deploy/documents/result-document.ts';
 import { isAborted, type OperationRunner } from '../../deploy/execution/run-operation.ts';
+import type { OperationOutcome } from '../../deploy/outcomes/stack-outcome.ts';
 import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
-import type { OperationOutcome } from '../../deploy/pipeline/stack-outcome.ts';
 import {
   findDeleteBlocker,
   validateDeletable,

@@ -1,6 +1,7 @@
 import { toEnvironmentKey } from '../../base/common/index.ts';
 import { isSameProblem } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
+import { runPlanRules } from '../../deploy/checks/plan-warnings.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import {
   buildResultDocument,
@@ -8,7 +9,6 @@ import {
   summarizeRuns,
 } from '../../deploy/documents/result-document.ts';
 import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
-import { runPlanRules } from '../../deploy/pipeline/plan-warnings.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
 import { listOutputNames } from '../../deploy/planning/check-request.ts';
 import { planRootStack } from '../../deploy/planning/nested-imports.ts';

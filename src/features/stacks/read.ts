@@ -9,7 +9,7 @@ import {
   describeStack,
   listStackEvents,
 } from '../../deploy/documents/stack-descriptions.ts';
-import { getLocalListeners } from '../../deploy/pipeline/local-listeners.ts';
+import { getLocalListeners } from '../../deploy/outcomes/local-listeners.ts';
 import type { CommonOptions, Listing, ReadOptions } from '../../deploy/requests/index.ts';
 import { openLive } from '../../deploy/workspace/live-reader.ts';
 import {

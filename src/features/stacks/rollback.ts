@@ -3,8 +3,8 @@ import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { buildResultDocument, summarizeRuns } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
+import type { OperationOutcome } from '../../deploy/outcomes/stack-outcome.ts';
 import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
-import type { OperationOutcome } from '../../deploy/pipeline/stack-outcome.ts';
 import { chooseRollback, validateContinueRollback } from '../../deploy/planning/rollback-guards.ts';
 import {
   DEFAULTS,

@@ -5,7 +5,7 @@ import {
   type OperationRunner,
   type RunnerOptions,
 } from '../../deploy/execution/run-operation.ts';
-import { addConnectionLoss, type OperationOutcome } from '../../deploy/pipeline/stack-outcome.ts';
+import { addConnectionLoss, type OperationOutcome } from '../../deploy/outcomes/stack-outcome.ts';
 import {
   addPredictions,
   predictOperation,

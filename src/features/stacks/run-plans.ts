@@ -7,9 +7,9 @@ import {
 import { deployStacks } from '../../deploy/execution/deploy-stacks.ts';
 import { isAborted, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { addFixes } from '../../deploy/fixes/add-fixes.ts';
+import { addConnectionLoss, type StackOutcome } from '../../deploy/outcomes/stack-outcome.ts';
 import { suggestNextStep } from '../../deploy/pipeline/next-step.ts';
 import { completeFindings, type ReportOptions } from '../../deploy/pipeline/pipeline.ts';
-import { addConnectionLoss, type StackOutcome } from '../../deploy/pipeline/stack-outcome.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { explainLateCheckFailures } from '../../deploy/prediction/late-check-failures.ts';

@@ -9,6 +9,8 @@ import { isObject, toEnvironmentKey, UserError } from '../../base/common/index.t
 import type { Finding, RawFinding } from '../../base/findings/index.ts';
 import { formatPropertyFailure } from '../../cloudformation/properties/index.ts';
 import type { Registry } from '../../cloudformation/schemas/index.ts';
+import { getImageKnowledge } from '../../deploy/checks/image-knowledge.ts';
+import { createLogGroupLookup } from '../../deploy/checks/known-log-groups.ts';
 import { buildRejectedOutcome, describeRejection } from '../../deploy/documents/rejection.ts';
 import {
   buildResultDocument,
@@ -16,9 +18,7 @@ import {
   summarizeRuns,
 } from '../../deploy/documents/result-document.ts';
 import { assignToTarget } from '../../deploy/documents/template-paths.ts';
-import { deduplicateFindings } from '../../deploy/pipeline/deduplicate.ts';
-import { getImageKnowledge } from '../../deploy/pipeline/image-knowledge.ts';
-import { createLogGroupLookup } from '../../deploy/pipeline/known-log-groups.ts';
+import { deduplicateFindings } from '../../deploy/outcomes/deduplicate.ts';
 import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
 import {

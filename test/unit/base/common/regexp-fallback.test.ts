@@ -33,7 +33,7 @@ for (const call of [
 ]) {
   test(`${call} enables the protection against catastrophic backtracking`, () => {
     const output = runScript(`
-      (await load('template/index.js')).${call};
+      (await load('input/template/index.js')).${call};
       process.stdout.write(String(/^(a+)+b$/.test('a'.repeat(60))));
     `);
     assert.equal(output, 'false');

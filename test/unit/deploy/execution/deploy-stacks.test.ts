@@ -10,7 +10,7 @@ import {
   createRunner,
   type OperationRunner,
 } from '../../../../src/deploy/execution/run-operation.ts';
-import type { OperationOutcome } from '../../../../src/deploy/pipeline/stack-outcome.ts';
+import type { OperationOutcome } from '../../../../src/deploy/outcomes/stack-outcome.ts';
 import type { StackPlan } from '../../../../src/deploy/planning/plan-deploy.ts';
 import { type DeployContext, planAll } from '../../../../src/deploy/planning/plan-stacks.ts';
 import type { DeployRequest } from '../../../../src/deploy/requests/index.ts';

@@ -1,7 +1,7 @@
 import type { indexEndpoints } from '../../aws/ecs/index.ts';
 import type { EpochMs } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import type { StackOutcome } from './stack-outcome.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 type EndpointIndex = ReturnType<typeof indexEndpoints>;
 

@@ -12,7 +12,7 @@ import {
   listServiceEvents,
   type RecordedEvent,
 } from '../../../../src/base/events/index.ts';
-import { filterRecord } from '../../../../src/deploy/pipeline/stack-record.ts';
+import { filterRecord } from '../../../../src/deploy/outcomes/stack-record.ts';
 
 const stackId = (name: string) => `arn:stack/${name}` as StackId;
 const service = (name: string) => `arn:service/${name}` as ServiceArn;

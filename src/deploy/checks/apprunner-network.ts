@@ -12,8 +12,8 @@ import type { Finding, RawFinding } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { APP_RUNNER_PATHS } from '../../input/images/index.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
-import { createDiagnosisContext } from './diagnosis-context.ts';
-import { toStackFinding } from './findings.ts';
+import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
+import { toStackFinding } from '../outcomes/findings.ts';
 
 const EGRESS = ['NetworkConfiguration', 'EgressConfiguration'];
 

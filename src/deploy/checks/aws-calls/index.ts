@@ -10,10 +10,10 @@ import {
   type World,
 } from '../../../runtime/world/index.ts';
 import type { StackReport } from '../../documents/result-document.ts';
-import { mapLogicalIds } from '../diagnosis-context.ts';
-import { toStackFinding } from '../findings.ts';
+import { mapLogicalIds } from '../../outcomes/diagnosis-context.ts';
+import { toStackFinding } from '../../outcomes/findings.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
 import { listApiClients } from '../resource-access/clients.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from '../stack-outcome.ts';
 import type { Caller } from './caller.ts';
 import { listObservedCalls, listRunningTasks, resolveCalls } from './observed.ts';
 import { reviewPermissions } from './permissions.ts';

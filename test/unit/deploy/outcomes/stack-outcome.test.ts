@@ -6,7 +6,7 @@ import {
   addConnectionLoss,
   hasServices,
   isDeployed,
-} from '../../../../src/deploy/pipeline/stack-outcome.ts';
+} from '../../../../src/deploy/outcomes/stack-outcome.ts';
 import { buildUndeployedResult, type StackResult } from '../../../../src/output/result/index.ts';
 
 const FAILURE = { logicalId: 'Web', reason: 'no', source: 'engine', then: null } as const;

@@ -10,7 +10,7 @@ import type {
 import {
   observeDeployments,
   selectRepresentativeTasks,
-} from '../../../../src/deploy/pipeline/observed-images.ts';
+} from '../../../../src/deploy/outcomes/observed-images.ts';
 
 /** A task's start and stop times in seconds. A task without a stop time is running. */
 type Lifetime = readonly [from: number, to?: number, why?: 'replaced'];

@@ -3,9 +3,9 @@ import { getMember, toEnvironmentKey } from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
+import { toStackFinding } from '../outcomes/findings.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { getLaunchFacts } from '../seeding/launch-facts.ts';
-import { toStackFinding } from './findings.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
 
 const FLEET_TYPES = /^AWS::(AutoScaling::AutoScalingGroup|EC2::Instance)$/;
 

@@ -3,9 +3,9 @@ import { toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding, RawFinding } from '../../base/findings/index.ts';
 import type { BuildResult } from '../../runtime/docker/index.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { PlannedBuild } from '../planning/image-builds.ts';
 import { toDisplayPath } from '../targets/targets.ts';
-import type { StackOutcome } from './stack-outcome.ts';
 
 export type FailedBuild = Extract<BuildResult, { failure: unknown }> & {
   readonly build: PlannedBuild;

@@ -9,13 +9,13 @@ import type { BlockedConnection } from '../../base/events/index.ts';
 import { type Finding, isSameProblem } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
+import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
+import { toStackFinding } from '../outcomes/findings.ts';
+import { referToGroup } from '../outcomes/group-references.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { findAppRunnerNetworkWarnings } from './apprunner-network.ts';
 import { listAssumedConnections } from './assumed-connections.ts';
-import { createDiagnosisContext } from './diagnosis-context.ts';
 import { orderEndpoints } from './endpoint-order.ts';
-import { toStackFinding } from './findings.ts';
-import { referToGroup } from './group-references.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
 
 interface DeployedStack {
   readonly outcome: StackOutcome;

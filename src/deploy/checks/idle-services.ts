@@ -8,8 +8,8 @@ import {
 import { type Finding, isSameProblem } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import type { World } from '../../runtime/world/index.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
 
 export interface IdleService {
   readonly stack: Stack;

@@ -7,17 +7,17 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
+import { deduplicateFindings } from '../outcomes/deduplicate.ts';
+import { getLiveStack, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import { toChangeSetType } from '../planning/plan-deploy.ts';
 import { type DeployContext, listDeployedNested } from '../planning/plan-stacks.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { getRegistry } from '../workspace/transaction.ts';
-import { deduplicateFindings } from './deduplicate.ts';
 import { createActorLookup } from './deployed-actors.ts';
 import { getImageKnowledge } from './image-knowledge.ts';
 import { createLogGroupLookup } from './known-log-groups.ts';
 import { findRemovedValue } from './removed-values.ts';
-import { getLiveStack, type StackOutcome } from './stack-outcome.ts';
 
 interface LintSession extends Pick<Session, 'world'> {
   readonly scenario?: Scenario | null;

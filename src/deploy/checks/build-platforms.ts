@@ -9,8 +9,8 @@ import { findImageProfile } from '../../input/images/index.ts';
 import { findImageBehavior } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getKnownImages } from '../../runtime/loop/known-images.ts';
-import { toStackFinding } from './findings.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
+import { toStackFinding } from '../outcomes/findings.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 
 type Architecture = 'amd64' | 'arm64';
 

@@ -5,9 +5,9 @@ import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
-import { createDiagnosisContext } from './diagnosis-context.ts';
-import { toStackFinding } from './findings.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from './stack-outcome.ts';
+import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
+import { toStackFinding } from '../outcomes/findings.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 
 /** Warns about services that use a pull-through cache without internet access. */
 export function addCacheWarnings(outcome: StackOutcome): readonly Finding[] {
