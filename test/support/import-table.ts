@@ -1,80 +1,80 @@
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path/posix';
+import { basename, dirname, join } from 'node:path/posix';
 import type { ImportLine } from './imports.ts';
 import { ROOT } from './root.ts';
 
 /** The modules that may import each package. */
 const PACKAGES: { readonly [name: string]: readonly string[] } = {
-  '@aws-sdk': ['sdk', 'server'],
-  '@smithy': ['sdk', 'server'],
+  '@aws-sdk': ['sdk', 'protocol'],
+  '@smithy': ['sdk', 'protocol'],
   'http-proxy-agent': ['http'],
   'https-proxy-agent': ['http'],
-  yaml: ['template', 'scenario', 'project'],
-  'js-yaml': ['template', 'inference'],
-  ignore: ['project'],
-  'smol-toml': ['project'],
-  ajv: ['registry', 'check'],
+  yaml: ['template', 'scenario', 'discovery'],
+  'js-yaml': ['template', 'images'],
+  ignore: ['discovery'],
+  'smol-toml': ['discovery'],
+  ajv: ['schemas', 'properties'],
   commander: ['cli'],
   chokidar: ['cli'],
   picomatch: ['cli'],
   chalk: ['render'],
   'jsonc-parser': ['template'],
   diff: ['template'],
-  'dockerfile-ast': ['inference'],
-  '@kubernetes': ['runtime/kubernetes'],
-  dockerode: ['runtime/docker'],
-  'node-forge': ['runtime/containers'],
-  'tar-stream': ['runtime/docker'],
+  'dockerfile-ast': ['images'],
+  '@kubernetes': ['kubernetes'],
+  dockerode: ['docker'],
+  'node-forge': ['containers'],
+  'tar-stream': ['docker'],
 };
 const IO_BUILTIN = /^node:(fs|net|http|https|http2|tls|dgram|child_process|worker_threads)(\/|$)/;
 const IO_MODULES = [
-  'data',
-  'http',
-  'assembly',
-  'project',
-  'registry',
-  'store',
-  'server',
-  'backing',
-  'app',
-  'migrate/commands',
-  'cli',
-  'runtime/containers',
-  'runtime/docker',
-  'runtime/kubernetes',
-  'runtime/functions',
+  /^base\/(data|http|store)$/,
+  /^input\/(assembly|discovery)$/,
+  /^cloudformation\/schemas$/,
+  /^runtime\/(?!simulated$|world$)/,
+  /^deploy\//,
+  /^features\/(?!migrate$)/,
+  /^cli$/,
 ];
 const EXTRA_ENTRIES = [
-  'app/commands/validate.ts',
-  'resources/providers.ts',
-  'runtime/containers/state.ts',
+  /^(deploy|runtime\/(loop|backends))\//,
+  /^features\/migrate\/commands\//,
+  /^features\/stacks\/validate\.ts$/,
+  /^cloudformation\/resources\/providers\.ts$/,
+  /^runtime\/containers\/state\.ts$/,
 ];
+const COMMANDS = 'features/index.ts';
 
 const PAGE = readFileSync(join(ROOT, 'docs/contributing/architecture.md'), 'utf8');
 
 function readTable(heading: string) {
-  const section = PAGE.split(`## ${heading}\n`)[1]?.split(/^## /m)[0] ?? '';
+  const section = PAGE.split(`${heading}\n`)[1]?.split(/^## /m)[0] ?? '';
   const rows = section.matchAll(/^\| `([^`]+?)\/?` .*\| ([^|]+) \|$/gm);
   return [...rows].map(([, name = '', lastCell = '']) => ({ name, lastCell }));
 }
 
-export const APP_LAYERS = readTable('Layers of app').map(({ name }) => name);
+export const AREAS = readTable('# Architecture').map(({ name }) => name);
 
-/** Each module's allowed imports, such as `events` or `aws:type`. */
+/** Each row's allowed imports, such as `base/events` or `aws/*:type`. */
 export const MODULES = new Map<string, readonly string[]>();
-for (const { name, lastCell } of readTable('Modules')) {
-  MODULES.set(
-    name,
-    lastCell === 'all above' ? [...MODULES.keys()] : (lastCell.match(/[\w/:]+/g) ?? []),
-  );
+for (const { name, lastCell } of readTable('## Modules')) {
+  const above = [...MODULES.keys()];
+  const expand = (cell: string) =>
+    cell.replace(/^[^:]+/, (short) => above.find((row) => basename(row) === short) ?? short);
+  const cells = lastCell.match(/[\w/:*.-]+/g) ?? [];
+  MODULES.set(name, lastCell === 'all above' ? above : cells.map(expand));
 }
 
-/** Each AWS service, each runtime and the migration's commands are modules of their own. */
+/** Each directory of an area is a module, and so is a deeper directory with its own row. */
 export function getModule(file: string): string {
-  const [top = '', child] = file.split('/');
-  return top === 'aws' || top === 'runtime' || file.startsWith('migrate/commands/')
-    ? `${top}/${child}`
-    : top;
+  const parts = file.split('/');
+  const nested = parts.slice(0, 3).join('/');
+  if (MODULES.has(nested)) return nested;
+  return parts.slice(0, AREAS.includes(parts[0] ?? '') ? 2 : 1).join('/');
+}
+
+export function getRow(module: string): string {
+  return MODULES.has(module) ? module : `${dirname(module)}/*`;
 }
 
 /** Returns the target relative to `src/`, or undefined for a package. */
@@ -86,42 +86,45 @@ export function findViolation(file: string, line: ImportLine): string | undefine
   const target = resolveImport(file, line);
   if (target === undefined) return checkPackage(getModule(file), line);
   const [from, to] = [getModule(file), getModule(target)];
-  if (from === to) return from === 'app' ? checkLayer(file, target) : undefined;
-  const isExtraEntry = EXTRA_ENTRIES.includes(target) || to === 'migrate/commands';
-  if (from === 'migrate/commands' && to === 'app') {
-    return target === 'app/internal/index.ts' ? undefined : 'import app through internal/index.ts';
-  }
-  if (target !== `${to}/index.ts` && !isExtraEntry) {
-    return `import ${to} through its index.ts`;
-  }
-  const [row = '', other = ''] = [from, to].map((name) =>
-    MODULES.has(name) ? name : dirname(name),
-  );
+  if (from === to) return undefined;
+  const areaViolation = checkAreas(from, to);
+  if (areaViolation !== undefined) return areaViolation;
+  const isEntry =
+    [`${to}/index.ts`, COMMANDS].includes(target) ||
+    EXTRA_ENTRIES.some((entry) => entry.test(target)) ||
+    (from === COMMANDS && to.startsWith('features/'));
+  if (!isEntry) return `import ${to} through its index.ts`;
+  const [row, other] = [getRow(from), getRow(to)];
   const allowed = MODULES.get(row);
   if (allowed === undefined) return `${from} is not in the table`;
   if (allowed.includes(`${other}:type`)) {
     return line.kind === 'type' ? undefined : `${row} may import only types of ${other}`;
   }
-  if (![row, 'base', 'data', ...allowed].includes(other)) return `${row} may not import ${other}`;
-  const isEager =
-    row === 'cli' && ['app', 'migrate/commands'].includes(other) && line.kind === 'static';
+  if (![row, 'base/common', 'base/data', ...allowed].includes(other))
+    return `${row} may not import ${other}`;
+  const isEager = row === 'cli' && other.startsWith('features/') && line.kind === 'static';
   return isEager ? `cli must import ${other} dynamically` : undefined;
 }
 
-function checkLayer(file: string, target: string): string | undefined {
-  const rank = (path: string) => APP_LAYERS.indexOf(path.split('/')[1] ?? '');
-  return rank(target) >= 0 && rank(target) <= rank(file) ? undefined : 'not an earlier layer';
+/** The entry points are not areas, and may import any of them. */
+export function checkAreas(from: string, to: string): string | undefined {
+  const [source = '', target = ''] = [from, to].map((module) => module.split('/')[0]);
+  if (!AREAS.includes(source) || source === target) return undefined;
+  const allowed = source === 'aws' ? ['base'] : AREAS.slice(0, AREAS.indexOf(source));
+  return allowed.includes(target) ? undefined : `the area ${source} may not import ${target}`;
 }
 
 function checkPackage(module: string, { specifier }: ImportLine): string | undefined {
   if (specifier.startsWith('node:')) {
-    return IO_BUILTIN.test(specifier) && !IO_MODULES.includes(module)
+    return IO_BUILTIN.test(specifier) && !IO_MODULES.some((pattern) => pattern.test(module))
       ? `${module} may not access anything outside the process`
       : undefined;
   }
   const allowed = PACKAGES[specifier.split('/')[0] ?? ''];
   if (allowed === undefined) return 'unknown package';
-  return allowed.includes(module) ? undefined : `only ${allowed.join(' and ')} may import it`;
+  return allowed.includes(basename(module))
+    ? undefined
+    : `only ${allowed.join(' and ')} may import it`;
 }
 
 export function findCycle(graph: ReadonlyMap<string, Iterable<string>>): string | undefined {

@@ -3,10 +3,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
-  APP_LAYERS,
+  AREAS,
+  checkAreas,
   findCycle,
   findViolation,
   getModule,
+  getRow,
   MODULES,
   resolveImport,
 } from '../support/import-table.ts';
@@ -27,10 +29,23 @@ const GRAPH = new Map(
   ]),
 );
 
-test('the architecture page lists exactly the modules and layers that exist', () => {
-  const topLevel = [...MODULES.keys()].filter((name) => !name.includes('/'));
-  assert.deepEqual(topLevel.sort(), readdirSync(SOURCE).sort());
-  assert.deepEqual(APP_LAYERS.toSorted(), readdirSync(join(SOURCE, 'app')).sort());
+test('the source has only the areas of the architecture page and the entry points', () => {
+  assert.equal(AREAS.length, 9);
+  assert.deepEqual([...AREAS, 'cli', 'index.ts', 'testing'].sort(), readdirSync(SOURCE).sort());
+});
+
+test('the architecture page lists exactly the modules that exist', () => {
+  const rows = new Set(FILES.map(({ file }) => getRow(getModule(file))));
+  assert.deepEqual([...MODULES.keys()].sort(), [...rows].sort());
+});
+
+test('the table allows only modules that it lists, in the order of the areas', () => {
+  for (const [name, allowed] of MODULES) {
+    for (const to of allowed.map((cell) => cell.replace(':type', ''))) {
+      assert(MODULES.has(to), `${name} names ${to}`);
+      assert.equal(checkAreas(name, to), undefined);
+    }
+  }
 });
 
 test('every import is allowed by the architecture page', () => {
@@ -70,59 +85,59 @@ test('findCycle names the cycle', () => {
   assert.equal(findCycle(new Map(Object.entries({ a: ['b'], b: ['c'], c: ['b'] }))), 'b → c → b');
 });
 
-const EXAMPLES = [
-  { file: 'app/core/a.ts', code: "import '../commands/b.ts';", error: /earlier layer/ },
-  { file: 'app/commands/a.ts', code: "import '../core/b.ts';", error: undefined },
-  { file: 'engine/step.ts', code: "import { a } from '../plan/index.ts';", error: undefined },
-  { file: 'engine/step.ts', code: "import { a } from './nodes.ts';", error: undefined },
-  { file: 'engine/step.ts', code: "import { a } from '../aws/ecs/index.ts';", error: /may not/ },
-  { file: 'engine/step.ts', code: "import { a } from '../plan/graph.ts';", error: /its index.ts/ },
-  { file: 'engine/step.ts', code: "import '../render/index.ts';", error: /may not import render/ },
-  { file: 'engine/step.ts', code: "import { readFileSync } from 'node:fs';", error: /outside/ },
-  { file: 'engine/step.ts', code: "import { join } from 'node:path';", error: undefined },
-  { file: 'engine/step.ts', code: "import { parse } from 'yaml';", error: /template and scenario/ },
-  { file: 'engine/step.ts', code: "import x from 'left-pad';", error: /unknown package/ },
-  { file: 'store/files.ts', code: "import { open } from 'node:fs/promises';", error: undefined },
-  { file: 'result/a.ts', code: "import { a } from '../aws/ecs/index.ts';", error: /only types/ },
-  { file: 'result/a.ts', code: "import type { A } from '../aws/ecs/index.ts';", error: undefined },
-  { file: 'result/a.ts', code: "import { type A } from '../aws/ecs/index.ts';", error: undefined },
-  {
-    file: 'result/a.ts',
-    code: "import { type A, b } from '../plan/index.ts';",
-    error: /only types/,
-  },
-  { file: 'result/a.ts', code: "export type { A } from '../plan/index.ts';", error: undefined },
-  { file: 'result/a.ts', code: "export { a } from '../plan/index.ts';", error: /only types/ },
-  { file: 'result/a.ts', code: "export * from '../plan/index.ts';", error: /only types/ },
-  { file: 'result/a.ts', code: "type A = import('../plan/index.ts').A;", error: undefined },
-  { file: 'aws/ecs/a.ts', code: "import { a } from '../ssm/index.ts';", error: undefined },
-  {
-    file: 'aws/ecs/a.ts',
-    code: "import { a } from '../ssm/parameters.ts';",
-    error: /its index.ts/,
-  },
-  { file: 'aws/ecs/a.ts', code: "import { a } from '../../engine/index.ts';", error: /may not/ },
-  { file: 'cli/main.ts', code: "import { a } from '../app/index.ts';", error: /dynamically/ },
-  { file: 'cli/main.ts', code: "await import('../app/index.ts');", error: undefined },
-  { file: 'cli/main.ts', code: "await import('../app/commands/validate.ts');", error: undefined },
-  { file: 'cli/main.ts', code: "await import('../app/deploy.ts');", error: /its index.ts/ },
-  { file: 'cli/main.ts', code: "import type { A } from '../app/index.ts';", error: undefined },
-  {
-    file: 'migrate/commands/a.ts',
-    code: "import '../../app/internal/index.ts';",
-    error: undefined,
-  },
-  { file: 'migrate/commands/a.ts', code: "import '../../app/index.ts';", error: /internal/ },
-  { file: 'migrate/dns/a.ts', code: "import '../../app/index.ts';", error: /may not import app/ },
-  { file: 'migrate/dns/a.ts', code: "import 'node:fs';", error: /outside/ },
-  { file: 'app/commands/a.ts', code: "import '../../migrate/index.ts';", error: /may not/ },
-  { file: 'index.ts', code: "export { a } from './app/index.ts';", error: undefined },
-  { file: 'index.ts', code: "export { a } from './base/index.ts';", error: /only types/ },
-  { file: 'base/a.ts', code: "import { a } from '../events/index.ts';", error: /may not/ },
-  { file: 'news/a.ts', code: "import { a } from '../events/index.ts';", error: /not in the table/ },
+const ENGINE = 'cloudformation/engine/a.ts';
+const RESULT = 'output/result/a.ts';
+const MIGRATE = 'features/migrate/commands/a.ts';
+const ECS = "'../../aws/ecs/index.ts'";
+
+const EXAMPLES: [file: string, code: string, error?: RegExp][] = [
+  ['runtime/loop/a.ts', "import '../../deploy/planning/b.ts';", /area runtime may not/],
+  ['aws/ecs/a.ts', "import '../../input/template/index.ts';", /area aws may not/],
+  ['deploy/checks/a.ts', "import '../pipeline/b.ts';", /may not import deploy\/pipeline/],
+  ['deploy/pipeline/a.ts', "import '../checks/b.ts';"],
+  ['features/check/a.ts', "import '../../runtime/loop/b.ts';"],
+  ['features/check/a.ts', "import '../stacks/index.ts';"],
+  ['features/check/a.ts', "import '../stacks/deploy.ts';", /its index.ts/],
+  ['features/stacks/a.ts', "import '../migrate/index.ts';", /may not/],
+  ['features/index.ts', "await import('./check/run-check.ts');"],
+  [ENGINE, "import { a } from '../change-sets/index.ts';"],
+  [ENGINE, "import { a } from './nodes.ts';"],
+  [ENGINE, `import { a } from ${ECS};`, /may not/],
+  [ENGINE, "import { a } from '../change-sets/graph.ts';", /its index.ts/],
+  [ENGINE, "import '../../output/render/index.ts';", /may not import output/],
+  [ENGINE, "import { readFileSync } from 'node:fs';", /outside/],
+  [ENGINE, "import { join } from 'node:path';"],
+  [ENGINE, "import { parse } from 'yaml';", /template and scenario/],
+  [ENGINE, "import x from 'left-pad';", /unknown package/],
+  ['base/store/files.ts', "import { open } from 'node:fs/promises';"],
+  [RESULT, `import { a } from ${ECS};`, /only types/],
+  [RESULT, `import type { A } from ${ECS};`],
+  [RESULT, `import { type A } from ${ECS};`],
+  [RESULT, `import { type A, b } from ${ECS};`, /only types/],
+  [RESULT, `export type { A } from ${ECS};`],
+  [RESULT, `export { a } from ${ECS};`, /only types/],
+  [RESULT, `export * from ${ECS};`, /only types/],
+  [RESULT, `type A = import(${ECS}).A;`],
+  ['aws/ecs/a.ts', "import { a } from '../ssm/index.ts';"],
+  ['aws/ecs/a.ts', "import { a } from '../ssm/parameters.ts';", /its index.ts/],
+  ['cli/main.ts', "import { a } from '../features/index.ts';", /dynamically/],
+  ['cli/main.ts', "await import('../features/index.ts');"],
+  ['cli/main.ts', "await import('../features/stacks/validate.ts');"],
+  ['cli/main.ts', "await import('../features/stacks/deploy.ts');", /its index.ts/],
+  ['cli/main.ts', "await import('../deploy/planning/b.ts');", /may not/],
+  ['cli/main.ts', "import type { A } from '../features/index.ts';"],
+  [MIGRATE, "import '../../internal/index.ts';"],
+  [MIGRATE, "import '../../index.ts';", /may not/],
+  [MIGRATE, "import '../../../deploy/planning/b.ts';", /may not/],
+  ['features/migrate/dns/a.ts', "import '../../internal/index.ts';", /may not/],
+  ['features/migrate/dns/a.ts', "import 'node:fs';", /outside/],
+  ['index.ts', "export { a } from './features/index.ts';"],
+  ['index.ts', "export { a } from './base/common/index.ts';", /only types/],
+  ['base/common/a.ts', "import { a } from '../events/index.ts';", /may not/],
+  ['input/news/a.ts', "import { a } from '../template/index.ts';", /not in the table/],
 ];
 
-for (const { file, code, error } of EXAMPLES) {
+for (const [file, code, error] of EXAMPLES) {
   test(`src/${file} with ${code} is ${error === undefined ? 'allowed' : 'rejected'}`, () => {
     const [line, ...more] = listImports(code);
     assert.equal(more.length, 0);

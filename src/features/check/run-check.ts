@@ -10,7 +10,7 @@ import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts'
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Project } from '../../input/discovery/index.ts';
-import { validateOptions } from '../stacks/deploy.ts';
+import { validateOptions } from '../stacks/index.ts';
 import { hasBaseService, readBaseRevision } from './base-revision.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { addProjectImages } from './group-images.ts';

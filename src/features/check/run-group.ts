@@ -3,9 +3,7 @@ import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument, StackResult } from '../../output/result/index.ts';
-import { deployOnce } from '../stacks/deploy.ts';
-import { deployEphemeral, type OpenedInputs } from '../stacks/deploy-ephemeral.ts';
-import { deployOnFacts } from '../stacks/deploy-on-facts.ts';
+import { deployEphemeral, deployOnce, deployOnFacts, type OpenedInputs } from '../stacks/index.ts';
 import { omitStacks } from './borrowed-stacks.ts';
 import { reportUnusable } from './unchecked.ts';
 

@@ -4,13 +4,13 @@ import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { isSameStack } from '../../deploy/targets/base-targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import { deployOnce } from '../stacks/deploy.ts';
 import {
   deployEphemeral,
+  deployOnce,
   describeRemovedStack,
   type OpenedInputs,
   updateBase,
-} from '../stacks/deploy-ephemeral.ts';
+} from '../stacks/index.ts';
 import { type BaseRevision, openBaseStacks } from './base-revision.ts';
 import type { GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';

@@ -1,12 +1,16 @@
 import { UserError } from '../../base/common/index.ts';
 import { openAccountReader } from '../../base/sdk/index.ts';
 import type { AwsExplainRequest, AwsOutcome } from '../../deploy/requests/index.ts';
-import { keepsFailing } from '../account/deployment-outlook.ts';
-import { checkEvidenceDirectory, saveEvidence } from '../account/save-evidence.ts';
-import { collectEvidence } from '../account/stack-evidence.ts';
-import { type StackSnapshot, takeSnapshot } from '../account/stack-snapshot.ts';
-import { findOperatingStack } from '../account/stack-tree.ts';
-import { watchStack } from '../account/watch-stack.ts';
+import {
+  checkEvidenceDirectory,
+  collectEvidence,
+  findOperatingStack,
+  keepsFailing,
+  type StackSnapshot,
+  saveEvidence,
+  takeSnapshot,
+  watchStack,
+} from '../account/index.ts';
 import { explainResponses } from './explain-responses.ts';
 import { ACCESS_MEMBER } from './recovery-commands.ts';
 

@@ -1,11 +1,15 @@
 import { extractName } from '../../base/common/index.ts';
 import { type AccountReader, openAccountReader } from '../../base/sdk/index.ts';
 import type { AwsOutcome, ServiceExplainRequest } from '../../deploy/requests/index.ts';
-import { checkEvidenceDirectory, saveEvidence } from '../account/save-evidence.ts';
-import { parseServiceName } from '../account/service-lookup.ts';
-import { selectDeploymentEvidence } from '../account/service-outlook.ts';
-import { collectEvidence } from '../account/stack-evidence.ts';
-import { pollService, type ServicePoll } from '../account/watch-service.ts';
+import {
+  checkEvidenceDirectory,
+  collectEvidence,
+  parseServiceName,
+  pollService,
+  type ServicePoll,
+  saveEvidence,
+  selectDeploymentEvidence,
+} from '../account/index.ts';
 import { explainResponses } from './explain-responses.ts';
 import { ACCESS_MEMBER } from './recovery-commands.ts';
 import { type ServiceSubject, SUBJECT_MEMBER } from './service-subject.ts';

@@ -16,7 +16,7 @@ import {
 } from '../../base/common/index.ts';
 import type { Finding, FindingEvidence } from '../../base/findings/index.ts';
 import type { DocumentParts } from '../../deploy/documents/result-document.ts';
-import { HISTORY_MEMBER } from '../account/service-history.ts';
+import { HISTORY_MEMBER } from '../account/index.ts';
 
 const LOG_LINES_SHOWN = 3;
 const RECORDS_SHOWN = 2;

@@ -1,7 +1,6 @@
 import { createEvidenceError, readStringField } from '../../analysis/evidence/index.ts';
 import { getMember, type JsonValue, toArray } from '../../base/common/index.ts';
-import { TASK_OUTLOOKS, type TaskOutlook } from '../account/service-outlook.ts';
-import { ROLLOUT_STATES, type Rollout } from '../account/service-rollout.ts';
+import { ROLLOUT_STATES, type Rollout, TASK_OUTLOOKS, type TaskOutlook } from '../account/index.ts';
 
 /** The member of a saved response that holds a `ServiceSubject`. */
 export const SUBJECT_MEMBER = 'ExplainedDeployment';

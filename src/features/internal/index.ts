@@ -1,4 +1,4 @@
-/** What the migration commands use of the app. Not part of the public API. */
+/** What the migration commands use of the deployment and of other features. Not part of the public API. */
 
 export { resolveStabilization } from '../../deploy/execution/run-operation.ts';
 export { createForkContext, runWorld } from '../../deploy/execution/run-world.ts';
@@ -32,21 +32,25 @@ export {
 } from '../../deploy/workspace/workspace.ts';
 export { findOrCreateSimulation, getTraits } from '../../runtime/backends/backends.ts';
 export { resolveDigest } from '../../runtime/docker/index.ts';
-export { keepsFailing } from '../account/deployment-outlook.ts';
-export { addResource, createFacts, type Facts } from '../account/facts/facts.ts';
-export { findLogGroup } from '../account/facts/named-resources.ts';
-export { readNetwork } from '../account/facts/network.ts';
-export { decodePolicy, readManagedPolicy, readRole } from '../account/facts/roles.ts';
-export { readTasks } from '../account/stack-services.ts';
 export {
+  addResource,
+  createFacts,
+  decodePolicy,
+  type Facts,
+  findLogGroup,
   findStack,
   flattenStacks,
+  keepsFailing,
   listExistingResources,
   parseTime,
   type RemoteStack,
+  readManagedPolicy,
+  readNetwork,
   readResources,
+  readRole,
   readStackTree,
+  readTasks,
   requireStack as requireRemoteStack,
-} from '../account/stack-tree.ts';
-export { loadExplainResponses } from '../explain/load.ts';
-export { runDeploy } from '../stacks/deploy.ts';
+} from '../account/index.ts';
+export { loadExplainResponses } from '../explain/index.ts';
+export { runDeploy } from '../stacks/index.ts';

@@ -14,8 +14,7 @@ import {
 } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import { readFacts } from '../account/facts/read-facts.ts';
-import { saveScenario } from '../account/facts/save-scenario.ts';
+import { readFacts, saveScenario } from '../account/index.ts';
 import type { Deploy } from './deploy-ephemeral.ts';
 import { deployOnFacts } from './deploy-on-facts.ts';
 
