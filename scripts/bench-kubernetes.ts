@@ -2,7 +2,7 @@
 //
 //   npm run bench:kubernetes [-- <tasks>]
 //
-// The method is described in docs/concepts/performance.md.
+// The method is described in docs/contributing/benchmarks.md.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,10 +1,10 @@
-// A `node --test` reporter that lists each rule in docs/reference/behaviour with the passing tests
-// that cite it by number. Fails the run if a rule marked "yes" has no such test.
+// A `node --test` reporter that lists each rule in docs/contributing/specification with the
+// passing tests that cite it by number. Fails the run if a rule marked "yes" has no such test.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const RULES_DIR = fileURLToPath(new URL('../docs/reference/behaviour', import.meta.url));
+const RULES_DIR = fileURLToPath(new URL('../docs/contributing/specification', import.meta.url));
 const RULE = /(?:\d{1,2}\.\d{1,3}|[A-Z]\d{1,2})/.source;
 const RULE_ROW = new RegExp(`^\\| (${RULE}) +\\|.*\\|([^|\\n]+)\\|$`, 'gm');
 const CITATION = new RegExp(`(?<![\\w.])(${RULE})(?: to (${RULE}))?(?![\\w.]*\\d)`, 'g');

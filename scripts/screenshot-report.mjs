@@ -1,4 +1,4 @@
-// Writes the README's screenshot of an HTML report. Needs a build, and `chromium` on the PATH.
+// Writes the tutorial's screenshot of an HTML report. Needs a build, and `chromium` on the PATH.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

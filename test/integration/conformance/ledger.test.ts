@@ -66,7 +66,7 @@ describe('the ledger of tests that were verified on AWS', () => {
   });
 
   it('has the counts that the documentation states', () => {
-    const path = join(ROOT, 'docs/concepts/accuracy.md');
+    const path = join(ROOT, 'docs/contributing/conformance.md');
     const lines = Object.entries(AREAS).map(([area, title]) =>
       formatCounts(
         title,

@@ -22,7 +22,7 @@ function findCitations(folder: string, pattern: RegExp): readonly string[] {
     .flatMap((comment) => comment.match(pattern) ?? []);
 }
 
-const rules = readFiles('docs/reference/behaviour', '.md')
+const rules = readFiles('docs/contributing/specification', '.md')
   .flatMap((page) => [...page.matchAll(RULE_ROW)])
   .map(([row, number = '']) => ({ number, status: row.split(/(?<!\\)\|/).at(-2) ?? '' }));
 const numbers = rules.map(({ number }) => number);
@@ -32,7 +32,7 @@ function assertDocumented(citations: readonly string[]): void {
   assert.deepEqual(undocumented, []);
 }
 
-test('the reference contains the ECS, template and stack rules', () => {
+test('the specification contains the ECS, template and stack rules', () => {
   for (const prefix of [/^[1-9]/, /^[ADFPTV]/, /^[CEIKLR]/]) {
     const count = numbers.filter((number) => prefix.test(number)).length;
     assert(count > 100, `Only ${count} rules match ${prefix}`);

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listPages } from './pages.ts';
 
-const PAGES = /^docs.reference.behaviour./;
+const PAGES = /^docs.contributing.specification./;
 /** On these pages, rows without a number use the same notation. */
-const STRICT_PAGES = /behaviour.(ecs.|express|app-runner)/;
+const STRICT_PAGES = /specification.(ecs.|express|app-runner)/;
 const RULE_NUMBER = /^(\d+\.\d+|[A-Z]\d+[a-z]?)$/;
 const SOURCE = /^([VFBSDM]|\d+\.\d+|[A-Z]\d+|`local`|arithmetic|\[Decision\]\(.*\))$/;
 const NO_VERDICT = /^no\b|warning|assumption|decides no verdict/;
