@@ -5,4 +5,5 @@
   language: node
   # One run finds all stacks, whichever file changed.
   pass_filenames: false
-  files: (\.(ya?ml|json|template|toml|[cm]?[jt]s|py|java|kt|cs|go)|(Docker|Container)file[^/]*)$
+  # Templates have many extensions, and scripts, Dockerfiles and CDK apps can read any file.
+  exclude: \.(md|rst|adoc|pdf|png|jpe?g|gif|svg|webp|ico)$

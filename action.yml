@@ -53,7 +53,7 @@ runs:
     - name: Restore the build
       id: cache
       if: steps.build.outputs.restore == 'true'
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v6
       with:
         path: ${{ steps.build.outputs.path }}
         key: ${{ steps.build.outputs.key }}
@@ -63,12 +63,12 @@ runs:
       working-directory: ${{ github.action_path }}
       run: |
         test -f node_modules/.package-lock.json ||
-          npm ci --workspaces=false --include=dev --engine-strict --ignore-scripts --no-audit --no-fund
+          npm ci --workspaces=false --include=dev --ignore-scripts --no-audit --no-fund
         node scripts/build.mjs
     # Saved at once, because a failed check would skip the usual step at the end of the job.
     - name: Save the build
       if: steps.build.outputs.restore == 'true' && steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v6
       with:
         path: ${{ steps.build.outputs.path }}
         key: ${{ steps.build.outputs.key }}

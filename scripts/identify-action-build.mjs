@@ -1,4 +1,5 @@
-// The first step of action.yml: prints the cache key of the build, and whether to use the cache.
+// The first step of action.yml: checks the version of Node.js, and prints the cache key of the
+// build and whether to use the cache.
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
@@ -12,6 +13,15 @@ const SOURCES = [
   'scripts',
   'src',
 ];
+
+// npm's --engine-strict would also apply the narrower ranges of test packages that are not installed.
+const range = JSON.parse(readFileSync('package.json', 'utf8')).engines.node;
+if (!range.split(' || ').some(allowsThisNode)) {
+  console.error(
+    `::error title=overcast-cfn::Node.js ${range} is required, but the runner has ${process.versions.node}. Add actions/setup-node before this step.`,
+  );
+  process.exit(1);
+}
 
 const hash = createHash('sha256');
 for (const file of SOURCES.flatMap(listFiles)) hash.update(`${file}\0`).update(readFileSync(file));
@@ -28,6 +38,14 @@ console.log(`restore=${!isBuilt && !needsPackages}`);
 console.log(`key=overcast-cfn-${process.platform}-${hash.digest('hex')}`);
 const paths = ['dist', ...listRuntimePackages()].map((path) => resolve(path));
 console.log(['path<<END', ...paths, 'END'].join('\n'));
+
+/** Evaluates `^major.minor` or `>=major.minor`. No package is installed yet to do that. */
+function allowsThisNode(comparator) {
+  const [major, minor] = process.versions.node.split('.').map(Number);
+  const [firstMajor, firstMinor] = comparator.match(/\d+/g).map(Number);
+  if (major === firstMajor) return minor >= firstMinor;
+  return major > firstMajor && comparator.startsWith('>=');
+}
 
 /** Lists the directories of the dependencies in the lock file, without the build tools. */
 function listRuntimePackages() {
