@@ -96,15 +96,22 @@ function compile(directory) {
   return runNode(directory, TYPESCRIPT_7, '--strict', '--module', 'nodenext', 'program.ts');
 }
 
+/** Reads the first `deploy` command of the installed README, with the installed template. */
+function readReadmeArguments(directory) {
+  const readme = readFileSync(join(directory, 'node_modules/overcast-cfn/README.md'), 'utf8');
+  const [, command] = /overcast-cfn\.js (deploy templates\/.*)$/m.exec(readme) ?? [];
+  assert.ok(command, 'The README has no deploy command');
+  return command.replace('templates/', 'node_modules/overcast-cfn/$&').split(' ');
+}
+
 async function checkInstallation(directory, node, cli) {
   const notices = join(directory, 'node_modules/overcast-cfn/dist/THIRD_PARTY_NOTICES.txt');
   assert.match(readFileSync(notices, 'utf8'), /^commander \d/m);
   await synthesis;
   const options = ['--runtime', 'simulation', '--output', 'json', '--progress', 'none'];
-  for (const target of [TEMPLATE, assembly]) {
-    const output = await run(directory, node, [cli, 'deploy', target, ...options]);
-    assert.equal(JSON.parse(output).verdict, 'stable');
-  }
+  const output = await run(directory, node, [cli, 'deploy', assembly, ...options]);
+  assert.equal(JSON.parse(output).verdict, 'stable');
+  assert.match(await run(directory, node, [cli, ...readReadmeArguments(directory)]), /^STABLE /);
   assert.equal(await run(directory, node, ['program.js']), 'stable stable');
   rmSync(join(directory, '.overcast-cfn'), { recursive: true });
 }
