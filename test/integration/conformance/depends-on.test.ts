@@ -29,8 +29,7 @@ async function listTopics(options = {}, base?: string) {
   );
 }
 
-// cloudformation/depends_on_ordering
-test('L16: DependsOn waits for CREATE_COMPLETE, and a reference alone does not', async () => {
+test('L16: DependsOn waits for CREATE_COMPLETE, and a reference alone does not (cloudformation/depends_on_ordering)', async () => {
   assert.deepEqual(await listTopics(), [['Implicit'], ['Explicit', 'Both']]);
 });
 

@@ -77,9 +77,7 @@ function setUp() {
   };
 }
 
-// ecs/daemon_deployments_lifecycle_progresses, ecs/daemon_managed_rollout,
-// ecs/e2e_daemon_instance_join_schedules_task_consequence
-test('11.3: a daemon alone launches nothing, and its deployment succeeds', () => {
+test('11.3: a daemon alone launches nothing, and its deployment succeeds (ecs/daemon_deployments_lifecycle_progresses, ecs/daemon_managed_rollout, ecs/e2e_daemon_instance_join_schedules_task_consequence)', () => {
   const { call, describe, describeDeployment, wait, created, daemonArn, provider, clusterArn } =
     setUp();
   assert.deepEqual([created['status'], describe('clusterArn')], ['ACTIVE', clusterArn]);
@@ -115,10 +113,7 @@ test('11.3: a daemon alone launches nothing, and its deployment succeeds', () =>
   });
 });
 
-// ecs/concurrent_daemon_update, ecs/daemon_deployment_new_revision_ordering,
-// ecs/daemon_deployment_tracking, ecs/daemon_revisions_history, ecs/daemon_revisions_tracked,
-// ecs/daemon_revisions_tracks_updates, ecs/daemon_update_changes_desired_state
-test('11.4: each update has its own deployment and revision, and the last one wins', () => {
+test('11.4: each update has its own deployment and revision, and the last one wins (ecs/concurrent_daemon_update, ecs/daemon_deployment_new_revision_ordering, ecs/daemon_deployment_tracking, ecs/daemon_revisions_history, ecs/daemon_revisions_tracked, ecs/daemon_revisions_tracks_updates, ecs/daemon_update_changes_desired_state)', () => {
   const {
     call,
     register,
@@ -191,11 +186,7 @@ test('11.3, 11.4: a service brings a daemon task, and an update replaces it', ()
   assert.deepEqual(read(before, 'lastStatus'), ['STOPPED']);
 });
 
-// ecs/daemon_create_active_lifecycle, ecs/daemon_describe_after_delete_not_found,
-// ecs/daemon_lifecycle_create_to_delete, ecs/daemon_list_reflects_creation,
-// ecs/daemon_update_after_delete_rejected, ecs/delete_daemon_with_active_deployment_succeeds,
-// ecs/list_daemons_reflects_create_and_delete
-test('11.7: a daemon can be deleted during a deployment, and then disappears', () => {
+test('11.7: a daemon can be deleted during a deployment, and then disappears (ecs/daemon_create_active_lifecycle, ecs/daemon_describe_after_delete_not_found, ecs/daemon_lifecycle_create_to_delete, ecs/daemon_list_reflects_creation, ecs/daemon_update_after_delete_rejected, ecs/delete_daemon_with_active_deployment_succeeds, ecs/list_daemons_reflects_create_and_delete)', () => {
   const {
     call,
     fail,
@@ -240,7 +231,7 @@ test('11.7: a daemon can be deleted during a deployment, and then disappears', (
   );
 });
 
-test('11.1, 11.2: invalid daemon requests fail with the errors of AWS', () => {
+test('11.1, 11.2: invalid daemon requests fail with the errors of AWS (ecs/create_daemon_unknown_cluster_rejected, ecs/daemon_deployment_timeout_marks_failed, ecs/daemon_ops_on_missing_cluster_not_found, ecs/describe_daemon_unknown_name_not_found, ecs/op_contract_list_daemons, ecs/invalid_parameter_daemon_taskdef_and_namespace)', () => {
   const { call, fail, request, settings, daemonArn, clusterArn, provider } = setUp();
   const other = { ...request, daemonName: 'other' };
   const elsewhere = { daemonArn: daemonArn.replace('/main/', '/absent/') };
@@ -310,12 +301,7 @@ test('11.1, 11.2: invalid daemon requests fail with the errors of AWS', () => {
   assert.deepEqual([list(clusterArn), list(`${clusterArn}2`)], [[daemonArn], []]);
 });
 
-// ecs/daemon_revision_numbers_strictly_increase, ecs/daemon_task_definition_delete_then_describe_inactive,
-// ecs/daemon_task_definition_register_describe_delete, ecs/daemon_task_definition_register_describe_list,
-// ecs/daemon_task_definition_register_lifecycle, ecs/list_daemon_task_definitions_filters,
-// ecs/delete_daemon_task_definition_already_deleted_invalid_parameter,
-// ecs/list_daemon_task_definitions_reflects_registration
-test('11.1: serve numbers, lists and deletes daemon task definitions', async (t) => {
+test('11.1: serve numbers, lists and deletes daemon task definitions (ecs/daemon_revision_numbers_strictly_increase, ecs/daemon_task_definition_delete_then_describe_inactive, ecs/daemon_task_definition_register_describe_delete, ecs/daemon_task_definition_register_describe_list, ecs/daemon_task_definition_register_lifecycle, ecs/list_daemon_task_definitions_filters, ecs/delete_daemon_task_definition_already_deleted_invalid_parameter, ecs/list_daemon_task_definitions_reflects_registration)', async (t) => {
   const ecs = new ECS((await startTestServer(t)).config);
   const register = async (family: string) =>
     (await ecs.registerDaemonTaskDefinition(toDefinition(family))).daemonTaskDefinitionArn ?? '';

@@ -1,9 +1,4 @@
-/**
- * A service whose parts are in nested stacks, as in these tests of
- * aws/aws-emulator-evaluation-suite, without their metrics, drift and traffic:
- * cloudformation__cloudwatch__ecr__ecs__elbv2__logs/cfn_nested_stack_microservice_platform_workflow
- * and cfn_nested_stack_microservice_platform_alarm_echoes_declared_period.
- */
+/** A service whose parts are in nested stacks. The source's metrics, drift and traffic are omitted. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../../src/base/common/index.ts';
@@ -139,7 +134,7 @@ async function openAccount() {
   };
 }
 
-test('nested stacks pass outputs to a service, update it in place and are deleted with their parent', async () => {
+test('nested stacks pass outputs to a service, update it in place and are deleted with their parent (cloudformation__cloudwatch__ecr__ecs__elbv2__logs/cfn_nested_stack_microservice_platform_workflow)', async () => {
   const account = await openAccount();
   const { call, ecs, describeStack, listIds, listGroups } = account;
   const { status, outputs, reason } = await account.createStack(buildParent('1', '3'));

@@ -1,8 +1,10 @@
 // The ledger has one file per area, and one row per test of aws/aws-emulator-evaluation-suite.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { assertGoldenFile } from '../../support/golden.ts';
 import { ROOT } from '../../support/root.ts';
 
@@ -34,6 +36,25 @@ function formatCounts(title: string, selected: typeof rows) {
   return `| ${title} | ${cells.join(' | ')} | ${count('out', '-')} |\n`;
 }
 
+const listFiles = (directory: string, suffix: string) =>
+  readdirSync(directory)
+    .filter((name) => name.endsWith(suffix))
+    .map((name) => join(directory, name));
+
+function listConformanceTitles(): readonly string[] {
+  const program = fileURLToPath(new URL('../../support/list-titles.js', import.meta.url));
+  const self = fileURLToPath(import.meta.url);
+  const files = listFiles(dirname(self), '.test.js').filter((file) => file !== self);
+  return JSON.parse(execFileSync(process.execPath, [program, ...files], { encoding: 'utf8' }));
+}
+
+/** Reads the titles from the source, because loading a Docker test can need a daemon. */
+function listDockerTitles(): readonly string[] {
+  return listFiles(join(ROOT, 'test/docker'), '.test.ts').flatMap(
+    (path) => read(path).match(/^ *(?:await )?(?:t\.)?(?:test|it)\(\s*(['"`]).*?\1/gm) ?? [],
+  );
+}
+
 describe('the ledger of tests that were verified on AWS', () => {
   it('lists each test once, with a scope and a status', () => {
     const isValid = ({ name, scope, status }: (typeof rows)[number]) =>
@@ -51,14 +72,10 @@ describe('the ledger of tests that were verified on AWS', () => {
     assert.deepEqual(unexplained, []);
   });
 
-  it('counts a match only if a test here or a Docker test cites it', () => {
-    const files = [DIRECTORY, join(ROOT, 'test/docker')]
-      .flatMap((directory) => readdirSync(directory).map((name) => join(directory, name)))
-      .filter((path) => path.endsWith('.test.ts'));
-    const words = new Set(files.flatMap((path) => read(path).split(/\W+/)));
-    const uncited = rows.filter(
-      ({ name, status }) => status === 'match' && !words.has(name.split('/')[1] ?? ''),
-    );
+  it('counts a match only if the title of a test here or in Docker cites its folder and name', () => {
+    const titles = [...listConformanceTitles(), ...listDockerTitles()];
+    const cited = new Set(titles.flatMap((title) => title.match(/[\w-]+\/\w+/g) ?? []));
+    const uncited = rows.filter(({ name, status }) => status === 'match' && !cited.has(name));
     assert.deepEqual(
       uncited.map(({ name }) => name),
       [],

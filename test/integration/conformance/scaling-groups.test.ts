@@ -102,7 +102,7 @@ for (const [source, reason, bad, good] of [
     withPolicy({ ScalingAdjustment: 2 }),
   ],
   [
-    'put_scaling_policy_missing_required_param_rejected, step_scaling_policy_without_adjustments_rejected',
+    'put_scaling_policy_missing_required_param_rejected, autoscaling/step_scaling_policy_without_adjustments_rejected',
     'You should specify at least one StepAdjustment with a StepScaling policy.',
     withPolicy({ PolicyType: 'StepScaling' }),
     withPolicy({
@@ -178,7 +178,7 @@ verify(
 
 for (const [source, Resources, reason] of [
   [
-    'create_asg_duplicate_name_fails, autoscaling_group_duplicate_name_rejected, create_auto_scaling_group_duplicate_name_rejected',
+    'create_asg_duplicate_name_fails, autoscaling/autoscaling_group_duplicate_name_rejected, autoscaling/create_auto_scaling_group_duplicate_name_rejected',
     withGroup({ AutoScalingGroupName: 'hosts' }),
     /already exists/,
   ],
@@ -305,7 +305,7 @@ const TWO_VCPUS = {
 const SIZES: [string, string, [object, number, string?][]][] = [
   [
     'a group launches its desired capacity',
-    'deploy_asg_cloudformation_scales_to_desired, deploy_asg_cloudformation_scaling_behavior, deploy_launch_template_cfn_instances_launch, deploy_launch_template_asg_instance_launch',
+    'deploy_asg_cloudformation_scales_to_desired, autoscaling/deploy_asg_cloudformation_scaling_behavior, autoscaling/deploy_launch_template_cfn_instances_launch, autoscaling/deploy_launch_template_asg_instance_launch',
     [
       [{ DesiredCapacity: '1' }, 1],
       [{ DesiredCapacity: '0' }, 0],
@@ -323,7 +323,7 @@ const SIZES: [string, string, [object, number, string?][]][] = [
   ],
   [
     'an update with contradictory sizes changes nothing',
-    'update_asg_capacity_bounds, update_asg_min_above_max_fails',
+    'update_asg_capacity_bounds, autoscaling/update_asg_min_above_max_fails',
     [
       [{ DesiredCapacity: '2' }, 2],
       [

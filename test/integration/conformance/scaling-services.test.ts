@@ -37,7 +37,7 @@ async function getDesiredCount({ account }: SteppedStacks) {
 
 for (const [source, reason, bad, good] of [
   [
-    'second_target_tracking_policy_on_the_same_metric_rejected, ecs_cpu_and_memory_policies_coexist_and_deleting_one_keeps_the_other',
+    'second_target_tracking_policy_on_the_same_metric_rejected, application-autoscaling/ecs_cpu_and_memory_policies_coexist_and_deleting_one_keeps_the_other',
     SAME_METRIC,
     withSecondPolicy(),
     withSecondPolicy(MEMORY),
@@ -82,7 +82,7 @@ verify(
 
 verify(
   'new limits move the desired count only if it is outside them, and deregistration keeps it',
-  `${API}/ecs_service_target_lifecycle_leaves_the_desired_count_after_deregister, register_scalable_target_clamps_capacity_into_bounds, register_scalable_target_capacity_clamped_on_max_decrease, lowering_the_minimum_does_not_scale_capacity_in, register_scalable_target_rejects_min_above_max`,
+  `${API}/ecs_service_target_lifecycle_leaves_the_desired_count_after_deregister, ${API}/register_scalable_target_clamps_capacity_into_bounds, ${API}/register_scalable_target_capacity_clamped_on_max_decrease, ${API}/lowering_the_minimum_does_not_scale_capacity_in, ${API}/register_scalable_target_rejects_min_above_max`,
   async (cfn) => {
     await cfn.create({ Resources: withTarget() });
     assert.equal(await getDesiredCount(cfn), 0);
@@ -117,7 +117,7 @@ verify(
 
 verify(
   'a target with a missing role and a scheduled minimum above its maximum is created, updated in place and deleted',
-  `${API}/role_arn_is_ignored_for_a_service_linked_namespace, scheduled_action_above_registered_maximum_rejected_at_dispatch, deploy_cloudformation_scalable_target_and_policy_scale_the_table`,
+  `${API}/role_arn_is_ignored_for_a_service_linked_namespace, ${API}/scheduled_action_above_registered_maximum_rejected_at_dispatch, ${API}/deploy_cloudformation_scalable_target_and_policy_scale_the_table`,
   async (cfn) => {
     const build = (MinCapacity: number) => {
       const { Item } = withAction({ ScalableTargetAction: { MinCapacity: 9 } });

@@ -38,7 +38,7 @@ const [JUNE, JULY] = ['2040-06-01T00:00:00Z', '2040-07-01T00:00:00Z'];
 
 for (const [source, reason, bad, good] of [
   [
-    `${API}/deploy_cloudformation_scalable_target_min_above_max_rejected, register_scalable_target_min_greater_than_max_rejected`,
+    `${API}/deploy_cloudformation_scalable_target_min_above_max_rejected, ${API}/register_scalable_target_min_greater_than_max_rejected`,
     toHandlerReason(INVERTED, 'ApplicationAutoScaling'),
     withTarget({ MinCapacity: 7 }),
     withTarget(),
@@ -92,7 +92,7 @@ for (const [source, reason, bad, good] of [
     withPolicy(toTracking()),
   ],
   [
-    `${API}/put_scaling_policy_without_target_rejected, put_scaling_policy_rejects_unregistered_target`,
+    `${API}/put_scaling_policy_without_target_rejected, ${API}/put_scaling_policy_rejects_unregistered_target`,
     'No scalable target registered for service namespace: ecs, resource ID: service/shop/web, scalable dimension: ecs:service:DesiredCount',
     {
       ...SERVICE,
@@ -185,7 +185,7 @@ const ONE_SOURCE =
 
 for (const [source, reason, bad, good = withGroup()] of [
   [
-    'autoscaling/asg_min_size_exceeds_max_size_rejected, asg_minsize_greater_than_maxsize_rejected, capacity_min_exceeds_max_rejected, create_auto_scaling_group_min_exceeds_max_rejected',
+    'autoscaling/asg_min_size_exceeds_max_size_rejected, autoscaling/asg_minsize_greater_than_maxsize_rejected, autoscaling/capacity_min_exceeds_max_rejected, autoscaling/create_auto_scaling_group_min_exceeds_max_rejected',
     'Max bound, 1, must be greater than or equal to min bound, 4',
     withGroup({ MinSize: '4' }),
   ],
