@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { parse } from 'yaml';
 import { renderResult } from '../../src/output/render/index.ts';
 import type { FindingResult, ResultDocument } from '../../src/output/result/index.ts';
+import { assertActionable } from '../support/actionable.ts';
 import { parseArchive } from '../support/archive.ts';
 import { BROKEN_TEMPLATES } from '../support/broken-templates.ts';
 import { ROOT } from '../support/root.ts';
@@ -12,25 +12,11 @@ import { createRoutes } from '../support/routes.ts';
 import { summarizeResult } from '../support/stack-folder.ts';
 
 const STORIES = join(ROOT, 'test/stories');
-const EMPTY_TITLE = /^(Stack \S+|\S+ \(\S+\)) failed$|subschema|validation constraint/;
 
-/** Returns the errors, after checking that each has a cause, a location and an instruction. */
+/** Returns the errors, after checking every finding. */
 function checkErrors({ diagnosis }: ResultDocument): readonly FindingResult[] {
-  const errors = diagnosis.filter(({ severity }) => severity === 'error');
-  for (const { title, where, hint } of errors) {
-    assert.doesNotMatch(title, EMPTY_TITLE);
-    assert.ok(where, `"${title}" has a location`);
-    assert.ok(hint, `"${title}" has a hint`);
-  }
-  return errors;
-}
-
-const paths = readdirSync(STORIES, { recursive: true, encoding: 'utf8' });
-for (const path of paths.filter((file) => file.endsWith('.txtar'))) {
-  test(`every error of story ${path} has a cause, a location and an instruction`, async (t) => {
-    const files = new Map(parseArchive(readFileSync(join(STORIES, path), 'utf8')).files);
-    checkErrors(await createRoutes(t, files, parse(files.get('options.yml') ?? '{}')).deploy());
-  });
+  assertActionable(diagnosis);
+  return diagnosis.filter(({ severity }) => severity === 'error');
 }
 
 for (const [mistake, { template, files, line, text }] of Object.entries(BROKEN_TEMPLATES)) {

@@ -6,7 +6,9 @@ import { parse } from 'yaml';
 import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
 import { runChangeSet } from '../../src/features/stacks/change-sets.ts';
 import { runDeploy } from '../../src/features/stacks/deploy.ts';
+import { assertActionable } from '../support/actionable.ts';
 import { parseArchive } from '../support/archive.ts';
+import { checkOfferedFixes } from '../support/fixes.ts';
 import { ROOT } from '../support/root.ts';
 import {
   createRoutes,
@@ -18,14 +20,39 @@ import { createServiceResources } from '../support/stack-folder.ts';
 
 const STORIES = join(ROOT, 'test/stories');
 
-/** The inputs for which `serve` cannot give the result of `deploy`, by reason. */
-const SERVE_EXCEPTIONS = {
-  'uses local timing and makes no AWS prediction': [
-    'crash-beside-a-slow-stop',
-    'rollout-held-at-100-100',
+const STABLE = { verdict: 'stable', findings: [] };
+const REFUSED = {
+  verdict: 'failed',
+  findings: [
+    { finding: 'error TEMPLATE-REFUSED null', path: undefined, fix: undefined, cdkFix: undefined },
   ],
-  'reads nested templates only from S3': ['nested-stack-that-fails', 'nested-stack-that-is-stable'],
-  'invents no values': ['invented'],
+};
+
+/** What `serve` gives where it cannot give the result of `deploy`: a result, or an API error. */
+const SERVE_DIFFERENCES: { readonly [name: string]: object | RegExp } = {
+  // It uses local timing and makes no AWS prediction.
+  'crash-beside-a-slow-stop': STABLE,
+  'rollout-held-at-100-100': STABLE,
+  // It reads nested templates only from S3.
+  'nested-stack-that-fails': REFUSED,
+  'nested-stack-that-is-stable': REFUSED,
+  // It invents no values.
+  invented: /<Code>ValidationError<\/Code>.*Parameters: \[Units\] must have values/s,
+};
+
+/** The fixes of each story that has any. */
+const OFFERED: Record<string, readonly string[]> = {
+  'balancer-that-does-not-reach-its-tasks': [
+    'verified: Allow inbound TCP 80 from BalancerGroup in TaskGroup',
+  ],
+  'capacity-provider-at-its-maximum': ['verified: Allow Instances to scale to 2 instances'],
+  'container-check-as-one-word': ['verified: Run the health check with CMD-SHELL'],
+  'instances-in-another-cluster': ['verified: Set ECS_CLUSTER to Cluster in the user data'],
+  'no-room-for-the-second-task': [
+    'suggested (the container may use 256 MiB, so the instance may run out of memory): Set MemoryReservation to 86 on container app',
+  ],
+  'slow-start-without-grace': ['verified: Set HealthCheckGracePeriodSeconds to 120'],
+  'value-unknown-to-its-service': ['verified: Set Statistic to Average'],
 };
 
 /** Returns the result of `deploy`, once the other routes have given the same. */
@@ -37,25 +64,32 @@ async function compareRoutes(
 ) {
   const routes = createRoutes(t, files, options);
   const deployed = await routes.deploy();
+  assertActionable(deployed.diagnosis);
   const expected = summarizeRoute(deployed);
   const stored = await routes.changeSet();
   assert.deepEqual(summarizeRoute(stored), expected, 'change set');
   assert.equal(stored.failedOnWarnings, deployed.failedOnWarnings);
   assert.deepEqual(summarizeRoute(await routes.simulate()), expected, 'simulate()');
-  const checkServe = async () =>
-    assert.deepEqual(summarizeRoute(await routes.serve()), expected, 'serve');
-  if (Object.values(SERVE_EXCEPTIONS).flat().includes(name)) await assert.rejects(checkServe);
-  else await checkServe();
+  const difference = SERVE_DIFFERENCES[name];
+  assert.notDeepEqual(difference, expected, 'a listed difference is a difference');
+  if (difference instanceof RegExp) await assert.rejects(routes.serve(), difference);
+  else assert.deepEqual(summarizeRoute(await routes.serve()), difference ?? expected, 'serve');
   return deployed;
 }
 
 const paths = readdirSync(STORIES, { recursive: true, encoding: 'utf8' });
 for (const path of paths.filter((file) => file.endsWith('.txtar'))) {
   const name = basename(path, '.txtar');
-  test(`story ${name} has the same result on every route`, async (t) => {
+  test(`story ${name} has the same result on every route, and its fixes work`, async (t) => {
     const { files } = parseArchive(readFileSync(join(STORIES, path), 'utf8'));
     const inputs = new Map(files.filter(([file]) => file.endsWith('.yml')));
-    await compareRoutes(t, name, inputs, parse(inputs.get('options.yml') ?? '{}'));
+    const options = parse(inputs.get('options.yml') ?? '{}');
+    const deployed = await compareRoutes(t, name, inputs, options);
+    const offered = await checkOfferedFixes(t, inputs, options, deployed);
+    assert.deepEqual(
+      offered.map(({ line }) => line),
+      OFFERED[name] ?? [],
+    );
   });
 }
 

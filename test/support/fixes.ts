@@ -2,19 +2,23 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { applyPatch } from 'diff';
 import { formatFix } from '../../src/output/render/fix-text.ts';
+import type { ResultDocument } from '../../src/output/result/index.ts';
 import { createRoutes, type RouteFiles, type RouteOptions } from './routes.ts';
 
 /**
  * Deploys the files, applies each printed diff as a user would, and deploys again. Every fix must
  * change something and stabilize the stack. A verified one must also hold with AWS timing, and leave
  * no error and no warning that is new or has the code of the fixed finding.
+ *
+ * @param deployed - The result of the first deployment, if the caller has it
  */
 export async function checkOfferedFixes(
   t: TestContext,
   files: RouteFiles,
   options: RouteOptions = {},
+  deployed?: ResultDocument,
 ) {
-  const { diagnosis } = await createRoutes(t, files, options).deploy();
+  const { diagnosis } = deployed ?? (await createRoutes(t, files, options).deploy());
   const offered = [];
   for (const finding of diagnosis) {
     const { code, fix, suggestedFix, where } = finding;
