@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statfsSync,
   writeFileSync,
 } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -22,6 +23,20 @@ const EXTERNAL = /^test[/\\](ci|clients|docker|kubernetes|sam|browser|terraform)
 
 const EXCEPT = '--except=';
 const SLOWEST_FILES_SHOWN = 10;
+const MEMORY_FILE_SYSTEM = '/dev/shm';
+const MEMORY_FREE_BYTES_MIN = 2 ** 30;
+
+/**
+ * The shards already use every core, and most of their code runs briefly, so they collect garbage
+ * less often and spend less time optimizing. Processes that a test spawns keep the defaults.
+ */
+const V8_OPTIONS = [
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+  '--no-turbo-inlining',
+  '--always-sparkplug',
+];
 
 const args = process.argv.slice(2);
 const excluded = args
@@ -41,11 +56,10 @@ if (files.length === 0) throw new Error(`No test files match ${paths.join(' ')}`
 
 execFileSync(process.execPath, ['scripts/build.mjs', '--tests'], { stdio: 'inherit' });
 
+const isExternal = files.some((file) => EXTERNAL.test(file));
 // A process per file would load and warm up the product hundreds of times. There are more shards
 // than cores because some tests wait on real timers.
-const count = files.some((file) => EXTERNAL.test(file))
-  ? 1
-  : Math.min(files.length, availableParallelism() + 3, 12);
+const count = isExternal ? 1 : Math.min(files.length, availableParallelism() + 3, 12);
 const directory = mkdtempSync('dist/shards-');
 const shards = Array.from({ length: count }, (_, shard) => {
   const imports = files
@@ -57,18 +71,48 @@ const shards = Array.from({ length: count }, (_, shard) => {
   return entry;
 });
 const timesFile = createTimesPath();
+const temporary = isExternal ? undefined : createMemoryDirectory();
 const { status } = spawnSync(
   process.execPath,
-  ['--test', `--test-concurrency=${count}`, ...addTimesReporter(options, timesFile), ...shards],
+  [
+    ...(isExternal ? [] : V8_OPTIONS),
+    '--test',
+    `--test-concurrency=${count}`,
+    ...addTimesReporter(options, timesFile),
+    ...shards,
+  ],
   {
     stdio: 'inherit',
-    // Tests use only their own servers, and extra certificates slow down every process they start.
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, AWS_EC2_METADATA_DISABLED: 'true' },
+    env: {
+      ...process.env,
+      // Tests use only their own servers, and extra certificates slow down every process they start.
+      NODE_EXTRA_CA_CERTS: undefined,
+      AWS_EC2_METADATA_DISABLED: 'true',
+      // The CDK's own template validation takes most of the time of a synthesis.
+      ...(!isExternal && { CDK_VALIDATION: 'false' }),
+      ...(temporary && { TMPDIR: temporary }),
+    },
   },
 );
 rmSync(directory, { recursive: true });
+if (temporary) rmSync(temporary, { recursive: true });
 printSlowestFiles(timesFile);
 process.exitCode = status ?? 1;
+
+/**
+ * Saving state waits for the disk, so temporary files are kept in memory. Returns undefined if
+ * TMPDIR is set, or if there is no memory file system with enough room that can run programs.
+ */
+function createMemoryDirectory() {
+  if (process.env.TMPDIR || process.platform !== 'linux') return undefined;
+  const mount = readFileSync('/proc/mounts', 'utf8')
+    .split('\n')
+    .findLast((line) => line.includes(` ${MEMORY_FILE_SYSTEM} `));
+  if (!mount?.includes(' tmpfs rw') || mount.includes('noexec')) return undefined;
+  const { bavail, bsize } = statfsSync(MEMORY_FILE_SYSTEM);
+  if (bavail * bsize < MEMORY_FREE_BYTES_MIN) return undefined;
+  return mkdtempSync(join(MEMORY_FILE_SYSTEM, 'tests-'));
+}
 
 /** The name comes from the first path, so that suites that run together have their own files. */
 function createTimesPath() {

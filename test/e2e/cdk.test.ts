@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createTempDir, spawnCli, spawnCliJson } from '../support/command.ts';
+import { createTempDir, overcastJson, spawnCli, spawnCliJson } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 
 const APP = `"${process.execPath}" "${join(ROOT, 'test/e2e/cdk-app.mjs')}"`;
@@ -11,7 +11,10 @@ test('a CDK app with two stacks deploys unchanged, as an assembly and as templat
   const folder = createTempDir(t);
   // Deploy the whole assembly first, which also runs the app.
   const argv = ['deploy', '--app', APP, 'cdk.out', '--state-dir', join(folder, 'assembly')];
-  const { result, code, stderr } = spawnCliJson(argv, folder);
+  // Unlike the other tests, this one keeps the CDK's own validation, which users have by default.
+  const { result, code, stderr } = overcastJson(argv, folder, (args, cwd) =>
+    spawnCli(args, cwd, { CDK_VALIDATION: undefined }),
+  );
   assert.equal(code, 0, stderr);
   assert.deepEqual(
     result.stacks.map(({ stackName, status }) => `${stackName} ${status}`),
@@ -22,7 +25,7 @@ test('a CDK app with two stacks deploys unchanged, as an assembly and as templat
   assert.equal(service?.constructPath, 'Web/Service/Service/Service');
   assert.equal(service?.source?.file, 'cdk.out/Web.template.json');
 
-  const again = spawnCliJson(
+  const again = overcastJson(
     ['deploy', 'cdk.out', '--state-dir', join(folder, 'assembly')],
     folder,
   );
@@ -36,7 +39,7 @@ test('a CDK app with two stacks deploys unchanged, as an assembly and as templat
   for (const stack of ['Web', 'Jobs']) {
     const file = `cdk.out/${stack}.template.json`;
     const args = ['deploy', file, '--stack-name', stack, '--state-dir', join(folder, 'files')];
-    const alone = spawnCliJson(args, folder).result;
+    const alone = overcastJson(args, folder).result;
     assert.equal(alone.stacks[0]?.status, 'CREATE_COMPLETE');
     assert.equal(alone.verdict, 'stable');
     assert.equal(alone.stacks[0]?.services.length, 1);

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseArchive } from '../support/archive.ts';
-import { createTempDir, spawnCli } from '../support/command.ts';
+import { createTempDir, overcast, spawnCli } from '../support/command.ts';
 import { assertGoldenFile } from '../support/golden.ts';
 import { ROOT } from '../support/root.ts';
 
@@ -30,7 +30,7 @@ for (const story of STORIES) {
     for (const [name, text] of given) writeFileSync(join(folder, name), text);
     const scenario = given.length > 1 ? ['--scenario', 'scenario.yml'] : [];
     const options = ['--invent', '--runtime', 'simulation', '--report', 'markdown=result.md'];
-    const ran = spawnCli(['deploy', 'template.yml', ...scenario, ...options], folder);
+    const ran = overcast(['deploy', 'template.yml', ...scenario, ...options], folder);
     const markdown = readFileSync(join(folder, 'result.md'), 'utf8');
     const golden = join(ROOT, 'test/e2e/golden/reports', `${story.split('/').at(-1)}.txt`);
     const before = existsSync(golden) ? readFileSync(golden, 'utf8') : '';

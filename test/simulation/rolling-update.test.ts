@@ -4,6 +4,10 @@ import { findUnserialisable, forkWorld, type World } from '../../src/runtime/wor
 import { createRollout, type Rollout } from '../support/rollout.ts';
 import { forEachSeed, SEEDS } from '../support/seeds.ts';
 
+const REPEATED_SEEDS = 100;
+/** The records of the first test by seed, which save a later test its first run. */
+const records = new Map<number, string>();
+
 /**
  * Generates a service and a period of task failures and user actions from a seed, then deploys a
  * second revision. The invariants are checked at every step, some against a naive reference
@@ -16,6 +20,7 @@ test('a rolling update stays within its task limits, and finishes once tasks sto
     const rollout = createRollout(seed); // checks the invariants at every step
     rollout.misbehave();
     rollout.recover();
+    if (seed <= REPEATED_SEEDS) records.set(seed, JSON.stringify(rollout.world.record));
     const ending = rollout.ending();
     outcomes.set(ending, (outcomes.get(ending) ?? 0) + 1);
   });
@@ -30,9 +35,8 @@ test('a rolling update stays within its task limits, and finishes once tasks sto
 });
 
 test('the same seed gives a byte-identical record', () => {
-  forEachSeed(100, (seed) => {
-    const [first, second] = [runAndSerialize(seed), runAndSerialize(seed)];
-    assert.equal(first, second);
+  forEachSeed(REPEATED_SEEDS, (seed) => {
+    assert.equal(runAndSerialize(seed), records.get(seed) ?? runAndSerialize(seed));
   });
 });
 

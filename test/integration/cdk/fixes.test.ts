@@ -13,7 +13,6 @@ import { formatFix } from '../../../src/output/render/fix-text.ts';
 import { renderChanges, renderResult } from '../../../src/output/render/index.ts';
 import type { CdkChange } from '../../../src/output/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
-import { setEnvironment } from '../../support/environment.ts';
 
 const { aws_ec2: ec2, aws_ecs: ecs, aws_ecs_patterns: patterns, aws_iam: iam } = cdk;
 const elb = cdk.aws_elasticloadbalancingv2;
@@ -480,8 +479,6 @@ const CASES: { readonly [mistake: string]: Case } = {
 };
 
 function synthesize(t: TestContext, mistake: Case, changes: readonly CdkChange[] = []): string {
-  // The CDK's own template validation takes most of the time of a synthesis.
-  setEnvironment(t, { CDK_VALIDATION: 'false' });
   const source = new Source(createTempDir(t), changes, mistake);
   mistake.define(source);
   return source.synthesize();
