@@ -17,11 +17,7 @@ import {
 import { createRunner } from '../../src/deploy/execution/run-operation.ts';
 import type { OperationOutcome } from '../../src/deploy/outcomes/stack-outcome.ts';
 import type { Session } from '../../src/deploy/workspace/transaction.ts';
-import {
-  type ImageBehavior,
-  type ProcessBehavior,
-  parseScenario,
-} from '../../src/input/scenario/index.ts';
+import { type ImageBehavior, parseScenario } from '../../src/input/scenario/index.ts';
 import { dockerBackend } from '../../src/runtime/backends/docker/backend.ts';
 import { createInbox } from '../../src/runtime/loop/inbox.ts';
 import { runUntil } from '../../src/runtime/loop/loop.ts';
@@ -200,20 +196,15 @@ async function buildStoryImages({ files }: Archive, world: World) {
 }
 
 async function buildStoryImage(name: string, behavior: ImageBehavior | undefined): Promise<string> {
-  const programs = Object.entries(behavior?.commands ?? {}).map(([command, does]) => {
-    const [program = '', ...args] = command.split(' ');
-    const script = `#!/bin/sh\n[ "$*" = '${args.join(' ')}' ] || exit 64\n${buildScript(does)}\n`;
-    return [`/bin/${program}`, script] as const;
-  });
-  const cmd = ['/bin/sh', '-c', buildScript(behavior)];
-  await buildImage(name, Object.fromEntries(programs), { cmd });
+  await buildImage(name, {}, { cmd: ['/bin/sh', '-c', buildScript(behavior)] });
   return name;
 }
 
-function buildScript(behavior: ProcessBehavior | undefined): string {
+/** A program exits without its delay, so that a busy daemon still reports it before the task settles. */
+function buildScript(behavior: ImageBehavior | undefined): string {
   const output = (behavior?.output ?? []).map((line) => `echo '${line}'; `).join('');
   const { exits } = behavior ?? {};
-  if (exits !== undefined) return `${output}sleep ${exits.afterMs / 1000}; exit ${exits.code}`;
+  if (exits !== undefined) return `${output}exit ${exits.code}`;
   return `${output}trap 'exit 0' TERM; while :; do sleep 0.1; done`;
 }
 
