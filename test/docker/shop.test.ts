@@ -8,7 +8,7 @@ import {
   assertFault,
   assertHidesPassword,
   assertStable,
-  CREATE_FAULTS,
+  CLOSED_SECURITY_GROUP,
   FAULTS,
   placeOrder,
   removeAssembly,
@@ -90,13 +90,11 @@ describe('templates/shop', () => {
     await assertDeletesEverything(cli);
   });
 
-  for (const [name, fault] of Object.entries(CREATE_FAULTS)) {
-    test(`a new shop reports ${name}`, async (t) => {
-      const cli = createDockerCli(t, { predict: true });
-      await assertFault(cli, () => deploy(cli), fault);
-      await assertDeletesEverything(cli);
-    });
-  }
+  test('a new shop reports a closed security group', async (t) => {
+    const cli = createDockerCli(t, { predict: true });
+    await assertFault(cli, () => deploy(cli), CLOSED_SECURITY_GROUP);
+    await assertDeletesEverything(cli);
+  });
 
   for (const label of ['overcast-cfn.backing', 'overcast-cfn.task']) {
     test(`delete leaves nothing after kill -9 at the first container with ${label}`, async (t) => {

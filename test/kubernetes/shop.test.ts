@@ -10,7 +10,7 @@ import {
   assertFault,
   assertHidesPassword,
   assertStable,
-  CREATE_FAULTS,
+  CLOSED_SECURITY_GROUP,
   FAULTS,
   placeOrder,
   removeAssembly,
@@ -71,11 +71,9 @@ describe('templates/shop', { concurrency: 2 }, () => {
     await assertDeletesEverything(cli);
   });
 
-  for (const [name, fault] of Object.entries(CREATE_FAULTS)) {
-    test(`a new shop reports ${name}`, async (t) => {
-      const cli = await createKubernetesCli(t, { predict: true });
-      await assertFault(cli, () => deploy(cli), fault);
-      await assertDeletesEverything(cli);
-    });
-  }
+  test('a new shop reports a closed security group', async (t) => {
+    const cli = await createKubernetesCli(t, { predict: true });
+    await assertFault(cli, () => deploy(cli), CLOSED_SECURITY_GROUP);
+    await assertDeletesEverything(cli);
+  });
 });

@@ -1,8 +1,8 @@
-/** The faults of `templates/shop`, and what every container runtime must report for them. */
+/** The faults of `templates/shop`, and what a container runtime must report for them. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -37,21 +37,20 @@ interface TemplateEdit {
 }
 
 interface Fault {
-  readonly edit: TemplateEdit | { readonly dockerfileLine: string };
+  readonly edit: TemplateEdit;
   readonly code: string;
   readonly cause: RegExp;
 }
 
+/**
+ * Faults that need the sample's data stores, or whose evidence differs between runtimes. Each costs
+ * a deployment of the whole sample, so other faults are tested on a single service.
+ */
 export const FAULTS: { readonly [name: string]: Fault } = {
   'a wrong secret key': {
     edit: { in: 'WorkerTask', from: ':password::', to: ':passwd::' },
     code: 'TASK-LACKS',
     cause: /passwd/,
-  },
-  'a wrong password': {
-    edit: { in: 'WorkerTask', from: ':password::', to: ':username::' },
-    code: 'CONTAINER-EXITED',
-    cause: /password authentication failed/,
   },
   'a failing migration': {
     edit: {
@@ -61,21 +60,6 @@ export const FAULTS: { readonly [name: string]: Fault } = {
     },
     code: 'CONTAINER-WAITS',
     cause: /relation "invoices" does not exist/,
-  },
-  'a wrong service name': {
-    edit: { in: 'WebTask', from: 'http://api:', to: 'http://backend:' },
-    code: 'CONTAINER-EXITED',
-    cause: /backend/,
-  },
-  'a loopback bind': {
-    edit: { in: 'WebTask', from: '"Environment":[', to: '$&{"Name":"HOST","Value":"127.0.0.1"},' },
-    code: 'TARGET-UNHEALTHY',
-    cause: /only on localhost.*0\.0\.0\.0/s,
-  },
-  'a wrong port': {
-    edit: { in: 'WebTask', from: '"ContainerPort":8000', to: '"ContainerPort":3000' },
-    code: 'ECS-LOAD-BALANCER',
-    cause: /8000/,
   },
   'a missing health check program': {
     edit: {
@@ -91,60 +75,34 @@ export const FAULTS: { readonly [name: string]: Fault } = {
     code: 'PROGRAM-MISSING',
     cause: /pyhton/,
   },
-  'a broken Dockerfile': {
-    edit: { dockerfileLine: 'COPY settings.toml .' },
-    code: 'IMAGE-BUILD-FAILED',
-    cause: /settings\.toml/,
-  },
-};
-
-/** Tested on a new stack, whose rollback deletes resources, or because an update starts no task. */
-export const CREATE_FAULTS: { readonly [name: string]: Fault } = {
-  'a crash on start': {
-    edit: { in: 'ApiTask', from: 'REDIS_HOST', to: 'CACHE_HOST' },
+  'a wrong service name': {
+    edit: { in: 'WebTask', from: 'http://api:', to: 'http://backend:' },
     code: 'CONTAINER-EXITED',
-    cause: /KeyError: 'REDIS_HOST'/,
-  },
-  'a closed security group': {
-    edit: { in: 'CacheGroupfrom', from: /Port":6379/g, to: 'Port":6380' },
-    code: 'CONNECTION-BLOCKED',
-    cause: /6379/,
-  },
-  'a health check path that returns 404': {
-    edit: { in: 'BalancerHttpWebGroup', from: '"/health"', to: '"/status"' },
-    code: 'TARGET-UNHEALTHY',
-    cause: /\/status on port 8000 returns 404/,
+    cause: /backend/,
   },
 };
 
-/** A command waits for the first scheduled check, and a failing target gets its grace period. */
-function shortenWaits(text: string, edit: Fault['edit'] | undefined): string {
+/** Needs a new stack, because an update of a security group starts no task. */
+export const CLOSED_SECURITY_GROUP: Fault = {
+  edit: { in: 'CacheGroupfrom', from: /Port":6379/g, to: 'Port":6380' },
+  code: 'CONNECTION-BLOCKED',
+  cause: /6379/,
+};
+
+/** A command waits for the first scheduled check of a target. */
+function shortenWaits(text: string): string {
   const checks =
     '"HealthCheckIntervalSeconds": 5, "HealthCheckTimeoutSeconds": 4, "HealthyThresholdCount": 2';
-  const frequent = text.replace('"HealthCheckPath":', `${checks}, $&`);
-  const failsChecks = edit !== undefined && 'from' in edit && edit.from === '"/health"';
-  return failsChecks
-    ? frequent.replace(/("HealthCheckGracePeriodSeconds": ?)60/, (_, key) => `${key}20`)
-    : frequent;
+  return text.replace('"HealthCheckPath":', `${checks}, $&`);
 }
 
 /** Writes the sample's assembly to `cdk.out`, with at most one fault. */
-export function writeAssembly(cli: Cli, edit?: Fault['edit']): void {
-  const read = (name: string) => shortenWaits(readFileSync(join(assembly, name), 'utf8'), edit);
-  const out = join(cli.folder, 'cdk.out');
-  cpSync(assembly, out, { recursive: true });
-  cli.write(`cdk.out/${TEMPLATE}`, read(TEMPLATE));
+export function writeAssembly(cli: Cli, edit?: TemplateEdit): void {
+  const original = shortenWaits(readFileSync(join(assembly, TEMPLATE), 'utf8'));
+  cpSync(assembly, join(cli.folder, 'cdk.out'), { recursive: true });
+  cli.write(`cdk.out/${TEMPLATE}`, original);
   if (edit === undefined) return;
-  if ('dockerfileLine' in edit) {
-    const [, hash = ''] = /"asset\.(\w+)"/.exec(read('Shop.assets.json')) ?? [];
-    const changed = [...hash].reverse().join('');
-    cpSync(join(out, `asset.${hash}`), join(out, `asset.${changed}`), { recursive: true });
-    appendFileSync(join(out, `asset.${changed}/Dockerfile`), `${edit.dockerfileLine}\n`);
-    for (const name of [TEMPLATE, 'Shop.assets.json'])
-      cli.write(`cdk.out/${name}`, read(name).replaceAll(hash, changed));
-    return;
-  }
-  const template = JSON.parse(read(TEMPLATE)) as { Resources: Record<string, unknown> };
+  const template = JSON.parse(original) as { Resources: Record<string, unknown> };
   const id = Object.keys(template.Resources).find((key) =>
     new RegExp(`^${edit.in}(Shop|[0-9A-F]{8}$)`).test(key),
   );
