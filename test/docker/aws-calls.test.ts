@@ -79,7 +79,7 @@ const queue = (name: string, more = '') => `
 const LIST_QUEUES = `
 print(*sorted(url.split('/')[-1] for url in boto3.client('sqs').list_queues()['QueueUrls']))`;
 
-describe('AWS calls from containers', () => {
+describe('AWS calls from containers', { concurrency: 2 }, () => {
   before(() => Promise.all([buildStandIn('moto', MOTO_IMAGE), buildStandIn('node', APP_IMAGE)]));
 
   test("the emulator has the deployment's resources, follows updates and is filled again", async (t) => {

@@ -1,61 +1,63 @@
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
 import { DOCKER_CLI } from './stand-ins.ts';
 
-test('check builds and runs a discovered image with its context, stage and arguments', async (t) => {
-  const cli = createDockerCli(t);
-  const base = await image(t, KEEP_RUNNING);
-  mkdirSync(join(cli.folder, 'docker'));
-  cli.write('word', 'open');
-  cli.write(
-    'docker/shop.Dockerfile',
-    `FROM ${base} AS run\nARG WORD\nCOPY word /word\nRUN test "$WORD" = "$(cat /word)"\nFROM run\nRUN false\n`,
-  );
-  const writeScript = (word: string) =>
+describe('check with Docker', { concurrency: true }, () => {
+  test('check builds and runs a discovered image with its context, stage and arguments', async (t) => {
+    const cli = createDockerCli(t);
+    const base = await image(t, KEEP_RUNNING);
+    mkdirSync(join(cli.folder, 'docker'));
+    cli.write('word', 'open');
     cli.write(
-      'push.sh',
-      `docker build -f docker/shop.Dockerfile --target run --build-arg WORD=${word} -t "$REGISTRY/shop" .\n`,
+      'docker/shop.Dockerfile',
+      `FROM ${base} AS run\nARG WORD\nCOPY word /word\nRUN test "$WORD" = "$(cat /word)"\nFROM run\nRUN false\n`,
     );
-  cli.write('web.yml', buildTemplate('000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:1'));
-  const check = () => cli.json('check --runtime docker --no-predict', { CDK_DOCKER: DOCKER_CLI });
+    const writeScript = (word: string) =>
+      cli.write(
+        'push.sh',
+        `docker build -f docker/shop.Dockerfile --target run --build-arg WORD=${word} -t "$REGISTRY/shop" .\n`,
+      );
+    cli.write('web.yml', buildTemplate('000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:1'));
+    const check = () => cli.json('check --runtime docker --no-predict', { CDK_DOCKER: DOCKER_CLI });
 
-  // A discovered build may need steps that were not run, so its failure decides nothing.
-  writeScript('closed');
-  const failed = await check();
-  assert.equal(failed.result.verdict, 'undetermined', failed.stdout);
+    // A discovered build may need steps that were not run, so its failure decides nothing.
+    writeScript('closed');
+    const failed = await check();
+    assert.equal(failed.result.verdict, 'undetermined', failed.stdout);
 
-  writeScript('open');
-  const { result, stdout } = await check();
-  assert.deepEqual([result.verdict, result.runtime.kind], ['stable', 'docker'], stdout);
-});
-
-test('check runs each container of a task with the image of its own Dockerfile', async (t) => {
-  const cli = createDockerCli(t);
-  const base = await image(t, KEEP_RUNNING);
-  const names = ['api', 'jobs'];
-  for (const name of names) {
-    mkdirSync(join(cli.folder, name));
-    cli.write(`${name}/Dockerfile`, `FROM ${base}\nRUN touch /${name}\n`);
-  }
-  const containers = names.map(
-    (name) =>
-      `{ Name: ${name}, Image: !Ref ${name}Image, HealthCheck: { Command: [CMD-SHELL, 'test -f /${name}'], Interval: 5, Retries: 1 } }`,
-  );
-  const template = buildTemplate('unused').replace(
-    /ContainerDefinitions: .*/,
-    `ContainerDefinitions: [${containers.join(', ')}]`,
-  );
-  cli.write(
-    'web.yml',
-    `Parameters: { apiImage: { Type: String }, jobsImage: { Type: String } }${template}`,
-  );
-  const { result, stdout } = await cli.json('check --runtime docker --no-predict', {
-    CDK_DOCKER: DOCKER_CLI,
+    writeScript('open');
+    const { result, stdout } = await check();
+    assert.deepEqual([result.verdict, result.runtime.kind], ['stable', 'docker'], stdout);
   });
-  assert.equal(result.verdict, 'stable', stdout);
-  const start = result.proof?.areas.find(({ area }) => area === 'container-start');
-  assert.equal(start?.status, 'checked');
+
+  test('check runs each container of a task with the image of its own Dockerfile', async (t) => {
+    const cli = createDockerCli(t);
+    const base = await image(t, KEEP_RUNNING);
+    const names = ['api', 'jobs'];
+    for (const name of names) {
+      mkdirSync(join(cli.folder, name));
+      cli.write(`${name}/Dockerfile`, `FROM ${base}\nRUN touch /${name}\n`);
+    }
+    const containers = names.map(
+      (name) =>
+        `{ Name: ${name}, Image: !Ref ${name}Image, HealthCheck: { Command: [CMD-SHELL, 'test -f /${name}'], Interval: 5, Retries: 1 } }`,
+    );
+    const template = buildTemplate('unused').replace(
+      /ContainerDefinitions: .*/,
+      `ContainerDefinitions: [${containers.join(', ')}]`,
+    );
+    cli.write(
+      'web.yml',
+      `Parameters: { apiImage: { Type: String }, jobsImage: { Type: String } }${template}`,
+    );
+    const { result, stdout } = await cli.json('check --runtime docker --no-predict', {
+      CDK_DOCKER: DOCKER_CLI,
+    });
+    assert.equal(result.verdict, 'stable', stdout);
+    const start = result.proof?.areas.find(({ area }) => area === 'container-start');
+    assert.equal(start?.status, 'checked');
+  });
 });

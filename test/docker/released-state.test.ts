@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import {
   buildFixtureImage,
   FIXTURE_IMAGE,
@@ -10,39 +10,42 @@ import {
 import { createDockerCli } from './docker-cli.ts';
 import { callDaemon, removeImage } from './images.ts';
 
-for (const fixture of listFixtures('docker', 'interrupted')) {
-  test(`${fixture}: running containers are adopted, replaced and removed`, async (t) => {
-    const cli = createDockerCli(t);
-    const stateDir = restoreFixture(fixture, cli.folder);
-    await buildFixtureImage();
-    t.after(() => removeImage(FIXTURE_IMAGE));
-    for (const { Name, Labels } of readFixtureFile(fixture, 'containers.json')) {
-      await callDaemon('POST', `/containers/create?name=${Name}`, {
-        Image: FIXTURE_IMAGE,
-        Labels: { ...Labels, 'overcast-cfn.state-folder': stateDir },
-      });
-      assert.equal((await callDaemon('POST', `/containers${Name}/start`)).status, 204);
-    }
-    const listIds = async () => (await cli.containers()).map(({ Id }) => Id).sort();
-    const original = await listIds();
-    const deploy = async (revision: number) => {
-      const { result, stderr } = await cli.json(
-        `deploy service.yml --stack-name app --parameter-overrides Revision=${revision}`,
-      );
-      assert.equal(result.verdict, 'stable', stderr);
-      return listIds();
-    };
+describe('released state with Docker', { concurrency: true }, () => {
+  before(buildFixtureImage);
+  after(() => removeImage(FIXTURE_IMAGE));
 
-    const resumed = await deploy(1);
-    // A task that was still starting when the command was killed is started again.
-    if (fixture.endsWith('docker')) assert.deepEqual(resumed, original);
-    assert.equal(resumed.length, original.length);
-    const replaced = await deploy(2);
-    assert.deepEqual(
-      replaced.map((id) => resumed.includes(id)),
-      [false, false],
-    );
-    assert.equal((await cli.json('delete app')).result.stacks[0]?.status, 'DELETE_COMPLETE');
-    assert.deepEqual(await cli.containers(), []);
-  });
-}
+  for (const fixture of listFixtures('docker', 'interrupted')) {
+    test(`${fixture}: running containers are adopted, replaced and removed`, async (t) => {
+      const cli = createDockerCli(t);
+      const stateDir = restoreFixture(fixture, cli.folder);
+      for (const { Name, Labels } of readFixtureFile(fixture, 'containers.json')) {
+        await callDaemon('POST', `/containers/create?name=${Name}`, {
+          Image: FIXTURE_IMAGE,
+          Labels: { ...Labels, 'overcast-cfn.state-folder': stateDir },
+        });
+        assert.equal((await callDaemon('POST', `/containers${Name}/start`)).status, 204);
+      }
+      const listIds = async () => (await cli.containers()).map(({ Id }) => Id).sort();
+      const original = await listIds();
+      const deploy = async (revision: number) => {
+        const { result, stderr } = await cli.json(
+          `deploy service.yml --stack-name app --parameter-overrides Revision=${revision}`,
+        );
+        assert.equal(result.verdict, 'stable', stderr);
+        return listIds();
+      };
+
+      const resumed = await deploy(1);
+      // A task that was still starting when the command was killed is started again.
+      if (fixture.endsWith('docker')) assert.deepEqual(resumed, original);
+      assert.equal(resumed.length, original.length);
+      const replaced = await deploy(2);
+      assert.deepEqual(
+        replaced.map((id) => resumed.includes(id)),
+        [false, false],
+      );
+      assert.equal((await cli.json('delete app')).result.stacks[0]?.status, 'DELETE_COMPLETE');
+      assert.deepEqual(await cli.containers(), []);
+    });
+  }
+});
