@@ -37,18 +37,9 @@ describe('.ci/run', () => {
     assert.match(stdout, /^install: npm ci --no-audit.*^unit: npm test /ms);
     const suites = Object.keys(scripts).filter((name) => name.startsWith('test:'));
     for (const name of ['check:code', ...suites]) {
-      assert.match(stdout, new RegExp(`npm run ${name}( -- --except=\\S+)?$`, 'm'));
+      assert.match(stdout, new RegExp(`npm run ${name}$`, 'm'));
     }
     assert.doesNotMatch(stdout, /typecheck:all| audit/);
-  });
-
-  test('runs a file that one stage excludes in another stage', (t) => {
-    const { stdout, lines } = listStages(t);
-    const excluded = stdout.match(/(?<=--except=)\S+/g) ?? [];
-    assert.notEqual(excluded.length, 0);
-    for (const file of excluded) {
-      assert.equal(lines.filter((line) => line.endsWith(`npm test -- ${file}`)).length, 1, file);
-    }
   });
 
   test('--quick omits only the Docker, Kubernetes and Terraform suites and their setup', (t) => {
