@@ -82,6 +82,12 @@ export async function pushImage(reference: string): Promise<void> {
   await requestOrThrow('POST', `/images/${repository}/push?${new URLSearchParams({ tag })}`);
 }
 
+export async function tagImage(source: string, reference: string): Promise<void> {
+  const { repository, tag } = splitReference(reference);
+  const query = new URLSearchParams({ repo: repository, tag });
+  await requestOrThrow('POST', `/images/${source}/tag?${query}`);
+}
+
 /** Removes an image, even if a stopped container uses it. */
 export async function removeImage(reference: string): Promise<void> {
   await requestOrThrow('DELETE', `/images/${reference}?force=1`);

@@ -32,7 +32,7 @@ import {
 } from '../support/story.ts';
 import { createSession, createTestTransaction, deployText, REGISTRY } from '../support/world.ts';
 import { removeLabeled } from './docker-cli.ts';
-import { buildImage, removeImage } from './images.ts';
+import { buildImage, removeImage, tagImage } from './images.ts';
 
 /** The parts of a story's result that are independent of runtime and timing. */
 export interface StoryOutcome {
@@ -45,8 +45,7 @@ export interface StoryOutcome {
 }
 
 const NO_SECRETS = { hidden: {}, secrets: {} };
-const STEP_WAIT_MAX_MS = 4_000; // real time; events occur early in a story's waits
-const LAST_WAIT_MS = 60_000;
+const WAIT_LIMIT_MS = 60_000;
 
 export function readExpectedOutcome({ files }: Archive): StoryOutcome {
   const sections = new Map(files);
@@ -91,11 +90,13 @@ export async function runStoryInDocker(
     const service = () => (files.has('service') ? formatServices(session, shorten) : '');
     const messages = () =>
       [...new Set([...earlier, ...listServiceEvents(world)])].sort((a, b) => a.localeCompare(b));
-    await runSteps(session, steps, () => {
+    const hasSeen = (wanted: readonly string[]) => {
       const all = messages();
-      return (
-        service() === expected.service && expected.messages.every((item) => all.includes(item))
-      );
+      return wanted.every((item) => all.includes(item));
+    };
+    await runSteps(session, steps, {
+      hasReached: (ms) => hasSeen(listEventsBefore(ms, files.get('timeline of the steps') ?? '')),
+      isDone: () => service() === expected.service && hasSeen(expected.messages),
     });
     const outcome = { ending, messages: messages(), service: service() };
     await remove(session, ended);
@@ -106,7 +107,12 @@ export async function runStoryInDocker(
   }
 }
 
-async function runSteps(session: Session, steps: readonly Step[], isDone: () => boolean) {
+/** A wait ends as soon as its events have occurred, because Docker's speed depends on the machine. */
+async function runSteps(
+  session: Session,
+  steps: readonly Step[],
+  { hasReached, isDone }: { hasReached(storyMs: number): boolean; isDone(): boolean },
+) {
   const { world } = session;
   if (steps.length === 0) return;
   world.record = createRecord();
@@ -128,8 +134,8 @@ async function runSteps(session: Session, steps: readonly Step[], isDone: () => 
     pollIntervalSeconds: 1,
   } as const;
   const config: ControllerConfig = { registry: REGISTRY, stabilizing };
-  const runFor = async (ms: number, until: () => boolean) => {
-    const end = addMs(Date.now() as EpochMs, ms);
+  const waitUntil = async (until: () => boolean) => {
+    const end = addMs(Date.now() as EpochMs, WAIT_LIMIT_MS);
     const alarm = { step: () => undefined, nextDueMs: () => end, hasExternalWork: () => true };
     const controllers = [...createControllers(world, config, connection), alarm];
     await runUntil((now) => now.nowMs >= end || until(), world, {
@@ -139,13 +145,14 @@ async function runSteps(session: Session, steps: readonly Step[], isDone: () => 
     });
   };
   try {
+    let storyMs = 0;
     for (const step of steps) {
       if ('wait' in step) {
-        const ms = assertDefined(parseDurationMs(step.wait), 'a wait is a duration');
-        await runFor(Math.min(ms, STEP_WAIT_MAX_MS), () => false);
+        storyMs += assertDefined(parseDurationMs(step.wait), 'a wait is a duration');
+        await waitUntil(() => hasReached(storyMs));
       } else callStep(world, step);
     }
-    await runFor(LAST_WAIT_MS, isDone);
+    await waitUntil(isDone);
   } finally {
     await connection.close();
   }
@@ -180,10 +187,14 @@ async function buildStoryImages({ files }: Archive, world: World) {
     const canBePulled = behavior?.pull?.includes('ok') !== false;
     const name = `${failedPulls > 0 ? `${registry()}/` : ''}story-${run}/${reference}`;
     names[reference] = name;
-    const make = () => built.push(buildStoryImage(name, behavior));
-    if (failedPulls === 0) make();
-    else if (canBePulled)
-      void waitForFailures(world, failedPulls, gone.signal).then(make, () => undefined);
+    if (failedPulls === 0) built.push(buildStoryImage(name, behavior));
+    else if (canBePulled) {
+      // The next pull follows within a second, which is enough to tag an image but not to build it.
+      const hidden = `${name}-hidden`;
+      built.push(buildStoryImage(hidden, behavior));
+      const reveal = () => built.push(tagImage(hidden, name).then(() => name));
+      void waitForFailures(world, failedPulls, gone.signal).then(reveal, () => undefined);
+    }
   }
   await Promise.all(built);
   return {
@@ -234,6 +245,16 @@ function normalizeEnding(text: string): readonly string[] {
 function listServiceEvents({ record }: World): readonly string[] {
   return normalizeEvents(
     record.entries.map((event) => (event.type === 'ecs-service' ? event.message : '')),
+  );
+}
+
+/** The lines of a timeline start with minutes and seconds. */
+function listEventsBefore(ms: number, timeline: string): readonly string[] {
+  return normalizeEvents(
+    timeline.split('\n').filter((line) => {
+      const [, minutes, seconds] = /^(\d+):([\d.]+) /.exec(line) ?? [];
+      return (Number(minutes) * 60 + Number(seconds)) * 1000 < ms;
+    }),
   );
 }
 
