@@ -33,6 +33,11 @@ export function createStackFolder(t: Parameters<typeof createTempDir>[0]) {
   };
 }
 
+/** The `interruptible` option of a deployment that ends the watch of its containers at once. */
+export function interruptWatch(interrupt: () => void, effect: string): void {
+  if (effect.startsWith('predicting')) setImmediate(interrupt);
+}
+
 /** For example, `['stable', 'warning DATA-LOSS']`. Omits notes. */
 export function summarizeResult({ verdict, diagnosis }: ResultDocument): readonly string[] {
   const findings = diagnosis.filter(({ severity }) => severity !== 'note');

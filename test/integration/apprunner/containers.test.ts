@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { ContainerCreateOptions } from 'dockerode';
 import { openWorkspace } from '../../../src/deploy/workspace/workspace.ts';
-import { deleteStacks, deploy } from '../../../src/features/index.ts';
+import { type DeployRequest, deleteStacks, deploy } from '../../../src/features/index.ts';
 import { queryLogs } from '../../../src/features/stacks/logs.ts';
 import { queryServices } from '../../../src/features/stacks/read.ts';
 import { createTempDir } from '../../support/command.ts';
 import { withEnvironment } from '../../support/environment.ts';
-import { summarizeResult } from '../../support/stack-folder.ts';
+import { interruptWatch, summarizeResult } from '../../support/stack-folder.ts';
 import {
   type DaemonOptions,
   startContainerDaemon,
@@ -17,7 +17,7 @@ import {
 
 const toImage = (tag: string) => `public.ecr.aws/shop/web:${tag}`;
 const IMAGES = Object.fromEntries(
-  ['configured', 'good', 'crash', 'client', 'native', 'needy'].map((tag) => [
+  ['configured', 'good', 'crash', 'client', 'native', 'needy', 'watched'].map((tag) => [
     toImage(tag),
     'linux/amd64',
   ]),
@@ -82,9 +82,9 @@ function createProject(t: TestContext) {
   const target = join(folder, 'shop.yml');
   return {
     stateDir,
-    async deploy(text: string) {
+    async deploy(text: string, options: Partial<DeployRequest> = { watchMs: 0 }) {
       writeFileSync(target, text);
-      return (await deploy({ target, stateDir })).result;
+      return (await deploy({ target, stateDir, ...options })).result;
     },
   };
 }
@@ -165,11 +165,26 @@ test('App Runner services in containers', { concurrency: true }, async (t) => {
     assert.match(outside ?? '', /Connections to \S+ are not blocked locally/);
   };
 
+  const isWatched = async (subtest: TestContext) => {
+    const notes: string[] = [];
+    const result = await createProject(subtest).deploy(
+      `Resources:${buildService('watched', '', '')}`,
+      {
+        note: (text) => notes.push(text),
+        interruptible: interruptWatch,
+      },
+    );
+    assert.match(notes.join('\n'), /Watching its containers .* have run for about 85 s/);
+    assert.equal(result.verdict, 'stable');
+    assert.match(result.assumptions.join('\n'), /the watch was interrupted/);
+  };
+
   await withEnvironment({ DOCKER_HOST: `unix://${daemon.socketPath}` }, () =>
     Promise.all([
       t.test('an instance gets its command, size, variables and credentials', getsSettings),
       t.test('the old instance outlives a failed update', outlivesFailedUpdate),
       t.test('a rollback for a local problem stays undetermined', staysUndetermined),
+      t.test('an instance is watched for as long as AWS waits, or until Ctrl-C', isWatched),
       t.test('a cache is started, and blocked without a VPC connector', reachesThroughConnector),
     ]),
   );

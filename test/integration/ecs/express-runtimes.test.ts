@@ -22,7 +22,7 @@ import { splitExpressRouting } from '../../../src/runtime/backing/load-balancers
 import { HAPROXY_IMAGE } from '../../../src/runtime/containers/index.ts';
 import { withEnvironment } from '../../support/environment.ts';
 import { createExpressTemplate } from '../../support/express.ts';
-import { createStackFolder } from '../../support/stack-folder.ts';
+import { createStackFolder, interruptWatch } from '../../support/stack-folder.ts';
 import {
   type DaemonOptions,
   startContainerDaemon,
@@ -117,7 +117,14 @@ test('an Express service runs in Docker, with a local URL for its endpoint', asy
   const daemon = await startContainerDaemon(t, { localImages: here, reply: answerProxyCalls });
   const { deploy, folder } = createStackFolder(t);
   await withEnvironment({ DOCKER_HOST: `unix://${daemon.socketPath}` }, async () => {
-    const [stack] = (await deploy(createExpressTemplate(), { runtime: 'docker' })).stacks;
+    const notes: string[] = [];
+    const result = await deploy(createExpressTemplate(), {
+      runtime: 'docker',
+      note: (text) => notes.push(text),
+      interruptible: interruptWatch,
+    });
+    assert.match(notes.join('\n'), /Watching its containers .* load balancer's health check/);
+    const [stack] = result.stacks;
     assert.deepEqual([stack?.verdict, stack?.onAws?.verdict], ['stable', 'stable']);
     assert.match(`${stack?.localOutputs?.['Url']}`, /^http:\/\/127\.0\.0\.1:\d+$/);
     const configurations = daemon.requests.filter(({ path }) =>
