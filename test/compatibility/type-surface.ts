@@ -4,6 +4,11 @@ import { ROOT } from '../support/root.ts';
 
 let program: ts.Program | undefined;
 
+/** The build's declarations are much smaller than the source, and need no type inference. */
+function findDeclarations(file: string): string {
+  return join(ROOT, 'dist/lib', file.replace(/\.ts$/, '.d.ts'));
+}
+
 function createProgram(): ts.Program {
   const options = {
     strict: true,
@@ -14,7 +19,9 @@ function createProgram(): ts.Program {
   const host = ts.createCompilerHost(options);
   // The SDK's declarations are large, and no public type refers to them.
   host.fileExists = (file) => !file.includes('/@aws-sdk/') && ts.sys.fileExists(file);
-  const entries = ['src/index.ts', 'src/testing/index.ts'].map((file) => join(ROOT, file));
+  const entries = ['src/index.ts', 'src/testing/index.ts', 'src/runtime/world/index.ts'].map(
+    findDeclarations,
+  );
   return ts.createProgram(entries, options, host);
 }
 
@@ -25,7 +32,9 @@ function createProgram(): ts.Program {
 export function describeExports(file: string, only?: string): string[] {
   program ??= createProgram();
   const checker = program.getTypeChecker();
-  const module = checker.getSymbolAtLocation(program.getSourceFile(join(ROOT, file)) as ts.Node);
+  const module = checker.getSymbolAtLocation(
+    program.getSourceFile(findDeclarations(file)) as ts.Node,
+  );
   const roots = checker
     .getExportsOfModule(module as ts.Symbol)
     .filter(({ name }) => only === undefined || name === only)
@@ -74,7 +83,7 @@ export function describeExports(file: string, only?: string): string[] {
       enter(signature.getReturnType(), '()');
     }
     for (const index of checker.getIndexInfosOfType(type)) enter(index.type, '.*');
-    const properties = type.getProperties().filter(isOwnProperty).filter(isPublished);
+    const properties = type.getProperties().filter(isOwnProperty);
     for (const property of properties) {
       enter(
         checker.getTypeOfSymbol(property),
@@ -99,11 +108,6 @@ function isOptional(property: ts.Symbol): boolean {
   return (property.flags & ts.SymbolFlags.Optional) !== 0;
 }
 
-/** The build omits `@internal` members from the declarations. */
-function isPublished(property: ts.Symbol): boolean {
-  return !property.getJsDocTags().some(({ name }) => name === 'internal');
-}
-
 function isOwnProperty({ declarations = [] }: ts.Symbol): boolean {
-  return declarations.every((node) => !node.getSourceFile().isDeclarationFile);
+  return declarations.every((node) => node.getSourceFile().fileName.includes('/dist/lib/src/'));
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createTempDir, spawnCli } from '../support/command.ts';
+import { createTempDir, overcast, spawnCli } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 
 /** Writes an assembly without the CDK: `Api` depends on `Data`, and `Jobs` is independent. */
@@ -25,13 +25,9 @@ function createProject(t: TestContext, app = PLAIN_APP, settings = {}) {
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
   write('app.js', app);
   write('cdk.json', JSON.stringify({ app: 'app.js', ...settings }));
-  const run = (line: string, env = {}) =>
-    spawnCli(line.split(' '), folder, {
-      NODE_PATH: join(ROOT, 'node_modules'),
-      CDK_DEFAULT_ACCOUNT: '',
-      CDK_DEFAULT_REGION: '',
-      ...env,
-    });
+  // Only a new process can have its own environment variables.
+  const run = (line: string, env?: NodeJS.ProcessEnv) =>
+    env ? spawnCli(line.split(' '), folder, env) : overcast(line.split(' '), folder);
   const listNames = (line: string) => {
     const { stacks, items } = JSON.parse(run(`${line} --output json`).stdout);
     const all: { stackName?: string; StackName?: string }[] = stacks ?? items;
@@ -74,7 +70,7 @@ test('ls lists the stacks of the app, and destroy deletes only those and their d
 
 test('without a CDK app, ls and destroy apply to the deployed stacks', (t) => {
   const folder = createTempDir(t);
-  const run = (line: string) => spawnCli(line.split(' '), folder);
+  const run = (line: string) => overcast(line.split(' '), folder);
   writeFileSync(join(folder, 'q.yml'), 'Resources: { Queue: { Type: AWS::SQS::Queue } }');
   for (const name of ['web-a', 'jobs']) run(`deploy q.yml --stack-name ${name}`);
   assert.match(run('destroy api-*').stderr, /No deployed stack matches "api-\*"/);
@@ -102,7 +98,9 @@ test('a service in the public subnets of a cached VPC hangs without a public IP 
   const subnetGroups = [{ name: 'Edge', type: 'Public', subnets: [subnet] }];
   const vpc = { vpcId: 'vpc-0c1d', availabilityZones: [], subnetGroups };
   write('cdk.context.json', JSON.stringify({ [key]: vpc }));
-  const { code, stderr } = run('deploy --ephemeral --runtime simulation');
+  const { code, stderr } = run('deploy --ephemeral --runtime simulation', {
+    NODE_PATH: join(ROOT, 'node_modules'),
+  });
   assert.equal(code, 3, stderr);
   assert.match(stderr, /Using account 444455556666 in eu-north-1/);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createTempDir, spawnCli } from '../support/command.ts';
+import { createTempDir, overcast, spawnCli } from '../support/command.ts';
 import { assertGoldenFile } from '../support/golden.ts';
 import { ROOT } from '../support/root.ts';
 
@@ -17,6 +17,9 @@ const OUTCOMES: { readonly [template: string]: { status: string; code: number } 
   'host-port-rollout-after.yml': { status: 'CREATE_COMPLETE', code: 0 },
 };
 
+/** One sample for each exit code runs the bundled CLI in a process of its own. */
+const SPAWNED = ['web-service.yml', 'crash-loop.yml', 'migration.yml'];
+
 const templates = readdirSync(join(ROOT, 'templates')).filter(
   (name) => name.endsWith('.yml') && !name.includes('.scenario.'),
 );
@@ -30,7 +33,8 @@ for (const [name, { status, code }] of Object.entries(OUTCOMES)) {
     const comment =
       readFileSync(join(ROOT, 'templates', name), 'utf8').split('AWSTemplate')[0] ?? '';
     assert.match(comment, new RegExp(status));
-    const ran = spawnCli(buildArgs(name, createTempDir(t)));
+    const run = SPAWNED.includes(name) ? spawnCli : overcast;
+    const ran = run(buildArgs(name, createTempDir(t)));
     assert.equal(ran.code, code, ran.stderr);
     const golden = join(ROOT, 'test/e2e/golden', `${name}.txt`);
     const text = `${ran.stderr}--- result\n${ran.stdout}`;

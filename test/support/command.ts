@@ -17,8 +17,13 @@ export interface CliResult {
   readonly stderr: string;
 }
 
-/** Disables color and hides any Docker daemon on this machine. */
-const { FORCE_COLOR: _, ...inherited } = process.env;
+/** Disables color, and hides any Docker daemon and CDK defaults of this machine. */
+const {
+  FORCE_COLOR: _,
+  CDK_DEFAULT_ACCOUNT: _account,
+  CDK_DEFAULT_REGION: _region,
+  ...inherited
+} = process.env;
 const ENV = { ...inherited, NO_COLOR: '1', DOCKER_HOST: 'unix:///no-engine.sock' };
 const TIMEOUT_MS = 120_000;
 

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 
 /** An import or re-export. */
@@ -7,19 +8,32 @@ export interface ImportLine {
   readonly line: number; // 1-based
 }
 
+const importsByFile = new Map<string, readonly ImportLine[]>();
+
+/** Lists the imports of a file, which is parsed once for all the tests of a process. */
+export function readImports(path: string): readonly ImportLine[] {
+  const imports = importsByFile.get(path) ?? listImports(readFileSync(path, 'utf8'));
+  importsByFile.set(path, imports);
+  return imports;
+}
+
 /** Lists all imports, including those in types and expressions. */
 export function listImports(text: string): readonly ImportLine[] {
-  const file = ts.createSourceFile('file.ts', text, ts.ScriptTarget.Latest, true);
+  const file = ts.createSourceFile('file.ts', text, {
+    languageVersion: ts.ScriptTarget.Latest,
+    jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
+  });
+  const hasNestedImports = /\bimport\s*\(/.test(text);
   const found: ImportLine[] = [];
   const visit = (node: ts.Node): void => {
     const entry = readImport(node);
     if (entry !== undefined) {
-      const line = file.getLineAndCharacterOfPosition(node.getStart()).line + 1;
+      const line = file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1;
       found.push({ ...entry, line });
     }
-    ts.forEachChild(node, visit);
+    if (hasNestedImports) ts.forEachChild(node, visit);
   };
-  visit(file);
+  file.statements.forEach(visit);
   return found;
 }
 

@@ -5,12 +5,16 @@ const SUITE = /^(test\.)?(describe|suite)(\.\w+)?$/;
 const SHARED_OBJECT = /^(process\.env|globalThis|global)\b/;
 const MUTATOR = /^(Object\.(assign|defineProperty)|Reflect\.(set|deleteProperty))$/;
 const PROCESS_SETTER = /^(process\.(chdir|umask)|mock\.(method|getter|setter|timers\.enable))$/;
+/** A file without any of these cannot leak, and parsing is slow. */
+const CANDIDATE =
+  /(?<!\bt\.)\b(before|after)(Each)?\s*\(|process\.(env|chdir|umask)|\bglobal|\bmock\./;
 
 /**
  * Finds code that affects other test files in the same process: hooks outside `describe`, and
  * changes to the process while the file loads. Does not follow calls. Returns 1-based line numbers.
  */
 export function findLeaks(text: string): readonly number[] {
+  if (!CANDIDATE.test(text)) return [];
   const file = ts.createSourceFile('file.ts', text, ts.ScriptTarget.Latest, true);
   const lines: number[] = [];
   const visit = (node: ts.Node, isInSuite: boolean, runsOnLoad: boolean): void => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
@@ -12,7 +12,7 @@ import {
   MODULES,
   resolveImport,
 } from '../support/import-table.ts';
-import { type ImportLine, listImports } from '../support/imports.ts';
+import { type ImportLine, listImports, readImports } from '../support/imports.ts';
 import { ROOT } from '../support/root.ts';
 
 const SOURCE = join(ROOT, 'src');
@@ -20,7 +20,7 @@ const SOURCE = join(ROOT, 'src');
 const FILES = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.ts'))
   .map((name) => name.replaceAll('\\', '/'))
-  .map((file) => ({ file, imports: listImports(readFileSync(join(SOURCE, file), 'utf8')) }));
+  .map((file) => ({ file, imports: readImports(join(SOURCE, file)) }));
 
 const GRAPH = new Map(
   FILES.map(({ file, imports }) => [

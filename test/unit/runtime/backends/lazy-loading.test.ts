@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
 import { test } from 'node:test';
-import { listImports } from '../../../support/imports.ts';
+import { readImports } from '../../../support/imports.ts';
 import { ROOT } from '../../../support/root.ts';
 
 test('importing the library loads only the descriptors and state of the container runtimes', () => {
   const loaded = new Set(['src/index.ts']);
   for (const file of loaded) {
-    for (const { kind, specifier } of listImports(readFileSync(join(ROOT, file), 'utf8'))) {
+    for (const { kind, specifier } of readImports(join(ROOT, file))) {
       if (kind === 'static' && specifier.startsWith('.'))
         loaded.add(join(dirname(file), specifier));
     }
