@@ -44,8 +44,9 @@ await runStep('notices', [...bundledFileLists, 'scripts/build', 'data/NOTICE.txt
   writeNotices(NOTICES, bundledFileLists),
 );
 if (process.argv.includes('--tests')) {
+  // This project does not follow imports: `src` is compiled, and package types are slow to read.
   await runStep('tests', ['test', 'scripts'], ['dist/lib/test', 'dist/lib/scripts'], () =>
-    compile('tsconfig.json'),
+    compile('scripts/build/tsconfig.tests.json'),
   );
 }
 

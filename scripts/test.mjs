@@ -15,6 +15,7 @@ import {
 import { availableParallelism } from 'node:os';
 import { join, normalize } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { divideIntoShards } from './test-shards.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
@@ -57,13 +58,12 @@ if (files.length === 0) throw new Error(`No test files match ${paths.join(' ')}`
 execFileSync(process.execPath, ['scripts/build.mjs', '--tests'], { stdio: 'inherit' });
 
 const isExternal = files.some((file) => EXTERNAL.test(file));
-// A process per file would load and warm up the product hundreds of times. There are more shards
-// than cores because some tests wait on real timers.
-const count = isExternal ? 1 : Math.min(files.length, availableParallelism() + 3, 12);
+// A process per file would load and warm up the product hundreds of times. There is one more shard
+// than there are cores, because some tests wait on real timers.
+const count = isExternal ? 1 : Math.min(availableParallelism() + 1, 12);
 const directory = mkdtempSync('dist/shards-');
-const shards = Array.from({ length: count }, (_, shard) => {
-  const imports = files
-    .filter((_, index) => index % count === shard)
+const shards = (isExternal ? [files] : divideIntoShards(files, count)).map((members, shard) => {
+  const imports = members
     .map((file) => pathToFileURL(join('dist/lib', file.replace(/\.ts$/, '.js'))))
     .map((url) => `import ${JSON.stringify(url)};\n`);
   const entry = join(directory, `${shard}.js`);
