@@ -9,10 +9,14 @@ import {
   type NonRootUser,
   toFaultFacts,
 } from '../../input/images/index.ts';
+import {
+  findInventedContainerValues,
+  type InventedContainerValues,
+} from '../../input/language/index.ts';
 import type { LintResource } from './check-resources.ts';
 import { toPropertyPath } from './problems.ts';
 import { findServiceTaskDefinition, getReferencedId, OPAQUE_TYPE, refersTo } from './references.ts';
-import type { LintContext, LintProblem } from './rule.ts';
+import { type LintContext, type LintModel, type LintProblem } from './rule.ts';
 
 /** A container of a service, with what its definition and image imply. */
 export interface InferredContainer extends ContainerInference {
@@ -40,7 +44,7 @@ export function listInferredContainers(
     .map(({ ContainerName }) => ContainerName);
   return inferTaskDefinition(properties, {
     profiles,
-    invented: model.invented,
+    ...findInventedValues(model, logicalId),
     readVariable,
   }).flatMap((inference, index) => {
     if (isImageDescribed?.(definitions[index]?.['Image'])) return [];
@@ -49,6 +53,10 @@ export function listInferredContainers(
     const isRequired = isEssential || awaited.includes(name);
     return { ...inference, path, definition: definitions[index] ?? {}, isRequired };
   });
+}
+
+export function findInventedValues(model: LintModel, logicalId: string): InventedContainerValues {
+  return findInventedContainerValues(new Map([['', model]]), '', logicalId);
 }
 
 /** Lists the containers of all services, once for each task definition. */
@@ -63,10 +71,11 @@ export function listServiceContainers(context: LintContext): readonly InferredCo
 
 /** Returns undefined for root and for an unknown user. */
 export function findContainerUser(
-  { spec, definition: { User: user } }: InferredContainer,
+  { spec, path, definition: { User: user } }: InferredContainer,
   { model }: LintContext,
 ): NonRootUser | undefined {
-  if (typeof user === 'object' || model.invented?.includes(String(user))) return undefined;
+  const { invented } = findInventedValues(model, String(path[1]));
+  if (typeof user === 'object' || invented.includes(String(user))) return undefined;
   return findNonRootUser(spec, user === undefined || user === '' ? undefined : String(user));
 }
 

@@ -109,7 +109,7 @@ export interface LintContext extends LintInput {
 
 /** A stack model. For a template that does not compile, only the resources are available. */
 export interface LintModel
-  extends Partial<Pick<StackModel, 'outputs' | 'capabilities' | 'invented'>> {
+  extends Partial<Pick<StackModel, 'outputs' | 'capabilities' | 'invented' | 'origins'>> {
   readonly resources: { readonly [logicalId: string]: LintResource };
 }
 

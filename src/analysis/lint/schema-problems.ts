@@ -42,10 +42,18 @@ export function toSchemaProblem(
   return {
     code: isUnconfirmed ? 'MAY-BE-REJECTED' : toCode(violation.keyword),
     severity,
+    ...(violation.keyword === 'type' &&
+      schemas.some(acceptsScalar) && { facts: { isScalar: true } }),
     path: missing === undefined ? path : [...path, missing],
     title: `${logicalId} (${type})${pointer === '' ? '' : `, ${pointer}`}: ${summarizeViolation(violation) ?? problem}`,
     hint: `${isUnconfirmed ? caveat : ''}${suggestCorrection(violation, schemas, properties)}`,
   };
+}
+
+function acceptsScalar({ type }: JsonObject): boolean {
+  return [type]
+    .flat()
+    .some((name) => name === 'integer' || name === 'number' || name === 'boolean');
 }
 
 function toCode(keyword: string): FindingCode {

@@ -75,6 +75,14 @@ export {
 export { createLimiter, type Limiter } from './limiter.ts';
 export { escapeLogCommands } from './log-commands.ts';
 export type { NetworkHop } from './network-hop.ts';
+export {
+  describeOrigin,
+  indexOrigins,
+  isGuess,
+  type Origin,
+  type Origins,
+  toInputKey,
+} from './origin.ts';
 export { listPipelineTokens, replacePipelineTokens } from './pipeline-tokens.ts';
 export {
   containsPlaceholder,

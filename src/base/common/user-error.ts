@@ -1,3 +1,5 @@
+import type { Path } from './json.ts';
+import type { Origin } from './origin.ts';
 import type { SourceSpan } from './source-span.ts';
 
 /**
@@ -26,9 +28,15 @@ export type UserErrorCode =
   | 'NotAvailable';
 
 /** Identifies a problem for callers that must not depend on the wording of an error. */
-export interface UserErrorDetail {
-  readonly kind: 'missing-parameters';
-}
+export type UserErrorDetail =
+  | { readonly kind: 'missing-parameters' }
+  | {
+      readonly kind: 'rejected-value';
+      /** The part of the template whose evaluation failed. */
+      readonly path: Path;
+      /** The inputs that this part read. The compiler fills them in. */
+      readonly origins: Origin[];
+    };
 
 export interface UserErrorDetails {
   /** How to fix the problem. */

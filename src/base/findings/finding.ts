@@ -1,10 +1,11 @@
-import type {
-  EpochMs,
-  JsonValue,
-  LogicalId,
-  NetworkHop,
-  Path,
-  SourceSpan,
+import {
+  type EpochMs,
+  type JsonValue,
+  type LogicalId,
+  type NetworkHop,
+  type Origin,
+  type Path,
+  type SourceSpan,
 } from '../common/index.ts';
 import type { FailureCause } from '../events/index.ts';
 import type { FindingCode } from './catalog.ts';
@@ -22,6 +23,8 @@ export interface Finding {
   /** The location to change, if it is in the template. */
   readonly where: FindingLocation | null;
   readonly evidence: readonly FindingEvidence[];
+  /** The inputs of the values that the finding is about. */
+  readonly restsOn?: readonly Origin[];
   readonly hint?: string;
   readonly command?: string;
   readonly networkPath?: readonly NetworkHop[];
@@ -78,6 +81,8 @@ export interface FindingFacts {
   readonly isDuringRollback?: true;
   /** The fault follows from a Dockerfile, so it holds for any name of the image. */
   readonly isFromDockerfile?: true;
+  /** The property takes a number or a Boolean, so another string could have the right type. */
+  readonly isScalar?: true;
   /** A `CMD` for the image that may correct the fault. */
   readonly imageCommand?: readonly string[];
   /** A value for the property at `where` that may correct the fault. */

@@ -60,13 +60,15 @@ export function describeRejection(
   };
   if (error instanceof AnnotationError) return { failure, findings: error.findings };
   const findings = assignToTarget(
-    [error, ...error.others].map(({ code, message, hint, span }) => ({
+    [error, ...error.others].map(({ code, message, hint, span, detail }) => ({
       code: code === 'ValidationError' ? 'TEMPLATE-REFUSED' : 'INPUT-UNUSABLE',
       severity: 'error',
       title: message,
       ...toFindingTarget(span, template && span && findEnclosingPath(template, span)),
       evidence: [],
       hint,
+      ...(detail?.kind === 'rejected-value' &&
+        detail.origins.length > 0 && { restsOn: detail.origins }),
     })),
     { template, stackName },
   );

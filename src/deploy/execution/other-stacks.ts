@@ -16,7 +16,7 @@ import {
   stepEngine,
   updateStack,
 } from '../../cloudformation/engine/index.ts';
-import type { NoEchoValues } from '../../input/language/index.ts';
+import { listInventedValues, type NoEchoValues } from '../../input/language/index.ts';
 import { parseTemplate } from '../../input/template/index.ts';
 import {
   beginOperation,
@@ -64,7 +64,11 @@ export function createOtherStacks(
       const sibling = findSibling(stack);
       const home = sibling?.world ?? world;
       const engine = createEngine(home);
-      const options = { invent: (stack.model.invented ?? []).length > 0, capabilities: [], worlds };
+      const options = {
+        invent: listInventedValues(stack.model).length > 0,
+        capabilities: [],
+        worlds,
+      };
       const plan = planDeploy(home, engine.registry, toTarget(home, stack, parameters), options);
       if (plan.step === 'nothing') {
         throw new UserError('ValidationError', 'No updates are to be performed.', {

@@ -22,11 +22,9 @@ import { toCdkTerms } from './cdk-terms.ts';
 import { addCoverage } from './coverage.ts';
 import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
 import { locateFindings } from './failure-locations.ts';
-import { excuseInventedFailures } from './invented-failures.ts';
+import { addFindingOrigins, applyGuessPolicy } from './guess-policy.ts';
 import { demoteInventedFixes } from './invented-fixes.ts';
-import { demoteInventedWarnings } from './invented-warnings.ts';
 import { addNestedPlaceholders } from './nested-placeholders.ts';
-import { nameParameterDefaults } from './parameter-defaults.ts';
 import { explainRetainedNames } from './retained-names.ts';
 import { markUnreadFacts } from './unread-facts.ts';
 import { suppressWarnings } from './warning-policy.ts';
@@ -56,7 +54,6 @@ const PIPELINE = {
     'resource-access': addResourceAccessWarnings,
     locate: forEachStack(locateFindings),
     'retained-names': forEachStack(explainRetainedNames),
-    'parameter-defaults': forEachStack(nameParameterDefaults),
     'nested-placeholders': addNestedPlaceholders,
     'plan-warnings': forEachStack(addPlanWarnings),
     'untried-scenario': forEachStack(addUntriedScenario),
@@ -77,8 +74,8 @@ const PIPELINE = {
     'cdk-terms': (reports, { targets }) => toCdkTerms(reports, targets),
     'shared-causes': (reports) =>
       reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),
-    'invented-values': (reports) => reports.map(excuseInventedFailures),
-    'invented-warnings': (reports) => reports.map(demoteInventedWarnings),
+    origins: (reports, { targets, worlds }) => addFindingOrigins(reports, targets, worlds),
+    guesses: (reports) => reports.map(applyGuessPolicy),
     'invented-fixes': (reports) => reports.map(demoteInventedFixes),
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds)),

@@ -3,13 +3,20 @@ import {
   deriveSeed,
   type Environment,
   formatArn,
+  indexOrigins,
+  type Origin,
   type StackId,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { assignToStack, type Finding } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import type { Registry } from '../../cloudformation/schemas/index.ts';
-import { type CompiledTemplate, type CompileInputs, compile } from '../../input/language/index.ts';
+import {
+  type CompiledTemplate,
+  type CompileInputs,
+  compile,
+  type GeneratedPlaceholder,
+} from '../../input/language/index.ts';
 import { omitSecrets, type Template } from '../../input/template/index.ts';
 import { countOperations, getSeedSuffix, type World } from '../../runtime/world/index.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
@@ -70,6 +77,7 @@ export function checkRequest(
       parameters: target.parameters,
       invent: options.invent,
       invented: target.invented ?? [],
+      origins: { ...target.origins, ...indexOrigins((target.inventions ?? []).map(toOrigin)) },
       substitutions: files.substitutions,
       onChoice: options.onChoice,
       ...(target.parentResource && { parentResource: target.parentResource }),
@@ -110,6 +118,10 @@ export function checkRequest(
       }).map((finding) => assignToStack(finding, stackName)),
     ],
   };
+}
+
+function toOrigin({ kind: input, name, value }: GeneratedPlaceholder): Origin {
+  return { kind: 'invented', input, name, value };
 }
 
 /** Returns the static findings that can explain a failure of the stack. */

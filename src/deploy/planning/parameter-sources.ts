@@ -25,7 +25,15 @@ export function applyParameterSources(target: LinkedTarget, worlds: readonly Wor
       return value === undefined ? [] : [[name, String(value)] as const];
     }),
   );
-  return { ...target, parameters: { ...target.parameters, ...Object.fromEntries(values) } };
+  const origins = values.map(([name]) => {
+    const { stack, output } = target.parameterSources?.[name] ?? {};
+    return [`parameter ${name}`, { kind: 'given', input: 'output', name: `${stack}.${output}` }];
+  });
+  return {
+    ...target,
+    parameters: { ...target.parameters, ...Object.fromEntries(values) },
+    origins: { ...target.origins, ...Object.fromEntries(origins) },
+  };
 }
 
 export function isListedDependency({ dependsOn = [] }: LinkedTarget, other: StackTarget): boolean {

@@ -1,20 +1,15 @@
-import { isEcsServiceType, UserError } from '../../base/common/index.ts';
+import { isEcsServiceType, isGuess, UserError } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import type { Registry } from '../../cloudformation/schemas/index.ts';
-import type { PlaceholderChoice } from '../../input/language/index.ts';
+import { type PlaceholderChoice, type StackModel } from '../../input/language/index.ts';
 import type { World } from '../../runtime/world/index.ts';
+import { isRetainedConflict, toErrorKey, traceFinding } from '../origins/trace-finding.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { checkRequest, type PlanOptions } from './check-request.ts';
 import { compileStackTree } from './nested-plans.ts';
 import { createPendingOutputs } from './pending-outputs.ts';
-import {
-  createProximityTest,
-  isRejectedOption,
-  isRetainedConflict,
-  type Proximity,
-  type SurveyedTemplate,
-} from './placeholder-suspects.ts';
+import { createProximityTest, isRejectedOption, type Proximity } from './placeholder-suspects.ts';
 
 /** How many other sets of values `--invent` tries (`docs/reference/cli.md#placeholders`). */
 const RETRIES_MAX = 12;
@@ -26,9 +21,10 @@ export interface PlaceholderAttempt {
   readonly findings: readonly Finding[];
 }
 
-/** The templates of a stack, and the values in them that `--invent` can change. */
+/** A stack with its nested stacks, and the values in them that `--invent` can change. */
 interface Survey {
-  readonly tree: readonly SurveyedTemplate[];
+  /** By stack name. Empty if the template is rejected. */
+  readonly models: ReadonlyMap<string, StackModel>;
   readonly choices: readonly PlaceholderChoice[];
 }
 
@@ -42,6 +38,8 @@ interface Suspect {
   readonly choice: PlaceholderChoice;
   readonly error: Finding;
   readonly proximity: Proximity;
+  /** Whether the error is independent of the choice if it occurs with each of its values. */
+  readonly isDecidable: boolean;
   readonly survey: Survey;
   readonly target: StackTarget;
 }
@@ -65,10 +63,13 @@ export function surveyPlaceholders(
   try {
     const root = checkRequest(world, registry, target, listening);
     const stacks = compileStackTree(world, registry, root, listening, createPendingOutputs());
-    return { tree: stacks.map(({ compiled }) => compiled), choices };
+    return {
+      models: new Map(stacks.map((one) => [one.target.stackName, one.compiled.model])),
+      choices,
+    };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return { tree: [{ template: target.template }], choices }; // The attempt reports the error.
+    return { models: new Map(), choices }; // The attempt reports the error.
   }
 }
 
@@ -82,16 +83,29 @@ export async function searchPlaceholders<T extends PlaceholderAttempt>(
 ): Promise<T> {
   const queue = listRetries(first, listSuspects(first, survey));
   let best = first;
+  const repeats = new Map<string, number>();
+  const independent: string[] = [];
+  const recordRepeat = ({ error, choice, isDecidable }: Retry): void => {
+    const key = toErrorKey(error, choice);
+    repeats.set(key, (repeats.get(key) ?? 0) + 1);
+    if (isDecidable && repeats.get(key) === choice.count - 1) independent.push(key);
+  };
   for (let tried = 0; tried < RETRIES_MAX; ) {
     const retry = queue.shift();
     if (retry === undefined) break;
     const changed = applyRetry(retry);
-    if (hidesError(retry, survey(changed))) continue;
+    if (hidesError(retry, survey(changed))) {
+      recordRepeat(retry);
+      continue;
+    }
     tried += 1;
     const attempt = await run(retry.targets.map((one) => (one === retry.target ? changed : one)));
     const errors = listErrors(attempt);
     if (errors.length === 0) return attempt;
-    if (errors.some((error) => toErrorKey(error) === toErrorKey(retry.error))) continue;
+    const key = toErrorKey(retry.error, retry.choice);
+    const repeated = errors.filter((error) => toErrorKey(error, retry.choice) === key);
+    if (repeated.length > 0) recordRepeat(retry);
+    if (repeated.some(({ where }) => where?.line === retry.error.where?.line)) continue;
     const suspects = listSuspects(attempt, survey);
     const next = listRetries(attempt, suspects);
     // A rejection comes before any other error, so reaching one is no progress, and passing one is.
@@ -105,15 +119,13 @@ export async function searchPlaceholders<T extends PlaceholderAttempt>(
     if (isProgress) best = attempt;
     queue.unshift(...next);
   }
-  return best;
+  if (independent.length === 0) return best;
+  const targets = best.targets.map((target) => ({ ...target, independentErrors: independent }));
+  return { ...best, targets };
 }
 
 function listErrors({ findings }: PlaceholderAttempt): readonly Finding[] {
   return findings.filter(({ severity }) => severity === 'error');
-}
-
-function toErrorKey({ code, logicalId, where }: Finding): string {
-  return `${code} ${logicalId} ${where?.path} ${where?.line}`;
 }
 
 const PROXIMITIES: readonly Proximity[] = ['value', 'condition', 'neighbor'];
@@ -127,19 +139,26 @@ function listSuspects(
   const errors = listErrors(attempt).filter(
     (error) => !isRetainedConflict(error) && !isRejectedOption(error),
   );
-  const all = attempt.targets.flatMap((target) => {
-    const own = errors.filter(({ stackName }) =>
-      `${stackName}-`.startsWith(`${target.stackName}-`),
+  if (errors.length === 0) return [];
+  const surveys = attempt.targets.map((target) => ({ target, survey: surveyTarget(target) }));
+  const models = new Map(surveys.flatMap(({ survey }) => [...survey.models]));
+  const all = errors.flatMap((error) => {
+    // A nested stack has a provisional name until it is deployed.
+    const names = [...models.keys()].filter((name) => belongsTo(error, name));
+    const isNested = error.restsOn === undefined && !models.has(error.stackName);
+    const surveyed = { ...error, stackName: (isNested && names.at(-1)) || error.stackName };
+    const getProximity = createProximityTest(surveyed, models);
+    const guesses = traceFinding(surveyed, models).filter(({ origin }) => isGuess(origin));
+    return surveys.flatMap(({ target, survey }) =>
+      survey.choices.flatMap((choice): Suspect | [] => {
+        const proximity = getProximity(choice, belongsTo(error, target.stackName));
+        // Two values may have to change together.
+        const isDecidable = proximity === 'condition' || (choice.isClosed && guesses.length === 1);
+        return proximity === undefined
+          ? []
+          : { choice, error, proximity, isDecidable, survey, target };
+      }),
     );
-    if (own.length === 0) return [];
-    const survey = surveyTarget(target);
-    return own.flatMap((error) => {
-      const getProximity = createProximityTest(error, survey.tree);
-      return survey.choices.flatMap((choice) => {
-        const proximity = getProximity(choice);
-        return proximity === undefined ? [] : [{ choice, error, proximity, survey, target }];
-      });
-    });
   });
   const sorted = PROXIMITIES.flatMap((level) => all.filter(({ proximity }) => proximity === level));
   return sorted.filter(
@@ -149,6 +168,10 @@ function listSuspects(
         ({ choice, target }) => choice.key === suspect.choice.key && target === suspect.target,
       ),
   );
+}
+
+function belongsTo({ stackName }: Finding, ancestor: string): boolean {
+  return `${stackName}-`.startsWith(`${ancestor}-`);
 }
 
 function isChanged({ target, choice }: Suspect): boolean {
@@ -178,8 +201,8 @@ function applyRetry({ target, choice, index }: Retry): StackTarget {
 
 /** A value that turns off a service, or the resource that failed, proves nothing about it. */
 function hidesError({ error, proximity, survey }: Retry, changed: Survey): boolean {
-  const [before = [], after = []] = [survey, changed].map(({ tree }) =>
-    tree.flatMap(({ model }) => Object.values(model?.resources ?? {})),
+  const [before = [], after = []] = [survey, changed].map(({ models }) =>
+    [...models.values()].flatMap(({ resources }) => Object.values(resources)),
   );
   const countServices = (resources: typeof before) =>
     resources.filter(

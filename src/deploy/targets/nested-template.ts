@@ -14,6 +14,7 @@ import { NESTED_STACK, toNestedStackRequest } from '../../cloudformation/resourc
 import {
   type CompiledTemplate,
   createPendingToken,
+  listInventedValues,
   type ResourceModel,
 } from '../../input/language/index.ts';
 import { parseTemplate } from '../../input/template/index.ts';
@@ -80,7 +81,7 @@ export function matchProjectTemplate(
   const { url, parent } = reference;
   const isRemote =
     /^(https?|s3):\/\//.test(url) ||
-    (invents && parent.invented?.some((text) => url.startsWith(text)));
+    (invents && listInventedValues(parent).some((text) => url.startsWith(text)));
   return isRemote ? matchTemplate(reference, projectTemplates) : { kind: 'none' };
 }
 

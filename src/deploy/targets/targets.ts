@@ -4,8 +4,11 @@ import {
   DEFAULT_ACCOUNT,
   DEFAULT_REGION,
   type Environment,
+  indexOrigins,
   isObject,
   type JsonObject,
+  type Origin,
+  type Origins,
   reportInput,
   UserError,
 } from '../../base/common/index.ts';
@@ -86,6 +89,10 @@ export interface StackTarget {
   readonly pendingParameters?: readonly string[];
   /** Placeholder strings. Names that contain them are not validated. */
   readonly invented?: readonly string[];
+  /** Where the inputs come from, unless the options give them. */
+  readonly origins?: Origins;
+  /** Errors that occur with every value of one placeholder, as keys from `toErrorKey`. */
+  readonly independentErrors?: readonly string[];
   /** For a nested stack: the parent resource that supplies its parameters. */
   readonly parentResource?: ParentStackResource;
   /** Environment fields that the user left unset. An existing stack determines them. */
@@ -131,7 +138,13 @@ export function openTargets(options: TargetOptions, scenario: Scenario | undefin
   const fromFile = readParameters(options.parametersFile, resolveStackName(options));
   const parameters = { ...scenario?.parameters, ...fromFile.values, ...options.parameterOverrides };
   const opened = openAll(options, scenario, parameters);
-  const stacks = addImageTokens(opened.stacks, options);
+  const source = options.parametersFile && toDisplayPath(options.parametersFile);
+  const origins = Object.keys(fromFile.values).flatMap((name): Origin | [] =>
+    source && !Object.hasOwn(options.parameterOverrides, name)
+      ? { kind: 'given', input: 'parameter', name, source }
+      : [],
+  );
+  const stacks = addImageTokens(opened.stacks, options).map((stack) => addOrigins(stack, origins));
   const notes = [...fromFile.notes, ...opened.notes];
   if (options.resourcesToImport === undefined) return { stacks, notes };
   if (options.importExistingResources) {
@@ -151,6 +164,15 @@ export function openTargets(options: TargetOptions, scenario: Scenario | undefin
     );
   }
   return { stacks: stacks.map((stack) => ({ ...stack, resourcesToImport })), notes };
+}
+
+/** Later origins replace earlier ones of the same input. */
+export function addOrigins<Target extends StackTarget>(
+  target: Target,
+  origins: readonly Origin[],
+): Target {
+  if (origins.length === 0) return target;
+  return { ...target, origins: { ...target.origins, ...indexOrigins(origins) } };
 }
 
 /** Other images are replaced only in the container runtime, so that their registries are checked. */
@@ -276,13 +298,15 @@ function openAssemblyTargets(options: TargetOptions, inputs: SharedInputs): Targ
   const notes = [...assembly.notes];
   const lookedUp = readContextSubnets(options.target);
   const problems = readSynthesisProblems(options.target);
+  const name = assembly.missingLookups.join(', ');
+  const origins = indexOrigins(name === '' ? [] : [{ kind: 'assumed', input: 'lookup', name }]);
   const stacks = chosen.flatMap((artifact) => {
     const dependsOn = listTransitiveDependencies(artifact, assembly.stacks);
     const target = toAssemblyTarget(artifact, inputs, options.tags ?? {});
     const { id, metadataFile } = artifact;
     const metadata = metadataFile === undefined ? {} : { metadataFile };
     const annotations = listAnnotationFindings(problems, artifact, options);
-    const known = { lookedUp, invented: assembly.dummies, annotations };
+    const known = { lookedUp, invented: assembly.dummies, annotations, origins };
     const stack = { ...target, ...known, artifact: { id, dependsOn, ...metadata } };
     if (hasResources(stack.template)) return [stack];
     notes.push(`Skipping stack ${artifact.stackName}: it has no resources`);

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
 import { UserError } from '../../base/common/index.ts';
-import type { StackModel } from '../../input/language/index.ts';
+import { listInventedValues, type StackModel } from '../../input/language/index.ts';
 import {
   describeNestedMismatch,
   listNestedCandidates,
@@ -20,7 +20,7 @@ export interface TemplateReference {
   readonly url: string;
   /** The names of the parameters that the parent passes. */
   readonly parameters: readonly string[];
-  readonly parent: Pick<StackModel, 'resources' | 'invented'>;
+  readonly parent: Pick<StackModel, 'resources' | 'invented' | 'origins'>;
 }
 
 /**
@@ -35,7 +35,7 @@ export function matchTemplate(
   // A real key prefix ends with a slash, which a placeholder lacks.
   const variants = [
     path,
-    ...(parent.invented ?? []).map((text) => path.replaceAll(text, '/')),
+    ...listInventedValues(parent).map((text) => path.replaceAll(text, '/')),
   ].filter((text) => text.includes('/'));
   if (variants.length === 0) return { kind: 'none' };
   const own = new Set(Object.values(parent.resources).map(({ source }) => resolve(source.file)));

@@ -1,6 +1,6 @@
 import { isObject, type JsonObject } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { findToken, hasDigest } from '../../input/language/index.ts';
+import { findToken, hasDigest, listInventedValues } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { digestSecret } from './secret-digests.ts';
@@ -28,7 +28,7 @@ export function applyPreviousValues(
   );
   const known = Object.entries({ ...scenario?.parameters, ...previous });
   // A placeholder may have stood in for an empty default, and an explicit value would prevent that.
-  const hasPlaceholders = (existing?.model.invented ?? []).length > 0;
+  const hasPlaceholders = listInventedValues(existing?.model ?? {}).length > 0;
   const isEmptyDefault = (name: string, value: unknown) =>
     hasPlaceholders && value === '' && previous[name] === '' && getDefault(declared, name) === '';
   const retained = Object.fromEntries(
@@ -56,9 +56,15 @@ export function getPreviousValues(
   { model, stackId }: Pick<Stack, 'model' | 'stackId'>,
   declared: JsonObject,
 ): { readonly [name: string]: string } {
-  const { parameters, invented = [] } = model;
+  const { parameters, invented = [], origins } = model;
+  const isInvented = (name: string, shown: string): boolean => {
+    const origin = origins?.inputs[`parameter ${name}`];
+    return (
+      invented.includes(shown) || (origin?.kind === 'invented' && origin.input === 'parameter')
+    );
+  };
   const values = Object.entries(parameters).flatMap(([name, { type, noEcho, shown, value }]) => {
-    if (!noEcho) return invented.includes(shown) ? [] : [[name, shown]];
+    if (!noEcho) return isInvented(name, shown) ? [] : [[name, shown]];
     if (type.startsWith('AWS::SSM::')) return []; // The SSM parameter name is not stored.
     const defaultValue = getDefault(declared, name);
     const isDefault =

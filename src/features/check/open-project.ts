@@ -3,7 +3,7 @@ import { formatChoices, suggestName, UserError } from '../../base/common/index.t
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { keepDeclaredParameters } from '../../deploy/targets/base-targets.ts';
-import { openTargets, resolveStackName } from '../../deploy/targets/targets.ts';
+import { addOrigins, openTargets, resolveStackName } from '../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import type {
   Project,
@@ -99,8 +99,11 @@ function openTemplate(
     const sources = Object.entries(parameterSources).filter(
       ([key]) => Object.hasOwn(getDeclarations(opened), key) && !Object.hasOwn(given, key),
     );
+    const origins = (stack.origins ?? []).filter(
+      ({ input, name: key }) => input !== 'parameter' || !Object.hasOwn(given, key),
+    );
     return {
-      ...opened,
+      ...addOrigins(opened, origins),
       dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
       ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
     };

@@ -126,11 +126,13 @@ async function validateAll(
   const { world, registry, invent } = context;
   const survey = (target: StackTarget) => surveyPlaceholders(world, registry, target, context);
   const first = await run(targets);
-  const { all } = invent ? await searchPlaceholders(first, { survey, run }) : first;
+  const { all, targets: chosen } = invent
+    ? await searchPlaceholders(first, { survey, run })
+    : first;
   const { ignore = [], failOn = 'error' } = options;
   // Nothing runs, so no scenario affects the findings.
   const omit = ['earlier-scenario', 'unread-facts'] as const;
-  const reports = await completeFindings(all, { targets, worlds: [], ignore, omit });
+  const reports = await completeFindings(all, { targets: chosen, worlds: [], ignore, omit });
   const result = buildResultDocument({ ...summarizeRuns([], reports), seed: 0, failOn });
   return { result, interrupted: false };
 }

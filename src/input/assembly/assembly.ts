@@ -29,7 +29,12 @@ export function openAssembly(folder: string): Assembly {
   if (stacks.length === 0) throw createNoStacksError(root.document);
   const missing = [...new Set(listMissingContext(root))];
   if (missing.length > 0) notes.push(formatMissingContext(missing));
-  return { stacks, dummies: missing.length > 0 ? DUMMY_VALUES : [], notes };
+  return {
+    stacks,
+    dummies: missing.length > 0 ? DUMMY_VALUES : [],
+    missingLookups: missing,
+    notes,
+  };
 }
 
 function createNoStacksError(document: AssemblyDocument): UserError {

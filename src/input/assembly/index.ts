@@ -5,7 +5,7 @@ export { hasPythonApp } from './app-language.ts';
 export { openAssembly } from './assembly.ts';
 export { readConstructClasses, readConstructPaths } from './construct-classes.ts';
 export { readConstructSources } from './construct-sources.ts';
-export { type ContextSubnets, readContextSubnets } from './context-lookups.ts';
+export { type ContextSubnets, DUMMY_VALUES, readContextSubnets } from './context-lookups.ts';
 export type {
   Assembly,
   FileAsset,

@@ -4,6 +4,8 @@ export interface Assembly {
   readonly stacks: readonly StackArtifact[];
   /** Dummy values that stand in for missing context lookups. */
   readonly dummies: readonly string[];
+  /** The context providers of those lookups. */
+  readonly missingLookups: readonly string[];
   /** Warnings about missing parts of the assembly. */
   readonly notes: readonly string[];
 }

@@ -1,4 +1,4 @@
-import { getMember } from '../../base/common/index.ts';
+import { getMember, type Origin } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 import type { NamedValues, ProjectChoice, ProjectStack } from './model.ts';
 import { isExample } from './parameter-files.ts';
@@ -77,8 +77,15 @@ export function chooseSettings(
     isWhole && chosen.file !== undefined
       ? { parametersFile: chosen.file }
       : Object.keys(values).length > 0 && { parameters: values };
+  const origins = Object.keys(values).map(
+    (name): Origin => ({ kind: 'discovered', input: 'parameter', name, source: chosen.source }),
+  );
   return {
-    fields: { ...given, ...inferPlace(values, chosen.region) },
+    fields: {
+      ...given,
+      ...inferPlace(values, chosen.region),
+      ...(origins.length > 0 && { origins }),
+    },
     values,
     stackName: chosen.stackName,
     choice: describe(reasons.join('; ')),

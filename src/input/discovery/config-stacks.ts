@@ -80,7 +80,11 @@ function configureStack(
   );
   const values = { ...inherited.parameters };
   const sources = { ...inherited.parameterSources };
-  for (const [key, value] of [...shared, ...Object.entries(own)]) {
+  const configured = [...shared, ...Object.entries(own)];
+  const origins = inherited.origins?.filter(({ name }) =>
+    configured.every(([key]) => key !== name),
+  );
+  for (const [key, value] of configured) {
     delete values[key];
     delete sources[key];
     if (typeof value === 'string') values[key] = value;
@@ -99,6 +103,7 @@ function configureStack(
     name,
     template: path,
     parameters: values,
+    ...(origins && { origins }),
     parameterSources: sources,
     dependsOn: [...new Set(dependsOn)],
   };

@@ -1,10 +1,10 @@
 // Finds the stacks that a stack with a service depends on.
 
-import { assertDefined } from '../../base/common/index.ts';
+import { assertDefined, type Origin } from '../../base/common/index.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
 import { createNestedOpener } from './links/nested.ts';
 import type { Bindings } from './links/patterns.ts';
-import { selectProviders } from './links/providers.ts';
+import { type SelectedMatch, selectProviders } from './links/providers.ts';
 import { readInterface, type StackInterface } from './links/stack-interface.ts';
 import {
   addVariable,
@@ -31,7 +31,7 @@ export function linkStacks(
   );
   const context = { variables, pseudoParameters, openNested: createNestedOpener(files) };
   const all = parsed.map((stack) => readInterface(stack, context));
-  const { dependencies, choices, ...links } = findDependencies(all, variables);
+  const { dependencies, found, choices, ...links } = findDependencies(all, variables);
   const services = all.filter((stack) => stack.parsed.hasService);
   const ordered = listInOrder(services, dependencies);
   const derived = ordered.filter((stack) => stack.parsed.isNameDerived).map(({ name }) => name);
@@ -56,9 +56,24 @@ export function linkStacks(
       const reason = 'set so that imports and exports agree';
       choices.push({ kind: 'parameters', subject: given.template, chosen: keys, reason });
     }
+    const origins: readonly Origin[] = [
+      ...chosen.map(
+        ([name, value]) => ({ kind: 'assumed', input: 'parameter', name, value }) as const,
+      ),
+      ...(given.origins ?? []),
+      ...(found.get(stack) ?? []).map(
+        ({ provider, isGuess }): Origin => ({
+          kind: isGuess ? 'assumed' : 'discovered',
+          input: 'link',
+          name: getName(provider),
+          source: provider.parsed.stack.template,
+        }),
+      ),
+    ];
     return {
       ...given,
       name: getName(stack),
+      ...(origins.length > 0 && { origins }),
       ...(chosen.length > 0 && {
         parameters: { ...Object.fromEntries(chosen), ...given.parameters },
       }),
@@ -74,6 +89,7 @@ function findDependencies(all: readonly StackInterface[], variables: Variables) 
   let bindings: Bindings = new Map(named.map(({ name, parsed }) => [name, parsed.stack.name]));
   const dependencies = new Map<StackInterface, readonly StackInterface[]>();
   const dependents = new Map<StackInterface, readonly StackInterface[]>();
+  const found = new Map<StackInterface, readonly SelectedMatch[]>();
   const choices: ProjectChoice[] = [];
   const pending = new Set(all.filter(({ parsed }) => parsed.hasService));
   for (const consumer of pending) {
@@ -86,6 +102,10 @@ function findDependencies(all: readonly StackInterface[], variables: Variables) 
       consumer.parsed.stack.dependsOn?.includes(parsed.stack.name),
     );
     const providers = new Set([...declared, ...selection.matches.map(({ provider }) => provider)]);
+    found.set(
+      consumer,
+      selection.matches.filter(({ provider }) => !declared.includes(provider)),
+    );
     bindings = selection.bindings;
     choices.push(...selection.choices);
     dependencies.set(consumer, [...providers]);
@@ -94,7 +114,7 @@ function findDependencies(all: readonly StackInterface[], variables: Variables) 
       pending.add(provider);
     }
   }
-  return { dependencies, bindings, choices };
+  return { dependencies, found, bindings, choices };
 }
 
 /** Exports are only visible in their own account and Region. */

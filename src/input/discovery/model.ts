@@ -1,6 +1,7 @@
 // What a repository deploys, as plain data. Discovery and `overcast-cfn.yml` both produce a
 // `Project`, and `check` runs it. Paths are relative to the project's directory and use `/`.
 
+import { type Origin } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 
 export type NamedValues = { readonly [name: string]: string };
@@ -45,6 +46,8 @@ export interface ProjectStack {
   readonly parametersFile?: string;
   /** These override the file. */
   readonly parameters?: NamedValues;
+  /** The parameters and links that discovery found or guessed. */
+  readonly origins?: readonly Origin[];
   /** Parameters that take an output of another stack. */
   readonly parameterSources?: { readonly [parameter: string]: StackOutputName };
   /** The names of the stacks that must be deployed first, in the same account. */

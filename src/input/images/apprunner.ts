@@ -61,7 +61,7 @@ export function inferAppRunnerService(
   });
   const [inference] = inferContainers([{ ...spec, commandName: 'StartCommand' }], '', context);
   if (inference === undefined) return undefined;
-  const isPortKnown = Number.isInteger(port) && !context.invented?.includes(String(port));
+  const isPortKnown = Number.isInteger(port) && !context.inventedPorts?.includes(port);
   const fault = isPortKnown
     ? (inference.checkTarget(port) ?? findOtherExposedPort(inference, port))
     : undefined;

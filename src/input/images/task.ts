@@ -23,6 +23,7 @@ export interface ContainerInference {
 
 export interface TaskContext extends ConfigurationContext {
   readonly profiles?: ImageProfiles | undefined;
+  readonly inventedPorts?: readonly number[] | undefined;
 }
 
 /** Infers the behavior of each container of a Linux task, in order. */
@@ -60,7 +61,7 @@ function limitProof<Fault extends InferredFault>(
 function inferFromProfiles(
   specs: readonly ContainerSpec[],
   networkMode: string,
-  { profiles, invented = [], readVariable }: TaskContext,
+  { profiles, invented = [], inventedPorts = [], readVariable }: TaskContext,
 ): readonly ContainerInference[] {
   const containers = specs.map((given): ResolvedContainer => {
     const spec = maskInvented(given, invented);
@@ -72,15 +73,15 @@ function inferFromProfiles(
     const process = findMainProcess(container);
     return { ...container, process, listener: findListener(container, process) };
   });
-  const isInvented = (port: number) => invented.includes(String(port));
+  const isInvented = (port: number) => inventedPorts.includes(port);
   return containers.map((container) => {
     const neighbors =
       networkMode === 'bridge' ? [] : containers.filter((other) => other !== container);
     const start =
       findStartFault(container, container.process) ??
       findConfigurationFault(container, { invented, readVariable });
-    const { profile, mounts, listener, ports } = container;
-    const hasInventedPort = [...ports, ...(listener.ports?.value ?? [])].some(isInvented);
+    const { profile, mounts, ports } = container;
+    const hasInventedPort = ports.some(isInvented);
     const healthCheck = findHealthCheckFault(container, neighbors);
     return {
       spec: container,

@@ -1,12 +1,15 @@
-import type {
-  Environment,
-  JsonObject,
-  LogicalId,
-  Path,
-  SourceSpan,
-  UserError,
+import {
+  type Environment,
+  type JsonObject,
+  type LogicalId,
+  type Origin,
+  type Origins,
+  type Path,
+  type SourceSpan,
+  type UserError,
 } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
+import { type LinkedPath } from './linked-path.ts';
 import type { StackModel } from './model.ts';
 import type { NoEchoValues } from './parameters/no-echo.ts';
 import type { ParameterReference, ParameterUse } from './parameters/references.ts';
@@ -22,6 +25,8 @@ export interface CompileInputs extends Environment {
   digest?(parameter: string, value: string): string;
   /** Input values that are already placeholders. */
   readonly invented?: readonly string[];
+  /** Where the supplied inputs come from. By default, they are `given`. */
+  readonly origins?: Origins | undefined;
   readonly substitutions?: Substitutions | undefined;
   /** Called for each value for which `--invent` has alternatives, even if compilation then fails. */
   readonly onChoice?: ((choice: PlaceholderChoice) => void) | undefined;
@@ -57,8 +62,10 @@ export interface PlaceholderChoice {
   readonly value: string;
   /** The number of values, including the first choice. */
   readonly count: number;
-  /** The template parameter that holds the value, or else the path of its use. */
-  readonly source: string | Path;
+  /** The key of the input that gets the value. */
+  readonly input: string;
+  /** Whether the parameter allows no other values. */
+  readonly isClosed: boolean;
   /** Whether the first choice is the template's own value: an empty default or a token. */
   readonly isWritten: boolean;
 }
@@ -68,7 +75,7 @@ export interface StackOutputReference extends Environment {
   readonly outputName: string;
 }
 
-/** The compiler's access to the account and the registry, implemented by `app`. */
+/** The compiler's access to the account and the registry, implemented by `deploy`. */
 export interface TemplateLookups {
   /**
    * Looks up `name` or `name:version`. Returns `assumed` if the parameter is assumed to exist with
@@ -139,12 +146,22 @@ export interface CompiledTemplate {
   readonly preflightError?: UserError;
 }
 
+export interface InputUse {
+  readonly input: Origin['input'] | 'condition';
+  readonly name: string;
+  readonly at: LinkedPath;
+}
+
 /** Information collected as a side effect of evaluation. */
 export interface CompileReport {
   readonly inventions: GeneratedPlaceholder[];
   readonly assumptions: string[];
   readonly imports: Set<string>;
   readonly parameterUses: ParameterUse[];
+  /** The uses of conditions, and of inputs other than parameters. */
+  readonly otherUses: InputUse[];
+  /** The SSM values that were generated, by the name of the template's parameter. */
+  readonly ssmOrigins: Map<string, Origin>;
   /** See `CompiledTemplate.preflightFailure`. The first failure wins. */
   preflightFailure: string | undefined;
   preflightHint: string | undefined;

@@ -17,6 +17,8 @@ import { evaluate } from './intrinsics/evaluate.ts';
 import type { LogicContext } from './intrinsics/logic.ts';
 import type { ResourceModel, StackModel } from './model.ts';
 import { redirectModuleReferences } from './modules.ts';
+import { listPlaceholderTexts } from './origins/invented-values.ts';
+import { recordOrigins, recordRejection } from './origins/record.ts';
 import { readParameters } from './parameters/declarations.ts';
 import { indexNoEchoValues, type NoEchoValues } from './parameters/no-echo.ts';
 import { toParameterReferences } from './parameters/references.ts';
@@ -25,7 +27,6 @@ import {
   type ResolvedParameter,
   resolveParameterValues,
 } from './parameters/values.ts';
-import { isWrittenAlternative } from './placeholders/choices.ts';
 import { satisfyTemplateConstraints } from './placeholders/template-constraints.ts';
 import type { Scope } from './scope.ts';
 import { validateResourceTypes } from './sections/resource-types.ts';
@@ -58,12 +59,19 @@ export function compile(
     assumptions: [...template.warnings],
     imports: new Set(),
     parameterUses: [],
+    otherUses: [],
+    ssmOrigins: new Map(),
     preflightFailure: undefined,
     preflightHint: undefined,
     preflightPath: undefined,
   };
   const request = { template: redirectModuleReferences(template), inputs, lookups, report };
-  return hasTransforms(template) ? compileTransformed(request) : compilePlain(request);
+  try {
+    return hasTransforms(template) ? compileTransformed(request) : compilePlain(request);
+  } catch (error) {
+    if (error instanceof UserError) recordRejection(error, request);
+    throw error;
+  }
 }
 
 function compilePlain(request: CompileRequest): CompiledTemplate {
@@ -128,7 +136,13 @@ function buildPreflightFailure(
   if (!(error instanceof UserError) || error.code !== 'ValidationError') throw error;
   request.report.preflightFailure = error.message;
   const capabilities = getRequiredCapabilities([], expands);
-  const model = { ...EMPTY_MODEL, parameters: toParameterModels(request.parameters), capabilities };
+  const parameters = toParameterModels(request.parameters);
+  const model = {
+    ...EMPTY_MODEL,
+    parameters,
+    capabilities,
+    origins: recordRejection(error, request),
+  };
   return { ...buildResult(model, request), preflightError: error };
 }
 
@@ -215,10 +229,8 @@ function compileModel(scope: Scope, processed: boolean): StackModel {
   validateNoCycles(template, resources);
   const outputs = compileOutputs(scope);
   const models = resources.map(({ model }) => model);
-  const generated = report.inventions
-    .filter((item) => !isWrittenAlternative(item, scope))
-    .flatMap(({ value }) => [value, ...value.split(',')]);
-  const invented = [...new Set([...(scope.inputs.invented ?? []), ...generated])].filter(Boolean);
+  const origins = recordOrigins(scope, conditions);
+  const invented = listPlaceholderTexts(scope, origins);
   return {
     ...(sections.description === undefined ? {} : { description: sections.description }),
     parameters: toParameterModels(parameters),
@@ -228,5 +240,6 @@ function compileModel(scope: Scope, processed: boolean): StackModel {
     imports: [...report.imports],
     capabilities: getRequiredCapabilities(models, processed),
     ...(invented.length === 0 ? {} : { invented }),
+    ...(origins && { origins }),
   };
 }

@@ -1,4 +1,10 @@
-import { appendChoices, type SourceSpan, suggestName, UserError } from '../../base/common/index.ts';
+import {
+  appendChoices,
+  type Path,
+  type SourceSpan,
+  suggestName,
+  UserError,
+} from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 import type { CompileReport } from './compile-types.ts';
 import { flattenPath, type LinkedPath } from './linked-path.ts';
@@ -11,16 +17,23 @@ export function toTemplateError(
   at: LinkedPath,
   hint: string,
 ): UserError {
-  return toErrorAtSpan(template.locate(flattenPath(at)), message, hint);
+  const path = flattenPath(at);
+  return toErrorAtSpan(template.locate(path), message, hint, path);
 }
 
-/** Creates a validation error at a location in any file, masking NoEcho tokens. */
+/**
+ * Creates a validation error at a location in any file, masking NoEcho tokens.
+ *
+ * @param path - the part of the template whose inputs can cause the error
+ */
 export function toErrorAtSpan(
   span: SourceSpan | undefined,
   message: string,
   hint: string,
+  path?: Path,
 ): UserError {
-  const details = { hint: maskNoEcho(hint), ...(span && { span }) };
+  const detail: UserError['detail'] = path && { kind: 'rejected-value', path, origins: [] };
+  const details = { hint: maskNoEcho(hint), ...(span && { span }), detail };
   return new UserError('ValidationError', maskNoEcho(message), details);
 }
 

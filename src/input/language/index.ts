@@ -25,12 +25,28 @@ export { hasLateReference, resolve } from './intrinsics/resolve.ts';
 export { parseSub, parseSubArgument } from './intrinsics/sub-parser.ts';
 export { packageLocalPaths } from './local-paths.ts';
 export type {
+  InputRead,
   OutputModel,
   ParameterModel,
   ReferenceResolver,
   ResourceModel,
   StackModel,
 } from './model.ts';
+export {
+  findInventedContainerValues,
+  type InventedContainerValues,
+  listInventedValues,
+} from './origins/invented-values.ts';
+export {
+  getModelValue,
+  type StackModels,
+  startsWithPath,
+  type TracedInput,
+  type TracedModel,
+  type TracedResource,
+  traceInput,
+  traceValue,
+} from './origins/trace.ts';
 export { findConstraintViolation } from './parameters/constraints.ts';
 export { type ParameterDeclaration, readParameters } from './parameters/declarations.ts';
 export type { NoEchoValues } from './parameters/no-echo.ts';
@@ -46,10 +62,11 @@ export {
   stripDigest,
 } from './parameters/no-echo.ts';
 export type { ParameterReference } from './parameters/references.ts';
+export { toValuePath } from './parameters/references.ts';
 export { inferEnvironmentFromMappings } from './placeholders/environment.ts';
 export { createFakeArn } from './placeholders/ids.ts';
 export { isImageToken } from './placeholders/images.ts';
-export { listReferencedNames, selectBranches } from './placeholders/influence.ts';
+export { listReferencedNames } from './placeholders/influence.ts';
 export { SNAPSHOT_IGNORING_TYPES, SNAPSHOT_TYPES } from './sections/policies.ts';
 export { isCustomType, isModuleType } from './sections/resources.ts';
 export { summarizeTemplate } from './summarize.ts';

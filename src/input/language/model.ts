@@ -1,4 +1,11 @@
-import type { JsonObject, JsonValue, LogicalId, SourceSpan } from '../../base/common/index.ts';
+import {
+  type JsonObject,
+  type JsonValue,
+  type LogicalId,
+  type Origins,
+  type Path,
+  type SourceSpan,
+} from '../../base/common/index.ts';
 
 /**
  * A template evaluated with its parameters. It is plain data, persisted with the stack.
@@ -17,10 +24,33 @@ export interface StackModel {
   readonly imports: readonly string[];
   /** Required capabilities, such as CAPABILITY_IAM. */
   readonly capabilities: readonly string[];
-  /** Placeholder strings, mostly from `--invent`. They are exempt from format validation. */
+  /** Placeholders that their text identifies. They are exempt from format validation. */
   readonly invented?: readonly string[];
+  /** Absent if the template reads no input, and in earlier releases. */
+  readonly origins?: StackOrigins;
   /** The template's text, for GetTemplate. Earlier releases did not store it. */
   readonly body?: { readonly original: string; readonly processed?: string };
+}
+
+/** Where the inputs of a stack come from, and which values read them. */
+export interface StackOrigins {
+  /** Lacks the exports and outputs of deployed stacks, and tokens that are not replaced. */
+  readonly inputs: Origins;
+  readonly reads: readonly InputRead[];
+  /** For a template that fails before any resource is created: what each message depends on. */
+  readonly rejections?: { readonly [message: string]: readonly string[] };
+}
+
+export interface InputRead {
+  /** The key of the input, such as `parameter Size`. */
+  readonly input: string;
+  /**
+   * A value in the model. A list item that a condition removes is `-`, a resource of a loop is `*`,
+   * and a resource that is not created is `['Absent', type]`.
+   */
+  readonly path: Path;
+  /** Set if the input only selects the value. */
+  readonly isCondition?: true;
 }
 
 export interface ParameterModel {

@@ -1,4 +1,10 @@
-import { getOwnMember, isObject, type JsonValue, type Path } from '../../base/common/index.ts';
+import {
+  getAtPath,
+  getOwnMember,
+  isObject,
+  type JsonValue,
+  type Path,
+} from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 import { parseIntrinsic } from './intrinsics/functions.ts';
 import type { StackModel } from './model.ts';
@@ -25,6 +31,38 @@ export function toSourcePath(
       : { value: getOwnMember(chosen.value, String(step)), path: [...chosen.path, step] };
   }
   return followBranches(at, conditions).path;
+}
+
+/**
+ * Maps the template path of a function to the model path of the value that it produces or is a part
+ * of. An item that AWS::NoValue removes has the index `-`.
+ */
+export function toModelPath(
+  { body }: Pick<Template, 'body'>,
+  conditions: StackModel['conditions'],
+  path: Path,
+): Path {
+  const steps: (string | number)[] = [];
+  const isRemoved = (value: JsonValue | undefined) =>
+    isNoValue(followBranches({ value, path: [] }, conditions).value);
+  let value: JsonValue | undefined = body;
+  for (let index = 0; index < path.length; index += 1) {
+    const step = path[index] ?? '';
+    if (step === 'Fn::If') {
+      index += 1;
+      value = getAtPath(value, [step, path[index] ?? 0]);
+    } else if (step === 'Ref' || String(step).startsWith('Fn::')) {
+      break;
+    } else if (Array.isArray(value)) {
+      const position = value.slice(0, Number(step)).filter((item) => !isRemoved(item)).length;
+      value = value[Number(step)];
+      steps.push(isRemoved(value) ? '-' : position);
+    } else {
+      value = getOwnMember(value, String(step));
+      steps.push(step);
+    }
+  }
+  return steps;
 }
 
 function followBranches(at: TemplateNode, conditions: StackModel['conditions']): TemplateNode {

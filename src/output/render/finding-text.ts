@@ -2,6 +2,7 @@ import type { EvidenceResult, FindingResult } from '../result/index.ts';
 import { omitResourceStep } from './constructs.ts';
 import { findErrorEvidence } from './error-evidence.ts';
 import { formatFix } from './fix-text.ts';
+import { formatOrigins } from './origin-text.ts';
 import type { RenderContext } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity } from './severities.ts';
 import { formatSourceLocation, renderSourceExcerpt } from './source-text.ts';
@@ -83,6 +84,7 @@ function renderFinding(original: FindingResult, page: RenderContext): string[] {
   const definedAt =
     appSource === undefined ? [] : [`  Defined at ${formatSourceLocation(appSource)}`];
   const hint = finding.hint === undefined ? [] : renderHint(finding.hint, finding.command, page);
+  const restsOn = formatOrigins(finding);
   const docs = finding.docs === undefined ? [] : [`  ${paint.faint(finding.docs)}`];
   return [
     ...(more.length === 0
@@ -91,6 +93,7 @@ function renderFinding(original: FindingResult, page: RenderContext): string[] {
     ...location,
     ...definedAt,
     ...renderEvidence(finding.evidence, page),
+    ...(restsOn === undefined ? [] : wrapText(restsOn, 2, page.width, 2)),
     ...hint,
     ...renderFix(finding, page),
     ...(page.verbose ? docs : []),

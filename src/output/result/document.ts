@@ -1,5 +1,4 @@
-import type { NetworkHop } from '../../base/common/index.ts';
-import { quoteShellWord } from '../../base/common/index.ts';
+import { type NetworkHop, type Origin, quoteShellWord } from '../../base/common/index.ts';
 import type { DetailedStatus, NetworkBinding } from '../../base/events/index.ts';
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../../base/findings/index.ts';
 import type { ProjectSummary } from './project.ts';
@@ -363,6 +362,8 @@ export interface FindingResult {
   /** The template location to change. `path` is slash-separated, from the template root. */
   readonly where: (Position & { readonly path: string; readonly lineText: string }) | null;
   readonly evidence: readonly EvidenceResult[];
+  /** The inputs of the values that the finding is about. Absent if they are all literals. */
+  readonly restsOn?: readonly Origin[];
   /** For blocked traffic, the hops from the client to the destination. */
   readonly networkPath?: readonly NetworkHop[];
   /** The cause and how to fix it. */

@@ -5,7 +5,7 @@ import type { FindingResult } from './document.ts';
 /** Omits untested fix candidates and raw causes. */
 export function toFindingResult(finding: Finding): FindingResult {
   const { code, severity, stackName, logicalId, constructPath, title, where, evidence } = finding;
-  const { hint, networkPath, fix, suggestedFix, cdkFix, appSource, command } = finding;
+  const { hint, networkPath, fix, suggestedFix, cdkFix, appSource, command, restsOn } = finding;
   return {
     code,
     severity,
@@ -19,6 +19,7 @@ export function toFindingResult(finding: Finding): FindingResult {
       at: atMs === null ? null : toRfc3339(atMs),
       text,
     })),
+    ...(restsOn && { restsOn }),
     ...(hint !== undefined && { hint }),
     ...(networkPath && { networkPath }),
     ...(fix && { fix }),

@@ -1,10 +1,12 @@
 import { type LogicalId, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
+import { findInventedContainerValues, type StackModel } from '../../input/language/index.ts';
 import type { KnownImages } from '../simulated/index.ts';
 import {
   getImageFacts,
   getStackSettings,
   type ImageFacts,
+  listAllStacks,
   toQualifiedStackName,
   type World,
 } from '../world/index.ts';
@@ -16,20 +18,32 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
   const { place, stackName } = root;
   const observed = world.seen?.byStack[toQualifiedStackName(place, stackName)];
   if (observed !== undefined) return { images: observed, service };
-  const { scenario, builds, profiles } = getStackSettings(world, stack) ?? {};
+  const { scenario, builds, profiles, invents } = getStackSettings(world, stack) ?? {};
   const images =
     scenario?.images ?? toListeningImages(getImageFacts(world, toEnvironmentKey(place)));
   const properties = stack.model.resources[logicalId ?? '']?.properties ?? {};
   const hasProxy = 'ServiceConnectConfiguration' in properties;
-  const invented = [...(root.model.invented ?? []), ...(stack.model.invented ?? [])];
+  const models = listStackModels(invents ? [world] : [], stack);
+  const { invented, inventedPorts } = findInventedContainerValues(
+    models,
+    stack.stackName,
+    logicalId ?? '',
+  );
   return {
     images,
     service,
     hasProxy,
-    invented,
+    invented: [...(root.model.invented ?? []), ...invented],
+    inventedPorts,
     ...(builds && { builds }),
     ...(profiles && { profiles }),
   };
+}
+
+/** A stack replaces an earlier one of the same name, and `own` replaces all others. */
+export function listStackModels(worlds: readonly World[], own?: Stack): Map<string, StackModel> {
+  const stacks = [...listAllStacks(worlds), ...(own ? [own] : [])];
+  return new Map(stacks.map(({ stackName, model }) => [stackName, model]));
 }
 
 /** Returns the path from the root stack, such as `Web` or `Tenant/Web`. */

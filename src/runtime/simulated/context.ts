@@ -21,6 +21,7 @@ export interface KnownImages extends ServiceImages {
   readonly profiles?: ImageProfiles;
   /** Placeholders from `--invent`. */
   readonly invented?: readonly string[];
+  readonly inventedPorts?: readonly number[];
   /** Whether a Service Connect proxy may accept connections for the containers. */
   readonly hasProxy?: boolean;
 }

@@ -70,7 +70,9 @@ function validateRoleNames(request: JsonObject): readonly EcsRequestError[] {
     const role = asResolvedString(request[member]) || 'none';
     const isRole = /^(arn:[^:]+:iam::[^:]*:role\/.+|[\w+=,.@-]+)$/.test(role);
     const failure = ecsFailures.invalidRole.create();
-    return errorIf(!isRole, failure, [member], failure.detail.hint);
+    // The dummy value of the CDK's Role.fromLookup has a Region, which the real ARN has not.
+    const isDummy = role.endsWith(':role/DUMMY_ARN');
+    return errorIf(!isRole && !isDummy, failure, [member], failure.detail.hint);
   });
 }
 

@@ -7,8 +7,13 @@ import { type Bindings, listVariables } from './patterns.ts';
 import type { SharedName, StackInterface } from './stack-interface.ts';
 import { getDeclaration, keepDefaults, resolvePattern, type Variables } from './variables.ts';
 
+export interface SelectedMatch extends Match {
+  /** Whether another template fits too, or a default had to be replaced. */
+  readonly isGuess: boolean;
+}
+
 export interface Selection {
-  readonly matches: readonly Match[];
+  readonly matches: readonly SelectedMatch[];
   readonly bindings: Bindings;
   readonly choices: readonly ProjectChoice[];
 }
@@ -94,7 +99,7 @@ function selectForGroup(
   context: SelectionContext,
 ): Selection {
   const { consumer, candidates, variables } = context;
-  const matches: Match[] = [];
+  const matches: SelectedMatch[] = [];
   const choices: ProjectChoice[] = [];
   const undecided: ProjectChoice[] = [];
   let { bindings } = before;
@@ -124,7 +129,7 @@ function selectForGroup(
       const why = alternatives ? reason : 'provides its imports';
       choices.push({ ...choice, chosen: getPath(match.provider), ...alternatives, reason: why });
     }
-    matches.push(match);
+    matches.push({ ...match, isGuess: rivals.length > 0 || match.cost > 1 });
     const patterns = [...match.covered, ...match.provider.offers].map(({ pattern }) => pattern);
     bindings = keepDefaults(patterns, variables, match.bindings);
   }

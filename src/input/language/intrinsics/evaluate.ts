@@ -91,6 +91,7 @@ function evaluateCall(
 function evaluateIf(argument: JsonValue, at: LinkedPath, scope: Scope): EvaluatedValue {
   const [name, whenTrue = null, whenFalse = null] = Array.isArray(argument) ? argument : [];
   const chosen = scope.condition(String(name));
+  scope.report.otherUses.push({ input: 'condition', name: String(name), at });
   return chosen
     ? evaluate(whenTrue, descend(at, 1), scope)
     : evaluate(whenFalse, descend(at, 2), scope);

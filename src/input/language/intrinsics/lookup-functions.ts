@@ -22,6 +22,7 @@ export function evaluateImport(argument: EvaluatedValue, at: LinkedPath, scope: 
   }
   const { report, inputs, lookups } = scope;
   report.imports.add(name);
+  report.otherUses.push({ input: 'export', name, at });
   const value = lookups.exportValue(name);
   if (value !== undefined) return value;
   if (findToken(name) !== undefined) {

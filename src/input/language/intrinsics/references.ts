@@ -9,7 +9,12 @@ import { type EvaluatedValue, NO_VALUE } from './no-value.ts';
 export function evaluateRef(name: string, at: LinkedPath, scope: Scope): EvaluatedValue {
   if (name === 'AWS::NoValue') return NO_VALUE;
   const pseudo = getPseudoParameter(name, scope.inputs);
-  if (pseudo !== undefined) return pseudo;
+  if (pseudo !== undefined) {
+    // The account or Region can be invented too.
+    if (scope.inputs.origins?.[`parameter ${name}`] !== undefined)
+      scope.report.otherUses.push({ input: 'parameter', name, at });
+    return pseudo;
+  }
   const parameter = scope.parameters.get(name);
   if (parameter !== undefined) {
     scope.report.parameterUses.push({ parameter: name, at });

@@ -35,8 +35,9 @@ export function evaluateStackOutput(
     return '';
   }
   const found = lookups.stackOutput(output);
-  if (typeof found === 'object') return found.value;
   const name = formatOutputName(output, scope);
+  report.otherUses.push({ input: 'output', name, at });
+  if (typeof found === 'object') return found.value;
   if (findToken(name) !== undefined) {
     report.assumptions.push(`Stack output ${maskNoEcho(name)} exists`);
     return markTokensDerived(name); // the name is hidden, so the value is unknown too

@@ -30,7 +30,7 @@ export function toParameterReferences(
 }
 
 /** Fn::If is replaced by its branch. Any other function ends the path. */
-function toValuePath(path: Path): Path {
+export function toValuePath(path: Path): Path {
   const [step, ...rest] = path;
   if (step === undefined || step === 'Ref') return [];
   if (step === 'Fn::If') return toValuePath(rest.slice(1));

@@ -185,10 +185,10 @@ function checkConstraints(
     if (violation === undefined) continue;
     const hint = formatValueHint(value, declaration);
     if (constraintDescription === undefined || isInvalidNumber(value, declaration)) {
-      throw toErrorAtSpan(span, violation, hint);
+      throw toErrorAtSpan(span, violation, hint, ['Parameters', name]);
     }
     const message = `Parameter ${name} failed to satisfy constraint: ${constraintDescription}`;
-    throw toErrorAtSpan(span, message, `${violation}. ${hint}`);
+    throw toErrorAtSpan(span, message, `${violation}. ${hint}`, ['Parameters', name]);
   }
 }
 

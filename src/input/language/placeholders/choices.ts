@@ -1,12 +1,14 @@
-import type { Template } from '../../template/index.ts';
-import type { CompileInputs, GeneratedPlaceholder, PlaceholderChoice } from '../compile-types.ts';
+import { toInputKey } from '../../../base/common/index.ts';
+import type { CompileInputs, GeneratedPlaceholder } from '../compile-types.ts';
 
-type ChoiceSubject = Pick<GeneratedPlaceholder, 'kind' | 'name'> &
-  Pick<PlaceholderChoice, 'source'> & { readonly isWritten?: true };
+interface ChoiceSubject extends Pick<GeneratedPlaceholder, 'kind' | 'name'> {
+  readonly isWritten?: true;
+  readonly isClosed?: boolean;
+}
 
 /** Returns the first value, unless the inputs select an alternative. */
 export function chooseValue(
-  { kind, name, source, isWritten }: ChoiceSubject,
+  { kind, name, isWritten, isClosed = false }: ChoiceSubject,
   first: string,
   listAlternatives: () => readonly string[],
   { substitutions, onChoice }: CompileInputs,
@@ -16,16 +18,16 @@ export function chooseValue(
   if (index === 0 && onChoice === undefined) return first;
   const values = [...new Set([first, ...listAlternatives()])];
   const value = values[index] ?? first;
+  // The template reads an SSM value through its parameter.
+  const input = toInputKey({ input: kind === 'ssm' ? 'parameter' : kind, name });
   if (values.length > 1)
-    onChoice?.({ key, value, count: values.length, source, isWritten: isWritten === true });
+    onChoice?.({
+      key,
+      input,
+      value,
+      count: values.length,
+      isClosed,
+      isWritten: isWritten === true,
+    });
   return value;
-}
-
-/** Such a value is validated. Exempting it would also exempt the template's own uses of it. */
-export function isWrittenAlternative(
-  { kind, name, value }: GeneratedPlaceholder,
-  { inputs, template }: { readonly inputs: CompileInputs; readonly template: Template },
-): boolean {
-  const isAlternative = inputs.substitutions?.choices?.[`${kind} ${name}`] !== undefined;
-  return isAlternative && template.text.includes(value);
 }

@@ -6,7 +6,7 @@ import type {
   GeneratedPlaceholder,
   TemplateLookups,
 } from '../compile-types.ts';
-import { flattenPath } from '../linked-path.ts';
+import { descend, flattenPath } from '../linked-path.ts';
 import { findConstraintViolation } from '../parameters/constraints.ts';
 import type { ParameterDeclaration } from '../parameters/declarations.ts';
 import { MASK } from '../parameters/no-echo.ts';
@@ -43,7 +43,7 @@ export function createParameterPlaceholder(
 ): string {
   const { name, kind } = declaration;
   const value = chooseValue(
-    { kind: 'parameter', name, source: name },
+    { kind: 'parameter', name, isClosed: declaration.allowedValues !== undefined },
     generateParameterValue(declaration, context),
     () => (kind.fromSsm ? [] : listParameterAlternatives(declaration, context)),
     context.inputs,
@@ -62,7 +62,7 @@ export function chooseDefault(
   const { name, allowedValues } = declaration;
   if (allowedValues?.includes(written) && written !== '') return written;
   const value = chooseValue(
-    { kind: 'parameter', name, source: name, isWritten: true },
+    { kind: 'parameter', name, isWritten: true },
     written,
     () => [
       generateParameterValue(declaration, context),
@@ -127,12 +127,13 @@ export function createTokenPlaceholder(
   at: Path,
   context: PlaceholderContext,
 ): string {
-  const { inventions } = context.report;
+  const { inventions, otherUses } = context.report;
+  otherUses.push({ input: 'token', name: token, at: descend(undefined, ...at) });
   const existing = inventions.find(({ kind, name }) => kind === 'token' && name === token);
   if (existing !== undefined) return existing.value;
   const name = toShortSlug(token).replaceAll('-', '');
   const value = chooseValue(
-    { kind: 'token', name: token, source: at, isWritten: true },
+    { kind: 'token', name: token, isWritten: true },
     token,
     () => [generateForUse(name, token, at, context), ...listAlternatives(name, [at], context)],
     context.inputs,
@@ -171,7 +172,9 @@ export function createSsmPlaceholder(
   context: ParameterContext,
 ): string {
   const value = generateSsmValue(ssmName, declaration, context);
-  context.report.inventions.push({ kind: 'ssm', ...maskSsmValue(ssmName, value, declaration) });
+  const masked = maskSsmValue(ssmName, value, declaration);
+  context.report.inventions.push({ kind: 'ssm', ...masked });
+  context.report.ssmOrigins.set(declaration.name, { kind: 'invented', input: 'ssm', ...masked });
   return value;
 }
 
@@ -183,6 +186,7 @@ export function assumeSsmValue(
 ): string {
   const value = generateSsmValue(ssmName, declaration, context);
   const masked = maskSsmValue(ssmName, value, declaration);
+  context.report.ssmOrigins.set(declaration.name, { kind: 'assumed', input: 'ssm', ...masked });
   context.report.assumptions.push(
     `SSM parameter ${masked.name} exists with the value ${masked.value}`,
   );
@@ -208,7 +212,7 @@ function generateSsmValue(
   const { at, type, kind, name, noEcho } = declaration;
   const stored = { at, type, kind, name, noEcho };
   return chooseValue(
-    { kind: 'ssm', name, source: name },
+    { kind: 'ssm', name },
     generateForDeclaration(stored, ssmName, context),
     () => listParameterAlternatives(stored, context),
     context.inputs,
@@ -227,7 +231,7 @@ export function createCrossStackPlaceholder(
   if (existing !== undefined) return existing.value;
   const shortName = kind === 'output' ? extractName(name) : name; // strip the account and region
   const value = chooseValue(
-    { kind, name, source: at },
+    { kind, name },
     generateForUse(shortName, name, at, context),
     () => listAlternatives(shortName, [at], context),
     context.inputs,

@@ -28,21 +28,3 @@ export function listReferencedNames(value: JsonValue, body: JsonObject = {}): Se
   visit(value);
   return names;
 }
-
-/** Empties the branch of each Fn::If that its condition does not select. */
-export function selectBranches(
-  value: JsonValue,
-  conditions: { readonly [name: string]: boolean },
-): JsonValue {
-  if (Array.isArray(value)) return value.map((item) => selectBranches(item, conditions));
-  if (!isObject(value)) return value;
-  const call = value['Fn::If'];
-  const [name = null, whenTrue = null, whenFalse = null] = Array.isArray(call) ? call : [];
-  if (typeof name === 'string' && Object.hasOwn(conditions, name))
-    return {
-      'Fn::If': [name, selectBranches(conditions[name] ? whenTrue : whenFalse, conditions)],
-    };
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, selectBranches(item, conditions)]),
-  );
-}

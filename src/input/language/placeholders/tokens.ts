@@ -8,6 +8,7 @@ import {
   replacePipelineTokens,
   suggestName,
 } from '../../../base/common/index.ts';
+import { descend } from '../linked-path.ts';
 import { findToken } from '../parameters/no-echo.ts';
 import { toParameterReferences } from '../parameters/references.ts';
 import { isDeferred, type Scope } from '../scope.ts';
@@ -89,6 +90,8 @@ function replaceImage(written: string, owner: TokenOwner, property: Path, scope:
   const name = image === '' ? `of ${owner.logicalId}` : image;
   const value = fillImageGaps(marked, image === '' ? owner.logicalId : image, inputs);
   if (value === undefined) return image;
+  const at = descend(undefined, 'Resources', owner.logicalId, 'Properties', ...property);
+  report.otherUses.push({ input: 'image', name, at });
   if (!report.inventions.some((entry) => entry.kind === 'image' && entry.name === name))
     report.inventions.push({ kind: 'image', name, value });
   return value;

@@ -51,7 +51,7 @@ export function createConditionEvaluator(
   };
 }
 
-function* findReferencedConditions(value: JsonValue): Generator<string, undefined> {
+export function* findReferencedConditions(value: JsonValue): Generator<string, undefined> {
   const name = parseConditionReference(value);
   if (name !== undefined) yield name;
   const argument = parseIntrinsic(value)?.argument;

@@ -1,6 +1,7 @@
 import { escapeLogCommands } from '../../../base/common/index.ts';
 import type { FindingResult, ResultDocument } from '../../result/index.ts';
 import { findErrorEvidence } from '../error-evidence.ts';
+import { formatOrigins } from '../origin-text.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
 import { findRepositoryLocation, type ReportContext, toRepositoryPath } from './context.ts';
@@ -39,6 +40,7 @@ function formatAnnotation(finding: FindingResult, context: Pick<ReportContext, '
   const text = [
     formatFindingTitle(finding),
     ...findErrorEvidence(finding.evidence).map((item) => sanitizeText(item.text)),
+    ...[formatOrigins(finding) ?? []].flat(),
     ...(hint === undefined ? [] : [`→ ${hint}`]),
   ].join('\n');
   return `::${COMMANDS[finding.severity]} ${properties}::${escapeCommandData(text)}`;

@@ -8,6 +8,7 @@ import type {
 } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 import { type FixText, formatFix } from '../fix-text.ts';
+import { formatOrigins } from '../origin-text.ts';
 import { describeNextStep, summarizeProof } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
@@ -241,7 +242,9 @@ export function renderFinding(finding: FindingResult, result: ResultDocument): s
     renderNetworkDiagram(finding, result),
     ...(hint === undefined ? [] : [`<p>→ ${escapeMarkup(abbreviateAssets(hint))}</p>`]),
     ...(location === '' ? [] : [`<pre>${escapeMarkup(lines.join('\n'))}</pre>`]),
-    renderList(evidence.map(({ text }) => abbreviateAssets(text))),
+    renderList(
+      evidence.map(({ text }) => abbreviateAssets(text)).concat(formatOrigins(finding) ?? []),
+    ),
     ...(fix === undefined
       ? []
       : [`<p>${fix.mark} ${escapeMarkup(fix.text)}</p>`, `<pre>${renderDiff(fix)}</pre>`]),

@@ -1,6 +1,7 @@
 import { parseDurationMs } from '../../../base/common/index.ts';
 import type { FindingResult, ResultDocument, StackResult } from '../../result/index.ts';
 import { formatFix } from '../fix-text.ts';
+import { formatOrigins } from '../origin-text.ts';
 import { describeSkippedStacks, type SkippedStackText } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
 import { describePrediction, getCombinedVerdict } from '../verdict-text.ts';
@@ -124,7 +125,16 @@ function formatFinding(finding: FindingResult): string {
   const head = `${finding.code}: ${formatFindingTitle(finding)}`;
   const shown = formatFix(finding);
   const fix = shown === undefined ? [] : [`${shown.mark} ${shown.text}`, ...shown.lines];
-  return [formatFindingLocation(finding) ?? [], head, evidence, hint, fix].flat().join('\n');
+  return [
+    formatFindingLocation(finding) ?? [],
+    head,
+    evidence,
+    formatOrigins(finding) ?? [],
+    hint,
+    fix,
+  ]
+    .flat()
+    .join('\n');
 }
 
 function renderCase({ name, failure, output }: TestCase, suite: string): readonly string[] {

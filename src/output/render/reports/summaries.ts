@@ -1,5 +1,6 @@
 import type { FindingResult, ResultDocument, StackResult } from '../../result/index.ts';
 import { findErrorEvidence } from '../error-evidence.ts';
+import { formatOrigins } from '../origin-text.ts';
 import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { sanitizeText } from '../text.ts';
@@ -16,14 +17,18 @@ export function formatFindingTitle({ title, logicalId, constructPath }: FindingR
 const EVIDENCE_SHOWN = 3;
 
 /** Selects the evidence for a short report. A container's error and last lines say the most. */
-export function selectEvidence({ evidence }: FindingResult): readonly string[] {
+export function selectEvidence(finding: FindingResult): readonly string[] {
+  const { evidence } = finding;
   const output = evidence.filter(
     ({ source }) => source === 'container-log' || source === 'build-log',
   );
   const others = evidence.filter((item) => !output.includes(item));
   const ranked = [...output.slice(-2), ...others, ...output.slice(0, -2).reverse()];
   const shown = [...new Set([...findErrorEvidence(evidence), ...ranked])].slice(0, EVIDENCE_SHOWN);
-  return evidence.filter((item) => shown.includes(item)).map(({ text }) => sanitizeText(text));
+  const texts = evidence
+    .filter((item) => shown.includes(item))
+    .map(({ text }) => sanitizeText(text));
+  return texts.concat(formatOrigins(finding) ?? []);
 }
 
 export function formatFindingLocation({ where }: FindingResult): string | undefined {

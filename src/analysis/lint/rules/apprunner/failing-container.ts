@@ -1,7 +1,7 @@
 import { getAtPath } from '../../../../base/common/index.ts';
 import { APP_RUNNER_PATHS, inferAppRunnerService } from '../../../../input/images/index.ts';
 import type { LintResource } from '../../check-resources.ts';
-import { toInferredProblem } from '../../inferred-containers.ts';
+import { findInventedValues, toInferredProblem } from '../../inferred-containers.ts';
 import { toPropertyPath } from '../../problems.ts';
 import type { LintContext, LintProblem, LintRule } from '../../rule.ts';
 
@@ -18,12 +18,13 @@ export const failingContainerRule: LintRule = {
 
 function checkService(
   { logicalId, properties }: LintResource,
-  { runsContainers, isImageDescribed, profiles, model: { invented } }: LintContext,
+  { runsContainers, isImageDescribed, profiles, model }: LintContext,
 ): LintProblem | undefined {
   const image = getAtPath(properties, APP_RUNNER_PATHS.image);
   if (runsContainers || isImageDescribed?.(image)) return undefined;
+  const { invented, inventedPorts } = findInventedValues(model, logicalId);
   const { start, listener, servesOnlyIndex } =
-    inferAppRunnerService(logicalId, properties, { profiles, invented }) ?? {};
+    inferAppRunnerService(logicalId, properties, { profiles, invented, inventedPorts }) ?? {};
   const base = toPropertyPath(logicalId);
   if (start !== undefined) {
     const code = start.kind === 'exit' ? 'IMAGE-ENDS' : 'PROGRAM-MISSING';
@@ -33,7 +34,7 @@ function checkService(
   const path = getAtPath(properties, APP_RUNNER_PATHS.healthPath);
   const isHttp = getAtPath(properties, ['HealthCheckConfiguration', 'Protocol']) === 'HTTP';
   if (!servesOnlyIndex || !isHttp || typeof path !== 'string') return undefined;
-  if (/^\/(index\.html)?(\?|$)/.test(path) || invented?.includes(path)) return undefined;
+  if (/^\/(index\.html)?(\?|$)/.test(path) || invented.includes(path)) return undefined;
   return {
     code: 'PATH-NOT-SERVED',
     path: [...base, ...APP_RUNNER_PATHS.healthPath],

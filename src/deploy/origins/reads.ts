@@ -1,0 +1,194 @@
+// States which values each kind of finding is about. The default is the value that it points to.
+
+import { isDeferredValue } from '../../aws/resources/index.ts';
+import { isObject, type JsonValue, type Path } from '../../base/common/index.ts';
+import type { Finding, FindingCode } from '../../base/findings/index.ts';
+import { getModelValue, type StackModels, startsWithPath } from '../../input/language/index.ts';
+import {
+  findValues,
+  listCapacity,
+  listResources,
+  type Surroundings,
+  type ValueLocation,
+} from './related-values.ts';
+
+export interface Reads {
+  /** Values that decide the finding. */
+  readonly values?: readonly ValueLocation[];
+  /** Values that do not match. A guess that both sides share cannot cause the difference. */
+  readonly mismatch?: readonly [readonly ValueLocation[], readonly ValueLocation[]];
+  /**
+   * Values that name a resource or an image. A placeholder for one is assumed to work, so the
+   * finding holds for any other placeholder.
+   */
+  readonly references?: readonly ValueLocation[];
+}
+
+export interface ReadContext extends Surroundings {
+  readonly finding: Finding;
+  readonly models: StackModels;
+  /** The model path of `where`. */
+  readonly path: Path;
+  /** The value at that path, unless it is a structure with properties of its own. */
+  readonly located: readonly ValueLocation[];
+}
+
+type Reader = (context: ReadContext) => Reads;
+
+const SIZES = /\.(Cpu|Memory|MemoryReservation)$/;
+const COUNTS = /\.(DesiredCapacity|M(in|ax)Size)$/;
+const NETWORK = /\.(Subnets|SubnetIds|SecurityGroups)$/;
+/** What a task must be allowed to read in order to start. */
+const TASK_INPUTS = /\.(ValueFrom|awslogs-group|CredentialsParameter)$|^EnvironmentFiles\.Value$/;
+const ROUTING_TYPES = ['AWS::EC2::Route', 'AWS::EC2::NatGateway', 'AWS::EC2::VPCEndpoint'];
+
+/** What each name in a service or a container dependency has to match in the task definition. */
+const COUNTERPARTS: { readonly [property: string]: RegExp } = {
+  ContainerName: /^ContainerDefinitions\.Name$/,
+  ContainerPort: /^PortMappings\.ContainerPort$/,
+  PortName: /^PortMappings\.Name$/,
+};
+
+const readNothing: Reader = () => ({});
+const readReference: Reader = ({ located }) => ({ references: located });
+
+const READERS: { readonly [code in FindingCode]?: Reader } = {
+  'PROPERTY-UNKNOWN': readNothing,
+  'SUB-MISSING': readNothing,
+  'SERVICE-BEFORE-LISTENER': readNothing,
+  'CREATED-TOO-EARLY': readNothing,
+  'NOT-SIMULATED': readNothing,
+  'DATA-LOSS': readReference,
+  DOWNTIME: readReference,
+  'DELETE-FAILED': readReference,
+  'TASK-LACKS': readReference,
+  'CERTIFICATE-WAITS': readReference,
+  'PROPERTY-TYPE': ({ finding, located }) =>
+    finding.facts?.isScalar ? { values: located } : { references: located },
+  'PROPERTY-COMBINATION': readMemberConditions,
+  'IMAGE-NOT-PULLED': ({ finding, located }) =>
+    finding.severity === 'error' ? { values: located } : { references: located },
+  'ECS-TASK-SIZE': ({ located, tasks }) => ({ values: [...located, ...findValues(tasks, SIZES)] }),
+  'ECS-PORT': readPortMappings,
+  'ECS-CONTAINER-DEPENDENCY': readCounterpart,
+  'ECS-LOAD-BALANCER': readCounterpart,
+  'ECS-DISCOVERY': readCounterpart,
+  'PORT-TAKEN': ({ located, models, services }) => ({
+    values: [
+      ...located,
+      ...findValues(listCapacity(models), COUNTS),
+      ...findValues(services, /\.DesiredCount$/),
+    ],
+  }),
+  'NO-INSTANCES': ({ located, models, path }) => ({
+    values: findValues(listCapacity(models), COUNTS),
+    ...(path.at(-1) === 'InstanceType' ? { mismatch: [located, []] } : { references: located }),
+  }),
+  'NO-ROOM': ({ located, models, services, tasks }) => ({
+    values: [
+      ...located,
+      ...findValues(tasks, SIZES),
+      ...findValues(services, /\.DesiredCount$/),
+      ...findValues(listCapacity(models), /\.(InstanceType|DesiredCapacity|M(in|ax)Size)$/),
+    ],
+  }),
+  'TASK-CANNOT-REACH': readNetworkPath,
+  'TARGET-UNHEALTHY': (context) =>
+    isAboutSecurityGroup(context) ? readNetworkPath(context) : readLocated(context),
+  'TASK-NOT-ALLOWED': readPermission,
+  'AWS-CALL-DENIED': readPermission,
+};
+
+export function listReads(context: ReadContext): Reads {
+  return (READERS[context.finding.code] ?? readLocated)(context);
+}
+
+/** A function call or a list of values, as opposed to a structure with properties of its own. */
+export function isPlainValue(value: JsonValue | undefined): boolean {
+  return Array.isArray(value)
+    ? value.every(isPlainValue)
+    : !isObject(value) || isDeferredValue(value);
+}
+
+function readLocated({ finding: { code, cause }, located, path }: ReadContext): Reads {
+  // A wrong reference stays wrong, whichever placeholders share its expression.
+  const isReference =
+    cause?.source === 'engine' && (cause.detail?.path ?? cause.detail?.templatePath);
+  const isAboutText =
+    code === 'PROPERTY-VALUE' || code === 'ECS-REQUEST' || code === 'SERVICE-REQUEST';
+  const isImage = /^Image(Identifier)?$/.test(String(path.at(-1))) && !isAboutText;
+  return isReference || isImage ? { references: located } : { values: located };
+}
+
+/** Only a condition can decide which properties are present. */
+function readMemberConditions({ finding: { stackName }, models, path }: ReadContext): Reads {
+  const reads = models.get(stackName)?.origins?.reads ?? [];
+  const members = reads.filter(
+    (read) =>
+      read.isCondition && read.path.length <= path.length + 1 && startsWithPath(read.path, path),
+  );
+  return { values: members.map((read) => ({ stackName, path: read.path })) };
+}
+
+/** A port conflicts with the other port of its mapping, or with an equal one. */
+function readPortMappings({ finding, located, models, path, tasks }: ReadContext): Reads {
+  const model = models.get(finding.stackName);
+  const toText = (at: Path): string => String(model && getModelValue(model, at));
+  const mapping = path.slice(0, path.indexOf('PortMappings') + 2);
+  const others = findValues(tasks, /^PortMappings\.(Container|Host)Port$/).filter(
+    (port) =>
+      port.path.join() !== path.join() &&
+      (startsWithPath(port.path, mapping) || toText(port.path) === toText(path)),
+  );
+  const isOutOfRange = others.every(
+    (port) => toText(port.path) === toText(path) && startsWithPath(port.path, mapping),
+  );
+  return isOutOfRange ? { values: located } : { mismatch: [located, others] };
+}
+
+function readCounterpart(context: ReadContext): Reads {
+  const { located, path, tasks } = context;
+  const names = COUNTERPARTS[String(path.at(-1))];
+  return names ? { mismatch: [located, findValues(tasks, names)] } : readLocated(context);
+}
+
+function isAboutSecurityGroup({ path }: ReadContext): boolean {
+  return path.some((step) => String(step).includes('SecurityGroup'));
+}
+
+function readNetworkPath(context: ReadContext): Reads {
+  const { finding, located, models, services, tasks, targetGroups } = context;
+  const { stackName } = finding;
+  const references = [...located, ...findValues(services, NETWORK)];
+  if (!isAboutSecurityGroup(context)) {
+    const absent = [...models.keys()].flatMap((name) =>
+      ROUTING_TYPES.map((type) => ({ stackName: name, path: ['Absent', type] })),
+    );
+    return { references, values: [...findValues(services, /\.AssignPublicIp$/), ...absent] };
+  }
+  const rules = listResources(models, stackName).filter(
+    ({ type, logicalId }) =>
+      logicalId === context.path[1] || /::SecurityGroup(In|E)gress$/.test(type),
+  );
+  const needed = findValues(
+    [...tasks, ...targetGroups],
+    /\.(ContainerPort|HostPort|HealthCheckPort)$/,
+  );
+  return { references, mismatch: [findValues(rules, /\.(From|To)Port$/), needed] };
+}
+
+/** A finding that points into a statement has the right action, but not the right resource. */
+function readPermission({ finding, located, models, path, tasks }: ReadContext): Reads {
+  const roles = findValues(tasks, /\.(Execution|Task)RoleArn$/);
+  if (!path.slice(0, -1).includes('Statement')) return { references: [...located, ...roles] };
+  const model = models.get(finding.stackName);
+  // The denial names the resource, without the key of a secret.
+  const denied = findValues(tasks, TASK_INPUTS).filter((input) => {
+    const value = model && getModelValue(model, input.path);
+    const name = typeof value === 'string' ? value.split(':').slice(0, 7).join(':') : undefined;
+    return name !== undefined && finding.evidence.some(({ text }) => text.includes(name));
+  });
+  const resources = [...path.slice(0, path.lastIndexOf('Statement') + 2), 'Resource'];
+  const granted = { stackName: finding.stackName, path: resources };
+  return { references: roles, mismatch: [[granted], denied] };
+}

@@ -1,0 +1,148 @@
+// Finds the values around a finding's resource that its rule compared.
+
+import { isDeferredValue } from '../../aws/resources/index.ts';
+import {
+  filterObjects,
+  isEcsServiceType,
+  isObject,
+  type JsonValue,
+  type Path,
+} from '../../base/common/index.ts';
+import {
+  findLateReferences,
+  getModelValue,
+  type StackModels,
+  startsWithPath,
+  type TracedResource,
+} from '../../input/language/index.ts';
+
+/** A value in the model of a stack. */
+export interface ValueLocation {
+  readonly stackName: string;
+  readonly path: Path;
+}
+
+export interface StackResource extends TracedResource {
+  readonly stackName: string;
+}
+
+/** The resources that take part in running the tasks of a finding. */
+export interface Surroundings {
+  readonly services: readonly StackResource[];
+  readonly tasks: readonly StackResource[];
+  readonly targetGroups: readonly StackResource[];
+}
+
+const TASK_DEFINITION = 'AWS::ECS::TaskDefinition';
+
+/** @param logicalIds - The resource of the finding, and the one that it points to */
+export function findSurroundings(
+  models: StackModels,
+  stackName: string,
+  logicalIds: readonly unknown[],
+): Surroundings {
+  const all = listResources(models, stackName);
+  const named = all.filter(({ logicalId }) => logicalIds.includes(logicalId));
+  const everyService = all.filter(
+    ({ type }) => isEcsServiceType(type) || type === 'AWS::AppRunner::Service',
+  );
+  const own = everyService.filter((service) => named.includes(service));
+  const services =
+    own.length > 0
+      ? own
+      : everyService.filter((service) => named.some((one) => uses(service, one)));
+  const listUsed = (type: string): readonly StackResource[] =>
+    all.filter(
+      (one) =>
+        one.type === type &&
+        (named.includes(one) || services.some((service) => uses(service, one))),
+    );
+  // An Express or App Runner service describes its own container.
+  const inline = services.filter(({ type }) => type !== 'AWS::ECS::Service');
+  return {
+    services,
+    tasks: [...listUsed(TASK_DEFINITION), ...inline],
+    targetGroups: listUsed('AWS::ElasticLoadBalancingV2::TargetGroup'),
+  };
+}
+
+export function listResources(models: StackModels, stackName: string): readonly StackResource[] {
+  return Object.values(models.get(stackName)?.resources ?? {}).map((resource) => ({
+    ...resource,
+    stackName,
+  }));
+}
+
+/** Lists what launches container instances in any stack, as opposed to other servers. */
+export function listCapacity(models: StackModels): readonly StackResource[] {
+  return [...models.keys()].flatMap((stackName) => {
+    const all = listResources(models, stackName);
+    const joining = all.filter(
+      (resource) =>
+        resource.type === 'AWS::ECS::CapacityProvider' ||
+        (/^AWS::(EC2|AutoScaling)::/.test(resource.type) &&
+          /ECS_CLUSTER|ecs\.config|settings\.ecs|Initialize-ECSAgent/.test(
+            JSON.stringify(resource),
+          )),
+    );
+    const groups = all.filter(
+      (group) =>
+        group.type === 'AWS::AutoScaling::AutoScalingGroup' &&
+        joining.some((one) => uses(group, one) || uses(one, group)),
+    );
+    const launched = all.filter(
+      (one) =>
+        /::Launch(Template|Configuration)$/.test(one.type) &&
+        groups.some((group) => uses(group, one)),
+    );
+    return [...new Set([...joining, ...groups, ...launched])];
+  });
+}
+
+/** Lists the properties with a matching name, at any depth. Variables decide nothing. */
+export function findValues(
+  resources: readonly StackResource[],
+  names: RegExp,
+): readonly ValueLocation[] {
+  const search = (value: JsonValue, path: Path): readonly Path[] => {
+    if (Array.isArray(value)) return value.flatMap((item, index) => search(item, [...path, index]));
+    if (!isObject(value) || isDeferredValue(value)) return [];
+    return Object.entries(value).flatMap(([key, item]) => {
+      if (key === 'Environment' || key === 'Tags') return [];
+      return names.test(`${path.findLast((step) => typeof step === 'string')}.${key}`)
+        ? [[...path, key]]
+        : search(item, [...path, key]);
+    });
+  };
+  return resources.flatMap(({ stackName, logicalId, properties }) =>
+    search(properties, ['Resources', logicalId, 'Properties']).map((path) => ({ stackName, path })),
+  );
+}
+
+export interface ContainerImage extends ValueLocation {
+  /** The container, or the service that describes it. */
+  readonly name: string;
+}
+
+/** Lists the image of the container at a path, or else of those that get traffic, or else all. */
+export function findImages(
+  models: StackModels,
+  { services, tasks }: Surroundings,
+  at: Path,
+): readonly ContainerImage[] {
+  const all = findValues(tasks, /\.Image(Identifier)?$/).map(({ stackName, path }) => {
+    const model = models.get(stackName);
+    const name = model && getModelValue(model, [...path.slice(0, -1), 'Name']);
+    return { stackName, path, name: String(name ?? path[1]) };
+  });
+  const targets = services.flatMap(({ properties }) => filterObjects(properties['LoadBalancers']));
+  const candidates = [
+    all.filter(({ path }) => startsWithPath(at, path.slice(0, -1))),
+    all.filter(({ name }) => targets.some(({ ContainerName }) => ContainerName === name)),
+  ];
+  return candidates.find(({ length }) => length > 0) ?? all;
+}
+
+function uses({ properties }: StackResource, other: StackResource): boolean {
+  return findLateReferences(properties).some(({ logicalId }) => logicalId === other.logicalId);
+}

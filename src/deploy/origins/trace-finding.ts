@@ -1,0 +1,166 @@
+// Joins what a finding read with the origins of those values.
+
+import { isGuess, type Origin, type Path, toInputKey } from '../../base/common/index.ts';
+import { type Finding, getPolicy } from '../../base/findings/index.ts';
+import { DUMMY_VALUES } from '../../input/assembly/index.ts';
+import { findContainerKey } from '../../input/images/index.ts';
+import {
+  getModelValue,
+  type StackModels,
+  startsWithPath,
+  type TracedInput,
+  toValuePath,
+  traceInput,
+  traceValue,
+} from '../../input/language/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { isPlainValue, listReads, type ReadContext } from './reads.ts';
+import {
+  findImages,
+  findSurroundings,
+  findValues,
+  listResources,
+  type ValueLocation,
+} from './related-values.ts';
+
+/** What is known about the images of a finding's stack. */
+export interface ImageSources extends Pick<StackTarget, 'profiles' | 'projectBuilds'> {
+  readonly hasRun?: boolean;
+}
+
+/** Lists the inputs on which a finding depends, each once. */
+export function traceFinding(
+  finding: Finding,
+  models: StackModels,
+  images: ImageSources = {},
+): readonly TracedInput[] {
+  const { stackName, restsOn = [], title } = finding;
+  const rejected = models.get(stackName)?.origins?.rejections?.[title] ?? [];
+  const all = [
+    ...restsOn.flatMap((origin) =>
+      traceInput(models, origin.stackName ?? stackName, toInputKey(origin), new Set(), origin),
+    ),
+    ...rejected.flatMap((input) => traceInput(models, stackName, input)),
+    ...(isRetainedConflict(finding) ? [] : traceReads(createContext(finding, models), images)),
+  ];
+  // An input that is read directly is more than a condition.
+  const sorted = all.toSorted((a, b) => Number(a.isCondition ?? 0) - Number(b.isCondition ?? 0));
+  return sorted.filter((one) => one === sorted.find((other) => isSameInput(one, other)));
+}
+
+/** Whether an earlier stack retained the resource, which no placeholder explains. */
+export function isRetainedConflict({ cause }: Finding): boolean {
+  return cause?.detail?.values?.['retainedBy'] !== undefined;
+}
+
+/** Identifies an error together with one input, across deployments with different values. */
+export function toErrorKey(
+  { code, logicalId, where }: Finding,
+  { input }: Pick<TracedInput, 'input'>,
+): string {
+  return `${code} ${logicalId} ${toValuePath(where?.path ?? [])} ${input}`;
+}
+
+function isSameInput(a: TracedInput, b: TracedInput): boolean {
+  return a.input === b.input && a.stackName === b.stackName;
+}
+
+function createContext(finding: Finding, models: StackModels): ReadContext {
+  const { stackName, logicalId, where } = finding;
+  const path = toValuePath(where?.path ?? []);
+  const model = models.get(stackName);
+  const isValue = path.length > (path[0] === 'Resources' && path[2] === 'Properties' ? 3 : 2);
+  const isPlain = isValue && model !== undefined && isPlainValue(getModelValue(model, path));
+  const located = isPlain ? [{ stackName, path }] : [];
+  const ids = [logicalId, path[0] === 'Resources' && path[1]];
+  return { finding, models, path, located, ...findSurroundings(models, stackName, ids) };
+}
+
+function traceReads(context: ReadContext, sources: ImageSources): readonly TracedInput[] {
+  const { models, finding, path } = context;
+  const trace = (locations: readonly ValueLocation[]): readonly TracedInput[] =>
+    locations.flatMap((at) => [
+      ...traceValue(models, at.stackName, at.path),
+      ...findLiteralInputs(models, at),
+    ]);
+  const { values = [], references = [], mismatch = [[], []] } = listReads(context);
+  const [left = [], right = []] = mismatch.map(trace);
+  const isShared = (one: TracedInput): boolean =>
+    [left, right].every((side) => side.some((other) => isSameInput(one, other)));
+  const images = isAboutImage(finding) ? findImages(models, context, path) : [];
+  return [
+    ...trace(values),
+    ...findEmptySelection(context),
+    ...[...left, ...right].filter((one) => !isGuess(one.origin) || !isShared(one)),
+    ...trace([...references, ...images]).filter(
+      ({ origin }) => !isGuess(origin) || origin?.input === 'link',
+    ),
+    ...(sources.hasRun || finding.facts?.isFromDockerfile
+      ? images.flatMap((image) => findDockerfile(models, image, image.name, sources))
+      : []),
+    ...(path[0] === 'Parameters' && path[1]
+      ? traceInput(models, finding.stackName, `parameter ${path[1]}`)
+      : []),
+  ];
+}
+
+function isAboutImage(finding: Finding): boolean {
+  const { code, facts } = finding;
+  if (finding.networkPath !== undefined) return false;
+  return (
+    code === 'IMAGE-BUILD-FAILED' ||
+    facts?.isFromDockerfile === true ||
+    getPolicy(finding).scenario.includes('images')
+  );
+}
+
+function findDockerfile(
+  models: StackModels,
+  { stackName, path }: ValueLocation,
+  name: string,
+  { profiles, projectBuilds }: ImageSources,
+): readonly TracedInput[] {
+  const model = models.get(stackName);
+  const key = findContainerKey(profiles, name, String(model && getModelValue(model, path))) ?? '';
+  const [match, source] = [profiles?.[key]?.match, projectBuilds?.[key]?.name];
+  if (match === undefined || source === undefined) return [];
+  const kind = ({ configured: 'given', stated: 'discovered', guessed: 'assumed' } as const)[match];
+  const origin: Origin = { kind, input: 'dockerfile', name, source };
+  return [{ stackName, input: toInputKey(origin), origin }];
+}
+
+/** A CDK app writes the dummy values of its lookups and its variables into the template as text. */
+function findLiteralInputs(
+  models: StackModels,
+  { stackName, path }: ValueLocation,
+): readonly TracedInput[] {
+  const model = models.get(stackName);
+  const value = model && getModelValue(model, path);
+  if (value === undefined) return [];
+  const text = JSON.stringify(value);
+  return Object.entries(model?.origins?.inputs ?? {}).flatMap(([input, origin]) => {
+    const isUsed =
+      origin.input === 'lookup'
+        ? DUMMY_VALUES.some((dummy) => text.includes(dummy))
+        : origin.input === 'token' &&
+          origin.value?.startsWith('arn:') &&
+          text.includes(origin.value);
+    return isUsed ? { stackName, input, origin } : [];
+  });
+}
+
+/** The dummy VPC has other subnet groups, IDs and zones than the real one, so a filter finds none. */
+function findEmptySelection({ finding, models, path }: ReadContext): readonly TracedInput[] {
+  const { stackName, logicalId } = finding;
+  const model = models.get(stackName);
+  const [input, origin] =
+    Object.entries(model?.origins?.inputs ?? {}).find(
+      ([, one]) => one.input === 'lookup' && one.name.includes('vpc-provider'),
+    ) ?? [];
+  if (model === undefined || input === undefined) return [];
+  const own = listResources(models, stackName).filter((one) => one.logicalId === logicalId);
+  const isEmpty = findValues(own, /\.(Subnets|SubnetIds|VPCZoneIdentifier)$/).some(
+    (at) => startsWithPath(at.path, path) && `${getModelValue(model, at.path)}` === '',
+  );
+  return isEmpty ? [{ stackName, input, origin }] : [];
+}

@@ -1,0 +1,136 @@
+// Records what each finding rests on, and decides what follows if that is a guess.
+
+import { describeOrigin, isGuess, type Origin, quoteShellWord } from '../../base/common/index.ts';
+import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+import type { StackModel, StackModels, TracedInput } from '../../input/language/index.ts';
+import type { StackResult } from '../../output/result/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+import { listStackModels } from '../../runtime/loop/known-images.ts';
+import { listAllStacks, type World } from '../../runtime/world/index.ts';
+import type { StackReport } from '../documents/result-document.ts';
+import { toErrorKey, traceFinding } from '../origins/trace-finding.ts';
+import { markUndetermined } from '../outcomes/stack-outcome.ts';
+import type { StackTarget } from '../targets/targets.ts';
+
+/** Sets `restsOn` for each finding that depends on an input. */
+export function addFindingOrigins(
+  reports: readonly StackReport[],
+  targets: readonly StackTarget[],
+  worlds: readonly World[],
+): readonly StackReport[] {
+  if (reports.every(({ findings }) => findings.length === 0)) return reports;
+  const requested = reports.flatMap(listRequestedModels);
+  const independent = new Set(targets.flatMap(({ independentErrors = [] }) => independentErrors));
+  const running = listAllStacks(worlds.filter(isRealTime)).map(({ stackName }) => stackName);
+  return reports.map((report) => {
+    const { stackName } = report.result;
+    // Another Region can have a stack of the same name.
+    const models: StackModels = new Map([
+      ...listStackModels(worlds),
+      ...requested,
+      ...listRequestedModels(report),
+    ]);
+    const target = targets.find((one) => one.stackName === stackName);
+    const findings = report.findings.map((finding): Finding => {
+      const hasRun = running.includes(stackName) || finding.code === 'IMAGE-BUILD-FAILED';
+      const restsOn = traceFinding(finding, models, { ...target, hasRun })
+        .filter((input) => !independent.has(toErrorKey(finding, input)))
+        .flatMap((input) => toOrigin(input, finding) ?? []);
+      const { restsOn: _traced, ...rest } = finding;
+      return restsOn.length === 0 ? rest : { ...rest, restsOn };
+    });
+    return { ...report, findings };
+  });
+}
+
+/** After a failed update, the deployed stack has its earlier model again. */
+function listRequestedModels({
+  result,
+  compiled,
+  nestedModels = new Map(),
+}: StackReport): readonly (readonly [string, StackModel])[] {
+  return [...(compiled ? [[result.stackName, compiled.model] as const] : []), ...nestedModels];
+}
+
+function toOrigin({ origin, stackName }: TracedInput, finding: Finding): Origin | undefined {
+  return origin && stackName !== finding.stackName ? { ...origin, stackName } : origin;
+}
+
+/**
+ * An error that rests on a guess is not a failure, so it becomes a warning that asks for the value.
+ * The stack is `undetermined` unless it has another error. A warning about a placeholder says
+ * nothing about the template, so it becomes a note.
+ */
+export function applyGuessPolicy(report: StackReport): StackReport {
+  const findings = report.findings.map(weakenFinding);
+  const isExcused = report.findings.some(isErrorFinding) && !findings.some(isErrorFinding);
+  if (!isExcused) return { ...report, findings };
+  const excuse = (stack: StackResult): StackResult =>
+    markUndetermined(stack, ['invalid', 'failed', 'would-hang', 'reverted']);
+  const { result, nested } = report;
+  return {
+    ...report,
+    findings,
+    result: excuse(result),
+    ...(nested && { nested: nested.map(excuse) }),
+  };
+}
+
+function weakenFinding(finding: Finding): Finding {
+  const { fix, suggestedFix, cdkFix, remedies, ...rest } = finding;
+  const guesses = finding.restsOn?.filter(isGuess) ?? [];
+  if (guesses.length === 0 || finding.severity === 'note' || finding.code === 'VALUE-INVENTED')
+    return finding;
+  if (isErrorFinding(finding)) {
+    return {
+      ...rest,
+      code: 'VALUE-INVENTED',
+      severity: 'warning',
+      title: `The outcome depends on the ${guesses.map(describeOrigin).join(' and the ')}`,
+      evidence: [{ source: 'inference', atMs: null, text: finding.title }, ...finding.evidence],
+      hint: describeRemedies(guesses),
+    };
+  }
+  // A guessed template or Dockerfile is a real file of the project, and probably the right one.
+  const placeholders = guesses.filter(({ input }) => input !== 'link' && input !== 'dockerfile');
+  return placeholders.length === 0
+    ? finding
+    : { ...rest, severity: 'note', hint: describeRemedies(placeholders) };
+}
+
+function describeRemedies(guesses: readonly Origin[]): string {
+  const overrides = guesses.flatMap(({ input, name }) =>
+    input === 'parameter' && !name.startsWith('AWS::') ? `${name}=<value>` : [],
+  );
+  const sentences = [
+    ...(overrides.length > 0
+      ? [`Pass the real value with --parameter-overrides ${[...new Set(overrides)].join(' ')}.`]
+      : []),
+    ...guesses.flatMap((guess) => describeRemedy(guess) ?? []),
+  ];
+  return [...new Set(sentences)].join(' ');
+}
+
+function describeRemedy({ input, name }: Origin): string | undefined {
+  switch (input) {
+    case 'parameter':
+      if (!name.startsWith('AWS::')) return undefined;
+      return `Pass the real value with ${name === 'AWS::Region' ? '--region' : '--account'}.`;
+    case 'export':
+      return `Include the stack that exports ${name}, or set the value under world.exports in a scenario.`;
+    case 'output':
+      return `Include the stack that has the output ${name}.`;
+    case 'ssm':
+      return `Set the value of ${name} under world.ssm in a scenario.`;
+    case 'image':
+      return 'Pass the real image with --image, or set the parameters from which its name is built.';
+    case 'token':
+      return `Replace ${name} as your pipeline does, and run the command again.`;
+    case 'lookup':
+      return 'Run "cdk synth" once with AWS credentials, and commit cdk.context.json.';
+    case 'link':
+      return `If ${name} is the right stack, list it under dependsOn in overcast-cfn.yml. Otherwise, list the right one.`;
+    case 'dockerfile':
+      return `Confirm or correct the Dockerfile with --dockerfile ${quoteShellWord(name)}=<path>.`;
+  }
+}
