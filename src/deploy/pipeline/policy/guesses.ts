@@ -1,16 +1,21 @@
 // Records what each finding rests on, and decides what follows if that is a guess.
 
-import { describeOrigin, isGuess, type Origin, quoteShellWord } from '../../base/common/index.ts';
-import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
-import type { StackModel, StackModels, TracedInput } from '../../input/language/index.ts';
-import type { StackResult } from '../../output/result/index.ts';
-import { isRealTime } from '../../runtime/backends/backends.ts';
-import { listStackModels } from '../../runtime/loop/known-images.ts';
-import { listAllStacks, type World } from '../../runtime/world/index.ts';
-import type { StackReport } from '../documents/result-document.ts';
-import { toErrorKey, traceFinding } from '../origins/trace-finding.ts';
-import { markUndetermined } from '../outcomes/stack-outcome.ts';
-import type { StackTarget } from '../targets/targets.ts';
+import {
+  describeOrigin,
+  isGuess,
+  type Origin,
+  quoteShellWord,
+} from '../../../base/common/index.ts';
+import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
+import type { StackModel, StackModels, TracedInput } from '../../../input/language/index.ts';
+import type { StackResult } from '../../../output/result/index.ts';
+import { isRealTime } from '../../../runtime/backends/backends.ts';
+import { listStackModels } from '../../../runtime/loop/known-images.ts';
+import { listAllStacks, type World } from '../../../runtime/world/index.ts';
+import type { StackReport } from '../../documents/result-document.ts';
+import { toErrorKey, traceFinding } from '../../origins/trace-finding.ts';
+import { markUndetermined } from '../../outcomes/stack-outcome.ts';
+import type { StackTarget } from '../../targets/targets.ts';
 
 /** Sets `restsOn` for each finding that depends on an input. */
 export function addFindingOrigins(
