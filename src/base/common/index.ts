@@ -88,6 +88,7 @@ export {
   containsPlaceholder,
   PLACEHOLDER_IPV6_BLOCK,
   PLACEHOLDER_REGISTRY,
+  UNKNOWN_PART,
 } from './placeholders.ts';
 export type { Queue } from './queue.ts';
 export { createQueue, dequeue, enqueue, getNextWakeMs } from './queue.ts';

@@ -19,3 +19,6 @@ export const PLACEHOLDER_REGISTRY = 'invented.example.com';
 
 /** Stands for the IPv6 block that AWS chooses for a VPC. */
 export const PLACEHOLDER_IPV6_BLOCK = '2001:db8:1234:1a00::/56';
+
+/** Stands for a part of a text that only a deployment or a running container determines. */
+export const UNKNOWN_PART = '\uFFFD';

@@ -3,7 +3,12 @@
 import { isDeferredValue } from '../../aws/resources/index.ts';
 import { isObject, type JsonValue, type Path } from '../../base/common/index.ts';
 import type { Finding, FindingCode } from '../../base/findings/index.ts';
-import { getModelValue, type StackModels, startsWithPath } from '../../input/language/index.ts';
+import {
+  findLateReferences,
+  getModelValue,
+  type StackModels,
+  startsWithPath,
+} from '../../input/language/index.ts';
 import {
   findValues,
   listCapacity,
@@ -37,9 +42,12 @@ type Reader = (context: ReadContext) => Reads;
 
 const SIZES = /\.(Cpu|Memory|MemoryReservation)$/;
 const COUNTS = /\.(DesiredCapacity|M(in|ax)Size)$/;
+/** What can keep instances away, other than the resources that their settings name. */
+const SETTINGS = /^(LaunchType|InstanceType)$|PublicIp/;
 const NETWORK = /\.(Subnets|SubnetIds|SecurityGroups)$/;
 /** What a task must be allowed to read in order to start. */
 const TASK_INPUTS = /\.(ValueFrom|awslogs-group|CredentialsParameter)$|^EnvironmentFiles\.Value$/;
+const STORES = /^AWS::(SecretsManager::Secret|SSM::Parameter|Logs::LogGroup|ECR::Repository)$/;
 const ROUTING_TYPES = ['AWS::EC2::Route', 'AWS::EC2::NatGateway', 'AWS::EC2::VPCEndpoint'];
 
 /** What each name in a service or a container dependency has to match in the task definition. */
@@ -69,6 +77,7 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
   'IMAGE-NOT-PULLED': ({ finding, located }) =>
     finding.severity === 'error' ? { values: located } : { references: located },
   'ECS-TASK-SIZE': ({ located, tasks }) => ({ values: [...located, ...findValues(tasks, SIZES)] }),
+  'WRONG-PLATFORM': ({ tasks }) => ({ values: findValues(tasks, /^RuntimePlatform\./) }),
   'ECS-PORT': readPortMappings,
   'ECS-CONTAINER-DEPENDENCY': readCounterpart,
   'ECS-LOAD-BALANCER': readCounterpart,
@@ -81,8 +90,11 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
     ],
   }),
   'NO-INSTANCES': ({ located, models, path }) => ({
-    values: findValues(listCapacity(models), COUNTS),
-    ...(path.at(-1) === 'InstanceType' ? { mismatch: [located, []] } : { references: located }),
+    values: [
+      ...(SETTINGS.test(String(path.at(-1))) ? located : []),
+      ...findValues(listCapacity(models), COUNTS),
+    ],
+    references: located,
   }),
   'NO-ROOM': ({ located, models, services, tasks }) => ({
     values: [
@@ -181,14 +193,23 @@ function readNetworkPath(context: ReadContext): Reads {
 function readPermission({ finding, located, models, path, tasks }: ReadContext): Reads {
   const roles = findValues(tasks, /\.(Execution|Task)RoleArn$/);
   if (!path.slice(0, -1).includes('Statement')) return { references: [...located, ...roles] };
-  const model = models.get(finding.stackName);
-  // The denial names the resource, without the key of a secret.
-  const denied = findValues(tasks, TASK_INPUTS).filter((input) => {
+  const { stackName, evidence } = finding;
+  const model = models.get(stackName);
+  const granted = [...path.slice(0, path.lastIndexOf('Statement') + 2), 'Resource'];
+  // A statement that refers to other resources of the stack misses this one under any name.
+  const isPattern =
+    findLateReferences((model && getModelValue(model, granted)) ?? null).length === 0;
+  const stored = listResources(models, stackName).filter(
+    ({ type }) => isPattern && STORES.test(type),
+  );
+  const denied = [
+    ...findValues(tasks, TASK_INPUTS),
+    ...findValues(stored, /^Properties\.\w*Name$/),
+  ].filter((input) => {
     const value = model && getModelValue(model, input.path);
+    // The denial names the resource, without the key of a secret.
     const name = typeof value === 'string' ? value.split(':').slice(0, 7).join(':') : undefined;
-    return name !== undefined && finding.evidence.some(({ text }) => text.includes(name));
+    return name !== undefined && evidence.some(({ text }) => text.includes(name));
   });
-  const resources = [...path.slice(0, path.lastIndexOf('Statement') + 2), 'Resource'];
-  const granted = { stackName: finding.stackName, path: resources };
-  return { references: roles, mismatch: [[granted], denied] };
+  return { references: roles, mismatch: [[{ stackName, path: granted }], denied] };
 }

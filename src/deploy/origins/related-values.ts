@@ -46,11 +46,17 @@ export function findSurroundings(
   const everyService = all.filter(
     ({ type }) => isEcsServiceType(type) || type === 'AWS::AppRunner::Service',
   );
-  const own = everyService.filter((service) => named.includes(service));
+  const isUser = (one: StackResource): boolean => named.some((other) => uses(one, other));
+  const definitions = all.filter((one) => one.type === TASK_DEFINITION && isUser(one));
   const services =
-    own.length > 0
-      ? own
-      : everyService.filter((service) => named.some((one) => uses(service, one)));
+    [
+      everyService.filter((service) => named.includes(service)),
+      everyService.filter(
+        (service) => isUser(service) || definitions.some((one) => uses(service, one)),
+      ),
+    ].find(({ length }) => length > 0) ??
+    // A rule or a policy can concern any service, but an unused task definition concerns none.
+    (named.some(({ type }) => type === TASK_DEFINITION) ? [] : everyService);
   const listUsed = (type: string): readonly StackResource[] =>
     all.filter(
       (one) =>

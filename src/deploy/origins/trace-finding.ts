@@ -1,6 +1,6 @@
 // Joins what a finding read with the origins of those values.
 
-import { isGuess, type Origin, type Path, toInputKey } from '../../base/common/index.ts';
+import { isGuess, type Origin, toInputKey } from '../../base/common/index.ts';
 import { type Finding, getPolicy } from '../../base/findings/index.ts';
 import { DUMMY_VALUES } from '../../input/assembly/index.ts';
 import { findContainerKey } from '../../input/images/index.ts';

@@ -199,7 +199,10 @@ function applyRetry({ target, choice, index }: Retry): StackTarget {
   return { ...target, files: { ...target.files, substitutions: { ...substitutions, choices } } };
 }
 
-/** A value that turns off a service, or the resource that failed, proves nothing about it. */
+/**
+ * A value proves nothing if it turns off a service or the resource that failed, or moves the service
+ * to instances that are unknown.
+ */
 function hidesError({ error, proximity, survey }: Retry, changed: Survey): boolean {
   const [before = [], after = []] = [survey, changed].map(({ models }) =>
     [...models.values()].flatMap(({ resources }) => Object.values(resources)),
@@ -208,7 +211,8 @@ function hidesError({ error, proximity, survey }: Retry, changed: Survey): boole
     resources.filter(
       ({ type, properties }) =>
         (isEcsServiceType(type) || type === 'AWS::AppRunner::Service' || type === NESTED_STACK) &&
-        String(properties['DesiredCount']) !== '0',
+        String(properties['DesiredCount']) !== '0' &&
+        properties['LaunchType'] !== 'EXTERNAL',
     ).length;
   const hasFailed = (resources: typeof before) =>
     resources.some(({ logicalId }) => logicalId === error.logicalId);

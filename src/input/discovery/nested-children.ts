@@ -1,13 +1,11 @@
 import { posix } from 'node:path';
 import {
   getAtPath,
-  isScalar,
   type JsonObject,
   type JsonValue,
-  toArray,
-  toObject,
-  wrapInArray,
+  UNKNOWN_PART,
 } from '../../base/common/index.ts';
+import { createPartialEvaluator } from '../language/index.ts';
 import {
   describeNestedMismatch,
   listNestedCandidates,
@@ -52,31 +50,22 @@ function findChild(
   return fitting.length === 1 ? templates.get(fitting[0] ?? '') : undefined;
 }
 
-/** Resolves an expression as far as the defaults of parameters allow. */
+/** Resolves a location as far as the defaults of parameters allow. */
 function toText(value: JsonValue | undefined, body: JsonObject): string {
-  if (value !== undefined && isScalar(value)) return String(value);
-  const { Ref: name, 'Fn::Sub': sub, 'Fn::Join': join, 'Fn::If': choice } = toObject(value);
-  const resolve = (parameter: string) => {
-    const fallback = getAtPath(body, ['Parameters', parameter, 'Default']);
-    return typeof fallback === 'string' && fallback !== '' ? fallback : UNKNOWN;
-  };
-  if (typeof name === 'string') return resolve(name);
-  if (sub !== undefined) {
-    const [text, variables] = wrapInArray(sub);
-    const own = toObject(variables);
-    return toText(text, body).replace(/\$\{([^}]*)\}/g, (_, variable: string) =>
-      Object.hasOwn(own, variable) ? toText(own[variable], body) : resolve(variable),
-    );
-  }
-  if (join !== undefined) {
-    const [delimiter, parts] = toArray(join);
-    return toArray(parts)
-      .map((part) => toText(part, body))
-      .join(toText(delimiter, body));
-  }
-  if (choice === undefined) return UNKNOWN;
-  const [first = '', second = ''] = toArray(choice)
-    .slice(1)
-    .map((branch) => toText(branch, body));
-  return posix.basename(first) === posix.basename(second) ? first : UNKNOWN;
+  const { evaluate } = createPartialEvaluator(body, {
+    resolve(name) {
+      const fallback = getAtPath(body, ['Parameters', name, 'Default']);
+      const isKnown = typeof fallback === 'string' && fallback !== '';
+      return { text: isKnown ? fallback : UNKNOWN_PART, sources: [] };
+    },
+    // A deployment can take either branch, whatever the defaults are.
+    toDecidingText: () => UNKNOWN_PART,
+    mergeBranches: (first, second) =>
+      posix.basename(toPath(first)) === posix.basename(toPath(second)) ? first : UNKNOWN_PART,
+  });
+  return toPath(evaluate(value).text);
+}
+
+function toPath(text: string): string {
+  return text.replaceAll(UNKNOWN_PART, UNKNOWN);
 }

@@ -3,15 +3,16 @@
 import { filterObjects, getAtPath, type JsonValue, toObject } from '../../base/common/index.ts';
 import { UNKNOWN } from '../images/index.ts';
 import type { ImageStack } from './images/containers.ts';
-import { evaluateText } from './images/template-text.ts';
+import { createTextEvaluator } from './images/template-text.ts';
 import { isReadByCondition } from './parameter-values.ts';
 
 /** Lists the unconstrained parameters with the ARN of a container's secret and no usable default. */
 export function listSecretParameters({
   template: { body },
 }: ImageStack): readonly { readonly name: string; readonly hasDefault: boolean }[] {
+  const { evaluate } = createTextEvaluator({ body, parameters: {} });
   const used = findMembers(body['Resources'], 'ValueFrom').flatMap(
-    (value) => evaluateText(value, { body, parameters: {} }).sources[0] ?? [],
+    (value) => evaluate(value).sources[0] ?? [],
   );
   return Object.entries(toObject(body['Parameters'])).flatMap(([name, declaration]) => {
     const { Type, Default, Description, ...constraints } = toObject(declaration);
@@ -28,10 +29,11 @@ export function findReadableSecretPrefix(stack: ImageStack): string | undefined 
   const { body } = stack.template;
   const given = Object.entries({ ...stack.parameters, 'AWS::StackName': stack.name });
   const parameters = Object.fromEntries(given.map(([name, text]) => [name, { text, sources: [] }]));
+  const { evaluate } = createTextEvaluator({ body, parameters });
   return filterObjects(findMembers(body['Resources'], 'Statement').flat())
     .filter(({ Effect, Action = null }) => Effect === 'Allow' && READS.test(JSON.stringify(Action)))
     .flatMap((statement) => [getAtPath(statement, ['Resource'])].flat())
-    .map((arn) => /:secret:([^*?]+)\*$/.exec(evaluateText(arn, { body, parameters }).text)?.[1])
+    .map((arn) => /:secret:([^*?]+)\*$/.exec(evaluate(arn).text)?.[1])
     .find((prefix) => prefix !== undefined && !prefix.includes(UNKNOWN));
 }
 

@@ -1,7 +1,8 @@
+import { UNKNOWN_PART } from '../../base/common/index.ts';
 import { createTextBudget, type TextBudget } from './budget.ts';
 
 /** Stands for text that is not known until a container runs. */
-export const UNKNOWN = '\uFFFD';
+export const UNKNOWN = UNKNOWN_PART;
 
 /** Returns a variable's value, null if it is unknown, or undefined if it is not set. */
 export type VariableLookup = (name: string) => string | null | undefined;

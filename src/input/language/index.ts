@@ -63,6 +63,12 @@ export {
 } from './parameters/no-echo.ts';
 export type { ParameterReference } from './parameters/references.ts';
 export { toValuePath } from './parameters/references.ts';
+export {
+  createPartialEvaluator,
+  type PartialEvaluator,
+  type PartialText,
+  toUnknownText,
+} from './partial.ts';
 export { inferEnvironmentFromMappings } from './placeholders/environment.ts';
 export { createFakeArn } from './placeholders/ids.ts';
 export { isImageToken } from './placeholders/images.ts';

@@ -34,35 +34,40 @@ export function toSourcePath(
 }
 
 /**
- * Maps the template path of a function to the model path of the value that it produces or is a part
- * of. An item that AWS::NoValue removes has the index `-`.
+ * Returns a function that maps the template path of a function call to the model path of the value
+ * that it produces or is a part of. An item that AWS::NoValue removes has the index `-`.
  */
-export function toModelPath(
+export function createModelPathMapper(
   { body }: Pick<Template, 'body'>,
   conditions: StackModel['conditions'],
-  path: Path,
-): Path {
-  const steps: (string | number)[] = [];
-  const isRemoved = (value: JsonValue | undefined) =>
-    isNoValue(followBranches({ value, path: [] }, conditions).value);
-  let value: JsonValue | undefined = body;
-  for (let index = 0; index < path.length; index += 1) {
-    const step = path[index] ?? '';
-    if (step === 'Fn::If') {
-      index += 1;
-      value = getAtPath(value, [step, path[index] ?? 0]);
-    } else if (step === 'Ref' || String(step).startsWith('Fn::')) {
-      break;
-    } else if (Array.isArray(value)) {
-      const position = value.slice(0, Number(step)).filter((item) => !isRemoved(item)).length;
-      value = value[Number(step)];
-      steps.push(isRemoved(value) ? '-' : position);
-    } else {
-      value = getOwnMember(value, String(step));
-      steps.push(step);
+): (path: Path) => Path {
+  const cache = new Map<readonly JsonValue[], Path>();
+  const listPositions = (list: readonly JsonValue[]): Path => {
+    let count = 0;
+    const positions =
+      cache.get(list) ??
+      list.map((value) =>
+        isNoValue(followBranches({ value, path: [] }, conditions).value) ? '-' : count++,
+      );
+    cache.set(list, positions);
+    return positions;
+  };
+  return (path) => {
+    const steps: (string | number)[] = [];
+    let value: JsonValue | undefined = body;
+    for (let index = 0; index < path.length; index += 1) {
+      const step = path[index] ?? '';
+      if (step === 'Fn::If') {
+        index += 1;
+        value = getAtPath(value, [step, path[index] ?? 0]);
+        continue;
+      }
+      if (step === 'Ref' || String(step).startsWith('Fn::')) break;
+      steps.push((Array.isArray(value) ? listPositions(value)[Number(step)] : undefined) ?? step);
+      value = getAtPath(value, [step]);
     }
-  }
-  return steps;
+    return steps;
+  };
 }
 
 function followBranches(at: TemplateNode, conditions: StackModel['conditions']): TemplateNode {

@@ -19,7 +19,7 @@ import {
   toAssignments,
 } from './build-commands.ts';
 import { readTemplateBody } from './containers.ts';
-import { evaluateText } from './template-text.ts';
+import { createTextEvaluator } from './template-text.ts';
 
 const COMPOSE_FILE = /(^|\/)(docker-)?compose([.-][\w.-]+)?\.ya?ml$/;
 export const MAKEFILE = /(^|\/)(GNUm|[Mm])akefile$|\.mk$/;
@@ -142,8 +142,8 @@ function readBuildSpec({ env, phases }: JsonObject, site: BuildSite): readonly D
 }
 
 function readCodeBuildProjects(body: JsonObject, site: BuildSite): readonly DescribedBuild[] {
-  const evaluate = (value: JsonValue | undefined) =>
-    evaluateText(value, { body, parameters: {} }).text;
+  const evaluator = createTextEvaluator({ body, parameters: {} });
+  const evaluate = (value: JsonValue | undefined) => evaluator.evaluate(value).text;
   return Object.values(toObject(body['Resources'])).flatMap((resource) => {
     const spec = getAtPath(resource, ['Properties', 'Source', 'BuildSpec']);
     if (spec === undefined) return [];

@@ -8,15 +8,10 @@ import {
   UserError,
 } from '../../../base/common/index.ts';
 import { APP_RUNNER_PATHS, UNKNOWN } from '../../images/index.ts';
+import { type PartialEvaluator, type PartialText } from '../../language/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
-import {
-  evaluateCondition,
-  evaluateText,
-  type PartialText,
-  selectBranch,
-  type TemplateScope,
-} from './template-text.ts';
+import { createTextEvaluator } from './template-text.ts';
 
 export interface ImageStack {
   readonly name: string;
@@ -48,7 +43,8 @@ export interface StackContainers {
   readonly isComplete: boolean;
 }
 
-interface Visit extends TemplateScope {
+interface Visit extends PartialEvaluator {
+  readonly body: JsonObject;
   /** The templates from the root stack to this one. */
   readonly paths: readonly string[];
   readonly owners: readonly string[];
@@ -68,13 +64,18 @@ export function listStackContainers(files: ProjectFiles, stack: ImageStack): Sta
   const root = relative(files.directory, resolve(stack.template.file)).replaceAll(sep, '/');
   const { body } = stack.template;
   const visits: Visit[] = [
-    { body, parameters: Object.fromEntries(given), paths: [root], owners: [stack.name] },
+    {
+      body,
+      ...createTextEvaluator({ body, parameters: Object.fromEntries(given) }),
+      paths: [root],
+      owners: [stack.name],
+    },
   ];
   for (const visit of visits) {
     for (const [logicalId, resource] of Object.entries(toObject(visit.body['Resources']))) {
-      const { Type: type, Condition = null, Properties } = toObject(resource);
+      const { Type: type, Condition, Properties } = toObject(resource);
       if (logicalId.startsWith('Fn::')) isComplete = false;
-      if (evaluateCondition({ Condition }, visit) === false) continue;
+      if (visit.testCondition(Condition) === false) continue;
       const properties = toObject(Properties);
       containers.push(...listContainers(logicalId, String(type), properties, visit));
       if (!NESTED_TYPES.includes(String(type))) continue;
@@ -94,11 +95,11 @@ function listContainers(
   visit: Visit,
 ): readonly StackContainer[] {
   const toContainer = (name: JsonValue | undefined, image: JsonValue | undefined) => ({
-    name: evaluateText(name, visit).text,
-    image: evaluateText(image, visit),
+    name: visit.evaluate(name).text,
+    image: visit.evaluate(image),
     logicalId,
     owners: [
-      evaluateText(properties['Family'] ?? properties['ServiceName'], visit).text,
+      visit.evaluate(properties['Family'] ?? properties['ServiceName']).text,
       logicalId,
       ...visit.owners,
     ],
@@ -113,16 +114,16 @@ function listContainers(
       'ImageRepository',
       'ImageRepositoryType',
     ]);
-    const needsEcr = evaluateText(kind, visit).text === 'ECR';
+    const needsEcr = visit.evaluate(kind).text === 'ECR';
     return image === undefined ? [] : [{ ...toContainer(UNKNOWN, image), needsEcr }];
   }
   if (type !== 'AWS::ECS::TaskDefinition') return [];
-  const definitions = selectBranch(properties['ContainerDefinitions'], visit);
+  const definitions = visit.selectBranch(properties['ContainerDefinitions']);
   return (Array.isArray(definitions) ? definitions : [undefined]).flatMap((item) => {
-    const { Name: name, Image: image, PortMappings, Ref } = toObject(selectBranch(item, visit));
-    const ports = [selectBranch(PortMappings, visit) ?? []]
+    const { Name: name, Image: image, PortMappings, Ref } = toObject(visit.selectBranch(item));
+    const ports = [visit.selectBranch(PortMappings) ?? []]
       .flat()
-      .map((mapping) => evaluateText(toObject(mapping)['ContainerPort'], visit).text)
+      .map((mapping) => visit.evaluate(toObject(mapping)['ContainerPort']).text)
       .filter((port) => /^\d+$/.test(port));
     return Ref === 'AWS::NoValue' ? [] : { ...toContainer(name, image), ports };
   });
@@ -134,7 +135,7 @@ function openNested(
   properties: JsonObject,
   parent: Visit,
 ): Omit<Visit, 'owners'> | undefined {
-  const url = evaluateText(properties['TemplateURL'] ?? properties['Location'], parent).text;
+  const url = parent.evaluate(properties['TemplateURL'] ?? properties['Location']).text;
   const asset = Object.entries(assets).find(([key]) => url.endsWith(`/${key}`))?.[1].path;
   const path = asset ?? findTemplatePath(files, url, parent.paths);
   if (path === undefined || parent.paths.includes(path)) return undefined;
@@ -142,10 +143,14 @@ function openNested(
   const body = readTemplateBody(text ?? '', path);
   const parameters = Object.entries(toObject(properties['Parameters'])).map(([name, value]) => [
     name,
-    evaluateText(value, parent),
+    parent.evaluate(value),
   ]);
   return (
-    body && { body, parameters: Object.fromEntries(parameters), paths: [...parent.paths, path] }
+    body && {
+      body,
+      ...createTextEvaluator({ body, parameters: Object.fromEntries(parameters) }),
+      paths: [...parent.paths, path],
+    }
   );
 }
 

@@ -2,7 +2,7 @@
 
 import type { StackModel, StackOrigins } from '../model.ts';
 import type { Scope } from '../scope.ts';
-import { getModelValue, type StackModels, traceValue } from './trace.ts';
+import { getModelValue, type StackModels, traceInput } from './trace.ts';
 
 /** The values in one task definition or service that were invented. */
 export interface InventedContainerValues {
@@ -71,11 +71,11 @@ export function findInventedContainerValues(
   const used = (model.resources[logicalId]?.dependsOn ?? []).filter((id) =>
     /::(TaskDefinition|TargetGroup)$/.test(model.resources[id]?.type ?? ''),
   );
-  for (const { path, isCondition } of model.origins.reads) {
+  for (const { input, path, isCondition } of model.origins.reads) {
     if (isCondition || ![logicalId, ...used].includes(String(path[1]))) continue;
     const value = getModelValue(model, path);
     if (typeof value !== 'string') continue;
-    const inputs = traceValue(models, stackName, path);
+    const inputs = traceInput(models, stackName, input);
     if (!inputs.some((one) => one.origin?.kind === 'invented' && !one.isCondition)) continue;
     if (String(path.at(-1)).endsWith('Port')) inventedPorts.push(Number(value));
     else if (path.at(-1) !== 'Image') invented.push(value);

@@ -17,7 +17,7 @@ import type { InputRead, StackModel, StackOrigins } from '../model.ts';
 import { MASK } from '../parameters/no-echo.ts';
 import type { Scope } from '../scope.ts';
 import { findReferencedConditions } from '../sections/conditions.ts';
-import { toModelPath } from '../source-path.ts';
+import { createModelPathMapper } from '../source-path.ts';
 import { startsWithPath } from './trace.ts';
 
 type Evaluation = Pick<Scope, 'template' | 'inputs' | 'report'>;
@@ -38,11 +38,12 @@ export function recordOrigins(
       : ({ input: 'condition', name, path: ['Absent', type] } as const),
   );
   const expand = createExpander(scope, uses);
+  const toModelPath = createModelPathMapper(scope.template, conditions);
   const reads = new Map<string, InputRead>();
   for (const use of [...uses, ...absent]) {
     if (use.path[0] === 'Conditions' || use.path[0] === 'Rules') continue;
     if (scope.report.preflightFailure === undefined && namesOtherInput(use)) continue;
-    const path = toModelPath(scope.template, conditions, replaceLoops(use.path));
+    const path = toModelPath(replaceLoops(use.path));
     for (const input of expand(use)) {
       const read: InputRead = {
         input,
@@ -93,25 +94,32 @@ function createExpander(
   { template }: Evaluation,
   uses: readonly LocatedUse[],
 ): (use: LocatedUse) => readonly string[] {
-  const inConditions = uses.filter(({ path }) => path[0] === 'Conditions');
-  const cache = new Map<string, readonly string[]>();
-  return ({ input, name }) => {
-    if (input !== 'condition') return [toInputKey({ input, name })];
-    const cached = cache.get(name);
-    if (cached !== undefined) return cached;
-    const names = new Set([name]);
-    for (const next of names) {
-      const value = getOwnMember(template.body['Conditions'], next) ?? null;
-      for (const other of findReferencedConditions(value)) names.add(other);
+  const own = new Map<unknown, Set<string>>();
+  for (const { input, name, path } of uses) {
+    if (path[0] === 'Conditions' && input !== 'condition')
+      own.set(path[1], (own.get(path[1]) ?? new Set()).add(toInputKey({ input, name })));
+  }
+  const expanded = new Map<string, readonly string[]>();
+  const visited = new Set<string>();
+  // Chains of conditions can be too long for recursion.
+  const expand = (requested: string): readonly string[] => {
+    const pending = [requested];
+    for (let name = pending.pop(); name !== undefined; name = pending.pop()) {
+      if (expanded.has(name)) continue;
+      const value = getOwnMember(template.body['Conditions'], name) ?? null;
+      const needed = [...findReferencedConditions(value)];
+      if (visited.has(name)) {
+        const inherited = needed.flatMap((other) => expanded.get(other) ?? []);
+        expanded.set(name, [...new Set([...(own.get(name) ?? []), ...inherited])]);
+      } else {
+        visited.add(name);
+        pending.push(name, ...needed);
+      }
     }
-    const keys = inConditions.flatMap((use) =>
-      use.input !== 'condition' && names.has(String(use.path[1]))
-        ? toInputKey({ input: use.input, name: use.name })
-        : [],
-    );
-    cache.set(name, keys);
-    return keys;
+    return expanded.get(requested) ?? [];
   };
+  return ({ input, name }) =>
+    input === 'condition' ? expand(name) : [toInputKey({ input, name })];
 }
 
 /** The value of an import does not depend on the parameters from which its name is built. */

@@ -28,7 +28,7 @@ export function startsWithPath(path: Path, prefix: Path): boolean {
   return (
     prefix.length <= path.length &&
     prefix.every(
-      (step, index) => [String(path[index]), '*'].includes(String(step)) || path[index] === '*',
+      (step, index) => `${step}` === `${path[index]}` || step === '*' || path[index] === '*',
     )
   );
 }

@@ -43,6 +43,7 @@ test('K3 K5 a stack has the properties of its artifact', (t) => {
       },
     ],
     dummies: [],
+    missingLookups: [],
     notes: [],
   });
 });

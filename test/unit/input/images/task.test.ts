@@ -21,7 +21,11 @@ function infer([, image, container = {}, { files = {}, sidecar } = {}]: Case): s
   const own = { Name: 'app', Image: profile ? 'built:1' : image, ...container };
   const [found] = inferTaskDefinition(
     { NetworkMode: 'awsvpc', ContainerDefinitions: sidecar ? [own, sidecar] : [own] },
-    { profiles: profile && { built: profile }, invented: ['nginx:invented', '4321'] },
+    {
+      profiles: profile && { built: profile },
+      invented: ['nginx:invented', '4321'],
+      inventedPorts: [4321],
+    },
   );
   assert(found !== undefined);
   const [target] = found.spec.ports.map(found.checkTarget);
