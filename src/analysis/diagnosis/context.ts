@@ -28,6 +28,8 @@ export interface DiagnosisContext {
   listBlockedConnections(logicalId: LogicalId, atMs: EpochMs): readonly BlockedConnection[];
   /** The resources that the operation had yet to create and that do not depend on `logicalId`. */
   listUnfinished(logicalId: LogicalId, atMs: EpochMs): readonly UnfinishedResource[];
+  /** Whether a resource is created after another, because of a reference or `DependsOn`. */
+  dependsOn(dependent: LogicalId, other: LogicalId): boolean;
   /** Returns an expression for a security group, if the template can refer to it. */
   referToGroup(physicalId: string): JsonValue | undefined;
   readonly isCdk: boolean;

@@ -1,20 +1,10 @@
-import {
-  getAtPath,
-  isObject,
-  type JsonValue,
-  type Path,
-  toPointer,
-} from '../../base/common/index.ts';
+import { getAtPath, type JsonValue, type Path, toPointer } from '../../base/common/index.ts';
 import type { Finding, FixCandidate } from '../../base/findings/index.ts';
-import {
-  editTemplate,
-  parseTemplate,
-  type Template,
-  type TemplateEdit,
-} from '../../input/template/index.ts';
-import { findNestedTemplate, rereadNestedTemplate } from '../targets/nested-template.ts';
+import { editTemplate, parseTemplate, type Template } from '../../input/template/index.ts';
+import { findNestedTemplate, findTemplateOf } from '../targets/nested-template.ts';
 import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
 import { describeRiskyEdit } from './caveats.ts';
+import { describeUnportableEdit, inheritCondition } from './portability.ts';
 import {
   type FixChange,
   getCurrentValue,
@@ -41,10 +31,12 @@ export function listAttempts(
 ): readonly Attempt[] {
   const { severity, remedies = [] } = finding;
   if (severity === 'note' || remedies.length === 0) return [];
-  const scope = createScope(findTemplate(finding, target), target, parameters);
+  const scope = createScope(findTemplateOf(finding, target), target, parameters);
   const getValue = (path: Path) => getCurrentValue(scope, path);
   return remedies.flatMap(({ summary, edits: all, caveat }: FixCandidate) => {
-    const edits = all.filter(({ path, value }) => !isSameValue(getValue(path), value));
+    const edits = all
+      .filter(({ path, value }) => !isSameValue(getValue(path), value))
+      .map((edit) => inheritCondition(scope.template.body, edit));
     const overwritesResource = edits.some(({ path }) => path.length === 2 && getValue(path));
     if (edits.length === 0 || overwritesResource) return [];
     const changed = edits.map(({ path }) => String(path[1]));
@@ -52,7 +44,8 @@ export function listAttempts(
     return listChangeVariants(scope, edits).map((change) => {
       const others = (change.users ?? []).filter((id) => !changed.includes(id));
       const shared = others.length === 0 ? undefined : `it also affects ${others.join(', ')}`;
-      return { ...change, finding, revealed: [], summary, changed, caveat: risk ?? shared };
+      const reason = risk ?? shared ?? describeUnportableEdit(change.template.body, change.edits);
+      return { ...change, finding, revealed: [], summary, changed, caveat: reason };
     });
   });
 }
@@ -85,15 +78,6 @@ function createScope(
   return { ...nested, parent: { scope: root, path } };
 }
 
-/** A finding in a nested stack refers to that stack's template. */
-function findTemplate({ stackName, where }: Finding, target: StackTarget): Template {
-  const { template } = target;
-  if (stackName === target.stackName || where === null || where.file === template.file) {
-    return template;
-  }
-  return parseTemplate(rereadNestedTemplate(where.file, target.files), where.file);
-}
-
 export function revealsNewFailure({ finding, ...first }: Attempt, next: Attempt): boolean {
   if (next.template.file !== first.template.file) return false;
   const { code, logicalId, where } = next.finding;
@@ -123,13 +107,6 @@ export function combineAttempts(first: Attempt, next: Attempt): Attempt {
 
 export async function applyEdits({ template, edits }: Attempt): Promise<Template | undefined> {
   if (edits.length === 0) return template;
-  if (edits.some((edit) => overwritesIntrinsics(template, edit))) return undefined;
   const text = await editTemplate(template, edits);
   return text === undefined ? undefined : parseTemplate(text, template.file);
-}
-
-/** Such an edit would replace intrinsic functions in a list with the values of this run. */
-function overwritesIntrinsics({ body }: Template, { path, value }: TemplateEdit): boolean {
-  const old = getAtPath(body, path);
-  return Array.isArray(old) && Array.isArray(value) && old.some(isObject) && !value.some(isObject);
 }

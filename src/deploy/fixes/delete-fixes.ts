@@ -12,6 +12,8 @@ import { prepareDryRun } from '../prediction/dry-run.ts';
 import type { PredictedRun } from '../prediction/predict.ts';
 import { buildReplayScenario } from '../prediction/replay-scenario.ts';
 import { openTargets, type StackTarget } from '../targets/targets.ts';
+import { describeProblem, findFailureOfFix, moveStacks, type PassedTrial } from './second-trial.ts';
+import { runTrial } from './trial.ts';
 import { searchFixes } from './try-fixes.ts';
 
 /**
@@ -36,9 +38,13 @@ export async function addDeleteFixes(
   // A fix only proves something if the unchanged template fails again.
   const baseline = await createAndDelete(target, scenario);
   if (baseline.results.every(({ verdict }) => verdict === 'stable')) return ended;
-  const tried = await searchFixes(target, candidates, (changed) =>
-    createAndDelete(changed, scenario),
-  );
+  const run = (changed: StackTarget) => createAndDelete(changed, scenario);
+  const repeat = async (passed: PassedTrial) => {
+    const [moved = target] = moveStacks([passed.changed], 0, scenario);
+    const problem = findFailureOfFix(passed, await runTrial(moved, () => run(moved)));
+    return problem && describeProblem('stack name', problem);
+  };
+  const tried = await searchFixes(target, candidates, { run, repeat });
   return { ...ended, findings: tried };
 }
 

@@ -1,13 +1,8 @@
 import type { Timing } from '../../aws/ecs/index.ts';
-import { toPointer, UserError } from '../../base/common/index.ts';
+import { toPointer } from '../../base/common/index.ts';
 import { type Finding, hasWarningFix } from '../../base/findings/index.ts';
 import { createUnifiedDiff, type Template } from '../../input/template/index.ts';
-import {
-  type Fix,
-  getWorstVerdict,
-  type StackResult,
-  type Verdict,
-} from '../../output/result/index.ts';
+import type { Fix } from '../../output/result/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { type DeployContext, resolveTarget } from '../planning/plan-stacks.ts';
 import { type PredictedRun, predictDeploy } from '../prediction/predict.ts';
@@ -21,11 +16,20 @@ import {
   revealsNewFailure,
 } from './attempts.ts';
 import { findRemainingProblem } from './caveats.ts';
+import { type PassedTrial, repeatTrial } from './second-trial.ts';
+import { filterByStack, isResultOf, runTrial, type TrialOutcome } from './trial.ts';
 import type { FixChange } from './value-sources.ts';
 
 /** Maximum number of fix candidates to simulate per command. */
 const ATTEMPTS_MAX = 12;
 const ATTEMPTS_PER_WARNING = 2;
+
+/** The deployments that verify a change. */
+interface Trials {
+  run(changed: StackTarget): Promise<PredictedRun>;
+  /** Tries a change that passed under other circumstances, and returns why it is not verified. */
+  repeat(passed: PassedTrial): Promise<string | undefined>;
+}
 
 interface FailedStack {
   readonly target: StackTarget;
@@ -77,9 +81,14 @@ async function addWarningFixes(
     if (target === undefined) continue;
     const count = (findings: readonly Finding[]): number =>
       findings.filter(({ code }) => code === warning.code).length;
+    const listStacks = (changed: StackTarget) => targets.with(targets.indexOf(target), changed);
     const run = async (changed: StackTarget): Promise<PredictedRun> => {
-      const stacks = targets.map((candidate) => (candidate === target ? changed : candidate));
-      const { results, findings } = await predictDeploy(context, before, stacks, 'aws');
+      const { results, findings } = await predictDeploy(
+        context,
+        before,
+        listStacks(changed),
+        'aws',
+      );
       const isFixed =
         count(findings) < count(all) && results.every(({ verdict }) => verdict === 'stable');
       const verdict = isFixed ? 'stable' : 'failed';
@@ -92,19 +101,15 @@ async function addWarningFixes(
     const { parameters } = resolveTarget({ ...context, tx: before }, target);
     const remedies = (warning.remedies ?? []).filter(({ succeedsIf }) => succeedsIf);
     const options = { attempts: ATTEMPTS_PER_WARNING, parameters, before: all };
-    fixes.set(warning, (await searchFixes(target, [{ ...warning, remedies }], run, options))[0]);
+    const repeat = (passed: PassedTrial) => repeatTrial(context, before, listStacks, passed);
+    const [tried] = await searchFixes(target, [{ ...warning, remedies }], { run, repeat }, options);
+    fixes.set(warning, tried);
   }
   const addFix = (finding: Finding): Finding => {
     const { fix, suggestedFix } = fixes.get(finding) ?? {};
     return { ...finding, ...(fix && { fix }), ...(suggestedFix && { suggestedFix }) };
   };
   return done.map((outcome) => ({ ...outcome, findings: outcome.findings.map(addFix) }));
-}
-
-/** Another region can have a stack with the same name. */
-function isResultOf({ stackName, place }: StackTarget, result: StackResult): boolean {
-  const there = `:${place.region}:${place.accountId}:stack/`;
-  return result.stackName === stackName && result.stackId?.includes(there) !== false;
 }
 
 /**
@@ -120,35 +125,20 @@ export async function addVerifiedFix(
 ): Promise<readonly Finding[]> {
   const { timing = 'local' } = context.request;
   const { parameters } = resolveTarget({ ...context, tx: before }, target);
+  const listStacks = (changed: StackTarget) => targets.with(targets.indexOf(target), changed);
   const runWith = async (changed: StackTarget) => {
-    const all = targets.map((candidate) => (candidate === target ? changed : candidate));
     const run = async (preset: Timing) =>
-      filterByStack(target, await predictDeploy(context, before, all, preset));
+      filterByStack(target, await predictDeploy(context, before, listStacks(changed), preset));
     const local = await run(timing);
     const isStable = local.results.every(({ verdict }) => verdict === 'stable');
     return !isStable || timing === 'aws' ? local : run('aws');
   };
-  return searchFixes(target, findings, runWith, { attempts, parameters });
-}
-
-/** Includes nested stacks, which follow their parent in the results. */
-function filterByStack(target: StackTarget, { results, findings }: PredictedRun): PredictedRun {
-  const family = new Set<string | null>();
-  const own = results.filter((result) => {
-    const isOwn =
-      isResultOf(target, result) || (result.parent !== null && family.has(result.parent));
-    if (isOwn) family.add(result.stackId);
-    return isOwn;
-  });
-  const names = new Set(own.map((result) => result.stackName));
-  return {
-    results: own,
-    findings: findings.filter((finding) => names.has(finding.stackName ?? '')),
-  };
+  const repeat = (passed: PassedTrial) => repeatTrial(context, before, listStacks, passed);
+  return searchFixes(target, findings, { run: runWith, repeat }, { attempts, parameters });
 }
 
 /**
- * Tries fix candidates with a custom `run`, until one is verified. Otherwise suggests the first
+ * Tries fix candidates with custom trials, until one is verified. Otherwise suggests the first
  * that stabilized the stack.
  *
  * @param options - `parameters` are the stack's effective values, and `before` are all findings of
@@ -157,7 +147,7 @@ function filterByStack(target: StackTarget, { results, findings }: PredictedRun)
 export async function searchFixes(
   target: StackTarget,
   findings: readonly Finding[],
-  run: (changed: StackTarget) => Promise<PredictedRun>,
+  { run, repeat }: Trials,
   { attempts = ATTEMPTS_MAX, parameters = target.parameters, before = findings } = {},
 ): Promise<readonly Finding[]> {
   const toAttempts = (finding: Finding) => listAttempts(finding, target, parameters);
@@ -172,7 +162,8 @@ export async function searchFixes(
     if (left-- === 0) break;
     const changed = await applyEdits(attempt);
     if (changed === undefined) continue;
-    const outcome = await runAttempt(() => run(applyChange(target, changed, attempt)));
+    const stack = applyChange(target, changed, attempt);
+    const outcome = await runTrial(stack, () => run(stack));
     const extend = (problems: readonly Finding[]) =>
       queue.push(
         ...problems
@@ -193,7 +184,7 @@ export async function searchFixes(
     });
     const reason = remaining
       ? `the changed stack has the ${remaining.severity} "${remaining.title}"`
-      : attempt.caveat;
+      : (attempt.caveat ?? (await repeat({ attempt, changed: stack, outcome })));
     const fix = await toFix(changed, attempt, outcome);
     const added = reason === undefined ? { fix } : { suggestedFix: { ...fix, reason } };
     const result = findings.map((one) => (one === attempt.finding ? { ...one, ...added } : one));
@@ -217,27 +208,10 @@ function applyChange(
   };
 }
 
-interface AttemptOutcome {
-  readonly verdict: Verdict;
-  readonly status: string | null;
-  readonly findings: readonly Finding[];
-}
-
-async function runAttempt(run: () => Promise<PredictedRun>): Promise<AttemptOutcome> {
-  try {
-    const { results, findings } = await run();
-    const verdict = getWorstVerdict(results.map((result) => result.verdict));
-    return { verdict, status: results[0]?.status ?? null, findings };
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    return { verdict: 'invalid', status: null, findings: [] };
-  }
-}
-
 async function toFix(
   changed: Template,
   { finding, template, summary, edits, parameters }: Attempt,
-  { verdict, status }: AttemptOutcome,
+  { verdict, status }: TrialOutcome,
 ): Promise<Fix> {
   const isOtherFile = finding.where !== null && finding.where.file !== template.file;
   return {

@@ -29,15 +29,28 @@ export function listChangeVariants(
   edits: readonly TemplateEdit[],
 ): readonly FixChange[] {
   const direct: FixChange = { template: scope.template, edits, parameters: {} };
-  const sources = edits.map((edit) => traceSources(scope, edit));
+  const own = edits.filter((edit) => !followsParameter(scope, edit, edits));
+  const sources = own.map((edit) => traceSources(scope, edit));
   const count = Math.max(0, ...sources.map((variants) => variants.length));
   const traced = Array.from({ length: count }, (_, index) =>
     sources.flatMap(
       (variants, at) =>
-        variants[Math.min(index, variants.length - 1)] ?? toDirectChange(scope, edits[at]),
+        variants[Math.min(index, variants.length - 1)] ?? toDirectChange(scope, own[at]),
     ),
   );
   return [...traced.flatMap((parts) => mergeChanges(parts) ?? []), direct];
+}
+
+/** Whether the edit overwrites an `Fn::Sub` or `Fn::Join` of a parameter that another edit changes. */
+function followsParameter(
+  { template: { body } }: TemplateScope,
+  { path }: TemplateEdit,
+  edits: readonly TemplateEdit[],
+): boolean {
+  const old = getAtPath(body, path);
+  if (!isObject(old) || !('Fn::Sub' in old || 'Fn::Join' in old)) return false;
+  const names = listReferencedNames(old);
+  return edits.some((edit) => names.has(String(getAtPath(body, [...edit.path, 'Ref']))));
 }
 
 function toDirectChange(
@@ -156,7 +169,7 @@ function changeMapping(
 ): readonly FixChange[] {
   const path = toMappingPath(scope, keys);
   const exists = ['string', 'number'].includes(typeof getAtPath(scope.template.body, path));
-  return exists ? toDirectChange(scope, { path, value }) : [];
+  return exists && !isObject(value) ? toDirectChange(scope, { path, value }) : [];
 }
 
 function toMappingPath({ template, parameters }: TemplateScope, keys: readonly JsonValue[]): Path {

@@ -40,7 +40,7 @@ import { getKnownImages } from '../../runtime/loop/known-images.ts';
 import { findServiceView, getImageFacts, type World } from '../../runtime/world/index.ts';
 import { findFailingClients } from './connection-failures.ts';
 import { referToGroup } from './group-references.ts';
-import { listUnfinishedResources } from './unfinished-resources.ts';
+import { listDependents, listUnfinishedResources } from './unfinished-resources.ts';
 
 export function createDiagnosisContext(
   stack: Stack,
@@ -75,6 +75,7 @@ export function createDiagnosisContext(
       findWaitEnd(record, findServiceArn(stack, logicalId, record), atMs)?.obstacles ?? [],
     listBlockedConnections: (logicalId: LogicalId, atMs: EpochMs) =>
       findWaitEnd(record, findServiceArn(stack, logicalId, record), atMs)?.connections ?? [],
+    dependsOn: (dependent, other) => listDependents(stack.model, other).has(dependent),
     listUnfinished: (logicalId: LogicalId, atMs: EpochMs) =>
       listUnfinishedResources(stack, record, logicalId, atMs),
     referToGroup: (physicalId: string) => referToGroup(world, stack, physicalId),

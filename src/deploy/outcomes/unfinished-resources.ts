@@ -16,13 +16,19 @@ export function listUnfinishedResources(
     if (event.status === 'CREATE_IN_PROGRESS') isCreated.set(event.logicalId, false);
     if (event.status === 'CREATE_COMPLETE') isCreated.set(event.logicalId, event.atMs <= atMs);
   }
-  const all = Object.values(model.resources);
+  const waiting = listDependents(model, subject);
+  return Object.values(model.resources).filter(
+    ({ logicalId }) =>
+      !waiting.has(logicalId) && !(isCreated.get(logicalId) ?? logicalId in resources),
+  );
+}
+
+/** Returns a resource and all that depend on it, directly or not. */
+export function listDependents({ resources }: Stack['model'], subject: LogicalId): Set<LogicalId> {
+  const all = Object.values(resources);
   const waiting = new Set([subject]);
   for (const id of waiting) {
     for (const { logicalId, dependsOn } of all) if (dependsOn.includes(id)) waiting.add(logicalId);
   }
-  return all.filter(
-    ({ logicalId }) =>
-      !waiting.has(logicalId) && !(isCreated.get(logicalId) ?? logicalId in resources),
-  );
+  return waiting;
 }

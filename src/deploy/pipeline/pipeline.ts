@@ -18,11 +18,11 @@ import type { WarningOptions } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { addAccountAssumptions } from './account-assumptions.ts';
 import { addAppSources } from './app-sources.ts';
+import { restateCandidates } from './candidates/index.ts';
 import { toCdkTerms } from './cdk-terms.ts';
 import { addCoverage } from './coverage.ts';
 import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
 import { locateFindings } from './failure-locations.ts';
-import { demoteInventedFixes } from './invented-fixes.ts';
 import { addNestedPlaceholders } from './nested-placeholders.ts';
 import { addFindingOrigins, applyGuessPolicy } from './policy/guesses.ts';
 import { explainRetainedNames } from './retained-names.ts';
@@ -67,6 +67,7 @@ const PIPELINE = {
     'aws-calls': addAwsCallWarnings,
     'observed-access': forEachStack(({ findings }) => omitObservedAccess(findings)),
     'idle-services': addIdleServiceWarnings,
+    candidates: forEachStack(restateCandidates),
     coverage: addCoverage,
   } satisfies Record<string, InspectionStage>,
   // The caller adds the AWS prediction and verified fixes here, because they run deployments.
@@ -76,7 +77,6 @@ const PIPELINE = {
       reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),
     origins: (reports, { targets, worlds }) => addFindingOrigins(reports, targets, worlds),
     guesses: (reports) => reports.map(applyGuessPolicy),
-    'invented-fixes': (reports) => reports.map(demoteInventedFixes),
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds)),
     'earlier-scenario': (reports, { scenario, worlds, targets }) =>

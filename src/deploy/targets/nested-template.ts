@@ -9,6 +9,7 @@ import {
   toObject,
   UserError,
 } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { NESTED_STACK, toNestedStackRequest } from '../../cloudformation/resources/index.ts';
 import {
@@ -17,7 +18,7 @@ import {
   listInventedValues,
   type ResourceModel,
 } from '../../input/language/index.ts';
-import { parseTemplate } from '../../input/template/index.ts';
+import { parseTemplate, type Template } from '../../input/template/index.ts';
 import { readObjectText } from '../../runtime/loop/objects.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import type { TemplateFiles } from './included-files.ts';
@@ -201,8 +202,17 @@ export function openNestedTarget(
   };
 }
 
+/** A finding in a nested stack refers to that stack's template. */
+export function findTemplateOf({ stackName, where }: Finding, target: StackTarget): Template {
+  const { template } = target;
+  if (stackName === target.stackName || where === null || where.file === template.file) {
+    return template;
+  }
+  return parseTemplate(rereadNestedTemplate(where.file, target.files), where.file);
+}
+
 /** Reads a nested template by the name that it has in findings. */
-export function rereadNestedTemplate(file: string, files: TemplateFiles): string {
+function rereadNestedTemplate(file: string, files: TemplateFiles): string {
   const { changed, readObject } = files;
   const address = parseS3Url(file);
   const stored = address && readObject?.(address.bucket, address.key);

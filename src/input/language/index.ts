@@ -75,4 +75,5 @@ export { isImageToken } from './placeholders/images.ts';
 export { listReferencedNames } from './placeholders/influence.ts';
 export { SNAPSHOT_IGNORING_TYPES, SNAPSHOT_TYPES } from './sections/policies.ts';
 export { isCustomType, isModuleType } from './sections/resources.ts';
+export { createModelPathMapper } from './source-path.ts';
 export { summarizeTemplate } from './summarize.ts';

@@ -140,7 +140,11 @@ const rows: readonly {
       }),
       's.yml': 'world: { log_groups: [] }',
     },
-    summary: ['error', 'TASK-LACKS', 'Add log group /web to the stack'],
+    summary: [
+      'error',
+      'TASK-LACKS',
+      'Add a log group with a generated name, and use it instead of /web',
+    ],
   },
   {
     what: '3.11: percentages that block a rollout are an error, not a warning',
@@ -228,7 +232,7 @@ const rows: readonly {
         '{ Scheme: internal, Subnets: [subnet-0aa1, subnet-0bb2]',
       ),
     },
-    summary: ['error', 'RESOURCE-FAILED', 'Change the Name of Group so that it is also replaced'],
+    summary: ['error', 'RESOURCE-FAILED', undefined],
   },
   {
     what: 'L33: a replaced security group needs a new name',

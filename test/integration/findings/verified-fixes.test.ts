@@ -88,13 +88,12 @@ test('a port fix changes every property that repeats the port', async (t) => {
   assert.doesNotMatch(text, /8080/);
 });
 
-test('a port fix leaves a parameter alone that the listener also uses', async (t) => {
+test('a port fix is suggested if the listener uses the same parameter', async (t) => {
   const Parameters = { Port: { Type: 'Number', Default: 80 } };
   const port = { Ref: 'Port' };
   const Resources = createSite({ port, listenerPort: port });
-  const { line, text } = await getFix(t, { Parameters, Resources }, ON_3000);
-  assert.match(line, /^verified/);
-  assert.deepEqual(parse(text).Parameters, Parameters);
+  const { line } = await getFix(t, { Parameters, Resources }, ON_3000);
+  assert.match(line, /^suggested \(it replaces the expression of ContainerPort with a literal\)/);
 });
 
 test('a port fix changes a parameter that only the involved properties use', async (t) => {
@@ -145,7 +144,7 @@ test('a fix that lowers a memory limit is suggested', async (t) => {
   );
 });
 
-test('a fix that contains an invented value is suggested', async (t) => {
+test('a fix refers to a parameter instead of its invented value', async (t) => {
   const Parameters = { SecretArn: { Type: 'String' } };
   const Statement = [
     {
@@ -161,6 +160,7 @@ test('a fix that contains an invented value is suggested', async (t) => {
     }),
     Role: { Type: 'AWS::IAM::Role', Properties: { AssumeRolePolicyDocument: { Statement } } },
   };
-  const { line } = await getFix(t, { Parameters, Resources }, {}, { invent: true });
-  assert.match(line, /^suggested \(it contains the invented value of parameter SecretArn\)/);
+  const { line, finding } = await getFix(t, { Parameters, Resources }, {}, { invent: true });
+  assert.match(line, /^verified/);
+  assert.match(JSON.stringify(finding.fix?.patch), /"Resource":\[\{"Ref":"SecretArn"\}\]/);
 });

@@ -129,9 +129,14 @@ function explainProblem(
 ): { readonly hint: string; readonly remedies?: readonly FixCandidate[] } {
   const { problem, resource, host, port, definition } = connection;
   const find = (id: string) => context.resources.find((one) => hasPhysicalId(one, id));
-  const waitFor = (id: string) => {
-    const [waiter, awaited] = [find(service), find(id)];
-    return waiter && awaited ? [suggestWaiting(waiter.logicalId, [awaited.logicalId])] : [];
+  const waitFor = (id: string, cause: string, advice: string, otherwise: string) => {
+    const [waiter, awaited] = [find(service)?.logicalId, find(id)?.logicalId];
+    if (waiter && awaited && context.dependsOn(awaited, waiter))
+      return {
+        hint: `${cause} ${id} depends on ${service}, so ${service} cannot wait for it. ${otherwise}`,
+      };
+    const remedies = waiter && awaited ? [suggestWaiting(waiter, [awaited])] : [];
+    return { hint: `${cause} ${advice}`, remedies };
   };
   switch (problem.type) {
     case 'rules': {
@@ -165,10 +170,12 @@ function explainProblem(
         hint: `The name ${host} resolves only in services that use Service Connect. Enable ServiceConnectConfiguration on ${service}, with the namespace of ${resource.id}.`,
       };
     case 'late-endpoint':
-      return {
-        hint: `Tasks resolve only the Service Connect names that existed when their deployment began, and ${host} was added later. Make ${service} depend on ${resource.id}, and redeploy it if it already exists.`,
-        remedies: waitFor(resource.id),
-      };
+      return waitFor(
+        resource.id,
+        `Tasks resolve only the Service Connect names that existed when their deployment began, and ${host} was added later.`,
+        `Make ${service} depend on ${resource.id}, and redeploy it if it already exists.`,
+        `Redeploy ${service} once both exist, for example with "aws ecs update-service --force-new-deployment".`,
+      );
     case 'private-dns':
       return {
         hint: `The name ${host} resolves only in ${problem.vpc}, the VPC of its namespace. Run ${service} in that VPC, or associate the namespace's hosted zone with the VPC of ${service}.`,
@@ -178,10 +185,12 @@ function explainProblem(
         hint: `${resource.id} has only a private address, and an App Runner service with the DEFAULT egress type runs outside your VPC. Add an AWS::AppRunner::VpcConnector in that VPC, then set EgressType to VPC and VpcConnectorArn to the connector.`,
       };
     case 'creating':
-      return {
-        hint: `${problem.resource.id} was still being created. Make ${service} depend on it.`,
-        remedies: waitFor(problem.resource.id),
-      };
+      return waitFor(
+        problem.resource.id,
+        `${problem.resource.id} was still being created.`,
+        `Make ${service} depend on it.`,
+        'Reverse that dependency, or let the application retry the connection.',
+      );
     default:
       return assertNever(problem);
   }

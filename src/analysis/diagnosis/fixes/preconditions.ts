@@ -1,4 +1,4 @@
-import { getAtPath } from '../../../base/common/index.ts';
+import { getAtPath, type JsonObject } from '../../../base/common/index.ts';
 import type { PreconditionFailure } from '../../../base/events/index.ts';
 import type { FixCandidate } from '../../../base/findings/index.ts';
 import { hasTightMemory } from '../ecs/capacity.ts';
@@ -198,7 +198,10 @@ function fixRootDirectory(
   return [createPropertyFix(resource, [...at.path, 'CreationInfo'], owner, summary)];
 }
 
-/** The task definition references the new log group, so the group is created first. */
+/**
+ * The task definition references the new log group, so the group is created first. The second
+ * candidate is for a constant name, which only one stack in an account can have.
+ */
 function createLogGroup(
   { definition }: ServiceResources,
   { at }: PreconditionFailure,
@@ -207,17 +210,18 @@ function createLogGroup(
   if (definition === undefined || at?.path.at(-1) !== 'awslogs-group') return [];
   if (typeof name !== 'string') return [];
   const logicalId = `${definition.logicalId}Logs`;
-  const group = {
-    Type: 'AWS::Logs::LogGroup',
-    Properties: { LogGroupName: name, RetentionInDays: 30 },
-  };
+  const addGroup = (summary: string, naming: JsonObject): FixCandidate => ({
+    summary,
+    edits: [
+      {
+        path: ['Resources', logicalId],
+        value: { Type: 'AWS::Logs::LogGroup', Properties: { ...naming, RetentionInDays: 30 } },
+      },
+      { path: toPropertyPath(definition, at.path), value: { Ref: logicalId } },
+    ],
+  });
   return [
-    {
-      summary: `Add log group ${name} to the stack`,
-      edits: [
-        { path: ['Resources', logicalId], value: group },
-        { path: toPropertyPath(definition, at.path), value: { Ref: logicalId } },
-      ],
-    },
+    addGroup(`Add log group ${name} to the stack`, { LogGroupName: name }),
+    addGroup(`Add a log group with a generated name, and use it instead of ${name}`, {}),
   ];
 }

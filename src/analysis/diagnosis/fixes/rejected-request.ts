@@ -27,7 +27,7 @@ export function suggestRejectionFixes(
     case 'target-group-shared':
       return resources
         .filter(({ physicalId }) => physicalId === detail?.values?.['targetGroup'])
-        .map(replaceTargetGroup);
+        .flatMap(renameTargetGroup);
     case 'daemon-with-capacity-provider':
     case 'fargate-not-supported':
       return useEc2LaunchType(failed);
@@ -44,11 +44,16 @@ export function suggestRejectionFixes(
   }
 }
 
-/** A target group stays attached to a replaced load balancer until cleanup. */
-function replaceTargetGroup(group: ResourceSnapshot): FixCandidate {
-  const name = `${String(group.properties['Name'] ?? group.logicalId).slice(0, GROUP_NAME_MAX - 2)}-2`;
+/**
+ * A target group stays attached to a replaced load balancer until cleanup. A group without a name
+ * needs a new logical ID instead, because a name would make its next replacement fail.
+ */
+function renameTargetGroup(group: ResourceSnapshot): readonly FixCandidate[] {
+  const { Name } = group.properties;
+  if (Name === undefined) return [];
+  const name = `${String(Name).slice(0, GROUP_NAME_MAX - 2)}-2`;
   const summary = `Change the Name of ${group.logicalId} so that it is also replaced`;
-  return createPropertyFix(group, ['Name'], name, summary);
+  return [createPropertyFix(group, ['Name'], name, summary)];
 }
 
 /** Without a launch type, a service uses its cluster's default capacity provider strategy. */

@@ -170,7 +170,7 @@ const cases: readonly Case[] = [
             Options: { awslogs-group: /press/ink, awslogs-region: eu-central-1, awslogs-stream-prefix: p }
 `,
     title: /\/press\/ink does not exist/,
-    adds: /LogGroupName: \/press\/ink/,
+    adds: /awslogs-group: !Ref PlateLogs/,
   },
   {
     name: 'an essential job that exits',

@@ -1,0 +1,118 @@
+// Tries a fix again where the IDs, the stack name and the account differ.
+
+import { deriveSeed, toEnvironmentKey } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import { startsWithPath } from '../../input/language/index.ts';
+import { listAllStacks } from '../../runtime/world/index.ts';
+import { type DeployContext, resolveSettings, resolveTarget } from '../planning/plan-stacks.ts';
+import { predictDeploy } from '../prediction/predict.ts';
+import { seedWorld } from '../seeding/seed-world.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { forkTransaction, type Transaction } from '../workspace/transaction.ts';
+import type { Attempt } from './attempts.ts';
+import { runTrial, type TrialOutcome } from './trial.ts';
+
+const OTHER_ACCOUNT = '210987654321';
+
+/** A change with which the stack stabilized. */
+export interface PassedTrial {
+  readonly attempt: Attempt;
+  readonly changed: StackTarget;
+  readonly outcome: TrialOutcome;
+}
+
+/**
+ * Creates the changed stack under another name, in an empty account with another ID. That proves
+ * nothing about an update, or about a stack that needs its name or account for another reason. Such
+ * a deployment is also repeated as it was, with another seed.
+ *
+ * @param listStacks - Returns all stacks of the command, given the changed one
+ * @returns why the fix is not verified
+ */
+export async function repeatTrial(
+  context: DeployContext,
+  before: Transaction,
+  listStacks: (changed: StackTarget) => readonly StackTarget[],
+  passed: PassedTrial,
+): Promise<string | undefined> {
+  const { changed } = passed;
+  const start = { ...context, tx: before };
+  const { seed, scenario } = resolveSettings(start, changed);
+  const request = { ...context.request, seed: deriveSeed(`after ${seed}`) };
+  const all = listStacks(changed);
+  const moved = moveStacks(
+    all.map((target) => resolveTarget(start, target)),
+    all.indexOf(changed),
+    scenario,
+  );
+  const own = moved[all.indexOf(changed)] ?? changed;
+  const tx = forkTransaction({ worlds: [] });
+  const { world } = tx.session('simulation');
+  const empty = { ...context, request, scenario: scenario ?? undefined };
+  for (const { place, lookedUp } of moved)
+    seedWorld(world, toEnvironmentKey(place), empty.scenario, lookedUp);
+  const created = await runTrial(own, () => predictDeploy(empty, tx, moved, 'aws'));
+  const setting = own.place.accountId === changed.place.accountId ? '' : ' and account';
+  const problem = findFailureOfFix(passed, created);
+  if (problem !== undefined) return describeProblem(`stack name${setting}`, problem);
+  const isNew =
+    listAllStacks(before.worlds).length === 0 && !before.worlds.some(({ seen }) => seen);
+  if (isNew && created.verdict === 'stable') return undefined;
+  const repeated = await runTrial(changed, () =>
+    predictDeploy({ ...context, request }, before, all, 'aws'),
+  );
+  const remaining =
+    findFailureOfFix(passed, repeated) ??
+    repeated.findings.find(({ severity }) => severity === 'error');
+  return remaining && describeProblem('seed', remaining);
+}
+
+/** Renames one stack, and moves all stacks out of its account unless an input names that account. */
+export function moveStacks(
+  targets: readonly StackTarget[],
+  index: number,
+  scenario: unknown,
+): readonly StackTarget[] {
+  const account = targets[index]?.place.accountId ?? '';
+  const inputs = targets.map(({ template, parameters }) => [template.text, parameters]);
+  const isFixed = JSON.stringify([inputs, scenario]).includes(account);
+  const accountId = account === OTHER_ACCOUNT ? '321098765432' : OTHER_ACCOUNT;
+  return targets.map(({ settings, retainedParameters, ...target }, at) => ({
+    ...target,
+    ...(at === index && { stackName: changeName(target.stackName) }),
+    ...(!isFixed &&
+      target.place.accountId === account && { place: { ...target.place, accountId } }),
+  }));
+}
+
+/** Keeps the length and case, on which the names of resources can depend. */
+function changeName(name: string): string {
+  return name.replace(/[a-z]/i, (letter) => {
+    const other = letter.toLowerCase() === 'x' ? 'y' : 'x';
+    return letter === letter.toLowerCase() ? other : other.toUpperCase();
+  });
+}
+
+/** Returns a problem that the change was meant to fix, or an error in a value that it sets. */
+export function findFailureOfFix(
+  { attempt, outcome }: PassedTrial,
+  { findings }: TrialOutcome,
+): Finding | undefined {
+  // A finding's key can contain IDs.
+  const identify = ({ code, logicalId, where }: Finding) => `${code} ${logicalId} ${where?.path}`;
+  const fixed = [attempt.finding, ...attempt.revealed].map(identify);
+  const tolerated = outcome.findings.map(identify);
+  const isEdited = ({ severity, where }: Finding) =>
+    severity === 'error' &&
+    attempt.edits.some(({ path }) => startsWithPath(where?.path ?? [], path));
+  return findings.find(
+    (finding) =>
+      finding.severity !== 'note' &&
+      !tolerated.includes(identify(finding)) &&
+      (fixed.includes(identify(finding)) || isEdited(finding)),
+  );
+}
+
+export function describeProblem(setting: string, { severity, title }: Finding): string {
+  return `with another ${setting}, the changed stack has the ${severity} "${title}"`;
+}

@@ -1,0 +1,49 @@
+// Diagnosis sees resolved values. This stage restates its fix candidates in the template's terms.
+
+import { type Finding, type FixCandidate, hasWarningFix } from '../../../base/findings/index.ts';
+import { listAllStacks } from '../../../runtime/world/index.ts';
+import { snapshotResources } from '../../outcomes/diagnosis-context.ts';
+import type { StackOutcome } from '../../outcomes/stack-outcome.ts';
+import type { DeployContext } from '../../planning/plan-stacks.ts';
+import { findTemplateOf } from '../../targets/nested-template.ts';
+import { createsCycle } from './cycles.ts';
+import { useExpressions } from './expressions.ts';
+import { describeRunValue } from './run-values.ts';
+import { listTemplateValues } from './template-values.ts';
+
+/**
+ * Drops the candidates that would create a circular dependency. In the others, the template's
+ * expressions replace the values of this run, and a value that remains becomes a caveat.
+ */
+export function restateCandidates(
+  outcome: StackOutcome,
+  { tx }: DeployContext,
+): readonly Finding[] {
+  const { findings, plan, world, ended, nestedModels } = outcome;
+  if (plan === undefined) return findings;
+  const { target, compiled } = plan;
+  return findings.map((finding) => {
+    if (!finding.remedies?.length) return finding;
+    const { stackName } = finding;
+    const stack = Object.values(world.engine.stacks).findLast(
+      ({ stackId, rootId = stackId, ...one }) =>
+        rootId === plan.stackId && one.stackName === stackName,
+    );
+    const isRoot = stackName === target.stackName;
+    const requested = isRoot ? compiled.model : nestedModels?.get(stackName);
+    const model = requested ?? stack?.model;
+    if (model === undefined) return finding;
+    const remedies = finding.remedies.filter(({ edits }) => !createsCycle(model, edits));
+    if (finding.severity !== 'error' && !hasWarningFix(finding)) return { ...finding, remedies };
+    const template = findTemplateOf(finding, target);
+    const snapshots = stack ? snapshotResources(stack, ended?.record ?? world.record) : [];
+    const values = listTemplateValues(template.body, model, snapshots, requested !== undefined);
+    const run = { template, model, stackName, stacks: listAllStacks(tx.worlds) };
+    const restate = (candidate: FixCandidate): FixCandidate => {
+      const restated = useExpressions(candidate, template.body, values);
+      const caveat = describeRunValue(restated.edits, run) ?? restated.caveat;
+      return caveat === undefined ? restated : { ...restated, caveat };
+    };
+    return { ...finding, remedies: remedies.map(restate) };
+  });
+}
