@@ -5,6 +5,7 @@ import { instanceRecyclingRule } from './rules/autoscaling/instance-recycling.ts
 import { capabilitiesRule } from './rules/cloudformation/capabilities.ts';
 import { disputedValueRule } from './rules/cloudformation/disputed-value.ts';
 import { dynamicReferenceCountRule } from './rules/cloudformation/dynamic-reference-count.ts';
+import { emptyTypedDefaultRule } from './rules/cloudformation/empty-typed-default.ts';
 import { emptyUpdatePolicyRule } from './rules/cloudformation/empty-update-policy.ts';
 import { endOfSupportRule } from './rules/cloudformation/end-of-support.ts';
 import { escapedSlashRule } from './rules/cloudformation/escaped-slash.ts';
@@ -22,6 +23,7 @@ import { propertySchemaRule } from './rules/cloudformation/property-schema.ts';
 import { referenceKindRule } from './rules/cloudformation/reference-kind.ts';
 import { resourceRequestRule } from './rules/cloudformation/resource-request.ts';
 import { templateSizeRule } from './rules/cloudformation/template-size.ts';
+import { unfilledLiteralRule } from './rules/cloudformation/unfilled-literal.ts';
 import { unlistedTypeRule } from './rules/cloudformation/unlisted-type.ts';
 import { emptyRepositoryRule } from './rules/ecr/empty-repository.ts';
 import { disputedRequestRule } from './rules/ecs/disputed-request.ts';
@@ -101,6 +103,8 @@ export const LINT_RULES: readonly LintRule[] = [
   literalConditionRule,
   literalFunctionRule,
   literalDefaultRule,
+  emptyTypedDefaultRule,
+  unfilledLiteralRule,
   escapedSlashRule,
   listOutputRule,
   objectInSubRule,

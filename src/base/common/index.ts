@@ -111,6 +111,7 @@ export {
   ECS_DAEMON,
   ECS_DAEMON_DEFINITION,
   EXPRESS_SERVICE,
+  isContainerServiceType,
   isEcsServiceType,
 } from './service-types.ts';
 export { quoteShellWord } from './shell.ts';
@@ -128,4 +129,4 @@ export {
   toRfc3339,
 } from './time.ts';
 export type { UserErrorCode, UserErrorDetails } from './user-error.ts';
-export { suggestName, UserError } from './user-error.ts';
+export { isMisspelling, suggestName, UserError } from './user-error.ts';

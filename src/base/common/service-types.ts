@@ -6,3 +6,7 @@ export const ECS_DAEMON_DEFINITION = 'AWS::ECS::DaemonTaskDefinition';
 export function isEcsServiceType(type: string | undefined): boolean {
   return type === 'AWS::ECS::Service' || type === EXPRESS_SERVICE || type === ECS_DAEMON;
 }
+
+export function isContainerServiceType(type: string | undefined): boolean {
+  return isEcsServiceType(type) || type === 'AWS::AppRunner::Service';
+}

@@ -90,6 +90,18 @@ export function suggestName(name: string, candidates: readonly string[]): string
   return best;
 }
 
+/**
+ * Whether a name differs from another only as a typing mistake would. Names that differ in a number
+ * are siblings, and short names have to be closer than long ones.
+ */
+export function isMisspelling(name: string, correct: string): boolean {
+  if (suggestName(name, [correct]) === undefined) return false;
+  if (name.replace(/\d/g, '') === correct.replace(/\d/g, '')) return false;
+  const [a, b] = [name.toLowerCase(), correct.toLowerCase()];
+  const isSwapped = [...a].sort().join('') === [...b].sort().join('');
+  return isSwapped || computeEditDistance(a, b) * 4 <= Math.max(a.length, b.length);
+}
+
 export function computeEditDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i += 1) {

@@ -129,3 +129,15 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
     ...(failOn === 'warning' && verdict === 'stable' && hasWarnings && { failedOnWarnings: true }),
   });
 }
+
+/** What an interrupted command did not get to could have failed, so its result is never stable. */
+export function markInterrupted(result: ResultDocument): ResultDocument {
+  const { proof, failedOnWarnings, ...rest } = result;
+  const isComplete = result.stacks.length > 0 && result.skippedStacks === undefined;
+  return {
+    ...rest,
+    verdict: getWorstVerdict([result.verdict, 'undetermined']),
+    localVerdict: getWorstVerdict([result.localVerdict, isComplete ? 'stable' : 'undetermined']),
+    interrupted: true,
+  };
+}

@@ -98,7 +98,8 @@ function traceReads(context: ReadContext, sources: ImageSources): readonly Trace
     ...(sources.hasRun || finding.facts?.isFromDockerfile
       ? images.flatMap((image) => findDockerfile(models, image, image.name, sources))
       : []),
-    ...(path[0] === 'Parameters' && path[1]
+    // A problem with the declaration exists with any value.
+    ...(path[0] === 'Parameters' && path[1] && path[2] !== 'Type'
       ? traceInput(models, finding.stackName, `parameter ${path[1]}`)
       : []),
   ];

@@ -8,6 +8,7 @@ import { addCacheWarnings } from '../checks/cache-warnings.ts';
 import { addConnectionWarnings } from '../checks/connections.ts';
 import { addHelperScriptWarnings } from '../checks/helper-scripts.ts';
 import { addIdleServiceWarnings, type InspectionContext } from '../checks/idle-services.ts';
+import { addImportWarnings } from '../checks/invented-imports.ts';
 import { addCrossStackWarnings, addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
@@ -77,6 +78,7 @@ const PIPELINE = {
       reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),
     origins: (reports, { targets, worlds }) => addFindingOrigins(reports, targets, worlds),
     guesses: (reports) => reports.map(applyGuessPolicy),
+    'invented-imports': (reports, { targets }) => addImportWarnings(reports, targets),
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds)),
     'earlier-scenario': (reports, { scenario, worlds, targets }) =>

@@ -77,8 +77,10 @@ export interface StackTarget {
   readonly profiles?: ImageProfiles;
   /** What `--check-images` or the synthesis had to assume. */
   readonly assumptions?: readonly string[];
-  /** The error annotations of the stack's constructs. */
+  /** The error annotations of the stack's constructs, or what `check` found in the project. */
   readonly annotations?: readonly Finding[];
+  /** What the other templates of the project export, whether or not they are deployed. */
+  readonly projectExports?: readonly { readonly name: string; readonly template: string }[];
   /** The assembly artifact, with its transitive dependencies. */
   readonly artifact?: {
     readonly id: string;

@@ -3,6 +3,7 @@ import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { isFolder } from '../../deploy/targets/targets.ts';
 import {
   applyProjectConfig,
+  checkEnvironment,
   discoverProject,
   listProjectFiles,
   type Project,
@@ -26,7 +27,9 @@ export function loadProject(request: CheckRequest): LoadedProject {
   const { project: discovered, files } = discoverWithoutConfig(request);
   const { config: file, environment } = request;
   const config = readProjectConfig(files.directory, { file, environment });
-  const project = applyProjectConfig(discovered, config, files);
+  const configured = applyProjectConfig(discovered, config, files);
+  const unselected = config?.environment ? [] : checkEnvironment(discovered, environment);
+  const project = { ...configured, choices: [...unselected, ...configured.choices] };
   return { project, files, listsImages: config?.settings.images !== undefined };
 }
 

@@ -11,11 +11,12 @@ import type { CheckRequest } from '../../deploy/requests/index.ts';
 import type { CdkSynthesis } from '../../deploy/targets/cdk/synthesize.ts';
 import { readText } from '../../deploy/targets/read-text.ts';
 import { openTargets, type StackTarget, type TargetOptions } from '../../deploy/targets/targets.ts';
-import type {
-  Project,
-  ProjectApp,
-  ProjectChoice,
-  ProjectStack,
+import {
+  type Project,
+  type ProjectApp,
+  type ProjectChoice,
+  type ProjectStack,
+  rejectMalformed,
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { groupAppStacks, type StackGroup } from './stack-groups.ts';
@@ -90,6 +91,11 @@ async function openAppOnce(
 ): Promise<OpenedPart> {
   const { directory, outdir } = app;
   const name = directory === '.' ? basename(resolve(directory)) : directory;
+  try {
+    rejectMalformed(app.unread, project.directory);
+  } catch (error) {
+    return { ...EMPTY, unchecked: [{ origin: name, result: reportUnusable(error, name) }] };
+  }
   const options = {
     ...toTargetOptions(directory, { ...project, ...app }, request),
     stacks: app.stacks ?? [],

@@ -1,15 +1,17 @@
 import { isAbsolute, join } from 'node:path';
 import { formatChoices, suggestName, UserError } from '../../base/common/index.ts';
+import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { keepDeclaredParameters } from '../../deploy/targets/base-targets.ts';
 import { addOrigins, openTargets, resolveStackName } from '../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
-import type {
-  Project,
-  ProjectApp,
-  ProjectChoice,
-  ProjectStack,
+import {
+  type Project,
+  type ProjectApp,
+  type ProjectChoice,
+  type ProjectStack,
+  rejectMalformed,
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { type OpenedPart, openProjectApp, toTargetOptions } from './open-app.ts';
@@ -84,6 +86,7 @@ function openTemplate(
   scenario: Scenario | undefined,
 ): readonly LinkedTarget[] {
   const { name, parametersFile, parameterSources = {}, dependsOn = [] } = stack;
+  rejectMalformed(stack.unread, project.directory);
   const target = resolveProjectPath(project, stack.template);
   const { stacks, notes } = openTargets(
     {
@@ -104,10 +107,31 @@ function openTemplate(
     );
     return {
       ...addOrigins(opened, origins),
+      annotations: describeOmissions(stack, opened),
+      projectExports: project.exports ?? [],
       dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
       ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
     };
   });
+}
+
+function describeOmissions(
+  { omitted }: ProjectStack,
+  { stackName, template }: LinkedTarget,
+): readonly Finding[] {
+  if (omitted === undefined) return [];
+  const { file, parameters } = omitted;
+  const path = ['Parameters', parameters[0] ?? '', 'Type'];
+  const finding: Finding = {
+    code: 'PARAMETER-NOT-PASSED',
+    severity: 'warning',
+    stackName,
+    ...toFindingTarget(template.locate(path), path),
+    title: `The deploy command in ${file} passes no value for ${parameters.join(', ')}`,
+    evidence: [],
+    hint: 'CloudFormation cannot create the stack unless each parameter has a value. Add it to the command, or give the parameter a default.',
+  };
+  return [finding];
 }
 
 /** Like `aws cloudformation deploy`, a stack ignores the values that it does not declare. */

@@ -1,4 +1,5 @@
 import { basename, resolve } from 'node:path';
+import { markInterrupted } from '../../deploy/documents/result-document.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
 import {
   type CheckRequest,
@@ -9,8 +10,14 @@ import {
 import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import type { Project } from '../../input/discovery/index.ts';
+import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
 import { validateOptions } from '../stacks/index.ts';
+import {
+  type AbsentService,
+  describeAbsentServices,
+  listAbsentServices,
+  requireCheckedService,
+} from './absent-services.ts';
 import { hasBaseService, readBaseRevision } from './base-revision.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { addProjectImages } from './group-images.ts';
@@ -67,11 +74,21 @@ async function checkProject(
     : createGroupDeployer(workspace, shared, inputs);
   const { parts, interrupted } = await runGroups(groups, deploy);
   const all = [...opened.unchecked, ...omitBorrowedStacks(parts)];
+  // With a base, the update is what is checked.
+  const judged = base ? all : requireCheckedService(all, project, shared.ignore ?? []);
+  const merged = mergeResults(all.length === 0 ? [reportEmptyProject(project)] : judged, request);
   const result = {
-    ...mergeResults(all.length === 0 ? [reportEmptyProject(project)] : all, request),
+    ...(interrupted ? markInterrupted(merged) : merged),
     project: {
       directory: project.directory,
-      choices: [...project.choices, ...opened.choices, ...replaced.choices, ...choices],
+      choices: [
+        ...listUnreadFiles(project, loaded.files),
+        ...describeAbsentServices(parts.flatMap(({ absent = [] }) => absent)),
+        ...project.choices,
+        ...opened.choices,
+        ...replaced.choices,
+        ...choices,
+      ],
     },
   };
   const copies = base ? [{ actual: base.root, shown: `${request.base}:` }] : [];
@@ -98,10 +115,10 @@ function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeplo
 }
 
 async function runGroups(groups: readonly StackGroup[], deploy: GroupDeployer) {
-  const parts: PartialResult[] = [];
+  const parts: (PartialResult & { readonly absent?: readonly AbsentService[] })[] = [];
   for (const [index, { stacks, ...group }] of groups.entries()) {
     for (const { result, interrupted } of await runGroup(stacks, deploy)) {
-      parts.push({ ...group, result });
+      parts.push({ ...group, result, absent: listAbsentServices(stacks, result) });
       if (!interrupted && !lacksRuntime(result)) continue;
       const unreached = groups.slice(index + 1).map((later) => ({
         ...later,
@@ -115,7 +132,8 @@ async function runGroups(groups: readonly StackGroup[], deploy: GroupDeployer) {
           ),
         },
       }));
-      return { parts: [...parts, ...unreached], interrupted };
+      parts.push(...unreached);
+      return { parts, interrupted };
     }
   }
   return { parts, interrupted: false };

@@ -1,6 +1,6 @@
 import { toEnvironmentKey, UserError } from '../../base/common/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
-import type { StackReport } from '../../deploy/documents/result-document.ts';
+import { markInterrupted, type StackReport } from '../../deploy/documents/result-document.ts';
 import { prepareImages } from '../../deploy/execution/prepare-images.ts';
 import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
@@ -261,7 +261,8 @@ async function buildAndDeploy(
         reports,
         { worlds },
       );
-      return { result, interrupted: runner.interrupted };
+      const { interrupted } = runner;
+      return { result: interrupted ? markInterrupted(result) : result, interrupted };
     }
     request.note?.(`runtime: simulation (${why})`);
     return simulate('build-unavailable');

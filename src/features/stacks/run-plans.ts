@@ -1,6 +1,7 @@
 import { buildProof } from '../../deploy/documents/proof.ts';
 import {
   buildResultDocument,
+  markInterrupted,
   type StackReport,
   summarizeRuns,
 } from '../../deploy/documents/result-document.ts';
@@ -71,6 +72,10 @@ export async function runPlans(
       : await addPredictionsAndFixes(rerun, { before, after }, targets, planned, done);
   const run = { worlds: done.map(({ world }) => world), settings: done[0]?.settings, omit };
   const result = await buildDeployResult(context, targets, outcomes, { ...run, skippedStacks });
+  // Ctrl-C is the usual end of `--follow`, which starts only after the deployment.
+  const isFollowed = request.follow && skippedStacks.length === 0 && result.verdict === 'stable';
+  if (runner.interrupted && !isFollowed)
+    return { result: markInterrupted(result), interrupted: true };
   const proof = runner.interrupted ? undefined : buildProof(result, outcomes);
   if (proof === undefined) return { result, interrupted: runner.interrupted };
   const next = suggestNextStep(context, targets, outcomes);
@@ -111,7 +116,8 @@ export async function resumePending(
   const reports = addConnectionLoss(resumed, runner.lost, world.kind);
   const settings = resumed[0] && getStackSettings(world, resumed[0].stack);
   const result = await buildDeployResult(context, [], reports, { worlds: [world], settings });
-  return { result, interrupted: runner.interrupted };
+  const { interrupted } = runner;
+  return { result: interrupted ? markInterrupted(result) : result, interrupted };
 }
 
 interface DeployRun extends Pick<ReportOptions, 'omit'> {

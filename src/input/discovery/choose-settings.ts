@@ -9,12 +9,12 @@ import {
   selectValues,
 } from './parameter-values.ts';
 import {
+  findEnvironmentWord,
   getStem,
   keepBest,
   listOwnWords,
   namesEnvironment,
   rankEnvironment,
-  splitWords,
 } from './path-words.ts';
 import { inferPlace } from './stack-places.ts';
 
@@ -45,7 +45,10 @@ export function chooseSettings(
   if (candidates.length === 0) return { fields: {}, values: {} };
   // A template such as `service-dev.yml` is for one environment.
   const own = listOwnWords(getStem(template.file)).find((word) => rankEnvironment(word) >= 0);
-  const real = candidates.filter(({ label, match }) => match === 'taskcat' || !isExample(label));
+  const real = candidates.filter(
+    ({ label, match, unread }) =>
+      (match === 'taskcat' || !isExample(label)) && (!unread || unread.errorAt),
+  );
   const { best, rule } = narrow(real, own ?? environment);
   const [chosen] = keepBest(best, ({ match }) => -MATCH_KINDS.indexOf(match));
   const sources = new Set(candidates.map(({ source }) => source));
@@ -58,9 +61,16 @@ export function chooseSettings(
     reason,
   });
   if (chosen === undefined) {
-    const reason =
-      real.length === 0 ? 'example files are not used' : `none is for ${own ?? environment}`;
+    const unusable = candidates.some(({ unread }) => unread)
+      ? 'none can be read'
+      : 'example files are not used';
+    const reason = real.length === 0 ? unusable : `none is for ${own ?? environment}`;
     return { fields: {}, values: {}, choice: describe(reason) };
+  }
+  const { unread } = chosen;
+  if (unread) {
+    const reason = real.length > 1 ? rule : MATCH_REASONS[chosen.match];
+    return { fields: { unread }, values: {}, choice: describe(reason) };
   }
   const { values, unfilled, undeclared } = selectValues(
     clearEmptyDefaults(chosen.entries, template.body),
@@ -117,13 +127,8 @@ function narrow(
   };
 }
 
-/** The word nearest to the end of the path decides. */
 function rank({ label }: StackSettings): number {
-  return (
-    splitWords(label)
-      .map(rankEnvironment)
-      .findLast((position) => position >= 0) ?? -1
-  );
+  return rankEnvironment(findEnvironmentWord(label) ?? '');
 }
 
 function listNames(title: string, names: readonly string[]): readonly string[] {

@@ -1,9 +1,10 @@
 // Applies the `stacks` and `parameters` of a configuration, and links the stacks again with them.
 
 import { getMember, type Path, suggestName, toObject, UserError } from '../../base/common/index.ts';
-import { parseTemplate, type Template } from '../template/index.ts';
+import type { Template } from '../template/index.ts';
 import { getEntry, type ProjectConfig } from './config.ts';
 import type { StackSettings } from './config-format.ts';
+import { tryParse } from './find-templates.ts';
 import { linkStacks } from './links.ts';
 import type {
   NamedValues,
@@ -113,12 +114,7 @@ function configureStack(
 
 /** Returns undefined if the file is missing or malformed. */
 export function readTemplate(files: ProjectFiles, path: string): Template | undefined {
-  try {
-    return parseTemplate(files.read(path) ?? '', path);
-  } catch (error) {
-    if (error instanceof UserError) return undefined;
-    throw error;
-  }
+  return tryParse(files.read(path) ?? '', path).template;
 }
 
 function readValues(

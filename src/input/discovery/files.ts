@@ -5,6 +5,7 @@ import { findRepository, listTrackedPaths, type Repository } from './git-index.t
 import { createIgnoreTest, type IgnoreRules, parseIgnoreRules } from './ignore-rules.ts';
 import type { ProjectFiles } from './model.ts';
 import { ignoreUnreadable, readSmallFile } from './read-file.ts';
+import { markUnread } from './unread.ts';
 
 /** Dependencies and the output of tools, which hold copies of templates. */
 const SKIPPED_FOLDER =
@@ -12,7 +13,7 @@ const SKIPPED_FOLDER =
 const VIRTUAL_ENVIRONMENT_MARKERS = new Set(['pyvenv.cfg', 'conda-meta']);
 
 /** Paths are relative to `root`, and those of directories end with a slash. */
-interface Walk {
+interface Walk extends Pick<ProjectFiles, 'unread'> {
   readonly root: string;
   readonly start: string;
   readonly paths: string[];
@@ -36,12 +37,13 @@ export function listProjectFiles(directory: string): ProjectFiles {
   const root = repository?.root ?? absolute;
   const segments = relative(root, absolute).split(sep).filter(Boolean);
   const start = segments.map((segment) => `${segment}/`).join('');
-  const walk: Walk = { root, start, paths: [], ignored: new Set() };
+  const walk: Walk = { root, start, paths: [], ignored: new Set(), unread: new Map() };
   visitFolder(walk, start, repository ? readInheritedRules(repository, segments) : []);
   if (repository && walk.ignored.size > 0) addTrackedFiles(walk, repository);
   return {
     directory,
     paths: walk.paths.map((path) => path.slice(start.length)).sort(),
+    unread: walk.unread,
     read(path: string): string | undefined {
       const file = resolve(directory, path);
       reportInput(file);
@@ -72,7 +74,11 @@ function readRules(file: string, base: string): readonly IgnoreRules[] {
 
 function visitFolder(walk: Walk, folder: string, inherited: readonly IgnoreRules[]): void {
   const location = join(walk.root, folder);
-  const entries = ignoreUnreadable(() => readdirSync(location, { withFileTypes: true })) ?? [];
+  const entries = ignoreUnreadable(() => readdirSync(location, { withFileTypes: true }));
+  if (entries === undefined) {
+    markUnread(walk, { path: folder.slice(walk.start.length), reason: 'it cannot be opened' });
+    return;
+  }
   const isEnvironment = entries.some(({ name }) => VIRTUAL_ENVIRONMENT_MARKERS.has(name));
   if (isEnvironment && folder !== walk.start) return;
   const rules = entries.some(({ name }) => name === '.gitignore')

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { asNonEmptyString, getMember } from '../../base/common/index.ts';
-import { parseData } from '../template/index.ts';
-import type { ProjectApp, ProjectChoice, ProjectFiles } from './model.ts';
+import type { ProjectApp, ProjectChoice, ProjectFiles, UnreadFile } from './model.ts';
 import { isTestData } from './test-data.ts';
+import { markUnread, parseSettingsFile, readOrMark } from './unread.ts';
 
 /** A variable of a project generator, as in the CDK's own templates or cookiecutter. */
 const GENERATOR_VARIABLE = /\{\{|%name[.%]/;
@@ -16,12 +16,15 @@ export function findApps(files: ProjectFiles): { apps: ProjectApp[]; choices: Pr
     choices.push({ kind: 'app', subject, chosen: null, reason });
   for (const path of listNamed(files, 'cdk.json')) {
     const directory = posix.dirname(path);
-    const { app, output = 'cdk.out' } = readSettings(files.read(path) ?? '');
-    if (app === undefined) skip(path, 'it has no "app"');
+    const { app, output = 'cdk.out', unread } = readSettings(files, path);
+    if (app === undefined && unread) markUnread(files, unread);
+    else if (app === undefined) skip(path, 'it has no "app"');
     else if (isTestData(path, files)) skip(path, 'test data');
     else if (GENERATOR_VARIABLE.test(path + app)) skip(path, 'the source of a project generator');
     else {
-      apps.push({ directory });
+      const cache = posix.join(directory, 'cdk.context.json');
+      const problem = unread ?? parseSettingsFile(cache, files.read(cache) ?? '').unread;
+      apps.push({ directory, ...(problem && { unread: markUnread(files, problem) }) });
       outputs.push(posix.join(directory, output), posix.join(directory, 'cdk.out'));
     }
   }
@@ -52,12 +55,13 @@ function contains(outer: string, inner: string): boolean {
   return outer === '.' || inner.startsWith(`${outer}/`);
 }
 
-/** A malformed file that mentions an app counts as one, so that synthesis reports the error. */
-function readSettings(text: string): { app?: string | undefined; output?: string | undefined } {
-  const result = parseData(text);
-  if ('problem' in result) return { app: /"app"\s*:(.*)/.exec(text)?.[1] };
-  const [app, output] = ['app', 'output'].map((key) =>
-    asNonEmptyString(getMember(result.body, key)),
-  );
+function readSettings(
+  files: ProjectFiles,
+  path: string,
+): { app?: string | undefined; output?: string | undefined; unread?: UnreadFile } {
+  const text = readOrMark(files, path);
+  const { body, unread } = parseSettingsFile(path, text);
+  if (unread) return { app: /(?:^|[\s{,"'])app["']?\s*[:"](.*)/.exec(text)?.[1], unread };
+  const [app, output] = ['app', 'output'].map((key) => asNonEmptyString(getMember(body, key)));
   return { app, output };
 }

@@ -1,6 +1,7 @@
+import { posix } from 'node:path';
 import {
   getMember,
-  isEcsServiceType,
+  isContainerServiceType,
   isObject,
   toObject,
   UserError,
@@ -8,6 +9,7 @@ import {
 import { parseTemplate, type Template } from '../template/index.ts';
 import type { ProjectFiles } from './model.ts';
 import { isTestData } from './test-data.ts';
+import { markUnread, readOrMark } from './unread.ts';
 
 export interface FoundTemplate {
   readonly path: string;
@@ -23,6 +25,7 @@ export interface FoundTemplate {
 const RESOURCE_TYPE = /\bType["']?\s*:\s*["']?\w+::\w/;
 const SERVICE_TYPE =
   /^[^#\n]*?\bType["']?\s*:\s*["']?AWS::(ECS::(Service|ExpressGatewayService|Daemon)|AppRunner::Service)\b/m;
+const NESTED_TYPE = /AWS::(CloudFormation::Stack|Serverless::Application)\b/;
 const TOP_LEVEL_RESOURCES = /^["']?Resources["']?\s*:|^[ \t]*["']?AWSTemplateFormatVersion/m;
 /** CodeDeploy's file also has `Resources` of the type `AWS::ECS::Service`. */
 const APP_SPEC = /\bResources"?\s*:\s*(-|\[\s*\{)\s*"?TargetService\b/;
@@ -40,8 +43,8 @@ export function findTemplates(
   paths: readonly string[],
   hasCdkApp: boolean,
 ): readonly FoundTemplate[] {
-  return paths.flatMap((path): FoundTemplate[] => {
-    const text = files.read(path) ?? '';
+  const found = paths.flatMap((path): FoundTemplate[] => {
+    const text = readOrMark(files, path);
     if (!RESOURCE_TYPE.test(text) || isAppSpec(text, path)) return [];
     const mentionsService =
       /::(ECS|AppRunner)::/.test(text) && SERVICE_TYPE.test(text.replace(APP_SPEC_TYPE, ''));
@@ -57,39 +60,49 @@ export function findTemplates(
     if (hasCdkApp && SYNTHESIZED.test(text)) return skip('synthesized by the CDK');
 
     if (isTestData(path, files)) return skip('test data');
-    const template = tryParse(text, path);
+    const { template, error } = tryParse(text, path);
     const tool = findPreprocessor(path, text, template);
     if (tool !== undefined) return skip(`a source for ${tool}, not a finished template`);
     const isTemplate = template
       ? isObject(template.body['Resources'])
       : TOP_LEVEL_RESOURCES.test(text) || /^\s*\{[\s\S]*"Resources"\s*:/.test(text);
     if (!isTemplate) return skip('it has no top-level Resources section');
+    if (error) {
+      const reason = error.span ? `malformed at line ${error.span.line}` : 'it is malformed';
+      markUnread(files, { path, reason });
+    }
     const types = Object.values(toObject(template?.body['Resources'])).map((resource) =>
       String(getMember(resource, 'Type')),
     );
     // The text also reveals a service inside Fn::ForEach, or one that is indented wrongly.
-    const hasService = mentionsService || types.some(isServiceType);
+    const hasService = mentionsService || types.some(isContainerServiceType);
     const hasTaskDefinition = types.includes('AWS::ECS::TaskDefinition');
     return [{ path, template, hasService, hasTaskDefinition, skipReason: undefined }];
   });
+  const services = found.filter(({ hasService }) => hasService);
+  const nestsService = (text = '') =>
+    NESTED_TYPE.test(text) && services.some(({ path }) => text.includes(posix.basename(path)));
+  return found.map((item) =>
+    isMalformed(item) && nestsService(files.read(item.path)) ? { ...item, hasService: true } : item,
+  );
+}
+
+function isMalformed({ template, skipReason }: FoundTemplate): boolean {
+  return template === undefined && skipReason === undefined;
 }
 
 /** A template can contain such a file, for example in a build spec. */
 function isAppSpec(text: string, path: string): boolean {
   if (!APP_SPEC.test(text) || text.includes('AWSTemplateFormatVersion')) return false;
-  return !isObject(tryParse(text, path)?.body['Resources']);
-}
-
-function isServiceType(type: string): boolean {
-  return isEcsServiceType(type) || type === 'AWS::AppRunner::Service';
+  return !isObject(tryParse(text, path).template?.body['Resources']);
 }
 
 /** The error is reported when the stack is checked. */
-function tryParse(text: string, path: string): Template | undefined {
+export function tryParse(text: string, path: string): { template?: Template; error?: UserError } {
   try {
-    return parseTemplate(text, path);
+    return { template: parseTemplate(text, path) };
   } catch (error) {
-    if (error instanceof UserError) return undefined;
+    if (error instanceof UserError) return { error };
     throw error;
   }
 }

@@ -64,7 +64,7 @@ function cacheFiles(files: ProjectFiles): ProjectFiles {
     if (!texts.has(path)) texts.set(path, files.read(path));
     return texts.get(path);
   };
-  return { directory: files.directory, paths: files.paths, read };
+  return { ...files, read };
 }
 
 /** Returns a key of `--dockerfile` that selects the container, and none that has another image. */

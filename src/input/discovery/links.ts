@@ -3,7 +3,7 @@
 import { assertDefined, type Origin } from '../../base/common/index.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
 import { createNestedOpener } from './links/nested.ts';
-import type { Bindings } from './links/patterns.ts';
+import { type Bindings, listVariables } from './links/patterns.ts';
 import { type SelectedMatch, selectProviders } from './links/providers.ts';
 import { readInterface, type StackInterface } from './links/stack-interface.ts';
 import {
@@ -13,7 +13,13 @@ import {
   resolvePattern,
   type Variables,
 } from './links/variables.ts';
-import type { ParsedStack, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
+import type {
+  ParsedStack,
+  ProjectChoice,
+  ProjectExport,
+  ProjectFiles,
+  ProjectStack,
+} from './model.ts';
 
 const PSEUDO_PARAMETERS = ['AWS::AccountId', 'AWS::Partition', 'AWS::Region', 'AWS::URLSuffix'];
 
@@ -24,7 +30,7 @@ const PSEUDO_PARAMETERS = ['AWS::AccountId', 'AWS::Partition', 'AWS::Region', 'A
 export function linkStacks(
   parsed: readonly ParsedStack[],
   files: ProjectFiles,
-): { stacks: ProjectStack[]; choices: ProjectChoice[] } {
+): { stacks: ProjectStack[]; choices: ProjectChoice[]; exports: ProjectExport[] } {
   const variables: Variables = new Map();
   const pseudoParameters = new Map(
     PSEUDO_PARAMETERS.map((name) => [name, addVariable(variables, { kind: 'fixed' })]),
@@ -81,7 +87,14 @@ export function linkStacks(
       ...(group && { group: getName(group) }),
     };
   });
-  return { stacks, choices: [...choices, ...separated.choices] };
+  const exports = all.flatMap(({ name: variable, offers, parsed: { stack } }) =>
+    offers
+      .filter(({ kind }) => kind === 'export')
+      .map(({ pattern }) => resolve(pattern).replaceAll(variable, stack.name))
+      .filter((name) => listVariables(name).length === 0)
+      .map((name) => ({ name, template: stack.template })),
+  );
+  return { stacks, choices: [...choices, ...separated.choices], exports };
 }
 
 function findDependencies(all: readonly StackInterface[], variables: Variables) {

@@ -1,7 +1,7 @@
 // What a repository deploys, as plain data. Discovery and `overcast-cfn.yml` both produce a
 // `Project`, and `check` runs it. Paths are relative to the project's directory and use `/`.
 
-import { type Origin } from '../../base/common/index.ts';
+import type { Origin, SourceSpan } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 
 export type NamedValues = { readonly [name: string]: string };
@@ -21,6 +21,32 @@ export interface Project {
   readonly choices: readonly ProjectChoice[];
   /** The templates before they were linked, for a configuration that changes their links. */
   readonly candidates?: readonly ParsedStack[];
+  /** The export names of all templates, as far as they are known before a deployment. */
+  readonly exports?: readonly ProjectExport[];
+  readonly environments?: ProjectEnvironments;
+}
+
+export interface ProjectExport {
+  readonly name: string;
+  readonly template: string;
+}
+
+/** What `--environment` can select among the discovered files. */
+export interface ProjectEnvironments {
+  /** The paths and labels in which it looks for the name. */
+  readonly labels: readonly string[];
+  readonly names: readonly string[];
+  /** Whether a name that no file has still selects something. */
+  readonly acceptsOthers: boolean;
+}
+
+/** A file that a reader had to skip, in whole or in part. */
+export interface UnreadFile {
+  readonly path: string;
+  /** A short phrase that never quotes the content. */
+  readonly reason: string;
+  /** Set if the file is malformed, so that the tool for which it is written rejects it too. */
+  readonly errorAt?: Pick<SourceSpan, 'line' | 'column'>;
 }
 
 /** A CDK app, or only its assembly. */
@@ -28,6 +54,8 @@ export interface ProjectApp {
   /** The directory of `cdk.json`, or of the assembly if `isAssembly` is set. */
   readonly directory: string;
   readonly isAssembly?: true;
+  /** A settings file of the app that cannot be read. */
+  readonly unread?: UnreadFile;
   readonly context?: NamedValues;
   /** Defaults for the app's environment variables. */
   readonly variables?: NamedValues;
@@ -44,6 +72,12 @@ export interface ProjectStack {
   readonly name: string;
   readonly template: string;
   readonly parametersFile?: string;
+  /** The chosen source of its parameters, if that cannot be read. */
+  readonly unread?: UnreadFile;
+  /** The required parameters that no deploy command passes, and the file of the first command. */
+  readonly omitted?: { readonly file: string; readonly parameters: readonly string[] };
+  /** The parameters that a script passes with different values in several commands. */
+  readonly varying?: readonly string[];
   /** These override the file. */
   readonly parameters?: NamedValues;
   /** The parameters and links that discovery found or guessed. */
@@ -85,7 +119,14 @@ export interface ProjectImage {
 
 /** A decision that discovery made, or declined to make. It never holds a parameter's value. */
 export interface ProjectChoice {
-  readonly kind: 'configuration' | 'app' | 'template' | 'parameters' | 'dependency' | 'dockerfile';
+  readonly kind:
+    | 'configuration'
+    | 'app'
+    | 'template'
+    | 'parameters'
+    | 'dependency'
+    | 'dockerfile'
+    | 'file';
   /** The file, stack, import or container that the decision is about. */
   readonly subject: string;
   /** Null if the subject was skipped, or if several candidates fit and none was used. */
@@ -103,6 +144,8 @@ export interface ProjectFiles {
   readonly paths: readonly string[];
   /** Returns the decoded text, or undefined if the file is missing, too large or unreadable. */
   read(path: string): string | undefined;
+  /** What the readers have skipped so far, by path. Add to it with `markUnread`. */
+  readonly unread: Map<string, UnreadFile>;
 }
 
 /** A stack whose template could be parsed. */

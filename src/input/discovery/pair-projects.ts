@@ -104,8 +104,8 @@ function rename(stack: ProjectStack, names: ReadonlyMap<string, string>): Projec
 }
 
 function keepExistingFiles(stack: ProjectStack, paths: ReadonlySet<string>): ProjectStack {
-  const { parametersFile = '', ...rest } = stack;
-  return paths.has(parametersFile) ? stack : rest;
+  const { parametersFile = '', unread, omitted, ...rest } = stack;
+  return paths.has(parametersFile) ? { ...rest, parametersFile } : rest;
 }
 
 function createIdReader(files: ProjectFiles): (path: string) => ReadonlySet<string> {

@@ -16,6 +16,7 @@ import {
 } from './path-words.ts';
 import { SAM_CONFIG } from './sam-config.ts';
 import { isTestData } from './test-data.ts';
+import { markUnread, readOrMark } from './unread.ts';
 
 interface Receiver {
   readonly path: string;
@@ -43,18 +44,33 @@ export function matchParameterFiles(
   const candidates = [...new Set([...marked, ...listUnmarked(files, receivers)])].filter(
     (path) => !known.has(path) && !SAM_CONFIG.test(path) && !isTestData(path, files),
   );
+  const isMarked = new Set(marked);
   return candidates.sort().flatMap((path) => {
-    const text = files.read(path) ?? '';
-    if (text.length > TEXT_LENGTH_MAX || !text.match(/\w+/g)?.some((word) => names.has(word)))
+    // Other files are candidates only because of their place, such as a lock file.
+    const isLikely = LIKELY_PATH.test(path) || isMarked.has(path);
+    const text = isLikely ? readOrMark(files, path) : (files.read(path) ?? '');
+    if (!text.match(/\w+/g)?.some((word) => names.has(word))) return [];
+    if (text.length > TEXT_LENGTH_MAX) {
+      if (isLikely) markUnread(files, { path, reason: 'it is too large for a parameter file' });
       return [];
-    const { entries, isStandard, templatePath } = parseParameterFile(path, text);
+    }
+    const { entries, isStandard, templatePath, unread } = parseParameterFile(path, text);
     const { match, matched } =
       templatePath === undefined
         ? matchByContent(path, [...entries.keys()], receivers)
         : { match: 'git-sync' as const, matched: matchByPath(path, templatePath, receivers) };
+    if (unread && (matched.length > 0 || (isLikely && unread.errorAt))) markUnread(files, unread);
     return matched.map(({ path: template }) => {
       const label = path.split('/').slice(countSharedFolders(path, template)).join('/');
-      return { template, source: path, label, entries, ...(isStandard && { file: path }), match };
+      return {
+        template,
+        source: path,
+        label,
+        entries,
+        ...(isStandard && { file: path }),
+        match,
+        unread,
+      };
     });
   });
 }

@@ -1,6 +1,5 @@
-// Reads parameter values from files that the user did not name, so no content is an error.
+// Reads parameter values from files that the user did not name.
 
-import { parse as parseToml, TomlError } from 'smol-toml';
 import {
   getAtPath,
   getMember,
@@ -12,7 +11,8 @@ import {
   toObject,
 } from '../../base/common/index.ts';
 import { parseData } from '../template/index.ts';
-import type { NamedValues } from './model.ts';
+import type { NamedValues, UnreadFile } from './model.ts';
+import { parseSettingsFile } from './unread.ts';
 
 /** Null stands for an entry without a usable value. */
 export type ParameterEntries = ReadonlyMap<string, string | null>;
@@ -27,6 +27,8 @@ export interface StackSettings {
   readonly entries: ParameterEntries;
   /** Set if `--parameters-file` would read the same entries. */
   readonly file?: string;
+  /** Set if the source cannot be read. The other fields are then recovered from its text. */
+  readonly unread?: UnreadFile | undefined;
   readonly stackName?: string;
   readonly region?: string;
   /** Why it belongs to the template. Earlier kinds take precedence. */
@@ -48,20 +50,6 @@ const UNFILLED =
 
 /** Capitals that say what belongs there, such as `AWS_CLUSTER_NAME`, unlike `FARGATE_SPOT`. */
 const DESCRIPTION = /[A-Z]_(NAME|GROUP|KEY|PASSWORD|SECRET|TOKEN|DOMAIN|EMAIL|BUCKET)(?![A-Za-z])/;
-
-/** Returns undefined if the text is malformed. */
-export function parseSettingsFile(path: string, text: string): JsonValue | undefined {
-  if (path.endsWith('.toml')) {
-    try {
-      return JSON.parse(JSON.stringify(parseToml(text)));
-    } catch (error) {
-      if (error instanceof TomlError) return undefined;
-      throw error;
-    }
-  }
-  const result = parseData(text);
-  return 'body' in result ? result.body : undefined;
-}
 
 /** Reads an object, or a list of ParameterKey objects or `Name=Value` strings. */
 export function toEntries(content: JsonValue | undefined): ParameterEntries {
@@ -88,7 +76,7 @@ function toPair(item: JsonValue): readonly (JsonValue | undefined)[] {
 export function parseParameterFile(
   path: string,
   text: string,
-): { entries: ParameterEntries; isStandard: boolean; templatePath?: string } {
+): { entries: ParameterEntries; isStandard: boolean; templatePath?: string; unread?: UnreadFile } {
   const lines = text.split(/\r?\n/).filter((line) => !/^\s*([#;]|$)/.test(line));
   const pairs = lines.map((line) => /^\s*(?:export )?(\w+)\s*=(.*)$/.exec(line));
   if (pairs.every((pair) => pair !== null)) {
@@ -97,7 +85,15 @@ export function parseParameterFile(
     );
     return { entries: new Map(entries), isStandard: false };
   }
-  const body = parseSettingsFile(path, text);
+  const { body, unread } = parseSettingsFile(path, text);
+  const isData = /\.(json|ya?ml|toml)$/i.test(path) || /^\s*(\{|\[\s*["{])/.test(text);
+  if (unread && isData) return { ...recoverParameterFile(text), isStandard: false, unread };
+  if (!isData && !isObject(body) && !Array.isArray(body)) {
+    // Lines of `Name=Value` have no specification, so another line is not certainly a mistake.
+    const other = lines[pairs.indexOf(null)] ?? '';
+    const reason = `line ${text.split(/\r?\n/).indexOf(other) + 1} is not Name=Value`;
+    return { ...recoverParameterFile(text), isStandard: false, unread: { path, reason } };
+  }
   const {
     Parameters: upper,
     parameters: lower,
@@ -110,8 +106,25 @@ export function parseParameterFile(
     ? content.map((item) => toPair(item)[1])
     : Object.values(toObject(content));
   const isStandard =
-    !path.endsWith('.toml') && values.length === entries.size && !values.some(Array.isArray);
+    values.length === entries.size &&
+    !values.some(Array.isArray) &&
+    !path.endsWith('.toml') &&
+    'body' in parseData(text);
   return { entries, isStandard, ...(isGitSync && { templatePath }) };
+}
+
+/** Finds the names in a file that cannot be parsed, to tell which template it belongs to. */
+function recoverParameterFile(text: string): { entries: ParameterEntries; templatePath?: string } {
+  const templatePath = /template-file-path["']?\s*:\s*["']?([^\s"',]+)/.exec(text)?.[1];
+  const section = text
+    .replace(/^[\s\S]*?\b[Pp]arameters["']?\s*:/, '')
+    .replace(/\b([Tt]ags|StackPolicy)["']?\s*:[\s\S]*/, '');
+  const key = text.includes('ParameterKey')
+    ? /ParameterKey\W+(\w+)/g
+    : /(?:^|[{[,"])[ \t-]*(?:export )?["'“]?(\w+)(?:["'”]?[ \t]*(?::(?![:/\w])|=)|":|" +")/gm;
+  const names = [...section.matchAll(key)].map(([, name = '']) => name);
+  const entries = new Map(names.map((name) => [name, null]));
+  return { entries, ...(templatePath !== undefined && { templatePath }) };
 }
 
 export function unquote(text: string): string {

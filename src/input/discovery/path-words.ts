@@ -48,6 +48,15 @@ export function rankEnvironment(word: string): number {
   return ENVIRONMENTS.findIndex((spellings) => spellings.includes(word));
 }
 
+/** Returns the usual name of an environment that is nearest to the end of a path. */
+export function findEnvironmentWord(path: string): string | undefined {
+  return splitWords(path).findLast((word) => rankEnvironment(word) >= 0);
+}
+
+export function listSpellings(environment: string): readonly string[] {
+  return ENVIRONMENTS[rankEnvironment(environment)] ?? [environment];
+}
+
 /** Whether a path or name has all words of an environment's name, in any usual spelling. */
 export function namesEnvironment(text: string, environment: string): boolean {
   const normalize = (word: string) => ENVIRONMENTS[rankEnvironment(word)]?.[0] ?? word;

@@ -3,7 +3,7 @@ import { decodeText } from '../../base/common/index.ts';
 import type { ProjectFiles } from './model.ts';
 
 /** Five times CloudFormation's limit for a template, as in the template parser. */
-const FILE_BYTES_MAX = 5_000_000;
+export const FILE_BYTES_MAX = 5_000_000;
 const START = Buffer.allocUnsafe(16_384);
 
 /** The user did not name these files, so one that cannot be read is not an error. */

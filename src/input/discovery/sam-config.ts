@@ -6,16 +6,16 @@ import {
   type JsonValue,
   toObject,
 } from '../../base/common/index.ts';
-import type { ProjectChoice, ProjectFiles } from './model.ts';
+import type { ProjectFiles, UnreadFile } from './model.ts';
 import {
   isUnfilled,
   type ParameterEntries,
-  parseSettingsFile,
   type StackSettings,
   toEntries,
   unquote,
 } from './parameter-values.ts';
 import { getStem, listOwnWords } from './path-words.ts';
+import { markUnread, parseSettingsFile, readOrMark } from './unread.ts';
 
 export const SAM_CONFIG = /(?:^|\/)samconfig([^/]*)\.(?:toml|ya?ml)$/;
 /** In the order in which the SAM CLI looks for them. */
@@ -29,16 +29,14 @@ const INCLUDE_DEPTH_MAX = 4;
 export function readSamConfigs(
   files: ProjectFiles,
   templates: readonly string[],
-): { settings: StackSettings[]; choices: ProjectChoice[] } {
+): readonly StackSettings[] {
   const settings: StackSettings[] = [];
-  const choices: ProjectChoice[] = [];
   const paths = files.paths.filter((path) => path.includes('samconfig') && SAM_CONFIG.test(path));
   // The SAM CLI reads a file with another name only on request.
   for (const path of paths.sort((a, b) => getStem(a).length - getStem(b).length)) {
-    const body = parseSettingsFile(path, files.read(path) ?? '');
-    if (body === undefined) {
-      choices.push({ kind: 'parameters', subject: path, chosen: null, reason: 'it is malformed' });
-    }
+    const text = readOrMark(files, path);
+    const { body = recoverSamConfig(text), unread } = parseSettingsFile(path, text);
+    if (unread) markUnread(files, unread);
     for (const [environment, commands] of Object.entries(toObject(body))) {
       const [global, build, deploy] = ['global', 'build', 'deploy'].map((command) =>
         toObject(getAtPath(commands, [command, 'parameters'])),
@@ -49,8 +47,10 @@ export function readSamConfigs(
         const value = asNonEmptyString(options[key]);
         return value === undefined || isUnfilled(value) ? undefined : value;
       });
-      const entries = readOverrides(options['parameter_overrides'], path, files);
-      if (template === undefined || !(stackName || region || entries.size > 0)) continue;
+      const problems = unread ? [unread] : [];
+      const entries = readOverrides(options['parameter_overrides'], path, { files, problems });
+      const isEmpty = !stackName && !region && entries.size + problems.length === 0;
+      if (template === undefined || isEmpty) continue;
       settings.push({
         template,
         source: `${path} [${environment}]`,
@@ -59,10 +59,27 @@ export function readSamConfigs(
         ...(stackName && { stackName }),
         ...(region && { region }),
         match: 'samconfig',
+        unread: problems[0],
       });
     }
   }
-  return { settings, choices };
+  return settings;
+}
+
+/** Finds the environments of a file that cannot be parsed, and the templates that they name. */
+function recoverSamConfig(text: string): JsonObject {
+  const headings = [...text.matchAll(/^[ \t]*\[["']?([\w-]+)|^([\w-]+):[ \t]*\r?$/gm)];
+  const environments: Map<string, JsonObject> = new Map();
+  for (const [index, { 1: toml, 2: name = toml ?? '', index: start }] of headings.entries()) {
+    const section = text.slice(start, headings[index + 1]?.index);
+    const template = /^\s*template(?:_file)?\s*[=:]\s*["']?([^\s"']+)/m.exec(section)?.[1];
+    if (template !== undefined) environments.set(name, { template });
+    else if (!environments.has(name)) environments.set(name, {});
+  }
+  if (environments.size === 0) environments.set('default', {});
+  return Object.fromEntries(
+    [...environments].map(([name, parameters]) => [name, { deploy: { parameters } }]),
+  );
 }
 
 /** `deploy` often names the output of `build`, whose source is then the template. */
@@ -93,19 +110,22 @@ function findTemplate(
 function readOverrides(
   value: JsonValue | undefined,
   file: string,
-  files: ProjectFiles,
+  context: { readonly files: ProjectFiles; readonly problems: UnreadFile[] },
   depth = 0,
 ): ParameterEntries {
   if (Array.isArray(value)) {
-    return new Map(value.flatMap((item) => [...readOverrides(item, file, files, depth)]));
+    return new Map(value.flatMap((item) => [...readOverrides(item, file, context, depth)]));
   }
   if (typeof value !== 'string') {
     return toEntries(value !== undefined && 'ParameterKey' in toObject(value) ? [value] : value);
   }
   if (value.startsWith('file://')) {
     const path = posix.join(posix.dirname(file), value.slice('file://'.length));
+    const { files, problems } = context;
     if (depth >= INCLUDE_DEPTH_MAX || !files.paths.includes(path)) return new Map();
-    return readOverrides(parseSettingsFile(path, files.read(path) ?? ''), path, files, depth + 1);
+    const { body, unread } = parseSettingsFile(path, readOrMark(files, path));
+    if (unread) problems.push(markUnread(files, unread));
+    return readOverrides(body, path, context, depth + 1);
   }
   const pairs = value.matchAll(value.includes('ParameterKey=') ? LONG_OVERRIDE : SHORT_OVERRIDE);
   return new Map(

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
-import { asNonEmptyString, toObject } from '../../base/common/index.ts';
+import { asNonEmptyString, type JsonObject, toObject } from '../../base/common/index.ts';
 import type { ProjectFiles } from './model.ts';
-import { parseSettingsFile, type StackSettings, toEntries } from './parameter-values.ts';
+import { type StackSettings, toEntries } from './parameter-values.ts';
+import { markUnread, parseSettingsFile, readOrMark } from './unread.ts';
 
 /** By convention, marks a value that the tester's own taskcat configuration supplies. */
 const OVERRIDE = /^override$/i;
@@ -11,7 +12,10 @@ export function readTaskcatConfigs(files: ProjectFiles): readonly StackSettings[
   return files.paths
     .filter((path) => path.endsWith('.taskcat.yml'))
     .flatMap((path) => {
-      const { project, tests } = toObject(parseSettingsFile(path, files.read(path) ?? ''));
+      const text = readOrMark(files, path);
+      const { body = recoverTests(text), unread } = parseSettingsFile(path, text);
+      if (unread) markUnread(files, unread);
+      const { project, tests } = toObject(body);
       const shared = toObject(project);
       return Object.entries(toObject(tests)).flatMap(([name, test]): StackSettings[] => {
         const { template: own, parameters, regions } = toObject(test);
@@ -30,8 +34,17 @@ export function readTaskcatConfigs(files: ProjectFiles): readonly StackSettings[
             ),
             ...(region !== undefined && { region }),
             match: 'taskcat',
+            unread,
           },
         ];
       });
     });
+}
+
+/** Finds the templates in a file that cannot be parsed. */
+function recoverTests(text: string): JsonObject {
+  const found = [...text.matchAll(/^[^#\n]*\btemplate:\s*["']?([^\s"',}]+)/gm)];
+  return {
+    tests: Object.fromEntries(found.map(([, template = ''], at) => [at + 1, { template }])),
+  };
 }

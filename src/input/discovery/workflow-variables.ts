@@ -1,5 +1,5 @@
-import { filterObjects, toObject } from '../../base/common/index.ts';
-import { parseYaml, readBuildFiles, toText } from './images/build-files.ts';
+import { filterObjects, type JsonObject, toObject } from '../../base/common/index.ts';
+import { parseBuildFile, readBuildFiles, toText } from './images/build-files.ts';
 import type { ProjectApp, ProjectFiles } from './model.ts';
 
 const DEPLOYS = /\bcdk\b.*\bdeploy\b/;
@@ -12,14 +12,15 @@ export function addWorkflowVariables(
 ): readonly ProjectApp[] {
   if (apps.length === 0) return apps;
   const names = readBuildFiles(files, ({ file, text }) =>
-    file.includes('.github/workflows/') && DEPLOYS.test(text) ? listSuppliedNames(text) : [],
+    file.includes('.github/workflows/') && DEPLOYS.test(text)
+      ? listSuppliedNames(parseBuildFile(files, file, text).body)
+      : [],
   );
   const suppliedVariables = [...new Set(names)];
   return names.length === 0 ? apps : apps.map((app) => ({ ...app, suppliedVariables }));
 }
 
-function listSuppliedNames(workflow: string): readonly string[] {
-  const { env, jobs } = parseYaml(workflow);
+function listSuppliedNames({ env, jobs }: JsonObject): readonly string[] {
   return filterObjects(Object.values(toObject(jobs))).flatMap((job) =>
     filterObjects(job['steps'])
       .filter((step) => DEPLOYS.test(toText(step['run'])))

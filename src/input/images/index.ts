@@ -9,6 +9,7 @@ export {
   readAppRunnerPort,
   type ServiceInference,
 } from './apprunner.ts';
+export { createTextBudget } from './budget.ts';
 export { findConfigurationFault } from './configuration.ts';
 export type { ContainerSpec, InferredFault } from './container.ts';
 export { hasUnknownPortVariable, toFaultFacts } from './container.ts';

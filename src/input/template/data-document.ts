@@ -1,5 +1,5 @@
 import { CORE_SCHEMA, load, YAMLException } from 'js-yaml';
-import type { JsonValue } from '../../base/common/index.ts';
+import type { JsonValue, SourceSpan } from '../../base/common/index.ts';
 import { readJson } from './json-document.ts';
 import { readYaml } from './yaml-document.ts';
 
@@ -9,13 +9,14 @@ import { readYaml } from './yaml-document.ts';
  */
 export function parseData(
   text: string,
-): { readonly body: JsonValue } | { readonly problem: string } {
+): { readonly body: JsonValue } | { readonly problem: string; readonly span?: SourceSpan } {
   const isJson = /^\s*[[{]/.test(text);
   const result = isJson ? readJson(text, '') : readYaml(text, '', 'data');
   if (!('problem' in result)) return { body: result.body };
   const reason = result.problem.replace(/\.$/, '');
   return {
     problem: `malformed ${isJson ? 'JSON' : 'YAML'} at line ${result.span.line}: ${reason}`,
+    span: result.span,
   };
 }
 

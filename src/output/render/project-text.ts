@@ -6,13 +6,16 @@ import { formatMinuteRange } from './time-text.ts';
 import { getCombinedVerdict, isCollateral } from './verdict-text.ts';
 
 const BRIEF_CHOICES = 5;
+const BRIEF_UNREAD = 10;
 const BRIEF_ALTERNATIVES = 3;
 
-/** Lists what `check` found. A choice between several candidates is never omitted. */
+/** Lists what `check` found. Unread files and choices between several candidates take precedence. */
 export function renderProject({ project }: ResultDocument, options: TextOptions): string[] {
   if (project === undefined || project.choices.length === 0) return [];
   const { choices } = project;
-  const isAmbiguous = ({ alternatives = [] }: ProjectChoiceResult) => alternatives.length > 0;
+  const unread = choices.filter(({ kind }) => kind === 'file').slice(0, BRIEF_UNREAD);
+  const isAmbiguous = (choice: ProjectChoiceResult) =>
+    (choice.alternatives ?? []).length > 0 || unread.includes(choice);
   const plain = choices.filter((choice) => !isAmbiguous(choice));
   // What is left out or inferred from matters more than what the list of stacks shows anyway.
   const rank = ({ kind, chosen }: ProjectChoiceResult) =>
@@ -40,7 +43,8 @@ function describeChoice(
   const more = alternatives.length - shown.length;
   const list = `${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
   const others = shown.length === 0 ? '' : `; ${chosen === null ? 'candidates' : 'not'}: ${list}`;
-  const decision = chosen === subject ? '' : `: ${chosen ?? 'not used'}`;
+  const decision =
+    chosen === subject ? '' : `: ${chosen ?? (kind === 'file' ? 'not read' : 'not used')}`;
   return `${kind} ${subject}${decision} (${reason}${others})`;
 }
 

@@ -63,7 +63,9 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
   });
   const lines = [
     ...renderProject(result, options),
-    ...(stacks.length === 1 && skipped.length === 0 ? [] : [formatTotals(result, paint), '']),
+    ...(stacks.length === 1 && skipped.length === 0 && !result.interrupted
+      ? []
+      : [formatTotals(result, paint), '']),
     ...joinBlocks([...blocks, ...skipped]),
     ...renderFindings(unassigned, createRenderContext(options, null)),
     ...renderFooter(result, options),

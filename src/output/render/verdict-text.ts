@@ -1,4 +1,4 @@
-import { assertNever, extractName } from '../../base/common/index.ts';
+import { assertNever, extractName, isContainerServiceType } from '../../base/common/index.ts';
 import {
   type FindingResult,
   getWorstVerdict,
@@ -18,6 +18,8 @@ import { formatIsoDuration, formatMinuteRange, formatShortDuration } from './tim
 /** For example, `FAILED  3 stacks: 1 failed, 2 stable`. */
 export function formatTotals(result: ResultDocument, paint: Paint): string {
   const skipped = result.skippedStacks?.length ?? 0;
+  if (result.interrupted && result.stacks.length === 0)
+    return `${colorVerdict(result.verdict, paint)}  Interrupted before any stack was deployed`;
   if (result.stacks.length + skipped === 0)
     return `${colorVerdict(result.verdict, paint)}  No stack was changed`;
   if (result.base?.deployed === false)
@@ -49,7 +51,18 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
     stacks.some(
       (stack) => (stack.services.length > 0 || stack.appRunnerServices) && hasDeployed(stack),
     );
+  const isWithoutService =
+    result.verdict === 'stable' &&
+    stacks.length === result.stacks.length &&
+    stacks.every(
+      ({ operation, resources, beforeRemoval }) =>
+        operation === 'CREATE' &&
+        beforeRemoval === undefined &&
+        !resources.some(({ type }) => isContainerServiceType(type)),
+    );
   return [
+    ...(result.interrupted ? ['interrupted'] : []),
+    ...(isWithoutService && result.proof ? ['no service checked'] : []),
     ...summarizeWarnings(
       stacks.map(({ stackName }) => stackName),
       result,

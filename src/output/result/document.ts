@@ -28,6 +28,8 @@ export interface ResultDocument {
   readonly stacks: readonly StackResult[];
   /** The requested stacks that the command did not reach, if any. They are not in `stacks`. */
   readonly skippedStacks?: readonly SkippedStack[];
+  /** Set if the command was interrupted before it reached a verdict. The result is not `stable`. */
+  readonly interrupted?: true;
   /** The findings of all stacks. */
   readonly diagnosis: readonly FindingResult[];
   /** The findings that `ignore` or resource `Metadata` removed from `diagnosis`, if any. */

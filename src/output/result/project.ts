@@ -7,7 +7,15 @@ export interface ProjectSummary {
 
 /** A decision that `check` made, or declined to make. */
 export interface ProjectChoiceResult {
-  readonly kind: 'configuration' | 'app' | 'template' | 'parameters' | 'dependency' | 'dockerfile';
+  /** A `file` could not be read. */
+  readonly kind:
+    | 'configuration'
+    | 'app'
+    | 'template'
+    | 'parameters'
+    | 'dependency'
+    | 'dockerfile'
+    | 'file';
   /** The file, stack, import or container that the decision is about. */
   readonly subject: string;
   /** Null if the subject was skipped, or if several candidates fit and none was used. */

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { parseScript, UNKNOWN } from '../../images/index.ts';
+import { createTextBudget, parseScript, UNKNOWN } from '../../images/index.ts';
 import type { NamedValues } from '../model.ts';
 
 /** A build that a file of the project describes. Texts other than paths can contain `UNKNOWN`. */
@@ -70,7 +70,10 @@ export function parseCommands(
     .replace(/\$\{\{[^{}]*\}\}/g, UNKNOWN)
     .replace(/\$\{\w+:-([\w./-]+)\}/g, '$1');
   const lookUp = (name: string) => (Object.hasOwn(variables, name) ? variables[name] : null);
-  return parseScript(text, lookUp).commands.map(({ words }) => words);
+  // The caller limits the length of the script, so only its expansions count.
+  const { spend } = createTextBudget();
+  const budget = { spend: (part: string) => part === text || spend(part) };
+  return parseScript(text, lookUp, budget).commands.map(({ words }) => words);
 }
 
 function addTag(builds: DescribedBuild[], source = '', tag = ''): void {

@@ -9,7 +9,8 @@ import {
   toObject,
 } from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
-import type { NamedValues, ProjectFiles } from '../model.ts';
+import type { NamedValues, ProjectFiles, UnreadFile } from '../model.ts';
+import { markUnread, parseSettingsFile, readOrMark } from '../unread.ts';
 import {
   type BuildSite,
   type DescribedBuild,
@@ -25,6 +26,7 @@ const COMPOSE_FILE = /(^|\/)(docker-)?compose([.-][\w.-]+)?\.ya?ml$/;
 export const MAKEFILE = /(^|\/)(GNUm|[Mm])akefile$|\.mk$/;
 const BUILD_FILE = /\.(ya?ml|template|sh|bash|mk)$|akefile$|(^|\/)(bin|scripts?)\/[^./]+$/;
 const MENTIONS_BUILD = /(docker|podman|finch)\s+(buildx\s+|image\s+)?build\s|build-push-action/;
+const MENTIONS_TOOL = /cloudformation|docker|podman|finch|cdk/;
 const FILES_MAX = 2000;
 const LENGTH_MAX = 250_000;
 
@@ -36,17 +38,16 @@ export function listDescribedBuilds(
   return readBuildFiles(files, ({ file, text }) => {
     const directory = posix.dirname(file);
     const site = { file, directories: [directory], variables: {}, dockerfiles };
-    if (COMPOSE_FILE.test(file)) return readComposeFile(parseYaml(text), site);
+    const parse = () => parseBuildFile(files, file, text).body;
+    if (COMPOSE_FILE.test(file)) return readComposeFile(parse(), site);
     if (!MENTIONS_BUILD.test(text)) return [];
     if (MAKEFILE.test(file)) return readMakefile(text, site);
     const fromRoot = { ...site, directories: ['.'] };
-    if (file.includes('.github/workflows/')) return readWorkflow(parseYaml(text), fromRoot);
+    if (file.includes('.github/workflows/')) return readWorkflow(parse(), fromRoot);
     if (text.includes('AWS::CodeBuild::Project'))
       return readCodeBuildProjects(readTemplateBody(text, file) ?? {}, fromRoot);
     const nearby = { ...site, directories: ['.', directory, posix.dirname(directory)] };
-    return /\.ya?ml$/.test(file)
-      ? readBuildSpec(parseYaml(text), nearby)
-      : readBuildCommands(text, nearby);
+    return /\.ya?ml$/.test(file) ? readBuildSpec(parse(), nearby) : readBuildCommands(text, nearby);
   });
 }
 
@@ -58,23 +59,39 @@ export function readBuildFiles<T>(
   const paths = files.paths
     .filter((path) => BUILD_FILE.test(path))
     .map((path) => ({ path, depth: path.split('/').length }))
-    .sort((a, b) => a.depth - b.depth)
-    .slice(0, FILES_MAX);
-  return paths.flatMap(({ path: file }) => {
-    const text = files.read(file) ?? '';
-    if (text.length > LENGTH_MAX) return [];
-    return read({ file, text });
+    .sort((a, b) => a.depth - b.depth);
+  if (paths.length > FILES_MAX) {
+    const path = `${paths.length - FILES_MAX} of ${paths.length} scripts and YAML files`;
+    markUnread(files, { path, reason: 'too many to search for commands' });
+  }
+  return paths.slice(0, FILES_MAX).flatMap(({ path: file }) => {
+    const text = readOrMark(files, file);
+    if (text.length <= LENGTH_MAX) return read({ file, text });
+    if (MENTIONS_TOOL.test(text))
+      markUnread(files, { path: file, reason: 'commands are read only from files up to 250 KB' });
+    return [];
   });
 }
 
-/** A malformed file describes no build. */
-export function parseYaml(text: string): JsonObject {
+/** A file is malformed only if two parsers reject it, because CI services are more lenient than one. */
+export function parseBuildFile(
+  files: ProjectFiles,
+  path: string,
+  text: string,
+): { body: JsonObject; unread?: UnreadFile } {
+  const strict = parseYaml(text);
+  if (strict !== undefined) return { body: strict };
+  const { body, unread } = parseSettingsFile(path, text);
+  return { body: toObject(body), ...(unread && { unread: markUnread(files, unread) }) };
+}
+
+function parseYaml(text: string): JsonObject | undefined {
   const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'silent' });
   try {
-    return document.errors.length > 0 ? {} : toObject(document.toJS());
+    return document.errors.length > 0 ? undefined : toObject(document.toJS());
   } catch (error) {
     // The parser rejects undefined or excessive aliases, and invalid merges, only here.
-    if (error instanceof Error && /alias|merge/i.test(error.message)) return {};
+    if (error instanceof Error && /alias|merge/i.test(error.message)) return undefined;
     throw error;
   }
 }
@@ -152,7 +169,7 @@ function readCodeBuildProjects(body: JsonObject, site: BuildSite): readonly Desc
       evaluate(Name),
       Type === 'PLAINTEXT' ? evaluate(Value) : UNKNOWN,
     ]);
-    return readBuildSpec(parseYaml(evaluate(spec)), {
+    return readBuildSpec(parseYaml(evaluate(spec)) ?? {}, {
       ...site,
       variables: Object.fromEntries(variables),
     });

@@ -39,6 +39,24 @@ export const RULE_CASES: { readonly [ruleId: string]: RuleCase } = {
     path: 'Resources/Db/Properties/AllocatedStorage',
     fix: ['Storage: 5', 'Storage: 20'],
   },
+  'cloudformation/unfilled-literal': {
+    template: `
+  Endpoint: { Type: AWS::EFS::MountTarget, Properties: { SubnetId: subnet-xxxxxxxx } }`,
+    code: 'MAY-BE-REJECTED',
+    path: 'Resources/Endpoint/Properties/SubnetId',
+    fix: ['xxxxxxxx', '0a1b2c3d'],
+    nearMiss: ['SubnetId', 'Description'],
+  },
+  'cloudformation/empty-typed-default': {
+    template: `
+  Topic: { Type: AWS::SNS::Topic, Condition: HasKey }
+Conditions: { HasKey: !Not [!Equals [!Ref Key, '']] }
+Parameters: { Key: { Type: AWS::EC2::KeyPair::KeyName, Default: '' } }`,
+    code: 'MAY-BE-REJECTED',
+    path: 'Parameters/Key/Type',
+    fix: ['AWS::EC2::KeyPair::KeyName', 'String'],
+    nearMiss: ['!Ref Key', '!Ref AWS::Region'],
+  },
   'cloudformation/new-value': {
     template: `
   Launch: { Type: AWS::EC2::LaunchTemplate, Properties: { LaunchTemplateData: { BlockDeviceMappings: [{ Ebs: { VolumeType: gp9 } }] } } }`,

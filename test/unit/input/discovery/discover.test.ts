@@ -54,7 +54,8 @@ describe('discovery of CDK apps', () => {
       'web/manifest.json': '{}',
     });
     const assembly = { directory: 'b/cdk.out', isAssembly: true };
-    assert.deepEqual(apps, [{ directory: 'a' }, { directory: 'd' }, assembly]);
+    const found = apps.map(({ unread, ...app }) => app);
+    assert.deepEqual(found, [{ directory: 'a' }, { directory: 'd' }, assembly]);
   });
 
   it('skips a synthesized template only if the project has an app', (t) => {

@@ -24,6 +24,7 @@ Resources:
 function find(template: string, texts: Texts) {
   const files = {
     directory: '.',
+    unread: new Map(),
     paths: Object.keys(texts).sort(),
     read: (path: string) => texts[path],
   };

@@ -45,7 +45,12 @@ function link(sketches: Record<string, Sketch>) {
       hasService: path.includes('service'),
       isNameDerived: name === undefined,
     }));
-  const result = linkStacks(parsed, { directory: '.', paths: Object.keys(sketches), read });
+  const result = linkStacks(parsed, {
+    directory: '.',
+    paths: Object.keys(sketches),
+    read,
+    unread: new Map(),
+  });
   return { ...result, names: result.stacks.map(({ name }) => name) };
 }
 

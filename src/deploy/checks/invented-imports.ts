@@ -1,0 +1,102 @@
+// An invented import assumes that the export exists. This finds the cases in which it probably does not.
+
+import {
+  isMisspelling,
+  listPipelineTokens,
+  suggestName,
+  toInputKey,
+} from '../../base/common/index.ts';
+import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
+import { flattenResults, type StackReport } from '../documents/result-document.ts';
+import { assignToTarget } from '../documents/template-paths.ts';
+import type { StackTarget } from '../targets/targets.ts';
+
+interface KnownExport {
+  readonly name: string;
+  /** A noun phrase for the stack or template. */
+  readonly owner: string;
+  readonly isDeployed: boolean;
+}
+
+/** Shorter names of unrelated templates resemble each other by chance. */
+const MIN_UNLINKED_LENGTH = 8;
+
+type Compiled = NonNullable<StackReport['compiled']>;
+
+export function addImportWarnings(
+  reports: readonly StackReport[],
+  targets: readonly StackTarget[],
+): readonly StackReport[] {
+  return reports.map((report) => {
+    const { compiled, result } = report;
+    const imports = compiled?.inventions.filter(({ kind }) => kind === 'export') ?? [];
+    if (compiled === undefined || imports.length === 0) return report;
+    const { stackName } = result;
+    const { projectExports = [] } = targets.find((one) => one.stackName === stackName) ?? {};
+    const known = [
+      ...flattenResults(reports.filter((other) => other !== report)).flatMap((other) =>
+        Object.keys(other.exports).map((name) => ({
+          name,
+          owner: `Stack ${other.stackName}`,
+          isDeployed: true,
+        })),
+      ),
+      ...projectExports.map(({ name, template }) => ({ name, owner: template, isDeployed: false })),
+    ];
+    const { template, model } = compiled;
+    const warnings = imports.flatMap(({ name }) => {
+      const problem = findProblem(name, compiled, known);
+      if (problem === undefined) return [];
+      const key = toInputKey({ input: 'export', name });
+      const path = model.origins?.reads.find(({ input }) => input === key)?.path;
+      const target = toFindingTarget(path && template.locate(path), path);
+      const code = 'IMPORT-UNMATCHED';
+      return { code, severity: 'warning', key, evidence: [], ...target, ...problem } as const;
+    });
+    const added = assignToTarget(warnings, { template, stackName });
+    return { ...report, findings: [...report.findings, ...added] };
+  });
+}
+
+function findProblem(
+  name: string,
+  { model, inventions }: Compiled,
+  known: readonly KnownExport[],
+): Pick<Finding, 'title' | 'hint'> | undefined {
+  const own = Object.values(model.outputs).map(({ exportName }) => exportName);
+  // A placeholder in the name says nothing about the real name.
+  const placeholders = inventions.filter(({ kind }) => kind !== 'export');
+  const written = placeholders.reduce((text, { value }) => text.replaceAll(value, ''), name);
+  if (written === name && own.includes(name) && model.imports.includes(name)) {
+    return {
+      title: `The stack imports its own export ${name}`,
+      hint: 'The export exists only after the stack is created. Use the value of the output directly.',
+    };
+  }
+  if (known.some((one) => one.name === name)) return undefined;
+  const similar = known.filter(
+    (one) =>
+      !own.includes(one.name) &&
+      isMisspelling(name, one.name) &&
+      (one.isDeployed || name.length >= MIN_UNLINKED_LENGTH),
+  );
+  const closest = suggestName(
+    name,
+    similar.map((one) => one.name),
+  );
+  const match = similar.find((one) => one.name === closest);
+  const invalid = /[^A-Za-z0-9:-]/.exec(written)?.[0];
+  if (invalid !== undefined && listPipelineTokens(name).length === 0) {
+    const advice = `Use ${match?.name ?? 'the name under which the value is exported'}.`;
+    return {
+      title: `No export can be named "${name}"`,
+      hint: `Export names have only letters, digits, colons and hyphens, so AWS fails with "No export named … found". ${advice}`,
+    };
+  }
+  return (
+    match && {
+      title: `No stack of the project exports ${name}`,
+      hint: `${match.owner} exports ${match.name}. If that is meant, correct the name. Otherwise, set the value under world.exports in a scenario.`,
+    }
+  );
+}

@@ -1,0 +1,121 @@
+// Reports the services that a condition keeps `check` from deploying.
+
+import {
+  getMember,
+  isContainerServiceType,
+  isGuess,
+  toInputKey,
+  toObject,
+} from '../../base/common/index.ts';
+import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
+import { markUndetermined } from '../../deploy/outcomes/stack-outcome.ts';
+import type { StackTarget } from '../../deploy/targets/targets.ts';
+import type { Project, ProjectChoice } from '../../input/discovery/index.ts';
+import { type ResultDocument, toFindingResult } from '../../output/result/index.ts';
+import type { PartialResult } from './unchecked.ts';
+
+export interface AbsentService {
+  readonly stack: StackTarget;
+  readonly logicalId: string;
+  readonly condition: string;
+  /** The parameters that the condition reads. */
+  readonly parameters: readonly string[];
+  /** A nested stack, which need not have a service. */
+  readonly isNested: boolean;
+}
+
+const CODE = 'SERVICE-NOT-CHECKED';
+const NESTED_TYPES = ['AWS::CloudFormation::Stack', 'AWS::Serverless::Application'];
+
+/** Lists the conditional services and nested stacks that a completed creation does not have. */
+export function listAbsentServices(
+  stacks: readonly StackTarget[],
+  { stacks: results }: ResultDocument,
+): readonly AbsentService[] {
+  return stacks.flatMap((stack) => {
+    const created = results.find(({ stackName }) => stackName === stack.stackName);
+    if (created?.status !== 'CREATE_COMPLETE' || created.operation !== 'CREATE') return [];
+    const { body } = stack.template;
+    return Object.entries(toObject(body['Resources'])).flatMap(([logicalId, resource]) => {
+      const { Type: type, Condition: condition } = toObject(resource);
+      const isNested = NESTED_TYPES.includes(String(type));
+      if (typeof condition !== 'string' || !(isNested || isContainerServiceType(String(type))))
+        return [];
+      if (created.resources.some((one) => one.logicalId === logicalId)) return [];
+      return { stack, logicalId, condition, parameters: listParameters(body, condition), isNested };
+    });
+  });
+}
+
+function listParameters(body: StackTarget['template']['body'], condition: string) {
+  const conditions = new Set([condition]);
+  const words = new Set<string>();
+  for (const name of conditions) {
+    const text = JSON.stringify(getMember(body['Conditions'], name) ?? null);
+    for (const [, other = ''] of text.matchAll(/"Condition":"(\w+)"/g)) conditions.add(other);
+    for (const [, word = ''] of text.matchAll(/(?:"Ref":"|\$\{)(\w+)/g)) words.add(word);
+  }
+  return Object.keys(toObject(body['Parameters'])).filter((name) => words.has(name));
+}
+
+export function describeAbsentServices(absent: readonly AbsentService[]): readonly ProjectChoice[] {
+  return absent.map(({ stack, logicalId, condition, isNested }) => ({
+    kind: 'template',
+    subject: `${stack.stackName}/${logicalId}`,
+    chosen: null,
+    reason: `the condition ${condition} switches this ${isNested ? 'nested stack' : 'service'} off`,
+  }));
+}
+
+/**
+ * A check that deployed no service is inconclusive if the project may well deploy one: that is, if
+ * a default, a placeholder or only one step of a script switched it off.
+ */
+export function requireCheckedService(
+  parts: readonly (PartialResult & { readonly absent?: readonly AbsentService[] })[],
+  { stacks: discovered }: Project,
+  ignore: readonly string[],
+): readonly PartialResult[] {
+  const resources = parts.flatMap(({ result }) => result.stacks.flatMap((one) => one.resources));
+  const isStable = parts.every(({ result }) => result.verdict === 'stable');
+  if (!isStable || resources.some(({ type }) => isContainerServiceType(type))) return parts;
+  return parts.map((part) => {
+    const findings = (part.absent ?? [])
+      .filter((one) => isUndecided(one, discovered))
+      .map(toFinding);
+    if (findings.length === 0 || ignore.includes(CODE)) return part;
+    const { proof, failedOnWarnings, ...result } = part.result;
+    const verdict = 'undetermined';
+    const stacks = result.stacks.map((stack) =>
+      findings.some(({ stackName }) => stackName === stack.stackName)
+        ? markUndetermined(stack, ['stable'])
+        : stack,
+    );
+    const diagnosis = [...findings.map(toFindingResult), ...result.diagnosis];
+    return { ...part, result: { ...result, verdict, localVerdict: verdict, stacks, diagnosis } };
+  });
+}
+
+function isUndecided({ stack, parameters }: AbsentService, discovered: Project['stacks']): boolean {
+  const { varying = [] } = discovered.find(({ name }) => name === stack.stackName) ?? {};
+  return !parameters.some((name) => {
+    const origin = stack.origins?.[toInputKey({ input: 'parameter', name })];
+    const isStep = origin?.kind === 'discovered' && varying.includes(name);
+    return Object.hasOwn(stack.parameters, name) && !isGuess(origin) && !isStep;
+  });
+}
+
+function toFinding({ stack, logicalId, condition, parameters }: AbsentService): Finding {
+  const path = ['Resources', logicalId, 'Condition'];
+  const overrides = parameters.map((name) => `${name}=<value>`).join(' ');
+  const option = overrides === '' ? '--region or --account' : `--parameter-overrides ${overrides}`;
+  return {
+    code: CODE,
+    severity: 'warning',
+    stackName: stack.stackName,
+    ...toFindingTarget(stack.template.locate(path), path),
+    title: `No service was checked, because the condition ${condition} switches ${logicalId} off`,
+    evidence: [],
+    hint: `Enable it with ${option}. To accept a check without a service, add --ignore ${CODE}.`,
+  };
+}
