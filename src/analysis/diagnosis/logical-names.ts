@@ -1,6 +1,8 @@
 /** Replaces physical IDs and ARNs in a message with the logical IDs that the user knows. */
 export function replacePhysicalIds(names: ReadonlyMap<string, string>, text: string): string {
-  return text.replaceAll(/[^\s(),;]*[^\s(),;:.]/g, (word) => {
+  return text.replaceAll(/[^\s(),;]*[^\s(),;:.]/g, (word, index: number) => {
+    // A container often has the name of its cluster, service or repository.
+    if (/container $/i.test(text.slice(Math.max(0, index - 10), index))) return word;
     const file = /^arn:[^:]*:s3:::([^/]+)(\/.+)$/.exec(word);
     const bucket = names.get(file?.[1] ?? '');
     return (

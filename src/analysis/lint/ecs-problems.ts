@@ -14,7 +14,7 @@ import {
   toEcsTemplateValue,
 } from '../../cloudformation/resources/index.ts';
 import type { CheckedResource } from './check-resources.ts';
-import { toPropertyPath } from './problems.ts';
+import { toCreationFacts, toPropertyPath } from './problems.ts';
 import type { LintProblem } from './rule.ts';
 
 interface RequestTopic {
@@ -131,6 +131,7 @@ export function toEcsProblem(
     title: error.message,
     hint: error.hint ?? topic?.hint ?? 'Correct the property named in the message.',
     ...(remedies && { remedies }),
+    ...toCreationFacts(error),
   };
 }
 

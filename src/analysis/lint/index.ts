@@ -3,6 +3,7 @@
 export { OWN_STACK } from './actors.ts';
 export { type CheckedResource, checkResources } from './check-resources.ts';
 export { restateExpressFinding } from './express-findings.ts';
+export { suggestDependsOn } from './problems.ts';
 export {
   collectDependencies,
   findServiceTaskDefinition,

@@ -1,4 +1,4 @@
-import type { LogicalId, Path } from '../../base/common/index.ts';
+import type { FailureDetail, LogicalId, Path } from '../../base/common/index.ts';
 import { describeEdit, type FixCandidate } from '../../base/findings/index.ts';
 import type { RuleViolation } from '../../cloudformation/resources/index.ts';
 import type { LintProblem } from './rule.ts';
@@ -19,11 +19,26 @@ export function suggestDependsOn(
   };
 }
 
+export function toCreationFacts({
+  detail,
+}: {
+  readonly message: string;
+  readonly detail?: FailureDetail;
+}): Pick<LintProblem, 'facts'> {
+  return detail?.isCreationOnly ? { facts: { creationFault: 'request' } } : {};
+}
+
 /** Reports a service's validation error, with a fix candidate if the correct value is known. */
 export function toRequestProblem(logicalId: LogicalId, error: RuleViolation): LintProblem {
   const { message, hint, right: value } = error;
   const path = toPropertyPath(logicalId, ...error.path);
-  const problem: LintProblem = { code: 'SERVICE-REQUEST', path, title: message, hint };
+  const problem: LintProblem = {
+    code: 'SERVICE-REQUEST',
+    path,
+    title: message,
+    hint,
+    ...toCreationFacts(error),
+  };
   if (value === undefined) return problem;
   return {
     ...problem,

@@ -7,7 +7,6 @@ import {
 } from '../../base/common/index.ts';
 import type { Template } from '../../input/template/index.ts';
 import type { LintResource } from './check-resources.ts';
-import type { LintModel } from './rule.ts';
 
 /** Resources that can create others which the template does not show. */
 export const OPAQUE_TYPE = /^(?!AWS::)|^AWS::CloudFormation::(Stack|CustomResource)$/;
@@ -73,15 +72,4 @@ export function findServiceTaskDefinition<T extends IdentifiedResource>(
   );
 }
 
-/** Returns the direct and transitive dependencies of a resource. */
-export function collectDependencies(
-  logicalId: LogicalId,
-  { resources }: LintModel,
-): ReadonlySet<LogicalId> {
-  const dependencies = new Set(resources[logicalId]?.dependsOn);
-  // Iterating over a set also visits the entries added along the way.
-  for (const id of dependencies) {
-    for (const dependency of resources[id]?.dependsOn ?? []) dependencies.add(dependency);
-  }
-  return dependencies;
-}
+export { collectDependencies } from '../../cloudformation/resources/index.ts';

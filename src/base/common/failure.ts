@@ -15,6 +15,8 @@ export interface FailureDetail {
   readonly hint?: string;
   /** What causes the failure, if the message omits it: physical IDs, an attribute or a port. */
   readonly blockers?: readonly string[];
+  /** AWS rejects the request for a new resource, but keeps running those that exist. */
+  readonly isCreationOnly?: true;
 }
 
 /** An AWS error message and its cause. */

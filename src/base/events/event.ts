@@ -209,6 +209,12 @@ export interface PreconditionFailure {
   readonly networkPath?: readonly NetworkHop[];
   /** The secret has no value, or its value is `{}`. */
   readonly isEmptySecret?: true;
+  /** The stack creates the secret empty, so the failure ends once a value is stored. */
+  readonly isCreationOnly?: true;
+  /** Equal for the failures that one missing resource or value causes. */
+  readonly sharedCause?: string;
+  /** What needs the resource, such as `DB_HOST in container web`. */
+  readonly use?: string;
   /** Permissions that the role lacks. */
   readonly grants?: readonly MissingGrant[];
 }
@@ -234,6 +240,12 @@ export interface AssumptionEvent {
   readonly text: string;
   /** Absent if no kind applies, and in the records of earlier releases. */
   readonly kind?: AssumptionKind;
+  /** Set if a resource had to wait for others on which it does not depend. */
+  readonly race?: {
+    readonly stackId: string;
+    readonly logicalId: string;
+    readonly prerequisites: readonly string[];
+  };
 }
 
 /** What an assumption is about. A `dependency` is something outside the stacks that tasks need. */

@@ -1,3 +1,9 @@
+/**
+ * Why a fault stops only a first creation. AWS rejects the `request` for a new resource, a new
+ * resource lacks `contents` that are added outside the template, or the `order` of creation is wrong.
+ */
+export type CreationFault = 'request' | 'contents' | 'order';
+
 /** How every command treats the findings of one code. */
 export interface FindingPolicy {
   /**
@@ -12,6 +18,8 @@ export interface FindingPolicy {
   readonly title: 'own' | 'aws' | 'generic';
   /** The scenario keys that can cause an error. */
   readonly scenario: readonly string[];
+  /** Set if every finding of the code can only stop a first creation. */
+  readonly creationFault?: CreationFault;
   /** A fix that works while a stack on AWS is waiting, because ECS keeps retrying. */
   readonly liveFix?: string;
   /** What a simulation needs to know, and AWS does not report, to verify a fix. */
@@ -107,7 +115,7 @@ const CATALOG = {
   'SERVICE-REQUEST': { warning: 'risk', title: 'aws', scenario: [] },
   'SERVICE-BEFORE-LISTENER': { warning: 'create-risk', title: 'own', scenario: [] },
   'CREATED-TOO-EARLY': { warning: 'create-risk', title: 'own', scenario: [] },
-  'CERTIFICATE-WAITS': { warning: 'risk', title: 'own', scenario: [] },
+  'CERTIFICATE-WAITS': { warning: 'risk', title: 'own', scenario: [], creationFault: 'request' },
   'SERVICE-ENDS': { warning: 'risk', title: 'own', scenario: [] },
   'MAY-BE-REJECTED': { warning: 'risk', title: 'own', scenario: [] },
   'PROPERTY-KEPT': { warning: 'advice', title: 'own', scenario: [] },

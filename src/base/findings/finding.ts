@@ -8,7 +8,7 @@ import {
   type SourceSpan,
 } from '../common/index.ts';
 import type { FailureCause } from '../events/index.ts';
-import type { FindingCode } from './catalog.ts';
+import type { CreationFault, FindingCode } from './catalog.ts';
 import type { CdkChange, Fix, SuggestedFix } from './fix.ts';
 
 /** A problem found by lint or diagnosis. `FindingResult` is its form in the result document. */
@@ -25,6 +25,9 @@ export interface Finding {
   readonly evidence: readonly FindingEvidence[];
   /** The inputs of the values that the finding is about. */
   readonly restsOn?: readonly Origin[];
+  readonly firstCreationOnly?: true;
+  /** The stack whose template has `where` and the fix, if it is not `stackName`. */
+  readonly locatedIn?: string;
   readonly hint?: string;
   readonly command?: string;
   readonly networkPath?: readonly NetworkHop[];
@@ -73,6 +76,12 @@ export interface FindingFacts {
   readonly openPort?: number;
   readonly missingProgram?: string;
   readonly isEmptySecret?: boolean;
+  /** Set if the fault can only stop a first creation. */
+  readonly creationFault?: CreationFault;
+  /** Findings of one stack and code with the same `key` are merged. `effect` describes this one. */
+  readonly sharedCause?: { readonly key: string; readonly effect: string; readonly owner?: string };
+  /** The services that fail, which can be in another stack than the property to change. */
+  readonly endangered?: readonly { readonly stackName: string; readonly logicalId: string }[];
   /** A directory of a read-only root file system that needs a volume. */
   readonly volumePath?: string;
   /** The service runs no tasks yet, so the problem cannot stop the operation. */

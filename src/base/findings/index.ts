@@ -1,5 +1,6 @@
 /** The finding model and the catalog of codes, shared by lint, diagnosis and reports. */
 
+export type { CreationFault } from './catalog.ts';
 export { FINDING_CODES, type FindingCode, getPolicy, isFindingCode } from './catalog.ts';
 export { loadFindingExplanations } from './explanations.ts';
 export {

@@ -11,10 +11,11 @@ import {
   SECOND_MS,
 } from '../../base/common/index.ts';
 import type { FailureCause } from '../../base/events/index.ts';
+import type { ResourceProgress } from '../schemas/index.ts';
 import { getPhysicalId, type HandlerRequest, type ProgressEvent } from '../schemas/index.ts';
 import { getTypeFacts, type OperationScope } from './context.ts';
 import { ENGINE_FAILURES, type EngineFailure, REJECTION_CODES, toEngineCause } from './failures.ts';
-import type { HandlerInvocation, ObsoleteResource, Stack } from './model.ts';
+import type { HandlerInvocation, ObsoleteResource, Stack, StackResource } from './model.ts';
 import {
   configureNode,
   createResourceState,
@@ -135,6 +136,7 @@ function buildRequest(
     previous: invocation.named ? resource.model : {}, // A replacement must not see the old model.
     ...(operation.phase === 'restoring' ? { isRollback: true } : {}),
     listPending: (typeName) => listPendingProperties(stack, typeName),
+    getProgress: () => describeProgress(stack, operation.startedAtMs),
     ...(callbackContext === null ? {} : { callbackContext }),
     startedAtMs,
     nowMs: context.nowMs,
@@ -148,6 +150,23 @@ function listPendingProperties(
   return Object.values(model.resources)
     .filter(({ type, logicalId }) => type === typeName && !resources[logicalId]?.physicalId)
     .map(({ properties }) => properties);
+}
+
+function describeProgress(
+  { model, resources }: Stack,
+  sinceMs: number,
+): { readonly [logicalId: string]: ResourceProgress } {
+  const getState = (resource: StackResource | undefined): ResourceProgress['state'] => {
+    if (resource === undefined) return 'pending';
+    if (resource.status.endsWith('_IN_PROGRESS')) return 'in-progress';
+    return resource.statusSinceMs > sinceMs ? 'done' : 'unchanged';
+  };
+  return Object.fromEntries(
+    Object.values(model.resources).map(({ logicalId, type, dependsOn }) => [
+      logicalId,
+      { logicalId, type, dependsOn, state: getState(resources[logicalId]) },
+    ]),
+  );
 }
 
 function handleProgress(

@@ -10,6 +10,12 @@ export { toEcsRequest, toEcsTemplatePath, toEcsTemplateValue } from './ecs/prope
 export { describeUnsimulatedProperties } from './ecs/unsimulated-properties.ts';
 export { parseResourceFailure } from './failures.ts';
 export { findPossiblyNewValues, validateAllowedValues } from './generic/allowed-values.ts';
+export {
+  collectDependencies,
+  getBreakerSeconds,
+  getCreateSeconds,
+  measureLeadSeconds,
+} from './generic/lead-time.ts';
 export { getIdPrefix } from './generic/naming.ts';
 export {
   findDisputedValues,

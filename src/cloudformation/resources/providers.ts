@@ -24,6 +24,7 @@ import {
   withDurations,
 } from './generic/durations.ts';
 import { createGenericProvider } from './generic/provider.ts';
+import { withRaceTolerance } from './generic/races.ts';
 import { withRequestDetails } from './generic/request-details.ts';
 import { withRoutingUpdates } from './generic/routing.ts';
 import { getResourceDefinition } from './registry.ts';
@@ -55,6 +56,7 @@ export function createProviders(context: ProviderContext): (typeName: string) =>
       provider = withCreationTracking(provider, getFacts(typeName, context), context.account.other);
     }
     provider = withNameReferenceCheck(provider);
+    provider = withRaceTolerance(provider, definition, context);
     provider = withRequestDetails(provider);
     if (
       typeName.startsWith('AWS::ECS::') &&

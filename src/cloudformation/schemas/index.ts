@@ -17,6 +17,7 @@ export type {
   HandlerErrorCode,
   HandlerRequest,
   ProgressEvent,
+  ResourceProgress,
   ResourceProvider,
 } from './resource-provider.ts';
 export type { HandlerOperation, Registry, TypeFacts } from './type-facts.ts';

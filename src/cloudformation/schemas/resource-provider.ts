@@ -84,9 +84,19 @@ export interface HandlerRequest {
   readonly isRollback?: true; // this update rolls back an earlier one
   /** Returns the unresolved properties of stack resources that are not created yet. */
   listPending?(typeName: string): readonly JsonObject[];
+  /** Returns how far the operation has come with each resource of the stack. */
+  getProgress?(): { readonly [logicalId: string]: ResourceProgress };
   readonly callbackContext?: JsonObject;
   readonly startedAtMs: EpochMs; // time of the first invocation
   readonly nowMs: EpochMs;
+}
+
+export interface ResourceProgress {
+  readonly logicalId: LogicalId;
+  readonly type: string;
+  readonly dependsOn: readonly LogicalId[];
+  /** `pending` if the operation has yet to create it, and `unchanged` if it exists from before. */
+  readonly state: 'pending' | 'in-progress' | 'done' | 'unchanged';
 }
 
 /**

@@ -87,10 +87,24 @@ function findWarnings(
       );
       if (first !== client) return [];
       const diagnosis = createDiagnosisContext(chosen.stack, world, []);
-      const finding = diagnoseSharedCause(diagnosis, client, others);
-      return [[chosen.outcome, toStackFinding(chosen.stack, finding)] as const];
+      const finding = toStackFinding(chosen.stack, diagnoseSharedCause(diagnosis, client, others));
+      const endangered = [client, ...others].flatMap(({ service }) =>
+        locateService(deployed, service),
+      );
+      return [[chosen.outcome, { ...finding, facts: { ...finding.facts, endangered } }] as const];
     });
   });
+}
+
+function locateService(
+  deployed: readonly DeployedStack[],
+  service: ServiceArn,
+): readonly { readonly stackName: string; readonly logicalId: string }[] {
+  return deployed.flatMap(({ stack: { stackName, resources } }) =>
+    Object.values(resources)
+      .filter(({ physicalId }) => physicalId === service)
+      .map(({ logicalId }) => ({ stackName, logicalId })),
+  );
 }
 
 /** Prefers the service's stack, unless only the stack that blocks can refer to the group. */

@@ -206,7 +206,11 @@ export function mapLogicalIds(
       ]).flatMap(({ logicalId, physicalId }) => {
         if (physicalId === null || physicalId.length < MIN_PHYSICAL_ID_LENGTH) return [];
         const name = stack === subject ? logicalId : `${stack.stackName}/${logicalId}`;
-        return [[physicalId, name] as const];
+        // Messages name a secret by the last part of its ARN.
+        const secret = /^arn:[^:]*:secretsmanager:.*:secret:(.+)$/.exec(physicalId)?.[1];
+        return [physicalId, ...(secret === undefined ? [] : [secret])].map(
+          (id) => [id, name] as const,
+        );
       }),
     ),
   );

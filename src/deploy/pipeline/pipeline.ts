@@ -12,7 +12,6 @@ import { addImportWarnings } from '../checks/invented-imports.ts';
 import { addCrossStackWarnings, addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
-import { mergeSharedCauses } from '../outcomes/deduplicate.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { WarningOptions } from '../requests/index.ts';
@@ -23,10 +22,14 @@ import { restateCandidates } from './candidates/index.ts';
 import { toCdkTerms } from './cdk-terms.ts';
 import { addCoverage } from './coverage.ts';
 import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
+import { moveToEndangeredStacks } from './endangered-stacks.ts';
 import { locateFindings } from './failure-locations.ts';
 import { addNestedPlaceholders } from './nested-placeholders.ts';
+import { markFirstCreation } from './policy/first-creation.ts';
 import { addFindingOrigins, applyGuessPolicy } from './policy/guesses.ts';
+import { addRaceWarnings } from './policy/races.ts';
 import { explainRetainedNames } from './retained-names.ts';
+import { mergeSharedCauses } from './shared-causes.ts';
 import { markUnreadFacts } from './unread-facts.ts';
 import { suppressWarnings } from './warning-policy.ts';
 
@@ -57,6 +60,7 @@ const PIPELINE = {
     'retained-names': forEachStack(explainRetainedNames),
     'nested-placeholders': addNestedPlaceholders,
     'plan-warnings': forEachStack(addPlanWarnings),
+    races: forEachStack(addRaceWarnings),
     'untried-scenario': forEachStack(addUntriedScenario),
     'cross-stack': forEachStack((outcome, _, all) => addCrossStackWarnings(outcome, all)),
     'stale-images': forEachStack(addStaleImageWarnings),
@@ -74,17 +78,20 @@ const PIPELINE = {
   // The caller adds the AWS prediction and verified fixes here, because they run deployments.
   report: {
     'cdk-terms': (reports, { targets }) => toCdkTerms(reports, targets),
-    'shared-causes': (reports) =>
-      reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),
     origins: (reports, { targets, worlds }) => addFindingOrigins(reports, targets, worlds),
     guesses: (reports) => reports.map(applyGuessPolicy),
     'invented-imports': (reports, { targets }) => addImportWarnings(reports, targets),
+    'first-creation': (reports) => reports.map(markFirstCreation),
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds)),
+    // A guess or a suppression applies to one effect, so merging comes after both.
+    'shared-causes': (reports) =>
+      reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),
     'earlier-scenario': (reports, { scenario, worlds, targets }) =>
       scenario ? reports : reports.map((report) => markEarlierScenario(report, worlds, targets)),
     'unread-facts': (reports, { scenario }) => markUnreadFacts(reports, scenario),
     'app-sources': (reports, { targets }) => addAppSources(reports, targets),
+    'endangered-stacks': moveToEndangeredStacks,
   } satisfies Record<string, ReportStage>,
 };
 

@@ -52,7 +52,7 @@ export async function applyFix(
   command?: readonly string[],
 ): Promise<AppliedFix> {
   const finding = findFixedFinding(result, code);
-  const { fix, stackName } = finding;
+  const { fix, locatedIn: stackName = finding.stackName } = finding;
   const { summary, parameters } = fix;
   const templateFile = resolveTemplateFile(result, finding);
   const file = fix.file ?? templateFile;
@@ -158,7 +158,7 @@ function createNoFixError(
 
 /** Rejects CDK output, which the next synth would overwrite. */
 function resolveTemplateFile({ stacks }: ResultDocument, finding: FindingResult): string {
-  const { where, constructPath, stackName } = finding;
+  const { where, constructPath, locatedIn: stackName = finding.stackName } = finding;
   const stack = stacks.find((result) => result.stackName === stackName);
   const file = where?.file ?? (stack && findStackFile(stack));
   if (constructPath !== undefined) {

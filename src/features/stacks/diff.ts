@@ -121,7 +121,7 @@ async function buildDocument(
   targets: readonly StackTarget[],
 ): Promise<ChangesDocument> {
   // These stages revise a verdict or explain a run, and a preview has neither.
-  const omit = ['earlier-scenario', 'unread-facts'] as const;
+  const omit = ['earlier-scenario', 'unread-facts', 'first-creation'] as const;
   const reports = await completeFindings(previews, { targets, worlds: [], ignore, omit });
   const summary = summarizeRuns([], reports);
   const isShown = ({ finding }: PreviewFinding): boolean =>

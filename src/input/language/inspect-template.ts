@@ -9,6 +9,7 @@ import { inspectLogic, type LogicInspection } from './intrinsics/inspect-logic.t
 import { descend, flattenPath, type LinkedPath } from './linked-path.ts';
 import { formatDynamicExportError } from './messages.ts';
 import type { ParameterUses } from './parameters/references.ts';
+import { omitCircularNames } from './referable-names.ts';
 import type { ResourceDeclaration } from './sections/resources.ts';
 import { inspectRule } from './sections/rules.ts';
 import type { TemplateSections } from './sections/sections.ts';
@@ -37,6 +38,7 @@ export function inspectTemplate(
     staticOnlyError: undefined,
     onParameterUse,
     onDependency: () => undefined,
+    reportedNames: new Set<string>(),
   };
   inspectLogicSections(base);
   inspectResources({ ...base, resources: true, unresolved: new Map() });
@@ -75,7 +77,7 @@ export function inspectLogicSections(base: Omit<Inspection, 'resources' | 'unres
 }
 
 function inspectResources(inspection: Inspection): void {
-  const { template, sections, errors, unresolved } = inspection;
+  const { template, sections, errors } = inspection;
   const conditions = new Map<string, LinkedPath>();
   const unconditional: ResourceDependencies[] = [];
   for (const [, resource] of sections.resources) {
@@ -85,11 +87,7 @@ function inspectResources(inspection: Inspection): void {
     else if (!sections.conditions.has(condition))
       conditions.set(condition, descend(at, 'Condition'));
   }
-  const reported = createUnresolvedErrors(template, unresolved, {
-    known: [...sections.resources.keys(), ...sections.parameters.keys()],
-    message: formatUnresolvedInResources,
-  });
-  errors.push(...reported);
+  reportUndeclaredNames(inspection, formatUnresolvedInResources);
   reportUnresolvedConditions(inspection, 'Resources', conditions);
   // Cycles that depend on conditions are checked after the conditions are evaluated.
   tryOrCollect(errors, () => validateNoCycles(template, unconditional));
@@ -120,7 +118,7 @@ function inspectResource(
 }
 
 function inspectOutputs(inspection: Inspection): void {
-  const { template, sections, errors, unresolved } = inspection;
+  const { sections } = inspection;
   const conditions = new Map<string, LinkedPath>();
   for (const [name, { at, value, exportName, condition }] of sections.outputs) {
     if (condition !== undefined && !sections.conditions.has(condition)) {
@@ -131,17 +129,23 @@ function inspectOutputs(inspection: Inspection): void {
     const staticOnlyError = formatDynamicExportError(name);
     inspectValue(exportName, descend(at, 'Export', 'Name'), { ...inspection, staticOnlyError });
   }
-  const reported = createUnresolvedErrors(template, unresolved, {
-    known: [...sections.resources.keys(), ...sections.parameters.keys()],
-    message: formatUnresolvedInOutputs,
-  });
-  errors.push(...reported);
+  reportUndeclaredNames(inspection, formatUnresolvedInOutputs);
   reportUnresolvedConditions(
     inspection,
     'Outputs',
     conditions,
     (names) => `Template format error: Condition ${names} is not defined.`,
   );
+}
+
+function reportUndeclaredNames(
+  { template, sections, errors, unresolved, reportedNames }: Inspection,
+  message: UnresolvedOptions['message'],
+): void {
+  const names = new Map([...unresolved].filter(([name]) => !reportedNames?.has(name)));
+  const known = [...sections.resources.keys(), ...sections.parameters.keys()];
+  errors.push(...createUnresolvedErrors(template, names, { known, message, sections }));
+  for (const name of names.keys()) reportedNames?.add(name);
 }
 
 /** The message for undeclared names in Resources (CloudFormation rule T27). */
@@ -156,27 +160,49 @@ export function formatUnresolvedInOutputs(names: string): string {
 
 interface UnresolvedOptions {
   readonly known: readonly string[];
+  /** Set if `known` has resources, of which some could form a cycle. */
+  readonly sections?: TemplateSections;
   message(names: string): string;
   hint?(name: string): string;
 }
 
-/** Creates one error per unresolved name. The first lists all names, as CloudFormation does. */
+/** Creates one error that lists all unresolved names, as CloudFormation does. */
 export function createUnresolvedErrors(
   template: Template,
   unresolved: ReadonlyMap<string, LinkedPath>,
-  { known, message, hint }: UnresolvedOptions,
+  options: UnresolvedOptions,
 ): TemplateErrors {
-  const names = [...unresolved.keys()];
-  return [...unresolved].map(([name, at], index) => {
-    const fallback = hint?.(name) ?? formatReferenceHint(name, known);
-    const text = message(index === 0 ? names.join(', ') : name);
-    const isDeclared = known.includes(name);
-    const reported = isDeclared
-      ? 'Resources cannot be referenced here.'
-      : didYouMean(name, known, fallback);
-    const isShell = hint === undefined && isShellVariable(name, at);
-    return toTemplateError(template, text, at, isShell ? formatShellHint(name) : reported);
+  const entries = [...unresolved].map(([name, at]) => {
+    const { known: all, sections } = options;
+    const known = sections ? omitCircularNames(all, at, sections) : all;
+    const label = `${name} (line ${template.locate(flattenPath(at)).line})`;
+    return { name, at, known, label, hint: findNameHint(name, at, known, options) };
   });
+  const [first] = entries;
+  if (first === undefined) return [];
+  const groups = new Map<string | undefined, typeof entries>();
+  for (const entry of entries) groups.set(entry.hint, [...(groups.get(entry.hint) ?? []), entry]);
+  const hints = [...groups].map(([hint, group]) => {
+    const labels = entries.length === 1 ? first.name : group.map(({ label }) => label).join(', ');
+    if (hint !== undefined) return entries.length === 1 ? hint : `${labels}: ${hint}`;
+    const { name, known } = group[0] ?? first;
+    const instruction = `Declare ${labels} under Parameters or Resources.`;
+    return appendChoices(instruction, 'Declared names', name, known);
+  });
+  const message = options.message([...unresolved.keys()].join(', '));
+  return [toTemplateError(template, message, first.at, hints.join(' '))];
+}
+
+/** Returns undefined if nothing suggests another mistake than a missing declaration. */
+function findNameHint(
+  name: string,
+  at: LinkedPath,
+  referable: readonly string[],
+  { known, hint }: UnresolvedOptions,
+): string | undefined {
+  if (hint === undefined && isShellVariable(name, at)) return formatShellHint(name);
+  if (known.includes(name)) return 'Resources cannot be referenced here.';
+  return didYouMean(name, referable, hint?.(name) ?? formatReferenceHint(name, known)) || undefined;
 }
 
 function formatReferenceHint(name: string, known: readonly string[]): string {
@@ -184,9 +210,7 @@ function formatReferenceHint(name: string, known: readonly string[]): string {
   if (attribute.length > 0 && known.includes(resource))
     return `Use !GetAtt ${name} to reference an attribute.`;
   if (name.includes('!')) return 'Use a list for multiple references: [!Ref One, !Ref Other].';
-  const instruction = `Declare ${name} under Parameters or Resources.`;
-  const pseudo = name.startsWith('AWS::') ? [...PSEUDO_PARAMETERS] : [];
-  return didYouMean(name, pseudo, appendChoices(instruction, 'Declared names', name, known));
+  return didYouMean(name, name.startsWith('AWS::') ? PSEUDO_PARAMETERS : [], '');
 }
 
 /** An uppercase name in Fn::Sub is probably intended as a shell variable. */

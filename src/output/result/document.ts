@@ -366,6 +366,13 @@ export interface FindingResult {
   readonly evidence: readonly EvidenceResult[];
   /** The inputs of the values that the finding is about. Absent if they are all literals. */
   readonly restsOn?: readonly Origin[];
+  /** Set if the fault can only stop the first creation of the stack. Never set for an update. */
+  readonly firstCreationOnly?: true;
+  /**
+   * The stack that `where`, `constructPath` and the fix belong to, if it is not `stackName`. For
+   * example, a database's security group endangers the stack of the service that it blocks.
+   */
+  readonly locatedIn?: string;
   /** For blocked traffic, the hops from the client to the destination. */
   readonly networkPath?: readonly NetworkHop[];
   /** The cause and how to fix it. */

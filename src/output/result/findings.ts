@@ -20,6 +20,8 @@ export function toFindingResult(finding: Finding): FindingResult {
       text,
     })),
     ...(restsOn && { restsOn }),
+    ...(finding.firstCreationOnly && { firstCreationOnly: true }),
+    ...(finding.locatedIn !== undefined && { locatedIn: finding.locatedIn }),
     ...(hint !== undefined && { hint }),
     ...(networkPath && { networkPath }),
     ...(fix && { fix }),

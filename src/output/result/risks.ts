@@ -13,7 +13,7 @@ export function addRisks(
       ['risk', 'create-risk'].includes(getPolicy(finding).warning),
   );
   const listRisks = ({ stackName, stackId }: StackResult): readonly string[] => [
-    ...warnings.filter((warning) => warning.stackName === stackName).map(({ code }) => code),
+    ...warnings.filter((warning) => endangers(warning, stackName)).map(({ code }) => code),
     ...stacks.filter(({ parent }) => parent !== null && parent === stackId).flatMap(listRisks),
   ];
   return stacks.map((stack) => {
@@ -22,6 +22,10 @@ export function addRisks(
     const risks = [...new Set(listRisks(stack))];
     return { ...stack, onAws: risks.length === 0 ? onAws : { ...onAws, risks } };
   });
+}
+
+function endangers({ stackName, facts }: Finding, name: string): boolean {
+  return stackName === name || (facts?.endangered ?? []).some((one) => one.stackName === name);
 }
 
 /** Whether a finding is about what an update costs even if it completes. */

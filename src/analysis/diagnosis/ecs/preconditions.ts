@@ -64,13 +64,36 @@ export function diagnosePreconditions(
       ],
       ...(networkPath && { networkPath: nameNetworkPath(context, logicalId, networkPath) }),
       hint: title === undefined ? advice : `${text}. ${advice}`,
-      ...(failure.isEmptySecret && { facts: { isEmptySecret: true } }),
+      ...describeFacts(failure, logicalId),
       remedies: [
         ...(remedies ?? []),
         ...(service === undefined ? [] : suggestPreconditionFixes(failure, named, service)),
       ],
     };
   });
+}
+
+function describeFacts(
+  failure: PreconditionFailure,
+  service: LogicalId,
+): Pick<RawFinding, 'facts'> {
+  const { kind, title, container, hint, at, statement, isEmptySecret, isCreationOnly } = failure;
+  // A denial is the same for every resource to which one policy of one role denies one action.
+  const isDenial = kind === 'permission' && title !== undefined && at !== null;
+  const key = isDenial ? JSON.stringify([title, hint, at, statement]) : failure.sharedCause;
+  if (key === undefined) return {};
+  const sharedCause = {
+    key,
+    effect: failure.use ?? (container ? `container ${container}` : 'the tasks'),
+    owner: service,
+  };
+  return {
+    facts: {
+      sharedCause,
+      ...(isEmptySecret && { isEmptySecret }),
+      ...(isCreationOnly && { creationFault: 'contents' }),
+    },
+  };
 }
 
 /** Explains a failure that a resource of the template would have prevented, had it been ready. */

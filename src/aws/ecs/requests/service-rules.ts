@@ -181,7 +181,8 @@ export function validatePercentHeadroom(request: JsonObject): readonly EcsReques
   );
   const isRolling = (getMember(configured, 'strategy') ?? 'ROLLING') === 'ROLLING';
   const isEcsReplica = getControllerType(request) === 'ECS' && schedulingStrategy !== 'DAEMON';
-  const failure = ecsFailures.percentagesBoth100.create();
+  const { message, detail } = ecsFailures.percentagesBoth100.create();
+  const failure = { message, detail: { ...detail, isCreationOnly: true as const } };
   const path = ['deploymentConfiguration', 'maximumPercent'];
   return errorIf(isFull && isRolling && isEcsReplica, failure, path, failure.detail.hint);
 }

@@ -108,6 +108,8 @@ export interface StartStep {
   readonly before: TaskStartFailure['before'];
   /** An infinitive phrase, such as "to pull image web:1". */
   readonly purpose: string;
+  /** What needs the step, such as `DB_HOST in container web`. Defaults to the container. */
+  readonly use?: string;
   /** Wraps the service's error in the task's `stoppedReason`. */
   formatReason(error: string, deniedAction?: string): string;
   /** Error code for a denied call. @default AccessDeniedException */

@@ -82,6 +82,8 @@ function checkFile(task: TaskStartContext, request: S3File): readonly TaskStartF
     createMissingFailure(step, {
       reason: step.formatReason('NoSuchBucket: The specified bucket does not exist'),
       text: `Bucket ${bucket} does not exist (needed for ${label} of container ${container})`,
+      sharedCause: `Bucket ${bucket}`,
+      use: `${label} of container ${container}`,
       hint: 'Create the bucket and upload the file before you deploy.',
       at: locateInDefinition(task, at),
     }),

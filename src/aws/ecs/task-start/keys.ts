@@ -30,6 +30,8 @@ export function checkKeyEnabled(
       reason: step.formatReason(formatError(key.arn)),
       title: `KMS key ${key.id} is disabled`,
       text: `The ${caller ? 'instance' : 'task'} needs key ${key.id} ${step.purpose}`,
+      sharedCause: `Key ${key.id}`,
+      ...(step.use !== undefined && { use: step.use }),
       hint: 'Set Enabled to true on the key, or encrypt with a different key.',
       at: { type: key.type, id: key.id, path: ['Enabled'] },
     }),

@@ -93,6 +93,7 @@ export function checkAwslogs(task: TaskStartContext): readonly TaskStartFailure[
     return createMissingFailure(step, {
       reason: step.formatReason(NOT_FOUND),
       text: `Log group ${group} of container ${name} does not exist`,
+      sharedCause: `Log group ${group}`,
       hint: 'Add an AWS::Logs::LogGroup to the template and reference it in awslogs-group, or set awslogs-create-group and allow logs:CreateLogGroup in the role.',
       at: locateInDefinition(task, [...at, 'awslogs-group']),
     });

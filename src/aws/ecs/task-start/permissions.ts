@@ -132,6 +132,7 @@ function describeDenial(
     ),
     title: `The ${caller.label} is not allowed to call ${first.action}`,
     text: `Permission is required ${step.purpose}, but ${text}`,
+    ...(step.use !== undefined && { use: step.use }),
     hint: first.hint ?? formatHint(first, caller),
     at: isKeyPolicy ? policy : first.by === 'other-account' ? null : { ...role, path: [] },
     ...(policy !== null && { statement: policy }),

@@ -106,6 +106,8 @@ export function createSecretFailure(
       {
         ...details,
         text: `${cause} (needed for ${use})`,
+        sharedCause: cause,
+        use,
         at: locateInDefinition(task, at),
       },
     ),

@@ -56,6 +56,7 @@ export function checkSecretAccess(
     container,
     before: 'pull',
     purpose: `to read ${secret} for ${use}`,
+    use,
     formatReason: required.formatReason,
   };
   // A name is never mistaken for a complete ARN.
@@ -117,10 +118,12 @@ function validateSecretValue(
   const claim = `Secret ${required.secret.split(':')[6] ?? required.secret} has the required contents`;
   if (subject !== undefined && assumeActorEffect(task, subject, claim)) return [];
   const { at, isEmptySecret, ...details } = problem;
+  const isInStack = findSecretArn(task.account.other, required.secret) !== undefined;
   return createSecretFailure(task, required, details).map((failure) => ({
     ...failure,
     ...(at && { at }),
-    ...(isEmptySecret && { isEmptySecret }),
+    ...(isEmptySecret && { isEmptySecret, sharedCause: `Secret ${required.secret} is empty` }),
+    ...(isEmptySecret && isInStack && { isCreationOnly: true as const }),
   }));
 }
 

@@ -87,6 +87,7 @@ function checkParameter(
     container,
     before: 'pull',
     purpose: `to read ${valueFrom} for ${use}`,
+    use,
     formatReason: (error) =>
       `${RETRIEVAL_FAILED} unable to retrieve secrets from ssm: ${RETRIED} ${error}`,
   };
@@ -122,6 +123,8 @@ function checkParameter(
     createMissingFailure(step, {
       reason: missing,
       text: `SSM parameter ${name} does not exist (needed for ${use})`,
+      sharedCause: `SSM parameter ${name}`,
+      use,
       hint: "Create the parameter in the service's region before you deploy.",
       at: locateInDefinition(task, at),
     }),

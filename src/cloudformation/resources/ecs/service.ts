@@ -68,7 +68,10 @@ export function createServiceProvider(
       if (request.callbackContext === undefined && isEarly) return pollAfter(1, { again: true });
       const waitedSeconds = Number(request.callbackContext?.['waitedSeconds'] ?? 1);
       if (waitedSeconds < LOAD_BALANCER_MARGIN_SECONDS && ecs.awaitsFirstListener(requested))
-        return pollAfter(POLL_SECONDS, { waitedSeconds: waitedSeconds + POLL_SECONDS });
+        return pollAfter(POLL_SECONDS, {
+          again: false,
+          waitedSeconds: waitedSeconds + POLL_SECONDS,
+        });
       return catchEcsException(
         'Create Service',
         () => startWaiting(request.desired, ecs.createService(requested), options),

@@ -40,6 +40,14 @@ export function rejectIf(
   return [{ ...failure, path, hint, ...(right !== undefined && { right }) }];
 }
 
+/** Marks errors about something that AWS no longer offers for new resources. */
+export function markRetired(violations: readonly RuleViolation[]): readonly RuleViolation[] {
+  return violations.map((violation) => {
+    const { path, hint } = violation;
+    return { ...violation, detail: { kind: 'invalid-request', path, hint, isCreationOnly: true } };
+  });
+}
+
 /** Templates may write booleans as strings. */
 export function isTrueValue(value: JsonValue | undefined): boolean {
   return String(value) === 'true';

@@ -22,7 +22,7 @@ import {
 import type { Precondition, ResourceDefinition, RoleProbe, RuleViolation } from '../definition.ts';
 import { hasVpcSubnets, VPC_MISMATCH_HINT } from '../ec2/networking.ts';
 import { ANY_ARN, defineArnFormat, SECURITY_GROUP_ID, SUBNET_ID } from '../generic/references.ts';
-import { findByProperty, readString, rejectIf } from '../generic/rules.ts';
+import { findByProperty, markRetired, readString, rejectIf } from '../generic/rules.ts';
 
 /** Source: Lambda developer guide, "Defined runtime environment variables". */
 const RESERVED =
@@ -80,11 +80,13 @@ function validateFunction(properties: JsonObject): readonly RuleViolation[] {
   const isImage = PackageType === 'Image' || getMember(Code, 'ImageUri') !== undefined;
   const missing = Runtime === undefined ? 'Runtime' : 'Handler';
   return [
-    ...rejectIf(
-      RETIRED.test(runtime),
-      `The runtime parameter of ${runtime} is no longer supported for creating or updating AWS Lambda functions.`,
-      ['Runtime'],
-      'Use a supported Lambda runtime, and check that the code runs on it.',
+    ...markRetired(
+      rejectIf(
+        RETIRED.test(runtime),
+        `The runtime parameter of ${runtime} is no longer supported for creating or updating AWS Lambda functions.`,
+        ['Runtime'],
+        'Use a supported Lambda runtime, and check that the code runs on it.',
+      ),
     ),
     ...rejectIf(
       runtime !== '' && !RETIRED.test(runtime) && !RUNTIME.test(runtime),

@@ -1,7 +1,7 @@
 import { isDeferredValue, toKnownNumber, toKnownString } from '../../../aws/resources/index.ts';
 import { defineFailure, type JsonObject } from '../../../base/common/index.ts';
 import type { RuleViolation } from '../definition.ts';
-import { formatProperty, isTrueValue, rejectIf } from '../generic/rules.ts';
+import { formatProperty, isTrueValue, markRetired, rejectIf } from '../generic/rules.ts';
 import { validateEngine, validateNameAndCredentials } from './database.ts';
 
 /** Properties through which an instance inherits its data or cluster. */
@@ -141,11 +141,13 @@ function validateStorage(instance: JsonObject): readonly RuleViolation[] {
 function validateVersion({ Engine, EngineVersion }: JsonObject): readonly RuleViolation[] {
   const engine = toKnownString(Engine)?.toLowerCase() ?? '';
   const version = toKnownString(EngineVersion) ?? '';
-  return rejectIf(
-    (Object.hasOwn(RETIRED_VERSIONS, engine) && RETIRED_VERSIONS[engine]?.test(version)) ?? false,
-    `Cannot find version ${version} for ${engine}`,
-    ['EngineVersion'],
-    'RDS no longer offers this version. Use a newer one, with a matching parameter group Family.',
+  return markRetired(
+    rejectIf(
+      (Object.hasOwn(RETIRED_VERSIONS, engine) && RETIRED_VERSIONS[engine]?.test(version)) ?? false,
+      `Cannot find version ${version} for ${engine}`,
+      ['EngineVersion'],
+      'RDS no longer offers this version. Use a newer one, with a matching parameter group Family.',
+    ),
   );
 }
 
@@ -168,13 +170,14 @@ function validateInstanceClass(instance: JsonObject): readonly RuleViolation[] {
   const isRetired = /^(mysql|postgres)$/i.test(engine) && /^db\.t2\./.test(size) && isRecentVersion;
   const combination = `DBInstanceClass=${size}, Engine=${engine}${version === undefined ? '' : `, EngineVersion=${version}`}`;
   const right = isSmall ? 'db.t4g.medium' : size.replace('.t2.', '.t4g.');
-  return rejectIf(
+  const violations = rejectIf(
     isSmall || isRetired,
     `RDS does not support creating a DB instance with the following combination: ${combination}. For supported combinations of instance class and database engine version, see the documentation.`,
     ['DBInstanceClass'],
     `Use ${right}.`,
     right,
   );
+  return isRetired ? markRetired(violations) : violations;
 }
 
 function validateAvailability(instance: JsonObject): readonly RuleViolation[] {

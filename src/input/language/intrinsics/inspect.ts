@@ -9,6 +9,7 @@ import { collectError, type TemplateErrors } from '../collect-errors.ts';
 import { didYouMean, suggestDeclared, toTemplateError } from '../errors.ts';
 import { descend, type LinkedPath } from '../linked-path.ts';
 import { MESSAGES } from '../messages.ts';
+import { omitCircularNames } from '../referable-names.ts';
 import type { TemplateSections } from '../sections/sections.ts';
 import {
   CONDITION_FUNCTIONS,
@@ -40,6 +41,8 @@ export interface Inspection {
   readonly staticOnlyError: string | undefined;
   /** Undeclared names with their first path, to be reported together (CloudFormation rule V2). */
   readonly unresolved: Map<string, LinkedPath>;
+  /** Undeclared names that already have an error, which covers their other uses. */
+  readonly reportedNames?: Set<string>;
   /** Called for each use of a parameter. */
   onParameterUse(parameter: string, at: LinkedPath): void;
   /** Called for each unconditional reference to a resource. */
@@ -187,14 +190,22 @@ function inspectAttributeOwner(resource: string, at: LinkedPath, inspection: Ins
     inspectName(resource, at, inspection);
     return;
   }
+  if (!claimReport(resource, inspection)) return;
   const message = `Template error: instance of Fn::GetAtt references undefined resource ${resource}`;
   const hint = suggestDeclared(
     resource,
-    sections.resources.keys(),
+    omitCircularNames(sections.resources.keys(), at, sections),
     'resources',
     'Declare the resource under Resources.',
   );
   throw toTemplateError(template, message, at, hint);
+}
+
+/** Records that a name has an error, and returns whether it had none before. */
+function claimReport(name: string, { reportedNames }: Inspection): boolean {
+  const isFirst = !reportedNames?.has(name);
+  reportedNames?.add(name);
+  return isFirst;
 }
 
 function inspectIf(argument: JsonValue, at: LinkedPath, inspection: Inspection): void {
@@ -273,10 +284,11 @@ function inspectVariable(name: string, at: LinkedPath, inspection: Inspection): 
     inspectName(name, at, inspection);
   } else if (sections.resources.has(resource) || mayBeResource) {
     inspectAttributeOwner(resource, at, inspection);
-  } else {
+  } else if (claimReport(resource, inspection)) {
     const message = `Template error: instance of Fn::Sub references invalid resource attribute ${name}`;
     const fallback = `Use \${!${name}} if this is literal text.`;
-    const hint = suggestDeclared(resource, sections.resources.keys(), 'resources', fallback);
+    const referable = omitCircularNames(sections.resources.keys(), at, sections);
+    const hint = suggestDeclared(resource, referable, 'resources', fallback);
     throw toTemplateError(template, message, at, hint);
   }
 }

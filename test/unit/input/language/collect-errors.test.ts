@@ -28,7 +28,6 @@ Outputs:
     '15 Template format error: Every Outputs member must contain a Value object',
     '6 Template error: every Fn::Equals object requires a list of 2 string parameters.',
     '12 Template format error: Unresolved resource dependencies [Name, Nam] in the Resources block of the template',
-    '13 Template format error: Unresolved resource dependencies [Nam] in the Resources block of the template',
     '16 Unresolved resource dependencies [Topik] in the Outputs block of the template',
   ]);
 });
@@ -49,6 +48,17 @@ Resources:
     errors.map((error) => Number(error.split(' ')[0])),
     [2, 4, 6],
   );
+});
+
+test('V2: reports an undeclared name once, however often it is used', () => {
+  const errors = listErrors(`Resources:
+  One: {Type: AWS::SNS::Topic, Properties: {A: !GetAtt Gone.Arn, B: !Ref Gone, C: !Ref Lost}}
+  Two: {Type: AWS::SNS::Topic, Properties: {A: !Sub '\${Gone.Arn}'}}
+Outputs: {Name: {Value: !Ref Lost}}`);
+  assert.deepEqual(errors, [
+    '2 Template error: instance of Fn::GetAtt references undefined resource Gone',
+    '2 Template format error: Unresolved resource dependencies [Lost] in the Resources block of the template',
+  ]);
 });
 
 test('T24: reports each null once, along with other errors', () => {

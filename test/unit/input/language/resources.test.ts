@@ -62,13 +62,45 @@ test('T29 references to a resource that its condition leaves out', () => {
 test('T27 suggests corrections for shell variables and invalid references', () => {
   const user = (text: string) =>
     getCompileError(
-      `Resources: {Host: {Type: AWS::EC2::Instance, Properties: {UserData: ${text}}}}`,
+      `Resources: {Host: {Type: AWS::EC2::Instance}, Twin: {Type: AWS::EC2::Instance, Properties: {UserData: ${text}}}}`,
     );
   assert.equal(user(`!Sub "echo \${HOME}"`).hint, `Use \${!HOME} to pass \${HOME} to the shell.`);
   assert.equal(user('!Ref HOSTS').hint, 'Did you mean "Host"?');
   assert.equal(user('!Ref AWS::AccountID').hint, 'Did you mean "AWS::AccountId"?');
   assert.equal(user('!Ref Host.Arn').hint, 'Use !GetAtt Host.Arn to reference an attribute.');
 });
+
+test('T27 reports all undeclared names in one error, with the line and hint of each', () => {
+  const error = getCompileError(`Parameters: {Subnet: {Type: String, Default: a}}
+Resources:
+  Topic:
+    Type: AWS::SNS::Topic
+    Properties:
+      A: !Ref First
+      B: !Ref Subnte
+      C: !Ref Another`);
+  assert.match(error.message, /dependencies \[First, Subnte, Another\] in the Resources/);
+  assert.equal(
+    error.hint,
+    'Declare First (line 6), Another (line 8) under Parameters or Resources. Declared names: Subnet. Subnte (line 7): Did you mean "Subnet"?',
+  );
+});
+
+for (const use of [
+  'Properties: {V: !Ref GroupX}',
+  'Properties: {V: !GetAtt GroupX.Id}',
+  'DependsOn: GroupX',
+]) {
+  test(`T27 suggests no name that would form a cycle for ${use}`, () => {
+    const getHint = (other: string) =>
+      getCompileError(`Resources:
+  GroupA: {Type: AWS::SNS::Topic, ${use}}
+  Between: {Type: AWS::SNS::Topic, Properties: {V: !Sub '\${GroupA.Arn}'}}
+  GroupB: {Type: AWS::SNS::Topic, ${other}}`).hint ?? '';
+    assert.equal(getHint('Properties: {}'), 'Did you mean "GroupB"?');
+    assert.doesNotMatch(getHint('DependsOn: Between'), /Group[AB]/);
+  });
+}
 
 test('T29 ignores references from disabled outputs and resources', () => {
   const { model } = compiled(

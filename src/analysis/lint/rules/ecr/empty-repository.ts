@@ -69,10 +69,15 @@ export const emptyRepositoryRule: LintRule = {
       });
     });
     return context.otherStacks === undefined
-      ? uses.map(({ problem }) => problem)
+      ? uses.map(toEmptyRepositoryProblem)
       : summarizeOtherStacks(uses);
   },
 };
+
+function toEmptyRepositoryProblem({ service, repository, problem }: Use): LintProblem {
+  const sharedCause = { key: repository.name, effect: service };
+  return { ...problem, facts: { creationFault: 'contents', sharedCause } };
+}
 
 /** A repository has its own stack so that images can be pushed in between, so this is one note. */
 function summarizeOtherStacks(uses: readonly Use[]): readonly LintProblem[] {
@@ -82,7 +87,7 @@ function summarizeOtherStacks(uses: readonly Use[]): readonly LintProblem[] {
   const others = new Set(uses.map(({ service }) => service).filter((id) => id !== first.service));
   const also = others.size === 0 ? '' : ` This also applies to ${[...others].join(', ')}.`;
   const hint = `On AWS, the repository is empty if one command creates all stacks. Deploy ${[...stacks].join(' and ')} first and push the image, then deploy the rest.${also}`;
-  return [{ ...first.problem, severity: 'note', hint }];
+  return [{ ...toEmptyRepositoryProblem(first), severity: 'note', hint }];
 }
 
 function describeAppRunnerProblem(service: string, { name }: EmptyRepository): LintProblem {

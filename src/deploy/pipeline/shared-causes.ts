@@ -1,0 +1,132 @@
+// Reports each cause once, however many values, containers or resources it affects.
+
+import { type Origin, toInputKey } from '../../base/common/index.ts';
+import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+
+const MAX_LISTED = 5;
+
+/** Each returns what identifies the cause of a finding. The first that applies decides. */
+const IDENTIFIERS: readonly ((finding: Finding) => unknown)[] = [
+  identifyGuess,
+  ({ facts }) => facts?.sharedCause?.key,
+  identifyRoute,
+  identifyInput,
+  identifyValue,
+  ({ severity, logicalId, where, title, hint }) =>
+    severity === 'error' && where !== null ? [logicalId, where, title, hint] : undefined,
+];
+
+/** Merges the findings that have one cause. The one with a fix remains, and lists the others. */
+export function mergeSharedCauses(findings: readonly Finding[]): readonly Finding[] {
+  const groups = new Map<string | Finding, [Finding, ...Finding[]]>();
+  for (const finding of findings) {
+    const key = identifyCause(finding) ?? finding;
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [finding]);
+    else group.push(finding);
+  }
+  return [...groups.values()].flatMap(mergeGroup);
+}
+
+function identifyCause(finding: Finding): string | undefined {
+  const { stackName, code, severity } = finding;
+  const cause = IDENTIFIERS.map((identify) => identify(finding)).find(Boolean);
+  return cause === undefined ? undefined : JSON.stringify([stackName, code, severity, cause]);
+}
+
+/** The title names the values to supply, whichever errors they caused. */
+function identifyGuess({ code, title }: Finding): unknown {
+  return code === 'VALUE-INVENTED' ? title : undefined;
+}
+
+/** One route serves every outbound destination, whereas a rule allows one peer. */
+function identifyRoute(finding: Finding): unknown {
+  const { code, logicalId, where, networkPath = [] } = finding;
+  const blocked = networkPath.find(({ problem }) => problem !== undefined);
+  const isOutboundRoute =
+    code === 'TASK-CANNOT-REACH' &&
+    networkPath.at(-1)?.kind === 'destination' &&
+    (blocked?.kind === 'route-table' || blocked?.kind === 'gateway');
+  return isOutboundRoute && isErrorFinding(finding) && where
+    ? [logicalId, where, blocked]
+    : undefined;
+}
+
+/** One wrong value of a parameter or an import is rejected in the same words wherever it is used. */
+function identifyInput(finding: Finding): unknown {
+  const { logicalId, where, title, hint, restsOn } = finding;
+  if (!isErrorFinding(finding) || restsOn === undefined || where === null) return undefined;
+  // Resources that only share a name such as the Region's each have a mistake of their own.
+  if (!VALUE_CODES.has(finding.code) || restsOn.every(isPseudoParameter)) return undefined;
+  const omitName = (text = ''): string => (logicalId ? text.replaceAll(logicalId, '') : text);
+  return [restsOn.map(toOriginKey), where.path.at(-1), omitName(title), omitName(hint)];
+}
+
+/** One value can violate several constraints, such as a length and a pattern. */
+function identifyValue(finding: Finding): unknown {
+  const { code, logicalId, where } = finding;
+  return code === 'PROPERTY-VALUE' && isErrorFinding(finding) && where && [logicalId, where.path];
+}
+
+const VALUE_CODES: ReadonlySet<Finding['code']> = new Set([
+  'PROPERTY-TYPE',
+  'PROPERTY-VALUE',
+  'SERVICE-REQUEST',
+  'ECS-REQUEST',
+  'ECS-TASK-SIZE',
+]);
+
+function isPseudoParameter({ name }: Origin): boolean {
+  return name.startsWith('AWS::');
+}
+
+function toOriginKey(origin: Origin): string {
+  return `${origin.stackName} ${toInputKey(origin)}`;
+}
+
+function mergeGroup(group: readonly [Finding, ...Finding[]]): readonly Finding[] {
+  const main = group.find(({ fix }) => fix) ?? group.find((one) => one.suggestedFix) ?? group[0];
+  const others = group.filter((one) => one !== main);
+  if (others.length === 0) return [main];
+  const effects = new Set(others.flatMap((other) => describeEffect(other, main) ?? []));
+  const omitted = effects.size - MAX_LISTED;
+  const text = `Also applies to ${[...effects].slice(0, MAX_LISTED).join(', ')}${omitted > 0 ? ` and ${omitted} more` : ''}`;
+  const evidence = [
+    ...(effects.size === 0 ? [] : [{ source: 'template', atMs: null, text } as const]),
+    ...others.flatMap((other) => describeConstraint(other, main)),
+    ...[main, ...others].flatMap((one) => one.evidence),
+  ];
+  const restsOn = keepFirst(
+    [main, ...others].flatMap((one) => one.restsOn ?? []),
+    toOriginKey,
+  );
+  return [
+    {
+      ...main,
+      evidence: keepFirst(evidence, (item) => item.text),
+      ...(restsOn.length > 0 && { restsOn }),
+    },
+  ];
+}
+
+/** Returns undefined if the finding adds no other use or location. */
+function describeEffect({ facts, logicalId, where }: Finding, main: Finding): string | undefined {
+  const [own, shown] = [facts?.sharedCause, main.facts?.sharedCause];
+  if (own !== undefined) {
+    if (own.owner !== shown?.owner) return `${own.effect} of ${own.owner}`;
+    return own.effect === shown?.effect ? undefined : own.effect;
+  }
+  if (where === null || where.line === main.where?.line) return undefined;
+  return logicalId === null ? `line ${where.line}` : `${logicalId} (line ${where.line})`;
+}
+
+function describeConstraint({ code, title, where }: Finding, main: Finding): Finding['evidence'] {
+  const isOther =
+    code === 'PROPERTY-VALUE' && where?.line === main.where?.line && title !== main.title;
+  return isOther ? [{ source: 'template', atMs: null, text: title }] : [];
+}
+
+function keepFirst<Item>(items: readonly Item[], toKey: (item: Item) => string): readonly Item[] {
+  const seen = new Set<string>();
+  return items.filter((item) => !seen.has(toKey(item)) && seen.add(toKey(item)));
+}
