@@ -327,6 +327,7 @@ test('diff reports data loss in every format, and fails only with --fail-on', (t
   assert.match(strict.stderr, /^::warning file=stack\.yml,line=2,.*title=DATA-LOSS::/m);
   for (const format of formats) assert.match(read(`report.${format}`), /The update removes Jobs/);
   assert.match(read('report.junit'), /<failure type="DATA-LOSS"/);
+  assert.match(read('report.markdown'), /^# Changes: /);
   assert.equal(read('summary.md'), read('report.markdown'));
   assert.equal(parseChanges(read('report.json')).failedOnWarnings, true);
 

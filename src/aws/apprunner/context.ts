@@ -1,6 +1,10 @@
 import type { FailureDetail } from '../../base/common/index.ts';
-import type { AssumptionKind } from '../../base/events/index.ts';
-import { type AppRunnerEvent, append } from '../../base/events/index.ts';
+import {
+  type AppRunnerEvent,
+  type AssumptionKind,
+  append,
+  createAssumptionEvent,
+} from '../../base/events/index.ts';
 import type { EcsContext } from '../ecs/index.ts';
 import type { AppRunnerService, AppRunnerState } from './model.ts';
 
@@ -61,5 +65,5 @@ export function recordAssumption(
   text: string,
   kind: AssumptionKind,
 ): void {
-  append(record, { type: 'assumption', atMs: nowMs, text, kind });
+  append(record, createAssumptionEvent(nowMs, text, kind));
 }

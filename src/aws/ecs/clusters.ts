@@ -110,7 +110,7 @@ export function resolveCluster(context: EcsContext, nameOrArn: string): Cluster 
   }
   if (name !== 'default') assertClusterNotDeleted(context, name);
   const suffix = name === 'default' ? '' : ' (defined outside the template)';
-  recordEcsAssumption(context, `ECS cluster ${name} exists${suffix}`, 'dependency');
+  recordEcsAssumption(context, `ECS cluster ${name} exists${suffix}`, 'readable-dependency');
   return existing ?? addCluster(context, name, true);
 }
 

@@ -1,5 +1,10 @@
 import type { Environment, EpochMs, RandomState } from '../../base/common/index.ts';
-import { type AssumptionKind, append, type EventRecord } from '../../base/events/index.ts';
+import {
+  type AssumptionKind,
+  append,
+  createAssumptionEvent,
+  type EventRecord,
+} from '../../base/events/index.ts';
 import type { EcsState, Timing } from './model.ts';
 import type { AccountServices } from './task-start/context.ts';
 
@@ -21,5 +26,5 @@ export function recordEcsAssumption(
   text: string,
   kind?: AssumptionKind,
 ): void {
-  append(record, { type: 'assumption', atMs: nowMs, text, ...(kind && { kind }) });
+  append(record, createAssumptionEvent(nowMs, text, kind));
 }

@@ -1,5 +1,5 @@
 import { dequeue, enqueue, type Queue } from '../../base/common/index.ts';
-import type { AssumptionKind } from '../../base/events/index.ts';
+import type { AssumptionTopic } from '../../base/events/index.ts';
 import type { TaskObservation } from './task-runtime.ts';
 
 /** The state that every runtime persists in order to report observations. */
@@ -14,7 +14,7 @@ export interface ObservationState {
 export function reportAssumption(
   state: ObservationState,
   text: string,
-  kind?: AssumptionKind,
+  kind?: AssumptionTopic,
 ): void {
   if (state.assumed[text] === true) return;
   state.assumed[text] = true;

@@ -1,5 +1,5 @@
 import type { TaskId } from '../../base/common/index.ts';
-import type { AssumptionKind, ContainerView, TaskStatus } from '../../base/events/index.ts';
+import type { AssumptionTopic, ContainerView, TaskStatus } from '../../base/events/index.ts';
 import type { ContainerDefinition } from './container-definition.ts';
 import type { HealthStatus } from './health.ts';
 import type { WorkloadOwner, WorkloadSpec } from './workload-spec.ts';
@@ -20,7 +20,7 @@ export type TaskObservation =
   /** The task is waiting for the cluster. This time does not count toward a timeout. */
   | (TaskReport & { readonly type: 'delayed' })
   /** An assumption that the runtime made in the user's favor. */
-  | { readonly type: 'assumed'; readonly text: string; readonly kind?: AssumptionKind };
+  | { readonly type: 'assumed'; readonly text: string; readonly kind?: AssumptionTopic };
 
 interface TaskReport {
   readonly task: TaskId;

@@ -239,7 +239,8 @@ export interface AssumptionEvent {
   readonly atMs: EpochMs;
   readonly text: string;
   /** Absent if no kind applies, and in the records of earlier releases. */
-  readonly kind?: AssumptionKind;
+  readonly kind?: AssumptionTopic;
+  readonly subkind?: AssumptionSubkind;
   /** Set if a resource had to wait for others on which it does not depend. */
   readonly race?: {
     readonly stackId: string;
@@ -249,7 +250,7 @@ export interface AssumptionEvent {
 }
 
 /** What an assumption is about. A `dependency` is something outside the stacks that tasks need. */
-export type AssumptionKind =
+export type AssumptionTopic =
   | 'container-start'
   | 'health'
   | 'permissions'
@@ -257,6 +258,19 @@ export type AssumptionKind =
   | 'capacity'
   | 'dependency'
   | 'custom-resource';
+
+/**
+ * Narrows a topic, and decides how an assumption is ranked and checked:
+ * - `stored-value`: an SSM parameter or a secret that the user must have created.
+ * - `readable-dependency`: another dependency that `--from-aws` looks up.
+ * - `handler`: the user's own function for a custom resource.
+ * - `runnable-handler`: such a function that `--run-functions` would run.
+ */
+export type AssumptionSubkind =
+  | 'stored-value'
+  | 'readable-dependency'
+  | 'handler'
+  | 'runnable-handler';
 
 /** A task failed because of a problem on this machine, which says nothing about AWS. */
 export interface LocalProblemEvent {

@@ -10,6 +10,7 @@ export type {
   AppRunnerServiceView,
   InstanceFailure,
 } from './apprunner.ts';
+export { type AssumptionKind, createAssumptionEvent, toAssumptionTopic } from './assumptions.ts';
 export type {
   BlockedConnection,
   ConnectionProblem,
@@ -21,7 +22,7 @@ export type {
 } from './connections.ts';
 export type {
   AppRunnerEndedEvent,
-  AssumptionKind,
+  AssumptionTopic,
   ChangedResource,
   InstanceCapacity,
   InstancesStartedEvent,

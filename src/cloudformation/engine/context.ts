@@ -1,5 +1,5 @@
 import { assertDefined, type EpochMs, type RandomState } from '../../base/common/index.ts';
-import type { EventRecord } from '../../base/events/index.ts';
+import type { AssumptionKind, EventRecord } from '../../base/events/index.ts';
 import type { DynamicReference } from '../../input/language/index.ts';
 import type { Registry, ResourceProvider, TypeFacts } from '../schemas/index.ts';
 import type { EngineFailure } from './failures.ts';
@@ -29,7 +29,7 @@ export interface OperationScope {
 export type DynamicReferenceResult =
   | { readonly type: 'value'; readonly value: string }
   | { readonly type: 'kept' } // The secret exists. Its value is not copied into state.
-  | { readonly type: 'assumed'; readonly text: string }
+  | { readonly type: 'assumed'; readonly text: string; readonly kind?: AssumptionKind }
   | ({ readonly type: 'refused' } & EngineFailure);
 
 export function getTypeFacts(registry: Registry, type: string): TypeFacts {

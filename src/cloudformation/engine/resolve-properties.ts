@@ -7,7 +7,7 @@ import {
   type Path,
   withDetail,
 } from '../../base/common/index.ts';
-import { append } from '../../base/events/index.ts';
+import { append, createAssumptionEvent } from '../../base/events/index.ts';
 import {
   findLateReferences,
   isCustomType,
@@ -52,13 +52,13 @@ export function resolveResourceProperties({
   );
   const facts = getTypeFacts(context.registry, model.type);
   const late = createLateReferences(stack, context.registry);
-  const evaluate = (value: JsonValue, onAssumed?: (text: string) => void) =>
+  const evaluate = (value: JsonValue, onAssumed?: AssumptionListener) =>
     replaceDynamicReferences(resolve(value, late), (reference) =>
       readDynamicReference(context.resolveReference(stack, reference), onAssumed),
     );
   try {
-    const expanded = evaluate(model.properties, (text) =>
-      append(context.record, { type: 'assumption', atMs: context.nowMs, text }),
+    const expanded = evaluate(model.properties, ({ text, kind }) =>
+      append(context.record, createAssumptionEvent(context.nowMs, text, kind)),
     ) as JsonObject;
     const { properties, violations, omittedPaths } = checkProperties(facts, expanded, {
       written: model.properties,
@@ -145,10 +145,12 @@ function isUntypedAttribute(
   return type !== undefined && (isCustomType(type) || registry.facts(type)?.unlisted === true);
 }
 
+type AssumptionListener = (result: Extract<DynamicReferenceResult, { type: 'assumed' }>) => void;
+
 /** @throws ResolutionError if the target does not exist (CloudFormation rules D5, D6). */
 function readDynamicReference(
   result: DynamicReferenceResult,
-  onAssumed?: (text: string) => void,
+  onAssumed?: AssumptionListener,
 ): string | undefined {
   switch (result.type) {
     case 'value':
@@ -156,7 +158,7 @@ function readDynamicReference(
     case 'kept':
       return undefined;
     case 'assumed':
-      onAssumed?.(result.text);
+      onAssumed?.(result);
       return undefined;
     case 'refused': {
       const hint = 'Create the referenced parameter or secret, or correct the reference.';

@@ -1,4 +1,3 @@
-import type { AssumptionKind } from '../../base/events/index.ts';
 import {
   type AreaCoverage,
   combineCoverage,
@@ -7,6 +6,7 @@ import {
   type ResultDocument,
   type StackResult,
 } from '../../output/result/index.ts';
+import { type AssumingReport, mapTopics } from './assumptions.ts';
 
 /** What the account shows about a deployed stack and its nested stacks. */
 export interface StackCoverage {
@@ -26,48 +26,18 @@ export interface UnknownImage {
   readonly isLinux: boolean;
 }
 
-interface CoveredReport {
-  readonly result: StackResult;
-  readonly assumptions: readonly string[];
-  readonly assumptionKinds?: ReadonlyMap<string, AssumptionKind>;
+interface CoveredReport extends AssumingReport {
   readonly coverage?: StackCoverage;
 }
-
-/** Riskiest first. Most custom resources are the CDK's own, and rarely fail. */
-const RISK_ORDER: readonly (AssumptionKind | undefined)[] = [
-  'container-start',
-  'health',
-  'permissions',
-  'network',
-  'capacity',
-  'dependency',
-  undefined,
-  'custom-resource',
-];
 
 /** With containers, only the AWS prediction evaluates these. */
 const PREDICTED_AREAS: readonly ProofArea[] = ['permissions', 'network'];
 
-export function orderByRisk(reports: readonly CoveredReport[]): readonly string[] {
-  return sortByKind(
-    reports.flatMap(({ assumptions }) => assumptions),
-    mapKinds(reports),
-  );
-}
-
-function sortByKind(texts: readonly string[], kinds: ReadonlyMap<string, AssumptionKind>) {
-  const getRank = (text: string) => RISK_ORDER.indexOf(kinds.get(text));
-  return texts.toSorted((a, b) => getRank(a) - getRank(b));
-}
-
-/** Combines the assumptions and proofs of deployments that `check` made in separate accounts. */
-export function mergeProofs(
-  results: readonly ResultDocument[],
-): Pick<ResultDocument, 'assumptions' | 'proof'> {
+/** Combines the proofs of deployments that `check` made in separate accounts. */
+export function mergeProofs(results: readonly ResultDocument[]): Pick<ResultDocument, 'proof'> {
   const proofs = results.flatMap(({ proof }) => proof ?? []);
-  const kinds = new Map(proofs.flatMap(({ assumptionKinds }) => Object.entries(assumptionKinds)));
-  const assumptions = sortByKind([...new Set(results.flatMap((one) => one.assumptions))], kinds);
-  if (proofs.length === 0 || proofs.length < results.length) return { assumptions };
+  if (proofs.length === 0 || proofs.length < results.length) return {};
+  const kinds = proofs.flatMap(({ assumptionKinds }) => Object.entries(assumptionKinds));
   // `check` can only change the runtime, and does so for every account that runs something.
   const steps = results
     .filter(({ stacks }) => stacks.some(runsContainers))
@@ -76,7 +46,6 @@ export function mergeProofs(
   const next = steps.find((step) => step?.command === undefined) ?? steps[0];
   const areas = combineCoverage(proofs.flatMap((proof) => proof.areas));
   return {
-    assumptions,
     proof: { areas, assumptionKinds: Object.fromEntries(kinds), ...(isShared && next && { next }) },
   };
 }
@@ -91,9 +60,8 @@ export function buildProof(
   reports: readonly CoveredReport[],
 ): Proof | undefined {
   if (verdict !== 'stable' || reports.length === 0) return undefined;
-  const texts = new Set(reports.flatMap(({ assumptions }) => assumptions));
-  const kinds = [...mapKinds(reports)].filter(([text]) => texts.has(text));
-  const assumed = new Set<string>(kinds.map(([, kind]) => kind));
+  const kinds = mapTopics(reports);
+  const assumed = new Set<string>(kinds.values());
   const areas = combineCoverage(reports.flatMap(listAreas)).map((item): AreaCoverage => {
     const { area, status, reasons } = item;
     if (status === 'unchecked' && reasons.length === 0) return { ...item, reasons: ['no service'] };
@@ -113,8 +81,4 @@ function listAreas({ coverage, result }: CoveredReport): readonly AreaCoverage[]
       ? { area: item.area, status: 'unchecked', reasons: ['no AWS prediction'] }
       : item,
   );
-}
-
-function mapKinds(reports: readonly CoveredReport[]): ReadonlyMap<string, AssumptionKind> {
-  return new Map(reports.flatMap(({ assumptionKinds = [] }) => [...assumptionKinds]));
 }

@@ -1,4 +1,3 @@
-import type { AssumptionKind } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import {
   type CompiledTemplate,
@@ -18,7 +17,8 @@ import {
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { RuntimeKind, World } from '../../runtime/world/index.ts';
 import type { WarningOptions } from '../requests/index.ts';
-import { orderByRisk, type StackCoverage } from './proof.ts';
+import { type AssumingReport, type RankedAssumptions, rankAssumptions } from './assumptions.ts';
+import type { StackCoverage } from './proof.ts';
 
 function listPredictionAssumptions({ runtime, stacks }: DocumentParts): readonly string[] {
   if (runtime === 'aws') return [];
@@ -36,24 +36,23 @@ function listPredictionAssumptions({ runtime, stacks }: DocumentParts): readonly
 }
 
 /** What a command found out about one stack. */
-export interface StackReport {
-  readonly result: StackResult;
+export interface StackReport extends AssumingReport {
   /** The nested stacks that the operation touched, parents first. */
   readonly nested?: readonly StackResult[];
   readonly findings: readonly Finding[];
-  readonly assumptions: readonly string[];
-  /** The kind of each assumption that has one, by its text. */
-  readonly assumptionKinds?: ReadonlyMap<string, AssumptionKind>;
   /** What is known about each service of a deployed stack and its nested stacks. */
   readonly coverage?: StackCoverage;
   /** The requested template, unless it was rejected or the operation takes none. */
-  readonly compiled?: Pick<CompiledTemplate, 'template' | 'model' | 'inventions'>;
+  readonly compiled?: Pick<
+    CompiledTemplate,
+    'template' | 'model' | 'inventions' | 'storedValueAssumptions'
+  >;
   /** The models of nested stacks that no world holds, by stack name. */
   readonly nestedModels?: ReadonlyMap<string, StackModel>;
   readonly suppressed?: readonly Finding[];
 }
 
-export interface DocumentParts extends Pick<WarningOptions, 'failOn'> {
+export interface DocumentParts extends RankedAssumptions, Pick<WarningOptions, 'failOn'> {
   readonly seed: number;
   readonly runtime: RuntimeSummary['kind'];
   readonly cluster?: RuntimeSummary['cluster'];
@@ -64,7 +63,6 @@ export interface DocumentParts extends Pick<WarningOptions, 'failOn'> {
   readonly skippedStacks?: readonly SkippedStack[];
   readonly findings: readonly Finding[];
   readonly suppressed?: readonly Finding[];
-  readonly assumptions: readonly string[];
   readonly inventions: readonly GeneratedPlaceholder[];
 }
 
@@ -86,7 +84,7 @@ export function summarizeRuns(
     stacks: flattenResults(reports),
     findings: reports.flatMap(({ findings }) => findings),
     suppressed: reports.flatMap(({ suppressed = [] }) => suppressed),
-    assumptions: orderByRisk(reports),
+    ...rankAssumptions(reports),
     inventions: reports.flatMap(({ compiled }) => compiled?.inventions ?? []),
   };
 }
@@ -107,6 +105,9 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
   };
   const { findings, suppressed = [], skippedStacks = [], failOn } = parts;
   const hasWarnings = findings.some(({ severity }) => severity === 'warning');
+  const decisiveAssumptions = parts.decisiveAssumptions?.filter(({ text }) =>
+    parts.assumptions.includes(text),
+  );
   return maskNoEchoDeep<ResultDocument>({
     schemaVersion: 1,
     verdict,
@@ -115,6 +116,7 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
     // `performance` would load a Node module just for this.
     wallSeconds: Math.round(process.uptime() * 1000) / 1000,
     assumptions: [...new Set([...parts.assumptions, ...listPredictionAssumptions(parts)])],
+    ...(decisiveAssumptions?.length && { decisiveAssumptions }),
     inventions: parts.inventions,
     stacks: addRisks(parts.stacks, findings),
     ...(skippedStacks.length > 0 && { skippedStacks }),

@@ -4,12 +4,12 @@ import {
   formatActorAssumption,
   toSecretSubject,
 } from '../../aws/actors/index.ts';
-import { getSecretKeys } from '../../aws/secretsmanager/index.ts';
+import { findSecretArn, getSecretKeys } from '../../aws/secretsmanager/index.ts';
 import { getParameter, isAssumedParameter } from '../../aws/ssm/index.ts';
 import { suggestChoices, withDetail } from '../../base/common/index.ts';
 import type { DynamicReferenceResult, Stack } from '../../cloudformation/engine/index.ts';
 import { ENGINE_FAILURES } from '../../cloudformation/engine/index.ts';
-import type { DynamicReference } from '../../input/language/index.ts';
+import { type DynamicReference, isPublicParameter } from '../../input/language/index.ts';
 
 /**
  * Resolves a dynamic reference for a resource. Plain SSM values are returned; secrets are only
@@ -33,7 +33,7 @@ export function resolveAccountReference(
       const actor = result.type === 'refused' && subject ? findActor(subject) : undefined;
       if (actor === undefined) return result;
       const claim = `Secret ${secretId} contains the referenced value`;
-      return { type: 'assumed', text: formatActorAssumption(claim, actor) };
+      return { type: 'assumed', text: formatActorAssumption(claim, actor), kind: 'dependency' };
     }
     case 'malformed':
       return reject(
@@ -63,9 +63,14 @@ function resolveParameter(
   const claim = `SSM parameter ${name} exists and has a valid value`;
   const isDescribed = Object.hasOwn(ssm.parameters, name);
   const actor = isDescribed ? undefined : findActor({ kind: 'parameter', names: [name] });
-  if (actor !== undefined) return { type: 'assumed', text: formatActorAssumption(claim, actor) };
+  if (actor !== undefined)
+    return { type: 'assumed', text: formatActorAssumption(claim, actor), kind: 'dependency' };
   if (found === undefined && isAssumedParameter(ssm, other, name)) {
-    return { type: 'assumed', text: claim };
+    return {
+      type: 'assumed',
+      text: claim,
+      ...(!isPublicParameter(name) && { kind: 'stored-value' }),
+    };
   }
   if (found === undefined) {
     return reject(
@@ -102,6 +107,7 @@ function resolveSecret(
       return {
         type: 'assumed',
         text: `Secret ${secretId} exists and contains the referenced value`,
+        kind: findSecretArn(other, secretId) === undefined ? 'stored-value' : 'dependency',
       };
     case null:
       if (jsonKey === undefined) return UNRESOLVED;

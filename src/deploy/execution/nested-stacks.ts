@@ -122,5 +122,6 @@ function recordPlanAssumptions(world: World, { target, compiled, assumptions }: 
     ({ kind, name, value }) =>
       `Stack ${target.stackName} uses the placeholder ${value} for ${kind} ${name}`,
   );
+  recordAssumptions(world, compiled.storedValueAssumptions ?? [], 'stored-value');
   recordAssumptions(world, [...assumptions, ...placeholders]);
 }

@@ -38,7 +38,10 @@ export function listStackAssumptions(world: World, stack: Stack): readonly strin
 export function readStackAssumptions(world: World, stack: Stack) {
   const events = world.record.entries.filter((event) => event.type === 'assumption');
   const names = events.length === 0 ? new Map() : inspect(() => mapLogicalIds(world, stack));
-  const named = events.map(({ text, kind }) => ({ text: replacePhysicalIds(names, text), kind }));
+  const named = events.map(({ text, kind, subkind }) => ({
+    text: replacePhysicalIds(names, text),
+    kind: subkind ?? kind,
+  }));
   return {
     assumptions: named.map(({ text }) => text),
     assumptionKinds: new Map(named.flatMap(({ text, kind }) => (kind ? [[text, kind]] : []))),

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { quoteShellWord } from '../../base/common/index.ts';
 import { maskNoEcho } from '../../input/language/index.ts';
-import type { NextStep } from '../../output/result/index.ts';
+import type { DecisiveAssumption, NextStep } from '../../output/result/index.ts';
 import type { UnknownImage } from '../documents/proof.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
@@ -16,6 +16,15 @@ interface StepContext extends DeployContext {
 
 type Step = Omit<NextStep, 'command'>;
 
+const READ_AWS: Step = {
+  purpose: 'read what is outside the template from your AWS account (read-only)',
+  options: ['--from-aws'],
+};
+const RUN_FUNCTIONS: Step = {
+  purpose: 'run the handlers of custom resources on this machine',
+  options: ['--run-functions'],
+};
+
 /** Functions and parameter types that read what other stacks created. */
 const READS_ACCOUNT = /ImportValue|GetStackOutput|AWS::SSM::Parameter::|\{\{resolve:|TemplateURL/;
 /** Arguments that may hold a secret: a URL with a user, or text that a terminal cannot show. */
@@ -26,10 +35,11 @@ export function suggestNextStep(
   context: StepContext,
   targets: readonly StackTarget[],
   done: readonly StackOutcome[],
+  decisive: readonly DecisiveAssumption[] = [],
 ): NextStep | undefined {
   const { request } = context;
   if (!canRepeat(context, targets, done)) return undefined;
-  const step = chooseStep(context, done);
+  const step = settleAssumption(request, decisive) ?? chooseStep(context, done);
   if (step === undefined) return undefined;
   // A saved stack keeps its runtime, and is not deployed again without a change.
   const isSaved = !request.ephemeral && !step.options.includes('--from-aws');
@@ -66,6 +76,24 @@ function canRepeat(
   return !usesSavedInputs && !(hasOtherStacks && readsAccount());
 }
 
+/** Takes the first option that can be added to the command. `check` has neither option. */
+function settleAssumption(
+  request: ResolvedDeploy,
+  decisive: readonly DecisiveAssumption[],
+): Step | undefined {
+  if (request.command?.[0] === 'check') return undefined;
+  const steps = decisive.flatMap(({ option }) => {
+    if (option === '--run-functions') return RUN_FUNCTIONS;
+    return option === '--from-aws' && canReadAws(request) ? READ_AWS : [];
+  });
+  return steps[0];
+}
+
+function canReadAws({ runtime, fromAws, base, account, scenario }: ResolvedDeploy): boolean {
+  const isSimulated = runtime === 'auto' || runtime === 'simulation';
+  return isSimulated && !fromAws && (base ?? account ?? scenario) === undefined;
+}
+
 function chooseStep(
   { request, lacksImages }: StepContext,
   done: readonly StackOutcome[],
@@ -88,17 +116,8 @@ function chooseStep(
   if (isCheck) return undefined;
   const inferred = suggestDockerfile(request, images);
   if (inferred !== undefined) return inferred;
-  const readsAws = request.runtime === 'auto' || request.runtime === 'simulation';
-  const conflicts =
-    request.fromAws || (request.base ?? request.account ?? request.scenario) !== undefined;
-  if (
-    readsAws &&
-    !conflicts &&
-    coverage.some(({ usesExternalResources }) => usesExternalResources)
-  ) {
-    const purpose = 'read what is outside the template from your AWS account (read-only)';
-    return { purpose, options: ['--from-aws'] };
-  }
+  if (canReadAws(request) && coverage.some(({ usesExternalResources }) => usesExternalResources))
+    return READ_AWS;
   if (!request.checkImages && images.some(({ source }) => source === 'public'))
     return { purpose: 'ask the registries whether the images exist', options: ['--check-images'] };
   return undefined;

@@ -14,6 +14,7 @@ import {
 import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import { ensureEnvironment } from '../workspace/environments.ts';
+import { classifyHandler } from './handler-kinds.ts';
 
 const FUNCTION = 'AWS::Lambda::Function';
 export const SERVICE_TOKEN_TYPES: ReadonlySet<string> = new Set([FUNCTION, 'AWS::SNS::Topic']);
@@ -46,8 +47,14 @@ export function matchesFunctionArn({ model, physicalId }: StackResource, arn: st
 
 /**
  * Responds to custom resource requests as the scenario specifies, and otherwise assumes success.
+ *
+ * @param isFallback - whether `--run-functions` has already tried to run the function
  */
-export function createScenarioFunctions(world: World, stack: Stack): FunctionRuntime {
+export function createScenarioFunctions(
+  world: World,
+  stack: Stack,
+  isFallback = false,
+): FunctionRuntime {
   return {
     invoke(request) {
       const name = getHandlerName(world, stack, request);
@@ -58,7 +65,9 @@ export function createScenarioFunctions(world: World, stack: Stack): FunctionRun
         return { type: 'never', because };
       }
       if (configured === undefined) {
-        recordAssumptionOnce(world, describeAssumption(stack, request, name), 'custom-resource');
+        const handler = findServiceTokenTarget(world, stack, request);
+        const kind = classifyHandler(request, handler, isFallback);
+        recordAssumptionOnce(world, describeAssumption(stack, request, name), kind);
       }
       const { responds = 'success', afterMs } = configured ?? {};
       if (responds === 'never') {

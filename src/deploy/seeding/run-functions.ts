@@ -24,6 +24,7 @@ import {
   findScenarioResponse,
   findServiceTokenTarget,
 } from './functions.ts';
+import { classifyHandler } from './handler-kinds.ts';
 
 /** Assembly assets by S3 object key. */
 export type FunctionFiles = { readonly [objectKey: string]: FileAsset };
@@ -140,7 +141,7 @@ export function createLocalFunctions(
   stack: Stack,
   functions: FunctionRunner,
 ): FunctionRuntime {
-  const fallback = createScenarioFunctions(world, stack);
+  const fallback = createScenarioFunctions(world, stack, true);
   return {
     invoke(request) {
       const resource = findServiceTokenTarget(world, stack, request);
@@ -155,7 +156,7 @@ export function createLocalFunctions(
       recordAssumptionOnce(
         world,
         `Function ${resource.logicalId} is not run: ${end.why}`,
-        'custom-resource',
+        classifyHandler(request, resource, true),
       );
       return fallback.invoke(request);
     },

@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import { assertDefined } from '../../base/common/index.ts';
+import { mergeAssumptions } from '../../deploy/documents/assumptions.ts';
 import { mergeProofs } from '../../deploy/documents/proof.ts';
 import type { WarningOptions } from '../../deploy/requests/index.ts';
 import { getWorstVerdict, type ResultDocument } from '../../output/result/index.ts';
@@ -30,6 +31,7 @@ export function mergeResults(
     localVerdict: getWorstVerdict(results.map((result) => result.localVerdict)),
     runtime: { ...runtime, deterministic: results.every((one) => one.runtime.deterministic) },
     wallSeconds: Math.max(...results.map((result) => result.wallSeconds)),
+    ...mergeAssumptions(results),
     ...mergeProofs(results),
     inventions: [...new Map(inventions.map((one) => [JSON.stringify(one), one])).values()],
     stacks: collect((result) => result.stacks),

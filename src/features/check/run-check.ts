@@ -81,6 +81,7 @@ async function checkProject(
     ...(interrupted ? markInterrupted(merged) : merged),
     project: {
       directory: project.directory,
+      ...(request.environment !== undefined && { environment: request.environment }),
       choices: [
         ...listUnreadFiles(project, loaded.files),
         ...describeAbsentServices(parts.flatMap(({ absent = [] }) => absent)),

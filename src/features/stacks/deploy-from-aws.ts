@@ -14,6 +14,7 @@ import {
 } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
+import type { ResultDocument } from '../../output/result/index.ts';
 import { readFacts, saveScenario } from '../account/index.ts';
 import type { Deploy } from './deploy-ephemeral.ts';
 import { deployOnFacts } from './deploy-on-facts.ts';
@@ -51,7 +52,7 @@ export async function deployFromAws(
       deploy,
     );
     const local = `This deployment is local and changed nothing on AWS. Account ${account} in ${region} stays as it was read`;
-    return { interrupted, result: { ...result, assumptions: [local, ...result.assumptions] } };
+    return { interrupted, result: addReadAssumption(result, local) };
   } catch (error) {
     if (error instanceof UserError && error.code === 'AccountUnreadable') throw error;
     return buildRejectedOutcome(error, resolveStackName(request), request.seed ?? 0);
@@ -61,6 +62,15 @@ export async function deployFromAws(
 }
 
 const EMPTY: Scenario = { parameters: {}, images: {}, world: {}, notFollowed: [] };
+
+/** Reading the account again would settle none of the assumptions that remain. */
+function addReadAssumption(result: ResultDocument, local: string): ResultDocument {
+  const decisiveAssumptions = result.decisiveAssumptions?.map(({ option, ...rest }) =>
+    option === undefined || option === '--from-aws' ? rest : { ...rest, option },
+  );
+  const assumptions = result.assumptions.toSpliced(decisiveAssumptions?.length ?? 0, 0, local);
+  return { ...result, assumptions, ...(decisiveAssumptions && { decisiveAssumptions }) };
+}
 
 function validateOptions(request: ResolvedDeploy): void {
   const { base, runtime, execute, saveScenario: file } = request;

@@ -78,7 +78,7 @@ export async function runPlans(
     return { result: markInterrupted(result), interrupted: true };
   const proof = runner.interrupted ? undefined : buildProof(result, outcomes);
   if (proof === undefined) return { result, interrupted: runner.interrupted };
-  const next = suggestNextStep(context, targets, outcomes);
+  const next = suggestNextStep(context, targets, outcomes, result.decisiveAssumptions);
   const proven = { ...result, proof: maskNoEchoDeep({ ...proof, ...(next && { next }) }) };
   return { result: proven, interrupted: false };
 }

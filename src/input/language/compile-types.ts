@@ -132,6 +132,8 @@ export interface CompiledTemplate {
   readonly hidden: NoEchoValues;
   /** Optimistic assumptions made during compilation. */
   readonly assumptions: readonly string[];
+  /** Those of the `assumptions` that are about an SSM parameter of the user's account. */
+  readonly storedValueAssumptions?: readonly string[];
   /**
    * An error that AWS detects after accepting the request but before creating any resource. The
    * stack enters ROLLBACK_IN_PROGRESS with this reason (CloudFormation rule 0.4).
@@ -156,6 +158,7 @@ export interface InputUse {
 export interface CompileReport {
   readonly inventions: GeneratedPlaceholder[];
   readonly assumptions: string[];
+  readonly storedValueAssumptions: string[];
   readonly imports: Set<string>;
   readonly parameterUses: ParameterUse[];
   /** The uses of conditions, and of inputs other than parameters. */

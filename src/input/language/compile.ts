@@ -57,6 +57,7 @@ export function compile(
   const report: CompileReport = {
     inventions: [],
     assumptions: [...template.warnings],
+    storedValueAssumptions: [],
     imports: new Set(),
     parameterUses: [],
     otherUses: [],
@@ -185,6 +186,7 @@ function buildResult(
     model,
     inventions,
     assumptions,
+    storedValueAssumptions: report.storedValueAssumptions,
     hidden: collectNoEchoValues(inputs, parameters),
     locate: (path) => template.locate(toSourcePath(template, model.conditions, path)),
     parameterReferences: toParameterReferences(report.parameterUses),

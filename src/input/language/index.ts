@@ -47,6 +47,7 @@ export {
   traceInput,
   traceValue,
 } from './origins/trace.ts';
+export { isPublicParameter } from './parameters/assumed-ssm.ts';
 export { findConstraintViolation } from './parameters/constraints.ts';
 export { type ParameterDeclaration, readParameters } from './parameters/declarations.ts';
 export type { NoEchoValues } from './parameters/no-echo.ts';

@@ -1,16 +1,15 @@
-import { describeOrigin } from '../../base/common/index.ts';
-import type { FindingResult } from '../result/index.ts';
+import { describeOrigin, isGuess, type Origin } from '../../base/common/index.ts';
+import type { FindingResult, ResultDocument } from '../result/index.ts';
 import { sanitizeText } from './text.ts';
 
 const ORIGINS_SHOWN = 4;
 
-/** Says what a finding rests on, except for what its title already names. */
-export function formatOrigins({
-  restsOn = [],
-  title,
-  severity,
-}: FindingResult): string | undefined {
-  const all = restsOn.map(describeOrigin).filter((text) => !title.includes(text));
+/** Says what a finding rests on, except for the guesses that `VALUE-INVENTED` has in its title. */
+export function formatOrigins({ restsOn = [], code, severity }: FindingResult): string | undefined {
+  const all = restsOn
+    .filter((origin) => code !== 'VALUE-INVENTED' || !isGuess(origin))
+    .map(describeInput);
+  const label = all.length < restsOn.length ? 'Also rests on' : 'Rests on';
   if (all.length === 0) return undefined;
   const more = all.length > ORIGINS_SHOWN ? `; ${all.length - ORIGINS_SHOWN} more` : '';
   // A default is often a sample that every real deployment overrides.
@@ -20,5 +19,22 @@ export function formatOrigins({
     overrides.length === 0
       ? ''
       : `. If you deploy with another value, pass --parameter-overrides ${overrides.join(' ')}`;
-  return sanitizeText(`Rests on: ${all.slice(0, ORIGINS_SHOWN).join('; ')}${more}${advice}`);
+  return sanitizeText(`${label}: ${all.slice(0, ORIGINS_SHOWN).join('; ')}${more}${advice}`);
+}
+
+function describeInput(origin: Origin): string {
+  const { kind, input, name, source } = origin;
+  if (kind !== 'discovered' || input !== 'link') return describeOrigin(origin);
+  return `stack ${name}${source === undefined ? '' : ` (${source})`}, which provides the value`;
+}
+
+/** A rejected template has no `inventions`, so its findings name its placeholders. */
+export function describePlaceholders({ inventions, diagnosis }: ResultDocument): readonly string[] {
+  const traced = diagnosis
+    .flatMap(({ restsOn = [] }) => restsOn)
+    .filter(({ kind, value }) => kind === 'invented' && value !== undefined)
+    .filter(({ input, name }) => !inventions.some((one) => one.kind === input && one.name === name))
+    .map(({ input, name, value }) => ({ kind: input, name, value }));
+  const all = [...inventions, ...traced];
+  return [...new Set(all.map(({ kind, name, value }) => `${kind} ${name} = ${value}`))];
 }

@@ -35,9 +35,9 @@ export function renderProject({ project }: ResultDocument, options: TextOptions)
   ];
 }
 
-function describeChoice(
+export function describeChoice(
   { kind, subject, chosen, alternatives = [], reason }: ProjectChoiceResult,
-  { verbose }: TextOptions,
+  { verbose }: Pick<TextOptions, 'verbose'>,
 ): string {
   const shown = verbose ? alternatives : alternatives.slice(0, BRIEF_ALTERNATIVES);
   const more = alternatives.length - shown.length;

@@ -1,5 +1,5 @@
 import { quoteShellWord } from '../../base/common/index.ts';
-import type { AreaCoverage, NextStep, Proof, ProofArea, ResultDocument } from '../result/index.ts';
+import type { AreaCoverage, NextStep, Proof, ProofArea } from '../result/index.ts';
 import { sanitizeText } from './text.ts';
 
 const AREA_NAMES: { readonly [Area in ProofArea]: string } = {
@@ -17,7 +17,6 @@ const LABELS: readonly (readonly [AreaCoverage['status'], string])[] = [
   ['unchecked', 'Unknown'],
 ];
 
-const SHOWN_ASSUMPTIONS = 3;
 const SHOWN_NAMES = 3;
 /** Shorter sentences have too little in common to count as repeats. */
 const MIN_SHARED_WORDS = 5;
@@ -33,14 +32,6 @@ export function describeCoverage(proof: Proof | undefined) {
     const items = [...names].map(([why, areas]) => `${areas.join(', ')}${why}`);
     return items.length === 0 ? [] : [{ label, items }];
   });
-}
-
-/** Lists the coverage and the riskiest assumptions, for a report. */
-export function summarizeProof({ proof, assumptions }: ResultDocument) {
-  const assumed = foldRepeats(assumptions).slice(0, SHOWN_ASSUMPTIONS);
-  return [...describeCoverage(proof), { label: 'Assumed', items: assumed }].flatMap(
-    ({ label, items }) => items.map((text) => ({ label, text })),
-  );
 }
 
 export function describeNextStep({ purpose, options, command }: NextStep) {

@@ -1,12 +1,14 @@
 import { extractName } from '../../base/common/index.ts';
 import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '../result/index.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
+import { outlineAssumptions } from './assumption-text.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases } from './database-text.ts';
 import { renderFindings } from './finding-text.ts';
+import { describePlaceholders } from './origin-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
 import { isQuiet, renderProject, renderQuietHeading } from './project-text.ts';
-import { describeCoverage, describeNextStep, foldRepeats } from './proof-text.ts';
+import { describeCoverage, describeNextStep } from './proof-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
@@ -24,23 +26,28 @@ import {
   describePrediction,
   explainAwsDifference,
   explainVerdict,
+  formatClosingVerdict,
   formatCriticalPath,
   formatStackHeading,
   formatTotals,
   getCombinedVerdict,
   isCollateral,
+  needsTotals,
 } from './verdict-text.ts';
 
 const BRIEF_SERVICES_IN_FULL = 2;
 const BRIEF_SERVICES = 8;
 const BRIEF_LIST = 3;
 const BRIEF_OUTPUTS = 10;
+/** In a standard terminal, the first line of a longer result has scrolled out of view. */
+const SCREEN_LINES = 24;
 /** The CDK passes values between stacks through these. */
 const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
 
 /**
  * Renders the verdict, the first failure, the findings and then the state of the services. Unless
- * the output is verbose, one failing service fits on one screen.
+ * the output is verbose, one failing service fits on one screen. A long result repeats its verdict
+ * at the end.
  */
 export function renderResult(result: ResultDocument, options: TextOptions): string {
   const { stacks, diagnosis } = result;
@@ -63,14 +70,14 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
   });
   const lines = [
     ...renderProject(result, options),
-    ...(stacks.length === 1 && skipped.length === 0 && !result.interrupted
-      ? []
-      : [formatTotals(result, paint), '']),
+    ...(needsTotals(result) ? [formatTotals(result, paint), ''] : []),
     ...joinBlocks([...blocks, ...skipped]),
     ...renderFindings(unassigned, createRenderContext(options, null)),
     ...renderFooter(result, options),
   ];
-  return `${lines.join('\n')}\n`;
+  const text = `${lines.join('\n')}\n`;
+  if (text.split('\n').length <= SCREEN_LINES) return text;
+  return `${text}\n${formatClosingVerdict(result, { paint, width: options.width })}\n`;
 }
 
 /** Separates multiline blocks with a blank line. */
@@ -109,7 +116,7 @@ function renderStack(stack: StackResult, result: ResultDocument, options: TextOp
     shortenPaths: createPathShortener(stack.stackName, paths),
   };
   const summary = [
-    explainVerdict(stack, result.runtime),
+    explainVerdict(stack, result),
     explainAwsDifference(stack, findings),
     describePrediction(stack),
     ...(page.verbose ? [describeExpressMode(stack), formatCriticalPath(stack)] : []),
@@ -294,16 +301,17 @@ function renderResources(stack: StackResult, page: RenderContext): string[] {
 
 function renderFooter(result: ResultDocument, options: TextOptions): string[] {
   const paint = createPaint(options.color);
-  const { assumptions } = result;
-  const placeholders = result.inventions.map(
-    ({ kind, name, value }) => `${kind} ${name} = ${value}`,
-  );
+  const { shown, omitted } = outlineAssumptions(result, !options.verbose);
+  const assumed = [
+    ...shown.flatMap(({ text, hint }) => (hint === undefined ? [text] : [text, `→ ${hint}`])),
+    ...(omitted > 0 ? [`and ${omitted} more (--verbose)`] : []),
+  ];
   const lines = [
     ...describeCoverage(result.proof).flatMap(({ label, items }) =>
       renderList(label, items, { ...options, verbose: true }),
     ),
-    ...renderList('Assumed', options.verbose ? assumptions : foldRepeats(assumptions), options),
-    ...renderList('Placeholders', placeholders, options),
+    ...renderList('Assumed', assumed, { ...options, verbose: true }),
+    ...renderList('Placeholders', describePlaceholders(result), options),
   ];
   if (options.verbose) {
     const { seed, deterministic } = result.runtime;

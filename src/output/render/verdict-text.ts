@@ -14,16 +14,45 @@ import type { Paint } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
 import { fitsWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import { formatIsoDuration, formatMinuteRange, formatShortDuration } from './time-text.ts';
+import { explainUndetermined } from './undetermined-text.ts';
+
+/** Whether the result needs a headline of its own. Otherwise, its only stack has the headline. */
+export function needsTotals({ stacks, skippedStacks = [], interrupted }: ResultDocument): boolean {
+  return stacks.length !== 1 || skippedStacks.length > 0 || interrupted === true;
+}
 
 /** For example, `FAILED  3 stacks: 1 failed, 2 stable`. */
 export function formatTotals(result: ResultDocument, paint: Paint): string {
+  return `${colorOverallVerdict(result, paint)}  ${describeTotals(result)}`;
+}
+
+/** Repeats the headline. With several stacks, it also says where the first error is. */
+export function formatClosingVerdict(
+  result: ResultDocument,
+  { paint, width }: Pick<RenderContext, 'paint' | 'width'>,
+): string {
+  const [stack] = result.stacks;
+  if (stack !== undefined && !needsTotals(result))
+    return formatStackHeading(stack, result, { paint, width });
+  const heading = formatTotals(result, paint);
+  const error = result.diagnosis.find(({ severity }) => severity === 'error');
+  if (error === undefined) return heading;
+  return [heading, ...wrapText(`${error.stackName}: ${error.title}`, 2, width)].join('\n');
+}
+
+function colorOverallVerdict({ base, verdict }: ResultDocument, paint: Paint): string {
+  return base?.deployed === false
+    ? paint.warn(paint.strong('BASE FAILED'))
+    : colorVerdict(verdict, paint);
+}
+
+/** For example, `3 stacks: 1 failed, 2 stable; 1 warning`. */
+export function describeTotals(result: ResultDocument): string {
   const skipped = result.skippedStacks?.length ?? 0;
   if (result.interrupted && result.stacks.length === 0)
-    return `${colorVerdict(result.verdict, paint)}  Interrupted before any stack was deployed`;
-  if (result.stacks.length + skipped === 0)
-    return `${colorVerdict(result.verdict, paint)}  No stack was changed`;
-  if (result.base?.deployed === false)
-    return `${paint.warn(paint.strong('BASE FAILED'))}  ${pluralize(result.stacks.length, 'stack')}`;
+    return 'Interrupted before any stack was deployed';
+  if (result.stacks.length + skipped === 0) return 'No stack was changed';
+  if (result.base?.deployed === false) return pluralize(result.stacks.length, 'stack');
   const judged = result.stacks.filter((stack) => !isCollateral(stack));
   const counts = VERDICTS.map((verdict) => ({
     verdict,
@@ -35,7 +64,7 @@ export function formatTotals(result: ResultDocument, paint: Paint): string {
   if (skipped > 0) parts.push(`${skipped} skipped`);
   const stacks = pluralize(result.stacks.length + skipped, 'stack');
   const totals = [`${stacks}: ${parts.join(', ')}`, ...listCaveats(result.stacks, result)];
-  return `${colorVerdict(result.verdict, paint)}  ${totals.join('; ')}`;
+  return totals.join('; ');
 }
 
 const FALLBACKS = {
@@ -149,6 +178,12 @@ export function isCollateral({ parent, failure, verdict }: StackResult): boolean
   return parent !== null && failure === null && (verdict === 'failed' || verdict === 'would-hang');
 }
 
+/** A request that is rejected because of a guess is `undetermined` instead of `invalid`. */
+export function isRejected({ verdict, operation, failure }: StackResult): boolean {
+  const isRefused = operation === null && failure?.code === 'ValidationError';
+  return verdict === 'invalid' || (verdict === 'undetermined' && isRefused);
+}
+
 export function describePrediction(stack: StackResult): string | undefined {
   const { onAws, operation, changes, failure } = stack;
   if (onAws === undefined || operation === null || changes === 0) return undefined;
@@ -162,7 +197,7 @@ export function describePrediction(stack: StackResult): string | undefined {
     failed: `fails after ${time} (${status})`,
     'would-hang': `${failure?.hang === 'likely' ? 'very likely ' : ''}hangs for up to ${formatMinuteRange({ ...minutes, low: minutes.high })}, then ${status}`,
     reverted: `reports ${status} after ${time}, although the service rolls back`,
-    undetermined: `inconclusive (${status})`,
+    undetermined: failure === null ? `inconclusive (${status})` : 'inconclusive',
     invalid: 'the request is rejected',
   };
   if (minutes.high <= 1) return `On AWS: ${outcomes[verdict]}`;
@@ -212,10 +247,8 @@ const AWS_OUTCOMES: { readonly [V in Verdict]?: string } = {
 };
 
 /** Returns undefined for self-explanatory verdicts. */
-export function explainVerdict(
-  stack: StackResult,
-  { kind }: Pick<RuntimeSummary, 'kind'>,
-): string | undefined {
+export function explainVerdict(stack: StackResult, result: ResultDocument): string | undefined {
+  const { kind } = result.runtime;
   const { verdict, status, failure, onAws, baseVerdict } = stack;
   if (stack.serviceDeployment !== undefined) return undefined;
   if (failure?.code === 'AppNotSynthesized') return undefined;
@@ -243,7 +276,7 @@ export function explainVerdict(
         return 'The operation is still in progress or was interrupted.';
       }
       return onAws === undefined || onAws.verdict === 'undetermined'
-        ? 'Inconclusive: unsupported feature, unknown value or local problem.'
+        ? explainUndetermined(stack, result)
         : 'The local outcome does not indicate a problem on AWS.';
     case 'stable':
     case 'failed':
@@ -269,7 +302,7 @@ function summarizeStack(stack: StackResult, { runtime, diagnosis }: ResultDocume
   const { status, operation, verdict } = stack;
   if (stack.serviceDeployment) return sanitizeText(stack.serviceDeployment.summary);
   if (stack.failure?.code === 'AppNotSynthesized') return 'Not checked';
-  if (verdict === 'invalid') return 'Rejected; nothing was changed';
+  if (isRejected(stack)) return 'Rejected; nothing was changed';
   if (stack.failure?.code === 'ImageNotBuilt')
     return `${stack.failure.reason}; nothing was changed`;
   if (operation === null || status === null) {

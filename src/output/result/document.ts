@@ -1,6 +1,7 @@
 import { type NetworkHop, type Origin, quoteShellWord } from '../../base/common/index.ts';
 import type { DetailedStatus, NetworkBinding } from '../../base/events/index.ts';
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../../base/findings/index.ts';
+import type { DecisiveAssumption } from './assumptions.ts';
 import type { ProjectSummary } from './project.ts';
 import type { Proof } from './proof.ts';
 
@@ -20,6 +21,8 @@ export interface ResultDocument {
   readonly wallSeconds: number;
   /** Facts that could not be checked and were assumed, riskiest first. */
   readonly assumptions: readonly string[];
+  /** The first of the `assumptions`, which name one thing that must exist or work, if any. */
+  readonly decisiveAssumptions?: readonly DecisiveAssumption[];
   /** What the run checked. Present if stacks were deployed and the verdict is `stable`. */
   readonly proof?: Proof;
   /** Placeholder values generated for missing inputs. */

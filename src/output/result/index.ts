@@ -8,6 +8,7 @@ export {
   type Verdict,
 } from '../../base/findings/index.ts';
 export { toAppRunnerResult } from './apprunner-services.ts';
+export type { DecisiveAssumption } from './assumptions.ts';
 export {
   buildStackResult,
   buildUnchangedResult,

@@ -2,6 +2,8 @@
 export interface ProjectSummary {
   /** The directory as it was specified. */
   readonly directory: string;
+  /** The name that `--environment` selected, if any. */
+  readonly environment?: string;
   readonly choices: readonly ProjectChoiceResult[];
 }
 

@@ -1,4 +1,4 @@
-import type { AssumptionKind } from '../../base/events/index.ts';
+import type { AssumptionTopic } from '../../base/events/index.ts';
 
 const PROOF_AREAS = [
   'requests',
@@ -17,7 +17,7 @@ export interface Proof {
   /** One entry for each area. */
   readonly areas: readonly AreaCoverage[];
   /** What each assumption is about, by its text. Some have no kind. */
-  readonly assumptionKinds: { readonly [text: string]: AssumptionKind };
+  readonly assumptionKinds: { readonly [text: string]: AssumptionTopic };
   /** Absent if no command would remove an unknown. */
   readonly next?: NextStep;
 }

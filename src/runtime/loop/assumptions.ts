@@ -1,9 +1,13 @@
-import { type AssumptionKind, append } from '../../base/events/index.ts';
+import { type AssumptionKind, append, createAssumptionEvent } from '../../base/events/index.ts';
 import type { World } from '../world/index.ts';
 
-export function recordAssumptions(world: World, assumptions: readonly string[]): void {
+export function recordAssumptions(
+  world: World,
+  assumptions: readonly string[],
+  kind?: AssumptionKind,
+): void {
   for (const text of assumptions) {
-    append(world.record, { type: 'assumption', atMs: world.nowMs, text });
+    append(world.record, createAssumptionEvent(world.nowMs, text, kind));
   }
 }
 
@@ -16,5 +20,5 @@ export function recordAssumptionOnce(
   const isRecorded = record.entries.some(
     (event) => event.type === 'assumption' && event.text === text,
   );
-  if (!isRecorded) append(record, { type: 'assumption', atMs: nowMs, text, ...(kind && { kind }) });
+  if (!isRecorded) append(record, createAssumptionEvent(nowMs, text, kind));
 }

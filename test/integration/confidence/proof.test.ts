@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { mergeAssumptions } from '../../../src/deploy/documents/assumptions.ts';
 import { mergeProofs } from '../../../src/deploy/documents/proof.ts';
 import { renderHtmlReport } from '../../../src/output/render/reports/html.ts';
 import { renderMarkdownReport } from '../../../src/output/render/reports/markdown.ts';
@@ -11,7 +12,7 @@ const PRIVATE_IMAGE = '111122223333.dkr.ecr.us-east-1.amazonaws.com/api:1';
 const EXTERNAL_ROLE = { ExecutionRoleArn: 'arn:aws:iam::000000000000:role/shared' };
 const HEALTH_CHECK = { HealthCheck: { Command: ['CMD', '/healthy'] } };
 const SETUP = {
-  Type: 'Custom::Setup',
+  Type: 'Custom::LogRetention',
   Properties: { ServiceToken: 'arn:aws:lambda:us-east-1:000000000000:function:setup' },
 };
 
@@ -78,11 +79,11 @@ test('a deployment without changes checks nothing again, and a failure has no pr
   assert.equal((await deploy(service({ task: { Cpu: '3' } }))).proof, undefined);
 });
 
-test('images come before custom resources, also across accounts', async (t) => {
+test('images come before the custom resources of the CDK, also across accounts', async (t) => {
   const { deploy } = createStackFolder(t);
   const both = await deploy({ Resources: { Setup: SETUP, ...service().Resources } });
   const setup = await deploy({ Resources: { Setup: SETUP } }, { ephemeral: true });
-  for (const { assumptions } of [both, mergeProofs([setup, both])]) {
+  for (const { assumptions } of [both, mergeAssumptions([setup, both])]) {
     assert.match(assumptions[0] ?? '', /^Image /);
     assert.match(assumptions.at(-1) ?? '', /^Custom resource /);
   }
@@ -95,7 +96,10 @@ test('the next command is quoted, replaces the runtime and avoids the saved stac
   const expected = "overcast-cfn deploy --runtime docker --ephemeral -- 'it'\\''s.yml'";
   assert.equal(result.proof?.next?.command, expected);
   assert.ok(renderMarkdownReport(result).includes(`\n${expected}\n`));
-  assert.match(renderHtmlReport(result), /What this proves.*Checked: requests.*--runtime docker/s);
+  assert.match(
+    renderHtmlReport(result),
+    /What this proves.*Checked<\/dt><dd>requests.*--runtime docker/s,
+  );
 });
 
 test('a command with a NoEcho value is not printed, and none relies on saved values', async (t) => {

@@ -97,7 +97,10 @@ test('reports lead with the failed stack and resource, and fold the rest', async
   const stable = await createStackFolder(t).deploy(WEB, { stackName: 'first', predict: false });
   const both = { ...result, stacks: [...stable.stacks, ...result.stacks] };
   const markdown = REPORTS.markdown(both);
-  assert.match(markdown, /^## ❌ web.*TASK-CANNOT-REACH.*Failed resources\*\*\n\n- `Service`/s);
+  assert.match(
+    markdown,
+    /^# ❌ FAILED\n[^#]*## ❌ web.*TASK-CANNOT-REACH.*Failed resources\*\*\n\n- `Service`/s,
+  );
   assert.match(markdown, /other resources<\/summary>.*- `AWS::EC2::Subnet`: 2 `DELETE_COMPLETE`/s);
   assert.match(markdown, /<summary>1 stable stack<\/summary>\n\n## ✅ first/);
   const html = REPORTS.html(both);

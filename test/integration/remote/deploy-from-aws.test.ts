@@ -143,7 +143,10 @@ const OLD_TAG = { ParameterKey: 'Tag', ParameterValue: '/shop/tag', ResolvedValu
 test('facts replace assumptions, and only what the template refers to is kept', async (t) => {
   const { result, calls, saved, text } = await deployAndReplay(t, STACK, {});
   assert.equal(result.verdict, 'stable', text);
-  assert.match(result.assumptions[0] ?? '', /local and changed nothing on AWS/);
+  assert.deepEqual(result.decisiveAssumptions, [
+    { text: 'Secret shop/db exists and has the required contents', kind: 'stored-value' },
+  ]);
+  assert.match(result.assumptions[1] ?? '', /local and changed nothing on AWS/);
   assert.doesNotMatch(result.assumptions.join('\n'), /Subnet|Security group|Role|Log group|SSM/);
   assert.deepEqual(saved.world.exports, { subnet: 'subnet-01' });
   assert.deepEqual(

@@ -152,7 +152,7 @@ test('--report <format>=<file> writes each format and creates the directory', as
   const folder = mkdtempSync(join(tmpdir(), 'overcast-cfn-'));
   try {
     const fileOf = (format: string) => join(folder, 'reports', `r.${format}`);
-    const begins = { junit: '<?xml', sarif: '{', markdown: '## ', html: '<!doctype html>' };
+    const begins = { junit: '<?xml', sarif: '{', markdown: '# ', html: '<!doctype html>' };
     const formats = ['json', ...Object.keys(begins)];
     const words = formats.map((format) => `${format}=${fileOf(format)}`);
     const { stderr } = await runMain(['deploy', 'x.yml', '--report', ...words], { app: telling() });
@@ -177,7 +177,7 @@ test('--report github prints annotations and writes the job summary', async () =
     const { stdout, stderr } = await runMain(line, { app: telling(), env });
     assert.deepEqual(JSON.parse(stdout), FAILING);
     assert.match(stderr, /^::error file=stack\.yml,line=9,col=18/m);
-    assert.match(readFileSync(summary, 'utf8'), /^of a step before\n## ❌ demo: failed/);
+    assert.match(readFileSync(summary, 'utf8'), /^of a step before\n# ❌ demo: failed/);
     assert.equal(readFileSync(outputs, 'utf8'), 'verdict=failed\n');
     assert.match((await runMain(line, { app: telling() })).stderr, /^::error /m);
   } finally {

@@ -87,7 +87,7 @@ export function checkAwslogs(task: TaskStartContext): readonly TaskStartFailure[
     if (status === 'there' || assumeActorEffect(task, { kind: 'log-group', names: [group] }, claim))
       return [];
     if (status === 'assumed') {
-      assume(claim);
+      assume(claim, 'readable-dependency');
       return [];
     }
     return createMissingFailure(step, {

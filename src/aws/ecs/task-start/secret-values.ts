@@ -163,7 +163,11 @@ function findProblem(
   const name = secret.split(':')[6] ?? secret;
   const keys = getSecretKeys(account.secrets, account.other, secret);
   if (keys === 'unknown') {
-    assume(`Secret ${name} exists and has the required contents`);
+    const isExternal = findSecretArn(account.other, secret) === undefined;
+    assume(
+      `Secret ${name} exists and has the required contents`,
+      isExternal ? 'stored-value' : 'dependency',
+    );
     return undefined;
   }
   if (keys === 'missing') {

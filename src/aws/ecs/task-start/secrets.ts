@@ -116,7 +116,7 @@ function checkParameter(
   const claim = `SSM parameter ${name} exists and has a valid value`;
   if (assumeActorEffect(task, { kind: 'parameter', names: [name, bareName] }, claim)) return [];
   if (isAssumedParameter(account.ssm, account.other, name)) {
-    assume(claim);
+    assume(claim, 'stored-value');
     return [];
   }
   return [

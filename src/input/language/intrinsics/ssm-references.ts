@@ -6,6 +6,7 @@ import {
 } from '../../../base/common/index.ts';
 import { reportPreflightFailure, toTemplateError } from '../errors.ts';
 import { descend, type LinkedPath } from '../linked-path.ts';
+import { assumeSsmParameter } from '../parameters/assumed-ssm.ts';
 import type { Scope } from '../scope.ts';
 import { type DynamicReference, replaceDynamicReferences } from './dynamic-references.ts';
 
@@ -83,7 +84,9 @@ function lookupSsmValue(
 ): string | undefined {
   const found = lookups.ssmParameter(version === undefined ? name : `${name}:${version}`);
   if (found === 'assumed' || found === 'later') {
-    report.assumptions.push(`SSM parameter ${name} exists and has a valid value`);
+    const text = `SSM parameter ${name} exists and has a valid value`;
+    if (found === 'later') report.assumptions.push(text);
+    else assumeSsmParameter(report, name, text);
     return undefined;
   }
   if (found === undefined) {

@@ -5,6 +5,7 @@ import {
   createSsmPlaceholder,
   type ParameterContext,
 } from '../placeholders/generate.ts';
+import { assumeSsmParameter, isPublicParameter } from './assumed-ssm.ts';
 import type { ParameterDeclaration } from './declarations.ts';
 import { MASK } from './no-echo.ts';
 
@@ -21,6 +22,17 @@ export function resolveSsmParameter(
   const found = name === '' ? undefined : lookups.ssmParameter(name);
   const displayName = declaration.noEcho ? MASK : name;
   if (found === 'assumed' && !inputs.invent) return assumeSsmValue(name, declaration, sources);
+  // A placeholder stands in for the value, but the parameter must still exist.
+  if (
+    found === 'assumed' &&
+    !isPublicParameter(name) &&
+    !isInventedName(name, declaration, sources)
+  )
+    assumeSsmParameter(
+      sources.report,
+      name,
+      `SSM parameter ${displayName} exists and has a valid value`,
+    );
   if (found === undefined || typeof found === 'string') {
     if (inputs.invent) return createSsmPlaceholder(name, declaration, sources);
     const isListable = name !== '' && !name.startsWith('/cdk-bootstrap/');
@@ -52,6 +64,17 @@ export function resolveSsmParameter(
     throw toTemplateError(template, message, declaration.at, hint);
   }
   return found.value;
+}
+
+function isInventedName(
+  name: string,
+  declaration: ParameterDeclaration,
+  { inputs: { invented = [] }, report: { inventions } }: ParameterContext,
+): boolean {
+  return (
+    invented.includes(name) ||
+    inventions.some((one) => one.kind === 'parameter' && one.name === declaration.name)
+  );
 }
 
 /** AWS was observed to use two messages, depending on whether the parameter has a default. */

@@ -7,6 +7,7 @@ import type {
   TemplateLookups,
 } from '../compile-types.ts';
 import { descend, flattenPath } from '../linked-path.ts';
+import { assumeSsmParameter } from '../parameters/assumed-ssm.ts';
 import { findConstraintViolation } from '../parameters/constraints.ts';
 import type { ParameterDeclaration } from '../parameters/declarations.ts';
 import { MASK } from '../parameters/no-echo.ts';
@@ -187,9 +188,8 @@ export function assumeSsmValue(
   const value = generateSsmValue(ssmName, declaration, context);
   const masked = maskSsmValue(ssmName, value, declaration);
   context.report.ssmOrigins.set(declaration.name, { kind: 'assumed', input: 'ssm', ...masked });
-  context.report.assumptions.push(
-    `SSM parameter ${masked.name} exists with the value ${masked.value}`,
-  );
+  const text = `SSM parameter ${masked.name} exists with the value ${masked.value}`;
+  assumeSsmParameter(context.report, ssmName, text);
   return value;
 }
 

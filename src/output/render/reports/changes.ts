@@ -32,7 +32,8 @@ function renderMarkdown(document: ChangesDocument): string {
     ...findings.map(renderMarkdownFinding),
     ...(changes.length === 0 ? [] : [renderCollapsible('Changes', toCodeBlock(changes, 'diff'))]),
   ]);
-  return `${blocks.join('\n\n') || 'Nothing to deploy.'}\n`;
+  if (blocks.length === 0) return 'Nothing to deploy.\n';
+  return `${[`# ${escapeMarkdown(formatHeadline(document))}`, ...blocks].join('\n\n')}\n`;
 }
 
 function renderHtml(document: ChangesDocument, result: ResultDocument): string {
@@ -41,6 +42,11 @@ function renderHtml(document: ChangesDocument, result: ResultDocument): string {
     ...findings.map((finding) => renderHtmlFinding(finding, result)),
     `<pre>${escapeMarkup(changes.join('\n'))}</pre>`,
   ]);
-  const names = document.stacks.map(({ stackName }) => stackName).join(', ');
-  return renderPage(`Changes: ${names}`, body.length === 0 ? ['<p>Nothing to deploy.</p>'] : body);
+  const title = formatHeadline(document);
+  if (body.length === 0) return renderPage(title, ['<p>Nothing to deploy.</p>']);
+  return renderPage(title, [`<h1>${escapeMarkup(title)}</h1>`, ...body]);
+}
+
+function formatHeadline({ stacks }: ChangesDocument): string {
+  return `Changes: ${stacks.map(({ stackName }) => stackName).join(', ')}`;
 }

@@ -9,21 +9,20 @@ import type {
 import { getResourceName } from '../constructs.ts';
 import { type FixText, formatFix } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
-import { describeNextStep, summarizeProof } from '../proof-text.ts';
+import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
-import {
-  describePrediction,
-  explainAwsDifference,
-  formatCombinedVerdict,
-  getCombinedVerdict,
-} from '../verdict-text.ts';
+import { formatCombinedVerdict, getCombinedVerdict } from '../verdict-text.ts';
+import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkup } from './markup.ts';
 import { DIAGRAM_STYLE, renderNetworkDiagram } from './network-diagram.ts';
 import {
   createReasonFilter,
+  explainStack,
+  listUnassignedFindings,
   outlineStacks,
+  outlineTotals,
   type ReasonFilter,
   type StackOutline,
 } from './outline.ts';
@@ -42,8 +41,10 @@ body { font: 16px/1.5 system-ui, sans-serif; max-width: 70rem; margin: 2rem auto
 code, pre, td { font: 14px/1.5 ui-monospace, monospace; }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; margin: .25rem 0; }
 header { border-top: 6px solid; margin: 0 0 1.5rem; padding-top: .5rem; }
-header > h2 { margin: 0; } header > h2 > span { text-transform: uppercase; }
-header > p { color: CanvasText; margin: .5rem 0; } header > h2 { color: CanvasText; }
+header > :is(h1, h2) { margin: 0; } header > :is(h1, h2) > span { text-transform: uppercase; }
+header > * { color: CanvasText; } header > p { margin: .5rem 0; } h1 { font-size: 1.75rem; }
+dl { display: grid; grid-template-columns: max-content 1fr; gap: .25rem 1rem; margin: .5rem 0; }
+dt { font-weight: bold; } dd { margin: 0; }
 ins, del { text-decoration: none; } ins { color: var(--good); } del { color: var(--bad); }
 article { border-left: 4px solid; padding: .25rem 0 .25rem 1rem; margin: 1rem 0; }
 article > h3 { margin: 0; font-size: 1rem; }
@@ -72,14 +73,35 @@ export function renderHtmlReport(result: ResultDocument): string {
     renderStack(outline, result, index, filterReason),
   );
   return renderPage(title, [
+    ...renderTotals(result),
     ...stacks,
     ...skipped.map(
       ({ stackName, why }) =>
         `<header class="warning"><h2><span class="warning">skipped</span> ${escapeMarkup(stackName)}</h2><p>${escapeMarkup(why)}</p></header>`,
     ),
+    ...listUnassignedFindings(result).map((finding) => renderFinding(finding, result)),
     ...renderProof(result),
-    renderCollapsible('Assumptions', renderList(result.assumptions)),
+    ...listAppendices(result).map((list) => renderCollapsible(list.title, renderList(list.items))),
   ]);
+}
+
+function renderTotals(result: ResultDocument): readonly string[] {
+  const totals = outlineTotals(result);
+  if (totals === undefined) return [];
+  return [
+    `<header class="${result.verdict}">`,
+    `<h1><span class="${result.verdict}">${totals.verdict}</span></h1>`,
+    `<p>${escapeMarkup(totals.text)}</p>`,
+    renderLabeledList(summarizeInputs(result)),
+    '</header>',
+  ];
+}
+
+function renderLabeledList(items: readonly LabeledText[]): string {
+  const rows = items.map(
+    ({ label, text }) => `<dt>${label}</dt><dd>${escapeMarkup(sanitizeText(text))}</dd>`,
+  );
+  return `<dl>${rows.join('')}</dl>`;
 }
 
 function renderProof(result: ResultDocument): readonly string[] {
@@ -87,7 +109,7 @@ function renderProof(result: ResultDocument): readonly string[] {
   const next = result.proof.next && describeNextStep(result.proof.next);
   return [
     '<h2>What this proves</h2>',
-    renderList(summarizeProof(result).map(({ label, text }) => `${label}: ${text}`)),
+    renderLabeledList(summarizeProof(result)),
     ...(next ? [`<p>${escapeMarkup(next.lead)}</p><pre>${escapeMarkup(next.code)}</pre>`] : []),
   ];
 }
@@ -118,9 +140,6 @@ function renderStack(
   const { stack, findings, isFolded } = outline;
   const { stackName } = stack;
   const worse = getCombinedVerdict(stack);
-  const prediction = [explainAwsDifference(stack, findings), describePrediction(stack)].filter(
-    (line) => line !== undefined,
-  );
   const failures = renderFailedResources(outline, filterReason);
   const reason = filterReason(findStackReason(stack));
   const notes = findings.filter(({ severity }) => severity === 'note');
@@ -139,12 +158,15 @@ function renderStack(
     status,
     statusReason ?? '',
   ]);
+  const isHeadline = outlineTotals(result) === undefined;
+  const heading = isHeadline ? 'h1' : 'h2';
   const body = [
     `<header class="${worse}">`,
-    `<h2><span class="${worse}">${formatCombinedVerdict(stack)}</span> ${escapeMarkup(stackName)}</h2>`,
-    ...[formatStackSummary(stack, result), ...prediction].map(
+    `<${heading}><span class="${worse}">${formatCombinedVerdict(stack)}</span> ${escapeMarkup(stackName)}</${heading}>`,
+    ...[formatStackSummary(stack, result), ...explainStack(outline, result)].map(
       (text) => `<p>${escapeMarkup(text)}</p>`,
     ),
+    isHeadline ? renderLabeledList(summarizeInputs(result)) : '',
     '</header>',
     ...(reason === undefined ? [] : [`<pre>${escapeMarkup(reason)}</pre>`]),
     renderAll(findings.filter((finding) => !notes.includes(finding))),

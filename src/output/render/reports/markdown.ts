@@ -1,20 +1,19 @@
 import type { FindingResult, ResultDocument, Verdict } from '../../result/index.ts';
 import { groupResources } from '../constructs.ts';
 import { formatFix } from '../fix-text.ts';
-import { describeNextStep, summarizeProof } from '../proof-text.ts';
+import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText } from '../text.ts';
-import {
-  describePrediction,
-  explainAwsDifference,
-  formatCombinedVerdict,
-  getCombinedVerdict,
-} from '../verdict-text.ts';
+import { formatCombinedVerdict, getCombinedVerdict } from '../verdict-text.ts';
+import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkdown, toCodeBlock, toCodeSpan } from './markup.ts';
 import {
   createReasonFilter,
+  explainStack,
+  listUnassignedFindings,
   outlineStacks,
+  outlineTotals,
   type ReasonFilter,
   type StackOutline,
 } from './outline.ts';
@@ -33,7 +32,12 @@ export function renderMarkdownReport(result: ResultDocument): string {
   const skipped = describeSkippedStacks(result).map(
     ({ stackName, why }) => `## ⏭️ ${escapeMarkdown(stackName)}: skipped\n\n${escapeMarkdown(why)}`,
   );
-  if (result.stacks.length + skipped.length === 0) return 'Nothing to do.\n';
+  const unassigned = listUnassignedFindings(result).map(renderFinding);
+  if (
+    result.stacks.length + skipped.length + unassigned.length === 0 &&
+    result.verdict === 'stable'
+  )
+    return 'Nothing to do.\n';
   const filterReason = createReasonFilter(
     result.diagnosis.flatMap((finding) => [
       finding.title,
@@ -50,16 +54,47 @@ export function renderMarkdownReport(result: ResultDocument): string {
       renderCollapsible(pluralize(folded.length, 'stable stack'), [folded.join('\n\n')]),
     );
   }
-  const assumed = result.assumptions.map((text) => `- ${escapeMarkdown(sanitizeText(text))}`);
-  const closing = assumed.length === 0 ? [] : [renderCollapsible('Assumptions', assumed)];
-  return `${[...sections, ...renderProof(result), ...closing].join('\n\n')}\n`;
+  const appendices = listAppendices(result).map(({ title, items }) =>
+    renderCollapsible(
+      title,
+      items.map((text) => `- ${escapeMarkdown(sanitizeText(text))}`),
+    ),
+  );
+  const blocks = [
+    ...renderTotals(result),
+    ...sections,
+    ...unassigned,
+    ...renderProof(result),
+    ...appendices,
+  ];
+  return `${blocks.join('\n\n')}\n`;
+}
+
+function renderTotals(result: ResultDocument): readonly string[] {
+  const totals = outlineTotals(result);
+  if (totals === undefined) return [];
+  const hasWarnings = result.diagnosis.some(({ severity }) => severity === 'warning');
+  return [
+    `# ${getVerdictIcon(result.verdict, hasWarnings)} ${totals.verdict.toUpperCase()}`,
+    escapeMarkdown(totals.text),
+    renderInputs(result),
+  ];
+}
+
+/** A quotation keeps this list apart from the list of findings that can follow it. */
+function renderInputs(result: ResultDocument): string {
+  return summarizeInputs(result)
+    .map((item) => `> ${renderLabeled(item)}`)
+    .join('\n');
+}
+
+function renderLabeled({ label, text }: LabeledText): string {
+  return `- **${label}:** ${escapeMarkdown(sanitizeText(text))}`;
 }
 
 function renderProof(result: ResultDocument): readonly string[] {
   if (result.proof === undefined) return [];
-  const items = summarizeProof(result).map(
-    ({ label, text }) => `- **${label}:** ${escapeMarkdown(sanitizeText(text))}`,
-  );
+  const items = summarizeProof(result).map(renderLabeled);
   const next = result.proof.next && describeNextStep(result.proof.next);
   return [
     '## What this proves',
@@ -78,13 +113,12 @@ function renderStack(
   const hasWarnings = findings.some(({ severity }) => severity === 'warning');
   const resources = renderResources(outline, filterReason);
   const reason = filterReason(findStackReason(stack));
-  const prediction = [explainAwsDifference(stack, findings), describePrediction(stack)].filter(
-    (line) => line !== undefined,
-  );
+  const isHeadline = outlineTotals(result) === undefined;
   return [
-    `## ${getVerdictIcon(getCombinedVerdict(stack), hasWarnings)} ${name}: ${formatCombinedVerdict(stack)}`,
+    `${isHeadline ? '#' : '##'} ${getVerdictIcon(getCombinedVerdict(stack), hasWarnings)} ${name}: ${formatCombinedVerdict(stack)}`,
     escapeMarkdown(formatStackSummary(stack, result)),
-    ...prediction.map(escapeMarkdown),
+    ...explainStack(outline, result).map(escapeMarkdown),
+    ...(isHeadline ? [renderInputs(result)] : []),
     ...(reason === undefined ? [] : [`> ${escapeMarkdown(reason)}`]),
     ...findings.map(renderFinding),
     ...resources,

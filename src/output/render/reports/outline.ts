@@ -8,7 +8,14 @@ import {
 } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 import { sanitizeText } from '../text.ts';
-import { getCombinedVerdict } from '../verdict-text.ts';
+import {
+  describePrediction,
+  describeTotals,
+  explainAwsDifference,
+  explainVerdict,
+  getCombinedVerdict,
+  needsTotals,
+} from '../verdict-text.ts';
 import { listFindingsBySeverity } from './summaries.ts';
 
 export interface StackOutline {
@@ -20,6 +27,12 @@ export interface StackOutline {
   readonly failed: readonly FailedResource[];
 }
 
+/** The headline of a report as a whole. */
+export interface Totals {
+  readonly verdict: string;
+  readonly text: string;
+}
+
 export interface FailedResource extends Pick<ResourceResult, 'logicalId' | 'type' | 'status'> {
   readonly name: string;
   readonly reason: string | null;
@@ -27,6 +40,31 @@ export interface FailedResource extends Pick<ResourceResult, 'logicalId' | 'type
 
 /** CloudFormation's reason for a resource that it stopped because another one failed. */
 const CANCELLED = /^Resource (creation|update) cancelled$/;
+
+/** Returns undefined if the heading of the only stack is the headline. */
+export function outlineTotals(result: ResultDocument): Totals | undefined {
+  const { base, verdict } = result;
+  if (!needsTotals(result)) return undefined;
+  return {
+    verdict: base?.deployed === false ? 'base failed' : verdict,
+    text: describeTotals(result),
+  };
+}
+
+/** Returns the sentences that explain a stack's verdict and its prediction. */
+export function explainStack({ stack, findings }: StackOutline, result: ResultDocument): string[] {
+  return [
+    stack.verdict === 'undetermined' ? explainVerdict(stack, result) : undefined,
+    explainAwsDifference(stack, findings),
+    describePrediction(stack),
+  ].filter((line) => line !== undefined);
+}
+
+/** Returns the findings that are about none of the stacks. */
+export function listUnassignedFindings({ stacks, diagnosis }: ResultDocument): FindingResult[] {
+  const names = new Set(stacks.map(({ stackName }) => stackName));
+  return diagnosis.filter(({ stackName }) => !names.has(stackName));
+}
 
 /** Stacks with errors come first, then other unstable stacks, then stacks with warnings. */
 export function outlineStacks(result: ResultDocument): readonly StackOutline[] {

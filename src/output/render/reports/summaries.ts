@@ -5,7 +5,7 @@ import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { sanitizeText } from '../text.ts';
 import { formatIsoDuration } from '../time-text.ts';
-import { describeFailedRemoval, listCaveats } from '../verdict-text.ts';
+import { describeFailedRemoval, isRejected, listCaveats } from '../verdict-text.ts';
 
 /** Prefixes the title with the construct or logical ID unless it already contains it. */
 export function formatFindingTitle({ title, logicalId, constructPath }: FindingResult): string {
@@ -49,10 +49,11 @@ export function formatStackSummary(stack: StackResult, result: ResultDocument): 
 }
 
 /** For example, `ROLLBACK_COMPLETE after 41.5 s`. */
-function formatFinalStatus({ status, duration, verdict, serviceDeployment }: StackResult): string {
+function formatFinalStatus(stack: StackResult): string {
+  const { status, duration, serviceDeployment } = stack;
   if (serviceDeployment !== undefined) return serviceDeployment.summary;
   if (status === null) {
-    return verdict === 'invalid' ? 'Rejected; nothing was changed' : 'Static checks only';
+    return isRejected(stack) ? 'Rejected; nothing was changed' : 'Static checks only';
   }
   return duration === null ? status : `${status} after ${formatIsoDuration(duration)}`;
 }

@@ -130,7 +130,7 @@ test('markdown: shows the verdict and findings with location and hint, and escap
   const text = REPORTS.markdown(RESULT);
   assert.match(
     text,
-    /^## ❌ demo: failed\n\nROLLBACK\\_COMPLETE after 41.5 s; 1 error; 1 warning; containers not run\n/,
+    /^# ❌ demo: failed\n\nROLLBACK\\_COMPLETE after 41.5 s; 1 error; 1 warning; containers not run\n/,
   );
   assert.match(
     text,
@@ -142,7 +142,7 @@ test('markdown: shows the verdict and findings with location and hint, and escap
     REPORTS.markdown({ ...FAILING, diagnosis: [entity] }),
     /\*\*R&D \\&lt;b\\&gt; \\&\\#60;\*\*/,
   );
-  assert.match(REPORTS.markdown(STABLE), /^## ✅ demo: stable\n/);
+  assert.match(REPORTS.markdown(STABLE), /^# ✅ demo: stable\n/);
 });
 
 test('html: is a single page that escapes all external text', () => {
@@ -150,7 +150,7 @@ test('html: is a single page that escapes all external text', () => {
   assert.match(page, /^<!doctype html>/);
   assert.match(page, /a &lt;b&gt; &amp; &quot;c&quot;/);
   assert.doesNotMatch(page, /a <b>|<script|https?:|src=/);
-  for (const tag of ['article', 'details', 'table', 'ul', 'pre', 'h2', 'h3', 'p']) {
+  for (const tag of ['article', 'details', 'table', 'ul', 'pre', 'h1', 'dl', 'h3', 'p']) {
     const count = (pattern: string) => page.match(new RegExp(pattern, 'g'))?.length ?? 0;
     assert.equal(count(`<${tag}[ >]`), count(`</${tag}>`), tag);
   }

@@ -264,10 +264,7 @@ test('a local problem leaves the outcome on AWS open, unless that is known', () 
     verdict: 'failed',
   } as const;
   const said = (stack: Partial<StackResult>) => renderResult(withStack(FAILING, stack), brief);
-  assert.match(
-    said(here),
-    /^Inconclusive: unsupported feature, unknown value or local problem\.$/m,
-  );
+  assert.match(said(here), /^Inconclusive: the run does not show whether the stack stabilizes/m);
   assert.match(
     said({ ...here, onAws }),
     /^The local outcome does not indicate a problem on AWS\.$/m,
