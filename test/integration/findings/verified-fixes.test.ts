@@ -164,3 +164,25 @@ test('a fix refers to a parameter instead of its invented value', async (t) => {
   assert.match(line, /^verified/);
   assert.match(JSON.stringify(finding.fix?.patch), /"Resource":\[\{"Ref":"SecretArn"\}\]/);
 });
+
+test('a blocked health check of an unmapped port is one error about that port', async (t) => {
+  const files = toFiles({ Resources: createSite({ checkPort: 3000 }) }, {});
+  const { diagnosis } = await createRoutes(t, files).deploy();
+  assert.deepEqual(
+    diagnosis.map(({ severity, code, title }) => `${severity} ${code}: ${title}`),
+    ['error PORT-NOT-EXPOSED: Targets checks port 3000, which no container maps'],
+  );
+  assert.equal(diagnosis[0]?.fix?.summary, 'Set HealthCheckPort to traffic-port');
+});
+
+test('a blocked health check of a port that a container may use is a missing rule', async (t) => {
+  const mentioning = { Environment: [{ Name: 'ADMIN_PORT', Value: '3000' }] };
+  for (const [container, behavior] of [
+    [mentioning, {}],
+    [{}, ON_3000],
+  ] as const) {
+    const Resources = createSite({ checkPort: 3000, container });
+    const { diagnosis } = await createRoutes(t, toFiles({ Resources }, behavior)).deploy();
+    assert.equal(diagnosis[0]?.code, 'TASK-CANNOT-REACH');
+  }
+});

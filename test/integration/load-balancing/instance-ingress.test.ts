@@ -71,7 +71,7 @@ const rows: readonly { when: string; given: TemplateOptions; fails?: RegExp }[] 
       checkPort: 8081,
       ingress: rule(`FromPort: 8080, ToPort: 8080, ${FROM_BALANCER}`),
     },
-    fails: /Balancer cannot reach the tasks on port 8081/,
+    fails: /^Targets checks port 8081, which no container maps/,
   },
   {
     when: 'an NLB has no security group and the hosts allow the VPC',

@@ -7,6 +7,7 @@ import { suggestWaiting } from '../fixes/waiting.ts';
 import { replacePhysicalIds } from '../logical-names.ts';
 import { nameNetworkPath, summarizeRelatedFailures } from './network-path.ts';
 import { ownsProperty, type ServiceResources } from './service-snapshot.ts';
+import { explainUnusedCheckPort } from './unused-check-port.ts';
 
 const CODES: { readonly [Kind in PreconditionFailure['kind']]: FindingCode } = {
   network: 'TASK-CANNOT-REACH',
@@ -34,7 +35,8 @@ export function diagnosePreconditions(
   given?: ServiceResources,
 ): readonly RawFinding[] {
   if (failures.length === 0) return [];
-  const service = given ?? context.findServiceSnapshot(logicalId, atMs);
+  const snapshot = given ? undefined : context.findServiceSnapshot(logicalId, atMs);
+  const service = given ?? snapshot;
   const unfinished = context.listUnfinished(logicalId, atMs);
   const named = failures.map((failure) => ({
     ...failure,
@@ -42,6 +44,21 @@ export function diagnosePreconditions(
   }));
   return groupByFix(named).map(([failure, ...related]) => {
     const { kind, title, text, hint, reason, networkPath } = failure;
+    const unused = snapshot && explainUnusedCheckPort(snapshot, failure);
+    if (unused !== undefined) {
+      const { resource, path, ...explained } = unused;
+      const group = resource.logicalId;
+      return {
+        severity: 'error',
+        logicalId: group,
+        ...explained,
+        where: locateResource(context.findSource(group), group, path),
+        evidence: [
+          { source: 'task', atMs, text: reason },
+          { source: 'inference', atMs, text },
+        ],
+      };
+    }
     const [property] = [failure.statement, failure.at].flatMap((at) => {
       const owner = service?.resources.find((resource) => ownsProperty(resource, at));
       return owner && at ? [{ logicalId: owner.logicalId, path: at.path }] : [];

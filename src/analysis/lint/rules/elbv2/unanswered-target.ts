@@ -1,10 +1,5 @@
-import {
-  EXPRESS_SERVICE,
-  filterObjects,
-  isObject,
-  type JsonObject,
-} from '../../../../base/common/index.ts';
-import { hasUnknownPortVariable } from '../../../../input/images/index.ts';
+import { EXPRESS_SERVICE, filterObjects, isObject } from '../../../../base/common/index.ts';
+import { hasUnknownPortVariable, mayUsePort } from '../../../../input/images/index.ts';
 import {
   listTargetContainers,
   type TargetContainer,
@@ -61,13 +56,7 @@ function checkHealthPort({
 }: TargetContainer): LintProblem | undefined {
   const checkPort = Number(group?.properties['HealthCheckPort']);
   const containers = filterObjects(definition.properties['ContainerDefinitions']);
-  const mapsPort = ({ ContainerPort, HostPort, ContainerPortRange }: JsonObject) =>
-    ContainerPortRange !== undefined ||
-    [Number(ContainerPort), Number(HostPort)].includes(checkPort);
-  const isKnown =
-    hasUnknownPortVariable(spec) ||
-    containers.flatMap(({ PortMappings }) => filterObjects(PortMappings)).some(mapsPort) ||
-    containers.some((container) => mayConfigurePort(container, checkPort));
+  const isKnown = hasUnknownPortVariable(spec) || mayUsePort(containers, checkPort);
   if (group === undefined || !Number.isInteger(checkPort) || isKnown) return undefined;
   // Health checks use TCP or HTTP, so a UDP target needs another port for them.
   if (group.properties['Protocol'] === 'UDP') return undefined;
@@ -90,11 +79,4 @@ function checkHealthPath({ container, group }: TargetContainer): LintProblem | u
     title: `Container ${container.spec.name} does not serve the health check path ${path}`,
     hint: `The stock image ${container.spec.image} has no such page, so the target is unhealthy on AWS. Set HealthCheckPath to / until you use your own image${group.type === EXPRESS_SERVICE ? '' : ', or add 404 to the Matcher'}.`,
   };
-}
-
-/** Whether the container's settings mention the port or come from files that cannot be read here. */
-function mayConfigurePort(container: JsonObject, port: number): boolean {
-  const { Environment, Command, EntryPoint, EnvironmentFiles } = container;
-  const settings = JSON.stringify([Environment, Command, EntryPoint]);
-  return EnvironmentFiles !== undefined || new RegExp(`(?<!\\d)${port}(?!\\d)`).test(settings);
 }
