@@ -28,7 +28,7 @@ export function loadProject(request: CheckRequest): LoadedProject {
   const { config: file, environment } = request;
   const config = readProjectConfig(files.directory, { file, environment });
   const configured = applyProjectConfig(discovered, config, files);
-  const unselected = config?.environment ? [] : checkEnvironment(discovered, environment);
+  const unselected = config?.environment ? [] : checkEnvironment(discovered, environment, files);
   const project = { ...configured, choices: [...unselected, ...configured.choices] };
   return { project, files, listsImages: config?.settings.images !== undefined };
 }

@@ -1,7 +1,7 @@
 // Decides whether `--environment` names something in the project.
 
 import { isMisspelling, suggestName, UserError } from '../../base/common/index.ts';
-import type { Project, ProjectChoice, ProjectEnvironments } from './model.ts';
+import type { Project, ProjectChoice, ProjectEnvironments, ProjectFiles } from './model.ts';
 import { isExample } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
 import {
@@ -12,6 +12,10 @@ import {
   namesEnvironment,
   rankEnvironment,
 } from './path-words.ts';
+import { SAM_CONFIG } from './sam-config.ts';
+import { isTestData } from './test-data.ts';
+
+const SETTINGS_FILE = /\.(json|ya?ml|toml|properties|param(eter)?s|sh)$/i;
 
 /** @param templates - The sources of each checked template, by its path */
 export function listEnvironments(
@@ -52,13 +56,26 @@ function nameSources(template: string, all: readonly StackSettings[]) {
   });
 }
 
+/** An environment can exist without setting a parameter, as with an empty file. */
+function isMentioned(environment: string, files: ProjectFiles): boolean {
+  const listSections = (path: string) =>
+    (SAM_CONFIG.test(path) && files.read(path)?.match(/^(\[[\w-]+|[\w-]+:)/gm)) || [];
+  return files.paths.some(
+    (path) =>
+      SETTINGS_FILE.test(path) &&
+      [path, ...listSections(path)].some((text) => namesEnvironment(text, environment)) &&
+      !isTestData(path, files),
+  );
+}
+
 /**
- * @returns a choice if the name is accepted although no file has it
+ * @returns a choice if the name is accepted although it selects nothing
  * @throws UserError `InvalidOption` if it is misspelled, or if all files are for other environments
  */
 export function checkEnvironment(
   { environments }: Project,
   environment: string | undefined,
+  files: ProjectFiles,
 ): readonly ProjectChoice[] {
   if (environment === undefined || environments === undefined) return [];
   const { labels, names, acceptsOthers } = environments;
@@ -67,9 +84,9 @@ export function checkEnvironment(
   const intended = names.find(
     (name) => !isUsual && listSpellings(name).some((one) => isMisspelling(environment, one)),
   );
-  if (acceptsOthers && intended === undefined) {
+  if ((acceptsOthers && intended === undefined) || isMentioned(environment, files)) {
     const subject = `--environment ${environment}`;
-    const reason = 'no file is specific to it, so the general settings apply';
+    const reason = 'no template or parameter value is specific to it';
     return [{ kind: 'configuration', subject, chosen: null, reason }];
   }
   const suggestion = intended ?? (isUsual ? undefined : suggestName(environment, names));

@@ -49,6 +49,8 @@ export function matchParameterFiles(
     // Other files are candidates only because of their place, such as a lock file.
     const isLikely = LIKELY_PATH.test(path) || isMarked.has(path);
     const text = isLikely ? readOrMark(files, path) : (files.read(path) ?? '');
+    if (text.trim() === '' && /param/i.test(path))
+      markUnread(files, { path, reason: 'it is empty' });
     if (!text.match(/\w+/g)?.some((word) => names.has(word))) return [];
     if (text.length > TEXT_LENGTH_MAX) {
       if (isLikely) markUnread(files, { path, reason: 'it is too large for a parameter file' });

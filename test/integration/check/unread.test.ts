@@ -114,6 +114,7 @@ describe('a file that check cannot read and does not need', () => {
     ['params/dev/web.json', '{"Size": "512",}', { 'params/prod/web.json': SOUND }],
     ['params.example.json', '{"Size": ...}'],
     ['params.json', '{"Size": ${SIZE}}'],
+    ['params/prod.json', ''],
     ['web.properties', 'Size=512\nToken\n'],
     [
       'samconfig-dev.toml',
@@ -194,6 +195,8 @@ describe('--environment', () => {
     [templates, 'prod'],
     [colors, 'blue'],
     [{}, 'prod'],
+    [{ ...specific, 'params/qa/web.json': '{}' }, 'qa'],
+    [{ ...specific, 'samconfig.toml': '[qa.deploy.parameters]\ns3_prefix = "a"' }, 'qa'],
     [{ 'web.json': '', 'demo/web.json': WEB }, 'prod'],
     [{ ...specific, 'overcast-cfn.yml': 'environments: { edge: {} }' }, 'edge'],
     [{ ...specific, 'params/prod/web.json': '{"Size": "512",}' }, 'dev'],
