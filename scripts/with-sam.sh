@@ -1,19 +1,4 @@
 #!/usr/bin/env bash
 # Runs a command with aws-sam-translator on the PATH's python3: scripts/with-sam.sh npm run test:sam
-# SAM_VENV names a virtual environment to keep between runs. Installs Python on Debian, as root.
-set -euo pipefail
-
-version=1.115.0
-venv=${SAM_VENV:-}
-if [ -z "$venv" ]; then
-  venv=$(mktemp -d)
-  trap 'rm -rf "$venv"' EXIT
-fi
-python3 -c 'import ensurepip' 2>/dev/null || {
-  apt-get update -qq || true # an unreachable third-party source must not fail the run
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
-    -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 python3-venv
-}
-[ -x "$venv/bin/pip" ] || python3 -m venv "$venv"
-"$venv/bin/pip" install --quiet --disable-pip-version-check "aws-sam-translator==$version"
-PATH="$venv/bin:$PATH" "$@"
+# SAM_VENV names a virtual environment to keep between runs.
+PYTHON_VENV=${SAM_VENV:-} exec "$(dirname "$0")/with-python.sh" aws-sam-translator==1.115.0 "$@"

@@ -1,8 +1,10 @@
 /** Grants the calls that containers were observed to make. */
 import type { FindingFacts } from '../../base/findings/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
+import { ChangeWriter } from './change-writer.ts';
 import type { CdkResource, ConstructTree, SynthesizedStack } from './construct-tree.ts';
-import { ChangeWriter, toLiteral, toObject } from './source-code.ts';
+import { describeGrant } from './edits.ts';
+import { toLiteral, toObject } from './source-code.ts';
 
 type DeniedCalls = NonNullable<FindingFacts['deniedCalls']>;
 type Grant = DeniedCalls['grants'][number];
@@ -62,14 +64,19 @@ function grantCall(
   const method = GRANT_METHODS.find(([pattern]) => pattern.test(action))?.[1];
   if (target !== undefined && method !== undefined && !tree.isLowLevel(target)) {
     const code = `${writer.refer(target.owner)}.${method}(${writer.refer(role.owner)})`;
-    return writer.toStatement(`Grant ${action}`, code);
+    return writer.toStatement(`Grant ${action}`, code, describeGrant(method, target.owner, role));
   }
   const principal = writer.refer(role.owner);
   const arn = formatArn(tree, writer, grant, target);
   if (arn === undefined) return undefined;
   const statement = toObject({ actions: toLiteral([action]), resources: `[${arn}]` });
   const call = `addToPrincipalPolicy(new iam.PolicyStatement(${statement}))`;
-  return writer.toStatement(`Grant ${action}`, `${principal}.${call}`);
+  const scope =
+    target === undefined
+      ? grant.arn?.split(':').slice(5).join(':')
+      : target.owner + (grant.part ?? '');
+  const description = `Add a policy statement to ${role.owner} that allows ${action} on ${scope}`;
+  return writer.toStatement(`Grant ${action}`, `${principal}.${call}`, description);
 }
 
 /** Returns undefined if only a wildcard would do. */

@@ -6,6 +6,7 @@ import {
   type JsonObject,
   type JsonValue,
 } from '../../base/common/index.ts';
+import type { CdkChange } from '../../output/result/index.ts';
 
 export interface SynthesizedStack {
   readonly stackName: string;
@@ -45,8 +46,8 @@ export function toOwner(path: string): string {
 /** The resources of a CDK app, and the constructs that create them. */
 export class ConstructTree {
   readonly resources: readonly CdkResource[];
-  /** Unset for an app whose fixes are written in TypeScript. */
-  readonly language: 'python' | undefined;
+  /** The language of the app, if it is known. */
+  readonly language: CdkChange['appLanguage'];
   private readonly stacks: readonly SynthesizedStack[];
   private readonly classes: ReadonlyMap<string, string>;
 
@@ -54,7 +55,7 @@ export class ConstructTree {
   constructor(
     stacks: readonly SynthesizedStack[],
     classes: ReadonlyMap<string, string>,
-    language?: 'python',
+    language?: CdkChange['appLanguage'],
   ) {
     const declared = stacks.flatMap(listResources);
     this.language = language;

@@ -10,6 +10,8 @@ import {
 } from '../../base/common/index.ts';
 import type { FindingFacts, FixCandidate } from '../../base/findings/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
+import { ChangeWriter } from './change-writer.ts';
+import { CONNECTABLE_CLASSES } from './construct-members.ts';
 import {
   type CdkResource,
   type ConstructTree,
@@ -18,7 +20,7 @@ import {
   type SynthesizedStack,
 } from './construct-tree.ts';
 import { findPropertySource, formatTargetHealthCheck } from './properties.ts';
-import { ChangeWriter, toCamelCase, toLiteral, toObject } from './source-code.ts';
+import { describeValue, toCamelCase, toLiteral, toObject } from './source-code.ts';
 
 export type Edit = FixCandidate['edits'][number];
 
@@ -124,6 +126,7 @@ function override(
   return writer.toStatement(
     `Override ${path.at(-1)}`,
     `${writer.referToResource(resource)}.${call}`,
+    `On the CloudFormation resource of ${resource.owner}, override ${path.join('.')} with the JSON value ${JSON.stringify(value)}`,
   );
 }
 
@@ -141,7 +144,11 @@ export function addDependency(
     awaited.type === 'AWS::EFS::MountTarget' && tree.getClass(parent) === 'FileSystem'
       ? `${writer.refer(parent)}.mountTargetsAvailable`
       : writer.refer(awaited.owner);
-  return writer.toStatement('Add the dependency', `${waiter}.node.addDependency(${other})`);
+  return writer.toStatement(
+    'Add the dependency',
+    `${waiter}.node.addDependency(${other})`,
+    `Make ${isSafe ? resource.owner : resource.path} depend on ${awaited.owner}`,
+  );
 }
 
 /** Handles the properties that a construct sets through a method or a nested option. */
@@ -156,20 +163,18 @@ function translateCall(context: EditContext, edit: PropertyEdit): readonly CdkCh
   }
   if (resource.type === 'AWS::IAM::Role') return changeRole(context, edit);
   if (resource.type.endsWith('::TargetGroup') && /^(Health|Unhealthy|Matcher)/.test(String(name))) {
-    const call = `configureHealthCheck(${formatTargetHealthCheck(edited)})`;
-    return [
-      writer.toStatement('Change the health check', `${writer.refer(resource.owner)}.${call}`),
-    ];
+    const settings = formatTargetHealthCheck(edited);
+    if (settings === undefined) return undefined;
+    const code = `${writer.refer(resource.owner)}.configureHealthCheck(${settings})`;
+    const description = `Configure the health check of ${resource.owner} with ${describeValue(settings)}`;
+    return [writer.toStatement('Change the health check', code, description)];
   }
   if (name === 'Volumes' && /^(TransitEncryption|AuthorizationConfig)$/.test(String(path[3]))) {
     const volume = String(getAtPath(edited, [...path.slice(0, 2), 'Name']));
     const code = "{ transitEncryption: 'ENABLED', authorizationConfig: { iam: 'ENABLED' } }";
-    return [
-      {
-        ...writer.toProperty(resource.owner, 'efsVolumeConfiguration', code),
-        summary: `Add these settings to volume ${volume} of ${resource.owner}`,
-      },
-    ];
+    const subject = `volume ${volume} of ${resource.owner}`;
+    const note = ', keeping its other settings';
+    return [writer.toProperty(resource.owner, 'efsVolumeConfiguration', code, note, subject)];
   }
   const source = findPropertySource(tree, resource, path);
   if (source === undefined) return undefined;
@@ -216,7 +221,18 @@ function addResource(context: EditContext, resource: JsonValue): readonly CdkCha
     service === 's3'
       ? "addGatewayEndpoint('S3', { service: ec2.GatewayVpcEndpointAwsService.S3 })"
       : `addInterfaceEndpoint(${toLiteral(service)}, { service: new ec2.InterfaceVpcEndpointAwsService(${toLiteral(service)}) })`;
-  return [writer.toStatement('Add the VPC endpoint', `${writer.refer(parent.owner)}.${call}`)];
+  const description = describeEndpoint(service, service === 's3', parent);
+  return [
+    writer.toStatement(
+      'Add the VPC endpoint',
+      `${writer.refer(parent.owner)}.${call}`,
+      description,
+    ),
+  ];
+}
+
+export function describeEndpoint(service: string, isGateway: boolean, vpc: CdkResource): string {
+  return `Add ${isGateway ? 'a gateway' : 'an interface'} endpoint for ${service} to ${vpc.owner}`;
 }
 
 const HAS_DEFAULT_PORT = /^(Database(Instance|Cluster)|FileSystem)/;
@@ -224,7 +240,10 @@ const HAS_DEFAULT_PORT = /^(Database(Instance|Cluster)|FileSystem)/;
 /** Returns the construct whose `connections` control a security group. */
 function findConnectable(tree: ConstructTree, { owner }: CdkResource): string {
   const parent = getParent(owner);
-  return getId(owner).endsWith('SecurityGroup') && tree.getClass(parent) !== '' ? parent : owner;
+  const isConnectable = CONNECTABLE_CLASSES.some((name) =>
+    name.endsWith(`.${tree.getClass(parent)}`),
+  );
+  return getId(owner).endsWith('SecurityGroup') && isConnectable ? parent : owner;
 }
 
 /** The client's method adds the rules to its own stack, which avoids a cyclic reference. */
@@ -236,12 +255,14 @@ export function allowRemoteTraffic(
   const [client, server] = [rule.client, rule.server].map((name) => tree.findByName(stack, name));
   if (!client || !server || tree.isLowLevel(client) || tree.isLowLevel(server)) return [];
   const writer = new ChangeWriter(tree);
-  const connections = `${writer.refer(findConnectable(tree, client))}.connections`;
+  const source = findConnectable(tree, client);
+  const connections = `${writer.refer(source)}.connections`;
   const target = findConnectable(tree, server);
   const call = HAS_DEFAULT_PORT.test(tree.getClass(target))
     ? `allowToDefaultPort(${writer.refer(target)})`
     : `allowTo(${writer.refer(target)}, ec2.Port.tcp(${rule.port}))`;
-  return [writer.toStatement('Allow the connection', `${connections}.${call}`)];
+  const description = `In the connections of ${source}, allow TCP ${rule.port} to ${target}`;
+  return [writer.toStatement('Allow the connection', `${connections}.${call}`, description)];
 }
 
 /** A call with two constructs adds both the inbound and the outbound rule. */
@@ -258,15 +279,23 @@ function allowTraffic(
     stack,
     getMember(rule, isInbound ? 'SourceSecurityGroupId' : 'DestinationSecurityGroupId'),
   );
-  const finish = (code: string) => [writer.toStatement('Allow the connection', code)];
+  const ports = from === to ? from : `${from} to ${to}`;
+  const finish = (code: string, owner: string, traffic: string) => [
+    writer.toStatement(
+      'Allow the connection',
+      code,
+      `In the connections of ${owner}, allow TCP ${ports} ${traffic}`,
+    ),
+  ];
   if (peer !== undefined) {
     if (tree.isLowLevel(peer)) return undefined;
     const server = findConnectable(tree, isInbound ? group : peer);
     const target = writer.refer(server);
-    const client = writer.refer(findConnectable(tree, isInbound ? peer : group));
-    return HAS_DEFAULT_PORT.test(tree.getClass(server))
-      ? finish(`${target}.connections.allowDefaultPortFrom(${client})`)
-      : finish(`${target}.connections.allowFrom(${client}, ${port})`);
+    const client = findConnectable(tree, isInbound ? peer : group);
+    const call = HAS_DEFAULT_PORT.test(tree.getClass(server))
+      ? `allowDefaultPortFrom(${writer.refer(client)})`
+      : `allowFrom(${writer.refer(client)}, ${port})`;
+    return finish(`${target}.connections.${call}`, server, `from ${client}`);
   }
   const isCovered = edits.some(
     ({ value }) =>
@@ -274,13 +303,21 @@ function allowTraffic(
       tree.resolve(stack, getMember(value, 'SourceSecurityGroupId')).includes(group),
   );
   if (!isInbound && isCovered) return [];
-  const connections = `${writer.refer(findConnectable(tree, group))}.connections`;
+  const owner = findConnectable(tree, group);
+  const connections = `${writer.refer(owner)}.connections`;
+  const direction = isInbound ? 'from' : 'to';
   const method = isInbound ? 'allowFrom' : 'allowTo';
-  if (block === '0.0.0.0/0') return finish(`${connections}.${method}AnyIpv4(${port})`);
+  if (block === '0.0.0.0/0')
+    return finish(
+      `${connections}.${method}AnyIpv4(${port})`,
+      owner,
+      `${direction} any IPv4 address`,
+    );
   const [vpc] = tree.resolve(stack, block);
   if (vpc === undefined && typeof block !== 'string') return undefined;
   const range = vpc ? `${writer.refer(vpc.owner)}.vpcCidrBlock` : toLiteral(block);
-  return finish(`${connections}.${method}(ec2.Peer.ipv4(${range}), ${port})`);
+  const code = `${connections}.${method}(ec2.Peer.ipv4(${range}), ${port})`;
+  return finish(code, owner, `${direction} ${vpc ? "the VPC's CIDR block" : block}`);
 }
 
 /** The method that grants what a task needs from a resource, by the action's service. */
@@ -307,7 +344,14 @@ function changeRole(
   if (path[0] === 'ManagedPolicyArns') {
     const name = String(getMember(value, 'Fn::Sub') ?? value).replace(/^.*:policy\//, '');
     const call = `addManagedPolicy(iam.ManagedPolicy.fromAwsManagedPolicyName(${toLiteral(name)}))`;
-    return [writer.toStatement('Grant the permissions', `${writer.refer(resource.owner)}.${call}`)];
+    const description = `Add the AWS managed policy ${name} to ${resource.owner}`;
+    return [
+      writer.toStatement(
+        'Grant the permissions',
+        `${writer.refer(resource.owner)}.${call}`,
+        description,
+      ),
+    ];
   }
   if (path[0] !== 'Policies') return undefined;
   return filterObjects(getAtPath(value, ['PolicyDocument', 'Statement'])).flatMap(
@@ -331,14 +375,23 @@ function grantAction(
   const method = GRANT_METHODS[action.split(':')[0] ?? ''];
   if (target !== undefined && method !== undefined && !tree.isLowLevel(target)) {
     const code = `${writer.refer(findGrantable(target))}.${method}(${writer.refer(role.owner)})`;
-    return writer.toStatement(`Grant ${action}`, code);
+    return writer.toStatement(
+      `Grant ${action}`,
+      code,
+      describeGrant(method, findGrantable(target), role),
+    );
   }
   const pattern = getMember(arn, 'Fn::Sub');
   const text = pattern === undefined ? toLiteral(arn) : `cdk.Fn.sub(${toLiteral(pattern)})`;
   const resource = isObject(arn) && pattern === undefined ? `cdk.Token.asString(${text})` : text;
   const statement = toObject({ actions: toLiteral([action]), resources: `[${resource}]` });
   const call = `addToPrincipalPolicy(new iam.PolicyStatement(${statement}))`;
-  return writer.toStatement(`Grant ${action}`, `${writer.refer(role.owner)}.${call}`);
+  const description = `Add a policy statement to ${role.owner} that allows ${action} on ${JSON.stringify(arn)}`;
+  return writer.toStatement(`Grant ${action}`, `${writer.refer(role.owner)}.${call}`, description);
+}
+
+export function describeGrant(method: string, target: string, role: CdkResource): string {
+  return `Call ${method} on ${target}, with ${role.owner} as the grantee`;
 }
 
 /** The app uses a secret's attachment through the secret. */

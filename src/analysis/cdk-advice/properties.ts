@@ -7,8 +7,9 @@ import {
   type Path,
 } from '../../base/common/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
+import { ChangeWriter } from './change-writer.ts';
 import { type CdkResource, type ConstructTree, getId, getParent } from './construct-tree.ts';
-import { ChangeWriter, toCamelCase, toLiteral, toObject } from './source-code.ts';
+import { toCamelCase, toLiteral, toObject } from './source-code.ts';
 
 type Format = (value: JsonValue) => string | undefined;
 
@@ -30,6 +31,9 @@ const toPlain: Format = (value) => ([value].flat().some(isObject) ? undefined : 
 /** Formats an object from the template members that each of its properties stands for. */
 function formatMembers(members: { readonly [name: string]: readonly [string, Format] }): Format {
   return (value) => {
+    // Omitting a member that is an intrinsic function would remove it from the app.
+    const given = Object.values(members).map(([path]) => getAtPath(value, path.split('.')));
+    if (given.flat().some(isObject)) return undefined;
     const entries = Object.entries(members).map(([name, [path, format]]) => {
       const member = getAtPath(value, path.split('.'));
       return [name, member === undefined ? undefined : format(member)];
@@ -73,7 +77,8 @@ const formatAppRunnerCheckOptions = formatMembers({
 
 const formatAppRunnerCheck: Format = (value) => {
   const method = getMember(value, 'Protocol') === 'HTTP' ? 'http' : 'tcp';
-  return `apprunner.HealthCheck.${method}(${formatAppRunnerCheckOptions(value)})`;
+  const options = formatAppRunnerCheckOptions(value);
+  return options && `apprunner.HealthCheck.${method}(${options})`;
 };
 
 function formatAppRunnerSize(className: string): Format {
@@ -233,7 +238,10 @@ const PROPERTIES: { readonly [type: string]: { readonly [path: string]: Property
     },
     PortMappings: {
       name: 'portMappings',
-      format: (value) => `[${filterObjects(value).map(formatPortMapping).join(', ')}]`,
+      format(value) {
+        const mappings = filterObjects(value).map(formatPortMapping);
+        return mappings.includes(undefined) ? undefined : `[${mappings.join(', ')}]`;
+      },
     },
     Memory: {
       name: 'memoryLimitMiB',

@@ -105,6 +105,10 @@ class PythonConverter {
   }
 
   private convertCallArgument(method: string): string {
+    // A method with a variable number of structs takes each as an object.
+    if (method === 'addMountPoints' && this.accept('{')) {
+      return `ecs.MountPoint(${this.convertMembers()})`;
+    }
     return !DATA_METHODS.test(method) && this.accept('{')
       ? this.convertMembers()
       : this.convertExpression();

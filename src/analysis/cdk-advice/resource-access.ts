@@ -1,8 +1,10 @@
 /** Advice for a service that may not use, or cannot reach, a resource that it is configured with. */
 import type { Finding } from '../../base/findings/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
+import { ChangeWriter } from './change-writer.ts';
 import type { CdkResource, ConstructTree } from './construct-tree.ts';
-import { ChangeWriter, toLiteral } from './source-code.ts';
+import { describeEndpoint, describeGrant } from './edits.ts';
+import { toLiteral } from './source-code.ts';
 
 interface AccessProblem {
   readonly tree: ConstructTree;
@@ -29,7 +31,11 @@ function grantResources({ tree, finding, resource }: AccessProblem): readonly Cd
     const writer = new ChangeWriter(tree);
     const code = `${writer.refer(target.owner)}.${method}(${writer.refer(role.owner)})`;
     const note = others.length === 0 ? '' : ', with the method that fits what the application does';
-    return writer.toStatement(`Grant access to ${target.owner}${note}`, code);
+    return writer.toStatement(
+      `Grant access to ${target.owner}${note}`,
+      code,
+      `${describeGrant(String(method), target.owner, role)}${note}`,
+    );
   });
 }
 
@@ -42,5 +48,8 @@ function addServiceEndpoint({ tree, finding, resource }: AccessProblem): readonl
     ? `addGatewayEndpoint(${id}, { service: ec2.GatewayVpcEndpointAwsService.${missing.service.toUpperCase()} })`
     : `addInterfaceEndpoint(${id}, { service: new ec2.InterfaceVpcEndpointAwsService(${id}) })`;
   const writer = new ChangeWriter(tree);
-  return [writer.toStatement('Add the VPC endpoint', `${writer.refer(vpc.owner)}.${call}`)];
+  const description = describeEndpoint(missing.service, missing.isGateway, vpc);
+  return [
+    writer.toStatement('Add the VPC endpoint', `${writer.refer(vpc.owner)}.${call}`, description),
+  ];
 }

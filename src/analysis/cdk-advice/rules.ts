@@ -9,10 +9,11 @@ import {
 } from '../../base/common/index.ts';
 import type { Finding, FindingCode } from '../../base/findings/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
+import { ChangeWriter } from './change-writer.ts';
 import { type CdkResource, type ConstructTree, getParent } from './construct-tree.ts';
 import { addDependency, findGrantable, translateEdits } from './edits.ts';
 import { findContainer, findCreator, findPropertySource } from './properties.ts';
-import { ChangeWriter, toLiteral, toObject } from './source-code.ts';
+import { toLiteral, toObject } from './source-code.ts';
 
 /** A finding, and the property that it points to. */
 export interface Problem {
@@ -131,7 +132,10 @@ function changeDockerfile(
   const container = findContainer(tree, resource, Number(path[1]));
   const constructPath = tree.findPattern(container) ?? container;
   const summary = `In the Dockerfile of ${container}, ${instruction}`;
-  return [{ kind: 'dockerfile', constructPath, summary, ...(code !== undefined && { code }) }];
+  const recipe = { recipe: 'Dockerfile', recipeVerified: false };
+  return [
+    { kind: 'dockerfile', constructPath, summary, ...(code !== undefined && { code }), ...recipe },
+  ];
 }
 
 function listenOnAllAddresses(problem: Problem): readonly CdkChange[] {
@@ -170,13 +174,20 @@ function mountVolume({ tree, finding, resource, path }: Problem): readonly CdkCh
   const container = getAtPath(resource.properties, [...path.slice(0, 2), 'Name']);
   const name = `${container}${containerPath}`.replace(/[^\w-]+/g, '-');
   const mount = toLiteral({ sourceVolume: name, containerPath, readOnly: false });
-  const write = (summary: string, call: string) => {
-    const writer = new ChangeWriter(tree);
-    return writer.toStatement(summary, `${writer.refer(resource.owner)}.${call}`);
-  };
+  const writer = new ChangeWriter(tree);
+  const definition = writer.refer(resource.owner);
+  const found = writer.adaptAssertion(`${definition}.findContainer(${toLiteral(container)})!`);
   return [
-    write('Add a volume', `addVolume(${toLiteral({ name })})`),
-    write('Mount it', `findContainer(${toLiteral(container)})!.addMountPoints(${mount})`),
+    writer.toStatement(
+      'Add a volume',
+      `${definition}.addVolume(${toLiteral({ name })})`,
+      `Add a volume named ${name} to ${resource.owner}`,
+    ),
+    writer.toStatement(
+      'Mount it',
+      `${found}.addMountPoints(${mount})`,
+      `Mount it at ${containerPath} in container ${container}, with write access`,
+    ),
   ];
 }
 
@@ -198,10 +209,12 @@ function buildForAmd64(problem: Problem): readonly CdkChange[] {
   const { tree, resource } = problem;
   const code = 'cdk.aws_ecr_assets.Platform.LINUX_AMD64';
   const [asset, ...others] = tree.listByClass('DockerImageAsset');
-  const change = new ChangeWriter(tree).toProperty(asset ?? resource.owner, 'platform', code);
-  if (asset !== undefined && others.length === 0) return [change];
-  const summary = `Set platform on the DockerImageAsset that ${resource.owner} uses`;
-  return [{ ...change, constructPath: resource.owner, summary }];
+  const writer = new ChangeWriter(tree);
+  if (asset !== undefined && others.length === 0)
+    return [writer.toProperty(asset, 'platform', code)];
+  const subject = `the DockerImageAsset that ${resource.owner} uses`;
+  const change = writer.toProperty(asset ?? resource.owner, 'platform', code, '', subject);
+  return [{ ...change, constructPath: resource.owner }];
 }
 
 /** Uses the generated key that is closest to the requested one, or the whole of a plain secret. */
@@ -309,7 +322,9 @@ function addCapacity({ tree, resource }: Problem): readonly CdkChange[] {
   if (cluster === undefined || tree.isLowLevel(cluster) || hasGroups) return [];
   const writer = new ChangeWriter(tree);
   const call = "addCapacity('Capacity', { instanceType: new ec2.InstanceType('t3.medium') })";
-  return [writer.toStatement('Add container instances', `${writer.refer(cluster.owner)}.${call}`)];
+  const code = `${writer.referToCluster(cluster.owner)}.${call}`;
+  const description = `Call addCapacity on ${cluster.owner}, with an instance type such as t3.medium`;
+  return [writer.toStatement('Add container instances', code, description)];
 }
 
 function useFreePriority(problem: Problem): readonly CdkChange[] {

@@ -17,28 +17,23 @@ import { keepExport, restoreId, undoCostlyChange } from './updates.ts';
 const GENERATED_ID =
   /"[^"]*"|\$\{[^}]*\}|(?<![\w/:-])((?:[\w-]+\/)?[A-Za-z\d]+[\dA-F]{8})(?:-\w{12}-\w{6})?(?![\w-])/g;
 
+/** A hint's example uses general variable names, so the code for this app replaces it. */
+const EXAMPLE_CALL = /: in the CDK, call .*?\)(?=\.( |$))/;
+
 /** Names constructs by path, and adds the change to make in the app. */
 export function translateFindings(
   tree: ConstructTree,
   findings: readonly Finding[],
 ): readonly Finding[] {
-  const problems = findings.flatMap((finding) => locateProblem(tree, finding) ?? []);
   return findings.map((finding) => {
     const stack = tree.findStack(finding.stackName);
     if (stack === undefined) return finding;
-    const problem = problems.find((candidate) => candidate.finding === finding);
-    const replacement = problem && findUnderlyingProblem(problem, problems);
-    const changes = problem ? suggestChanges(replacement ?? problem) : keepExport(tree, finding);
-    const { language } = tree;
-    const cdkFix = changes.map((change) =>
-      language === undefined || change.kind === 'dockerfile' ? change : { ...change, language },
-    );
-    const { fix, suggestedFix, ...renamed } = renameResources(tree, stack, finding);
+    const problem = locateProblem(tree, finding);
+    const cdkFix = problem ? suggestChanges(problem) : keepExport(tree, finding);
     const constructPath = finding.constructPath ?? tree.find(stack, finding.logicalId)?.path;
+    const hint = cdkFix.length > 0 ? finding.hint?.replace(EXAMPLE_CALL, '') : undefined;
     return {
-      ...renamed,
-      ...(fix && replacement === undefined && { fix }),
-      ...(suggestedFix && replacement === undefined && { suggestedFix }),
+      ...renameResources(tree, stack, hint === undefined ? finding : { ...finding, hint }),
       ...(constructPath !== undefined && { constructPath }),
       ...(cdkFix.length > 0 && { cdkFix }),
     };
@@ -50,23 +45,6 @@ function locateProblem(tree: ConstructTree, finding: Finding): Problem | undefin
   const [section, logicalId, attribute, ...path] = finding.where?.path ?? [];
   const resource = tree.find(stack, section === 'Resources' ? `${logicalId}` : finding.logicalId);
   return resource && { tree, finding, resource, path: attribute === 'Properties' ? path : [] };
-}
-
-/** The CDK opens the traffic port. Opening a health check port that no container maps is no fix. */
-function findUnderlyingProblem(
-  { finding }: Problem,
-  problems: readonly Problem[],
-): Problem | undefined {
-  if (finding.code !== 'TASK-CANNOT-REACH') return undefined;
-  const values = (finding.remedies ?? []).flatMap(({ edits }) => edits.map(({ value }) => value));
-  const ports = values.map((value) => String(getAtPath(value, ['FromPort'])));
-  return problems.find(
-    ({ finding: { code, stackName }, resource, path }) =>
-      code === 'PORT-NOT-EXPOSED' &&
-      stackName === finding.stackName &&
-      path[0] === 'HealthCheckPort' &&
-      ports.includes(String(resource.properties['HealthCheckPort'])),
-  );
 }
 
 /** Prefers the fix that was tried, then a rule, then an untried candidate, then the property's name. */
@@ -151,7 +129,9 @@ function renameResources(tree: ConstructTree, stack: SynthesizedStack, finding: 
         ? { ...item, text: rename(item.text) }
         : item,
     ),
-    ...(hint !== undefined && { hint: rename(tree.language ? toPythonCalls(hint) : hint) }),
+    ...(hint !== undefined && {
+      hint: rename(tree.language === 'python' ? toPythonCalls(hint) : hint),
+    }),
     // A report can only name the constructs of the finding's own stack.
     ...(networkPath && {
       networkPath: networkPath.map((hop) => ({

@@ -1,10 +1,11 @@
 import type { Finding } from '../../base/findings/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
+import { ChangeWriter } from './change-writer.ts';
 import { type ConstructTree, getId, getParent } from './construct-tree.ts';
 import { translateEdits } from './edits.ts';
 import { findPropertySource, nameProperty } from './properties.ts';
 import type { Problem } from './rules.ts';
-import { ChangeWriter, toCamelCase, toLiteral } from './source-code.ts';
+import { toCamelCase, toLiteral } from './source-code.ts';
 
 /** Suggests the change that avoids the data loss or downtime of an update. */
 export function undoCostlyChange(problem: Problem): readonly CdkChange[] {
@@ -42,13 +43,25 @@ export function restoreId({ tree, finding, resource }: Problem): readonly CdkCha
   let [old, path] = [finding.facts?.deployed?.constructPath ?? resource.path, resource.path];
   if (old === path) {
     const writer = new ChangeWriter(tree);
-    const code = `${writer.referToResource(resource)}.overrideLogicalId(${toLiteral(finding.facts?.deployed?.logicalId ?? finding.logicalId)})`;
-    return [writer.toStatement('If the construct was renamed, keep its logical ID', code)];
+    const id = finding.facts?.deployed?.logicalId ?? finding.logicalId;
+    const code = `${writer.referToResource(resource)}.overrideLogicalId(${toLiteral(id)})`;
+    const description = `If ${resource.owner} was renamed, override its logical ID with ${id}`;
+    return [
+      writer.toStatement('If the construct was renamed, keep its logical ID', code, description),
+    ];
   }
   while (getId(old) === getId(path)) [old, path] = [getParent(old), getParent(path)];
   if (getParent(old) !== getParent(path)) {
     const summary = `If the constructs in ${path} were moved from ${old}, move them back`;
-    return [{ kind: 'id', constructPath: path, summary }];
+    return [
+      {
+        kind: 'id',
+        constructPath: path,
+        summary,
+        recipe: 'Construct.scope',
+        recipeVerified: false,
+      },
+    ];
   }
   const summary = `If ${path} is ${old} renamed, restore its construct ID`;
   return [new ChangeWriter(tree).toId(path, summary, getId(old))];
@@ -66,6 +79,7 @@ export function keepExport(tree: ConstructTree, finding: Finding): readonly CdkC
   const writer = new ChangeWriter(tree);
   const attribute = name.slice(resource.logicalId.length);
   const value = `${writer.referToResource(resource)}.${attribute === '' ? 'ref' : `getAtt(${toLiteral(attribute)})`}`;
-  const code = `cdk.Stack.of(${writer.refer(resource.owner)}).exportValue(${value})`;
-  return [writer.toStatement('Keep the export for one more deployment', code)];
+  const code = `${writer.referToStack(resource.owner)}.exportValue(${value})`;
+  const description = `For one more deployment, pass the ${attribute || 'Ref'} value of ${resource.owner} to exportValue of its stack`;
+  return [writer.toStatement('Keep the export for one more deployment', code, description)];
 }

@@ -12,8 +12,19 @@ export interface CdkChange {
   readonly summary: string;
   /** Source of the app or the Dockerfile, if known. `<…>` marks a value that only you know. */
   readonly code?: string;
-  /** Set for a change to a Python app. Changes to other apps are in TypeScript. */
-  readonly language?: 'python';
+  /** The language of `code`. If absent, the code is TypeScript, without its types for a JavaScript app. */
+  readonly language?: 'python' | 'typescript';
+  /** The language of the app, if its `cdk.json` shows it. */
+  readonly appLanguage?: 'typescript' | 'javascript' | 'python' | 'java' | 'dotnet' | 'go';
+  /** The change in words. Set if `code` is not in the language of the app. */
+  readonly description?: string;
+  /** The kind of change: a class with its property or method, such as `Connections.allowFrom`. */
+  readonly recipe?: string;
+  /**
+   * Whether code of this kind is tested with the real CDK in TypeScript and Python. The code is a
+   * verified fix only if this is true for every change, and the finding has a `fix`.
+   */
+  readonly recipeVerified?: boolean;
   /** The construct path that each variable in `code` stands for. */
   readonly variables?: { readonly [name: string]: string };
 }

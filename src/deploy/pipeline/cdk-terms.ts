@@ -4,7 +4,7 @@ import type { SynthesizedStack } from '../../analysis/cdk-advice/index.ts';
 import { parseObject } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import {
-  hasPythonApp,
+  findAppLanguage,
   readConstructClasses,
   readConstructPaths,
 } from '../../input/assembly/index.ts';
@@ -33,8 +33,7 @@ export async function toCdkTerms(
   }));
   const classes = first.fromAssembly ? readConstructClasses(first.template.file) : new Map();
   const stacks = [...roots, ...readNestedStacks(findings, roots)];
-  const language = hasPythonApp(first.template.file) ? 'python' : undefined;
-  const tree = new ConstructTree(stacks, classes, language);
+  const tree = new ConstructTree(stacks, classes, findAppLanguage(first.template.file));
   return reports.map((report) => ({
     ...report,
     findings: translateFindings(tree, report.findings),

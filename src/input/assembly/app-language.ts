@@ -2,13 +2,37 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { readMetadata } from './construct-sources.ts';
 
-const PYTHON_COMMAND = /\.py\b|\b(python[\d.]*|uv|poetry|pipenv|pdm)(\.exe)?\s/;
+type AppLanguage = 'typescript' | 'javascript' | 'python' | 'java' | 'dotnet' | 'go';
 
-/** Whether the nearest `cdk.json` above a synthesized template runs a Python app. */
-export function hasPythonApp(templateFile: string): boolean {
+const COMMANDS: readonly (readonly [RegExp, AppLanguage])[] = [
+  [/\.py\b|\b(python[\d.]*|uv|poetry|pipenv|pdm)(\.exe)?\s/, 'python'],
+  [/\.jar\b|\b(mvnw?|gradlew?|java|sbt)(\.\w{3})?\s/, 'java'],
+  [/\bdotnet(\.exe)?\s/, 'dotnet'],
+  [/\bgo(\.exe)?\s/, 'go'],
+  [/\.[cm]?ts\b|\b(ts-node|tsx|tsc)\b/, 'typescript'],
+];
+
+/** These decide if the command is a script or a compiled program. */
+const PROJECT_FILES: readonly (readonly [string, AppLanguage])[] = [
+  ['tsconfig.json', 'typescript'],
+  ['pom.xml', 'java'],
+  ['build.gradle', 'java'],
+  ['build.gradle.kts', 'java'],
+  ['go.mod', 'go'],
+];
+
+/** Returns the language of the app that the nearest `cdk.json` above a synthesized template runs. */
+export function findAppLanguage(templateFile: string): AppLanguage | undefined {
   for (let folder = dirname(resolve(templateFile)); ; folder = dirname(folder)) {
     const file = join(folder, 'cdk.json');
-    if (existsSync(file)) return PYTHON_COMMAND.test(String(readMetadata(file)['app']));
-    if (dirname(folder) === folder) return false;
+    if (existsSync(file)) return identifyLanguage(String(readMetadata(file)['app']), folder);
+    if (dirname(folder) === folder) return undefined;
   }
+}
+
+function identifyLanguage(command: string, folder: string): AppLanguage | undefined {
+  const named = COMMANDS.find(([pattern]) => pattern.test(command))?.[1];
+  if (named !== undefined) return named;
+  const project = PROJECT_FILES.find(([name]) => existsSync(join(folder, name)))?.[1];
+  return project !== 'typescript' && /\.[cm]?js\b/.test(command) ? 'javascript' : project;
 }

@@ -1,7 +1,7 @@
 import type { EvidenceResult, FindingResult } from '../result/index.ts';
 import { omitResourceStep } from './constructs.ts';
 import { findErrorEvidence } from './error-evidence.ts';
-import { formatFix } from './fix-text.ts';
+import { formatFix, omitRepeatedCode } from './fix-text.ts';
 import { formatOrigins } from './origin-text.ts';
 import type { RenderContext } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity } from './severities.ts';
@@ -42,7 +42,7 @@ export function renderFindings(findings: readonly FindingResult[], page: RenderC
 }
 
 function renderList(findings: readonly FindingResult[], page: RenderContext): string[] {
-  return findings.flatMap((finding) => ['', ...renderFinding(finding, page)]);
+  return omitRepeatedCode(findings).flatMap((finding) => ['', ...renderFinding(finding, page)]);
 }
 
 /** Text from AWS and from containers stays as it is. */
@@ -61,6 +61,7 @@ function shortenPaths(finding: FindingResult, { shortenPaths }: RenderContext): 
       cdkFix: cdkFix.map(({ summary, variables = {}, ...change }) => ({
         ...change,
         summary: shortenPaths(summary),
+        ...(change.description && { description: shortenPaths(change.description) }),
         variables: Object.fromEntries(
           Object.entries(variables).map(([name, path]) => [name, shortenPaths(path)]),
         ),

@@ -13,27 +13,34 @@ const COMMENT_WIDTH = 72;
 
 /** A finding's fix, as every output format shows it. */
 export interface FixText {
-  /** `✓` if a trial deployment verified the fix. */
+  /** `✓` if a trial deployment verified the fix, and any CDK code is of a verified kind. */
   readonly mark: '✓' | '→';
   readonly text: string;
-  readonly language: 'diff' | 'ts' | 'python';
+  readonly language: 'diff' | 'ts' | 'python' | 'text';
   readonly lines: readonly string[];
 }
 
+/** Replaces CDK code that an earlier finding shows with a reference to it. */
+export function omitRepeatedCode(findings: readonly FindingResult[]): readonly FindingResult[] {
+  const shown = new Set<string>();
+  const omitRepeat = (change: CdkChange): CdkChange => {
+    const { code, ...rest } = change;
+    const key = JSON.stringify([change.constructPath, code, change.variables]);
+    const isRepeat = code !== undefined && shown.has(key);
+    shown.add(key);
+    return isRepeat ? { ...rest, summary: `${change.summary}, as shown above` } : change;
+  };
+  return findings.map((finding) =>
+    finding.cdkFix ? { ...finding, cdkFix: finding.cdkFix.map(omitRepeat) } : finding,
+  );
+}
+
 /** Prefers the change to a CDK app, because its template is generated. */
-export function formatFix({ fix, suggestedFix, cdkFix }: FindingResult): FixText | undefined {
+export function formatFix(finding: FindingResult): FixText | undefined {
+  const { fix, suggestedFix, cdkFix } = finding;
+  if (cdkFix !== undefined) return formatCdkFix(finding, cdkFix);
   const change = fix ?? suggestedFix;
   const mark = fix === undefined ? '→' : '✓';
-  if (cdkFix !== undefined) {
-    const lines = [...cdkFix.flatMap(renderCdkChange), ...renderFixDiff({ ...change, diff: '' })];
-    const summary = 'change the CDK app as follows';
-    const text =
-      fix === undefined
-        ? describeSuggestion(summary, suggestedFix?.reason ?? 'no trial deployment confirmed it')
-        : `Verified fix: ${summary}. With the equivalent template change, the stack is ${fix.tried.verdict} (${fix.tried.status}).`;
-    const language = cdkFix.find((one) => one.language)?.language ?? 'ts';
-    return { mark, text, language, lines };
-  }
   if (change === undefined) return undefined;
   const { summary, file, tried } = change;
   const located = file === undefined ? summary : `${summary} (in ${file})`;
@@ -48,16 +55,49 @@ function describeSuggestion(summary: string, reason: string): string {
   return `Suggested fix: ${summary}. Not verified: ${reason}.`;
 }
 
-function renderCdkChange({ kind, summary, code, language, variables = {} }: CdkChange): string[] {
+function formatCdkFix(
+  { fix, suggestedFix }: FindingResult,
+  changes: readonly CdkChange[],
+): FixText {
+  const isDescribed = changes.some(({ description }) => description !== undefined);
+  const isPython = changes.some((one) => (one.appLanguage ?? one.language) === 'python');
+  const language = isDescribed ? 'text' : isPython ? 'python' : 'ts';
+  const lines = [
+    ...changes.flatMap((change) => renderCdkChange(change, language)),
+    ...renderFixDiff({ ...(fix ?? suggestedFix), diff: '' }),
+  ];
+  const isAssumed = changes.some(
+    ({ kind, code, appLanguage }) => kind !== 'dockerfile' && code && !appLanguage && !isPython,
+  );
+  const summary = `change the CDK app as follows${isAssumed ? ' (TypeScript)' : ''}`;
+  if (fix === undefined) {
+    const reason = suggestedFix?.reason ?? 'no trial deployment confirmed it';
+    return { mark: '→', text: describeSuggestion(summary, reason), language, lines };
+  }
+  const outcome = `With the equivalent template change, the stack is ${fix.tried.verdict} (${fix.tried.status}).`;
+  if (changes.every(({ recipeVerified }) => recipeVerified)) {
+    return { mark: '✓', text: `Verified fix: ${summary}. ${outcome}`, language, lines };
+  }
+  const reason = isDescribed
+    ? 'CDK code is tested only in TypeScript and Python'
+    : 'this kind of change is not tested with the CDK';
+  return { mark: '→', text: `${describeSuggestion(summary, reason)} ${outcome}`, language, lines };
+}
+
+function renderCdkChange(change: CdkChange, language: FixText['language']): string[] {
+  const { kind, summary, code, description, variables = {} } = change;
+  const mark = kind === 'dockerfile' || language === 'python' ? '#' : '//';
+  const toComment = (text: string) =>
+    wrapText(text, 0, COMMENT_WIDTH).map((line) => `${mark} ${line}`);
+  const toNote = (text: string) =>
+    language === 'text' && kind !== 'dockerfile' ? wrapText(text, 0, CODE_WIDTH) : toComment(text);
+  if (code === undefined) return toNote(summary);
+  if (description !== undefined) return toNote(description);
   const creation = language === 'python' ? `…(self, ${code}, …)` : `new …(scope, ${code}, …)`;
-  const source = kind === 'id' && code !== undefined ? creation : code;
-  const lines = source === undefined ? [] : sanitizeText(source).split('\n');
+  const lines = sanitizeText(kind === 'id' ? creation : code).split('\n');
   const legend = Object.entries(variables).map(([name, path]) => `${name} is ${path}`);
-  const comments = [summary, ...(legend.length === 0 ? [] : [legend.join(', ')])];
   return [
-    ...comments
-      .flatMap((text) => wrapText(text, 0, COMMENT_WIDTH))
-      .map((line) => `${kind === 'dockerfile' || language === 'python' ? '#' : '//'} ${line}`),
+    ...[summary, ...(legend.length === 0 ? [] : [legend.join(', ')])].flatMap(toComment),
     ...(kind === 'dockerfile' ? lines : lines.flatMap((line) => layOutCode(line, CODE_WIDTH))),
   ];
 }

@@ -321,7 +321,7 @@ const CASES: { readonly [mistake: string]: Case } = {
     },
   },
   'a health check on an unmapped port': {
-    code: 'TASK-CANNOT-REACH',
+    code: 'PORT-NOT-EXPOSED',
     shows: "site.targetGroup.configureHealthCheck({ path: '/up', port: 'traffic-port' });",
     define: (source) =>
       addWeb(source, {}).targetGroup.configureHealthCheck({ path: '/up', port: '9000' }),
@@ -673,7 +673,7 @@ test('a Python app gets its fix in Python, with short paths and folded exports',
     /^ {4}# site is Front\/Site, db is Db\n {4}site\.service\.connections\.allow_to_default_port\(db\)$/m,
   );
   assert.match(text, /^ {2}\d+ outputs that the CDK generated for other stacks/m);
-  assert.doesNotMatch(text, /ExportsOutput|allowToDefaultPort/);
+  assert.doesNotMatch(text, /ExportsOutput|allowToDefaultPort|in the CDK, call/);
 });
 
 test('diff names added and removed constructs by path', async (t) => {

@@ -7,7 +7,7 @@ import type {
   ServiceResult,
 } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
-import { type FixText, formatFix } from '../fix-text.ts';
+import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
@@ -144,7 +144,9 @@ function renderStack(
   const reason = filterReason(findStackReason(stack));
   const notes = findings.filter(({ severity }) => severity === 'note');
   const renderAll = (list: readonly FindingResult[]) =>
-    list.map((finding) => renderFinding(finding, result)).join('\n');
+    omitRepeatedCode(list)
+      .map((finding) => renderFinding(finding, result))
+      .join('\n');
   const names = new Map(stack.resources.map((entry) => [entry.logicalId, getResourceName(entry)]));
   const resources = stack.resources.map(({ logicalId, type, status, statusReason }) => [
     logicalId,

@@ -1,6 +1,6 @@
 import type { FindingResult, ResultDocument, Verdict } from '../../result/index.ts';
 import { groupResources } from '../constructs.ts';
-import { formatFix } from '../fix-text.ts';
+import { formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
@@ -120,7 +120,7 @@ function renderStack(
     ...explainStack(outline, result).map(escapeMarkdown),
     ...(isHeadline ? [renderInputs(result)] : []),
     ...(reason === undefined ? [] : [`> ${escapeMarkdown(reason)}`]),
-    ...findings.map(renderFinding),
+    ...omitRepeatedCode(findings).map(renderFinding),
     ...resources,
   ].join('\n\n');
 }
