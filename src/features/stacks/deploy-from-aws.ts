@@ -63,13 +63,18 @@ export async function deployFromAws(
 
 const EMPTY: Scenario = { parameters: {}, images: {}, world: {}, notFollowed: [] };
 
-/** Reading the account again would settle none of the assumptions that remain. */
-function addReadAssumption(result: ResultDocument, local: string): ResultDocument {
-  const decisiveAssumptions = result.decisiveAssumptions?.map(({ option, ...rest }) =>
-    option === undefined || option === '--from-aws' ? rest : { ...rest, option },
-  );
-  const assumptions = result.assumptions.toSpliced(decisiveAssumptions?.length ?? 0, 0, local);
-  return { ...result, assumptions, ...(decisiveAssumptions && { decisiveAssumptions }) };
+/** The account showed which dependencies exist, but not what its secrets contain. */
+function addReadAssumption(
+  { decisiveAssumptions = [], ...result }: ResultDocument,
+  local: string,
+): ResultDocument {
+  const open = decisiveAssumptions.flatMap((assumption) => {
+    const { text, kind, option } = assumption;
+    if (option !== '--from-aws') return assumption;
+    return kind === 'dependency' ? [] : { text, kind };
+  });
+  const assumptions = [...new Set([...open.map(({ text }) => text), local, ...result.assumptions])];
+  return { ...result, assumptions, ...(open.length > 0 && { decisiveAssumptions: open }) };
 }
 
 function validateOptions(request: ResolvedDeploy): void {
