@@ -7,9 +7,10 @@ import { sanitizeLocation, type TargetAddress } from '../containers/index.ts';
 
 /**
  * The Docker proxy accepts every connection to a published port, then closes it if the container
- * refuses. A connection that stays open this long counts as accepted.
+ * refuses. A connection that stays open this long counts as accepted. On a busy machine, the proxy
+ * can take several hundred milliseconds to close it.
  */
-const HANG_UP_MS = 250;
+const HANG_UP_MS = 1000;
 const USER_AGENT = 'ELB-HealthChecker/2.0';
 const CLASSIC_USER_AGENT = 'ELB-HealthChecker/1.0';
 /** An uncompressed gRPC message of length 0. */
@@ -47,11 +48,11 @@ export async function sendHealthCheck(
   });
 }
 
-const sendTcpCheck: CheckSender = (_, { host, port }, report) => {
+const sendTcpCheck: CheckSender = ({ timeoutMs }, { host, port }, report) => {
   const socket = connect(port, host);
   let timer: NodeJS.Timeout | undefined;
   socket.on('connect', () => {
-    timer = setTimeout(() => report({ type: 'answers' }), HANG_UP_MS);
+    timer = setTimeout(() => report({ type: 'answers' }), Math.min(HANG_UP_MS, timeoutMs / 2));
   });
   socket.on('data', () => report({ type: 'answers' }));
   socket.on('error', () => report({ type: 'refuses' }));
