@@ -28,6 +28,8 @@ export interface Origin {
   readonly stackName?: string;
 }
 
+const VALUE_SHOWN_MAX = 100;
+
 /** Origins by the key of their input. */
 export type Origins = { readonly [key: string]: Origin };
 
@@ -56,10 +58,15 @@ export function describeOrigin({ kind, input, name, source, value, stackName }: 
   return [
     kind === 'default' ? 'default of' : kind,
     subject ?? `${input} ${name}`,
-    value !== undefined && `= ${value === '' ? '""' : value}`,
+    value !== undefined && `= ${formatValue(value)}`,
     source !== undefined && `from ${source}`,
     stackName !== undefined && `in stack ${stackName}`,
   ]
     .filter(Boolean)
     .join(' ');
+}
+
+function formatValue(value: string): string {
+  if (value === '') return '""';
+  return value.length > VALUE_SHOWN_MAX ? `${value.slice(0, VALUE_SHOWN_MAX)}…` : value;
 }

@@ -63,9 +63,7 @@ export function linkStacks(
       choices.push({ kind: 'parameters', subject: given.template, chosen: keys, reason });
     }
     const origins: readonly Origin[] = [
-      ...chosen.map(
-        ([name, value]) => ({ kind: 'assumed', input: 'parameter', name, value }) as const,
-      ),
+      ...chosen.map(([name]) => ({ kind: 'assumed', input: 'parameter', name }) as const),
       ...(given.origins ?? []),
       ...(found.get(stack) ?? []).map(
         ({ provider, isGuess }): Origin => ({

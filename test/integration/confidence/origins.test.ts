@@ -219,7 +219,7 @@ describe('an invented value does not hide or excuse', () => {
       HealthCheck: { Command: ['CMD', 'curl', '-f', 'http://localhost:8080/'] },
       Environment: [{ Name: 'PEER_PORT', Value: { Ref: 'PeerPort' } }],
     };
-    const Parameters = { PeerPort: { Type: 'Number', AllowedValues: [80] } };
+    const Parameters = { PeerPort: { Type: 'Number', MinValue: 80, MaxValue: 80 } };
     const result = await checkFiles(t, {
       'web.json': { Parameters, Resources: createServiceResources({ container }) },
     });

@@ -1,12 +1,14 @@
 // Turns the uses that evaluation noted into the origins of a model or of an error.
 
 import {
+  getAtPath,
   getOwnMember,
   indexOrigins,
   isObject,
   type Origin,
   type Origins,
   type Path,
+  toArray,
   toInputKey,
   toObject,
   type UserError,
@@ -145,13 +147,18 @@ function listInputs({ template, inputs, report }: Evaluation): Origins {
       if (Object.hasOwn(inputs.parameters, name))
         return { kind: 'given', input: 'parameter', name };
       if (!isObject(declaration) || declaration['Default'] === undefined) return [];
-      const value =
-        String(declaration['NoEcho']) === 'true' ? MASK : String(declaration['Default']);
+      const isHidden = String(declaration['NoEcho'] ?? false) !== 'false';
+      const value = isHidden ? MASK : String(declaration['Default']);
       return { kind: 'default', input: 'parameter', name, value };
     },
   );
+  // A parameter that allows only one value is a constant.
+  const isConstant = (name: string): boolean =>
+    toArray(getAtPath(template.body, ['Parameters', name, 'AllowedValues'])).length === 1;
   const invented = report.inventions.flatMap(({ kind: input, name, value }): Origin | [] =>
-    input === 'ssm' ? [] : { kind: 'invented', input, name, value },
+    input === 'ssm' || (input === 'parameter' && isConstant(name))
+      ? []
+      : { kind: 'invented', input, name, value },
   );
   const stored = [...report.ssmOrigins].map(([name, origin]) => [`parameter ${name}`, origin]);
   return {
