@@ -122,7 +122,13 @@ export function isPlainValue(value: JsonValue | undefined): boolean {
     : !isObject(value) || isDeferredValue(value);
 }
 
-function readLocated({ finding: { code, cause }, located, path }: ReadContext): Reads {
+function readLocated(context: ReadContext): Reads {
+  const {
+    finding: { code, cause },
+    located,
+    path,
+  } = context;
+  if (code === 'NAME-TAKEN' || path.at(-1) === 'CidrBlock') return readConflict(context);
   // A wrong reference stays wrong, whichever placeholders share its expression.
   const isReference =
     cause?.source === 'engine' && (cause.detail?.path ?? cause.detail?.templatePath);
@@ -130,6 +136,24 @@ function readLocated({ finding: { code, cause }, located, path }: ReadContext): 
     code === 'PROPERTY-VALUE' || code === 'ECS-REQUEST' || code === 'SERVICE-REQUEST';
   const isImage = /^Image(Identifier)?$/.test(String(path.at(-1))) && !isAboutText;
   return isReference || isImage ? { references: located } : { values: located };
+}
+
+/** A name conflicts with an equal one, and a range with those of the VPC and the other subnets. */
+function readConflict({ finding: { stackName }, located, models, path }: ReadContext): Reads {
+  const model = models.get(stackName);
+  const own = model?.resources[String(path[1])];
+  if (model === undefined || own === undefined) return { values: located };
+  const isRange = path.at(-1) === 'CidrBlock';
+  const others = Object.values(model.resources)
+    .filter(
+      (one) => one !== own && (one.type === own.type || (isRange && one.type === 'AWS::EC2::VPC')),
+    )
+    .map(({ logicalId }) => ({ stackName, path: path.with(1, logicalId) }))
+    .filter(
+      (other) =>
+        isRange || `${getModelValue(model, other.path)}` === `${getModelValue(model, path)}`,
+    );
+  return { mismatch: [located, others] };
 }
 
 /** Only a condition can decide which properties are present. */

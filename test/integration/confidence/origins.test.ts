@@ -192,6 +192,29 @@ describe('an error is undetermined if its value is', () => {
   });
 });
 
+test('another value is tried if a subnet conflicts with one whose range is invented', async (t) => {
+  const subnet = (index: unknown) => ({
+    Type: 'AWS::EC2::Subnet',
+    Properties: {
+      VpcId: { Ref: 'Vpc' },
+      CidrBlock: { 'Fn::Select': [index, { 'Fn::Cidr': ['10.0.0.0/16', 6, 8] }] },
+    },
+  });
+  const Vpc = { Type: 'AWS::EC2::VPC', Properties: { CidrBlock: '10.0.0.0/16' } };
+  const Resources = {
+    Vpc,
+    One: subnet({ Ref: 'Index' }),
+    Two: subnet(0),
+    ...createServiceResources(),
+  };
+  const checkUpTo = (MaxValue: number) =>
+    checkFiles(t, {
+      'web.json': { Parameters: { Index: { Type: 'Number', MinValue: 0, MaxValue } }, Resources },
+    });
+  assert.equal((await checkUpTo(5)).verdict, 'stable');
+  assert.deepEqual(summarizeResult(await checkUpTo(0)), UNDETERMINED);
+});
+
 describe('an invented value does not hide or excuse', () => {
   test('an invalid literal that contains it', async (t) => {
     const Tags = [{ Key: 'stage', Value: { Ref: 'Stage' } }];

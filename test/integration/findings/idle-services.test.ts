@@ -104,14 +104,16 @@ test('services with no tasks need not fit on the instances together', async () =
 });
 
 test('a warning that depends on an invented value is a note', async () => {
-  const Parameters = { Size: { Type: 'Number', AllowedValues: [2000] } };
+  const Parameters = { Size: { Type: 'Number', MinValue: 2000, MaxValue: 2000 } };
   const Cluster = { Type: 'AWS::ECS::Cluster', Properties: { ClusterName: 'jobs' } };
   const Resources = { Cluster, Task: task({ Memory: { Ref: 'Size' } }), Jobs: service() };
   const options = { invent: true, scenario: ONE_INSTANCE };
   const { diagnosis } = await simulate({ Parameters, Resources }, options);
   const finding = diagnosis.find(({ code }) => code === 'NO-ROOM');
   assert.equal(finding?.severity, 'note');
-  assert.match(finding.hint ?? '', /invented parameter Size = 2000/);
+  assert.deepEqual(finding.restsOn, [
+    { kind: 'invented', input: 'parameter', name: 'Size', value: '2000' },
+  ]);
 });
 
 const SECRET_USERS = [

@@ -437,14 +437,6 @@ Resources:
   Out: { Type: AWS::EC2::Route, DependsOn: Attached, Properties: { RouteTableId: !Ref Table, GatewayId: !Ref Gateway, DestinationCidrBlock: 0.0.0.0/0 } }`,
   },
   {
-    what: "the index of a subnet's CIDR block",
-    template: `Parameters: { Index: { Type: Number, MinValue: 0, MaxValue: 5 } }
-Resources:
-  Vpc: { Type: AWS::EC2::VPC, Properties: { CidrBlock: 10.0.0.0/16 } }
-  One: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: !Select [!Ref Index, !Cidr [10.0.0.0/16, 6, 8]] } }
-  Two: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: !Select [0, !Cidr [10.0.0.0/16, 6, 8]] } }`,
-  },
-  {
     what: 'the protocol of a target group',
     template: `Parameters: { Given: { Type: String } }
 Resources:${listener('HTTP').replace('Protocol: HTTP, VpcId', 'Protocol: !Ref Given, VpcId')}`,

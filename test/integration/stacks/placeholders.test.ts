@@ -255,7 +255,7 @@ test('if no value works, the finding names the one that selects the branch', asy
   const NetworkConfiguration = { 'Fn::If': ['IsOdd', { Ref: 'AWS::NoValue' }, network] };
   const { verdict, diagnosis } = await deploy({
     ...SIZED,
-    Parameters: { Size: { ...TEXT, AllowedValues: ['odd'] }, Subnet: TEXT },
+    Parameters: { Size: { ...TEXT, AllowedPattern: 'odd' }, Subnet: TEXT },
     Resources: createServiceResources({ service: { NetworkConfiguration } }),
   });
   assert.equal(verdict, 'undetermined');
