@@ -77,6 +77,8 @@ function suggestChanges(problem: Problem): readonly CdkChange[] {
   // The secret's value is wrong, and the construct property that refers to it is not.
   if (finding.code === 'IMAGE-NOT-PULLED' && problem.path.includes('RepositoryCredentials'))
     return [];
+  // The variable only shows what the container connects to.
+  if (finding.code === 'CONNECTION-BLOCKED' && problem.path.includes('Environment')) return untried;
   // The fix is a writable directory, and not a writable root file system.
   if (problem.path.at(-1) === 'ReadonlyRootFilesystem') return untried;
   return untried.length > 0 ? untried : nameProperty(tree, resource, problem.path);

@@ -12,7 +12,12 @@ import { prepareDryRun } from '../prediction/dry-run.ts';
 import type { PredictedRun } from '../prediction/predict.ts';
 import { buildReplayScenario } from '../prediction/replay-scenario.ts';
 import { openTargets, type StackTarget } from '../targets/targets.ts';
-import { describeProblem, findFailureOfFix, moveStacks, type PassedTrial } from './second-trial.ts';
+import {
+  describeProblem,
+  findFailureOfFix,
+  type PassedTrial,
+  renameStack,
+} from './second-trial.ts';
 import { runTrial } from './trial.ts';
 import { searchFixes } from './try-fixes.ts';
 
@@ -40,7 +45,7 @@ export async function addDeleteFixes(
   if (baseline.results.every(({ verdict }) => verdict === 'stable')) return ended;
   const run = (changed: StackTarget) => createAndDelete(changed, scenario);
   const repeat = async (passed: PassedTrial) => {
-    const [moved = target] = moveStacks([passed.changed], 0, scenario);
+    const moved = renameStack(passed.changed);
     const problem = findFailureOfFix(passed, await runTrial(moved, () => run(moved)));
     return problem && describeProblem('stack name', problem);
   };

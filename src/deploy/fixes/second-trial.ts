@@ -3,6 +3,7 @@
 import { deriveSeed, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { startsWithPath } from '../../input/language/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
 import { listAllStacks } from '../../runtime/world/index.ts';
 import { type DeployContext, resolveSettings, resolveTarget } from '../planning/plan-stacks.ts';
 import { predictDeploy } from '../prediction/predict.ts';
@@ -17,6 +18,7 @@ const OTHER_ACCOUNT = '210987654321';
 /** A change with which the stack stabilized. */
 export interface PassedTrial {
   readonly attempt: Attempt;
+  readonly original: StackTarget;
   readonly changed: StackTarget;
   readonly outcome: TrialOutcome;
 }
@@ -35,17 +37,15 @@ export async function repeatTrial(
   listStacks: (changed: StackTarget) => readonly StackTarget[],
   passed: PassedTrial,
 ): Promise<string | undefined> {
-  const { changed } = passed;
+  const { original, changed } = passed;
   const start = { ...context, tx: before };
   const { seed, scenario } = resolveSettings(start, changed);
   const request = { ...context.request, seed: deriveSeed(`after ${seed}`) };
   const all = listStacks(changed);
-  const moved = moveStacks(
-    all.map((target) => resolveTarget(start, target)),
-    all.indexOf(changed),
-    scenario,
-  );
-  const own = moved[all.indexOf(changed)] ?? changed;
+  const resolve = (target: StackTarget) => resolveTarget(start, target);
+  const move = createMover(original, listStacks(original).map(resolve), scenario);
+  const own = renameStack(move(resolve(changed)));
+  const moved = all.map((target) => (target === changed ? own : move(resolve(target))));
   const tx = forkTransaction({ worlds: [] });
   const { world } = tx.session('simulation');
   const empty = { ...context, request, scenario: scenario ?? undefined };
@@ -67,30 +67,33 @@ export async function repeatTrial(
   return remaining && describeProblem('seed', remaining);
 }
 
-/** Renames one stack, and moves all stacks out of its account unless an input names that account. */
-export function moveStacks(
-  targets: readonly StackTarget[],
-  index: number,
-  scenario: unknown,
-): readonly StackTarget[] {
-  const account = targets[index]?.place.accountId ?? '';
-  const inputs = targets.map(({ template, parameters }) => [template.text, parameters]);
-  const isFixed = JSON.stringify([inputs, scenario]).includes(account);
+/**
+ * Returns a function that moves a stack out of the account of `target`, unless an input contains the
+ * account's ID.
+ *
+ * @param inputs - The stacks without the fix, whose own text must not bind them to the account
+ */
+function createMover(
+  { place: { accountId: account } }: StackTarget,
+  inputs: readonly StackTarget[],
+  scenario: Scenario | null,
+): (stack: StackTarget) => StackTarget {
+  const texts = inputs.map(({ template, parameters }) => [template.text, parameters]);
+  const isBound = JSON.stringify([texts, scenario]).includes(account);
   const accountId = account === OTHER_ACCOUNT ? '321098765432' : OTHER_ACCOUNT;
-  return targets.map(({ settings, retainedParameters, ...target }, at) => ({
-    ...target,
-    ...(at === index && { stackName: changeName(target.stackName) }),
-    ...(!isFixed &&
-      target.place.accountId === account && { place: { ...target.place, accountId } }),
-  }));
+  return ({ settings, retainedParameters, ...stack }) =>
+    isBound || stack.place.accountId !== account
+      ? stack
+      : { ...stack, place: { ...stack.place, accountId } };
 }
 
-/** Keeps the length and case, on which the names of resources can depend. */
-function changeName(name: string): string {
-  return name.replace(/[a-z]/i, (letter) => {
+/** Keeps the length and case of the name, on which the names of resources can depend. */
+export function renameStack(target: StackTarget): StackTarget {
+  const stackName = target.stackName.replace(/[a-z]/i, (letter) => {
     const other = letter.toLowerCase() === 'x' ? 'y' : 'x';
     return letter === letter.toLowerCase() ? other : other.toUpperCase();
   });
+  return { ...target, stackName };
 }
 
 /** Returns a problem that the change was meant to fix, or an error in a value that it sets. */
@@ -98,8 +101,8 @@ export function findFailureOfFix(
   { attempt, outcome }: PassedTrial,
   { findings }: TrialOutcome,
 ): Finding | undefined {
-  // A finding's key can contain IDs.
-  const identify = ({ code, logicalId, where }: Finding) => `${code} ${logicalId} ${where?.path}`;
+  // A finding's key can contain IDs, and a fix can add the property at which a finding points.
+  const identify = ({ code, logicalId }: Finding) => `${code} ${logicalId}`;
   const fixed = [attempt.finding, ...attempt.revealed].map(identify);
   const tolerated = outcome.findings.map(identify);
   const isEdited = ({ severity, where }: Finding) =>
@@ -108,7 +111,7 @@ export function findFailureOfFix(
   return findings.find(
     (finding) =>
       finding.severity !== 'note' &&
-      !tolerated.includes(identify(finding)) &&
+      (finding.severity === 'error' || !tolerated.includes(identify(finding))) &&
       (fixed.includes(identify(finding)) || isEdited(finding)),
   );
 }

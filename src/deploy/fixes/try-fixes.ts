@@ -184,7 +184,7 @@ export async function searchFixes(
     });
     const reason = remaining
       ? `the changed stack has the ${remaining.severity} "${remaining.title}"`
-      : (attempt.caveat ?? (await repeat({ attempt, changed: stack, outcome })));
+      : (attempt.caveat ?? (await repeat({ attempt, original: target, changed: stack, outcome })));
     const fix = await toFix(changed, attempt, outcome);
     const added = reason === undefined ? { fix } : { suggestedFix: { ...fix, reason } };
     const result = findings.map((one) => (one === attempt.finding ? { ...one, ...added } : one));

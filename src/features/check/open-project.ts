@@ -53,7 +53,7 @@ export function resolveProjectPath({ directory }: Project, path: string): string
   return isAbsolute(path) ? path : join(directory, path);
 }
 
-function openTemplates(
+export function openTemplates(
   project: Project,
   request: CheckRequest,
   scenario: Scenario | undefined,

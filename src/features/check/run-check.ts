@@ -1,12 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { markInterrupted } from '../../deploy/documents/result-document.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
-import {
-  type CheckRequest,
-  DEFAULTS,
-  type Outcome,
-  type ResolvedDeploy,
-} from '../../deploy/requests/index.ts';
+import { type CheckRequest, type Outcome } from '../../deploy/requests/index.ts';
 import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
@@ -20,18 +15,17 @@ import {
 } from './absent-services.ts';
 import { hasBaseService, readBaseRevision } from './base-revision.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
+import { toDeployRequest } from './deploy-request.ts';
 import { addProjectImages } from './group-images.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
 import { mergeResults, relocateAssemblies } from './merge-results.ts';
-import { openProject, resolveProjectPath, validateParameterOverrides } from './open-project.ts';
+import { openProject, validateParameterOverrides } from './open-project.ts';
 import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
 import { replaceStandInDefaults } from './stand-in-defaults.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 import { createGroupUpdater } from './update-group.ts';
-
-const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
 
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
@@ -93,26 +87,12 @@ async function checkProject(
     },
   };
   const copies = base ? [{ actual: base.root, shown: `${request.base}:` }] : [];
-  return { result: relocateAssemblies(result, [...opened.assemblies, ...copies]), interrupted };
-}
-
-/** Returns what the deployments of all groups have in common. */
-function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
-  const { directory, config, environment, context, base, dockerfiles, ...options } = request;
-  const { runtime = 'simulation', ignore = [] } = request;
-  // A configured scenario describes simulated images, and the option overrides it.
-  const configured = runtime === 'simulation' ? project.scenario : undefined;
-  return {
-    ...DEFAULTS.deploy,
-    ...(configured !== undefined && { scenario: resolveProjectPath(project, configured) }),
-    ...options,
-    target: project.directory,
-    runtime,
-    ignore: [...project.ignore, ...ignore],
-    capabilities: CAPABILITIES,
-    invent: true,
-    retriesSkipped: true,
-  };
+  const checked = { loaded, request, groups, scenario: shared.scenario };
+  const fixes = result.diagnosis.some(({ fix }) => fix)
+    ? await import('./other-environments.ts') // Most runs have no fix.
+    : undefined;
+  const verified = (await fixes?.verifyInOtherEnvironments(workspace, result, checked)) ?? result;
+  return { result: relocateAssemblies(verified, [...opened.assemblies, ...copies]), interrupted };
 }
 
 async function runGroups(groups: readonly StackGroup[], deploy: GroupDeployer) {

@@ -2,8 +2,6 @@ import { existsSync, writeFileSync } from 'node:fs';
 import {
   decodeText,
   encodeTextLike,
-  type JsonValue,
-  parsePointer,
   quoteShellWord,
   suggestName,
   UserError,
@@ -15,6 +13,7 @@ import {
   editTemplate,
   matchesDiff,
   parseTemplate,
+  readPatch,
 } from '../../input/template/index.ts';
 import {
   type FindingResult,
@@ -77,11 +76,7 @@ export async function applyFix(
     );
   }
   assertFixApplies(file, template.text, fix);
-  const edits = fix.patch.map(({ path, value }) => ({
-    path: parsePointer(template.body, path),
-    value: value as JsonValue,
-  }));
-  const text = await editTemplate(template, edits);
+  const text = await editTemplate(template, readPatch(template, fix.patch));
   if (text === undefined) throw createStaleFixError(file);
   const diff = await createUnifiedDiff(template.text, text);
   const bytes = encodeTextLike(text, original);

@@ -5,6 +5,7 @@ import {
   type JsonValue,
   jsonEquals,
   type Path,
+  parsePointer,
 } from '../../base/common/index.ts';
 import { parseTemplate, TEMPLATE_BODY, type Template } from './template.ts';
 
@@ -12,6 +13,17 @@ import { parseTemplate, TEMPLATE_BODY, type Template } from './template.ts';
 export interface TemplateEdit {
   readonly path: Path;
   readonly value: JsonValue;
+}
+
+/** Converts the `add` operations of a JSON Patch. */
+export function readPatch(
+  { body }: Template,
+  patch: readonly { readonly path: string; readonly value: unknown }[],
+): readonly TemplateEdit[] {
+  return patch.map(({ path, value }) => ({
+    path: parsePointer(body, path),
+    value: value as JsonValue,
+  }));
 }
 
 /**

@@ -1,6 +1,12 @@
 /** Parses and edits YAML and JSON with source locations, without interpreting the values. */
 export { parseData, parseResponse } from './data-document.ts';
-export { createUnifiedDiff, editTemplate, matchesDiff, type TemplateEdit } from './edit.ts';
+export {
+  createUnifiedDiff,
+  editTemplate,
+  matchesDiff,
+  readPatch,
+  type TemplateEdit,
+} from './edit.ts';
 export { formatExcerpt } from './excerpt.ts';
 export {
   describeNestedMismatch,

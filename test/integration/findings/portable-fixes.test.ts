@@ -201,3 +201,78 @@ test('a fix is verified in a template that is bound to one account', async (t) =
   const { diagnosis } = await deployFiles(t, { 'template.yml': template }, { account });
   assert.equal(diagnosis[0]?.fix?.summary, 'Set Memory to 512');
 });
+
+test('a service is not advised to wait for one that already depends on it', async (t) => {
+  const createService = (name: string, peer: string) => {
+    const { Task, Service } = createServiceResources({
+      container: {
+        PortMappings: [{ Name: name, ContainerPort: 80 }],
+        Environment: [{ Name: 'PEER_URL', Value: `http://${peer}:80` }],
+      },
+      service: {
+        TaskDefinition: { Ref: `${name}Task` },
+        ServiceConnectConfiguration: {
+          Enabled: true,
+          Namespace: { 'Fn::GetAtt': ['Names', 'Arn'] },
+          Services: [{ PortName: name, ClientAliases: [{ DnsName: name, Port: 80 }] }],
+        },
+      },
+    });
+    return [Task, Service];
+  };
+  const [ordersTask, Orders] = createService('orders', 'billing');
+  const [billingTask, Billing] = createService('billing', 'orders');
+  const Resources = {
+    Cluster: { Type: 'AWS::ECS::Cluster' },
+    Names: { Type: 'AWS::ServiceDiscovery::HttpNamespace', Properties: { Name: 'shop' } },
+    ordersTask,
+    billingTask,
+    Orders,
+    Billing: { ...Billing, DependsOn: 'Orders' },
+  };
+  const { diagnosis } = await deployFiles(t, { 'template.yml': toYaml({ Resources }) });
+  const [{ hint = '', fix, suggestedFix } = {}] = diagnosis.filter(
+    ({ code }) => code === 'CONNECTION-BLOCKED',
+  );
+  assert.match(hint, /Billing depends on Orders, so Orders cannot wait for it. Redeploy Orders/);
+  assert.equal(fix ?? suggestedFix, undefined);
+});
+
+test('a target group that must be replaced is not given a name', async (t) => {
+  const declare = (type: string, Properties: object) => ({
+    Type: `AWS::ElasticLoadBalancingV2::${type}`,
+    Properties,
+  });
+  const createVersion = (Scheme: string) =>
+    toYaml({
+      Resources: {
+        Balancer: declare('LoadBalancer', { Scheme, Subnets: ['subnet-0aa1', 'subnet-0bb2'] }),
+        Group: declare('TargetGroup', { Port: 80, Protocol: 'HTTP', VpcId: 'vpc-0aa1' }),
+        Listener: declare('Listener', {
+          LoadBalancerArn: { Ref: 'Balancer' },
+          Port: 80,
+          Protocol: 'HTTP',
+          DefaultActions: [{ Type: 'forward', TargetGroupArn: { Ref: 'Group' } }],
+        }),
+      },
+    });
+  const files = {
+    'template.yml': createVersion('internet-facing'),
+    'update.yml': createVersion('internal'),
+  };
+  const { diagnosis } = await deployFiles(t, files);
+  const { hint = '', fix, suggestedFix } = diagnosis[0] ?? {};
+  assert.match(hint, /changing its logical ID/);
+  assert.equal(fix ?? suggestedFix, undefined);
+});
+
+test('a fix that works only in this account is suggested', async (t) => {
+  const arn = 'arn:aws:secretsmanager:<AWS::Region>:<AWS::AccountId>:secret:db/<AWS::AccountId>';
+  const template = createTemplate(readSecret(sub(`${arn}:<Key>::`)), {
+    Parameters: { Key: declare('password') },
+  });
+  assert.match(
+    await getReason(t, { 'template.yml': template }),
+    /^with another stack name and account, the changed stack has the error/,
+  );
+});

@@ -186,3 +186,25 @@ test('a blocked health check of a port that a container may use is a missing rul
     assert.equal(diagnosis[0]?.code, 'TASK-CANNOT-REACH');
   }
 });
+
+test('a health check that reads the port from a parameter follows its new default', async (t) => {
+  const Parameters = { Port: { Type: 'Number', Default: 8080 } };
+  const line = { 'Fn::Sub': `curl -f http://localhost:\${Port}/ || exit 1` };
+  const container = { HealthCheck: { Command: ['CMD-SHELL', line] } };
+  const Resources = createSite({ port: { Ref: 'Port' }, checkPort: 'traffic-port', container });
+  const { finding } = await getFix(t, { Parameters, Resources }, ON_3000);
+  assert.deepEqual(finding.fix?.patch, [
+    { op: 'add', path: '/Parameters/Port/Default', value: 3000 },
+  ]);
+});
+
+test("a new security group rule takes its port from the container's parameter", async (t) => {
+  const Parameters = { Port: { Type: 'Number', Default: 3000 } };
+  const Resources = createSite({ port: { Ref: 'Port' } });
+  Resources.Tasks.Properties.SecurityGroupIngress = [{ ...allow(22), CidrIp: '10.0.0.0/8' }];
+  const { finding } = await getFix(t, { Parameters, Resources }, ON_3000);
+  assert.deepEqual(finding.fix?.patch[0]?.value, {
+    ...allow({ Ref: 'Port' }),
+    SourceSecurityGroupId: { 'Fn::GetAtt': ['Front', 'GroupId'] },
+  });
+});

@@ -73,7 +73,7 @@ export const TARGET_GROUP_SHARED = defineFailure(
   'The following target groups cannot be associated with more than one load balancer: {targetGroup}',
   {
     variants: /cannot be associated with more than one load balancer/,
-    hint: 'Give the second load balancer its own target group. If an update replaces the load balancer, replace the target group too by changing its logical ID.',
+    hint: 'Give the second load balancer its own target group. If an update replaces the load balancer or moves the target group to another one, replace the target group too by changing its logical ID.',
   },
 );
 const HTTPS_REQUIRED = defineFailure(

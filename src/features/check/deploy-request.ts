@@ -1,0 +1,24 @@
+import { type CheckRequest, DEFAULTS, type ResolvedDeploy } from '../../deploy/requests/index.ts';
+import type { Project } from '../../input/discovery/index.ts';
+import { resolveProjectPath } from './open-project.ts';
+
+const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
+
+/** Returns what the deployments of all groups have in common. */
+export function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
+  const { directory, config, environment, context, base, dockerfiles, ...options } = request;
+  const { runtime = 'simulation', ignore = [] } = request;
+  // A configured scenario describes simulated images, and the option overrides it.
+  const configured = runtime === 'simulation' ? project.scenario : undefined;
+  return {
+    ...DEFAULTS.deploy,
+    ...(configured !== undefined && { scenario: resolveProjectPath(project, configured) }),
+    ...options,
+    target: project.directory,
+    runtime,
+    ignore: [...project.ignore, ...ignore],
+    capabilities: CAPABILITIES,
+    invent: true,
+    retriesSkipped: true,
+  };
+}
