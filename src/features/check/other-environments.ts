@@ -29,7 +29,7 @@ const HARMFUL: readonly string[] = [
 interface Checked {
   readonly loaded: LoadedProject;
   readonly request: CheckRequest;
-  readonly scenario: CheckRequest['scenario'];
+  readonly scenario: Environment['request']['scenario'];
   readonly groups: readonly StackGroup[];
 }
 

@@ -276,3 +276,28 @@ test('a fix that works only in this account is suggested', async (t) => {
     /^with another stack name and account, the changed stack has the error/,
   );
 });
+
+test("a variable with the wrong port takes the database's parameter", async (t) => {
+  const Database = {
+    Type: 'AWS::RDS::DBInstance',
+    DeletionPolicy: 'Delete',
+    Properties: {
+      Engine: 'postgres',
+      DBInstanceClass: 'db.t4g.micro',
+      AllocatedStorage: '20',
+      MasterUsername: 'app',
+      ManageMasterUserPassword: true,
+      Port: { Ref: 'Port' },
+    },
+  };
+  const Environment = [
+    { Name: 'DB_HOST', Value: { 'Fn::GetAtt': ['Database', 'Endpoint.Address'] } },
+    { Name: 'DB_PORT', Value: '5432' },
+  ];
+  const template = createTemplate(
+    { Environment },
+    { Parameters: { Port: declare(6543) } },
+    { Database },
+  );
+  assert.deepEqual(await getVerified(t, { 'template.yml': template }), [{ Ref: 'Port' }]);
+});

@@ -18,8 +18,9 @@ import type { TemplateValue } from './template-values.ts';
 
 /** Properties that name something. Other values, such as `tcp`, can be equal by coincidence. */
 export const NAMING_PROPERTY =
-  /^(Resource|ValueFrom|CidrIp|LogGroupName|CapacityProviders|ContainerName)$/;
-const PORT_PROPERTY = /^(From|To|Container)?Port$/;
+  /^(Resource|ValueFrom|CidrIp|LogGroupName|CapacityProviders|ContainerName|Owner[UG]id)$/;
+/** `Value` is that of a variable that holds a port. */
+const PORT_PROPERTY = /^((From|To|Container|HealthCheck)?Port|Value)$/;
 /** An ARN up to the name of its resource. */
 const ARN_HEAD = /^(?:\$\{[^}]*\}|[^:])*(?::(?:\$\{[^}]*\}|[^:])*?){4}:(?:[\w-]+[:/]?)?$/;
 /** What a policy adds to a name. */
@@ -46,7 +47,7 @@ export function useExpressions(
       const match =
         keepOverwritten(leaf, edit, values) ??
         (NAMING_PROPERTY.test(property) ? findName(leaf, property, values) : undefined) ??
-        (PORT_PROPERTY.test(property) && !movesPort ? findPort(leaf, values) : undefined);
+        (PORT_PROPERTY.test(property) && !movesPort ? findPort(leaf, body, values) : undefined);
       if (match === undefined || !isObject(match.source.written)) return leaf;
       if (!startsWithPath(match.source.path, edit.path))
         conditions.push(...match.source.conditions.filter((name) => name !== own));
@@ -138,6 +139,7 @@ function findName(
 function canName(property: string, source: string, path: Path): boolean {
   if (property === 'ContainerName')
     return source === 'Name' && path.at(-3) === 'ContainerDefinitions';
+  if (property.startsWith('Owner')) return property === `Owner${source}`;
   return property !== 'LogGroupName' || source === 'awslogs-group';
 }
 
@@ -153,10 +155,18 @@ function listStems(source: TemplateValue): readonly TemplateValue[] {
   return [{ ...source, text: fields.slice(0, 7).join(':'), written }];
 }
 
-/** Finds the expression of a container's port, if all containers with this port agree. */
-function findPort(leaf: JsonValue, values: readonly TemplateValue[]): Match | undefined {
+/** Finds the port of a container or a data store, if all that have this number use one expression. */
+function findPort(
+  leaf: JsonValue,
+  body: JsonObject,
+  values: readonly TemplateValue[],
+): Match | undefined {
+  const isServed = (path: Path) =>
+    path.includes('PortMappings') ||
+    (path[3] === 'Port' &&
+      !String(getAtPath(body, [...path.slice(0, 2), 'Type'])).includes('LoadBalancing'));
   const [source, ...others] = values.filter(
-    ({ path, text }) => text === asText(leaf) && path.includes('PortMappings'),
+    ({ path, text }) => text === asText(leaf) && /^\d+$/.test(text) && isServed(path),
   );
   const isShared = others.every(({ written }) => jsonEquals(written, source?.written));
   return source && isShared ? { source, value: source.written } : undefined;
