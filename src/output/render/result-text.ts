@@ -109,7 +109,8 @@ function renderQuietStack(stack: StackResult, options: TextOptions): string[] {
 
 function renderStack(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {
   const findings = result.diagnosis.filter(({ stackName }) => stackName === stack.stackName);
-  const paths = [...stack.resources, ...findings].map(({ constructPath }) => constructPath);
+  const own = findings.filter(({ locatedIn }) => locatedIn === undefined);
+  const paths = [...stack.resources, ...own].map(({ constructPath }) => constructPath);
   const page: RenderContext = {
     ...createRenderContext(options, stack.startedAt),
     constructNames: listConstructNames(stack.resources),

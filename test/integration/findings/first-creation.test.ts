@@ -50,6 +50,15 @@ for (const [what, resources] of Object.entries(FAULTS)) {
   });
 }
 
+test('a pull that fails from a new repository concerns the first creation', async (t) => {
+  const scenario = "images: { '*/*': { pull: not-found } }";
+  const { findings } = await deployInTurn(t, [CLUSTER + FAULTS['an empty repository']], scenario);
+  assert.deepEqual(
+    findings.map(({ severity, code, firstCreationOnly }) => [severity, code, firstCreationOnly]),
+    [['error', 'IMAGE-NOT-PULLED', true]],
+  );
+});
+
 test('a runtime that never existed is not limited to the first creation', async (t) => {
   const { findings } = await deployInTurn(t, [CLUSTER + toFunction('nodejs22')]);
   assert.deepEqual(

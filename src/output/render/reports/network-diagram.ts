@@ -32,12 +32,12 @@ export const DIAGRAM_STYLE = `
 
 /** Draws the hops of a network finding. Returns an empty string for other findings. */
 export function renderNetworkDiagram(
-  { networkPath, stackName }: FindingResult,
+  { networkPath, stackName, locatedIn = stackName }: FindingResult,
   { stacks }: ResultDocument,
 ): string {
   if (networkPath === undefined) return '';
   const toName = (id: string) => {
-    const [logicalId, owner = stackName] = id.split('/').reverse();
+    const [logicalId, owner = locatedIn] = id.split('/').reverse();
     const resource = stacks
       .find((stack) => stack.stackName === owner)
       ?.resources.find((entry) => entry.logicalId === logicalId);
