@@ -356,37 +356,51 @@ function changeRole(
   if (path[0] !== 'Policies') return undefined;
   return filterObjects(getAtPath(value, ['PolicyDocument', 'Statement'])).flatMap(
     ({ Action, Resource = [] }) =>
-      [Resource]
-        .flat()
-        .map((arn) =>
-          grantAction(tree, resource, String(Action), tree.resolve(stack, arn)[0], arn),
-        ),
+      grantAction({ tree, stack }, resource, String(Action), [Resource].flat()),
   );
 }
 
+/** Uses the grant method of each construct, and one statement for all other resources. */
 function grantAction(
+  { tree, stack }: Pick<EditContext, 'tree' | 'stack'>,
+  role: CdkResource,
+  action: string,
+  arns: readonly JsonValue[],
+): readonly CdkChange[] {
+  const method = GRANT_METHODS[action.split(':')[0] ?? ''];
+  const grants = arns.map((arn) => {
+    const [target] = tree.resolve(stack, arn);
+    if (target === undefined || method === undefined || tree.isLowLevel(target)) return undefined;
+    const [writer, grantable] = [new ChangeWriter(tree), findGrantable(target)];
+    const code = `${writer.refer(grantable)}.${method}(${writer.refer(role.owner)})`;
+    return writer.toStatement(`Grant ${action}`, code, describeGrant(method, grantable, role));
+  });
+  const others = arns.filter((_, index) => grants[index] === undefined);
+  return [
+    ...grants.filter((grant) => grant !== undefined),
+    ...(others.length === 0 ? [] : [addPolicyStatement(tree, role, action, others)]),
+  ];
+}
+
+function addPolicyStatement(
   tree: ConstructTree,
   role: CdkResource,
   action: string,
-  target: CdkResource | undefined,
-  arn: JsonValue,
+  arns: readonly JsonValue[],
 ): CdkChange {
   const writer = new ChangeWriter(tree);
-  const method = GRANT_METHODS[action.split(':')[0] ?? ''];
-  if (target !== undefined && method !== undefined && !tree.isLowLevel(target)) {
-    const code = `${writer.refer(findGrantable(target))}.${method}(${writer.refer(role.owner)})`;
-    return writer.toStatement(
-      `Grant ${action}`,
-      code,
-      describeGrant(method, findGrantable(target), role),
-    );
-  }
-  const pattern = getMember(arn, 'Fn::Sub');
-  const text = pattern === undefined ? toLiteral(arn) : `cdk.Fn.sub(${toLiteral(pattern)})`;
-  const resource = isObject(arn) && pattern === undefined ? `cdk.Token.asString(${text})` : text;
-  const statement = toObject({ actions: toLiteral([action]), resources: `[${resource}]` });
+  const resources = arns.map((arn) => {
+    const pattern = getMember(arn, 'Fn::Sub');
+    const text = pattern === undefined ? toLiteral(arn) : `cdk.Fn.sub(${toLiteral(pattern)})`;
+    return isObject(arn) && pattern === undefined ? `cdk.Token.asString(${text})` : text;
+  });
+  const statement = toObject({
+    actions: toLiteral([action]),
+    resources: `[${resources.join(', ')}]`,
+  });
   const call = `addToPrincipalPolicy(new iam.PolicyStatement(${statement}))`;
-  const description = `Add a policy statement to ${role.owner} that allows ${action} on ${JSON.stringify(arn)}`;
+  const names = arns.map((arn) => JSON.stringify(arn)).join(', ');
+  const description = `Add a policy statement to ${role.owner} that allows ${action} on ${names}`;
   return writer.toStatement(`Grant ${action}`, `${writer.refer(role.owner)}.${call}`, description);
 }
 

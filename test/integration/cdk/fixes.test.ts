@@ -670,7 +670,7 @@ test('a Python app gets its fix in Python, with short paths and folded exports',
   const text = renderResult(result, { color: 0, verbose: false, width: 80 });
   assert.match(
     text,
-    /^ {4}# site is Site, db is (Shop\/)?Db\n {4}site\.service\.connections\.allow_to_default_port\(db\)$/m,
+    /^ {4}# site is Site, db is Shop\/Db\n {4}site\.service\.connections\.allow_to_default_port\(db\)$/m,
   );
   assert.match(text, /^ {2}\d+ outputs that the CDK generated for other stacks/m);
   assert.doesNotMatch(text, /ExportsOutput|allowToDefaultPort|in the CDK, call/);

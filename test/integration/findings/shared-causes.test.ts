@@ -26,12 +26,17 @@ test('one grant that misses many parameters is one error, whose fix covers them 
     "Action: 'ssm:GetParameters', Resource: 'arn:aws:ssm:*:*:parameter/test/*'",
   );
   const names = Array.from({ length: 8 }, (_, n) => `/live/key${n}`);
-  const { findings } = await deployInTurn(t, [CLUSTER + role + readSecrets(names)]);
+  const construct = `${role}\n    Metadata: { 'aws:cdk:path': web/Role/Resource }`;
+  const { findings } = await deployInTurn(t, [CLUSTER + construct + readSecrets(names)]);
   assert.deepEqual(
     findings.map(({ code, fix }) => [code, fix?.tried.verdict]),
     [['TASK-NOT-ALLOWED', 'stable']],
   );
   assert.match(findings[0]?.evidence[0]?.text ?? '', /^Also applies to KEY_1 .* and 2 more$/);
+  assert.deepEqual(
+    findings[0]?.cdkFix?.map(({ code }) => code?.match(/live\/key\d/g)?.length),
+    [8],
+  );
 });
 
 test('each empty secret is one error that names the secret and the container', async (t) => {
