@@ -7,6 +7,7 @@ import {
 } from '../../analysis/lint/index.ts';
 import { isObject, toEnvironmentKey, UserError } from '../../base/common/index.ts';
 import type { Finding, RawFinding } from '../../base/findings/index.ts';
+import { findStack } from '../../cloudformation/engine/index.ts';
 import { formatPropertyFailure } from '../../cloudformation/properties/index.ts';
 import type { Registry } from '../../cloudformation/schemas/index.ts';
 import { getImageKnowledge } from '../../deploy/checks/image-knowledge.ts';
@@ -130,8 +131,15 @@ async function validateAll(
     ? await searchPlaceholders(first, { survey, run })
     : first;
   const { ignore = [], failOn = 'error' } = options;
+  const isUpdate = targets.some(({ place, stackName }) =>
+    findStack(world.engine, place, stackName),
+  );
   // Nothing runs, so no scenario affects the findings.
-  const omit = ['earlier-scenario', 'unread-facts'] as const;
+  const omit = [
+    'earlier-scenario',
+    'unread-facts',
+    ...(isUpdate ? ['first-creation' as const] : []),
+  ] as const;
   const reports = await completeFindings(all, { targets: chosen, worlds: [], ignore, omit });
   const result = buildResultDocument({ ...summarizeRuns([], reports), seed: 0, failOn });
   return { result, interrupted: false };

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { deploy, validate } from '../../../src/features/index.ts';
+import { createTempDir } from '../../support/command.ts';
 import {
   CLUSTER,
   deployInTurn,
@@ -65,4 +69,19 @@ test('a runtime that never existed is not limited to the first creation', async 
     findings.map(({ severity, firstCreationOnly }) => [severity, firstCreationOnly]),
     [['error', undefined]],
   );
+});
+
+test('validate names the first creation only while the stack does not exist', async (t) => {
+  const folder = createTempDir(t);
+  const options = { target: join(folder, 'web.yml'), stateDir: join(folder, 'state') };
+  const isMarked = async () => {
+    writeFileSync(options.target, CLUSTER + FAULTS['a retired runtime']);
+    const { result } = await validate(options);
+    assert.equal(result.verdict, 'failed');
+    return result.diagnosis.some(({ firstCreationOnly }) => firstCreationOnly);
+  };
+  assert.equal(await isMarked(), true);
+  writeFileSync(options.target, CLUSTER);
+  await deploy({ ...options, runtime: 'simulation' });
+  assert.equal(await isMarked(), false);
 });
