@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { markInterrupted } from '../../deploy/documents/result-document.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
-import { type CheckRequest, type Outcome } from '../../deploy/requests/index.ts';
+import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
 import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { applyFix } from '../../../src/features/stacks/apply-fix.ts';
 import { formatFix } from '../../../src/output/render/fix-text.ts';
 import { checkOfferedFixes } from '../../support/fixes.ts';

@@ -11,7 +11,7 @@ import {
 import { parseSub, parseSubArgument } from '../../../input/language/index.ts';
 
 /** Literal text, or a function that returns text. */
-export type StringPart = string | JsonObject;
+type StringPart = string | JsonObject;
 
 export function splitIntoParts(written: JsonValue): readonly StringPart[] {
   if (!isObject(written)) return [asText(written) ?? ''];
