@@ -73,12 +73,12 @@ export const BROKEN_TEMPLATES: { readonly [mistake: string]: BrokenTemplate } = 
   'an undeclared resource': {
     template: { Resources: { Jobs: createQueue(), B: tagWith({ 'Fn::GetAtt': 'JobsQueue.Arn' }) } },
     line: 'Fn::GetAtt',
-    text: /Declared resources: Jobs, B/,
+    text: /Declared resources: Jobs\./,
   },
   'an undeclared name': {
     template: { Resources: { B: tagWith({ Ref: 'JobsQueue' }), Jobs: createQueue() } },
     line: '"Ref"',
-    text: /Declared names: Jobs, B/,
+    text: /Declared names: Jobs\./,
   },
   'an undeclared condition': {
     template: {

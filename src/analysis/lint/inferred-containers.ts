@@ -16,7 +16,7 @@ import {
 import type { LintResource } from './check-resources.ts';
 import { toPropertyPath } from './problems.ts';
 import { findServiceTaskDefinition, getReferencedId, OPAQUE_TYPE, refersTo } from './references.ts';
-import { type LintContext, type LintModel, type LintProblem } from './rule.ts';
+import type { LintContext, LintModel, LintProblem } from './rule.ts';
 
 /** A container of a service, with what its definition and image imply. */
 export interface InferredContainer extends ContainerInference {

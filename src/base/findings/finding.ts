@@ -1,11 +1,11 @@
-import {
-  type EpochMs,
-  type JsonValue,
-  type LogicalId,
-  type NetworkHop,
-  type Origin,
-  type Path,
-  type SourceSpan,
+import type {
+  EpochMs,
+  JsonValue,
+  LogicalId,
+  NetworkHop,
+  Origin,
+  Path,
+  SourceSpan,
 } from '../common/index.ts';
 import type { FailureCause } from '../events/index.ts';
 import type { CreationFault, FindingCode } from './catalog.ts';

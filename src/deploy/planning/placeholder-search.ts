@@ -2,7 +2,7 @@ import { isEcsServiceType, isGuess, UserError } from '../../base/common/index.ts
 import type { Finding } from '../../base/findings/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import type { Registry } from '../../cloudformation/schemas/index.ts';
-import { type PlaceholderChoice, type StackModel } from '../../input/language/index.ts';
+import type { PlaceholderChoice, StackModel } from '../../input/language/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { isRetainedConflict, toErrorKey, traceFinding } from '../origins/trace-finding.ts';
 import type { StackTarget } from '../targets/targets.ts';

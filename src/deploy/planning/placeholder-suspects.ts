@@ -1,4 +1,4 @@
-import { type LogicalId } from '../../base/common/index.ts';
+import type { LogicalId } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import {
   type PlaceholderChoice,

@@ -1,15 +1,15 @@
-import {
-  type Environment,
-  type JsonObject,
-  type LogicalId,
-  type Origin,
-  type Origins,
-  type Path,
-  type SourceSpan,
-  type UserError,
+import type {
+  Environment,
+  JsonObject,
+  LogicalId,
+  Origin,
+  Origins,
+  Path,
+  SourceSpan,
+  UserError,
 } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
-import { type LinkedPath } from './linked-path.ts';
+import type { LinkedPath } from './linked-path.ts';
 import type { StackModel } from './model.ts';
 import type { NoEchoValues } from './parameters/no-echo.ts';
 import type { ParameterReference, ParameterUse } from './parameters/references.ts';

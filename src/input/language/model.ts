@@ -1,10 +1,10 @@
-import {
-  type JsonObject,
-  type JsonValue,
-  type LogicalId,
-  type Origins,
-  type Path,
-  type SourceSpan,
+import type {
+  JsonObject,
+  JsonValue,
+  LogicalId,
+  Origins,
+  Path,
+  SourceSpan,
 } from '../../base/common/index.ts';
 
 /**

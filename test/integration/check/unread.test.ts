@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Fn::Sub uses the same syntax.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -41,7 +42,7 @@ async function run(t: TestContext, files: Files, options: Parameters<typeof chec
   return (await check({ directory, predict: false, ...options })).result;
 }
 
-const render = (result: ResultDocument) => renderResult(result, { color: false, verbose: false });
+const render = (result: ResultDocument) => renderResult(result, { color: 0, verbose: false });
 const listUnread = ({ project }: ResultDocument) =>
   project?.choices.filter(({ kind }) => kind === 'file').map(({ subject }) => subject);
 const listWarnings = ({ diagnosis }: ResultDocument, code: string) =>

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatOrigins } from '../../../src/output/render/origin-text.ts';
 import { createServiceResources, createStackFolder } from '../../support/stack-folder.ts';
 
 const GROUP =
@@ -28,12 +29,12 @@ for (const { what, values, Resources } of CASES) {
   test(`an error names the parameter only if its default is ${what}`, async (t) => {
     const [Default, Setting = ''] = values;
     const template = { Parameters: { Setting: { Type: 'String', Default } }, Resources };
-    const getHint = async (options = {}) => {
+    const getOrigins = async (options = {}) => {
       const { diagnosis } = await createStackFolder(t).deploy(template, options);
       assert.equal(diagnosis[0]?.severity, 'error');
-      return diagnosis[0]?.hint ?? '';
+      return formatOrigins(diagnosis[0]) ?? '';
     };
-    assert.match(await getHint(), /has its default.*--parameter-overrides Setting=<value>/);
-    assert.doesNotMatch(await getHint({ parameterOverrides: { Setting } }), /has its default/);
+    assert.match(await getOrigins(), /default of.*--parameter-overrides Setting=<value>/);
+    assert.doesNotMatch(await getOrigins({ parameterOverrides: { Setting } }), /default of/);
   });
 }

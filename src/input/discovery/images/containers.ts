@@ -8,7 +8,7 @@ import {
   UserError,
 } from '../../../base/common/index.ts';
 import { APP_RUNNER_PATHS, UNKNOWN } from '../../images/index.ts';
-import { type PartialEvaluator, type PartialText } from '../../language/index.ts';
+import type { PartialEvaluator, PartialText } from '../../language/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
 import { createTextEvaluator } from './template-text.ts';

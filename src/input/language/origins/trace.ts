@@ -2,7 +2,7 @@
 
 import { getAtPath, type JsonValue, type Origin, type Path } from '../../../base/common/index.ts';
 import { findLateReferences } from '../intrinsics/late-references.ts';
-import { type InputRead, type ResourceModel, type StackModel } from '../model.ts';
+import type { InputRead, ResourceModel, StackModel } from '../model.ts';
 
 /** The parts of a stack's model that a trace uses. */
 export interface TracedModel extends Partial<Pick<StackModel, 'outputs' | 'origins' | 'invented'>> {

@@ -1,3 +1,4 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: Fn::Sub uses the same syntax.
 import { findDeep, type JsonValue } from '../../../../base/common/index.ts';
 import { toPropertyPath } from '../../problems.ts';
 import { listDeclaredResources } from '../../references.ts';
