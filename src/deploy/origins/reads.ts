@@ -8,6 +8,7 @@ import {
   getModelValue,
   type StackModels,
   startsWithPath,
+  type TracedResource,
 } from '../../input/language/index.ts';
 import {
   findValues,
@@ -128,7 +129,8 @@ function readLocated(context: ReadContext): Reads {
     located,
     path,
   } = context;
-  if (code === 'NAME-TAKEN' || path.at(-1) === 'CidrBlock') return readConflict(context);
+  if (code === 'NAME-TAKEN' || (path.at(-1) === 'CidrBlock' && code !== 'PROPERTY-VALUE'))
+    return readConflict(context);
   // A wrong reference stays wrong, whichever placeholders share its expression.
   const isReference =
     cause?.source === 'engine' && (cause.detail?.path ?? cause.detail?.templatePath);
@@ -143,16 +145,18 @@ function readConflict({ finding: { stackName }, located, models, path }: ReadCon
   const model = models.get(stackName);
   const own = model?.resources[String(path[1])];
   if (model === undefined || own === undefined) return { values: located };
-  const isRange = path.at(-1) === 'CidrBlock';
+  const toText = (logicalId: string, at: Path): string =>
+    JSON.stringify(getModelValue(model, at.with(1, logicalId)) ?? null);
+  const vpcPath = [...path.slice(0, 3), 'VpcId'];
+  const vpc = toText(own.logicalId, vpcPath);
+  const isRival = ({ logicalId, type }: TracedResource): boolean =>
+    own.type === 'AWS::EC2::Subnet'
+      ? vpc === JSON.stringify({ Ref: logicalId }) ||
+        (type === own.type && toText(logicalId, vpcPath) === vpc)
+      : type === own.type && toText(logicalId, path) === toText(own.logicalId, path);
   const others = Object.values(model.resources)
-    .filter(
-      (one) => one !== own && (one.type === own.type || (isRange && one.type === 'AWS::EC2::VPC')),
-    )
-    .map(({ logicalId }) => ({ stackName, path: path.with(1, logicalId) }))
-    .filter(
-      (other) =>
-        isRange || `${getModelValue(model, other.path)}` === `${getModelValue(model, path)}`,
-    );
+    .filter((one) => one !== own && isRival(one))
+    .map(({ logicalId }) => ({ stackName, path: path.with(1, logicalId) }));
   return { mismatch: [located, others] };
 }
 

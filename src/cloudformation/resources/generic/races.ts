@@ -62,6 +62,8 @@ const OPAQUE_TYPE = /^(AWS::CloudFormation::(?!WaitConditionHandle)|Custom::)/;
 /**
  * Delays a request that would fail for lack of a prerequisite, if AWS can create that one first.
  * A request that then succeeds is recorded as a race, which becomes a warning.
+ *
+ * @see https://github.com/giantswarm/aws-operator/pull/1234
  */
 export function withRaceTolerance(
   base: ResourceProvider,

@@ -96,11 +96,9 @@ const PREREQUISITES: { readonly [typeName: string]: readonly Prerequisite[] } = 
  * @see https://github.com/awslabs/awsome-distributed-ai/pull/1143
  * @see https://github.com/aws-samples/sample-one-click-generative-ai-solutions/pull/94
  * @see https://github.com/aws/serverless-application-model/issues/184
- * @see https://github.com/giantswarm/aws-operator/pull/1234
  * @see https://github.com/aws/aws-cdk/issues/23177
  */
 const CLOSE_RACES = new Set([
-  'AWS::EC2::NatGateway',
   'AWS::EC2::Route',
   'AWS::ElasticLoadBalancingV2::LoadBalancer',
   'AWS::Logs::SubscriptionFilter',
