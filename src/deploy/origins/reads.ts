@@ -41,7 +41,6 @@ export interface ReadContext extends Surroundings {
 
 type Reader = (context: ReadContext) => Reads;
 
-const SIZES = /\.(Cpu|Memory|MemoryReservation)$/;
 const COUNTS = /\.(DesiredCapacity|M(in|ax)Size)$/;
 /** What can keep instances away, other than the resources that their settings name. */
 const SETTINGS = /^(LaunchType|InstanceType)$|PublicIp/;
@@ -77,7 +76,7 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
   'PROPERTY-COMBINATION': readMemberConditions,
   'IMAGE-NOT-PULLED': ({ finding, located }) =>
     finding.severity === 'error' ? { values: located } : { references: located },
-  'ECS-TASK-SIZE': ({ located, tasks }) => ({ values: [...located, ...findValues(tasks, SIZES)] }),
+  'ECS-TASK-SIZE': readTaskSize,
   'WRONG-PLATFORM': ({ tasks }) => ({ values: findValues(tasks, /^RuntimePlatform\./) }),
   'ECS-PORT': readPortMappings,
   'ECS-CONTAINER-DEPENDENCY': readCounterpart,
@@ -97,10 +96,10 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
     ],
     references: located,
   }),
-  'NO-ROOM': ({ located, models, services, tasks }) => ({
+  'NO-ROOM': ({ located, models, path, services, tasks }) => ({
     values: [
       ...located,
-      ...findValues(tasks, SIZES),
+      ...findValues(tasks, selectSizes(path)),
       ...findValues(services, /\.DesiredCount$/),
       ...findValues(listCapacity(models), /\.(InstanceType|DesiredCapacity|M(in|ax)Size)$/),
     ],
@@ -138,6 +137,34 @@ function readLocated(context: ReadContext): Reads {
     code === 'PROPERTY-VALUE' || code === 'ECS-REQUEST' || code === 'SERVICE-REQUEST';
   const isImage = /^Image(Identifier)?$/.test(String(path.at(-1))) && !isAboutText;
   return isReference || isImage ? { references: located } : { values: located };
+}
+
+/** Matches the CPU or the memory settings, whichever a path is about, or else both. */
+function selectSizes(path: Path): RegExp {
+  const name = String(path.at(-1));
+  if (name === 'Cpu') return /\.Cpu$/;
+  return name.startsWith('Memory') ? /\.Memory(Reservation)?$/ : /\.(Cpu|Memory(Reservation)?)$/;
+}
+
+/** A container must fit into its task, and the memory of a task must suit its CPU. */
+function readTaskSize({ finding, located, models, path, tasks }: ReadContext): Reads {
+  const model = models.get(finding.stackName);
+  const toNumber = (at: Path): number => Number(model && getModelValue(model, at));
+  const index = path.indexOf('ContainerDefinitions');
+  const sizes = findValues(tasks, selectSizes(path));
+  if (index !== -1) {
+    const container = path.slice(0, index + 2);
+    const isCompared = (at: Path): boolean =>
+      at[index] !== path[index] || startsWithPath(at, container);
+    return { values: sizes.filter((size) => isCompared(size.path)) };
+  }
+  const reserved = sizes.filter(
+    (size) => size.path.includes('ContainerDefinitions') && size.path.at(-1) !== 'Memory',
+  );
+  const isExceeded = reserved.reduce((sum, size) => sum + toNumber(size.path), 0) > toNumber(path);
+  return {
+    values: [...located, ...(isExceeded ? reserved : findValues(tasks, /^Properties\.Cpu$/))],
+  };
 }
 
 /** A name conflicts with an equal one, and a range with those of the VPC and the other subnets. */

@@ -261,6 +261,15 @@ describe('an invented value does not hide or excuse', () => {
     assert.deepEqual(summarizeResult(result), ['failed', 'error ECS-LOAD-BALANCER']);
   });
 
+  test('a container with more memory than its task, beside an invented CPU value', async (t) => {
+    const Resources = createServiceResources({
+      task: { Cpu: { Ref: 'Cpu' } },
+      container: { Memory: 4096 },
+    });
+    const result = await checkFiles(t, { 'web.json': { Parameters: { Cpu: TEXT }, Resources } });
+    assert.deepEqual([summarizeResult(result), listOrigins(result)], [TOO_SMALL, []]);
+  });
+
   test('an empty cluster beside another server', async (t) => {
     const Properties = { ImageId: 'ami-0123456789abcdef0', InstanceType: { Ref: 'JumpType' } };
     const Resources = {
