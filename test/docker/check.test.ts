@@ -33,6 +33,25 @@ describe('check with Docker', { concurrency: true }, () => {
     assert.deepEqual([result.verdict, result.runtime.kind], ['stable', 'docker'], stdout);
   });
 
+  test('a crash of a guessed Dockerfile is undetermined until the configuration names it', async (t) => {
+    const cli = createDockerCli(t);
+    cli.write('Dockerfile', `FROM ${await image(t, 'exit 3')}\n`);
+    cli.write('web.yml', buildTemplate('000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:1'));
+    const check = () => cli.json('check --runtime docker --no-predict', { CDK_DOCKER: DOCKER_CLI });
+    const guessed = await check();
+    assert.equal(guessed.result.verdict, 'undetermined', guessed.stdout);
+    const { name } =
+      guessed.result.diagnosis[0]?.restsOn?.find(({ input }) => input === 'dockerfile') ?? {};
+
+    cli.write('overcast-cfn.yml', `images: [{ image: ${name}, dockerfile: Dockerfile }]\n`);
+    const { result, stdout } = await check();
+    assert.deepEqual(
+      [result.verdict, result.diagnosis[0]?.code],
+      ['would-hang', 'CONTAINER-EXITED'],
+      stdout,
+    );
+  });
+
   test('check runs each container of a task with the image of its own Dockerfile', async (t) => {
     const cli = createDockerCli(t);
     const base = await image(t, KEEP_RUNNING);

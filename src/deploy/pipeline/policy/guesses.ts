@@ -1,11 +1,6 @@
 // Records what each finding rests on, and decides what follows if that is a guess.
 
-import {
-  describeOrigin,
-  isGuess,
-  type Origin,
-  quoteShellWord,
-} from '../../../base/common/index.ts';
+import { describeOrigin, isGuess, type Origin } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import type { StackModel, StackModels, TracedInput } from '../../../input/language/index.ts';
 import type { StackResult } from '../../../output/result/index.ts';
@@ -136,6 +131,6 @@ function describeRemedy({ input, name }: Origin): string | undefined {
     case 'link':
       return `If ${name} is the right stack, list it under dependsOn in overcast-cfn.yml. Otherwise, list the right one.`;
     case 'dockerfile':
-      return `Confirm or correct the Dockerfile with --dockerfile ${quoteShellWord(name)}=<path>.`;
+      return `List the right Dockerfile for ${name} under images in overcast-cfn.yml, without "match: guessed".`;
   }
 }
