@@ -18,7 +18,7 @@ type AppOptions = Pick<SynthesisOptions, 'context' | 'account' | 'region' | 'not
 
 export interface CdkProjectOptions
   extends AppOptions,
-    Pick<SynthesisOptions, 'variables' | 'invocation'> {
+    Pick<SynthesisOptions, 'variables' | 'overrides' | 'invocation'> {
   /** A temporary directory for the assembly, which the caller removes. */
   readonly outdir: string;
   /** Copies assets as a deployment does. Image builds need it, to apply the app's `exclude`. */

@@ -13,7 +13,9 @@ import {
 } from '../../deploy/targets/base-targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import {
+  type BaseInstallation,
   findBaseApp,
+  installBase,
   listsStacks,
   loadBaseProject,
   type Project,
@@ -23,7 +25,6 @@ import {
   type Revision,
   readProjectConfig,
   resolveRevision,
-  shareInstallation,
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { addProjectImages } from './group-images.ts';
@@ -40,6 +41,8 @@ export interface BaseRevision extends ProjectVersion {
   readonly root: string;
   /** The work tree's project, with the choices of the pairing and the stacks that it added. */
   readonly head: Project;
+  /** Copies the installed packages on the first call, because only an app needs them. */
+  install(): Promise<BaseInstallation>;
 }
 
 /** The stacks to deploy before a group, or why they cannot be read. */
@@ -61,12 +64,13 @@ export function readBaseRevision(
   mkdirSync(root);
   const config = readProjectConfig(project.directory, { file, environment });
   const base = loadBaseProject(revision, root, config, { file, environment });
-  if (project.apps.length > 0) shareInstallation(revision, root, base);
+  let installation: Promise<BaseInstallation> | undefined;
   const pairs = pairStacks(head, base);
   const emptied = config !== undefined && listsStacks(config) ? [] : pairs.emptied;
   return {
     revision,
     root,
+    install: () => (installation ??= installBase(revision, root, base)),
     files: base.files,
     project: { ...base.project, stacks: sortStacks(pairs.base) },
     head: {
@@ -131,8 +135,8 @@ export async function openBaseStacks(
   }
   for (const app of head.apps) {
     const own = groups.filter((group) => group.app === app);
-    const old = locateBaseApp(base, app);
-    if (old === undefined || own.length === 0) continue;
+    const old = own.length === 0 ? undefined : await prepareBaseApp(base, app);
+    if (old === undefined) continue;
     const located = { ...old, includesAll: () => Promise.resolve(true) };
     const place = findOnlyPlace(own.flatMap(({ stacks }) => stacks));
     const opened = await addImages(
@@ -150,7 +154,7 @@ export async function hasBaseService(
   input: CheckRequest,
   scenario: Scenario | undefined,
 ): Promise<boolean> {
-  const old = locateBaseApp(base, app);
+  const old = await prepareBaseApp(base, app);
   if (old === undefined) return false;
   const request = { ...input, note: createBaseNote(base, input) };
   const located = { ...old, outdir: `${old.outdir}.probe` };
@@ -165,12 +169,13 @@ function createBaseNote({ root, revision }: BaseRevision, { note }: CheckRequest
   return (text: string) => note?.(`base: ${shorten(text)}`);
 }
 
-function locateBaseApp({ project, head, root }: BaseRevision, app: ProjectApp) {
+async function prepareBaseApp({ project, head, root, install }: BaseRevision, app: ProjectApp) {
   const old = findBaseApp(app, head, project);
   return (
     old && {
       ...old,
       variables: { ...app.variables, ...old.variables },
+      overrides: old.isAssembly ? {} : (await install()).variables,
       stacks: [],
       directory: resolveProjectPath(project, old.directory),
       outdir: `${root}-${head.apps.indexOf(app)}.out`,

@@ -40,6 +40,8 @@ interface LocatedApp extends ProjectApp {
   readonly includesAll?: () => Promise<boolean>;
   /** The base stands for what is deployed, so its error annotations do not reject it. */
   readonly isBase?: boolean;
+  /** Variables that replace those of this process. */
+  readonly overrides?: { readonly [name: string]: string };
 }
 
 const EMPTY: OpenedPart = { groups: [], unchecked: [], choices: [], assemblies: [] };
@@ -116,6 +118,7 @@ async function openAppOnce(
       ...(account !== undefined && { account }),
       ...(region !== undefined && { region }),
       variables: app.variables,
+      overrides: app.overrides,
       invocation: formatInvocation(request),
       stagesAssets: request.runtime === 'docker',
       note: (text) => request.note?.(text),

@@ -21,6 +21,13 @@ export interface Revision {
   readonly prefix: string;
 }
 
+export interface ExportedRevision {
+  /** The symbolic links that were written. */
+  readonly links: readonly string[];
+  /** The directories in the work tree of the submodules that were written. */
+  readonly submodules: readonly string[];
+}
+
 interface TreeEntry {
   readonly mode: string;
   readonly id: string;
@@ -42,11 +49,7 @@ export function resolveRevision(directory: string, name: string): Revision {
     );
   }
   const [shallow, root = '', prefix = ''] = repository.stdout.toString().split('\n');
-  // On standard input, the name cannot be taken for an option.
-  const answer = /^[^\0\r\n]+$/.test(name)
-    ? runGit(root, ['cat-file', '--batch-check'], `${name}^{commit}\n`).stdout.toString()
-    : '';
-  const commit = /^([0-9a-f]+) commit \d+\n$/.exec(answer)?.[1];
+  const commit = findCommit(root, name);
   if (commit !== undefined) return { name, commit, root, prefix };
   const problem = `--base: "${name}" is not a revision of this repository`;
   if (existsSync(name)) {
@@ -63,13 +66,20 @@ export function resolveRevision(directory: string, name: string): Revision {
       });
 }
 
+function findCommit(root: string, name: string): string | undefined {
+  // On standard input, the name cannot be taken for an option.
+  const answer = /^[^\0\r\n]+$/.test(name)
+    ? runGit(root, ['cat-file', '--batch-check'], `${name}^{commit}\n`).stdout.toString()
+    : '';
+  return /^([0-9a-f]+) commit \d+\n$/.exec(answer)?.[1];
+}
+
 /**
- * Writes the files of the revision to an empty directory.
+ * Writes the files of the revision and of its submodules to an empty directory.
  *
- * @returns the paths of its submodules, which are not written
  * @throws UserError `InvalidOption` if the clone lacks objects
  */
-export function exportRevision(revision: Revision, target: string): readonly string[] {
+export function exportRevision(revision: Revision, target: string): ExportedRevision {
   const listing = readObjects(revision, ['ls-tree', '-r', '-l', '-z', revision.commit]);
   const entries = listing.toString().split('\0').flatMap(parseTreeEntry);
   // With all directories in place first, nothing can be written through a link.
@@ -98,8 +108,26 @@ export function exportRevision(revision: Revision, target: string): readonly str
       }
     }
   }
+  const parts = entries
+    .filter(({ mode }) => mode === SUBMODULE)
+    .map((entry) => exportSubmodule(revision, entry, target));
   for (const [content, file] of links) if (!existsSync(file)) symlinkSync(content, file);
-  return entries.filter(({ mode }) => mode === SUBMODULE).map(({ path }) => path);
+  return {
+    links: [...links.map(([, file]) => file), ...parts.flatMap((part) => part.links)],
+    submodules: parts.flatMap((part) => part.submodules),
+  };
+}
+
+/** Uses the submodule's current commit if its clone lacks the recorded one. */
+function exportSubmodule(parent: Revision, { id, path }: TreeEntry, top: string): ExportedRevision {
+  const [root, target] = [join(parent.root, path), join(top, path)];
+  const commit = existsSync(join(root, '.git'))
+    ? (findCommit(root, id) ?? findCommit(root, 'HEAD'))
+    : undefined;
+  mkdirSync(target, { recursive: true });
+  if (commit === undefined) return { links: [], submodules: [] };
+  const nested = exportRevision({ ...parent, root, commit }, target);
+  return { ...nested, submodules: [root, ...nested.submodules] };
 }
 
 /** Omits the paths that Git refuses to check out. */

@@ -1,7 +1,8 @@
 /** Finds what a repository deploys. */
 
 export { applyProjectConfig } from './apply-config.ts';
-export { loadBaseProject, shareInstallation } from './base-project.ts';
+export { type BaseInstallation, installBase } from './base-installation.ts';
+export { loadBaseProject } from './base-project.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { discoverProject } from './discover.ts';

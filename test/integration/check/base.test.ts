@@ -1,41 +1,12 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, type TestContext, test } from 'node:test';
-import { createTempDir, overcast, overcastJson, spawnCli } from '../../support/command.ts';
+import { describe, test } from 'node:test';
+import { createTempDir, overcast, spawnCli } from '../../support/command.ts';
 import { NETWORK, PROJECT, TABLE, WEB, writeFiles } from './sample-project.ts';
+import { check, createRepository, git } from './sample-repository.ts';
 
 const REKEYED = WEB.replaceAll(': id', ': sku');
-
-function git(cwd: string, ...args: string[]) {
-  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];
-  execFileSync('git', [...identity, ...args], { cwd, stdio: 'pipe' });
-}
-
-/** Commits the first files, and leaves the changes in the work tree. Null removes a file. */
-function createRepository(
-  t: TestContext,
-  committed: Record<string, string>,
-  changes: Record<string, string | null> = {},
-) {
-  const directory = writeFiles(createTempDir(t), committed);
-  git(directory, 'init', '--quiet');
-  git(directory, 'add', '.');
-  git(directory, 'commit', '--quiet', '--message', 'Add the project');
-  for (const [path, text] of Object.entries(changes)) {
-    if (text === null) rmSync(join(directory, path));
-    else writeFiles(directory, { [path]: text });
-  }
-  return directory;
-}
-
-function check(directory: string, ...args: string[]) {
-  const { result, stderr } = overcastJson(['check', '--base', 'HEAD', ...args], directory);
-  const changes = result.stacks.map((one) => `${one.stackName} ${one.operation} ${one.changes}`);
-  const losesData = result.diagnosis.some(({ code }) => code === 'DATA-LOSS');
-  return { ...result, changes, losesData, stderr };
-}
 
 describe('check --base', () => {
   test('finds no change in an unchanged project with placeholders', (t) => {

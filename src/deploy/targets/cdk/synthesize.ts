@@ -31,6 +31,8 @@ export interface SynthesisOptions
   readonly skipsStaging?: boolean;
   /** Defaults for the app's environment variables. */
   readonly variables?: Variables | undefined;
+  /** Variables that replace those of this process. */
+  readonly overrides?: Variables | undefined;
   /** If the app fails, runs it again with the other usual variables for the account and Region. */
   readonly triesAliases?: boolean;
   /** The command line that runs the app again, for hints. */
@@ -198,7 +200,7 @@ async function runApp(
   });
   const variables = {
     JSII_HOST_STACK_TRACES: '1', // Makes Python and Java apps record source lines.
-    ...addProjectTools({ ...options.variables, ...process.env }, directory),
+    ...addProjectTools({ ...options.variables, ...process.env, ...options.overrides }, directory),
     ...(options.isOffline && OFFLINE_VARIABLES),
     ...(options.isOffline && !findMissingRunner(command, directory) && OFFLINE_NPM_VARIABLES),
     ...(options.skipsBundling && NO_DOCKER_VARIABLES),

@@ -1,0 +1,155 @@
+// Copies files of the work tree into the base, so that no link or path leads back to the originals.
+// Hard links would not do: they share a write to an existing file.
+
+import {
+  constants,
+  copyFileSync,
+  type Dirent,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  type Stats,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { ignoreUnreadable } from './read-file.ts';
+
+/** Paths are absolute and real. Except for `root`, they name the originals. */
+export interface WorkTreeCopy {
+  readonly workTree: string;
+  /** The top directory of the base. */
+  readonly root: string;
+  /** Virtual environments that variables name. They can be outside the work tree. */
+  readonly environments: readonly string[];
+  /** What was copied as a whole. */
+  readonly copied: Set<string>;
+  /** What the links and editable installs in the copy refer to. */
+  readonly referenced: Set<string>;
+}
+
+const SKIPPED = /[\\/](\.git|node_modules[\\/]\.cache)$/;
+/** Launchers, editable installs and the records of package managers hold absolute paths. */
+const HAS_PATHS =
+  /[\\/]((\.bin|site-packages)[\\/][^\\/]+|node_modules[\\/]\.[^\\/]+|direct_url\.json)$/;
+const EDITABLE_INSTALL = /(\.pth|\.egg-link|__editable__\w+\.py)$/;
+const INTERPRETER = /^(python|pypy)[\d.]*\w?$/;
+
+export function isInside(directory: string, path: string): boolean {
+  return (
+    path === directory || path.startsWith(directory.endsWith(sep) ? directory : directory + sep)
+  );
+}
+
+export function isFree(path: string): boolean {
+  return ignoreUnreadable(() => lstatSync(path, { throwIfNoEntry: false })) === undefined;
+}
+
+export function findRealPath(path: string): string | undefined {
+  return ignoreUnreadable(() => realpathSync.native(path));
+}
+
+/** What is outside the work tree keeps its layout in a directory next to the base. */
+export function toBasePath({ workTree, root }: WorkTreeCopy, path: string): string {
+  return isInside(workTree, path)
+    ? join(root, relative(workTree, path))
+    : join(`${root}-outside`, path.replace(':', ''));
+}
+
+export function isCopied({ copied }: WorkTreeCopy, path: string): boolean {
+  return [...copied].some((one) => isInside(one, path));
+}
+
+/** Copies a file, link or directory if it exists. Files that the base already has are kept. */
+export async function copyToBase(copy: WorkTreeCopy, source: string): Promise<void> {
+  if (isFree(source) || isInside(source, copy.root)) return;
+  if (isCopied(copy, source) || isInside(join(copy.workTree, '.git'), source)) return;
+  copy.copied.add(source);
+  const target = toBasePath(copy, source);
+  mkdirSync(dirname(target), { recursive: true });
+  await copyEntry(copy, source, target, lstatSync(source));
+}
+
+async function copyEntry(
+  copy: WorkTreeCopy,
+  source: string,
+  target: string,
+  entry: Dirent | Stats,
+): Promise<void> {
+  if (SKIPPED.test(source)) return;
+  const existing = lstatSync(target, { throwIfNoEntry: false });
+  if (entry.isDirectory() && (existing?.isDirectory() ?? true)) {
+    mkdirSync(target, { recursive: true });
+    await setImmediate(); // Lets signal handlers run.
+    for (const child of readdirSync(source, { withFileTypes: true })) {
+      await copyEntry(copy, join(source, child.name), join(target, child.name), child);
+    }
+  } else if (existing === undefined && entry.isSymbolicLink()) copyLink(copy, source, target);
+  else if (existing === undefined && entry.isFile()) copyFile(copy, source, target);
+}
+
+function copyLink(copy: WorkTreeCopy, source: string, link: string): void {
+  const real = findRealPath(source);
+  if (real === undefined) return;
+  // The interpreter of a virtual environment only runs where it is installed.
+  if (INTERPRETER.test(basename(source)) && isInEnvironment(source)) {
+    symlinkSync(real, link);
+  } else linkInBase(copy, real, link);
+}
+
+/** Creates a link to the base's counterpart of a path. */
+export function linkInBase(copy: WorkTreeCopy, real: string, link: string): void {
+  copy.referenced.add(real);
+  const type = statSync(real).isDirectory() ? 'junction' : 'file';
+  symlinkSync(relative(dirname(link), toBasePath(copy, real)) || '.', link, type);
+}
+
+function isInEnvironment(program: string): boolean {
+  return (
+    /[\\/](bin|Scripts)[\\/][^\\/]+$/.test(program) && !isFree(join(program, '../../pyvenv.cfg'))
+  );
+}
+
+function copyFile(copy: WorkTreeCopy, source: string, target: string): void {
+  if (HAS_PATHS.test(source) || isInEnvironment(source)) {
+    const bytes = readFileSync(source);
+    const text = bytes.includes(0) ? '' : bytes.toString();
+    const found = EDITABLE_INSTALL.test(source) ? copy.referenced : undefined;
+    const relocated = relocatePaths(copy, text, found);
+    if (relocated !== text)
+      return writeFileSync(target, relocated, { mode: statSync(source).mode });
+  }
+  copyFileSync(source, target, constants.COPYFILE_FICLONE);
+  if (!source.endsWith('.py')) return;
+  // Python compiles a module again if its time has changed.
+  const { atime, mtimeMs } = statSync(source);
+  utimesSync(target, atime, Math.floor(mtimeMs / 1000));
+}
+
+/**
+ * Replaces the absolute paths in a text that lead to the work tree or to a virtual environment.
+ *
+ * @param found - Receives the originals
+ */
+export function relocatePaths(copy: WorkTreeCopy, text: string, found?: Set<string>): string {
+  const roots = [copy.workTree, ...copy.environments];
+  // A root can contain characters that otherwise end a path.
+  const starts = [...roots, '/'].map((one) => one.replace(/[^\w/]/g, '\\$&')).join('|');
+  const paths = new RegExp(`(?<![\\w.})/])(file://)?((?:${starts})[^\\s'":;,]*)`, 'g');
+  return text.replace(paths, (match, scheme: string | undefined, path: string) => {
+    const parent = findRealPath(dirname(path));
+    const original = [
+      parent && join(parent, basename(path)),
+      findRealPath(path),
+      resolve(path),
+    ].find((one) => one !== undefined && roots.some((root) => isInside(root, one)));
+    if (original === undefined) return match;
+    found?.add(original);
+    return `${scheme ?? ''}${toBasePath(copy, original)}${path.endsWith('/') ? '/' : ''}`;
+  });
+}

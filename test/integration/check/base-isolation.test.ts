@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  symlinkSync,
+} from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { createTempDir, overcastJson, spawnCli } from '../../support/command.ts';
+import { WEB, writeFiles } from './sample-project.ts';
+import { check, createRepository, git } from './sample-repository.ts';
+
+const SITE = 'lib/python3.12/site-packages';
+
+/** The files of an app whose table has the key that `expression` yields. */
+function createApp(expression: string, onlyInBase = '') {
+  return {
+    '.gitignore': 'node_modules\n.venv\n.env\ndist\nignored\n',
+    'overcast-cfn.yml': 'parameters: { NetworkStack: shared }',
+    'cdk.json': '{ "app": "node app.js" }',
+    'web.in': WEB.replace('AWS::ECS::Service', '"$&"'),
+    'app.js': `const fs = require('fs');
+      const run = (command) => require('child_process').execSync(command);
+      const key = ${expression};
+      if (process.cwd().endsWith('base')) { ${onlyInBase} }
+      const write = (name, text) => fs.writeFileSync(process.env.CDK_OUTDIR + '/' + name, text);
+      const Web = { type: 'aws:cloudformation:stack', properties: { templateFile: 'web.yml' } };
+      write('manifest.json', JSON.stringify({ version: '36.0.0', artifacts: { Web } }));
+      write('web.yml', fs.readFileSync('web.in', 'utf8').replaceAll(': id', ': ' + key));`,
+  };
+}
+
+function writeLinks(directory: string, links: Record<string, string>) {
+  for (const [path, target] of Object.entries(links)) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    symlinkSync(target, join(directory, path));
+  }
+}
+
+/** Lists every entry with its content's hash or its link's target. */
+function hashTree(directory: string): readonly string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) return [path, ...hashTree(path)];
+    if (entry.isSymbolicLink()) return `${path} -> ${readlinkSync(path)}`;
+    return `${path} ${createHash('sha256').update(readFileSync(path)).digest('hex')}`;
+  });
+}
+
+/** Its `relink` command points the editable install to the working directory, as `uv run` does. */
+function writeEnvironment(environment: string, project: string) {
+  writeFiles(environment, {
+    'pyvenv.cfg': '',
+    [`${SITE}/infra.pth`]: `${project}/src`,
+    'bin/relink': `#!/bin/sh\nprintf %s "$PWD" > '${environment}/${SITE}/infra.pth'\n`,
+  });
+  chmodSync(join(environment, 'bin/relink'), 0o755);
+}
+
+function checkWithVariables(directory: string, variables: NodeJS.ProcessEnv) {
+  const run = (argv: readonly string[]) => spawnCli(argv, directory, variables);
+  return overcastJson(['check', '--base', 'HEAD'], directory, run);
+}
+
+function addSubmodule(t: TestContext, directory: string, files: Record<string, string>) {
+  const source = createRepository(t, files);
+  git(directory, '-c', 'protocol.file.allow=always', 'submodule', 'add', source, 'shared');
+  git(directory, 'commit', '--message', 'Add the submodule');
+  return join(directory, 'shared');
+}
+
+describe("the base's app", () => {
+  test('cannot change the project through packages, links, submodules or variables', (t) => {
+    const writes = `
+      fs.rmSync('node_modules/ms');
+      fs.symlinkSync(process.cwd(), 'node_modules/ms');
+      for (const file of [
+        'node_modules/.pnpm/ms/index.js', 'node_modules/absolute/index.js', 'node_modules/linked/index.js',
+        'node_modules/own/index.js', 'node_modules/dangling', 'committed', 'shared/file', '.env',
+        process.env.OUTPUT + '/file',
+      ]) fs.appendFileSync(file, '// changed');`;
+    const files = { ...createApp("require('ms')", writes), 'own/index.js': '' };
+    const directory = createRepository(t, files, {
+      '.env': 'A=1',
+      'ignored/file': '',
+      'node_modules/.pnpm/ms/index.js': "module.exports = 'id';",
+    });
+    const outside = writeFiles(createTempDir(t), { 'index.js': '' });
+    writeLinks(directory, {
+      committed: join(directory, 'own/index.js'),
+      'node_modules/ms': '.pnpm/ms',
+      'node_modules/absolute': join(directory, 'node_modules/.pnpm/ms'),
+      'node_modules/linked': outside,
+      'node_modules/own': '../own',
+      'node_modules/dangling': join(directory, 'missing'),
+    });
+    git(directory, 'add', 'committed');
+    addSubmodule(t, directory, { file: '' });
+    const before = [directory, outside].map(hashTree);
+    const variables = { OUTPUT: join(directory, 'ignored') };
+    const { result } = checkWithVariables(directory, variables);
+    assert.deepEqual([result.verdict, result.base?.deployed], ['stable', true]);
+    assert.deepEqual([directory, outside].map(hashTree), before);
+  });
+
+  for (const place of ['in the project', 'elsewhere', 'behind a link']) {
+    test(`imports its own editable install, and cannot change an active environment ${place}`, (t) => {
+      const pth = `process.env.VIRTUAL_ENV + '/${SITE}/infra.pth'`;
+      const app = createApp(
+        `fs.readFileSync(fs.readFileSync(${pth}, 'utf8') + '/key.py', 'utf8')`,
+        `run('relink'); if (fs.readFileSync(${pth}, 'utf8') !== process.cwd()) process.exit(1);`,
+      );
+      const directory = createRepository(
+        t,
+        { ...app, 'src/key.py': 'id' },
+        { 'src/key.py': 'sku' },
+      );
+      const outside = realpathSync(createTempDir(t));
+      writeLinks(outside, { alias: directory });
+      const project = place === 'behind a link' ? join(outside, 'alias') : directory;
+      const environment = join(place === 'elsewhere' ? outside : project, '.venv');
+      writeEnvironment(environment, project);
+      const before = [directory, outside].map(hashTree);
+      const { result } = checkWithVariables(directory, {
+        VIRTUAL_ENV: environment,
+        PATH: [join(environment, 'bin'), process.env['PATH']].join(delimiter),
+      });
+      assert(result.diagnosis.some(({ code }) => code === 'DATA-LOSS'));
+      assert.deepEqual([directory, outside].map(hashTree), before);
+    });
+  }
+
+  test("imports its own version of a workspace package, with that package's dependencies", (t) => {
+    const index = (key: string) => ({
+      'stacks/index.js': `module.exports = require('keys').${key};`,
+    });
+    const directory = createRepository(
+      t,
+      { ...createApp("require('@shop/stacks')"), ...index('old') },
+      { ...index('next'), 'stacks/node_modules/keys.json': '{ "old": "id", "next": "sku" }' },
+    );
+    writeLinks(directory, { 'node_modules/@shop/stacks': '../../stacks' });
+    assert.equal(check(directory).losesData, true);
+  });
+});
+
+describe('a submodule of the base', () => {
+  test('has the commit that the base records', (t) => {
+    const directory = createRepository(t, { 'README.md': '' });
+    const submodule = addSubmodule(t, directory, { 'web.yml': WEB });
+    writeFiles(submodule, { 'web.yml': WEB.replaceAll(': id', ': sku') });
+    git(submodule, 'commit', '--all', '--message', 'Change the key');
+    const { changes, losesData } = check(directory);
+    assert.deepEqual([changes, losesData], [['web UPDATE 1'], true]);
+  });
+});
