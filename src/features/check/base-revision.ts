@@ -43,6 +43,8 @@ export interface BaseRevision extends ProjectVersion {
   readonly head: Project;
   /** Copies the installed packages on the first call, because only an app needs them. */
   install(): Promise<BaseInstallation>;
+  /** Says which of the parts that were needed so far could not be reproduced. */
+  listUnreproduced(): Promise<readonly string[]>;
 }
 
 /** The stacks to deploy before a group, or why they cannot be read. */
@@ -55,7 +57,7 @@ export interface GroupBase {
 export function readBaseRevision(
   name: string,
   head: LoadedProject,
-  { config: file, environment }: CheckRequest,
+  { config: file, environment, note }: CheckRequest,
   outdir: string,
 ): BaseRevision {
   const { project } = head;
@@ -70,7 +72,18 @@ export function readBaseRevision(
   return {
     revision,
     root,
-    install: () => (installation ??= installBase(revision, root, base)),
+    install() {
+      if (installation === undefined) note?.('base: Copying the installed packages');
+      installation ??= installBase(revision, root, base);
+      return installation;
+    },
+    listUnreproduced: async () => [
+      ...base.exported.unavailable.map(
+        (path) =>
+          `The base's commit of the submodule ${relative(revision.root, path)} is not in this clone`,
+      ),
+      ...((await installation)?.unreproduced ?? []),
+    ],
     files: base.files,
     project: { ...base.project, stacks: sortStacks(pairs.base) },
     head: {

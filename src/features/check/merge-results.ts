@@ -75,6 +75,24 @@ function makeNamesUnique(parts: readonly PartialResult[]): readonly ResultDocume
   });
 }
 
+/** With a base that is not the real one, equal templates do not show that nothing changed. */
+export function markIncompleteBase(
+  result: ResultDocument,
+  unreproduced: readonly string[],
+): ResultDocument {
+  const { base, proof } = result;
+  if (base === undefined || unreproduced.length === 0) return result;
+  const areas = (proof?.areas ?? []).map((area) => ({
+    ...area,
+    reasons: area.reasons.map((reason) => (reason === 'no changes' ? 'changes unknown' : reason)),
+  }));
+  return {
+    ...result,
+    base: { ...base, unreproduced },
+    ...(proof && { proof: { ...proof, areas } }),
+  };
+}
+
 /** Replaces the paths of temporary assemblies, which no longer exist when the result is read. */
 export function relocateAssemblies(
   result: ResultDocument,

@@ -18,7 +18,7 @@ import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { addProjectImages } from './group-images.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
-import { mergeResults, relocateAssemblies } from './merge-results.ts';
+import { markIncompleteBase, mergeResults, relocateAssemblies } from './merge-results.ts';
 import { openProject, validateParameterOverrides } from './open-project.ts';
 import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
@@ -71,8 +71,9 @@ async function checkProject(
   // With a base, the update is what is checked.
   const judged = base ? all : requireCheckedService(all, project, shared.ignore ?? []);
   const merged = mergeResults(all.length === 0 ? [reportEmptyProject(project)] : judged, request);
+  const unreproduced = (await base?.listUnreproduced()) ?? [];
   const result = {
-    ...(interrupted ? markInterrupted(merged) : merged),
+    ...markIncompleteBase(interrupted ? markInterrupted(merged) : merged, unreproduced),
     project: {
       directory: project.directory,
       ...(request.environment !== undefined && { environment: request.environment }),

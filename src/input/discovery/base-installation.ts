@@ -3,6 +3,12 @@
 import { existsSync, readlinkSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { isError, UserError } from '../../base/common/index.ts';
+import {
+  copyBuildOutput,
+  describeInstalledChanges,
+  formatPaths,
+  listParents,
+} from './base-packages.ts';
 import type { BaseProject } from './base-project.ts';
 import type { Revision } from './git-revision.ts';
 import {
@@ -20,6 +26,8 @@ import {
 export interface BaseInstallation {
   /** They replace the variables of this process. */
   readonly variables: { readonly [name: string]: string };
+  /** Sentences about the parts of the base that could not be reproduced. */
+  readonly unreproduced: readonly string[];
 }
 
 const DEPENDENCY_DIRECTORIES = ['node_modules', '.venv', 'venv'];
@@ -51,21 +59,28 @@ export async function installBase(
     root: realpathSync.native(root),
     environments,
     copied: new Set(),
-    referenced: new Set(),
+    referenced: new Set(base.exported.submodules),
+    manifests: [],
   };
   const apps = base.project.apps.map((app) => resolve(directory, app.directory));
-  const packages = base.files.paths
-    .filter((path) => basename(path) === 'package.json')
-    .map((path) => dirname(join(directory, path)));
+  const files = base.files.paths.map((path) => join(directory, path));
+  const packages = files
+    .filter((one) => basename(one) === 'package.json')
+    .map((one) => dirname(one));
   try {
-    for (const link of base.exported.links) confineLink(copy, relative(root, link));
+    const links = base.exported.links.flatMap((link) => confineLink(copy, relative(root, link)));
     for (const path of environments) await copyToBase(copy, path);
     for (const path of [...apps, ...packages]) await copyNearby(copy, path, DEPENDENCY_DIRECTORIES);
     for (const path of apps) await copyNearby(copy, path, LOCAL_FILES);
-    const variables = await relocateVariables(copy);
-    // The set grows while it is read.
-    for (const path of copy.referenced) await copyReferenced(copy, path);
-    return { variables: { ...variables, ...BASE_VARIABLES } };
+    const variables = { ...(await relocateVariables(copy)), ...BASE_VARIABLES };
+    const unreproduced = [
+      ...links
+        .filter((path) => isFree(join(root, path)))
+        .map((path) => `The base lacks ${path}, which links to a directory outside the repository`),
+      ...(await copyReferenced(copy, apps)),
+      ...describeInstalledChanges(copy, apps, files),
+    ];
+    return { variables, unreproduced };
   } catch (error) {
     if (!(isError(error) && 'syscall' in error)) throw error;
     throw new UserError('InvalidOption', `--base: cannot copy the packages: ${error.message}`, {
@@ -75,26 +90,32 @@ export async function installBase(
   }
 }
 
-/** Replaces a committed link that leaves the base. A directory elsewhere can have any size. */
-function confineLink(copy: WorkTreeCopy, path: string): void {
+/**
+ * Replaces a committed link that leaves the base.
+ *
+ * @returns the path if the link was left out, because a directory elsewhere can have any size
+ */
+function confineLink(copy: WorkTreeCopy, path: string): readonly string[] {
   const link = join(copy.root, path);
   const target = readlinkSync(link);
-  if (!isAbsolute(target) && isInside(copy.root, resolve(dirname(link), target))) return;
+  if (!isAbsolute(target) && isInside(copy.root, resolve(dirname(link), target))) return [];
   rmSync(link);
   const real = findRealPath(resolve(copy.workTree, dirname(path), target));
-  if (real === undefined) return;
-  if (isInside(copy.workTree, real) || statSync(real).isFile()) linkInBase(copy, real, link);
+  if (real === undefined) return [];
+  if (!isInside(copy.workTree, real) && statSync(real).isDirectory()) return [path];
+  linkInBase(copy, real, link);
+  return [];
 }
 
 /** Copies the entries with these names from a directory and its parents. */
 async function copyNearby(copy: WorkTreeCopy, directory: string, names: readonly string[]) {
-  for (const name of names) {
-    const path = join(directory, name);
-    const isLocalFile = LOCAL_FILES.includes(name);
-    if (!isLocalFile || (existsSync(path) && statSync(path).isFile())) await copyToBase(copy, path);
+  for (const parent of listParents(copy, directory)) {
+    for (const name of names) {
+      const path = join(parent, name);
+      const isWanted = !LOCAL_FILES.includes(name) || (existsSync(path) && statSync(path).isFile());
+      if (isWanted) await copyToBase(copy, path);
+    }
   }
-  const parent = dirname(directory);
-  if (directory !== copy.workTree && parent !== directory) await copyNearby(copy, parent, names);
 }
 
 /** Points variables such as PATH to the base, and copies what the base lacks there. */
@@ -116,10 +137,35 @@ async function relocateVariables(copy: WorkTreeCopy) {
   return variables;
 }
 
-/** The base keeps its own version of a linked package, and gets the package's dependencies. */
-async function copyReferenced(copy: WorkTreeCopy, path: string): Promise<void> {
-  if (!existsSync(path) || isCopied(copy, path)) return;
-  const isOwn = isInside(copy.workTree, path) && !isFree(toBasePath(copy, path));
-  if (statSync(path).isDirectory()) await copyNearby(copy, path, ['node_modules']);
-  if (!isOwn && !isInside(path, copy.workTree)) await copyToBase(copy, path);
+/**
+ * Copies what links lead to. The base keeps its own version of a package, and gets its dependencies.
+ *
+ * @returns sentences about the packages whose code is that of the work tree
+ */
+async function copyReferenced(copy: WorkTreeCopy, apps: readonly string[]) {
+  const seen = new Set<string>();
+  const missing: string[] = [];
+  const unreproduced: string[] = [];
+  // Each copy can add references.
+  while (seen.size < copy.referenced.size) {
+    const own: string[] = [];
+    // A package comes before its files.
+    for (const path of [...copy.referenced].sort()) {
+      if (seen.has(path)) continue;
+      seen.add(path);
+      if (!existsSync(path) || isCopied(copy, path)) continue;
+      const isDirectory = statSync(path).isDirectory();
+      const isInWorkTree = isInside(copy.workTree, path);
+      const isOwn = isInWorkTree && !isFree(toBasePath(copy, path));
+      if (isDirectory) await copyNearby(copy, path, ['node_modules']);
+      // Compiled files of the work tree would hide the sources of the base's app.
+      if (isCopied(copy, path) || apps.some((app) => isInside(path, app))) continue;
+      if (isDirectory && isInWorkTree) (isOwn ? own : missing).push(path);
+      if (!isOwn) await copyToBase(copy, path);
+    }
+    unreproduced.push(...(await copyBuildOutput(copy, own)));
+  }
+  if (missing.length === 0) return unreproduced;
+  const paths = formatPaths(copy, missing);
+  return [...unreproduced, `The base uses the work tree's ${paths}, which the revision lacks`];
 }

@@ -2,9 +2,10 @@
 // checkout, archive and diff run hooks or filters, and apply attributes such as export-ignore.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { ignoreUnreadable } from './read-file.ts';
 
 const BATCH_BYTES = 64 * 1024 * 1024;
 const SYMBOLIC_LINK = '120000';
@@ -26,6 +27,8 @@ export interface ExportedRevision {
   readonly links: readonly string[];
   /** The directories in the work tree of the submodules that were written. */
   readonly submodules: readonly string[];
+  /** Those of the submodules that are missing, or have another commit. */
+  readonly unavailable: readonly string[];
 }
 
 interface TreeEntry {
@@ -115,19 +118,34 @@ export function exportRevision(revision: Revision, target: string): ExportedRevi
   return {
     links: [...links.map(([, file]) => file), ...parts.flatMap((part) => part.links)],
     submodules: parts.flatMap((part) => part.submodules),
+    unavailable: parts.flatMap((part) => part.unavailable),
   };
 }
 
 /** Uses the submodule's current commit if its clone lacks the recorded one. */
 function exportSubmodule(parent: Revision, { id, path }: TreeEntry, top: string): ExportedRevision {
   const [root, target] = [join(parent.root, path), join(top, path)];
-  const commit = existsSync(join(root, '.git'))
-    ? (findCommit(root, id) ?? findCommit(root, 'HEAD'))
-    : undefined;
   mkdirSync(target, { recursive: true });
-  if (commit === undefined) return { links: [], submodules: [] };
-  const nested = exportRevision({ ...parent, root, commit }, target);
-  return { ...nested, submodules: [root, ...nested.submodules] };
+  for (const name of existsSync(join(root, '.git')) ? [id, 'HEAD'] : []) {
+    const commit = findCommit(root, name);
+    if (commit === undefined || !hasAllFiles(root, commit)) continue;
+    const { links, submodules, unavailable } = exportRevision({ ...parent, root, commit }, target);
+    const own = commit === id ? [] : [root];
+    return { links, submodules: [root, ...submodules], unavailable: [...own, ...unavailable] };
+  }
+  // If it is not checked out, neither version has it.
+  const isEmpty = ignoreUnreadable(() => readdirSync(root))?.length === 0;
+  return { links: [], submodules: [], unavailable: isEmpty ? [] : [root] };
+}
+
+function hasAllFiles(root: string, commit: string): boolean {
+  const { status, stdout } = runGit(root, [
+    'rev-list',
+    '--objects',
+    '--missing=print',
+    `${commit}^{tree}`,
+  ]);
+  return status === 0 && !/^\?/m.test(stdout.toString());
 }
 
 /** Omits the paths that Git refuses to check out. */

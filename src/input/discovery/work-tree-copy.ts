@@ -31,6 +31,8 @@ export interface WorkTreeCopy {
   readonly copied: Set<string>;
   /** What the links and editable installs in the copy refer to. */
   readonly referenced: Set<string>;
+  /** The copied files that describe a package or a virtual environment. */
+  readonly manifests: string[];
 }
 
 const SKIPPED = /[\\/](\.git|node_modules[\\/]\.cache)$/;
@@ -38,6 +40,7 @@ const SKIPPED = /[\\/](\.git|node_modules[\\/]\.cache)$/;
 const HAS_PATHS =
   /[\\/]((\.bin|site-packages)[\\/][^\\/]+|node_modules[\\/]\.[^\\/]+|direct_url\.json)$/;
 const EDITABLE_INSTALL = /(\.pth|\.egg-link|__editable__\w+\.py)$/;
+const MANIFEST = /[\\/](package\.json|direct_url\.json|pyvenv\.cfg)$/;
 const INTERPRETER = /^(python|pypy)[\d.]*\w?$/;
 
 export function isInside(directory: string, path: string): boolean {
@@ -116,6 +119,7 @@ function isInEnvironment(program: string): boolean {
 }
 
 function copyFile(copy: WorkTreeCopy, source: string, target: string): void {
+  if (MANIFEST.test(source)) copy.manifests.push(source);
   if (HAS_PATHS.test(source) || isInEnvironment(source)) {
     const bytes = readFileSync(source);
     const text = bytes.includes(0) ? '' : bytes.toString();

@@ -10,9 +10,10 @@ const BRIEF_UNREAD = 10;
 const BRIEF_ALTERNATIVES = 3;
 
 /** Lists what `check` found. Unread files and choices between several candidates take precedence. */
-export function renderProject({ project }: ResultDocument, options: TextOptions): string[] {
-  if (project === undefined || project.choices.length === 0) return [];
-  const { choices } = project;
+export function renderProject({ project, base }: ResultDocument, options: TextOptions): string[] {
+  const choices = project?.choices ?? [];
+  const unreproduced = (base?.unreproduced ?? []).map(sanitizeText);
+  if (choices.length + unreproduced.length === 0) return [];
   const unread = choices.filter(({ kind }) => kind === 'file').slice(0, BRIEF_UNREAD);
   const isAmbiguous = (choice: ProjectChoiceResult) =>
     (choice.alternatives ?? []).length > 0 || unread.includes(choice);
@@ -25,10 +26,9 @@ export function renderProject({ project }: ResultDocument, options: TextOptions)
   const omitted = choices.length - shown.length;
   return [
     createPaint(options.color).faint('Project'),
-    ...shown.flatMap((choice) =>
-      wrapText(describeChoice(choice, options), 4, options.width).map((line, index) =>
-        index === 0 ? line.slice(2) : line,
-      ),
+    ...[...unreproduced, ...shown.map((choice) => describeChoice(choice, options))].flatMap(
+      (text) =>
+        wrapText(text, 4, options.width).map((line, index) => (index === 0 ? line.slice(2) : line)),
     ),
     ...(omitted > 0 ? [`  and ${pluralize(omitted, 'more choice')} (--verbose)`] : []),
     '',
@@ -60,16 +60,16 @@ export function isQuiet(stack: StackResult, { diagnosis }: ResultDocument): bool
 /** For example, `STABLE  web  infra/web.yml  2 to 6 min on AWS`. A CDK stack names no file. */
 export function renderQuietHeading(
   { stackName, resources, operation, changes, onAws }: StackResult,
+  { base }: ResultDocument,
   { paint, width }: RenderContext,
 ): string[] {
+  const unchanged = base?.unreproduced ? 'changes unknown' : 'no changes';
   const isSynthesized = resources.some(({ constructPath }) => constructPath);
   const file = isSynthesized ? undefined : resources.find(({ source }) => source)?.source?.file;
   const parts = [
     `${paint.good(paint.strong('STABLE'))}  ${paint.strong(sanitizeText(stackName))}`,
     ...(file === undefined ? [] : [sanitizeText(file)]),
-    ...(operation === 'CREATE'
-      ? []
-      : [changes === 0 ? 'no changes' : pluralize(changes, 'change')]),
+    ...(operation === 'CREATE' ? [] : [changes === 0 ? unchanged : pluralize(changes, 'change')]),
     ...(onAws && changes > 0 ? [`${formatMinuteRange(onAws.minutes)} on AWS`] : []),
   ];
   return joinToWidth(parts, width);

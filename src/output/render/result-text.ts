@@ -59,7 +59,7 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
   const isBrief = result.project !== undefined && !options.verbose && stacks.length > 1;
   const quiet = new Set(isBrief ? ordered.filter((stack) => isQuiet(stack, result)) : []);
   const blocks = [
-    [...quiet].flatMap((stack) => renderQuietStack(stack, options)),
+    [...quiet].flatMap((stack) => renderQuietStack(stack, result, options)),
     ...ordered
       .filter((stack) => !quiet.has(stack))
       .map((stack) => renderStack(stack, result, options)),
@@ -90,7 +90,11 @@ function joinBlocks(blocks: readonly (readonly string[])[]): string[] {
 }
 
 /** A nested stack without a service is only counted. */
-function renderQuietStack(stack: StackResult, options: TextOptions): string[] {
+function renderQuietStack(
+  stack: StackResult,
+  result: ResultDocument,
+  options: TextOptions,
+): string[] {
   if (isCollateral(stack)) return [];
   const page = {
     ...createRenderContext(options, stack.startedAt),
@@ -104,7 +108,7 @@ function renderQuietStack(stack: StackResult, options: TextOptions): string[] {
   ];
   return stack.parent !== null && services.length === 0
     ? []
-    : [...renderQuietHeading(stack, page), ...services];
+    : [...renderQuietHeading(stack, result, page), ...services];
 }
 
 function renderStack(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {

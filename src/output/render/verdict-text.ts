@@ -91,6 +91,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
     );
   return [
     ...(result.interrupted ? ['interrupted'] : []),
+    ...(result.base?.unreproduced ? ['base incomplete'] : []),
     ...(isWithoutService && result.proof ? ['no service checked'] : []),
     ...summarizeWarnings(
       stacks.map(({ stackName }) => stackName),
@@ -298,7 +299,7 @@ function toLabel(verdict: Verdict): string {
   return verdict.replace('-', ' ').toUpperCase();
 }
 
-function summarizeStack(stack: StackResult, { runtime, diagnosis }: ResultDocument): string {
+function summarizeStack(stack: StackResult, { runtime, diagnosis, base }: ResultDocument): string {
   const { status, operation, verdict } = stack;
   if (stack.serviceDeployment) return sanitizeText(stack.serviceDeployment.summary);
   if (stack.failure?.code === 'AppNotSynthesized') return 'Not checked';
@@ -313,7 +314,8 @@ function summarizeStack(stack: StackResult, { runtime, diagnosis }: ResultDocume
     const found = verdict === 'stable' ? passed : failed;
     return `${found} (static checks only)`;
   }
-  if (stack.duration === null && operation === 'UPDATE') return `No changes (${status})`;
+  if (stack.duration === null && operation === 'UPDATE')
+    return `${base?.unreproduced ? 'Changes unknown' : 'No changes'} (${status})`;
   const after = stack.duration === null ? '' : ` after ${formatIsoDuration(stack.duration)}`;
   return `${sanitizeText(status)}${after} (${describeRuntime(runtime)})`;
 }

@@ -40,7 +40,12 @@ export interface ResultDocument {
   /** Set if `failOn` is `warning` and a stable result has warnings. The CLI exits with code 6. */
   readonly failedOnWarnings?: true;
   /** Set with `base`. If it was not `deployed`, the update was not tried and is `undetermined`. */
-  readonly base?: { readonly target: string; readonly deployed: boolean };
+  readonly base?: {
+    readonly target: string;
+    readonly deployed: boolean;
+    /** The parts of the base that `check` could not reproduce, if any. Changes to them can be missed. */
+    readonly unreproduced?: readonly string[];
+  };
   /** Set by `check`. */
   readonly project?: ProjectSummary;
 }

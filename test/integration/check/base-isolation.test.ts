@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import { createTempDir, overcastJson, spawnCli } from '../../support/command.ts';
+import { createTempDir, overcast, overcastJson, spawnCli } from '../../support/command.ts';
 import { WEB, writeFiles } from './sample-project.ts';
 import { check, createRepository, git } from './sample-repository.ts';
 
@@ -157,5 +157,75 @@ describe('a submodule of the base', () => {
     git(submodule, 'commit', '--all', '--message', 'Change the key');
     const { changes, losesData } = check(directory);
     assert.deepEqual([changes, losesData], [['web UPDATE 1'], true]);
+  });
+});
+
+describe('a base that cannot be reproduced', () => {
+  const LINK = { 'node_modules/stacks': '../stacks' };
+  const KEY = "module.exports = 'id';";
+  const APP = createApp("require('stacks')");
+  const BUILT = { ...APP, 'stacks/package.json': '{ "main": "dist" }', 'stacks/index.ts': '' };
+
+  function assertIncomplete(directory: string, reason: RegExp) {
+    const { verdict, base } = check(directory);
+    assert.deepEqual([verdict, base?.unreproduced?.length], ['stable', 1]);
+    assert.match(base?.unreproduced?.[0] ?? '', reason);
+  }
+
+  test('is reported in text and Markdown if the sources of ignored build output changed', (t) => {
+    const directory = createRepository(t, BUILT, { 'stacks/dist/index.js': KEY });
+    writeLinks(directory, LINK);
+    assert.deepEqual(check(directory).base, { target: 'HEAD', deployed: true });
+    writeFiles(directory, { 'stacks/added.ts': '' });
+    const report = join(createTempDir(t), 'report.md');
+    const { stdout } = overcast(
+      ['check', '--base=HEAD', '--report', `markdown=${report}`],
+      directory,
+    );
+    for (const text of [stdout, readFileSync(report, 'utf8')]) {
+      assert.match(text, /build output of stacks, although stacks changed/);
+      assert.doesNotMatch(text, /no changes/i);
+    }
+    assert.match(stdout, /changes unknown.*base incomplete/is);
+  });
+
+  test('is reported if the revision lacks a linked package', (t) => {
+    const directory = createRepository(t, APP, { 'stacks/index.js': KEY });
+    writeLinks(directory, LINK);
+    assertIncomplete(directory, /work tree's stacks, which the revision lacks/);
+  });
+
+  test('is reported if a lock file or a package that is not linked changed', (t) => {
+    const manifest = '{ "name": "stacks" }';
+    const python = { 'app.py': '', 'pyproject.toml': '', 'src/key.py': '' };
+    const files = { ...APP, ...python, 'yarn.lock': '', 'stacks/package.json': manifest };
+    const directory = createRepository(t, files, {
+      'node_modules/stacks/package.json': manifest,
+      'node_modules/stacks/index.js': KEY,
+    });
+    assert.equal(check(directory).base?.unreproduced, undefined);
+    writeFiles(directory, { 'yarn.lock': 'a', 'stacks/index.js': KEY, 'src/key.py': 'a' });
+    assertIncomplete(directory, /although yarn.lock, src, stacks changed/);
+    writeFiles(directory, { '.venv/pyvenv.cfg': '' });
+    assertIncomplete(directory, /although yarn.lock, stacks changed/);
+    const origin = JSON.stringify({ url: `file://${realpathSync(directory)}`, dir_info: {} });
+    writeFiles(directory, { [`.venv/${SITE}/infra.dist-info/direct_url.json`]: origin });
+    assertIncomplete(directory, /although yarn.lock, stacks, src changed/);
+  });
+
+  test('is reported if a committed link leads to a directory elsewhere', (t) => {
+    const directory = createRepository(t, createApp("'id'"));
+    writeLinks(directory, { data: createTempDir(t) });
+    git(directory, 'add', 'data');
+    git(directory, 'commit', '--message', 'Add the link');
+    assertIncomplete(directory, /lacks data/);
+  });
+
+  test("is reported if the clone lacks the base's commit of a submodule", (t) => {
+    const directory = createRepository(t, { 'README.md': '' });
+    addSubmodule(t, directory, { 'web.yml': WEB });
+    git(directory, 'update-index', '--cacheinfo', `160000,${'1'.repeat(40)},shared`);
+    git(directory, 'commit', '--message', 'Move the submodule');
+    assertIncomplete(directory, /commit of the submodule shared is not in this clone/);
   });
 });

@@ -30,6 +30,7 @@ export function summarizeInputs(result: ResultDocument): readonly LabeledText[] 
     { label: 'Environment', text: describeEnvironment(result) },
     ...summarizeList('Placeholders', describePlaceholders(result)),
     ...summarizeList('Not read', files),
+    ...(result.base?.unreproduced ?? []).map((text) => ({ label: 'Base incomplete', text })),
     ...decisive.map((text) => ({ label: 'Assumed', text })),
   ];
 }
