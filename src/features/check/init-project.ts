@@ -1,9 +1,9 @@
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { writeProjectConfig } from '../../input/discovery/index.ts';
+import { withTemporaryDirectory } from '../stacks/index.ts';
 import { listProjectImages } from './group-images.ts';
 import { discoverWithoutConfig } from './load-project.ts';
 import { openProject } from './open-project.ts';
-import { withTemporaryDirectory } from './temporary-directory.ts';
 import { createEmptyProjectError } from './unchecked.ts';
 
 /** Implements `check --init`. It runs no app, because an assembly names its own Dockerfiles. */

@@ -1,3 +1,4 @@
+import { devNull } from 'node:os';
 import { basename, resolve } from 'node:path';
 import { markInterrupted } from '../../deploy/documents/result-document.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
@@ -6,7 +7,7 @@ import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts'
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
-import { validateOptions } from '../stacks/index.ts';
+import { receiveSignals, validateOptions, withTemporaryDirectory } from '../stacks/index.ts';
 import {
   type AbsentService,
   describeAbsentServices,
@@ -23,7 +24,6 @@ import { openProject, validateParameterOverrides } from './open-project.ts';
 import { createGroupDeployer, type GroupDeployer, lacksRuntime, runGroup } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
 import { replaceStandInDefaults } from './stand-in-defaults.ts';
-import { withTemporaryDirectory } from './temporary-directory.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 import { createGroupUpdater } from './update-group.ts';
 
@@ -31,7 +31,10 @@ import { createGroupUpdater } from './update-group.ts';
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
   const request = { ...input, note: createUniqueNotes(input) };
   const loaded = loadProject(request);
-  return withTemporaryDirectory((outdir) => checkProject(workspace, loaded, request, outdir));
+  const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
+  // Templates need no directory. Without its listeners, a signal ends even a busy process.
+  const needsDirectory = request.base !== undefined || loaded.project.apps.length > 0;
+  return needsDirectory ? withTemporaryDirectory(check) : check(devNull);
 }
 
 async function checkProject(
@@ -66,6 +69,7 @@ async function checkProject(
   const deploy = base
     ? await createGroupUpdater(workspace, shared, inputs, { base, groups, request })
     : createGroupDeployer(workspace, shared, inputs);
+  await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
   const { parts, interrupted } = await runGroups(groups, deploy);
   const all = [...opened.unchecked, ...omitBorrowedStacks(parts)];
   // With a base, the update is what is checked.

@@ -8,3 +8,4 @@ export {
   updateBase,
 } from './deploy-ephemeral.ts';
 export { deployOnFacts } from './deploy-on-facts.ts';
+export { receiveSignals, withTemporaryDirectory } from './temporary-directory.ts';

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { ValidateRequest } from '../../deploy/requests/index.ts';
 import { runCdkApp } from '../../deploy/targets/cdk-app.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import { matchesStack, openAssembly, selectStacks } from '../../input/assembly/index.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 export interface AppStacksRequest
   extends Pick<
@@ -28,8 +26,7 @@ export interface AppStack {
 export async function runListAppStacks(request: AppStacksRequest): Promise<readonly AppStack[]> {
   const scenario = readScenario(request.scenario);
   const { account = scenario?.account, region = scenario?.region, stacks: names = [] } = request;
-  const outdir = mkdtempSync(join(tmpdir(), 'overcast-cfn-app-'));
-  try {
+  return withTemporaryDirectory(async (outdir) => {
     const options = { ...request, directory: '.', outdir, account, region, skipsStaging: true };
     const assembly = openAssembly((await runCdkApp(options)).directory);
     const named = selectStacks(assembly, names).filter(
@@ -47,7 +44,5 @@ export async function runListAppStacks(request: AppStacksRequest): Promise<reado
         account: stack.account ?? null,
         region: stack.region ?? null,
       }));
-  } finally {
-    rmSync(outdir, { recursive: true, force: true });
-  }
+  });
 }

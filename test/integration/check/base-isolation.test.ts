@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -12,6 +13,7 @@ import {
 import { delimiter, dirname, join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { createTempDir, overcast, overcastJson, spawnCli } from '../../support/command.ts';
+import { ROOT } from '../../support/root.ts';
 import { WEB, writeFiles } from './sample-project.ts';
 import { check, createRepository, git } from './sample-repository.ts';
 
@@ -227,5 +229,68 @@ describe('a base that cannot be reproduced', () => {
     git(directory, 'update-index', '--cacheinfo', `160000,${'1'.repeat(40)},shared`);
     git(directory, 'commit', '--message', 'Move the submodule');
     assertIncomplete(directory, /commit of the submodule shared is not in this clone/);
+  });
+});
+
+describe("a signal while the base's app runs", () => {
+  const CLI = [join(ROOT, 'bin/overcast-cfn.js'), 'check', '--base=HEAD'];
+
+  /** The base's app changes a package, and then sends the signal to the process of the check. */
+  function interrupt(t: TestContext, signal: string, args: readonly string[]) {
+    const send = `fs.appendFileSync('node_modules/key.js', fs.readFileSync('.env'));
+      process.kill(process.ppid, '${signal}');
+      setInterval(() => {}, 1000);`;
+    const files = {
+      ...createApp("require('key')", send),
+      'cdk.json': '{ "app": "exec node app.js" }',
+    };
+    const ignored = { '.env': 'A=1', 'node_modules/key.js': "module.exports = 'id';" };
+    const [cwd, temporary] = [createRepository(t, files, ignored), createTempDir(t)];
+    const before = hashTree(cwd);
+    const env = { ...process.env, TMPDIR: temporary };
+    const ended = spawnSync(process.execPath, args, {
+      cwd,
+      env,
+      encoding: 'utf8',
+      timeout: 120_000,
+    });
+    assert.ifError(ended.error);
+    assert.deepEqual(hashTree(cwd), before);
+    assert.deepEqual(
+      readdirSync(temporary).filter((name) => name.startsWith('overcast-cfn-')),
+      [],
+    );
+    return ended;
+  }
+
+  function callLibrary(before: string, after = '') {
+    const library = JSON.stringify(join(ROOT, 'dist/library/index.cjs'));
+    return [
+      '--eval',
+      `${before}; require(${library}).check({ base: 'HEAD' }).then(() => { ${after} });`,
+    ];
+  }
+
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    test(`${signal} removes the copy, leaves the project unchanged, and ends the command`, (t) => {
+      assert.equal(interrupt(t, signal, CLI).signal, signal);
+    });
+  }
+
+  test("removes the copy if the listener of the library's caller exits", (t) => {
+    const args = callLibrary("process.once('SIGTERM', () => process.exit(7))");
+    assert.equal(interrupt(t, 'SIGTERM', args).status, 7);
+  });
+
+  test("leaves the process and no listener to a library's caller that handles it", (t) => {
+    const count =
+      "['exit', 'SIGINT', 'SIGTERM', 'SIGHUP'].map((name) => process.listenerCount(name))";
+    const args = callLibrary(
+      `process.on('SIGINT', () => {}); const before = ${count}`,
+      `console.log(JSON.stringify([before, ${count}]));`,
+    );
+    const { status, stdout } = interrupt(t, 'SIGINT', args);
+    const [before, after] = JSON.parse(stdout);
+    assert.deepEqual([status, after], [0, before]);
   });
 });

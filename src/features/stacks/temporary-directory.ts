@@ -1,0 +1,71 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { forgetInputs } from '../../base/common/index.ts';
+
+/** Process 1 has no default action, so these signals do not end it. */
+const SIGNALS = process.pid === 1 ? [] : (['SIGINT', 'SIGTERM', 'SIGHUP'] as const);
+/** Concurrent runs share one set of listeners. */
+const directories = new Set<string>();
+
+/** Runs an action with a private directory, which is removed afterward or when the process ends. */
+export async function withTemporaryDirectory<T>(
+  action: (directory: string) => Promise<T>,
+): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), 'overcast-cfn-'));
+  directories.add(directory);
+  updateListeners();
+  try {
+    return await action(directory);
+  } finally {
+    try {
+      remove(directory);
+      await receiveSignals(); // A pending signal would be lost with its listener.
+    } finally {
+      directories.delete(directory);
+      updateListeners();
+    }
+  }
+}
+
+/** Handles the signals that arrived while the process was busy. One turn can end before the poll. */
+export async function receiveSignals(): Promise<void> {
+  await setImmediate();
+  await setImmediate();
+}
+
+function updateListeners(): void {
+  const events: NodeJS.EventEmitter = process;
+  for (const event of ['exit', ...SIGNALS]) {
+    const listener = event === 'exit' ? removeAll : onSignal;
+    if (directories.size === 0) events.off(event, listener);
+    else if (!events.listeners(event).includes(listener)) events.prependListener(event, listener);
+  }
+}
+
+/** Another listener decides whether the process ends, as it would without this one. */
+function onSignal(signal: NodeJS.Signals): void {
+  if (process.listenerCount(signal) > 1) {
+    // Some listeners end the process only if they are alone.
+    process.off(signal, onSignal);
+    process.nextTick(updateListeners);
+    return;
+  }
+  try {
+    removeAll();
+  } finally {
+    process.off(signal, onSignal);
+    process.kill(process.pid, signal);
+  }
+}
+
+function removeAll(): void {
+  for (const directory of directories) remove(directory);
+}
+
+function remove(directory: string): void {
+  // An app that was just killed can still be writing.
+  rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  forgetInputs(directory);
+}
