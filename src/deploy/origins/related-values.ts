@@ -5,6 +5,7 @@ import {
   filterObjects,
   isEcsServiceType,
   isObject,
+  type JsonObject,
   type JsonValue,
   type Path,
 } from '../../base/common/index.ts';
@@ -149,6 +150,13 @@ export function findImages(
   return candidates.find(({ length }) => length > 0) ?? all;
 }
 
+/** Every finding looks at every resource, and the properties of a model never change. */
+const references = new WeakMap<JsonObject, ReadonlySet<string>>();
+
 function uses({ properties }: StackResource, other: StackResource): boolean {
-  return findLateReferences(properties).some(({ logicalId }) => logicalId === other.logicalId);
+  const ids =
+    references.get(properties) ??
+    new Set(findLateReferences(properties).map(({ logicalId }) => logicalId));
+  references.set(properties, ids);
+  return ids.has(other.logicalId);
 }

@@ -20,6 +20,7 @@ import {
   findSurroundings,
   findValues,
   listResources,
+  type Surroundings,
   type ValueLocation,
 } from './related-values.ts';
 
@@ -36,12 +37,15 @@ export function traceFinding(
 ): readonly TracedInput[] {
   const { stackName, restsOn = [], title } = finding;
   const rejected = models.get(stackName)?.origins?.rejections?.[title] ?? [];
+  const hasInputs =
+    images.projectBuilds !== undefined || [...models.values()].some(({ origins }) => origins);
+  const isTraceable = hasInputs && !isRetainedConflict(finding);
   const all = [
     ...restsOn.flatMap((origin) =>
       traceInput(models, origin.stackName ?? stackName, toInputKey(origin), new Set(), origin),
     ),
     ...rejected.flatMap((input) => traceInput(models, stackName, input)),
-    ...(isRetainedConflict(finding) ? [] : traceReads(createContext(finding, models), images)),
+    ...(isTraceable ? traceReads(createContext(finding, models), images) : []),
   ];
   // An input that is read directly is more than a condition.
   const sorted = all.toSorted((a, b) => Number(a.isCondition ?? 0) - Number(b.isCondition ?? 0));
@@ -73,7 +77,24 @@ function createContext(finding: Finding, models: StackModels): ReadContext {
   const isPlain = isValue && model !== undefined && isPlainValue(getModelValue(model, path));
   const located = isPlain ? [{ stackName, path }] : [];
   const ids = [logicalId, path[0] === 'Resources' && path[1]];
-  return { finding, models, path, located, ...findSurroundings(models, stackName, ids) };
+  // Most kinds of finding read only their own value, and the search visits the whole stack.
+  let found: Surroundings | undefined;
+  const search = (): Surroundings => (found ??= findSurroundings(models, stackName, ids));
+  return {
+    finding,
+    models,
+    path,
+    located,
+    get services() {
+      return search().services;
+    },
+    get tasks() {
+      return search().tasks;
+    },
+    get targetGroups() {
+      return search().targetGroups;
+    },
+  };
 }
 
 function traceReads(context: ReadContext, sources: ImageSources): readonly TracedInput[] {
