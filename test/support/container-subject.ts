@@ -161,8 +161,8 @@ export function buildScript({
   return [
     ignoresSigterm === true ? "trap '' TERM" : "trap 'exit 143' TERM",
     ...prints.map((line) => `echo '${line}'`),
-    // `tail` buffers an endless line. A busy daemon misses the kill if the container ends with it.
-    ...(outgrowsMemory === true ? ['tail /dev/zero', 'sleep 2', 'exit 137'] : []),
+    // `tail` buffers an endless line. A busy engine can miss a kill at the start or the end of a container.
+    ...(outgrowsMemory === true ? ['sleep 4', 'tail /dev/zero', 'sleep 2', 'exit 137'] : []),
     ...(afterMs === 0 ? [] : [`sleep ${afterMs / 1_000} & wait`]),
     `exit ${code}`,
   ].join('\n');
