@@ -5,6 +5,8 @@
  * applies. Neighbors usually share a shard, so that few shards load and warm up the same code.
  */
 const SECONDS_PER_FILE = [
+  // This runs the blocks of a runbook in bash.
+  ['test/compatibility/mid-migration', 10],
   // These run the CLI in a worker thread.
   ['test/compatibility/', 2.4],
   ['test/e2e/', 3.5],

@@ -29,7 +29,10 @@ export const verifyApplicationCommand: MigrateSubcommand = {
       command
         .requiredOption('--manifest <file>', 'Manifest that "migrate application" wrote')
         .addOption(
-          new Option('--step <step>', 'What must hold')
+          new Option(
+            '--step <step>',
+            'What must hold: no environment or pipeline remains, the StackSet also has no instances, or it is deleted',
+          )
             .choices(['unused', 'detached', 'stack-set-deleted'])
             .makeOptionMandatory(),
         ),

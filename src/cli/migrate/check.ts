@@ -66,7 +66,7 @@ export const checkCommand: MigrateSubcommand = {
       command
         .argument('[plan]', 'Output of "terraform show -json PLAN"')
         .option('--manifest <file>', 'Manifest of the adoption or the rebuild')
-        .option('--phase <name>', 'import, protect, steady, or a phase of the rebuild runbook')
+        .option('--phase <name>', 'import, protect, steady, end, or a phase of the rebuild runbook')
         .option('--step <number>', 'Step of the cutover phase', parseStep)
         .option('--rollback', 'Check the reverse of the phase or batch')
         .option('--forgotten <address...>', 'Addresses that the phase must forget')
@@ -104,7 +104,11 @@ export const checkCommand: MigrateSubcommand = {
         throw createError('--phase end takes a plan, and no --step, --rollback or --forgotten');
       return (await import('../../features/migrate/commands/ending.ts')).runEndCheck(request);
     }
-    const report = await (isState ? checks.runStateCheck(request) : checks.runPlanCheck(request));
+    const { qualifyEmergencyHints } = await import(
+      '../../features/migrate/commands/emergency-warning.ts'
+    );
+    const checked = await (isState ? checks.runStateCheck(request) : checks.runPlanCheck(request));
+    const report = qualifyEmergencyHints(checked, request.manifest);
     if (!['import', 'steady', 'prepare'].includes(request.phase)) return report;
     const { addProtectionWarning } = await import(
       '../../features/migrate/commands/protection-warning.ts'

@@ -17,7 +17,7 @@ const RETIREMENT = {
   key: 'retirement_unavailable',
   message:
     'The deletion of an App Runner service cannot be undone, and its steps have not been tested on AWS. No option generates them.',
-  hint: 'Keep the service. "migrate retire-evidence" shows whether anything still uses it.',
+  hint: '"migrate retire-evidence" shows whether anything still uses the service. If you delete it yourself after the hand-over step, "migrate status" names the steps that end the migration.',
 };
 
 export const generateCommand: MigrateSubcommand = {
@@ -36,9 +36,15 @@ export const generateCommand: MigrateSubcommand = {
         )
         .option('--decisions <file>', 'Your answers for a rebuild')
         .addOption(
-          new Option('--stage <stage>', 'Add the next phases to a rebuild').choices(STAGES),
+          new Option(
+            '--stage <stage>',
+            'Add the next phases to a rebuild, or its end after App Runner is deleted',
+          ).choices(STAGES),
         )
-        .option('--evidence <file>', 'Output of "migrate verify-cutover" that the stage needs')
+        .option(
+          '--evidence <file>',
+          'Output of "migrate verify-cutover" that each stage but "end" needs',
+        )
         .option('--retire', 'Explain why the deletion of the App Runner service is not generated')
         .option('--out <dir>', 'Directory for the files (default: "adopt" or "rebuild")'),
     ),
@@ -71,6 +77,6 @@ export const generateCommand: MigrateSubcommand = {
 
 function reject(message: string): UserError {
   return new UserError('InvalidOption', message, {
-    hint: 'Specify "inventory.json", "inventory.json --mode rebuild --decisions <file>", or "--stage <stage> --evidence <file>".',
+    hint: 'Specify "inventory.json", "inventory.json --mode rebuild --decisions <file>", "--stage <stage> --evidence <file>", or "--stage end".',
   });
 }

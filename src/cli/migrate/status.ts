@@ -13,7 +13,11 @@ export const statusCommand: MigrateSubcommand = {
     const { addProtectionWarning } = await import(
       '../../features/migrate/commands/protection-warning.ts'
     );
+    const { addEmergencyWarning } = await import(
+      '../../features/migrate/commands/emergency-warning.ts'
+    );
     const request = command.opts<LiveFlags & { readonly manifest: string }>();
-    return addProtectionWarning(await runStatus(request), request.manifest);
+    const report = addProtectionWarning(await runStatus(request), request.manifest);
+    return addEmergencyWarning(report, request.manifest);
   },
 };

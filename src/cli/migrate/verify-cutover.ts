@@ -45,8 +45,12 @@ export const verifyCutoverCommand: MigrateSubcommand = {
     ),
   async run(command, { terminal }) {
     const { runVerifyCutover } = await import('../../features/migrate/commands/verify-cutover.ts');
+    const { qualifyEmergencyHints } = await import(
+      '../../features/migrate/commands/emergency-warning.ts'
+    );
     const { wait, ...flags } = command.opts<Flags>();
     const note = (line: string) => terminal.stderr.write(`${line}\n`);
-    return runVerifyCutover({ ...flags, waitMs: wait, note });
+    const report = await runVerifyCutover({ ...flags, waitMs: wait, note });
+    return qualifyEmergencyHints(report, flags.manifest);
   },
 };
