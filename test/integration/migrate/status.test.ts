@@ -114,7 +114,7 @@ function readStatus(
     Object.entries(files).map(([name, content]) => ({ name, content })),
   );
   const openReader = async () => createTableReader(responses);
-  return runStatus({ manifest: join(directory, 'manifest.json'), openReader });
+  return runStatus({ manifest: join(directory, 'manifest.json'), openReader, now: () => Date.parse(NOW) });
 }
 
 const readRebuild = (t: TestContext, account: Account, migration = WEIGHTED) => {
@@ -132,6 +132,7 @@ const readRebuild = (t: TestContext, account: Account, migration = WEIGHTED) => 
     CertificateArn: STAGED['cert-requested'].arn,
     DomainName: migration.host,
     CreatedAt: NOW,
+    Status: 'ISSUED',
   };
   const deployments = ecs.map((value, at) => ({
     taskDefinition: REVISIONS[value] ?? '',
@@ -191,6 +192,10 @@ const readRebuild = (t: TestContext, account: Account, migration = WEIGHTED) => 
     }),
     'application-autoscaling:DescribeScalableTargets': {
       ScalableTargets: [{ MaxCapacity: account.maxCapacity }],
+    },
+    'logs:DescribeLogGroups': { logGroups: [] },
+    'elasticloadbalancing:DescribeLoadBalancers': {
+      LoadBalancers: account.hasService ? [{ LoadBalancerArn: STAGED['alb-created'].arn }] : [],
     },
     'elasticloadbalancing:DescribeTargetGroups': { TargetGroups: [{ TargetGroupArn: 'arn' }] },
     'elasticloadbalancing:DescribeTargetHealth': {
@@ -272,6 +277,7 @@ for (const [last, changes, keys, next] of MANUAL_CHANGES) {
 }
 
 for (const [last, next] of [
+  ['', 'prepare-for-ecs'],
   ['cert-request', 'cert-requested'],
   ['created', 'start'],
   ['ready', 'move-traffic'],
@@ -281,7 +287,7 @@ for (const [last, next] of [
   ['worker-off-rollback', 'worker-on'],
   ['convert-rollback', 'move-traffic'],
 ]) {
-  test(`names ${next} and no rollback if App Runner is deleted after ${last}`, async (t) => {
+  test(`names ${next} and no rollback if App Runner is deleted after ${last || 'generate'}`, async (t) => {
     const account = { ...runUntil(last), appRunnerStatus: 'DELETED' };
     const { details, summary } = await readRebuild(t, account);
     const actual = [details['next'], details['rollback'], details['emergencyCommand']];
@@ -289,6 +295,20 @@ for (const [last, next] of [
     assert.match(summary.join(), /App Runner was deleted/);
   });
 }
+
+test('says what is lost and how to create the service if both sides are deleted', async (t) => {
+  const account = { ...runUntil('prepare-rollback'), appRunnerStatus: 'DELETED' };
+  const { details, summary, blockers } = await readRebuild(t, account);
+  assert.equal(details['next'], null);
+  assert.match(String(blockers[0]?.hint), /RUN_JOBS to its on value.*point api\.example\.com/);
+  assert.match(summary.join(), /Neither side exists.*-target=aws_iam_role.*tf "\$REBUILD" apply\n/s);
+});
+
+test('prints how to resume App Runner instead of the emergency command while it is paused', async (t) => {
+  const { summary } = await readRebuild(t, { ...runUntil('hand-over'), appRunnerStatus: 'PAUSED' });
+  assert.match(summary.join('\n'), /App Runner is paused.*\naws apprunner resume-service /);
+  assert.doesNotMatch(summary.join(), /change-resource-record-sets/);
+});
 
 test('does not report an earlier step after traffic was returned by hand', async (t) => {
   const { summary } = await readRebuild(t, { ...runUntil('hand-over'), weights: [100, 0] });

@@ -20,6 +20,7 @@ export interface Account {
   nowMs: number;
   /** Each request has a new ARN. */
   certificateCount: number;
+  requestedAtMs: number;
   hotfixCount: number;
   /** App Runner returns a deleted service with the status DELETED instead of an error. */
   describesDeleted: boolean;
@@ -65,7 +66,10 @@ export function saveObject(
     [ADDRESSES.loadBalancer]: BALANCER.arn,
   }[address];
   objects[address] = { ...values, ...(arn && { arn }) };
-  if (address === ADDRESSES.certificate) account.certificateCount += 1;
+  if (address === ADDRESSES.certificate) {
+    account.certificateCount += 1;
+    account.requestedAtMs = account.nowMs;
+  }
   if (address.startsWith('aws_apprunner_service.')) {
     if (account.isDown.appRunner) {
       objects[address] = before ?? {};
@@ -133,6 +137,7 @@ export function createAccount(): Account {
     objects: {},
     draining: [],
     certificateCount: 0,
+    requestedAtMs: Date.parse(NOW),
     hotfixCount: 0,
     describesDeleted: false,
     nowMs: Date.parse(NOW),

@@ -15,6 +15,8 @@ import {
   passTime,
   trustsEcs,
 } from './account.ts';
+import { runApproved } from './approved.ts';
+import { followEarlyHint } from './hints.ts';
 import { DRIFTED_ADDRESSES, removeDrift, takeStep } from './moves.ts';
 import { getRoot } from './runbook.ts';
 import { createPlan } from './terraform.ts';
@@ -28,7 +30,8 @@ export async function readStatus({ access, manifest }: World) {
   assert.equal(details['mode'], 'rebuild', JSON.stringify(blockers));
   const { next, rollback } = details as { [Name in Intent]: string | null };
   const emergency = details['emergencyCommand'] as string | null;
-  return { next, rollback, emergency, blockers: blockers.map(({ key }) => key) };
+  const restore = details['restoreCommand'] as string | undefined;
+  return { next, rollback, emergency, restore, blockers: blockers.map(({ key }) => key) };
 }
 
 function listPending(world: World, root: 'adopted' | 'rebuild'): string[] {
@@ -76,6 +79,25 @@ function assertComplete(world: World, side: 'appRunner' | 'ecs'): void {
     hasService: isMigrated,
     pending: [],
   });
+}
+
+/** If the rollback had deleted what later steps are bound to, the last command creates the service. */
+async function assertRestorable(world: World, status: Awaited<ReturnType<typeof readStatus>>) {
+  const { account, migration } = world;
+  const has = (name: keyof typeof ADDRESSES) => ADDRESSES[name] in account.objects;
+  assert.ok(readDocument(world.manifest, 'rebuild').staged['alb-created']);
+  assert.ok(!has('certificate') || !has('loadBalancer'));
+  assert.deepEqual(status.blockers, ['app_runner_deleted']);
+  for await (const _ of runApproved(world, status.restore ?? assert.fail('No command is left')));
+  assert.deepEqual(
+    [
+      has('service'),
+      trustsEcs(account, migration),
+      isDeleted(world),
+      listPending(world, 'rebuild'),
+    ],
+    [true, true, true, []],
+  );
 }
 
 /** Identifies a state by everything but the clock and the history of the runbook's log. */
@@ -130,10 +152,8 @@ export async function followStatus(
     const id = status[intent] ?? status.next ?? status.rollback;
     if (isDeleted(world))
       assert.deepEqual([status.rollback, status.emergency], [null, null], 'App Runner is deleted');
-    // If the rollback had already deleted the ECS service, no side is left, and status says so.
     if (id === null && isDeleted(world) && !account.objects[ADDRESSES.service]) {
-      assert.ok(readDocument(world.manifest, 'rebuild').staged['alb-created']);
-      assert.deepEqual(status.blockers, ['app_runner_deleted']);
+      await assertRestorable(world, status);
       break;
     }
     const isMigrated = isDeleted(world) ? id === null : isForward && id === 'retire-evidence';
@@ -149,6 +169,7 @@ export async function followStatus(
     log.push(`${log.pop()} ${outcome}`);
     if (!id.includes('rollback') && isForward && removeDrift(world, outcome))
       log.push('  drift corrected');
+    if (await followEarlyHint(world, id, outcome)) log.push('  hint followed');
   }
   for (const key of visited) proven.add(key);
 }

@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../../src/base/common/index.ts';
 import { ADDRESSES, type Migration } from '../../../src/features/migrate/index.ts';
 import { createLiveAccount, createLiveReader } from '../live-account.ts';
-import { createServiceError, createTableReader, NOW, STAGED, toArn } from '../migration.ts';
+import { createServiceError, createTableReader, STAGED, toArn } from '../migration.ts';
 import { createStubReader } from '../stub-reader.ts';
 import {
   type Account,
@@ -87,7 +87,7 @@ function describeEcs(account: Account, migration: Migration) {
   return live;
 }
 
-function describeAppRunner(account: Account, migration: Migration): Values {
+export function describeAppRunner(account: Account, migration: Migration): Values {
   const Service: Values = structuredClone(migration.appRunner.Service);
   Service['Status'] = getAppRunnerStatus(account, migration);
   const repository = getImageRepository(account, migration);
@@ -136,7 +136,7 @@ function listResponses(account: Account, migration: Migration) {
         Certificate: {
           CertificateArn,
           Status: isIssued ? 'ISSUED' : 'PENDING_VALIDATION',
-          CreatedAt: NOW,
+          CreatedAt: new Date(account.requestedAtMs).toISOString(),
           DomainName: host,
           DomainValidationOptions: [option],
         },

@@ -6,6 +6,7 @@ import { runStatus } from '../../../src/features/migrate/commands/status.ts';
 import { ADDRESSES, listSteps } from '../../../src/features/migrate/index.ts';
 import { listCommands } from '../../../src/features/migrate/runbook/format.ts';
 import { saveObject } from './account.ts';
+import { APPROVED_STEPS, runApproved } from './approved.ts';
 import { runTrafficCommand } from './aws-cli.ts';
 import { confirmEnd, removeAppRunner } from './ending.ts';
 import { MANUAL_CHANGES } from './manual.ts';
@@ -24,6 +25,7 @@ export async function* runRecoveryStep(world: World, id: string): AsyncGenerator
   account.nowMs += 1000;
   if (id === 'remove-app-runner') return yield* removeAppRunner(world);
   if (id === 'confirm-end') return yield* confirmEnd(world);
+  if (APPROVED_STEPS.includes(id)) return yield* runApproved(world, command);
   if (id === 'align') execFileSync('bash', ['--norc', '-c', command]);
   else if (id === 'restore-work') MANUAL_CHANGES['App Runner on']?.(world);
   else if (id === 'resume') account.isDown.appRunner = false;

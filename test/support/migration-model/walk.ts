@@ -6,7 +6,7 @@ import { ADDRESSES, listSteps } from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../command.ts';
 import { IMAGE, STAGED } from '../migration.ts';
 import { startDnsServer, startHttpsServer } from '../probe-servers.ts';
-import type { Side } from './account.ts';
+import { passTime, type Side } from './account.ts';
 import { deleteAppRunner, deployHotfix, HOTFIX_NAMES } from './app-runner.ts';
 import { followStatus, readStatus } from './follow.ts';
 import {
@@ -62,8 +62,8 @@ export async function startProbeServers() {
 
 /**
  * Makes a move, such as `worker-on`, `cutover-4 2` (stopped at its second point), `switch unverified`,
- * `weights 100,0`, `drift adopted`, `down ecs`, `up ecs`, `deploy <image>`, `hotfix image`, `delete`
- * or `delete described`.
+ * `weights 100,0`, `drift adopted`, `down ecs`, `up ecs`, `deploy <image>`, `hotfix image`,
+ * `wait 80` (hours), `delete` or `delete described`.
  */
 async function makeMove(world: World, move: string): Promise<string> {
   const [name = '', argument = ''] = move.split(' ');
@@ -72,6 +72,7 @@ async function makeMove(world: World, move: string): Promise<string> {
   else if (name === 'deploy') deployImage(world, argument);
   else if (name === 'hotfix') deployHotfix(world, argument);
   else if (name === 'delete') deleteAppRunner(world, argument === 'described');
+  else if (name === 'wait') passTime(world.account, Number(argument) * 3600);
   else if (name === 'down' || name === 'up')
     world.account.isDown[argument as Side] = name === 'down';
   else return takeStep(world, name, Number(argument), argument !== 'unverified');

@@ -1,12 +1,12 @@
 /** A generated rebuild, its adopted root and its account, which can be saved and restored. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createServiceBlocks } from '../../../src/features/migrate/adopt/service-blocks.ts';
 import type { LiveAccess } from '../../../src/features/migrate/commands/account.ts';
 import { formatDocument, readDocument } from '../../../src/features/migrate/commands/documents.ts';
 import { runGenerateRebuild } from '../../../src/features/migrate/commands/generate-rebuild.ts';
-import { getDomainFile, type Migration, PATHS } from '../../../src/features/migrate/index.ts';
+import { END_PHASE, getDomainFile, type Migration, PATHS } from '../../../src/features/migrate/index.ts';
 import { createRecord } from '../../../src/features/migrate/rebuild/dns-blocks.ts';
 import { Encoded, formatHcl, resource } from '../../../src/features/migrate/terraform/hcl.ts';
 import { createHandoff, createInventoryService, createRebuildInventory } from '../inventory.ts';
@@ -113,12 +113,14 @@ export function writeFile(path: string, content: string): string {
   return path;
 }
 
-/** The patches change only together with the manifest, so they are usually not read again. */
+/** All patches but that of the ending change only with the manifest, so they are usually not read again. */
 function readFiles({ directory, out, manifest, files: known }: World): Map<string, string> {
   const patches = join(out, PATHS.patches);
+  const ending = join(patches, END_PHASE);
   const isStaged = readFileSync(manifest, 'utf8') !== known.get(manifest);
-  const files = new Map(isStaged ? [] : [...known].filter(([path]) => path.startsWith(patches)));
-  const directories = [directory];
+  const isKept = (path: string) => !isStaged && path.startsWith(patches) && !path.startsWith(ending);
+  const files = new Map([...known].filter(([path]) => isKept(path)));
+  const directories = [directory, ...(existsSync(ending) ? [ending] : [])];
   for (const parent of directories) {
     for (const entry of readdirSync(parent, { withFileTypes: true })) {
       const path = `${parent}/${entry.name}`;

@@ -4,6 +4,7 @@ import { parseTime } from '../../internal/index.ts';
 import {
   type Blocker,
   checkTwin,
+  createResumeStep,
   findPosition,
   formatStepScript,
   includeAmendment,
@@ -26,6 +27,7 @@ import { readCertificates } from './certificates.ts';
 import { readDocumentWithoutValues } from './documents.ts';
 import { describeEnding } from './ending.ts';
 import { readRemovals } from './lost-state.ts';
+import { readLeftovers } from './read-leftovers.ts';
 import { readProgress } from './read-progress.ts';
 import {
   getAppRunnerWork,
@@ -49,20 +51,21 @@ export function runStatus(
       readAdoptionStatus(reader, manifest, directory),
     );
   return readAccount(request, manifest.migration, async (reader) => {
-    const seen = await observe(reader, manifest, directory);
+    const { seen, requests } = await observe(reader, manifest, directory);
     const ending = describeEnding(manifest, seen, directory);
     if (ending) return ending;
+    const nowMs = (request.now ?? Date.now)();
+    const leftovers =
+      seen.appRunner === 'gone'
+        ? await readLeftovers({ ...manifest, reader }, requests, nowMs)
+        : undefined;
     const sides = { reader, access: request };
     const differences = await readDifferences(sides, request.manifest, manifest);
-    return describeStatus(manifest, seen, directory, differences);
+    return describeStatus(manifest, { ...seen, leftovers }, directory, differences);
   });
 }
 
-async function observe(
-  reader: AccountReader,
-  manifest: RebuildManifest,
-  directory: string,
-): Promise<Observation> {
+async function observe(reader: AccountReader, manifest: RebuildManifest, directory: string) {
   const { migration, staged } = manifest;
   const live = { reader, migration };
   const { host, zone, generatedAt } = migration;
@@ -86,13 +89,12 @@ async function observe(
   const isStarted = (target?.MaxCapacity ?? 0) > 0;
   const isStopped = !isStarted && service?.desiredCount === 0;
   const arn = staged['cert-requested']?.arn;
-  const own = certificates.filter((certificate) =>
-    arn === undefined
-      ? normalizeName(certificate.DomainName ?? '') === host &&
-        parseTime(certificate.CreatedAt) >= Date.parse(generatedAt)
-      : certificate.CertificateArn === arn,
+  const requests = certificates.filter(
+    ({ DomainName = '', CreatedAt }) =>
+      normalizeName(DomainName) === host && parseTime(CreatedAt) >= Date.parse(generatedAt),
   );
-  return {
+  const own = arn ? certificates.filter(({ CertificateArn }) => CertificateArn === arn) : requests;
+  const seen: Observation = {
     hasCertificate: own.length > 0,
     removals: await readRemovals({ ...live, staged }, own, directory),
     hasService: service !== undefined,
@@ -113,6 +115,7 @@ async function observe(
     hasOldWorkers: earlier.some((other) => getEcsWork(migration, other) === 'on'),
     ...readProgress(manifest, directory),
   };
+  return { seen, requests };
 }
 
 function describeStatus(
@@ -152,11 +155,15 @@ function describeStatus(
     seen.appRunner === 'gone' &&
       '  App Runner was deleted, so no rollback is possible. Do not run the emergency command of RUNBOOK.md, and do not apply the adopted root.',
     seen.appRunner === 'failed' && '  App Runner has failed, and cannot take traffic back.',
-    seen.appRunner === 'paused' && '  App Runner is paused. Resume it before traffic returns.',
+    seen.appRunner === 'paused' &&
+      `  App Runner is paused, so it cannot take traffic back, and the emergency command refuses to run. To resume it, run:\n${format(createResumeStep(migration))}`,
     seen.ecsWork === 'on' &&
       deleted.length > 0 &&
       `  The last plan lacked ${deleted.join(', ')}, so the rollback returns traffic first and stops the tasks. If you have restored that, run the blocked step again instead.`,
-    ...(emergency && emergency !== next
+    ...(emergency &&
+    emergency !== next &&
+    seen.appRunner !== 'paused' &&
+    seen.appRunner !== 'failed'
       ? ['In an emergency, this returns all traffic to App Runner:', format(emergency)]
       : []),
     ...(rollback && rollback.id !== next?.id
@@ -165,6 +172,8 @@ function describeStatus(
           !isInRunbook(rollback) && rollback !== emergency && format(rollback),
         ]
       : []),
+    position.lastResort &&
+      `Neither side exists. To create the ECS service again, run the following. No gate checks its plans, so approve them only if they delete nothing.\n${format(position.lastResort)}`,
     position.carryOver &&
       `App Runner has changed. Only to migrate again instead, first run carry-over:\n${format(position.carryOver)}`,
     position.mustRollBack &&
@@ -184,6 +193,7 @@ function describeStatus(
       // Released, although it replaces the name of the command that other documents have here.
       command: format(next) ?? null,
       nextCommand: format(next) ?? null,
+      ...(position.lastResort && { restoreCommand: format(position.lastResort) ?? null }),
       emergencyCommand: format(emergency) ?? null,
       rollback: rollback?.id ?? null,
       rollbackCommand: format(rollback) ?? null,

@@ -61,3 +61,8 @@ export function findConfigured(
   const rollback = candidates.find((id) => id.endsWith('-rollback'));
   return { phase: rollback ?? candidates[0], logged };
 }
+
+/** Such an apply can have left resources that the account does not show to `status`. */
+export function isInterrupted({ checked = [], applied }: Progress, id: string): boolean {
+  return checked.includes(id) && applied.lastIndexOf(id) < applied.lastIndexOf('cert-request');
+}

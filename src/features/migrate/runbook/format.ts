@@ -23,6 +23,7 @@ import {
   type Action,
   listRollbackSteps,
   listSteps,
+  type Reapplication,
   type Step,
   type Verification,
 } from './steps.ts';
@@ -183,7 +184,7 @@ function formatAction(action: Action, migration: Migration): string[] {
       return [`if ${test}; then ${command}; else echo "${refusal}" >&2; false; fi`];
     }
     case 'reapply':
-      return [`tf "$ADOPTED" apply ${quoteShellWord(`-target=${action.address}`)}`];
+      return formatReapplication(action);
     case 'align':
       return formatAlignment(action, migration);
     case 'idle':
@@ -201,18 +202,50 @@ function formatAction(action: Action, migration: Migration): string[] {
   }
 }
 
-/** Uses only functions that every release has written to `FUNCTIONS_FILE`. */
+const log = (id: string) => `echo ${id} >>"$OUT/${APPLIED_LOG}"`;
+
+/** Like its callers, uses only functions that every release has written to `FUNCTIONS_FILE`. */
+function formatCopy(phase: string, name: string, directory: string): string[] {
+  const source = `"$OUT/${PATHS.patches}/${phase}"/${quoteShellWord(name)}`;
+  return [
+    `file=${directory}/${quoteShellWord(name)}`,
+    `[ ! -e "$file" ] || is_generated "$file" || fail "$file was edited. Move your changes to another file and delete it."`,
+    `digest ${source} >>${directory}/.overcast-cfn-patches`,
+    `cp ${source} "$file"`,
+  ];
+}
+
+function formatReapplication(action: Reapplication): string[] {
+  const { root, targets, replaced, imports = {}, phase = '', files = [] } = action;
+  const directory = `"$${root.toUpperCase()}"`;
+  const options = [
+    ...(targets ?? []).map((address) => `-target=${address}`),
+    ...(replaced ? [`-replace=${replaced}`] : []),
+  ];
+  const terraform = [
+    `[ -d ${directory}/.terraform ] || tf ${directory} init -input=false`,
+    ...Object.entries(imports).map(
+      ([address, id]) =>
+        `tf ${directory} state show ${address} >/dev/null 2>&1 || tf ${directory} import -input=false ${address} ${quoteShellWord(id)}`,
+    ),
+    joinWords(`tf ${directory} apply`, ...options.map(quoteShellWord)),
+  ];
+  return [
+    ...files.flatMap((name) => formatCopy(phase, name, directory)),
+    // Without a target, Terraform would apply the whole root.
+    ...(targets?.length === 0 ? [] : terraform),
+    // `status` takes this plan as the sign of a partial rollback.
+    ...(targets ? [] : ['rm -f "$WORK/rollback-rebuild.json"']),
+    ...(phase ? [log(phase)] : []),
+  ];
+}
+
 function formatAlignment({ patches, isRollback }: Alignment, migration: Migration): string[] {
-  const log = (id: string) => `echo ${id} >>"$OUT/${APPLIED_LOG}"`;
   const copies = patches.flatMap(({ subject, phase }) => {
     const { root, name } = listPatchedFiles(migration)[subject];
     const directory = `"$${root.toUpperCase()}"`;
-    const source = `"$OUT/${PATHS.patches}/${phase}"/${quoteShellWord(name)}`;
     return [
-      `file=${directory}/${quoteShellWord(name)}`,
-      `[ ! -e "$file" ] || is_generated "$file" || fail "$file was edited. Move your changes to another file and delete it."`,
-      `digest ${source} >>${directory}/.overcast-cfn-patches`,
-      `cp ${source} "$file"`,
+      ...formatCopy(phase, name, directory),
       // The override needs the variables that come with it.
       ...(subject === 'appRunner'
         ? [

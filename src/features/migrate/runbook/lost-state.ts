@@ -32,16 +32,21 @@ export function includeLostState<T extends Position>(
   const replace = (step: Step | undefined) =>
     step?.id === 'rollback-rebuild' ? createRemovalStep(migration, removals) : step;
   const [next, rollback] = [replace(position.next), replace(position.rollback)];
-  const ids = ['amend', ...listSteps(migration).map(({ id }) => id)];
+  const ids = [
+    'amend',
+    'replace-certificate',
+    'restore-rebuild',
+    ...listSteps(migration).map(({ id }) => id),
+  ];
   const needsState = ids.slice(0, ids.indexOf('hand-over') + 1).includes(next?.id ?? '');
   const blocker = describeLostState(
     rollback
       ? `If you cannot, roll back from step ${rollback.id}, which needs no state, and migrate again. Run "migrate status" after each step.`
-      : `ECS keeps running without it. If you cannot restore it, import each resource of ${PATHS.rebuild} with "terraform import".`,
+      : `Tasks that run do not need it. If you cannot restore it, import each resource of ${PATHS.rebuild} with "terraform import".`,
   );
   return {
     ...position,
-    next: needsState && rollback ? undefined : next,
+    next: needsState ? undefined : next,
     rollback,
     blockers: [...position.blockers, blocker],
   };

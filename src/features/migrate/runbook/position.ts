@@ -7,7 +7,7 @@ import { describeRecords } from '../dns/records.ts';
 import { INITIAL_WEIGHTS, WEIGHT_SEQUENCE } from '../manifest/layout.ts';
 import type { RebuildManifest } from '../manifest/model.ts';
 import type { Blocker } from '../report.ts';
-import { findConfigured, type Subject } from './configuration.ts';
+import { findConfigured, isInterrupted, type Subject } from './configuration.ts';
 import {
   type Alignment,
   createAlignStep,
@@ -20,17 +20,19 @@ import {
   describeTraffic,
   findRollbackRevisions,
   type Observation,
-  type Traffic,
+  type Situation,
 } from './situation.ts';
 import { listRollbackSteps, listSteps, type Step } from './steps.ts';
 import { STOP_TASKS } from './stop-tasks.ts';
-import { findStepWithoutAppRunner, hasAllTraffic } from './without-app-runner.ts';
+import { locateWithoutAppRunner } from './without-app-runner.ts';
 
 export interface Position {
   /** The last step that is complete. */
   readonly reached: Step | undefined;
   /** Undefined if the migration is rolled back, or if the host points to neither side. */
   readonly next: Step | undefined;
+  /** Creates the ECS service again if both sides are deleted. No step can follow it. */
+  readonly lastResort?: Step | undefined;
   /** The first step of a rollback from here. */
   readonly rollback: Step | undefined;
   /** Present while the custom domain sends traffic to ECS. */
@@ -40,13 +42,6 @@ export interface Position {
   readonly mustRollBack: boolean;
   readonly weights: readonly number[] | undefined;
   readonly blockers: readonly Blocker[];
-}
-
-interface Situation {
-  readonly manifest: RebuildManifest;
-  readonly seen: Observation;
-  readonly traffic: Traffic;
-  readonly isHandedOver: boolean;
 }
 
 type Flags = { readonly [id: string]: boolean };
@@ -62,25 +57,15 @@ export function findPosition(manifest: RebuildManifest, seen: Observation): Posi
   const situation = { manifest, seen, traffic, isHandedOver };
   const steps = listSteps(migration);
   const { open, lastLive } = findOpenStep(situation, steps);
-  if (seen.appRunner === 'gone') {
-    const next = findStepWithoutAppRunner(manifest, seen, traffic, steps[open], isHandedOver);
-    const isMoved =
-      (!migration.domain || hasAllTraffic(traffic)) &&
-      seen.healthyTargets > 0 &&
-      (!migration.work || seen.ecsWork === 'on');
-    const message = `App Runner service ${migration.appRunner.name} was deleted, but ECS does not have all traffic and background work on healthy tasks.`;
-    const hint = next
-      ? RUN_NEXT
-      : `No step applies. Point ${migration.host} to a service that runs, or deploy the service again.`;
+  if (seen.leftovers) {
     return {
       reached: steps[open - 1],
-      next,
+      ...locateWithoutAppRunner(situation, seen.leftovers),
       rollback: undefined,
       emergency: undefined,
       isRollingBack: false,
       mustRollBack: false,
       weights: traffic.weights,
-      blockers: isMoved ? [] : [{ key: 'app_runner_deleted', message, hint }],
     };
   }
   const skipped = open < lastLive ? ([steps[open], steps[lastLive]] as const) : undefined;
@@ -146,11 +131,6 @@ function findOpenStep(
   const lastLive = steps.findLastIndex(({ id }) => live[id]);
   const open = steps.findIndex(({ id }, index) => !(live[id] ?? (local[id] || index < lastLive)));
   return { open, lastLive };
-}
-
-/** Such an apply can have left resources that the account does not show to `status`. */
-function isInterrupted({ checked = [], applied }: Observation, id: string): boolean {
-  return checked.includes(id) && applied.lastIndexOf(id) < applied.lastIndexOf('cert-request');
 }
 
 function hasStartedRollback({ manifest, seen, traffic }: Situation): boolean {

@@ -104,6 +104,6 @@ export function createRestoreWorkStep({ appRunner }: Migration): Step {
     id: 'restore-work',
     title: 'Start background work on App Runner',
     text: 'The adopted root still has the work on. No gate checks this plan, so approve it only if it changes nothing else.',
-    actions: [{ kind: 'reapply', address: appRunner.address }],
+    actions: [{ kind: 'reapply', root: 'adopted', targets: [appRunner.address] }],
   };
 }

@@ -34,6 +34,20 @@ export function toAppRunnerState(status: string | undefined): AppRunnerState {
   return APP_RUNNER_STATES.get(status) ?? 'failed';
 }
 
+/** What the migration can continue with after App Runner was deleted. */
+export interface Leftovers {
+  /** Whether the staged load balancer exists. */
+  readonly hasBalancer: boolean;
+  /** Whether a certificate was requested since the rebuild was generated, staged or not. */
+  readonly hasRequest: boolean;
+  /** Whether the gate of the rebuild phase would accept such a certificate. */
+  readonly isRequestUsable: boolean;
+  /** The import IDs of the existing resources that a rollback forgets, by address. */
+  readonly imports: { readonly [address: string]: string };
+  /** The ARN of the last known revision with background work on. */
+  readonly onRevision: string | undefined;
+}
+
 export interface Observation extends Progress {
   readonly hasCertificate: boolean;
   readonly hasService: boolean;
@@ -47,6 +61,8 @@ export interface Observation extends Progress {
   /** The records at the host. */
   readonly records: readonly RecordSet[];
   readonly appRunner: AppRunnerState;
+  /** Present if the service is gone. */
+  readonly leftovers?: Leftovers | undefined;
   /** `off` if the service is gone. */
   readonly appRunnerWork: Work;
   /** The ARN of the revision that the service is set to. */
@@ -80,6 +96,13 @@ export interface Traffic extends Configured {
   /** The phase whose patch describes the live records. */
   readonly livePhase: string | undefined;
   readonly returnBatch: JsonObject | undefined;
+}
+
+export interface Situation {
+  readonly manifest: RebuildManifest;
+  readonly seen: Observation;
+  readonly traffic: Traffic;
+  readonly isHandedOver: boolean;
 }
 
 const PHASE_WEIGHTS: ReadonlyMap<string, WeightPair> = new Map([

@@ -22,13 +22,27 @@ export interface Verification {
   readonly waits?: boolean;
 }
 
+/** Applies a root without a gate, after Terraform asks for approval. */
+export interface Reapplication {
+  readonly kind: 'reapply';
+  readonly root: 'adopted' | 'rebuild';
+  /** Without it, the whole root is applied. */
+  readonly targets?: readonly string[];
+  readonly replaced?: string;
+  /** The import ID of each address that must be in the state first. */
+  readonly imports?: { readonly [address: string]: string };
+  /** The phase that the log records afterwards. */
+  readonly phase?: string;
+  /** The files of that phase's patch to copy first. */
+  readonly files?: readonly string[];
+}
+
 export type Action =
   | Verification
   | { readonly kind: 'apply'; readonly phase: Phase }
   | { readonly kind: 'stage'; readonly stage: string; readonly evidence: EvidenceKind }
   | { readonly kind: 'batch'; readonly isRollback: boolean }
-  /** Applies one resource of the adopted root, after Terraform asks for approval. */
-  | { readonly kind: 'reapply'; readonly address: string }
+  | Reapplication
   /** Generates the carry-over phase, or records its revisions. */
   | { readonly kind: 'carry-over'; readonly isRecorded: boolean }
   | { readonly kind: 'wait'; readonly seconds: number }

@@ -15,6 +15,7 @@ import {
 import { readCertificates } from '../certificates.ts';
 import { queryCaa } from '../probes/dns.ts';
 import { readRecords, readZone } from '../zones.ts';
+import { checkNotDeleted } from './deleted.ts';
 import { readAppRunnerService } from './live.ts';
 import { checkDecidedNetwork } from './network.ts';
 import { blockUnless, combineChecks, type Step, type StepContext } from './step.ts';
@@ -22,8 +23,11 @@ import { blockUnless, combineChecks, type Step, type StepContext } from './step.
 const REGENERATE = 'Run "migrate inventory --mode rebuild" and generate the rebuild again.';
 
 export const preCreateStep: Step = {
-  verify: (context) =>
-    combineChecks(
+  async verify(context) {
+    // The checks below report a failed read together with their other results.
+    const { blockers } = await combineChecks(checkNotDeleted(context));
+    if (blockers.some(({ key }) => key === 'app_runner_not_running')) return { blockers };
+    return combineChecks(
       checkImage(context),
       checkZone(context),
       context.migration.domain ? checkDomain(context) : checkNewHost(context),
@@ -31,7 +35,8 @@ export const preCreateStep: Step = {
       checkDecidedNetwork(context),
       checkCaa(context),
       checkPrediction(context),
-    ),
+    );
+  },
 };
 
 async function checkImage(context: StepContext): Promise<Blocker[]> {

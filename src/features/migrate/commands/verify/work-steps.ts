@@ -5,6 +5,7 @@ import { type Aws, readAll } from '../../../../base/sdk/index.ts';
 import { parseTime } from '../../../internal/index.ts';
 import { STOP_TASKS_HINT } from '../../index.ts';
 import { readPlan } from '../terraform-files.ts';
+import { checkNotDeleted } from './deleted.ts';
 import {
   findContainer,
   getAppRunnerWork,
@@ -270,6 +271,8 @@ async function checkUpdate(context: StepContext): Promise<StepResult> {
       `${file} has no timestamp, or does not update ${migration.appRunner.address} (${ServiceArn}).`,
       'Specify the worker-off plan that you applied.',
     );
+  const deleted = await checkNotDeleted(context);
+  if (deleted.length > 0) return { blockers: deleted };
   const operations = await readAll(context.reader, 'apprunner', 'ListOperations', { ServiceArn });
   // The list starts with the newest operation.
   const update = operations.OperationSummaryList?.find(({ Type }) => Type === 'UPDATE_SERVICE');
