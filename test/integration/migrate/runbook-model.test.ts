@@ -48,6 +48,7 @@ const SCRIPTS: { readonly [variant: string]: readonly Script[] } = {
     ['taskdef-on', 'down ecs; worker-off unverified', 'no_healthy_target'],
     ['worker-off', 'worker-off-rollback; worker-on unverified', 'app_runner_work_not_off'],
     ['worker-off', 'delete; worker-on', 'app_runner_not_running'],
+    ['hand-over', 'deploy shop/api:latest; hand-over-rollback 6; delete'],
     ['taskdef-on', 'delete; hand-over-rollback'],
     ['worker-on', 'worker-off-rollback unverified', 'ecs_work_not_off'],
     ['worker-on', 'worker-on-rollback; worker-off-rollback unverified', 'ecs_work_not_off'],

@@ -114,7 +114,11 @@ function readStatus(
     Object.entries(files).map(([name, content]) => ({ name, content })),
   );
   const openReader = async () => createTableReader(responses);
-  return runStatus({ manifest: join(directory, 'manifest.json'), openReader, now: () => Date.parse(NOW) });
+  return runStatus({
+    manifest: join(directory, 'manifest.json'),
+    openReader,
+    now: () => Date.parse(NOW),
+  });
 }
 
 const readRebuild = (t: TestContext, account: Account, migration = WEIGHTED) => {
@@ -301,7 +305,10 @@ test('says what is lost and how to create the service if both sides are deleted'
   const { details, summary, blockers } = await readRebuild(t, account);
   assert.equal(details['next'], null);
   assert.match(String(blockers[0]?.hint), /RUN_JOBS to its on value.*point api\.example\.com/);
-  assert.match(summary.join(), /Neither side exists.*-target=aws_iam_role.*tf "\$REBUILD" apply\n/s);
+  assert.match(
+    summary.join(),
+    /Neither side exists.*-target=aws_iam_role.*tf "\$REBUILD" apply\n/s,
+  );
 });
 
 test('prints how to resume App Runner instead of the emergency command while it is paused', async (t) => {

@@ -11,6 +11,7 @@ export const APPROVED_STEPS = [
   'import-validation',
   'replace-certificate',
   'restore-rebuild',
+  'finish-revision',
 ];
 
 const TERRAFORM = `record() {

@@ -6,7 +6,12 @@ import { createServiceBlocks } from '../../../src/features/migrate/adopt/service
 import type { LiveAccess } from '../../../src/features/migrate/commands/account.ts';
 import { formatDocument, readDocument } from '../../../src/features/migrate/commands/documents.ts';
 import { runGenerateRebuild } from '../../../src/features/migrate/commands/generate-rebuild.ts';
-import { END_PHASE, getDomainFile, type Migration, PATHS } from '../../../src/features/migrate/index.ts';
+import {
+  END_PHASE,
+  getDomainFile,
+  type Migration,
+  PATHS,
+} from '../../../src/features/migrate/index.ts';
 import { createRecord } from '../../../src/features/migrate/rebuild/dns-blocks.ts';
 import { Encoded, formatHcl, resource } from '../../../src/features/migrate/terraform/hcl.ts';
 import { createHandoff, createInventoryService, createRebuildInventory } from '../inventory.ts';
@@ -118,7 +123,8 @@ function readFiles({ directory, out, manifest, files: known }: World): Map<strin
   const patches = join(out, PATHS.patches);
   const ending = join(patches, END_PHASE);
   const isStaged = readFileSync(manifest, 'utf8') !== known.get(manifest);
-  const isKept = (path: string) => !isStaged && path.startsWith(patches) && !path.startsWith(ending);
+  const isKept = (path: string) =>
+    !isStaged && path.startsWith(patches) && !path.startsWith(ending);
   const files = new Map([...known].filter(([path]) => isKept(path)));
   const directories = [directory, ...(existsSync(ending) ? [ending] : [])];
   for (const parent of directories) {

@@ -52,6 +52,15 @@ export const REPLACE_CERTIFICATE: Step = {
   ],
 };
 
+export const FINISH_REVISION: Step = {
+  id: 'finish-revision',
+  title: 'Complete the interrupted rollback step',
+  text: `Its revision can still be pending, which would block later plans. No task uses it. ${UNGATED} it does no more than register one task definition.`,
+  actions: [
+    { kind: 'reapply', root: 'rebuild', targets: [ADDRESSES.offTwin], phase: 'taskdef-off' },
+  ],
+};
+
 export function createRestoreStep({ imports }: Leftovers): Step {
   return {
     id: 'restore-rebuild',

@@ -36,6 +36,7 @@ export function includeLostState<T extends Position>(
     'amend',
     'replace-certificate',
     'restore-rebuild',
+    'finish-revision',
     ...listSteps(migration).map(({ id }) => id),
   ];
   const needsState = ids.slice(0, ids.indexOf('hand-over') + 1).includes(next?.id ?? '');

@@ -2,14 +2,15 @@
 import { createMoveBatch } from '../dns/emergency.ts';
 import { PATHS } from '../manifest/layout.ts';
 import type { Migration, RebuildManifest } from '../manifest/model.ts';
+import type { Blocker } from '../report.ts';
 import {
   createImportValidationStep,
   createRestoreStep,
   createTrustStep,
+  FINISH_REVISION,
   REPLACE_CERTIFICATE,
 } from './approved-steps.ts';
 import { findConfigured, isInterrupted } from './configuration.ts';
-import type { Position } from './position.ts';
 import { createDeployStep, createMoveStep, createScaleUpStep } from './recovery.ts';
 import type { Leftovers, Observation, Situation, Traffic } from './situation.ts';
 import { type Action, listSteps, type Step } from './steps.ts';
@@ -17,7 +18,7 @@ import { type Action, listSteps, type Step } from './steps.ts';
 export function locateWithoutAppRunner(
   situation: Situation,
   leftovers: Leftovers,
-): Pick<Position, 'next' | 'lastResort' | 'blockers'> {
+): { next: Step | undefined; lastResort?: Step | undefined; blockers: Blocker[] } {
   const { manifest, seen, traffic } = situation;
   const { migration, staged } = manifest;
   const { appRunner, domain, host, work } = migration;
@@ -116,6 +117,8 @@ function findServingStep(situation: Situation, leftovers: Leftovers): Step | und
     const batch = createMoveBatch(migration.domain, balancer, seen.records);
     return batch && createMoveStep(migration, batch);
   }
+  if (manifest.gates['taskdef-off'] && seen.applied.at(-1) === 'hand-over-rollback')
+    return FINISH_REVISION;
   if (migration.work && seen.ecsWork !== 'on') return findWorkStep(situation, leftovers);
   return isHandedOver ? findStep(manifest, 'retire-evidence') : applyOnly(manifest, 'hand-over');
 }
