@@ -34,6 +34,7 @@ const SCRIPTS: { readonly [variant: string]: readonly Script[] } = {
     ['switch', 'rollback-rebuild unverified', 'ecs_serving'],
     ['', 'delete; prepare', 'app_runner_not_running'],
     ['', 'hotfix image'],
+    ['created', 'start 2; hotfix variable'],
     ['cert-requested', 'prepare-rollback; delete'],
     ['cert-requested', 'rollback-rebuild; delete'],
     ['cert-requested', 'delete; wait 80'],

@@ -16,7 +16,7 @@ import {
   trustsEcs,
 } from './account.ts';
 import { runApproved } from './approved.ts';
-import { followEarlyHint } from './hints.ts';
+import { followHint } from './hints.ts';
 import { DRIFTED_ADDRESSES, removeDrift, takeStep } from './moves.ts';
 import { getRoot } from './runbook.ts';
 import { createPlan } from './terraform.ts';
@@ -165,11 +165,14 @@ export async function followStatus(
       break;
     }
     log.push(`  ${intent}: ${id} [${status.blockers}]`);
-    const outcome = await takeStep(world, id, 0, true, isDeleted(world));
+    // In these states, status prints a step of the runbook with other actions.
+    const isPrinted =
+      isDeleted(world) || (id === status.next && status.blockers.includes('source_differs'));
+    const outcome = await takeStep(world, id, 0, true, isPrinted);
     log.push(`${log.pop()} ${outcome}`);
     if (!id.includes('rollback') && isForward && removeDrift(world, outcome))
       log.push('  drift corrected');
-    if (await followEarlyHint(world, id, outcome)) log.push('  hint followed');
+    if (await followHint(world, id, outcome)) log.push('  hint followed');
   }
   for (const key of visited) proven.add(key);
 }

@@ -10,6 +10,7 @@ import {
   includeAmendment,
   includeDifferences,
   includeLostState,
+  keepOnlyApplies,
   listAmendmentSteps,
   listRollbackSteps,
   listSteps,
@@ -118,6 +119,19 @@ async function observe(reader: AccountReader, manifest: RebuildManifest, directo
   return { seen, requests };
 }
 
+function locate(manifest: RebuildManifest, seen: Observation, differences: readonly Blocker[]) {
+  const find = (view: Observation) =>
+    includeAmendment(manifest, view, findPosition(manifest, view));
+  const position = includeDifferences(manifest, seen, differences, find);
+  if (position.next?.id !== 'carry-over' || manifest.migration.carryOver?.isPending)
+    return position;
+  // The patch of an interrupted step is in the rebuild root, and would block the plan of carry-over.
+  const { next } = find(seen);
+  return next && seen.checked?.includes(next.id)
+    ? { ...position, next: keepOnlyApplies(next) }
+    : position;
+}
+
 function describeStatus(
   manifest: RebuildManifest,
   seen: Observation,
@@ -125,13 +139,7 @@ function describeStatus(
   differences: readonly Blocker[],
 ): MigrationReport {
   const { migration } = manifest;
-  const position = includeLostState(
-    migration,
-    seen.removals,
-    includeDifferences(manifest, seen, differences, (view) =>
-      includeAmendment(manifest, view, findPosition(manifest, view)),
-    ),
-  );
+  const position = includeLostState(migration, seen.removals, locate(manifest, seen, differences));
   const { reached, next, rollback, emergency, isRollingBack, weights, blockers } = position;
   const format = (step: Step | undefined) => step && formatStepScript(step, migration, directory);
   const runbook = [

@@ -368,6 +368,11 @@ export function listRollbackSteps(migration: Migration): readonly RollbackStep[]
   ];
 }
 
+/** Returns a step without the verification and the waits around its change. */
+export function keepOnlyApplies(step: Step): Step {
+  return { ...step, actions: step.actions.filter(({ kind }) => kind === 'apply') };
+}
+
 function confirmLock({ work }: Migration): Action[] {
   return when<Action>(work?.guard.kind === 'lock', { kind: 'confirm-lock' });
 }

@@ -13,7 +13,7 @@ import {
 import { findConfigured, isInterrupted } from './configuration.ts';
 import { createDeployStep, createMoveStep, createScaleUpStep } from './recovery.ts';
 import type { Leftovers, Observation, Situation, Traffic } from './situation.ts';
-import { type Action, listSteps, type Step } from './steps.ts';
+import { type Action, keepOnlyApplies, listSteps, type Step } from './steps.ts';
 
 export function locateWithoutAppRunner(
   situation: Situation,
@@ -81,7 +81,7 @@ function findStep({ migration }: RebuildManifest, id: string): Step | undefined 
 /** The other actions of a step verify a cutover that can no longer happen. */
 function applyOnly(manifest: RebuildManifest, id: string): Step | undefined {
   const step = findStep(manifest, id);
-  return step && { ...step, actions: step.actions.filter(({ kind }) => kind === 'apply') };
+  return step && keepOnlyApplies(step);
 }
 
 /** Returns undefined once all resources exist, and their evidence is staged. */
