@@ -87,6 +87,9 @@ describe('a migration that a release began', () => {
       assert.equal(emergencyCommand, null);
       // Only version 0.3.0 wrote an emergency command that does not check App Runner.
       assert.equal(emergencyWarning !== undefined, fixture.startsWith('format-12/'));
+      const protect = `terraform -chdir=adopt/infra state pull >state.json
+        overcast-cfn migrate protect --manifest adopt/manifest.json --state state.json`;
+      assert.deepEqual(await runBlock(world, protect), { exitCode: 0, output: '' });
     });
 
     test(`${fixture}: the rollback ends without the state of the rebuild`, async (t) => {

@@ -9,6 +9,7 @@ import {
   checkProtectionPlan,
   checkProtectionState,
   formatProtection,
+  getEndFile,
   listDeclaredStateful,
   type MigrationReport,
   PROTECTION_FILE,
@@ -49,6 +50,15 @@ export function readRootFiles(root: string): RootFiles {
   );
 }
 
+/** Leaves out each service that the ending has removed from the root. */
+function readRemainingAdoption(file: string): AdoptionManifest {
+  const manifest = readDocument(file, 'adoption');
+  const services = manifest.services.filter(
+    (appRunner) => !existsSync(join(dirname(file), 'infra', getEndFile({ appRunner }))),
+  );
+  return { ...manifest, services };
+}
+
 export function toGeneratedFiles(files: SeparatedFile['files']): GeneratedFile[] {
   return Object.entries(files).map(([name, content]) => ({
     name: `infra/${name}`,
@@ -84,7 +94,7 @@ export function runProtectValues(manifest: string, generated: string): Migration
  * @throws UserError if a file is invalid
  */
 export function runProtectData(manifestFile: string, stateFile: string): MigrationReport {
-  const manifest = readDocument(manifestFile, 'adoption');
+  const manifest = readRemainingAdoption(manifestFile);
   const state = readState(stateFile);
   const directory = dirname(manifestFile);
   const root = join(directory, 'infra');
@@ -161,7 +171,7 @@ export function runProtectionCheck(request: {
   readonly file: string;
   readonly isState: boolean;
 }): MigrationReport {
-  const manifest = readDocument(request.manifest, 'adoption');
+  const manifest = readRemainingAdoption(request.manifest);
   const root = readRootFiles(join(dirname(request.manifest), 'infra'));
   const blockers = request.isState
     ? checkProtectionState(manifest, readState(request.file), root)

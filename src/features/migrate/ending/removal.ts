@@ -3,7 +3,7 @@ import type { RootFiles } from '../adopt/protection.ts';
 import { getLabel } from '../adopt/services.ts';
 import { isCnameTo, type RecordSet } from '../dns/records.ts';
 import { getAdoptedNames, getDomainFile, SET_IDENTIFIERS } from '../manifest/layout.ts';
-import type { ExpectedChange, Gate, Migration, RebuildManifest } from '../manifest/model.ts';
+import type { ExpectedChange, Gate, RebuildManifest } from '../manifest/model.ts';
 import { block, forgetBlock, formatHcl, importBlock, resource } from '../terraform/hcl.ts';
 import { type BlockSpan, listAddressedBlocks } from '../terraform/syntax.ts';
 
@@ -25,7 +25,7 @@ export interface Remains {
 }
 
 /** Returns the file of the adopted root whose `removed` blocks name what ended with the service. */
-export function getEndFile({ appRunner }: Migration): string {
+export function getEndFile({ appRunner }: { readonly appRunner: { address: string } }): string {
   return `deleted-${getLabel(appRunner.address)}.tf`;
 }
 
