@@ -67,12 +67,16 @@ export async function createCopilotAccount(
     ? await new ACM(moto).requestCertificate({ DomainName: 'www.example.com' })
     : undefined;
   await deploy(COPILOT_ENV_STACK, createEnvironment(certificate?.CertificateArn), TAGS);
-  const service = createService(await pushImage(new ECR(moto)), options.alias);
+  const service = createService(await createRepository(new ECR(moto), 'shop/api'), options.alias);
   if (options.hasDatabase) Object.assign(service.Resources, structuredClone(DATABASE_RESOURCES));
   await deploy(SERVICE_NAME, service, SERVICE_TAGS);
   if (options.hasOtherWorkloads) {
     const tags = { ...TAGS, 'copilot-service': 'web' };
-    const second = createService(await pushImage(new ECR(moto), 'web'), undefined, 'web');
+    const second = createService(
+      await createRepository(new ECR(moto), 'shop/web'),
+      undefined,
+      'web',
+    );
     await deploy(SECOND_SERVICE_NAME, second, tags);
     await deploy(`${COPILOT_ENV_STACK}-jobs`, createWorker(), {
       ...TAGS,
@@ -108,13 +112,20 @@ export async function createCopilotAccount(
   };
 }
 
-async function pushImage(ecr: ECR, name = 'api'): Promise<string> {
-  const repositoryName = `shop/${name}`;
-  const { repository } = await ecr.createRepository({ repositoryName });
+/** Returns its first image. */
+async function createRepository(ecr: ECR, repositoryName: string): Promise<string> {
+  await ecr.createRepository({ repositoryName });
+  return pushImage(ecr, repositoryName, 'v1');
+}
+
+/** Returns the image by its digest, which moto computes from the layers. */
+export async function pushImage(ecr: ECR, repositoryName: string, imageTag: string) {
+  const { repositories } = await ecr.describeRepositories({ repositoryNames: [repositoryName] });
   const mediaType = 'application/vnd.docker.distribution.manifest.v2+json';
-  const imageManifest = JSON.stringify({ schemaVersion: 2, mediaType, layers: [] });
-  const { image } = await ecr.putImage({ repositoryName, imageManifest, imageTag: 'v1' });
-  return `${repository?.repositoryUri}@${image?.imageId?.imageDigest}`;
+  const layers = [{ size: 1, digest: imageTag }];
+  const imageManifest = JSON.stringify({ schemaVersion: 2, mediaType, layers });
+  const { image } = await ecr.putImage({ repositoryName, imageManifest, imageTag });
+  return `${repositories?.[0]?.repositoryUri}@${image?.imageId?.imageDigest}`;
 }
 
 function createEnvironment(CertificateArn: string | undefined): Template {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { listHostRecords, takeDnsBatches } from './runbooks.ts';
 import type { Session } from './workstation.ts';
 
-async function readStatus({ attempt }: Session) {
+export async function readStatus({ attempt }: Session) {
   const { stdout } = await attempt(
     'overcast-cfn migrate status --manifest rebuild/manifest.json --output json',
   );

@@ -3,8 +3,10 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ECR } from '@aws-sdk/client-ecr';
 import { handOffApplication } from './application.ts';
-import { SECOND_SERVICE_NAME } from './copilot-account.ts';
+import { SECOND_SERVICE_NAME, SERVICE_NAME } from './copilot-account.ts';
 import { callRds } from './database.ts';
+import { readStatus } from './emergency.ts';
+import { carryOver, deployHotfix } from './hotfix.ts';
 import {
   adopt,
   describeAppRunner,
@@ -14,6 +16,15 @@ import {
   takeDnsBatches,
 } from './runbooks.ts';
 import { HOST, openSession, type Session } from './workstation.ts';
+
+const WEIGHTED = {
+  cutover: 'weighted',
+  ingress_sources: ['0.0.0.0/0'],
+  background_work: {
+    switch: { variable: 'RUN_JOBS', off: '0', on: '1', stops_migrations: true },
+    idle_check: 'true',
+  },
+};
 
 async function deleteAppRunner(session: Session): Promise<void> {
   const { client, ServiceArn } = await describeAppRunner(session);
@@ -25,17 +36,16 @@ async function deleteAppRunner(session: Session): Promise<void> {
   while (await isListed()) await sleep(100);
 }
 
-/** Runs what `status` prints until it names no step, and returns the IDs of the steps. */
-async function followStatus(session: Session): Promise<string[]> {
+/** Runs what `status` prints until it names no step or `stop`, and returns the IDs of the steps. */
+async function followStatus(session: Session, stop: string | null = null): Promise<string[]> {
   const steps: string[] = [];
   for (;;) {
-    const { next, nextCommand, emergencyCommand, rollback } = JSON.parse(
-      await session.run(
-        'overcast-cfn migrate status --manifest rebuild/manifest.json --output json',
-      ),
-    );
+    const { next, nextCommand, emergencyCommand, rollback, keys } = await readStatus(session);
     assert.deepEqual([emergencyCommand, rollback], [null, null]);
-    if (next === null) return steps;
+    if (next === null || next === stop) {
+      assert.deepEqual(keys, []);
+      return steps;
+    }
     assert.ok(!steps.includes(next), `status names ${next} again`);
     steps.push(next);
     await session.run(nextCommand);
@@ -57,14 +67,7 @@ describe('a migration ends after the operator deletes App Runner', { concurrency
       (await new ECR(session.moto).listImages({ repositoryName: 'shop/api' })).imageIds;
     const images = await listImages();
     await adopt(session);
-    const runThrough = await generateRebuild(session, {
-      cutover: 'weighted',
-      ingress_sources: ['0.0.0.0/0'],
-      background_work: {
-        switch: { variable: 'RUN_JOBS', off: '0', on: '1', stops_migrations: true },
-        idle_check: 'true',
-      },
-    });
+    const runThrough = await generateRebuild(session, WEIGHTED);
     await runThrough('hand-over');
     const early = await session.attempt('overcast-cfn migrate generate --stage end');
     assert.match(early.stdout, /app_runner_exists/);
@@ -82,6 +85,35 @@ describe('a migration ends after the operator deletes App Runner', { concurrency
     await handOffApplication(session);
     assert.deepEqual(await listImages(), images);
     await callRds(session.moto, 'DescribeDBClusters', { DBClusterIdentifier: 'orders' });
+  });
+
+  it('a deletion in mid-cutover leaves traffic, work and an earlier hotfix on ECS', async (t) => {
+    const session = await openSession(t, { alias: HOST, isRetained: true });
+    await adopt(session);
+    const runThrough = await generateRebuild(session, WEIGHTED);
+    await runThrough('cutover-1');
+    const image = await deployHotfix(session);
+    await carryOver(session, 'cutover-2');
+    await runThrough('cutover-2');
+
+    await deleteAppRunner(session);
+    const { client, cluster, service } = await describeEcs(session);
+    const steps = await followStatus(session, 'remove-app-runner');
+    assert.deepEqual(steps, ['move-traffic', 'worker-on', 'hand-over']);
+    assert.deepEqual(await listHostRecords(session), ['CNAME 0 awsapprunner', 'CNAME 100 elb']);
+
+    // A pipeline deploys the revision that has background work off.
+    const { taskDefinition } = service;
+    await client.updateService({ cluster, service: SERVICE_NAME, taskDefinition });
+    const ending = await followStatus(session);
+    assert.deepEqual(ending, ['deploy-work', 'remove-app-runner', 'confirm-end']);
+    assert.deepEqual(await listHostRecords(session), ['CNAME 100 elb']);
+    const { definition, variables } = await describeEcs(session);
+    assert.deepEqual(
+      [definition.containerDefinitions?.[0]?.image, variables['DB_HOST'], variables['RUN_JOBS']],
+      [image, 'db.internal', '1'],
+    );
+    await session.run('tofu fmt -check -recursive -diff');
   });
 
   it('after the end of a new host, another service can be rebuilt', async (t) => {

@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { runCarryOver } from '../../../src/features/migrate/commands/amend/carry-over.ts';
 import { runStatus } from '../../../src/features/migrate/commands/status.ts';
-import { ADDRESSES, getAdoptedNames, listSteps } from '../../../src/features/migrate/index.ts';
+import {
+  ADDRESSES,
+  getAdoptedNames,
+  listSteps,
+  PATHS,
+} from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { listKeys } from '../../support/dns-account.ts';
 import { createServiceError, createTableReader, IMAGE } from '../../support/migration.ts';
@@ -232,6 +237,18 @@ describe('a change of App Runner during the migration', () => {
     assert.deepEqual((await readStatus(world)).blockers, ['source_differs']);
     deploy(IMAGE);
     assert.deepEqual((await readStatus(world)).blockers, []);
+  });
+
+  test('is not carried over without the state of the rebuild root', async (t) => {
+    const { world, deploy, status } = await open(t, 'cutover-1');
+    deploy(HOTFIX);
+    writeFile(join(world.out, PATHS.rebuild, 'terraform.tfstate'), '');
+    const report = await status();
+    const { next, rollback } = report.details;
+    assert.deepEqual(
+      [next, rollback, listKeys(report)],
+      [null, 'cutover-2-rollback', ['state_lost']],
+    );
   });
 
   test('is not carried over once ECS has taken over', async (t) => {

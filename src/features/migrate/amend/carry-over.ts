@@ -15,7 +15,7 @@ export function createCarryOverStep(migration: Migration, isStarted: boolean): S
   return {
     id: 'carry-over',
     title: 'Give ECS what App Runner runs now',
-    text: `This step deploys a revision with App Runner's image, command, variables and secret references. It moves neither traffic nor background work. It also writes App Runner's source configuration to ${getAdoptedNames(migration).workerFile} in the adopted root, which takes precedence over the service's own file.`,
+    text: `This step deploys a revision with App Runner's image, command, variables and secret references. It moves neither traffic nor background work. It also writes App Runner's source configuration to ${getAdoptedNames(migration).workerFile} in the adopted root, which takes precedence over the service's own file and stays after a rollback.`,
     actions: [
       { kind: 'carry-over', isRecorded: false },
       { kind: 'apply', phase: { name: 'carry-over' } },
@@ -38,7 +38,8 @@ export function includeDifferences<T extends Position>(
   locate: (seen: Observation) => T,
 ): T & { readonly carryOver?: Step } {
   const actual = locate(seen);
-  if (differences.length === 0) return actual;
+  // Without the state of the rebuild root, no plan of the carry-over step passes its gate.
+  if (differences.length === 0 || seen.removals) return actual;
   // An interrupted carry-over can have deployed a revision that the manifest does not have yet.
   const isUnrecorded = migration.carryOver?.isPending === true && seen.isOffRevision;
   const position = isUnrecorded
