@@ -60,6 +60,14 @@ export {
   UserError,
   validate,
 } from './features/index.ts';
+export {
+  type BriefFinding,
+  type BriefFix,
+  type BriefOptions,
+  type BriefResult,
+  formatBrief,
+  toBriefResult,
+} from './output/render/index.ts';
 export type {
   ChangesDocument,
   DeletionDocument,

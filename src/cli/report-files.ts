@@ -1,9 +1,9 @@
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, relative } from 'node:path';
 import { escapeLogCommands, UserError } from '../base/common/index.ts';
+import { loadStandaloneExplanations } from '../base/findings/index.ts';
 import { prepareChangesReports, REPORTS, renderGithubAnnotations } from '../output/render/index.ts';
 import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
-import { loadReportExplanations } from './explanations.ts';
 import type { ReportFlags } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 import { readPackageVersion } from './version.ts';
@@ -64,7 +64,7 @@ export function writeReports(
 ): void {
   const context = {
     version: readPackageVersion(),
-    explanations: files.length === 0 ? new Map<string, string>() : loadReportExplanations(),
+    explanations: files.length === 0 ? new Map<string, string>() : loadStandaloneExplanations(),
     file: target === '-' ? 'standard input' : target,
     folder: getWorkspaceSubdirectory(terminal.env),
   };

@@ -2,7 +2,12 @@
 
 export type { CreationFault } from './catalog.ts';
 export { FINDING_CODES, type FindingCode, getPolicy, isFindingCode } from './catalog.ts';
-export { loadFindingExplanations } from './explanations.ts';
+export {
+  explainFindingCode,
+  loadFindingExplanations,
+  loadStandaloneExplanations,
+  suggestFindingCode,
+} from './explanations.ts';
 export {
   assignToStack,
   describeEdit,

@@ -4,14 +4,13 @@ import {
   type JsonValue,
   type LogicalId,
   type StackId,
-  suggestName,
   UserError,
 } from '../../base/common/index.ts';
 import {
   assignToStack,
-  FINDING_CODES,
   type Finding,
   isFindingCode,
+  suggestFindingCode,
   toFindingTarget,
 } from '../../base/findings/index.ts';
 import type { ResourceModel, StackModel } from '../../input/language/index.ts';
@@ -34,7 +33,7 @@ export function validateWarningOptions({ failOn, ignore = [] }: WarningOptions):
   const unknown = ignore.find((code) => !isFindingCode(code));
   if (unknown === undefined) return;
   throw new UserError('InvalidOption', `--ignore: "${unknown}" is not a finding code`, {
-    hint: suggestCode(unknown),
+    hint: suggestFindingCode(unknown),
   });
 }
 
@@ -121,13 +120,6 @@ function listSuppressionProblems(resource: ResourceModel): { title: string; hint
     .filter((code) => !isFindingCode(code))
     .map((code) => ({
       title: `${subject} ignores "${code}", which is not a finding code`,
-      hint: suggestCode(code),
+      hint: suggestFindingCode(code),
     }));
-}
-
-function suggestCode(text: string): string {
-  const code = suggestName(text, FINDING_CODES);
-  return code === undefined
-    ? 'Use the code that follows the title of the finding, such as PORT-NOT-EXPOSED.'
-    : `Did you mean ${code}?`;
 }

@@ -1,5 +1,8 @@
 /** Pure functions that render events, results, listings, errors and the live tree as text. */
 
+export { toBriefResult } from './brief/build.ts';
+export type { BriefFinding, BriefFix, BriefOptions, BriefResult } from './brief/document.ts';
+export { formatBrief } from './brief/format.ts';
 export { renderChanges } from './changes-text.ts';
 export { COLUMNS, type Column } from './columns.ts';
 export { renderDeletion } from './deletion-text.ts';

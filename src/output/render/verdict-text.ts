@@ -311,7 +311,7 @@ export function colorVerdict(verdict: Verdict, paint: Paint, where = ''): string
   return (isWarning ? paint.warn : paint.bad)(paint.strong(text));
 }
 
-function toLabel(verdict: Verdict): string {
+export function toLabel(verdict: Verdict): string {
   return verdict.replace('-', ' ').toUpperCase();
 }
 

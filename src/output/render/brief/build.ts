@@ -1,0 +1,124 @@
+import type { ResultDocument } from '../../result/index.ts';
+import { outlineAssumptions } from '../assumption-text.ts';
+import { describePlaceholders } from '../origin-text.ts';
+import { createPaint } from '../paint.ts';
+import { describeChoice } from '../project-text.ts';
+import { describeCoverage, describeNextStep } from '../proof-text.ts';
+import { explainStack, outlineStacks, type StackOutline } from '../reports/outline.ts';
+import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
+import { listSkipMessages } from '../skipped-stacks.ts';
+import { describeSuppression } from '../suppression-text.ts';
+import { abbreviateAssets, pluralize, sanitizeText, truncateText } from '../text.ts';
+import {
+  describeTotals,
+  explainVerdict,
+  formatStackHeading,
+  isBaseFailure,
+  isCollateral,
+} from '../verdict-text.ts';
+import type { BriefOptions, BriefResult } from './document.ts';
+import { toBriefFindings } from './findings.ts';
+
+const LIMITS = { findings: 10, warnings: 5, items: 6, textLength: 700, changeLength: 6000 };
+
+/** Reduces a result document to the verdict, the findings, their fixes and what was assumed. */
+export function toBriefResult(result: ResultDocument, { verbose }: BriefOptions = {}): BriefResult {
+  const limit = (name: keyof typeof LIMITS) => (verbose ? Number.POSITIVE_INFINITY : LIMITS[name]);
+  const shorten = (text: string) =>
+    truncateText(abbreviateAssets(sanitizeText(text)), limit('textLength'));
+  const [errors, warnings, notes] = groupBySeverity(result.diagnosis);
+  const shown = [
+    ...errors,
+    ...warnings.slice(0, limit('warnings')),
+    ...(verbose ? notes : []),
+  ].slice(0, limit('findings'));
+  const hidden = [...errors, ...warnings, ...notes].filter((one) => !shown.includes(one));
+  const codes = truncateText([...new Set(hidden.map(({ code }) => code))].join(', '), 200);
+  const omitted = hidden.length === 0 ? [] : [`${formatSeverityCounts(hidden)} (${codes})`];
+  const take = (items: readonly string[], noun: string, more = 0) => {
+    const count = Math.max(0, items.length - limit('items')) + more;
+    if (count > 0) omitted.push(pluralize(count, noun));
+    return items.slice(0, limit('items')).map(shorten);
+  };
+  const assumed = outlineAssumptions(result, !verbose);
+  const assumptions = assumed.shown.map(({ text, hint }) => (hint ? `${text}. ${hint}` : text));
+  const suppression = describeSuppression(shown);
+  const next = describeNext(result);
+  return {
+    verdict: result.verdict,
+    summary: summarize(result),
+    stacks: take(describeStacks(result), 'stack'),
+    findings: toBriefFindings(shown, shorten, limit('changeLength')),
+    ...(suppression !== undefined && { suppression: shorten(suppression) }),
+    notChecked: [
+      ...take(listUnchecked(result), 'unchecked input'),
+      ...listUnknowns(result).map(shorten),
+    ],
+    assumptions: [
+      ...take(assumptions, 'assumption', assumed.omitted),
+      ...take(listAmbiguousChoices(result), 'ambiguous choice'),
+    ],
+    placeholders: take(describePlaceholders(result), 'placeholder'),
+    ...(next !== undefined && { next }),
+    omitted,
+  };
+}
+
+function summarize(result: ResultDocument): string {
+  if (result.fragment) return 'From pasted text';
+  const totals = describeTotals(result);
+  return isBaseFailure(result) ? `${totals}; the base failed, so the update was not tried` : totals;
+}
+
+/** Any name, status or time in the stacks of a fragment may be a placeholder. */
+function describeStacks(result: ResultDocument): string[] {
+  if (result.fragment === undefined)
+    return outlineStacks(result)
+      .filter(({ stack }) => !isCollateral(stack))
+      .map((outline) => describeStack(outline, result));
+  const { stackName, status, resource, messages } = result.fragment;
+  return [[stackName, status, resource, ...messages].filter(Boolean).join('  ')].filter(Boolean);
+}
+
+function describeStack(outline: StackOutline, result: ResultDocument): string {
+  const { stack, findings, isFolded } = outline;
+  const heading = formatStackHeading(stack, result, { paint: createPaint(0), width: undefined });
+  if (isFolded) return heading;
+  const hasError = findings.some(({ severity }) => severity === 'error');
+  const sentences = [
+    explainVerdict(stack, result),
+    ...explainStack(outline, result),
+    hasError ? undefined : stack.failure?.reason,
+    stack.failure?.then && `The rollback also failed: ${stack.failure.then}`,
+  ];
+  return [heading, ...new Set(sentences.filter(Boolean))].join('\n');
+}
+
+function listUnchecked(result: ResultDocument): string[] {
+  const unused = result.project?.choices.filter(({ chosen }) => chosen === null) ?? [];
+  return [
+    ...listSkipMessages(result),
+    ...(result.base?.unreproduced ?? []),
+    ...unused.map((choice) => describeChoice(choice, { verbose: false })),
+  ];
+}
+
+function listUnknowns({ proof }: ResultDocument): string[] {
+  return describeCoverage(proof)
+    .filter(({ label }) => label !== 'Checked')
+    .flatMap(({ label, items }) => items.map((item) => `${label}: ${item}`));
+}
+
+function listAmbiguousChoices({ project }: ResultDocument): string[] {
+  return (project?.choices ?? [])
+    .filter(({ chosen, alternatives = [] }) => chosen !== null && alternatives.length > 0)
+    .map((choice) => describeChoice(choice, { verbose: false }));
+}
+
+function describeNext({ proof, fragment }: ResultDocument): string | undefined {
+  if (fragment?.command !== undefined)
+    return `To find the cause, explain the output of: ${sanitizeText(fragment.command)}`;
+  if (proof?.next === undefined) return undefined;
+  const { lead, code } = describeNextStep(proof.next);
+  return `${lead} ${code}`;
+}

@@ -1,0 +1,81 @@
+import { isGuess } from '../../../base/common/index.ts';
+import type { FindingResult } from '../../result/index.ts';
+import { findErrorEvidence } from '../error-evidence.ts';
+import { formatFix, omitRepeatedCode, renderFixDiff } from '../fix-text.ts';
+import { formatOrigins } from '../origin-text.ts';
+import { formatAge } from '../verdict-text.ts';
+import type { BriefFinding, BriefFix } from './document.ts';
+
+/** Makes a text safe to print, and limits its length. */
+type Shorten = (text: string) => string;
+
+/** @param changeBudget - The number of characters for all diffs and code. A change is never cut. */
+export function toBriefFindings(
+  findings: readonly FindingResult[],
+  shorten: Shorten,
+  changeBudget: number,
+): BriefFinding[] {
+  const shown = new Set<string>();
+  let left = changeBudget;
+  const limitChange = (fix: BriefFix): BriefFix => {
+    const { diff, code, ...rest } = fix;
+    const change = diff ?? code;
+    if (change === undefined) return fix;
+    if (shown.has(diff ?? '')) return { ...rest, summary: `${fix.summary} The diff is above.` };
+    if (change.length > left)
+      return { ...rest, summary: `${fix.summary} The change is too long to show.` };
+    shown.add(change);
+    left -= change.length;
+    return fix;
+  };
+  return omitRepeatedCode(findings).map((finding) => {
+    const fix = toBriefFix(finding, shorten);
+    return { ...describeFinding(finding, shorten), ...(fix && { fix: limitChange(fix) }) };
+  });
+}
+
+function describeFinding(finding: FindingResult, shorten: Shorten): BriefFinding {
+  const { severity, code, stackName, title, hint, command, evidence, restsOn = [] } = finding;
+  const position = finding.appSource ?? finding.where;
+  const resource = finding.constructPath ?? finding.logicalId;
+  const observation = [...findErrorEvidence(evidence), ...evidence].find(
+    ({ text }) => !title.includes(text),
+  );
+  const origins = formatOrigins({
+    ...finding,
+    restsOn: restsOn.toSorted((a, b) => Number(isGuess(b)) - Number(isGuess(a))),
+  });
+  // A command must stay complete.
+  const advice =
+    hint && command ? `${shorten(hint.replace(`\n${command}`, ''))}\n${command}` : undefined;
+  return {
+    severity,
+    code,
+    stackName,
+    title: `${shorten(title)}${formatAge(finding)}`,
+    ...(position && { location: `${position.file}:${position.line}` }),
+    ...(resource !== null && { resource }),
+    ...(observation && { evidence: shorten(observation.text) }),
+    ...(origins !== undefined && { restsOn: shorten(origins) }),
+    ...(hint !== undefined && { hint: advice ?? shorten(hint) }),
+  };
+}
+
+function toBriefFix(finding: FindingResult, shorten: Shorten): BriefFix | undefined {
+  const described = formatFix(finding);
+  if (described === undefined) return undefined;
+  const { diff, parameters } = finding.fix ?? finding.suggestedFix ?? {};
+  const fix = { verified: described.mark === '✓', summary: shorten(described.text) };
+  if (finding.cdkFix) return { ...fix, code: described.lines.join('\n') };
+  // The next synthesis would overwrite a change to the template.
+  const isGenerated = finding.constructPath !== undefined;
+  return {
+    ...fix,
+    ...(diff && !isGenerated && { diff }),
+    ...(diff &&
+      isGenerated && {
+        code: ['Make the CDK app synthesize this change:', ...renderFixDiff({ diff })].join('\n'),
+      }),
+    ...(parameters && { parameters }),
+  };
+}
