@@ -48,5 +48,5 @@ export function restateExpressFinding(
   if (!where || !isRestated(where.path)) return restated;
   const fallback = getType(where.path) === EXPRESS_SERVICE ? ['PrimaryContainer'] : [];
   const path = mapPath(where.path) ?? [...where.path.slice(0, 3), ...fallback];
-  return { ...restated, where: { ...where, ...locate?.(path), path } };
+  return { ...restated, where: { ...(locate?.(path) ?? where), path } };
 }

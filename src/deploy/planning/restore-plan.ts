@@ -1,4 +1,4 @@
-import { assertDefined, jsonEquals, type Path, type SourceSpan } from '../../base/common/index.ts';
+import { assertDefined, type Path, type SourceSpan } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { parseTemplate, type Template } from '../../input/template/index.ts';
 import { fromFindingResult } from '../../output/result/index.ts';
@@ -100,11 +100,16 @@ function restoreTemplates({
   const locate = (path: Path): SourceSpan => findLocation(places, path);
   const resources = locate(['Resources']);
   const parsed = parseTemplate(original, origin?.file ?? resources.file);
-  const isVerbatim = jsonEquals({ ...parsed.locate(['Resources']) }, { ...resources });
+  const isVerbatim = hasSameStart(parsed.locate(['Resources']), resources);
   const written = isVerbatim ? parsed : parseTemplate(original, REWRITTEN_TEMPLATE);
   if (isVerbatim && processed === undefined) return { written, compiled: written };
   const expanded = processed === undefined ? parsed : parseTemplate(processed, resources.file);
   return { written, compiled: { ...expanded, locate } };
+}
+
+/** Releases up to 0.4.0 stored no end positions. */
+function hasSameStart(a: SourceSpan, b: SourceSpan): boolean {
+  return (['file', 'line', 'column', 'lineText'] as const).every((key) => a[key] === b[key]);
 }
 
 /** Falls back to the closest ancestor that has a location, or else to the resources. */

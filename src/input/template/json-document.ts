@@ -116,6 +116,7 @@ function createPositionTree(
   const start = skipSpace(text, 0);
   return {
     root: { node: start, offset: start },
+    isFlow: () => true,
     step(at, step) {
       const offset = getChildren(at).get(String(step));
       if (offset === undefined) return undefined;

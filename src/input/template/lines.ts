@@ -1,4 +1,5 @@
 import type { SourceSpan } from '../../base/common/index.ts';
+import { measureEntry } from './entry-end.ts';
 
 /** Limits `SourceSpan.lineText`, so that a span never contains an entire minified file. */
 export const LINE_TEXT_MAX = 240;
@@ -7,25 +8,37 @@ export const LINE_TEXT_MAX = 240;
 export const CUT_BEFORE = 60;
 const CUT_AFTER = 120;
 
+/** Limits the end of a span, so that it never covers a large part of a minified file. */
+const ENTRY_LENGTH_MAX = 240;
+
 export interface LineIndex {
   /** @param offset - in UTF-16 code units, clamped to the text */
   spanAt(offset: number): SourceSpan;
+  /** Like `spanAt`, with the end of the member or list item that starts at the offset. */
+  spanEntry(offset: number, isInFlow: boolean): SourceSpan;
 }
 
 export function createLineIndex(text: string, file: string): LineIndex {
   const starts = findLineStarts(text);
+  const spanAt = (offset: number): SourceSpan => {
+    const at = Math.max(0, Math.min(offset, text.length));
+    const index = findLine(starts, at);
+    const start = starts[index] ?? 0;
+    const end = findLineEnd(text, start, starts[index + 1]);
+    return {
+      file,
+      line: index + 1,
+      column: at - start + 1,
+      lineText: truncateLine(text, start, end, at),
+    };
+  };
   return {
-    spanAt(offset) {
-      const at = Math.max(0, Math.min(offset, text.length));
-      const index = findLine(starts, at);
-      const start = starts[index] ?? 0;
-      const end = findLineEnd(text, start, starts[index + 1]);
-      return {
-        file,
-        line: index + 1,
-        column: at - start + 1,
-        lineText: truncateLine(text, start, end, at),
-      };
+    spanAt,
+    spanEntry(offset, isInFlow) {
+      const { line, column, lineText } = spanAt(offset);
+      const end = Math.min(starts[line] ?? text.length, offset + ENTRY_LENGTH_MAX);
+      const endColumn = column + measureEntry(text.slice(offset, end), isInFlow);
+      return { file, line, column, endLine: line, endColumn, lineText };
     },
   };
 }

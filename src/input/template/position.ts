@@ -6,6 +6,8 @@ export interface PositionTree<Node> {
   readonly root: { readonly node: Node; readonly offset: number };
   /** Returns a child and the offset of its key or item, if it exists. */
   step(node: Node, step: string | number): { node: Node; offset: number } | undefined;
+  /** Whether the node's children are enclosed in brackets or braces. */
+  isFlow(node: Node): boolean;
 }
 
 /** Returns the location of a path, or of its nearest existing ancestor. */
@@ -15,12 +17,14 @@ export function locateInTree<Node>(
   lines: LineIndex,
 ): SourceSpan {
   let at = tree.root;
+  let isInFlow = false;
   for (const step of path) {
     const next = tree.step(at.node, step);
     if (next === undefined) break;
+    isInFlow ||= tree.isFlow(at.node);
     at = next;
   }
-  return lines.spanAt(at.offset);
+  return lines.spanEntry(at.offset, isInFlow);
 }
 
 /** Prevents stack overflows. No real template is nested this deeply. */

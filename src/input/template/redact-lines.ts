@@ -12,7 +12,8 @@ export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
   return (path) => {
     lines ??= new Set(secretPaths.map((secretPath) => locate(secretPath).line));
     const span = locate(path);
-    return lines.has(span.line) ? { ...span, lineText: REDACTED } : span;
+    const { file, line, column } = span; // The end would reveal the length of the value.
+    return lines.has(line) ? { file, line, column, lineText: REDACTED } : span;
   };
 }
 

@@ -29,7 +29,7 @@ export function readYaml(source: string, file: string, kind: YamlKind): Document
       }),
       ...parsed.warnings.map(({ kind, offset }) => ({ kind, span: lines.spanAt(offset) })),
     ];
-    const tree = parsed.root && createYamlPositionTree(parsed.root);
+    const tree = parsed.root && createYamlPositionTree(parsed.root, text);
     const locate = (path: Path) => (tree ? locateInTree(tree, path, lines) : lines.spanAt(0));
     const indented = findInvisibleIndentation(text, body, kind);
     if (indented !== undefined) return { problem: indented.problem, span: locate(indented.path) };

@@ -8,7 +8,7 @@ interface Cursor {
 }
 
 /** Maps paths in the expanded (long-form) data to positions in the YAML source. */
-export function createYamlPositionTree(root: YamlNode): PositionTree<Cursor> {
+export function createYamlPositionTree(root: YamlNode, text: string): PositionTree<Cursor> {
   const members = new Map<YamlMap, ReadonlyMap<string, YamlMember>>();
   const getMembers = (map: YamlMap): ReadonlyMap<string, YamlMember> => {
     const cached = members.get(map);
@@ -30,6 +30,11 @@ export function createYamlPositionTree(root: YamlNode): PositionTree<Cursor> {
   };
   return {
     root: toPosition(root),
+    isFlow({ node, inside }) {
+      const { fn, offset } = resolveAlias(node);
+      // The child of a short form is its argument, which starts at the tag.
+      return (inside || fn === undefined) && (text[offset] === '[' || text[offset] === '{');
+    },
     step({ node: current, inside }, step) {
       const node = resolveAlias(current);
       if (node.fn !== undefined && !inside) {

@@ -1,4 +1,10 @@
-import { type EpochMs, type StackId, toIsoDuration, toRfc3339 } from '../../base/common/index.ts';
+import {
+  type EpochMs,
+  type SourceSpan,
+  type StackId,
+  toIsoDuration,
+  toRfc3339,
+} from '../../base/common/index.ts';
 import {
   type EventRecord,
   expandValidationErrors,
@@ -10,7 +16,13 @@ import {
 } from '../../base/events/index.ts';
 import { VERDICTS, type Verdict } from '../../base/findings/index.ts';
 import type { OperationKind, Stack } from '../../cloudformation/engine/index.ts';
-import type { FailureResult, ResourceResult, StackEventResult, StackResult } from './document.ts';
+import type {
+  FailureResult,
+  Position,
+  ResourceResult,
+  StackEventResult,
+  StackResult,
+} from './document.ts';
 import { buildServiceResults } from './services.ts';
 
 export interface StackResultInput {
@@ -241,6 +253,6 @@ function buildResourceResults(
   });
 }
 
-function toPosition({ file, line, column }: { file: string; line: number; column: number }) {
-  return { file, line, column };
+function toPosition({ lineText, ...position }: SourceSpan): Position {
+  return position;
 }

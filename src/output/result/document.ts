@@ -241,6 +241,10 @@ export interface Position {
   readonly file: string;
   readonly line: number;
   readonly column: number;
+  /** The end of the key and its value, or of the key alone. Absent if only the start is known. */
+  readonly endLine?: number;
+  /** The column after the last character. Columns count UTF-16 code units. */
+  readonly endColumn?: number;
 }
 
 export interface ResourceResult {

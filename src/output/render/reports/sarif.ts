@@ -74,12 +74,12 @@ function buildLocation(finding: FindingResult, result: ResultDocument, context: 
   const { logicalId, constructPath } = finding;
   const { path = '' } = finding.where ?? {};
   const at = findRepositoryLocation(finding, result, context);
-  const { line = 1, column = 1 } = at ?? {};
+  const { line = 1, column = 1, endLine, endColumn } = at ?? {};
   const name = constructPath ?? (path || (logicalId ?? ''));
   return {
     physicalLocation: {
       artifactLocation: buildArtifactLocation(at?.file ?? toRepositoryPath(context.file, context)),
-      region: { startLine: line, startColumn: column },
+      region: { startLine: line, startColumn: column, endLine, endColumn },
     },
     ...(name === '' ? {} : { logicalLocations: [{ fullyQualifiedName: name }] }),
   };

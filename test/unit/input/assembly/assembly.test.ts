@@ -330,6 +330,8 @@ test('a manifest error has a source location', (t) => {
     file: join(folder, 'manifest.json'),
     line: 4,
     column: 14,
+    endLine: 4,
+    endColumn: 23,
     lineText: '    "web": { "type": 5 }',
   };
   assert.throws(() => openAssembly(folder), { message: /web.type in .* must be a string/, span });

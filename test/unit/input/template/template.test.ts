@@ -363,6 +363,8 @@ test('accepts a byte order mark and CRLF', () => {
     file: 't.yml',
     line: 3,
     column: 3,
+    endLine: 3,
+    endColumn: 7,
     lineText: '  c: 2',
   });
 });
