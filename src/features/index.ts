@@ -69,8 +69,8 @@ export async function deploy(request: DeployRequest): Promise<Outcome> {
  * @throws UserError if an option, the configuration or the scenario is invalid
  */
 export async function check(request: CheckRequest = {}): Promise<Outcome> {
-  const { runCheck } = await import('./check/run-check.ts');
-  return runCheck(openWorkspace({}), request);
+  const { runHostedCheck } = await import('./check/hosted-check.ts');
+  return runHostedCheck(openWorkspace({}), request);
 }
 
 /**

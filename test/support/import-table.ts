@@ -28,7 +28,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
 };
 const IO_BUILTIN = /^node:(fs|net|http|https|http2|tls|dgram|child_process|worker_threads)(\/|$)/;
 const IO_MODULES = [
-  /^base\/(data|http|store)$/,
+  /^base\/(data|host|http|store)$/,
   /^input\/(assembly|discovery)$/,
   /^cloudformation\/schemas$/,
   /^runtime\/(?!simulated$|world$)/,
@@ -100,8 +100,8 @@ export function findViolation(file: string, line: ImportLine): string | undefine
   if (allowed.includes(`${other}:type`)) {
     return line.kind === 'type' ? undefined : `${row} may import only types of ${other}`;
   }
-  if (![row, 'base/common', 'base/data', ...allowed].includes(other))
-    return `${row} may not import ${other}`;
+  const shared = ['base/common', 'base/data', ...(performsIo(from) ? ['base/host'] : [])];
+  if (![row, ...shared, ...allowed].includes(other)) return `${row} may not import ${other}`;
   const isEager = row === 'cli' && other.startsWith('features/') && line.kind === 'static';
   return isEager ? `cli must import ${other} dynamically` : undefined;
 }
@@ -114,9 +114,13 @@ export function checkAreas(from: string, to: string): string | undefined {
   return allowed.includes(target) ? undefined : `the area ${source} may not import ${target}`;
 }
 
+function performsIo(module: string): boolean {
+  return IO_MODULES.some((pattern) => pattern.test(module));
+}
+
 function checkPackage(module: string, { specifier }: ImportLine): string | undefined {
   if (specifier.startsWith('node:')) {
-    return IO_BUILTIN.test(specifier) && !IO_MODULES.some((pattern) => pattern.test(module))
+    return IO_BUILTIN.test(specifier) && !performsIo(module)
       ? `${module} may not access anything outside the process`
       : undefined;
   }

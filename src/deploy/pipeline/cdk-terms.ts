@@ -1,8 +1,8 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { SynthesizedStack } from '../../analysis/cdk-advice/index.ts';
 import { parseObject } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { existsSync, readdirSync, resolve } from '../../base/host/index.ts';
 import {
   findAppLanguage,
   readConstructClasses,

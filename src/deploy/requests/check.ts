@@ -1,3 +1,4 @@
+import type { HostOptions } from '../../base/host/index.ts';
 import type { AwsAccess, CommonOptions, Progress } from './common.ts';
 import type { DeployRequest, WarningOptions } from './operations.ts';
 
@@ -11,6 +12,7 @@ export interface CheckRequest
       'secretsFile' | 'publish' | 'awsEndpoint' | 'timing' | 'stabilizeTimeoutMs'
     >,
     AwsAccess,
+    HostOptions,
     WarningOptions,
     Progress {
   /** The directory of the project. @default '.' */
@@ -23,6 +25,11 @@ export interface CheckRequest
   readonly parameterOverrides?: { readonly [name: string]: string };
   /** Context values for CDK apps. @default {} */
   readonly context?: { readonly [key: string]: string };
+  /**
+   * Whether CDK apps run. If false, no program of the project runs: an app is read from its existing
+   * assembly, or is reported as not checked. @default true
+   */
+  readonly synthesize?: boolean;
   /** Where tasks run. `docker` builds the images whose Dockerfiles are known. @default 'simulation' */
   readonly runtime?: 'simulation' | 'docker';
   /** A Git revision to deploy first, so that the work tree is checked as an update. @default - none */

@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type CustomResourceRequest,
@@ -8,6 +7,7 @@ import {
 } from '../../aws/lambda/index.ts';
 import { isObject, type JsonObject } from '../../base/common/index.ts';
 import { findPackageRoot } from '../../base/data/index.ts';
+import { resolve, statSync } from '../../base/host/index.ts';
 import type { Stack, StackResource } from '../../cloudformation/engine/index.ts';
 import type { FileAsset } from '../../input/assembly/index.ts';
 import {
@@ -213,5 +213,7 @@ function findCode(code: unknown, files: FunctionFiles): FunctionRequest['code'] 
   if (typeof text === 'string') return { text };
   const folder = typeof key === 'string' ? files[key]?.path : undefined;
   if (folder === undefined) return undefined;
-  return statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? { folder } : undefined;
+  return statSync(folder, { throwIfNoEntry: false })?.isDirectory()
+    ? { folder: resolve(folder) }
+    : undefined;
 }

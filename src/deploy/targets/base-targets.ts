@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import {
   getAtPath,
   getMember,
@@ -7,6 +7,7 @@ import {
   toEnvironmentKey,
   UserError,
 } from '../../base/common/index.ts';
+import { existsSync, resolve } from '../../base/host/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';

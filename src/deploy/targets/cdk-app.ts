@@ -1,8 +1,9 @@
 // The ways in which commands run a CDK app.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { MINUTE_MS } from '../../base/common/index.ts';
+import { resolve } from '../../base/host/index.ts';
 import { readProfileRegion } from './cdk/environment.ts';
 import { AppError, NPX_REFUSAL } from './cdk/failure.ts';
 import { readCdkSettings } from './cdk/settings.ts';

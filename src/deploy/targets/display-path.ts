@@ -1,7 +1,7 @@
-import { relative } from 'node:path';
+import { relative } from '../../base/host/index.ts';
 
 /** Results use paths relative to the working directory, so that they are reproducible. */
 export function toDisplayPath(file: string): string {
-  const path = relative(process.cwd(), file);
+  const path = relative('.', file);
   return path.startsWith('..') ? file : path;
 }

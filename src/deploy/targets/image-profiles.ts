@@ -1,6 +1,6 @@
-import { existsSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isDotenvFile, UserError } from '../../base/common/index.ts';
+import { existsSync, realpathSync, relative, statSync } from '../../base/host/index.ts';
 import { type ImageAsset, isAssetCopy } from '../../input/assembly/index.ts';
 import { type ImageProfiles, loadDockerfileParser } from '../../input/images/index.ts';
 import type { Template } from '../../input/template/index.ts';

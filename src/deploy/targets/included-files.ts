@@ -1,5 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import {
   decodeText,
   isObject,
@@ -7,6 +6,7 @@ import {
   reportInput,
   UserError,
 } from '../../base/common/index.ts';
+import { existsSync, readFileSync, relative, requireInside } from '../../base/host/index.ts';
 import type { IncludedFile, Substitutions } from '../../input/language/index.ts';
 import { listClosestFiles } from '../../input/template/index.ts';
 import type { StackSettings } from '../../runtime/world/index.ts';
@@ -74,7 +74,8 @@ function assumeProjectFile(
 
 function read(path: string): Exclude<IncludedFile, string> {
   reportInput(path);
-  const shown = relative(process.cwd(), path);
+  requireInside(path);
+  const shown = relative('.', path);
   const file = shown.startsWith('..') ? path : shown;
   try {
     return { text: decodeText(readFileSync(path)), file };

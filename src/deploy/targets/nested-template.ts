@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
 import type { NestedStackRequest } from '../../aws/cloudformation/index.ts';
 import {
@@ -10,6 +9,7 @@ import {
   UserError,
 } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { existsSync, resolve } from '../../base/host/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { NESTED_STACK, toNestedStackRequest } from '../../cloudformation/resources/index.ts';
 import {

@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { existsSync } from '../../base/host/index.ts';
 import { readContextSubnets } from '../../input/assembly/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';

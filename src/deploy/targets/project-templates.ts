@@ -1,6 +1,15 @@
-import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { decodeText } from '../../base/common/index.ts';
+import {
+  type DirectoryEntry,
+  existsSync,
+  getWorkingDirectory,
+  isOutside,
+  readdirSync,
+  readFileSync,
+  resolve,
+  statSync,
+} from '../../base/host/index.ts';
 import { listNestedReferences, type Template } from '../../input/template/index.ts';
 
 const ENTRIES_MAX = 20_000;
@@ -27,7 +36,7 @@ export function listProjectTemplates(
   if (!isNeeded && !hasInclude) return [];
   const start = resolve(folder);
   let files = readFolder(start).flatMap((entry) => (entry.isFile() ? join(start, entry.name) : []));
-  for (const scope of listScopes(start)) {
+  for (const scope of listScopes(start).filter((one) => !isOutside(one))) {
     const found = listFiles(scope, start);
     if (found === undefined) break;
     files = found;
@@ -46,7 +55,10 @@ function listScopes(start: string): readonly string[] {
     folders.push(dirname(folder));
   }
   const root = folders.findIndex((folder) => existsSync(join(folder, '.git')));
-  return folders.slice(0, 1 + Math.max(0, root < 0 ? folders.indexOf(process.cwd()) : root));
+  return folders.slice(
+    0,
+    1 + Math.max(0, root < 0 ? folders.indexOf(getWorkingDirectory()) : root),
+  );
 }
 
 /** Does not follow symbolic links. Returns undefined if there are too many entries. */
@@ -68,7 +80,7 @@ function listFiles(root: string, start: string): string[] | undefined {
   return files;
 }
 
-function readFolder(folder: string): readonly Dirent[] {
+function readFolder(folder: string): readonly DirectoryEntry[] {
   return ignoreUnreadable([], () => readdirSync(folder, { withFileTypes: true }));
 }
 

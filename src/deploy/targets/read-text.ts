@@ -1,10 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { decodeText, type JsonValue, reportInput, UserError } from '../../base/common/index.ts';
+import { readFileSync, requireInside } from '../../base/host/index.ts';
 import { parseData } from '../../input/template/index.ts';
 
 /** @throws UserError `InvalidTarget`, with `hint`, if the file cannot be read */
 export function readBytes(file: string, hint: string): Buffer {
   reportInput(file);
+  requireInside(file);
   try {
     return readFileSync(file);
   } catch (cause) {

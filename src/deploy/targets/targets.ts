@@ -1,5 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, extname, join, resolve } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import {
   DEFAULT_ACCOUNT,
   DEFAULT_REGION,
@@ -14,6 +13,7 @@ import {
   UserError,
 } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { existsSync, resolve, statSync } from '../../base/host/index.ts';
 import type { ResourceToImport } from '../../cloudformation/change-sets/index.ts';
 import {
   type ContextSubnets,

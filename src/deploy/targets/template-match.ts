@@ -1,6 +1,6 @@
-import { resolve } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
 import { UserError } from '../../base/common/index.ts';
+import { resolve } from '../../base/host/index.ts';
 import { listInventedValues, type StackModel } from '../../input/language/index.ts';
 import {
   describeNestedMismatch,

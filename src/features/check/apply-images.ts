@@ -1,5 +1,6 @@
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { relative } from '../../base/host/index.ts';
 import { createContextReader } from '../../deploy/targets/image-profiles.ts';
 import { readText } from '../../deploy/targets/read-text.ts';
 import type { ProjectBuild, StackTarget } from '../../deploy/targets/targets.ts';

@@ -1,7 +1,7 @@
 // Reads the version of a project that `check --base` updates.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { join, sep } from 'node:path';
 import {
   getAtPath,
   getMember,
@@ -9,6 +9,7 @@ import {
   parseObject,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
+import { existsSync, readdirSync, readFileSync, relative, resolve } from '../../base/host/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import {
@@ -64,11 +65,19 @@ export interface GroupBase {
   readonly unreadable?: PartialResult | undefined;
 }
 
+/** An app that does not run needs no packages, and the work tree's assembly is not the base's. */
+const NO_INSTALLATION: BaseInstallation = {
+  variables: {},
+  unreproduced: [],
+  completeAssets: () => Promise.resolve(),
+  repair: () => Promise.resolve(undefined),
+};
+
 /** @throws UserError if the revision cannot be read */
 export function readBaseRevision(
   name: string,
   head: LoadedProject,
-  { config: file, environment, note }: CheckRequest,
+  { config: file, environment, note, synthesize }: CheckRequest,
   outdir: string,
 ): BaseRevision {
   const { project } = head;
@@ -86,6 +95,7 @@ export function readBaseRevision(
     revision,
     root,
     install() {
+      if (synthesize === false) return Promise.resolve(NO_INSTALLATION);
       if (installation === undefined) note?.('base: Copying the installed packages');
       installation ??= installBase(revision, root, base);
       return installation;

@@ -1,4 +1,5 @@
-import { join, relative, sep } from 'node:path';
+import { join, sep } from 'node:path';
+import { relative } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import {
   addImageProfiles,

@@ -1,4 +1,5 @@
 import { UserError } from '../../base/common/index.ts';
+import { requireInside } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { isFolder } from '../../deploy/targets/targets.ts';
 import {
@@ -48,6 +49,7 @@ export function discoverWithoutConfig({
 }
 
 function validateDirectory(directory: string): void {
+  requireInside(directory);
   if (isFolder(directory)) return;
   throw new UserError('InvalidOption', `"${directory}" is not a directory`, {
     hint: 'Specify the directory of a project. For one template, use "overcast-cfn deploy <template> --ephemeral --invent".',

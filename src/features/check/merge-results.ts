@@ -1,5 +1,5 @@
-import { relative } from 'node:path';
 import { assertDefined } from '../../base/common/index.ts';
+import { relative } from '../../base/host/index.ts';
 import { mergeAssumptions } from '../../deploy/documents/assumptions.ts';
 import { applyFailurePolicy, type FailureOptions } from '../../deploy/documents/failure-policy.ts';
 import { mergeProofs } from '../../deploy/documents/proof.ts';

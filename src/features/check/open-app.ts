@@ -1,6 +1,6 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, join, relative, resolve, sep } from 'node:path';
+import { basename, join, sep } from 'node:path';
 import { type Environment, getMember, parseObject, UserError } from '../../base/common/index.ts';
+import { existsSync, readdirSync, relative, resolve } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import type { CdkSynthesis } from '../../deploy/targets/cdk/synthesize.ts';
 import { readText } from '../../deploy/targets/read-text.ts';
@@ -113,25 +113,40 @@ async function openAppOnce(
   if (app.isAssembly) return open({ rejectsAnnotations: false });
   const { account = scenario?.account, region = scenario?.region } = options;
   const shown = findOutputDirectory(directory);
-  try {
-    const run = createAppRun(app, project, request, { account, region });
-    return await openVariants(app, run, { name, shown }, open);
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
+  const openExisting = async (error: UserError, cause: string): Promise<OpenedPart> => {
     if (!existsSync(join(shown, 'manifest.json')))
       return { ...EMPTY, unchecked: [{ origin: name, result: reportUnsynthesized(error, name) }] };
-    request.note?.(`${error.message}. ${error.hint}`);
+    if (request.synthesize !== false) request.note?.(`${error.message}. ${error.hint}`);
     const opened = await open({ target: shown, rejectsAnnotations: false });
-    const assumption = `The existing assembly ${shown} is up to date (the app could not be synthesized)`;
+    const assumption = `The existing assembly ${shown} is up to date (${cause})`;
     const choice: ProjectChoice = {
       kind: 'app',
       subject: name,
       chosen: shown,
       alternatives: [join(directory, 'cdk.json')],
-      reason: 'the app could not be synthesized, so its existing assembly was checked',
+      reason: `${cause}, so its existing assembly was checked`,
     };
     return { ...addAssumptions(opened, [assumption]), choices: [choice, ...opened.choices] };
+  };
+  if (request.synthesize === false)
+    return openExisting(createNoAssemblyError(shown), 'the app was not run');
+  try {
+    const run = createAppRun(app, project, request, { account, region });
+    return await openVariants(app, run, { name, shown }, open);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return openExisting(error, 'the app could not be synthesized');
   }
+}
+
+function createNoAssemblyError(output: string): UserError {
+  return new UserError(
+    'InvalidAssembly',
+    `The CDK app was not run, and ${output} has no assembly`,
+    {
+      hint: 'Run "cdk synth" in the directory of the app, or check the project with synthesis turned on.',
+    },
+  );
 }
 
 function createAppRun(

@@ -1,6 +1,6 @@
 // A template serves every environment of a project, so `--apply` changes all of them.
 
-import { resolve } from 'node:path';
+import { resolve } from '../../base/host/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readText } from '../../deploy/targets/read-text.ts';

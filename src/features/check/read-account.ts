@@ -1,7 +1,7 @@
 // Implements `check --from-aws`. What is read becomes a scenario, so a saved one takes the same path.
 
-import { existsSync } from 'node:fs';
 import { UserError } from '../../base/common/index.ts';
+import { existsSync } from '../../base/host/index.ts';
 import { openAccountReader } from '../../base/sdk/index.ts';
 import type { ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { readText } from '../../deploy/targets/read-text.ts';

@@ -1,6 +1,7 @@
 import { devNull } from 'node:os';
-import { basename, resolve } from 'node:path';
+import { basename } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { resolve } from '../../base/host/index.ts';
 import { markInterrupted } from '../../deploy/documents/result-document.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';

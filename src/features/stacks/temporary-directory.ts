@@ -1,21 +1,22 @@
 import { rmSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { createTemporaryDirectory, forgetInputs } from '../../base/common/index.ts';
+import { allowDirectory, hasAbortSignal } from '../../base/host/index.ts';
 
 /** Process 1 has no default action, so these signals do not end it. */
 const SIGNALS = process.pid === 1 ? [] : (['SIGINT', 'SIGTERM', 'SIGHUP'] as const);
 /** Concurrent runs share one set of listeners. */
-const directories = new Set<string>();
+const directories = new Map<string, { readonly handlesSignals: boolean }>();
 
 /** Runs an action with a private directory, which is removed afterward or when the process ends. */
 export async function withTemporaryDirectory<T>(
   action: (directory: string) => Promise<T>,
 ): Promise<T> {
   const directory = createTemporaryDirectory('overcast-cfn-');
-  directories.add(directory);
+  directories.set(directory, { handlesSignals: !hasAbortSignal() });
   updateListeners();
   try {
-    return await action(directory);
+    return await allowDirectory(directory, () => action(directory));
   } finally {
     try {
       remove(directory);
@@ -35,9 +36,11 @@ export async function receiveSignals(): Promise<void> {
 
 function updateListeners(): void {
   const events: NodeJS.EventEmitter = process;
+  const uses = [...directories.values()];
   for (const event of ['exit', ...SIGNALS]) {
     const listener = event === 'exit' ? removeAll : onSignal;
-    if (directories.size === 0) events.off(event, listener);
+    if (!uses.some(({ handlesSignals }) => handlesSignals || event === 'exit'))
+      events.off(event, listener);
     else if (!events.listeners(event).includes(listener)) events.prependListener(event, listener);
   }
 }
@@ -59,7 +62,7 @@ function onSignal(signal: NodeJS.Signals): void {
 }
 
 function removeAll(): void {
-  for (const directory of directories) remove(directory);
+  for (const directory of directories.keys()) remove(directory);
 }
 
 function remove(directory: string): void {

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { existsSync } from '../../base/host/index.ts';
 import { findApp } from './metadata.ts';
 
 type AppLanguage = 'typescript' | 'javascript' | 'python' | 'java' | 'dotnet' | 'go';

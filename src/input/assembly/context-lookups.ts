@@ -1,5 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   decodeText,
   filterObjects,
@@ -7,6 +6,7 @@ import {
   type JsonObject,
   parseObject,
 } from '../../base/common/index.ts';
+import { existsSync, readFileSync, resolve } from '../../base/host/index.ts';
 
 /** Subnets from the app's VPC lookups, by subnet ID. */
 export interface ContextSubnets {

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import {
   decodeText,
   isError,
@@ -9,6 +8,7 @@ import {
   type SourceSpan,
   UserError,
 } from '../../base/common/index.ts';
+import { readFileSync } from '../../base/host/index.ts';
 import { parseTemplate } from '../template/index.ts';
 
 /** A JSON file of an assembly, with source locations. */

@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { existsSync, resolve } from '../../base/host/index.ts';
 import {
   type AssemblyDocument,
   createAssemblyError,

@@ -1,7 +1,6 @@
 // Reads the optional files that describe an app's constructs.
 
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   asString,
   decodeText,
@@ -10,6 +9,7 @@ import {
   type JsonObject,
   type JsonValue,
 } from '../../base/common/index.ts';
+import { existsSync, readFileSync, resolve } from '../../base/host/index.ts';
 
 export interface MetadataLocation {
   readonly id: string;

@@ -1,8 +1,8 @@
 // Maps a position in compiled JavaScript back to its source, for apps that run without ts-node or tsx.
 
-import { readFileSync, statSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { readFileSync, resolve, statSync } from '../../base/host/index.ts';
 
 /** Lines and columns start at 1. */
 export interface SourcePosition {
@@ -35,7 +35,7 @@ function findMapping(file: string, line: number, column: number): SourcePosition
     if (start < 0) return undefined;
     const reference = code.slice(start + MAP_COMMENT.length).trim();
     const isInline = INLINE_MAP.test(reference);
-    const url = new URL(isInline ? '' : reference, pathToFileURL(file));
+    const url = new URL(isInline ? '' : reference, pathToFileURL(resolve(file)));
     const payload = JSON.parse(
       isInline
         ? Buffer.from(reference.replace(INLINE_MAP, ''), 'base64').toString()

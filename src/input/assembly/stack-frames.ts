@@ -1,8 +1,8 @@
 // Finds the app's own code in the stack traces that the CDK records.
 
-import { existsSync } from 'node:fs';
-import { posix, resolve, win32 } from 'node:path';
+import { posix, win32 } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
+import { existsSync, resolve } from '../../base/host/index.ts';
 import { type SourcePosition, toOriginalPosition } from './source-maps.ts';
 
 /** `new Shop (/home/me/shop/lib/shop.ts:12:3)`, or only the location. */

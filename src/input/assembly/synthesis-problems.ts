@@ -1,4 +1,3 @@
-import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   asString,
@@ -8,6 +7,7 @@ import {
   parseObject,
   toObject,
 } from '../../base/common/index.ts';
+import { readFileSync, statSync } from '../../base/host/index.ts';
 import { type AssemblyManifest, readManifest } from './manifest.ts';
 import { type PolicyViolation, readPolicyViolations } from './validation-report.ts';
 

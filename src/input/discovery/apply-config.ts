@@ -1,8 +1,8 @@
 // Combines `overcast-cfn.yml` with what discovery found.
 
-import { existsSync } from 'node:fs';
-import { join, posix, relative } from 'node:path';
+import { join, posix } from 'node:path';
 import { type Path, UserError } from '../../base/common/index.ts';
+import { existsSync, relative } from '../../base/host/index.ts';
 import type { ProjectConfig } from './config.ts';
 import { configureStacks } from './config-stacks.ts';
 import type { Project, ProjectApp, ProjectChoice, ProjectFiles } from './model.ts';

@@ -2,7 +2,8 @@
 // them, so they are right only while their sources are unchanged.
 
 import { accessSync, constants, lstatSync, readdirSync } from 'node:fs';
-import { basename, join, relative, resolve, sep } from 'node:path';
+import { basename, join, sep } from 'node:path';
+import { relative, resolve } from '../../base/host/index.ts';
 import { formatPaths, hasChanged } from './base-packages.ts';
 import { ignoreUnreadable } from './read-file.ts';
 import { queryGit } from './run-git.ts';

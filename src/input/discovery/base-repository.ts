@@ -1,10 +1,11 @@
 // Makes the copy of a revision a repository of its own, for apps that call Git. It borrows the
 // objects of the user's repository, and has its own references, index and settings.
 
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { existsSync, resolve } from '../../base/host/index.ts';
 import { queryGit, runGit } from './run-git.ts';
 
 const COPIED_FILES = ['shallow', 'info/exclude'];

@@ -1,6 +1,5 @@
 // Finds `overcast-cfn.yml`, and merges the settings of one environment with its top level.
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   decodeText,
@@ -10,6 +9,7 @@ import {
   suggestName,
   UserError,
 } from '../../base/common/index.ts';
+import { existsSync, readFileSync, requireInside, statSync } from '../../base/host/index.ts';
 import { type ProjectSettings, parseConfig } from './config-format.ts';
 
 export const CONFIG_FILES = ['overcast-cfn.yml', 'overcast-cfn.yaml'] as const;
@@ -79,6 +79,7 @@ export function findConfigFile(directory: string): string | undefined {
 
 function readSource(file: string): string {
   reportInput(file);
+  requireInside(file);
   const reject = (reason: string, cause?: unknown) =>
     new UserError('InvalidOption', `Cannot read the configuration ${file}: ${reason}`, {
       hint: 'Specify a YAML file such as the one that "overcast-cfn check --init" writes.',

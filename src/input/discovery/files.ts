@@ -1,6 +1,15 @@
-import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { isDotenvFile, reportInput, UserError } from '../../base/common/index.ts';
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readUnconfined,
+  realpathSync,
+  relative,
+  resolve,
+  statSync,
+} from '../../base/host/index.ts';
 import { findRepository, listTrackedPaths, openRepository, type Repository } from './git-index.ts';
 import { createIgnoreTest, type IgnoreRules, parseIgnoreRules } from './ignore-rules.ts';
 import type { ProjectFiles } from './model.ts';
@@ -79,7 +88,7 @@ function readInheritedRules(walk: Walk, start: string): readonly IgnoreRules[] {
 }
 
 function readRules({ repository }: Walk, file: string, base: string): readonly IgnoreRules[] {
-  const text = readSmallFile(file);
+  const text = readUnconfined(() => readSmallFile(file));
   return text === undefined ? [] : [parseIgnoreRules(text, base, repository?.ignoresCase)];
 }
 
@@ -157,7 +166,7 @@ function isOtherWorkTree({ root, start, repository }: Walk, inner: Repository): 
 
 /** Whether a path leads to a regular file inside the repository. A link to `.env` does not count. */
 function isOwnFile({ root }: Walk, path: string): boolean {
-  const target = ignoreUnreadable(() => realpathSync.native(join(root, path)));
+  const target = ignoreUnreadable(() => realpathSync(join(root, path), { native: true }));
   if (!target?.startsWith(join(root, sep))) return false;
   if (isDotenvFile(target) && !isDotenvFile(path)) return false;
   return ignoreUnreadable(() => statSync(target).isFile()) === true;

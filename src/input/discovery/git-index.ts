@@ -1,7 +1,13 @@
 // Reads Git's own files. Running `git` could start programs that the repository configures.
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
+import {
+  existsSync,
+  readFileSync,
+  readUnconfined,
+  resolve,
+  statSync,
+} from '../../base/host/index.ts';
 import { ignoreUnreadable, readSmallFile } from './read-file.ts';
 
 export interface Repository {
@@ -27,11 +33,11 @@ export function findRepository(folder: string): Repository | undefined {
 
 /** @param root - a directory that has a `.git` entry */
 export function openRepository(root: string): Repository {
-  const link = /^gitdir: (.+)/.exec(readSmallFile(join(root, '.git')) ?? '')?.[1];
+  const link = /^gitdir: (.+)/.exec(readGitFile(join(root, '.git')) ?? '')?.[1];
   const gitDirectory = resolve(root, link ?? '.git');
-  const common = readSmallFile(join(gitDirectory, 'commondir'))?.trim() ?? '.';
+  const common = readGitFile(join(gitDirectory, 'commondir'))?.trim() ?? '.';
   const commonDirectory = resolve(gitDirectory, common);
-  const config = readSmallFile(join(commonDirectory, 'config')) ?? '';
+  const config = readGitFile(join(commonDirectory, 'config')) ?? '';
   return {
     root,
     gitDirectory,
@@ -39,6 +45,10 @@ export function openRepository(root: string): Repository {
     ignoresCase: readIgnoreCase(config),
     hashBytes: /objectformat\s*=\s*sha256/i.test(config) ? 32 : 20,
   };
+}
+
+function readGitFile(file: string): string | undefined {
+  return readUnconfined(() => readSmallFile(file));
 }
 
 /** The last value applies, and a name without a value is true. */
@@ -53,7 +63,9 @@ function readIgnoreCase(config: string): boolean {
 export function listTrackedPaths({ gitDirectory, hashBytes }: Repository): string[] {
   const read = (name: string) => {
     const file = join(gitDirectory, name);
-    const bytes = ignoreUnreadable(() => (statSync(file).isFile() ? readFileSync(file) : null));
+    const bytes = ignoreUnreadable(() =>
+      statSync(file).isFile() ? readUnconfined(() => readFileSync(file)) : null,
+    );
     return parseIndex(bytes ?? Buffer.alloc(0), hashBytes);
   };
   const { paths, extensions } = read('index');

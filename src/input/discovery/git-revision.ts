@@ -1,9 +1,10 @@
 // Copies a commit out of a Git repository. Only commands that read objects are used, because
 // checkout, archive and diff run hooks or filters, and apply attributes such as export-ignore.
 
-import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { existsSync, readdirSync, resolve } from '../../base/host/index.ts';
 import { createBaseRepository } from './base-repository.ts';
 import { ignoreUnreadable } from './read-file.ts';
 import { queryGit, runGit } from './run-git.ts';

@@ -1,10 +1,10 @@
-import { closeSync, constants, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { decodeText, isDotenvFile } from '../../base/common/index.ts';
+import { readFileSync, readFirstBytes, statSync } from '../../base/host/index.ts';
 import type { ProjectFiles } from './model.ts';
 
 /** Five times CloudFormation's limit for a template, as in the template parser. */
 export const FILE_BYTES_MAX = 5_000_000;
-const START = Buffer.allocUnsafe(16_384);
+const START_BYTES = 16_384;
 
 /** The user did not name these files, so one that cannot be read is not an error. */
 export function ignoreUnreadable<T>(read: () => T): T | undefined {
@@ -31,17 +31,9 @@ export function readSmallFile(file: string): string | undefined {
 export function readFileStart(files: ProjectFiles, path: string): string {
   if (isDotenvFile(path)) return '';
   const text = ignoreUnreadable(() => {
-    const handle = openSync(
-      `${files.directory}/${path}`,
-      constants.O_RDONLY | constants.O_NONBLOCK,
-    );
-    try {
-      const length = readSync(handle, START, 0, START.length, null);
-      const isUtf16 = length > 3 && (START[2] === 0 || START[3] === 0);
-      return isUtf16 ? decodeText(START.subarray(0, length)) : START.toString('latin1', 0, length);
-    } finally {
-      closeSync(handle);
-    }
+    const start = readFirstBytes(`${files.directory}/${path}`, START_BYTES);
+    const isUtf16 = start.length > 3 && (start[2] === 0 || start[3] === 0);
+    return isUtf16 ? decodeText(start) : start.toString('latin1');
   });
   return text ?? files.read(path) ?? '';
 }

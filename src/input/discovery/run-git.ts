@@ -2,8 +2,9 @@
 
 import { spawnSync } from 'node:child_process';
 import { devNull } from 'node:os';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
+import { resolve } from '../../base/host/index.ts';
 
 /** @throws UserError `InvalidOption` if Git cannot be started */
 export function runGit(directory: string, args: readonly string[], input = '') {

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { existsSync, resolve } from '../../base/host/index.ts';
 import { createIgnoreTest, parseIgnoreRules } from './ignore-rules.ts';
 import { readSmallFile } from './read-file.ts';
 import { queryGit } from './run-git.ts';

@@ -4,10 +4,10 @@
 // The usual rules then decide whether the file is used. If so, a syntax error rejects the stack or
 // app. Every other marked file is listed.
 
-import { statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { parse as parseToml, TomlError } from 'smol-toml';
 import { isDotenvFile, type JsonValue, UserError } from '../../base/common/index.ts';
+import { isOutside, OUTSIDE_REASON, resolve, statSync } from '../../base/host/index.ts';
 import { parseData } from '../template/index.ts';
 import type { Project, ProjectChoice, ProjectFiles, UnreadFile } from './model.ts';
 import { FILE_BYTES_MAX, ignoreUnreadable, readFileStart } from './read-file.ts';
@@ -35,10 +35,14 @@ export function readOrMark(files: ProjectFiles, path: string): string {
   }
   const start = readFileStart(files, path);
   if (start.includes('\0')) return '';
-  const size = ignoreUnreadable(() => statSync(resolve(files.directory, path)).size) ?? 0;
-  const reason = size > FILE_BYTES_MAX ? 'it is larger than 5 MB' : 'it cannot be opened';
-  markUnread(files, { path, reason });
+  markUnread(files, { path, reason: explainUnreadable(resolve(files.directory, path)) });
   return '';
+}
+
+function explainUnreadable(file: string): string {
+  if (isOutside(file)) return OUTSIDE_REASON;
+  const size = ignoreUnreadable(() => statSync(file).size) ?? 0;
+  return size > FILE_BYTES_MAX ? 'it is larger than 5 MB' : 'it cannot be opened';
 }
 
 /** Parses TOML, JSON or YAML. The caller marks the file if it is one that discovery reads. */

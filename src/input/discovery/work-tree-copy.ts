@@ -16,8 +16,9 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, sep } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { relative, resolve } from '../../base/host/index.ts';
 import { ignoreUnreadable } from './read-file.ts';
 
 /** Paths are absolute and real. Except for `root`, they name the originals. */

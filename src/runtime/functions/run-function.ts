@@ -2,6 +2,7 @@ import type { ChildProcess, ForkOptions } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createTemporaryDirectory, type JsonObject, SECOND_MS } from '../../base/common/index.ts';
+import { getWorkingDirectory } from '../../base/host/index.ts';
 import type { ChildInvocation, HandlerLoadFailure } from './invocation.ts';
 import { startResponseServer } from './response-server.ts';
 
@@ -71,7 +72,7 @@ function toForkOptions(
       ...environment,
       PATH: process.env['PATH'],
       HOME: home, // hides ~/.aws
-      NODE_PATH: join(process.cwd(), 'node_modules'),
+      NODE_PATH: join(getWorkingDirectory(), 'node_modules'),
       AWS_REGION: request.region,
       AWS_EC2_METADATA_DISABLED: 'true',
       AWS_LAMBDA_FUNCTION_NAME: request.name,

@@ -1,5 +1,6 @@
 import { setImmediate as macrotask } from 'node:timers/promises';
 import { assert, type Clock, type EpochMs } from '../../base/common/index.ts';
+import { throwIfAborted } from '../../base/host/index.ts';
 import type { World } from '../world/index.ts';
 import type { ExternalEvent, Inbox } from './inbox.ts';
 
@@ -43,6 +44,7 @@ export async function runUntil(
       await macrotask();
       yieldedAt = process.uptime();
     }
+    throwIfAborted();
     const events = inbox.take();
     if (events.some(({ type }) => type !== 'signal')) world.deterministic = false;
     for (const controller of controllers) controller.step(events);
@@ -68,6 +70,7 @@ export async function runUntil(
   onInstant?.(world);
   for (const controller of controllers) controller.act?.();
   await macrotask(); // Lets a series of short runs be interrupted.
+  throwIfAborted();
 }
 
 export function findNextDueMs(controllers: readonly Controller[]): EpochMs | undefined {

@@ -1,8 +1,8 @@
 // Explains a failed CDK app. The output belongs to the app, so it only selects the hint.
 
-import { existsSync } from 'node:fs';
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { findErrorLines, UserError } from '../../../base/common/index.ts';
+import { existsSync, relative, resolve } from '../../../base/host/index.ts';
 import { suggestInput } from './missing-input.ts';
 import type { CommandFailure } from './process.ts';
 import type { CdkSettings } from './settings.ts';

@@ -1,8 +1,9 @@
 // Records what a CDK app looks for and does not find, and lets empty assets stand in for missing ones.
 
-import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join, resolve, sep } from 'node:path';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join, sep } from 'node:path';
 import { parseObject } from '../../../base/common/index.ts';
+import { existsSync, readFileSync, realpathSync, resolve } from '../../../base/host/index.ts';
 import { listProjectDirectories } from './toolchain.ts';
 
 const KINDS = ['variable', 'context', 'asset', 'image', 'path'] as const;

@@ -1,5 +1,11 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
+import {
+  hasAbortSignal,
+  onAbort,
+  resolve as resolvePath,
+  throwIfAborted,
+} from '../../../base/host/index.ts';
 
 export interface CommandOptions {
   readonly directory: string;
@@ -30,9 +36,10 @@ export async function runShellCommand(
   command: string,
   { directory, variables, timeoutMs, showsOutput }: CommandOptions,
 ): Promise<CommandFailure | undefined> {
+  throwIfAborted();
   // In its own process group, the command can be stopped with all that it started.
   const child = spawn(command, {
-    cwd: directory,
+    cwd: resolvePath(directory),
     env: variables,
     shell: true,
     detached: !IS_WINDOWS,
@@ -55,6 +62,7 @@ export async function runShellCommand(
   const reason = await waitForEnd(child);
   clearTimeout(timer);
   stopForwarding();
+  throwIfAborted();
   if (reason === undefined) return undefined;
   const lines = maskSecrets(stripVTControlCharacters(output), variables).split(/\r?\n/);
   return { reason, isTimeout, lines: lines.filter((line) => line.trim() !== '') };
@@ -85,12 +93,14 @@ function killWithThisProcess(child: ChildProcess): () => void {
     // A listener replaces the default action, which ends this process.
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
   };
+  const stopListening = onAbort(onExit);
   const remove = () => {
+    stopListening();
     process.off('exit', onExit);
     for (const signal of SIGNALS) process.off(signal, onSignal);
   };
   process.on('exit', onExit);
-  for (const signal of SIGNALS) process.prependListener(signal, onSignal);
+  if (!hasAbortSignal()) for (const signal of SIGNALS) process.prependListener(signal, onSignal);
   return remove;
 }
 

@@ -1,4 +1,3 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import {
@@ -12,6 +11,7 @@ import {
   toObject,
   UserError,
 } from '../../../base/common/index.ts';
+import { existsSync, readFileSync, readUnconfined, statSync } from '../../../base/host/index.ts';
 
 /** What the CDK CLI reads before it runs an app. */
 export interface CdkSettings {
@@ -29,7 +29,7 @@ export interface CdkSettings {
 export function readCdkSettings(directory: string): CdkSettings {
   const { app, build, output, context } = readJsonObject(join(directory, 'cdk.json'));
   const cache = readJsonObject(join(directory, 'cdk.context.json'));
-  const user = readJsonObject(join(homedir(), '.cdk.json'));
+  const user = readUnconfined(() => readJsonObject(join(homedir(), '.cdk.json')));
   return {
     directory,
     app: asNonEmptyString(Array.isArray(app) ? app.join(' ') : app),

@@ -1,11 +1,12 @@
-import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   createTemporaryDirectory,
   type Environment,
   type JsonObject,
   UserError,
 } from '../../../base/common/index.ts';
+import { existsSync, relative, resolve, statSync } from '../../../base/host/index.ts';
 import { readSynthesisProblems } from '../../../input/assembly/index.ts';
 import {
   chooseEnvironment,

@@ -1,7 +1,7 @@
 // Finds the programs that a project installed, as npm scripts and an activated environment do.
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
+import { existsSync, readdirSync, resolve, statSync } from '../../../base/host/index.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 const LAUNCHER = /^((?:uv|poetry|pipenv|pdm) run|(?:pnpm|yarn)(?: exec| run)?|bunx) (.+)/;

@@ -1,7 +1,7 @@
 // Makes a CDK app record the source line that creates each construct.
 
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
+import { existsSync, readFileSync, resolve } from '../../../base/host/index.ts';
 
 /** The default of 10 frames ends inside the library for constructs such as the ECS patterns. */
 const TRACE_LIMIT_OPTION = '--stack-trace-limit=50';

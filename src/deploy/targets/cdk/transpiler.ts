@@ -1,8 +1,9 @@
 // Runs a TypeScript app with the project's own compiler if ts-node or tsx cannot be downloaded.
 
-import { existsSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { quoteShellWord } from '../../../base/common/index.ts';
+import { existsSync, resolve } from '../../../base/host/index.ts';
 import type { CdkSettings } from './settings.ts';
 import { listProjectDirectories } from './toolchain.ts';
 

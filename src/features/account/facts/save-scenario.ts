@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { dirname } from 'node:path';
 import { isTrue, REDACTED } from '../../../analysis/evidence/index.ts';
 import {
   getAtPath,
@@ -11,6 +11,7 @@ import {
   toStringMap,
   UserError,
 } from '../../../base/common/index.ts';
+import { relative, resolve } from '../../../base/host/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { SAVED_HEADER, type Scenario, serializeScenario } from '../../../input/scenario/index.ts';
 import { omitSecrets, parseTemplate } from '../../../input/template/index.ts';
@@ -47,7 +48,7 @@ export async function saveScenario(
     },
   });
   try {
-    writeFileSync(file, `${SAVED_HEADER} --from-aws. Use it with --scenario.\n${text}`);
+    writeFileSync(resolve(file), `${SAVED_HEADER} --from-aws. Use it with --scenario.\n${text}`);
   } catch (error) {
     if (!isError(error)) throw error;
     throw new UserError('InvalidOption', `--save-scenario: ${error.message}`, {

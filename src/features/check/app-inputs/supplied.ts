@@ -1,8 +1,7 @@
 // The values that `check` gives a CDK app in addition to those of the user.
 
-import { existsSync, realpathSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
 import { quoteShellWord } from '../../../base/common/index.ts';
+import { existsSync, realpathSync, relative, resolve } from '../../../base/host/index.ts';
 import { isSecretName, type Suggestion } from '../../../input/discovery/index.ts';
 
 export interface AppInput {

@@ -1,8 +1,9 @@
 // Runs a CDK app for `check`, and runs it again with what it missed.
 
-import { readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { rmSync } from 'node:fs';
+import { join, sep } from 'node:path';
 import { type Environment, MINUTE_MS, UserError } from '../../../base/common/index.ts';
+import { readdirSync, readFileSync, realpathSync, relative } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { chooseEnvironment, readProfileRegion } from '../../../deploy/targets/cdk/environment.ts';
 import {

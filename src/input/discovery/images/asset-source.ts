@@ -1,5 +1,5 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { join, normalize, resolve, sep } from 'node:path';
+import { join, normalize, sep } from 'node:path';
+import { existsSync, isOutside, readdirSync, resolve } from '../../../base/host/index.ts';
 import { listProjectFiles } from '../files.ts';
 import { findRepository } from '../git-index.ts';
 import { readSmallFile } from '../read-file.ts';
@@ -20,9 +20,13 @@ export function findAssetSource(
 ): string | undefined {
   const text = readSmallFile(join(copy, dockerFile));
   if (text === undefined) return undefined;
-  const roots = directories.map((path) => findRepository(resolve(path))?.root ?? resolve(path));
+  const roots = directories.flatMap(
+    (path) =>
+      [findRepository(resolve(path))?.root, resolve(path)].find((one) => one && !isOutside(one)) ??
+      [],
+  );
   const suffix = sep + normalize(dockerFile);
-  const entries = readdirSync(copy, { recursive: true, encoding: 'utf8' });
+  const entries = listPaths(copy);
   const countEqual = (source: string): number =>
     entries
       .slice(0, COMPARED_FILES_MAX)
@@ -39,4 +43,16 @@ export function findAssetSource(
     if (best !== undefined) return best.source;
   }
   return undefined;
+}
+
+function listPaths(directory: string): readonly string[] {
+  const paths: string[] = [];
+  const folders = [''];
+  for (const folder of folders) {
+    for (const entry of readdirSync(join(directory, folder), { withFileTypes: true })) {
+      paths.push(join(folder, entry.name));
+      if (entry.isDirectory()) folders.push(join(folder, entry.name));
+    }
+  }
+  return paths;
 }

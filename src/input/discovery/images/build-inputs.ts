@@ -1,7 +1,7 @@
 // Whether a step before `docker build` may provide what a Dockerfile needs and does not find.
 
-import { existsSync } from 'node:fs';
-import { join, posix, relative, resolve, sep } from 'node:path';
+import { join, posix, sep } from 'node:path';
+import { existsSync, relative, resolve } from '../../../base/host/index.ts';
 import { listProjectFiles } from '../files.ts';
 import { findRepository } from '../git-index.ts';
 import { createIgnoreTest, parseIgnoreRules } from '../ignore-rules.ts';

@@ -1,5 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { posix, relative, resolve, sep } from 'node:path';
+import { posix, sep } from 'node:path';
 import {
   getAtPath,
   type JsonObject,
@@ -7,6 +6,7 @@ import {
   toObject,
   UserError,
 } from '../../../base/common/index.ts';
+import { existsSync, readFileSync, relative, resolve } from '../../../base/host/index.ts';
 import { APP_RUNNER_PATHS, UNKNOWN } from '../../images/index.ts';
 import type { PartialEvaluator, PartialText } from '../../language/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';

@@ -1,6 +1,11 @@
-import { readFileSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { computeDigest } from '../../../base/common/index.ts';
+import {
+  isOutside,
+  OUTSIDE_REASON,
+  readFileSync,
+  resolve,
+  statSync,
+} from '../../../base/host/index.ts';
 import { loadInstructionParser } from '../../../input/images/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
@@ -49,9 +54,11 @@ export async function buildImage(
   }
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
     return createLocalFailure(`The build context ${directory} does not exist`);
+  if ([directory, resolve(directory, dockerFile)].some(isOutside))
+    return createLocalFailure(`Cannot build ${reference} from ${directory}: ${OUTSIDE_REASON}`);
   onStart();
   const run = await runBuild(toBuildArguments(build, tag), {
-    cwd: directory,
+    cwd: resolve(directory),
     // The client does not look for every socket that we do.
     env: process.platform === 'win32' ? env : { ...env, DOCKER_HOST: daemon.address },
     signal,

@@ -1,0 +1,53 @@
+import type { AsyncLocalStorage } from 'node:async_hooks';
+
+/** The part of `AbortSignal` that a call uses. It needs neither the DOM's types nor those of Node.js. */
+export interface CallSignal {
+  readonly aborted: boolean;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
+/** Replaces parts of the process for one call, so that concurrent calls do not affect each other. */
+export interface HostContext {
+  /** An absolute path without links. */
+  readonly cwd?: string;
+  readonly signal?: CallSignal | undefined;
+  /** File contents by real path. */
+  readonly overlays?: ReadonlyMap<string, Buffer> | undefined;
+  /** The real paths of the only directories whose files can be read. */
+  readonly roots?: readonly string[] | undefined;
+  /** Each receives the reads of the call. */
+  readonly logs?: readonly ReadLog[];
+}
+
+/** For each read, a test of whether it would give the same answer again. */
+export type ReadLog = Map<string, () => boolean>;
+
+const NONE: HostContext = {};
+let storage: AsyncLocalStorage<HostContext> | undefined;
+let activeCalls = 0;
+
+export function getContext(): HostContext {
+  return storage?.getStore() ?? NONE;
+}
+
+/** Runs an action, and all that it starts, with a changed context. */
+export async function runInContext<T>(changes: HostContext, action: () => Promise<T>): Promise<T> {
+  storage ??= new (process.getBuiltinModule('node:async_hooks').AsyncLocalStorage)();
+  activeCalls += 1;
+  try {
+    return await storage.run({ ...getContext(), ...changes }, action);
+  } finally {
+    activeCalls -= 1;
+    // Before Node.js 24, an enabled storage slows every promise of the process.
+    if (activeCalls === 0) storage.disable();
+  }
+}
+
+/** Lets a synchronous action read files that are not the project's, such as those of Git. */
+export function readUnconfined<T>(action: () => T): T {
+  const context = getContext();
+  return storage && context.roots
+    ? storage.run({ ...context, roots: undefined }, action)
+    : action();
+}

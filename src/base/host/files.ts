@@ -1,0 +1,136 @@
+// The functions of `node:fs` that read a project, with the call's directory, overlays and confinement.
+// Confinement covers contents and listings. A path outside still exists, so reading it gives an error.
+
+import * as fs from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
+import { requireInside } from './confinement.ts';
+import { getContext } from './context.ts';
+import { isWithin, resolve, toRealPath } from './paths.ts';
+import { logRead } from './read-log.ts';
+
+type FileKind = Pick<fs.Stats, 'isFile' | 'isDirectory' | 'isSymbolicLink'>;
+export type FileStats = FileKind & Pick<fs.Stats, 'size' | 'mtimeMs'>;
+export type DirectoryEntry = FileKind & { readonly name: string };
+
+type OptionalEntry = { readonly throwIfNoEntry: false };
+
+export function existsSync(path: string): boolean {
+  const file = locate(path);
+  return logRead(`exists ${file}`, () => fs.existsSync(file) || statOverlay(file) !== undefined);
+}
+
+export function statSync(path: string): FileStats;
+export function statSync(path: string, options: OptionalEntry): FileStats | undefined;
+export function statSync(path: string, options?: OptionalEntry): FileStats | undefined {
+  const file = locate(path);
+  const read = () => statOverlay(file) ?? fs.statSync(file, options);
+  return logRead(`stat ${file}`, read, summarizeStats);
+}
+
+export function lstatSync(path: string): FileStats {
+  const file = locate(path);
+  const read = () => {
+    const saved = fs.lstatSync(file, { throwIfNoEntry: false });
+    return saved?.isSymbolicLink() ? saved : (statOverlay(file) ?? saved ?? fs.lstatSync(file));
+  };
+  return logRead(`lstat ${file}`, read, summarizeStats);
+}
+
+/** @param options - `native` also corrects the case of each name */
+export function realpathSync(path: string, options?: { readonly native: true }): string {
+  const file = locate(path);
+  const follow = options?.native ? fs.realpathSync.native : fs.realpathSync;
+  return logRead(`realpath ${file}`, () => (statOverlay(file) ? toRealPath(file) : follow(file)));
+}
+
+export function readFileSync(path: string): Buffer;
+export function readFileSync(path: string, encoding: BufferEncoding): string;
+export function readFileSync(path: string, encoding?: BufferEncoding): Buffer | string {
+  const file = locate(path);
+  const bytes = logRead(`read ${file}`, () => {
+    requireInside(file);
+    return findOverlay(file) ?? fs.readFileSync(file);
+  });
+  return encoding === undefined ? bytes : bytes.toString(encoding);
+}
+
+/** Reads the start of a file. It does not wait for the writer of a pipe. */
+export function readFirstBytes(path: string, count: number): Buffer {
+  const file = locate(path);
+  return logRead(`start ${count} ${file}`, () => {
+    requireInside(file);
+    const overlay = findOverlay(file);
+    if (overlay !== undefined) return overlay.subarray(0, count);
+    const handle = fs.openSync(file, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
+    try {
+      const bytes = Buffer.allocUnsafe(count);
+      return bytes.subarray(0, fs.readSync(handle, bytes, 0, count, null));
+    } finally {
+      fs.closeSync(handle);
+    }
+  });
+}
+
+export function readdirSync(path: string): string[];
+export function readdirSync(path: string, options: { withFileTypes: true }): DirectoryEntry[];
+export function readdirSync(path: string, options?: object): (string | DirectoryEntry)[] {
+  const directory = locate(path);
+  const entries = logRead(
+    `list ${directory}`,
+    () => listEntries(directory),
+    (all) => all.map((entry) => [entry.name, entry.isFile(), entry.isDirectory()]),
+  );
+  return options ? entries : entries.map(({ name }) => name);
+}
+
+function listEntries(directory: string): DirectoryEntry[] {
+  requireInside(directory);
+  const unsaved = listOverlays(directory);
+  const isNew = unsaved.size > 0 && !fs.existsSync(directory);
+  const saved = isNew ? [] : fs.readdirSync(directory, { withFileTypes: true });
+  for (const { name } of saved) unsaved.delete(name);
+  if (unsaved.size === 0) return saved;
+  const added = [...unsaved].map(([name, isFile]) => ({ name, ...createKind(isFile) }));
+  return [...saved, ...added].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** An empty path names no file. */
+function locate(path: string): string {
+  return getContext().cwd === undefined || path === '' ? path : resolve(path);
+}
+
+function findOverlay(file: string): Buffer | undefined {
+  const { overlays } = getContext();
+  return overlays && file !== '' ? overlays.get(toRealPath(file)) : undefined;
+}
+
+/** Returns the names in a directory that lead to an overlay, and whether each is the file itself. */
+function listOverlays(directory: string): Map<string, boolean> {
+  const names = new Map<string, boolean>();
+  const { overlays } = getContext();
+  if (overlays === undefined || directory === '') return names;
+  const real = toRealPath(directory);
+  for (const file of overlays.keys()) {
+    if (!isWithin(real, dirname(file))) continue;
+    const [name = basename(file)] = file.slice(join(real, sep).length).split(sep);
+    names.set(name, dirname(file) === real);
+  }
+  return names;
+}
+
+/** Describes an overlay, or a directory that exists only because an overlay is in it. */
+function statOverlay(file: string): FileStats | undefined {
+  if (getContext().overlays === undefined) return undefined;
+  const bytes = findOverlay(file);
+  if (bytes === undefined && (fs.existsSync(file) || listOverlays(file).size === 0))
+    return undefined;
+  return { ...createKind(bytes !== undefined), size: bytes?.length ?? 0, mtimeMs: 0 };
+}
+
+function createKind(isFile: boolean): FileKind {
+  return { isFile: () => isFile, isDirectory: () => !isFile, isSymbolicLink: () => false };
+}
+
+function summarizeStats(stats: FileStats | undefined): unknown {
+  return stats && [stats.isDirectory(), stats.isFile() && stats.size];
+}

@@ -1,0 +1,22 @@
+export { AbortedError, hasAbortSignal, onAbort, receiveAbort, throwIfAborted } from './abort.ts';
+export {
+  allowDirectory,
+  isOutside,
+  OUTSIDE_REASON,
+  OutsideError,
+  requireInside,
+} from './confinement.ts';
+export { type ReadLog, readUnconfined } from './context.ts';
+export {
+  type DirectoryEntry,
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  readFirstBytes,
+  realpathSync,
+  statSync,
+} from './files.ts';
+export { type HostOptions, runWithHost } from './options.ts';
+export { getWorkingDirectory, relative, resolve } from './paths.ts';
+export { areReadsCurrent, recordReads } from './read-log.ts';

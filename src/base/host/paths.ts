@@ -1,0 +1,33 @@
+import { realpathSync } from 'node:fs';
+import * as path from 'node:path';
+import { getContext } from './context.ts';
+
+export function getWorkingDirectory(): string {
+  return getContext().cwd ?? process.cwd();
+}
+
+/** `path.resolve` in the working directory of the call. */
+export function resolve(...segments: readonly string[]): string {
+  return path.resolve(getContext().cwd ?? '', ...segments);
+}
+
+/** `path.relative` in the working directory of the call. */
+export function relative(from: string, to: string): string {
+  return path.relative(resolve(from), resolve(to));
+}
+
+/** Follows the links in the part of an absolute path that exists. */
+export function toRealPath(file: string): string {
+  try {
+    return realpathSync.native(file);
+  } catch (error) {
+    const parent = path.dirname(file);
+    if (parent === file) throw error;
+    return path.join(toRealPath(parent), path.basename(file));
+  }
+}
+
+/** Whether a path is a directory or lies below it. Both are absolute and normalized. */
+export function isWithin(directory: string, file: string): boolean {
+  return file === directory || file.startsWith(path.join(directory, path.sep));
+}
