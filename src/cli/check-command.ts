@@ -46,6 +46,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .option('--base <revision>', 'Check the work tree as an update of this Git revision')
     .option('--only-new', 'Fail only on findings that the base does not have')
     .option('-c, --context <key=value>', 'Context value for CDK apps', collectContext)
+    .option('--no-synth', 'Run no CDK app, and check its existing assembly')
     .option(
       '--parameter-overrides <Name=Value...>',
       'Parameter values for the stacks that declare them',

@@ -106,6 +106,7 @@ export interface CheckFlags
   readonly base?: string;
   readonly onlyNew?: boolean;
   readonly context?: KeyValueOptions;
+  readonly synth?: boolean;
   readonly runtime: 'simulation' | 'docker';
   readonly watch?: true;
   readonly apply?: string;

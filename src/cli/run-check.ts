@@ -56,6 +56,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     directory,
     runtime,
     predict,
+    ...(flags.synth === false && { synthesize: false }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
     ...omitUndefined({ region, account, scenario, failOn, ignore }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),
