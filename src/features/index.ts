@@ -44,6 +44,7 @@ import {
 import { runContinueRollback, runRollback } from './stacks/rollback.ts';
 
 export { UserError } from '../base/common/index.ts';
+export { type CheckCache, createCheckCache } from '../base/host/index.ts';
 export type * from '../deploy/requests/index.ts';
 export { type AppliedFix, applyFix } from './stacks/apply-fix.ts';
 /** @internal `overcast-cfn/testing` publishes it as `simulate`. */

@@ -1,6 +1,7 @@
 import { UserError } from '../common/index.ts';
 import { getContext, runInContext } from './context.ts';
 import { isWithin, relative, resolve, toRealPath } from './paths.ts';
+import { logRead } from './read-log.ts';
 
 export const OUTSIDE_REASON = 'it is outside the working directory';
 
@@ -14,10 +15,12 @@ export class OutsideError extends UserError {
 
 /** Whether the call is confined, and a path leads out of its directories. */
 export function isOutside(file: string): boolean {
-  const { roots } = getContext();
-  if (roots === undefined) return false;
-  const real = toRealPath(resolve(file));
-  return !roots.some((root) => isWithin(root, real));
+  return logRead(`outside ${file}`, () => {
+    const { roots } = getContext();
+    if (roots === undefined) return false;
+    const real = toRealPath(resolve(file));
+    return !roots.some((root) => isWithin(root, real));
+  });
 }
 
 /** @throws UserError `InvalidTarget` if the call may not read the path */

@@ -18,10 +18,16 @@ export interface HostContext {
   readonly roots?: readonly string[] | undefined;
   /** Each receives the reads of the call. */
   readonly logs?: readonly ReadLog[];
+  /** The entries that this call has used, and those that earlier calls left. */
+  readonly cache?:
+    | { readonly used: Map<string, unknown>; readonly earlier: readonly CacheEntries[] }
+    | undefined;
 }
 
-/** For each read, a test of whether it would give the same answer again. */
-export type ReadLog = Map<string, () => boolean>;
+export type CacheEntries = ReadonlyMap<string, unknown>;
+
+/** For each read, its answer and a function that repeats it. */
+export type ReadLog = Map<string, { readonly answer: unknown; readonly repeat: () => unknown }>;
 
 const NONE: HostContext = {};
 let storage: AsyncLocalStorage<HostContext> | undefined;

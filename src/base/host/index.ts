@@ -1,5 +1,13 @@
 export { AbortedError, hasAbortSignal, onAbort, receiveAbort, throwIfAborted } from './abort.ts';
 export {
+  addCached,
+  type CheckCache,
+  createCheckCache,
+  findCached,
+  hasCache,
+  runWithCache,
+} from './cache.ts';
+export {
   allowDirectory,
   isOutside,
   OUTSIDE_REASON,

@@ -1,6 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getContext, type ReadLog, runInContext } from './context.ts';
 
+/** The answer for a file that changed between two reads. No later read equals it. */
+const CHANGED = Symbol('changed');
+
 /** Runs an action, and lists the files, directories and missing paths that it read. */
 export async function recordReads<T>(
   action: () => Promise<T>,
@@ -12,7 +15,7 @@ export async function recordReads<T>(
 
 /** Repeats the reads with the overlays and the confinement of the current call. */
 export function areReadsCurrent(reads: ReadLog): boolean {
-  return [...reads.values()].every((isCurrent) => isCurrent());
+  return [...reads.values()].every(({ answer, repeat }) => isDeepStrictEqual(repeat(), answer));
 }
 
 /**
@@ -36,13 +39,12 @@ export function logRead<T>(
     }
   };
   const answer = attempt();
-  const isCurrent = createComparison(answer.summary, attempt);
-  // A file can change during a call, and then its first content is outdated.
-  for (const log of logs) if (!log.has(key)) log.set(key, isCurrent);
+  const repeat = () => attempt().summary;
+  for (const log of logs) {
+    const earlier = log.get(key);
+    const isSame = earlier === undefined || isDeepStrictEqual(earlier.answer, answer.summary);
+    log.set(key, { answer: isSame ? answer.summary : CHANGED, repeat });
+  }
   if ('error' in answer) throw answer.error;
   return answer.value;
-}
-
-function createComparison(first: unknown, attempt: () => { readonly summary: unknown }) {
-  return () => isDeepStrictEqual(attempt().summary, first);
 }

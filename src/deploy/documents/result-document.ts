@@ -114,8 +114,7 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
     verdict,
     localVerdict,
     runtime,
-    // `performance` would load a Node module just for this.
-    wallSeconds: Math.round(process.uptime() * 1000) / 1000,
+    wallSeconds: getWallSeconds(),
     assumptions: [...new Set([...parts.assumptions, ...listPredictionAssumptions(parts)])],
     ...(decisiveAssumptions?.length && { decisiveAssumptions }),
     inventions: parts.inventions,
@@ -131,6 +130,11 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
     }),
   });
   return applyFailurePolicy(result, parts);
+}
+
+export function getWallSeconds(): number {
+  // `performance` would load a Node module just for this.
+  return Math.round(process.uptime() * 1000) / 1000;
 }
 
 /** What an interrupted command did not get to could have failed, so its result is never stable. */

@@ -1,4 +1,4 @@
-import type { HostOptions } from '../../base/host/index.ts';
+import type { CheckCache, HostOptions } from '../../base/host/index.ts';
 import type { AwsAccess, CommonOptions, Progress } from './common.ts';
 import type { DeployRequest, WarningOptions } from './operations.ts';
 
@@ -30,6 +30,11 @@ export interface CheckRequest
    * assembly, or is reported as not checked. @default true
    */
   readonly synthesize?: boolean;
+  /**
+   * From `createCheckCache`. Stacks whose inputs are those of the previous call are not deployed
+   * again, and report no events. The result is the same. @default - none
+   */
+  readonly cache?: CheckCache;
   /** Where tasks run. `docker` builds the images whose Dockerfiles are known. @default 'simulation' */
   readonly runtime?: 'simulation' | 'docker';
   /** A Git revision to deploy first, so that the work tree is checked as an update. @default - none */

@@ -1,4 +1,10 @@
-import { AbortedError, onAbort, receiveAbort, runWithHost } from '../../base/host/index.ts';
+import {
+  AbortedError,
+  onAbort,
+  receiveAbort,
+  runWithCache,
+  runWithHost,
+} from '../../base/host/index.ts';
 import {
   buildResultDocument,
   markInterrupted,
@@ -8,11 +14,13 @@ import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { runCheck } from './run-check.ts';
 
-/** Checks a project with the working directory, the files and the signal of the request. */
+/** Checks a project with the working directory, the files, the signal and the cache of the request. */
 export async function runHostedCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
-  const { cwd, signal, overlays, confine, ...request } = input;
+  const { cwd, signal, overlays, confine, cache, ...request } = input;
   return runWithHost(input, () =>
-    signal ? runAbortable(workspace, request) : runCheck(workspace, request),
+    runWithCache(cache, () =>
+      signal ? runAbortable(workspace, request) : runCheck(workspace, request),
+    ),
   );
 }
 

@@ -2,7 +2,7 @@
 
 import { resolve } from '../../base/host/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
-import type { CheckRequest } from '../../deploy/requests/index.ts';
+import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readText } from '../../deploy/targets/read-text.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import {
@@ -15,6 +15,7 @@ import type { FindingResult, Fix, ResultDocument } from '../../output/result/ind
 import { deployEphemeral, deployOnce } from '../stacks/index.ts';
 import type { LoadedProject } from './load-project.ts';
 import { type Environment, openEnvironments } from './open-environments.ts';
+import { type DeploymentInputs, reuseOutcomes } from './reuse-outcomes.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 /** Warnings that a fix must not cause. `VALUE-INVENTED` stands for an error. */
@@ -165,20 +166,29 @@ async function findProblem(
 async function deployInTurn(
   workspace: Workspace,
   { request, scenario }: Environment,
-  first: Stacks,
-  second?: Stacks,
+  ...versions: [Stacks] | [Stacks, Stacks]
 ): Promise<readonly ResultDocument[]> {
-  const results: ResultDocument[] = [];
-  const names = first.map(({ stackName }) => stackName);
+  const names = versions[0].map(({ stackName }) => stackName);
   const named = { ...request, stacks: names, stackName: names[0] ?? '' };
-  await deployEphemeral(workspace, named, async (account, resolved) => {
+  const all = await reuseOutcomes({ request: named, scenario, versions }, (inputs) =>
+    deployVersions(workspace, inputs),
+  );
+  return all.map(({ result }) => result);
+}
+
+async function deployVersions(
+  workspace: Workspace,
+  { request, scenario, versions: [first = [], second] }: DeploymentInputs,
+): Promise<readonly Outcome[]> {
+  const outcomes: Outcome[] = [];
+  await deployEphemeral(workspace, request, async (account, resolved) => {
     const deploy = async (stacks: Stacks) => {
       const outcome = await deployOnce(account, resolved, { stacks, notes: [], scenario });
-      results.push(outcome.result);
+      outcomes.push(outcome);
       return outcome;
     };
     const outcome = await deploy(first);
     return second !== undefined && outcome.result.verdict === 'stable' ? deploy(second) : outcome;
   });
-  return results;
+  return outcomes;
 }

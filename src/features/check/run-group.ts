@@ -1,3 +1,4 @@
+import { assertDefined } from '../../base/common/index.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
@@ -5,6 +6,7 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument, StackResult } from '../../output/result/index.ts';
 import { deployEphemeral, deployOnce, deployOnFacts, type OpenedInputs } from '../stacks/index.ts';
 import { omitStacks } from './borrowed-stacks.ts';
+import { type DeploymentInputs, reuseOutcomes } from './reuse-outcomes.ts';
 import { reportUnusable } from './unchecked.ts';
 
 /** Deploys stacks in a new throwaway account. */
@@ -15,16 +17,28 @@ export function createGroupDeployer(
   shared: ResolvedDeploy,
   { scenario, runtimeReason }: Required<Pick<OpenedInputs, 'scenario' | 'runtimeReason'>>,
 ): GroupDeployer {
-  return (stacks) => {
+  return async (stacks) => {
     const names = stacks.map(({ stackName }) => stackName);
     const request = { ...shared, stacks: names, stackName: names[0] ?? '' };
-    const inputs = { stacks, notes: [], scenario, runtimeReason };
-    if (scenario !== undefined && describesAccount(scenario))
-      return deployOnFacts(workspace, request, { ...inputs, scenario }, deployOnce);
-    return deployEphemeral(workspace, request, (account, resolved) =>
-      deployOnce(account, resolved, inputs),
+    const [outcome] = await reuseOutcomes(
+      { request, scenario, runtimeReason, versions: [stacks] },
+      async (inputs) => [await createStacks(workspace, inputs)],
     );
+    return assertDefined(outcome, 'the stacks were deployed');
   };
+}
+
+function createStacks(
+  workspace: Workspace,
+  { request, versions: [stacks = []], ...others }: DeploymentInputs,
+): Promise<Outcome> {
+  const inputs = { ...others, stacks, notes: [] };
+  const { scenario } = inputs;
+  if (scenario !== undefined && describesAccount(scenario))
+    return deployOnFacts(workspace, request, { ...inputs, scenario }, deployOnce);
+  return deployEphemeral(workspace, request, (account, resolved) =>
+    deployOnce(account, resolved, inputs),
+  );
 }
 
 /**

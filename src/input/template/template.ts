@@ -7,6 +7,7 @@ import {
   type SourceSpan,
   UserError,
 } from '../../base/common/index.ts';
+import { addCached, findCached, hasCache } from '../../base/host/index.ts';
 import { findEscapedSlash } from './escaped-slash.ts';
 import { readJson } from './json-document.ts';
 import { createLineIndex } from './lines.ts';
@@ -50,6 +51,12 @@ export interface YamlDocument {
  * @throws UserError (ValidationError) with CloudFormation's message
  */
 export function parseTemplate(text: string, file: string): Template {
+  if (!hasCache()) return readTemplate(text, file);
+  const key = `template ${file}\0${text}`;
+  return findCached<Template>(key) ?? addCached(key, readTemplate(text, file));
+}
+
+function readTemplate(text: string, file: string): Template {
   const content = stripByteOrderMark(text);
   const format = /^\s*\{/.test(content) ? 'json' : 'yaml';
   if (format === 'yaml' && content.length > MAX_YAML_LENGTH) throw createSizeError();
