@@ -45,7 +45,7 @@ export {
 } from './operation.ts';
 export { type Paste, readPaste } from './paste.ts';
 export { inferPreconditionFailures, type ServiceResources } from './precondition-failures.ts';
-export { createRedactor, REDACTED } from './redaction.ts';
+export { createRedactor, createSecretMask, REDACTED } from './redaction.ts';
 export {
   listNamedResources,
   type ObservedResource,

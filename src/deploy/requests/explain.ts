@@ -1,3 +1,4 @@
+import type { HostOptions } from '../../base/host/index.ts';
 import type { AwsAccess, CommonOptions, Progress } from './common.ts';
 import type { ValidateRequest } from './operations.ts';
 import type { Outcome } from './outcomes.ts';
@@ -22,6 +23,8 @@ export interface EvidenceRequest
   readonly standardInput?: string;
   /** The stack's name on AWS. @default - from the evidence, otherwise from the file name */
   readonly stackName?: string;
+  /** @internal The MCP server uses it with `standardInput`. It does not apply to evidence files. */
+  readonly host?: HostOptions;
 }
 
 /** Options for `explainFromAws`. */

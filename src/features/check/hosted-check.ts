@@ -1,15 +1,5 @@
-import {
-  AbortedError,
-  onAbort,
-  receiveAbort,
-  runWithCache,
-  runWithHost,
-} from '../../base/host/index.ts';
-import {
-  buildResultDocument,
-  markInterrupted,
-  summarizeRuns,
-} from '../../deploy/documents/result-document.ts';
+import { onAbort, runWithCache, runWithHost } from '../../base/host/index.ts';
+import { runUntilAborted } from '../../deploy/documents/abortable.ts';
 import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { runCheck } from './run-check.ts';
@@ -33,14 +23,7 @@ async function runAbortable(workspace: Workspace, request: CheckRequest): Promis
     request.interruptible?.(interrupt, what);
   };
   try {
-    await receiveAbort();
-    const outcome = await runCheck(workspace, { ...request, interruptible });
-    await receiveAbort();
-    return outcome;
-  } catch (error) {
-    if (!(error instanceof AbortedError)) throw error;
-    const empty = buildResultDocument({ ...summarizeRuns([], []), seed: 0 });
-    return { result: markInterrupted(empty), interrupted: true };
+    return await runUntilAborted(() => runCheck(workspace, { ...request, interruptible }));
   } finally {
     stopListening?.();
   }

@@ -1,14 +1,26 @@
 import {
   assumeFinishedStack,
   createEvidenceError,
+  createSecretMask,
   readResponses,
 } from '../../analysis/evidence/index.ts';
+import { type JsonValue, mapStrings } from '../../base/common/index.ts';
+import { runWithHost } from '../../base/host/index.ts';
+import { runUntilAborted } from '../../deploy/documents/abortable.ts';
 import type { EvidenceRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readEvidenceFiles } from '../../deploy/targets/evidence-files.ts';
+import type { ResultDocument } from '../../output/result/index.ts';
 import { explainResponses } from './explain-responses.ts';
 import { addNextCommand } from './paste-advice.ts';
 
-export async function runExplainEvidence(request: EvidenceRequest): Promise<Outcome> {
+export async function runExplainEvidence({
+  host = {},
+  ...request
+}: EvidenceRequest): Promise<Outcome> {
+  return runWithHost(host, () => runUntilAborted(() => explainFiles(request)));
+}
+
+async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
   const files = readEvidenceFiles(request);
   const responses = files.responses.map((documents) => [...documents]);
   const described = readResponses(responses);
@@ -34,5 +46,16 @@ export async function runExplainEvidence(request: EvidenceRequest): Promise<Outc
     options,
     paste,
   );
-  return paste ? { ...outcome, result: addNextCommand(outcome.result, paste) } : outcome;
+  const result = paste ? addNextCommand(outcome.result, paste) : outcome.result;
+  return { ...outcome, result: maskSecrets(result, createSecretMask(responses)) };
+}
+
+/** A fix stays as it is, because it must match the template. */
+function maskSecrets(result: ResultDocument, mask: (text: string) => string): ResultDocument {
+  const maskAll = <Part>(part: Part) => mapStrings(part as JsonValue, mask) as Part;
+  const diagnosis = result.diagnosis.map((finding) => {
+    const { fix, suggestedFix } = finding;
+    return { ...maskAll(finding), ...(fix && { fix }), ...(suggestedFix && { suggestedFix }) };
+  });
+  return { ...maskAll(result), diagnosis };
 }

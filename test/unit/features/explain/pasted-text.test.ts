@@ -322,10 +322,46 @@ for (const [what, text] of [
   ['an exported variable', `${PULL}\nexport API_TOKEN=sesame-4711`],
   ['a variable of a workflow', `${PULL}\n  DB_PASSWORD: sesame-4711`],
   ['a password in a URL', PULL.replace('ref ', 'ref https://ink:sesame-4711@')],
+  ['a password in a message', `${PULL} (password=sesame-4711)`],
+  ['a quoted password in a message', `${PULL} DB_PASS="open sesame"`],
+  ['a key in JSON in a message', `${PULL} {"apiKey": "sesame"}`],
+  ['a token after a colon', `${PULL}, token: sesame-4711`],
+  ['a bearer token', `${PULL} Authorization: Bearer sesame-4711`],
+  [
+    'the value of a secret variable in a stop reason',
+    JSON.stringify({
+      tasks: [
+        {
+          taskArn: 'arn:aws:ecs:eu-north-1:111122223333:task/press/0a1b',
+          lastStatus: 'STOPPED',
+          stoppedReason: `${PULL} with sesame-4711`,
+          overrides: {
+            containerOverrides: [{ environment: [{ name: 'API_KEY', value: 'sesame-4711' }] }],
+          },
+        },
+      ],
+    }),
+  ],
 ] as const) {
   test(`${what} is not repeated`, async () => {
     const { result } = await explainEvidence({ evidence: ['-'], standardInput: text });
     assert.equal(result.diagnosis[0]?.code, 'IMAGE-NOT-PULLED');
     assert.doesNotMatch(JSON.stringify(result), /sesame/);
+  });
+}
+
+for (const text of [
+  'RequestToken: 0a1b2c3d',
+  'secret: press/db-1',
+  'DB_SECRET=arn:aws:secretsmanager:eu-north-1:111122223333:secret:ink-0a1b',
+  'invalid token: expired',
+  'Bearer authentication failed',
+]) {
+  test(`"${text}" is not masked as a secret`, async () => {
+    const { result } = await explainEvidence({
+      evidence: ['-'],
+      standardInput: `${PULL}, ${text}`,
+    });
+    assert.ok(JSON.stringify(result).includes(text));
   });
 }
