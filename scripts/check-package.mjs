@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { checkMcp } from './package/mcp.mjs';
 import { createProject, ROOT, run, runNode, TYPESCRIPT_7 } from './package/project.mjs';
 import { checkJest, checkVitest } from './package/test-runners.mjs';
 
@@ -106,12 +107,14 @@ function readReadmeArguments(directory) {
 
 async function checkInstallation(directory, node, cli) {
   const notices = join(directory, 'node_modules/overcast-cfn/dist/THIRD_PARTY_NOTICES.txt');
-  assert.match(readFileSync(notices, 'utf8'), /^commander \d/m);
+  for (const name of ['commander', '@modelcontextprotocol/server', 'zod'])
+    assert.match(readFileSync(notices, 'utf8'), new RegExp(`^${name} \\d`, 'm'));
   await synthesis;
   const options = ['--runtime', 'simulation', '--output', 'json', '--progress', 'none'];
   const output = await run(directory, node, [cli, 'deploy', assembly, ...options]);
   assert.equal(JSON.parse(output).verdict, 'stable');
   assert.match(await run(directory, node, [cli, ...readReadmeArguments(directory)]), /^STABLE /);
   assert.equal(await run(directory, node, ['program.js']), 'stable stable');
+  await checkMcp(directory, node, cli);
   rmSync(join(directory, '.overcast-cfn'), { recursive: true });
 }

@@ -5,6 +5,7 @@ import { addCheckCommand } from './check-command.ts';
 import { addCompletionCommand } from './completion-command.ts';
 import { addExplainCommand } from './explain-command.ts';
 import { formatMainHelp } from './main-help.ts';
+import { addMcpCommand } from './mcp-command.ts';
 import { addMfaPrompt } from './mfa-prompt.ts';
 import { addMigrateCommands } from './migrate-commands.ts';
 import { addDoctorCommand, addExecCommand, addQueryCommands } from './query-commands.ts';
@@ -50,6 +51,7 @@ export function createProgram(context: CliContext): Command {
   addQueryCommands(program, context);
   addExecCommand(program, context);
   addServeCommand(program, context);
+  addMcpCommand(program, context);
   addMigrateCommands(program, context);
   addDoctorCommand(program, context);
   addCompletionCommand(program, context);

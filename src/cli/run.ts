@@ -3,10 +3,10 @@ import { UserError } from '../base/common/index.ts';
 import type { AppLoaders } from './app.ts';
 import { EXIT_INTERNAL_ERROR, EXIT_INVALID } from './exit-codes.ts';
 import { guardTerminal } from './guarded-terminal.ts';
+import { formatInternalError } from './internal-error.ts';
 import { createProgram } from './program.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
 import { expandVariadicOptions } from './variadic-options.ts';
-import { readPackageVersion } from './version.ts';
 
 /** Runs a command and converts every outcome, including errors, to an exit code. */
 export async function runCli(
@@ -38,14 +38,4 @@ async function reportError(error: unknown, terminal: Terminal): Promise<number> 
   const { renderError } = await import('../output/render/index.ts');
   terminal.stderr.write(renderError(error, detectColorLevel(terminal.stderr, terminal.env)));
   return EXIT_INVALID;
-}
-
-function formatInternalError(error: unknown): string {
-  const trace = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${trace}
-
-This is a bug in overcast-cfn, not in your template. Please report it in the project's issue
-tracker with the stack trace above, the command you ran and, if possible, the template.
-overcast-cfn ${readPackageVersion()}, Node ${process.version}, ${process.platform}
-`;
 }

@@ -15,6 +15,8 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   'smol-toml': ['discovery'],
   ajv: ['schemas', 'properties'],
   commander: ['cli'],
+  '@modelcontextprotocol': ['cli'],
+  zod: ['cli'],
   chokidar: ['cli'],
   picomatch: ['cli'],
   chalk: ['render'],
