@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { asScript } from './as-script.mjs';
 import { omitPackages } from './omit-packages.mjs';
@@ -24,7 +25,13 @@ export async function bundleCli() {
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    plugins: [straightImports(importCommands()), omitPackages(), useGlobalProcess(), deferYaml()],
+    plugins: [
+      straightImports(importCommands()),
+      omitPackages(),
+      useGlobalProcess(),
+      deferYaml(),
+      copyTextDocument(),
+    ],
     mainFields: ['module', 'main'],
     minifySyntax: true,
     minifyWhitespace: true,
@@ -95,6 +102,23 @@ function useGlobalProcess() {
       onResolve({ filter: /^(node:)?process$/ }, () => ({ path: 'process', namespace: 'global' }));
       const contents = 'module.exports = globalThis.process;';
       onLoad({ filter: /.*/, namespace: 'global' }, () => ({ contents, loader: 'js' }));
+    },
+  };
+}
+
+/**
+ * esbuild assigns the exports of an ES module late if a package requires it, as dockerfile-ast does
+ * with this one. `asScript` would pass them on before that, so the language server gets its own copy.
+ */
+function copyTextDocument() {
+  return {
+    name: 'copy-text-document',
+    setup({ onResolve }) {
+      onResolve({ filter: /^vscode-languageserver-textdocument$/ }, ({ kind, path }) =>
+        kind === 'import-statement'
+          ? { path: fileURLToPath(import.meta.resolve(path)), suffix: '?imported' }
+          : undefined,
+      );
     },
   };
 }

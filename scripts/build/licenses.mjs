@@ -29,7 +29,9 @@ const SCHEMA_LICENSES = {
 
 /** Saves the third-party files in a bundle, so that they are known when it is not rebuilt. */
 export function saveBundledFiles(file, metafile) {
-  const paths = Object.keys(metafile.inputs).filter((path) => PACKAGE_DIRECTORY.test(path));
+  const paths = Object.keys(metafile.inputs)
+    .map((path) => path.replace(/\?\w+$/, '')) // A suffix marks a second copy of a file.
+    .filter((path) => PACKAGE_DIRECTORY.test(path));
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, JSON.stringify(paths));
 }

@@ -20,6 +20,7 @@ export const COMMANDS = {
   logs: ['[name] [container]', 'Show the logs of a service, task, database or stack'],
   exec: ['<name> <command...>', 'Run a command in a service, task or database'],
   serve: ['', 'Serve the AWS API for the AWS CLI, the CDK and SDKs'],
+  lsp: ['', 'Run the language server for an editor'],
   mcp: ['[directory]', 'Serve check and explain to coding agents over MCP'],
   migrate: ['<command>', 'Prepare and check a move from App Runner to ECS'],
   doctor: ['', 'Check the local setup and runtime selection'],

@@ -4,6 +4,7 @@ import { addCdkCommands } from './cdk-commands.ts';
 import { addCheckCommand } from './check-command.ts';
 import { addCompletionCommand } from './completion-command.ts';
 import { addExplainCommand } from './explain-command.ts';
+import { addLspCommand } from './lsp-command.ts';
 import { formatMainHelp } from './main-help.ts';
 import { addMcpCommand } from './mcp-command.ts';
 import { addMfaPrompt } from './mfa-prompt.ts';
@@ -51,6 +52,7 @@ export function createProgram(context: CliContext): Command {
   addQueryCommands(program, context);
   addExecCommand(program, context);
   addServeCommand(program, context);
+  addLspCommand(program, context);
   addMcpCommand(program, context);
   addMigrateCommands(program, context);
   addDoctorCommand(program, context);

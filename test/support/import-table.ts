@@ -19,6 +19,8 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   zod: ['cli'],
   chokidar: ['cli'],
   picomatch: ['cli'],
+  'vscode-languageserver': ['cli'],
+  'vscode-languageserver-textdocument': ['cli'],
   chalk: ['render'],
   'jsonc-parser': ['template'],
   diff: ['template'],

@@ -7,6 +7,7 @@ export { renderChanges } from './changes-text.ts';
 export { COLUMNS, type Column } from './columns.ts';
 export { renderDeletion } from './deletion-text.ts';
 export { renderDoctorChecks } from './doctor-text.ts';
+export { formatEditorFinding, formatEditorVerdict } from './editor-text.ts';
 export { renderError } from './error-text.ts';
 export { formatEventLine, isFailureEvent } from './event-line.ts';
 export { renderAppliedFix } from './fix-text.ts';

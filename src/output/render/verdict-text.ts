@@ -201,11 +201,12 @@ export function isRejected({ verdict, operation, failure }: StackResult): boolea
   return verdict === 'invalid' || (verdict === 'undetermined' && isRefused);
 }
 
-export function describePrediction(stack: StackResult): string | undefined {
+/** For example, `On AWS: completes in 4 to 7 min`. */
+export function describeOutcomeOnAws(stack: StackResult): string | undefined {
   const { onAws, operation, changes, failure } = stack;
   if (onAws === undefined || operation === null || changes === 0) return undefined;
   if (isCollateral(stack)) return undefined;
-  const { verdict, status, minutes, dominatedBy, risks } = onAws;
+  const { verdict, status, minutes, risks } = onAws;
   const time = formatMinuteRange(minutes);
   const outcomes: { readonly [V in Verdict]: string } = {
     stable: risks
@@ -217,10 +218,16 @@ export function describePrediction(stack: StackResult): string | undefined {
     undetermined: failure === null ? `inconclusive (${status})` : 'inconclusive',
     invalid: 'the request is rejected',
   };
-  if (minutes.high <= 1) return `On AWS: ${outcomes[verdict]}`;
-  const names = listConstructNames(stack.resources);
-  const bottleneck = dominatedBy.replace(/\w+/g, (word) => names.get(word) ?? word);
-  return `On AWS: ${outcomes[verdict]}; ${bottleneck}`;
+  return `On AWS: ${outcomes[verdict]}`;
+}
+
+/** Adds what takes most of the time to the outcome. */
+export function describePrediction(stack: StackResult): string | undefined {
+  const { onAws, resources } = stack;
+  const outcome = describeOutcomeOnAws(stack);
+  if (outcome === undefined || onAws === undefined || onAws.minutes.high <= 1) return outcome;
+  const names = listConstructNames(resources);
+  return `${outcome}; ${onAws.dominatedBy.replace(/\w+/g, (word) => names.get(word) ?? word)}`;
 }
 
 export function describeExpressMode({ onAws }: StackResult): string | undefined {

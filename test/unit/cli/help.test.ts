@@ -26,6 +26,7 @@ const COMMANDS = [
   'logs',
   'exec',
   'serve',
+  'lsp',
   'mcp',
   'migrate',
   'doctor',
@@ -60,8 +61,8 @@ test('the main help lists exactly the commands that exist, examples and exit cod
   }
 });
 
-// `migrate` is a group of commands with options of their own, and `mcp` gets its options from a client.
-for (const command of COMMANDS.filter((name) => !['mcp', 'migrate'].includes(name))) {
+// `migrate` is a group of commands with options of their own. The servers get theirs from a client.
+for (const command of COMMANDS.filter((name) => !['lsp', 'mcp', 'migrate'].includes(name))) {
   test(`${command} --help shows the options every command takes`, async () => {
     const { exitCode, stdout } = await runMain(`${command} --help`);
     assert.equal(exitCode, 0);

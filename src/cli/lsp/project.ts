@@ -1,0 +1,105 @@
+import { UserError } from '../../base/common/index.ts';
+import { createCheckCache } from '../../base/host/index.ts';
+import type { CheckRequest } from '../../features/index.ts';
+import type { OpenFile } from './documents.ts';
+import { createRunner } from './runner.ts';
+import type { Settings } from './settings.ts';
+import { listUnsynthesizedApps, type Snapshot } from './snapshot.ts';
+
+/** Keeps the result of one directory up to date. */
+export interface Project {
+  readonly root: string;
+  /** The last run that no change overtook. It ran no code of the project. */
+  readonly current: Snapshot;
+  /** The last run that synthesized the CDK apps. */
+  readonly synthesized: Synthesis | undefined;
+  check(delayMs: number): void;
+  synthesize(delayMs: number): void;
+  forgetSynthesis(): void;
+  /** Returns `current` once it includes every change. */
+  settle(): Promise<Snapshot>;
+  close(): void;
+}
+
+export interface Synthesis extends Snapshot {
+  /** What `check` noted, which includes the error of an app that has an earlier assembly. */
+  readonly notes: readonly string[];
+}
+
+export interface ProjectHost {
+  getSettings(): Settings;
+  readOpenFiles(root: string): ReadonlyMap<string, OpenFile>;
+  receiveMessages(): Promise<void>;
+  onResult(snapshot: Snapshot): void;
+  onError(error: unknown): void;
+}
+
+export function openProject(root: string, host: ProjectHost): Project {
+  let current: Snapshot = { root, files: new Map() };
+  let synthesized: Synthesis | undefined;
+  const cache = createCheckCache();
+  const run = async (request: CheckRequest): Promise<Snapshot> => {
+    const files = host.readOpenFiles(root);
+    const overlays = Object.fromEntries([...files].map(([path, one]) => [path, one.checkedText]));
+    const { environment } = host.getSettings();
+    try {
+      const { check } = await import('../../features/index.ts');
+      const options = { cwd: root, overlays, ...(environment !== undefined && { environment }) };
+      const { result } = await check({ ...options, runtime: 'simulation', ...request });
+      return { root, files, result };
+    } catch (error) {
+      if (error instanceof UserError) return { root, files, error };
+      host.onError(error);
+      return { root, files };
+    } finally {
+      await host.receiveMessages(); // An edit that arrived meanwhile aborts the signal.
+    }
+  };
+  const checker = createRunner(async (signal) => {
+    const snapshot = await run({ signal, cache, synthesize: false });
+    if (signal.aborted) return;
+    current = snapshot;
+    host.onResult(snapshot);
+  }, host.onError);
+  // An app can run for a minute, so edits neither wait for it nor abort it.
+  const synthesizer = createRunner(async (signal) => {
+    await checker.settle();
+    if (signal.aborted || (synthesized === undefined && !hasApp(current))) return;
+    const notes: string[] = [];
+    const snapshot = await run({ signal, synthesize: true, note: (text) => notes.push(text) });
+    if (signal.aborted) return;
+    synthesized = { ...snapshot, notes };
+    await checker.settle();
+    host.onResult(snapshot);
+  }, host.onError);
+  return {
+    root,
+    get current() {
+      return current;
+    },
+    get synthesized() {
+      return synthesized;
+    },
+    check: checker.restart,
+    synthesize: synthesizer.restart,
+    forgetSynthesis() {
+      synthesizer.abort();
+      synthesized = undefined;
+    },
+    async settle() {
+      await checker.settle();
+      return current;
+    },
+    close() {
+      checker.abort();
+      synthesizer.abort();
+    },
+  };
+}
+
+function hasApp(snapshot: Snapshot): boolean {
+  const lacksAssembly = snapshot.result?.diagnosis.some(
+    ({ code }) => code === 'APP-NOT-SYNTHESIZED',
+  );
+  return lacksAssembly === true || listUnsynthesizedApps(snapshot).length > 0;
+}

@@ -1,0 +1,208 @@
+import { relative } from 'node:path';
+import {
+  type ClientCapabilities,
+  type CodeAction,
+  CodeActionKind,
+  type Connection,
+  DidChangeWatchedFilesNotification,
+  MessageType,
+  TextDocumentSyncKind,
+  TextDocuments,
+} from 'vscode-languageserver';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import { getMember } from '../../base/common/index.ts';
+import { readPackageVersion } from '../version.ts';
+import { listQuickFixes } from './code-actions.ts';
+import { toPath } from './files.ts';
+import { overlaps } from './locations.ts';
+import { createPublisher } from './publisher.ts';
+import { readDebounceMs, readSettings, SECTION } from './settings.ts';
+import { openTransport, type Streams } from './transport.ts';
+import { listVerdicts } from './verdicts.ts';
+import { Workspace } from './workspace.ts';
+
+/** Files that change often, and that `check` does not read. */
+const IGNORED_CHANGE =
+  /(^|[\\/])(\.git|node_modules|__pycache__|\.?venv|\.overcast-cfn)([\\/]|$)|(\.log|\.sw[a-p]|~)$/;
+
+/** Serves the Language Server Protocol. The process exits on `exit`, and when the input ends. */
+export function startServer(streams: Streams): void {
+  const { connection, receiveMessages } = openTransport(streams);
+  let client: ClientCapabilities = {};
+  let settings = readSettings(undefined);
+  let debounceMs = 0;
+  const { show, onError, logFailure } = createReporter(connection);
+  const publish = createPublisher(
+    (params) => void connection.sendDiagnostics(params).catch(logFailure),
+  );
+  const workspace: Workspace = new Workspace({
+    getSettings: () => settings,
+    receiveMessages,
+    onError,
+    onResult({ root, error }) {
+      if (error && !error.span) show(`Cannot check ${root}: ${error.message}. ${error.hint}`);
+      publish(workspace);
+      if (client.workspace?.codeLens?.refreshSupport)
+        connection.sendRequest('workspace/codeLens/refresh').catch(logFailure);
+    },
+  });
+  const toPaths = (items: readonly { readonly uri: string }[]) =>
+    items.flatMap(({ uri }) => toPath(uri) ?? []);
+  const updateProjects = () => {
+    const count = workspace.projects.size;
+    workspace.updateProjects();
+    if (workspace.projects.size !== count) publish(workspace);
+  };
+  const checkProjectsOf = (path: string) => {
+    for (const project of workspace.listProjectsOf(path))
+      if (!IGNORED_CHANGE.test(relative(project.root, path))) project.check(debounceMs);
+  };
+
+  connection.onInitialize(({ capabilities, initializationOptions, workspaceFolders, rootUri }) => {
+    client = capabilities;
+    const section = getMember(initializationOptions, SECTION) ?? initializationOptions;
+    settings = readSettings(section);
+    debounceMs = readDebounceMs({ ...initializationOptions, ...section });
+    const folders = workspaceFolders ?? (rootUri ? [{ uri: rootUri }] : []);
+    for (const path of toPaths(folders)) workspace.folders.add(path);
+    return {
+      serverInfo: { name: SECTION, version: readPackageVersion() },
+      capabilities: {
+        // With full texts, a message that was rejected cannot corrupt a document.
+        textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Full, save: true },
+        codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix] },
+        codeLensProvider: {},
+        hoverProvider: true,
+        workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
+      },
+    };
+  });
+  connection.onInitialized(() => {
+    connection.onNotification('workspace/didChangeWorkspaceFolders', ({ event }) => {
+      for (const path of toPaths(event.removed)) workspace.folders.delete(path);
+      for (const path of toPaths(event.added)) workspace.folders.add(path);
+      workspace.updateProjects();
+      publish(workspace);
+    });
+    if (client.workspace?.didChangeWatchedFiles?.dynamicRegistration) {
+      const options = { watchers: [{ globPattern: '**/*' }] };
+      connection.client.register(DidChangeWatchedFilesNotification.type, options).catch(logFailure);
+    }
+    updateProjects();
+  });
+  connection.onDidChangeConfiguration((params) => {
+    const section = getMember(params.settings, SECTION);
+    const changed = section === undefined ? settings : readSettings(section);
+    if (JSON.stringify(changed) === JSON.stringify(settings)) return;
+    settings = changed;
+    for (const project of workspace.projects.values()) {
+      project.forgetSynthesis();
+      project.check(debounceMs);
+    }
+  });
+  connection.onDidChangeWatchedFiles(({ changes }) => {
+    for (const path of toPaths(changes)) checkProjectsOf(path);
+  });
+  const closeProjects = () => {
+    for (const project of workspace.projects.values()) project.close();
+  };
+  connection.onShutdown(closeProjects);
+  connection.onExit(closeProjects);
+
+  const documents = new TextDocuments(TextDocument);
+  const onDocument =
+    (handle: (path: string, document: TextDocument) => void) =>
+    ({ document }: { readonly document: TextDocument }) => {
+      const path = toPath(document.uri);
+      if (path === undefined) return;
+      try {
+        handle(path, document);
+        updateProjects();
+        checkProjectsOf(path);
+      } catch (error) {
+        onError(error); // The event emitter would write it to standard error.
+      }
+    };
+  documents.onDidChangeContent(onDocument((path, one) => workspace.documents.set(path, one)));
+  documents.onDidClose(onDocument((path) => workspace.closeDocument(path)));
+  documents.onDidSave(
+    onDocument((path) => {
+      const [project] = workspace.listProjectsOf(path);
+      if (settings.synthesizeOnSave && project && workspace.folders.has(project.root))
+        project.synthesize(debounceMs);
+    }),
+  );
+  documents.listen(connection);
+  addRequestHandlers(connection, workspace, () => client, onError);
+  connection.listen();
+}
+
+/** Each request waits for the run that includes the last edit. */
+function addRequestHandlers(
+  connection: Connection,
+  workspace: Workspace,
+  getClient: () => ClientCapabilities,
+  onError: (error: unknown) => void,
+): void {
+  const settle = async (uri: string) => {
+    const path = toPath(uri);
+    const snapshot = path && (await workspace.listProjectsOf(path)[0]?.settle());
+    return path && snapshot ? { path, snapshot } : undefined;
+  };
+  const findVerdicts = async (uri: string) => {
+    const found = await settle(uri);
+    return found ? listVerdicts(found.snapshot, found.path) : [];
+  };
+  const report = (error: unknown): never => {
+    onError(error);
+    throw error;
+  };
+  connection.onCodeLens(async ({ textDocument }) => {
+    const verdicts = await findVerdicts(textDocument.uri).catch(report);
+    return verdicts.map(({ range, title }) => ({ range, command: { title, command: '' } }));
+  });
+  connection.onHover(async ({ textDocument, position }) => {
+    const all = await findVerdicts(textDocument.uri).catch(report);
+    const verdicts = all.filter(({ range }) => overlaps(range, { start: position, end: position }));
+    const value = verdicts.map(({ title, details }) => [title, ...details].join('\n')).join('\n\n');
+    return verdicts[0]
+      ? { range: verdicts[0].range, contents: { kind: 'plaintext', value } }
+      : null;
+  });
+  connection.onCodeAction(async ({ textDocument, range, context }) => {
+    if (context.only?.includes(CodeActionKind.QuickFix) === false) return [];
+    const getVersion = (path = '') => workspace.documents.get(path)?.version ?? null;
+    const requested = getVersion(toPath(textDocument.uri));
+    const found = await settle(textDocument.uri);
+    if (found === undefined) return [];
+    const fixes = await listQuickFixes(found.snapshot, found.path, range).catch(report);
+    if (getVersion(found.path) !== requested) return [];
+    const hasVersions = getClient().workspace?.workspaceEdit?.documentChanges;
+    return fixes
+      .filter(({ path, change }) => getVersion(path) === change.textDocument.version)
+      .map(({ path, change, ...action }): CodeAction => {
+        const changes = { [change.textDocument.uri]: change.edits };
+        return { ...action, edit: hasVersions ? { documentChanges: [change] } : { changes } };
+      });
+  });
+}
+
+function createReporter(connection: Connection) {
+  let lastShown: string | undefined;
+  const logFailure = (error: unknown) =>
+    connection.console.error(error instanceof Error ? (error.stack ?? error.message) : `${error}`);
+  /** Every edit would repeat the message. */
+  const show = (message: string) => {
+    if (message === lastShown) return;
+    lastShown = message;
+    const params = { type: MessageType.Error, message };
+    connection.sendNotification('window/showMessage', params).catch(logFailure);
+  };
+  const onError = (error: unknown) => {
+    logFailure(error);
+    show(
+      `overcast-cfn had an internal error: ${error}. This is a bug, not a fault of your template. Please report it with the stack trace from the log of the language server.`,
+    );
+  };
+  return { show, onError, logFailure };
+}
