@@ -28,3 +28,4 @@ export {
 export { type HostOptions, runWithHost } from './options.ts';
 export { getWorkingDirectory, relative, resolve } from './paths.ts';
 export { areReadsCurrent, recordReads } from './read-log.ts';
+export { finishSteps, mapInSteps, runSteps, type Steps } from './steps.ts';

@@ -172,7 +172,7 @@ export async function openBaseStacks(
   const request = { ...options, note: createBaseNote(base, input) };
   const { project, files, head, root } = base;
   const addImages = async (part: OpenedPart): Promise<OpenedPart> => {
-    const opened = { ...part, groups: replaceStandInDefaults(part.groups, files).groups };
+    const opened = { ...part, groups: (await replaceStandInDefaults(part.groups, files)).groups };
     // A simulation needs no Dockerfile to start the old tasks.
     if (request.runtime !== 'docker') return opened;
     const loaded = { project, files, listsImages: project.images.length > 0 };

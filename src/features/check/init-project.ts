@@ -8,7 +8,7 @@ import { createEmptyProjectError } from './unchecked.ts';
 
 /** Implements `check --init`. It runs no app, because an assembly names its own Dockerfiles. */
 export async function runInit(request: CheckRequest): Promise<string> {
-  const loaded = discoverWithoutConfig(request);
+  const loaded = await discoverWithoutConfig(request);
   const { project } = loaded;
   if (project.apps.length + project.stacks.length === 0) throw createEmptyProjectError(project);
   const { groups } = await withTemporaryDirectory((outdir) =>

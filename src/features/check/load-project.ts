@@ -1,11 +1,11 @@
 import { UserError } from '../../base/common/index.ts';
-import { requireInside } from '../../base/host/index.ts';
+import { requireInside, runSteps } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { isFolder } from '../../deploy/targets/targets.ts';
 import {
   applyProjectConfig,
   checkEnvironment,
-  discoverProject,
+  discoverInSteps,
   listProjectFiles,
   type Project,
   type ProjectFiles,
@@ -24,8 +24,8 @@ export interface LoadedProject {
  *
  * @throws UserError if the directory or the configuration is invalid
  */
-export function loadProject(request: CheckRequest): LoadedProject {
-  const { project: discovered, files } = discoverWithoutConfig(request);
+export async function loadProject(request: CheckRequest): Promise<LoadedProject> {
+  const { project: discovered, files } = await discoverWithoutConfig(request);
   const { config: file, environment } = request;
   const config = readProjectConfig(files.directory, { file, environment });
   const configured = applyProjectConfig(discovered, config, files);
@@ -34,17 +34,17 @@ export function loadProject(request: CheckRequest): LoadedProject {
   return { project, files, listsImages: config?.settings.images !== undefined };
 }
 
-export function discoverWithoutConfig({
+export async function discoverWithoutConfig({
   directory = '.',
   environment,
   base,
   fromAws,
-}: CheckRequest): LoadedProject {
+}: CheckRequest): Promise<LoadedProject> {
   validateDirectory(directory);
   const files = listProjectFiles(directory);
   // A guess that differs from the earlier version's value would look like a change.
   const guessesOutputs = base === undefined && !fromAws;
-  const project = discoverProject(files, { environment, guessesOutputs });
+  const project = await runSteps(discoverInSteps(files, { environment, guessesOutputs }));
   return { project, files, listsImages: false };
 }
 

@@ -55,11 +55,11 @@ function omitProgress({ note, recorded, view, output, interruptible, ...rest }: 
 }
 
 async function openEnvironment(options: CheckRequest): Promise<Omit<Environment, 'label'>> {
-  const loaded = loadProject(options);
+  const loaded = await loadProject(options);
   const request = { ...toDeployRequest(loaded.project, options), predict: false };
   const scenario = readScenario(request.scenario);
-  const opened = openTemplates(loaded.project, options, scenario);
-  const replaced = replaceStandInDefaults(opened.groups, loaded.files);
+  const opened = await openTemplates(loaded.project, options, scenario);
+  const replaced = await replaceStandInDefaults(opened.groups, loaded.files);
   const { groups } = await addProjectImages(replaced.groups, loaded, options);
   const unread = opened.unchecked.map(({ origin }) => resolveProjectPath(loaded.project, origin));
   return { request: { ...request, timing: 'aws' }, scenario, groups, unread };

@@ -1,6 +1,7 @@
 import { isAbsolute, join } from 'node:path';
 import { formatChoices, suggestName, UserError } from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
+import { receiveAbort } from '../../base/host/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { keepDeclaredParameters } from '../../deploy/targets/base-targets.ts';
@@ -31,8 +32,9 @@ export async function openProject(
   outdir: string,
   hadService?: (app: ProjectApp) => Promise<boolean>,
 ): Promise<OpenedPart> {
-  const parts = [openTemplates(project, request, scenario)];
+  const parts = [await openTemplates(project, request, scenario)];
   for (const [index, app] of project.apps.entries()) {
+    await receiveAbort();
     const paths = {
       directory: resolveProjectPath(project, app.directory),
       outdir: join(outdir, `${index}.out`),
@@ -53,14 +55,15 @@ export function resolveProjectPath({ directory }: Project, path: string): string
   return isAbsolute(path) ? path : join(directory, path);
 }
 
-export function openTemplates(
+export async function openTemplates(
   project: Project,
   request: CheckRequest,
   scenario: Scenario | undefined,
-): OpenedPart {
+): Promise<OpenedPart> {
   const stacks: LinkedTarget[] = [];
   const unchecked: OpenedPart['unchecked'][number][] = [];
   for (const stack of project.stacks) {
+    await receiveAbort();
     try {
       stacks.push(...openTemplate(stack, project, request, scenario));
     } catch (error) {

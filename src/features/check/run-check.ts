@@ -51,7 +51,7 @@ export async function runCheck(workspace: Workspace, input: CheckRequest): Promi
       hint: 'The deployed stacks are the base. Remove one of the options.',
     });
   }
-  const loaded = loadProject(request);
+  const loaded = await loadProject(request);
   const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.
   const needsDirectory = request.base !== undefined || loaded.project.apps.length > 0;
@@ -73,7 +73,11 @@ async function checkProject(
   validateOptions(shared);
   validateWarningOptions(shared);
   readSecrets(shared.secretsFile); // Otherwise each group of stacks would report an unusable file.
-  const unused = openTemplates({ ...project, stacks: project.unused ?? [] }, request, undefined);
+  const unused = await openTemplates(
+    { ...project, stacks: project.unused ?? [] },
+    request,
+    undefined,
+  );
   const open = async (given: Scenario | undefined) => {
     const hadService = base && ((app: ProjectApp) => hasBaseService(base, app, request, given));
     const part = await openProject(project, request, given, outdir, hadService);
@@ -90,7 +94,7 @@ async function checkProject(
     ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
     : found.groups;
   const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
-  const replaced = replaceStandInDefaults(
+  const replaced = await replaceStandInDefaults(
     opened.groups,
     loaded.files,
     scenario?.world,

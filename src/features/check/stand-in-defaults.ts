@@ -6,6 +6,7 @@ import {
   PLACEHOLDER_REGISTRY,
   toObject,
 } from '../../base/common/index.ts';
+import { mapInSteps, runSteps } from '../../base/host/index.ts';
 import { isListedDependency, type LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import { getDeployedParameters } from '../../deploy/targets/deployed-targets.ts';
 import {
@@ -32,14 +33,14 @@ const PRIORITY_MAX = 50_000;
  *
  * @param world - Of the scenario. A deployed stack keeps its values.
  */
-export function replaceStandInDefaults(
+export async function replaceStandInDefaults(
   groups: readonly StackGroup[],
   files: ProjectFiles,
   world: JsonObject = {},
   discovered: readonly ProjectStack[] = [],
-): { groups: readonly StackGroup[]; choices: readonly ProjectChoice[] } {
+): Promise<{ groups: readonly StackGroup[]; choices: readonly ProjectChoice[] }> {
   const choices: ProjectChoice[] = [];
-  const replaced = groups.map((group) => {
+  const steps = mapInSteps(groups, (group) => {
     let count = 0;
     const stacks = group.stacks.map((stack) => {
       const { stackName, parameters, parameterSources } = stack;
@@ -66,7 +67,7 @@ export function replaceStandInDefaults(
     });
     return { ...group, stacks };
   });
-  return { groups: replaced, choices };
+  return { groups: await runSteps(steps), choices };
 }
 
 function listImageReplacements(

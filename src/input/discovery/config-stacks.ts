@@ -1,6 +1,7 @@
 // Applies the `stacks` and `parameters` of a configuration, and links the stacks again with them.
 
 import { getMember, type Path, suggestName, toObject, UserError } from '../../base/common/index.ts';
+import { finishSteps } from '../../base/host/index.ts';
 import type { Template } from '../template/index.ts';
 import { getEntry, type ProjectConfig } from './config.ts';
 import type { StackSettings } from './config-format.ts';
@@ -187,7 +188,7 @@ function linkAll(
   files: ProjectFiles,
 ) {
   const parsed = stacks.flatMap(({ template, ...rest }) => (template ? { ...rest, template } : []));
-  let linked = linkStacks(parsed, files);
+  let linked = finishSteps(linkStacks(parsed, files));
   // Linking keeps only what a service needs, but every configured stack is checked.
   const needed = linked.stacks.filter(({ isOptional }) => !isOptional);
   const kept = new Set([...needed, ...optional].map(({ name }) => name));
@@ -195,7 +196,7 @@ function linkAll(
     const roots = parsed.map((one) =>
       kept.has(one.stack.name) ? one : { ...one, isDeployed: true },
     );
-    linked = linkStacks(roots, files);
+    linked = finishSteps(linkStacks(roots, files));
   }
   const malformed = stacks.flatMap(({ template, stack }) => (template ? [] : stack));
   return { stacks: [...sharePlaces(linked.stacks, parsed), ...malformed], choices: linked.choices };

@@ -1,10 +1,11 @@
+import { finishSteps, type Steps } from '../../base/host/index.ts';
 import { type ChosenStack, chooseStacks, describeUnreadValues } from './deploy/choose-stacks.ts';
 import { listCommandSettings } from './deploy/command-settings.ts';
 import { findOmittedParameters, listDeployCommands, skipMergedParts } from './deploy-commands.ts';
 import { listEnvironments } from './environments.ts';
 import { findApps } from './find-apps.ts';
 import { findTemplates } from './find-templates.ts';
-import { linkStacks } from './links.ts';
+import { type LinkedStacks, linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
 import { listSiblingFiles, matchParameterFiles } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
@@ -30,13 +31,17 @@ export interface DiscoveryOptions {
  * Finds the CDK apps and the stacks of a project, without running anything. A malformed template
  * that would be deployed is among the stacks, so that checking it reports the error.
  */
-export function discoverProject(
+export function discoverProject(files: ProjectFiles, options: DiscoveryOptions = {}): Project {
+  return finishSteps(discoverInSteps(files, options));
+}
+
+export function* discoverInSteps(
   files: ProjectFiles,
-  { environment, guessesOutputs = false }: DiscoveryOptions = {},
-): Project {
+  { environment, guessesOutputs = false }: DiscoveryOptions,
+): Steps<Project> {
   const { apps, choices: appChoices } = findApps(files, environment);
-  const scan = scanFiles(files);
-  const found = findTemplates(files, scan.paths, apps.length > 0);
+  const scan = yield* scanFiles(files);
+  const found = yield* findTemplates(files, scan.paths, apps.length > 0);
   const isNeeded = found.some(
     (one) => !one.skipReason && (one.hasService || one.hasTaskDefinition),
   );
@@ -54,6 +59,7 @@ export function discoverProject(
   if (!roots.some(({ isChecked }) => isChecked))
     return { ...project, stacks: [], choices, environments: listEnvironments(new Map(), apps) };
 
+  yield;
   const paths = templates.map(({ path }) => path);
   const configs = readSamConfigs(files, paths);
   const matched = matchParameterFiles(files, scan.paths, templates);
@@ -84,7 +90,7 @@ export function discoverProject(
         environment,
       ).map((one) => ({ ...base, ...one, fields: { ...one.fields, ...(omitted && { omitted }) } }));
     });
-  const linked = createStacks(configured, files, guessesOutputs);
+  const linked = yield* createStacks(configured, files, guessesOutputs);
   const used = new Set(linked.stacks.map(({ template }) => template));
   const parameterChoices = configured
     .filter(({ path }) => used.has(path))
@@ -101,11 +107,11 @@ export function discoverProject(
   };
 }
 
-function createStacks(
+function* createStacks(
   roots: readonly ConfiguredRoot[],
   files: ProjectFiles,
   guessesOutputs: boolean,
-): Required<Pick<Project, 'stacks' | 'unused' | 'choices' | 'candidates' | 'exports'>> {
+): Steps<Required<Pick<Project, 'stacks' | 'unused' | 'choices' | 'candidates' | 'exports'>>> {
   const aliases = nameStacks(
     roots.map(({ path, settings }) => ({
       path,
@@ -143,11 +149,12 @@ function createStacks(
       if (offers) recovered.push({ ...rest, template: offers });
     }
   }
-  let linked = linkUnderAnyName([...parsed, ...recovered], files);
+  let linked = yield* linkUnderAnyName([...parsed, ...recovered], files);
   const isLinked = ({ stack }: ParsedStack) =>
     linked.stacks.some(({ template }) => template === stack.template);
   // A malformed template that is not selected must not keep another from being selected.
-  if (recovered.length > 0 && !recovered.some(isLinked)) linked = linkUnderAnyName(parsed, files);
+  if (recovered.length > 0 && !recovered.some(isLinked))
+    linked = yield* linkUnderAnyName(parsed, files);
   const isUnused = ({ template }: ProjectStack) =>
     roots.some((root) => root.isUnused && root.path === template) &&
     linked.stacks.every((one) => one.template !== template);
@@ -162,7 +169,7 @@ function createStacks(
     guessesOutputs: false,
   }));
   const unused = [
-    ...(spare.some(({ hasService }) => hasService) ? linkStacks(spare, files).stacks : []),
+    ...(spare.some(({ hasService }) => hasService) ? (yield* linkStacks(spare, files)).stacks : []),
     ...malformed.filter(isUnused),
   ];
   const choices = [...linked.choices, ...unused.filter(isUnused).map(describeUnused)];
@@ -170,17 +177,17 @@ function createStacks(
 }
 
 /** A template that a command deploys under one name can also provide exports under another. */
-function linkUnderAnyName(
+function* linkUnderAnyName(
   parsed: readonly ParsedStack[],
   files: ProjectFiles,
-): ReturnType<typeof linkStacks> {
-  const linked = linkStacks(parsed, files);
+): Steps<LinkedStacks> {
+  const linked = yield* linkStacks(parsed, files);
   const isSpare = ({ stack, alias, isNameDerived }: ParsedStack) =>
     !isNameDerived &&
     alias !== stack.name &&
     linked.stacks.every(({ template }) => template !== stack.template);
   if (!parsed.some(isSpare)) return linked;
-  const renamed = linkStacks(
+  const renamed = yield* linkStacks(
     parsed.map((one) => (isSpare(one) ? { ...one, isNameDerived: true, isRenamed: true } : one)),
     files,
   );

@@ -6,6 +6,7 @@ import {
   toObject,
   UserError,
 } from '../../base/common/index.ts';
+import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { SAVED_HEADER } from '../scenario/index.ts';
 import { parseTemplate, type Template } from '../template/index.ts';
 import type { ProjectFiles } from './model.ts';
@@ -39,12 +40,12 @@ const ENGINE_SYNTAX = /(?:^|^[^#\n]*?[:-] )[ \t]*(\{%|\{#|<%|\{\{(?!resolve:))([
 const ENGINE_EXTENSION = /\.(j2|jinja2?|erb)(\.|$)/i;
 
 /** Reads those of `paths` that are templates, or that define a container service in another way. */
-export function findTemplates(
+export function* findTemplates(
   files: ProjectFiles,
   paths: readonly string[],
   hasCdkApp: boolean,
-): readonly FoundTemplate[] {
-  const found = paths.flatMap((path): FoundTemplate[] => {
+): Steps<readonly FoundTemplate[]> {
+  const read = yield* mapInSteps(paths, (path): FoundTemplate[] => {
     const text = readOrMark(files, path);
     if (!RESOURCE_TYPE.test(text) || isAppSpec(text, path)) return [];
     if (text.startsWith(SAVED_HEADER)) return []; // It quotes the deployed templates.
@@ -81,6 +82,7 @@ export function findTemplates(
     const hasTaskDefinition = types.includes('AWS::ECS::TaskDefinition');
     return [{ path, template, hasService, hasTaskDefinition, skipReason: undefined }];
   });
+  const found = read.flat();
   const services = found.filter(({ hasService }) => hasService);
   const nestsService = (text = '') =>
     NESTED_TYPE.test(text) && services.some(({ path }) => text.includes(posix.basename(path)));

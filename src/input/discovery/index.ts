@@ -12,7 +12,7 @@ export { type BaseInstallation, installBase } from './base-installation.ts';
 export { loadBaseProject } from './base-project.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
-export { discoverProject } from './discover.ts';
+export { discoverInSteps, discoverProject } from './discover.ts';
 export { checkEnvironment } from './environments.ts';
 export { listProjectFiles } from './files.ts';
 export { listAncestors } from './git-ancestors.ts';

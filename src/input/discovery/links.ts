@@ -1,6 +1,7 @@
 // Finds the stacks that a stack with a service depends on.
 
 import { assertDefined, type Origin } from '../../base/common/index.ts';
+import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
 import { createNestedOpener } from './links/nested.ts';
 import { linkOutputs, type OutputLink } from './links/outputs.ts';
@@ -23,23 +24,34 @@ import type {
   ProjectStack,
 } from './model.ts';
 
+export interface LinkedStacks {
+  readonly stacks: ProjectStack[];
+  readonly choices: ProjectChoice[];
+  readonly exports: ProjectExport[];
+}
+
 const PSEUDO_PARAMETERS = ['AWS::AccountId', 'AWS::Partition', 'AWS::Region', 'AWS::URLSuffix'];
 
 /**
  * Returns the stacks with a service and those that they depend on, with dependencies first. Derived
  * stack names and unset parameters get values with which imports and exports agree.
  */
-export function linkStacks(
+export function* linkStacks(
   parsed: readonly ParsedStack[],
   files: ProjectFiles,
-): { stacks: ProjectStack[]; choices: ProjectChoice[]; exports: ProjectExport[] } {
+): Steps<LinkedStacks> {
   const variables: Variables = new Map();
   const pseudoParameters = new Map(
     PSEUDO_PARAMETERS.map((name) => [name, addVariable(variables, { kind: 'fixed' })]),
   );
   const context = { variables, pseudoParameters, openNested: createNestedOpener(files) };
-  const all = parsed.map((stack) => readInterface(stack, context)).sort(compareCommands);
-  const { dependencies, found, passed, choices, ...links } = findDependencies(all, variables);
+  const all = (yield* mapInSteps(parsed, (stack) => readInterface(stack, context))).sort(
+    compareCommands,
+  );
+  const { dependencies, found, passed, choices, ...links } = yield* findDependencies(
+    all,
+    variables,
+  );
   const ordered = listInOrder(all.filter(isRoot), dependencies);
   const required = new Set(listInOrder(all.filter(isRoot), links.certain));
   const derived = ordered.filter((stack) => stack.parsed.isNameDerived).map(({ name }) => name);
@@ -127,7 +139,7 @@ function describeOutputLinks(
   });
 }
 
-function findDependencies(all: readonly StackInterface[], variables: Variables) {
+function* findDependencies(all: readonly StackInterface[], variables: Variables) {
   const named = all.filter(({ parsed }) => !parsed.isNameDerived);
   let bindings: Bindings = new Map(named.map(({ name, parsed }) => [name, parsed.stack.name]));
   const dependencies = new Map<StackInterface, readonly StackInterface[]>();
@@ -138,6 +150,7 @@ function findDependencies(all: readonly StackInterface[], variables: Variables) 
   const choices: ProjectChoice[] = [];
   const pending = new Set(all.filter(isRoot));
   for (const consumer of pending) {
+    yield;
     // A stack that depends on the consumer would close a cycle.
     const excluded = new Set(listInOrder([consumer], dependents));
     const candidates = all.filter((stack) => !excluded.has(stack) && isNearby(stack, consumer));

@@ -1,3 +1,4 @@
+import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import type { ProjectChoice, ProjectFiles } from './model.ts';
 import { readFileStart } from './read-file.ts';
 
@@ -11,10 +12,13 @@ const LIKELY_PATH =
 const OPENED_FILES_MAX = 10_000;
 
 /** Lists the files whose start resembles a template or a parameter file. */
-export function scanFiles(files: ProjectFiles): { paths: string[]; choices: ProjectChoice[] } {
+export function* scanFiles(
+  files: ProjectFiles,
+): Steps<{ paths: string[]; choices: ProjectChoice[] }> {
   const all = files.paths.filter((path) => DATA_FILE.test(path));
   const opened = all.length > OPENED_FILES_MAX ? listLikeliest(all) : all;
-  const paths = opened.filter((path) => MARKER.test(readFileStart(files, path))).sort();
+  const matches = yield* mapInSteps(opened, (path) => MARKER.test(readFileStart(files, path)));
+  const paths = opened.filter((_, index) => matches[index]).sort();
   if (opened === all) return { paths, choices: [] };
   const subject = `${all.length - opened.length} of ${all.length} data files`;
   const reason = 'too many to open; list any missing template in overcast-cfn.yml';

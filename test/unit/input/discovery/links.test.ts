@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { nextInt, seedRandom } from '../../../../src/base/common/index.ts';
+import { finishSteps } from '../../../../src/base/host/index.ts';
 import { substitute, unify } from '../../../../src/input/discovery/links/patterns.ts';
 import { linkStacks } from '../../../../src/input/discovery/links.ts';
 import { parseTemplate } from '../../../../src/input/template/index.ts';
@@ -45,12 +46,14 @@ function link(sketches: Record<string, Sketch>) {
       hasService: path.includes('service'),
       isNameDerived: name === undefined,
     }));
-  const result = linkStacks(parsed, {
-    directory: '.',
-    paths: Object.keys(sketches),
-    read,
-    unread: new Map(),
-  });
+  const result = finishSteps(
+    linkStacks(parsed, {
+      directory: '.',
+      paths: Object.keys(sketches),
+      read,
+      unread: new Map(),
+    }),
+  );
   return { ...result, names: result.stacks.map(({ name }) => name) };
 }
 
