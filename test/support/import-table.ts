@@ -47,6 +47,12 @@ const EXTRA_ENTRIES = [
   /^cloudformation\/resources\/providers\.ts$/,
   /^runtime\/containers\/state\.ts$/,
 ];
+/** The code that reads a project. */
+const PROJECT_READERS = /^(input|deploy|features\/check)\//;
+/** These read standard input, evidence, state, AWS settings, or the saved packages for a base. */
+const OTHER_READERS =
+  /\/(evidence-reader|data-volumes|cdk\/environment|work-tree-copy|base-(ignored-files|installation|packages))\.ts$/;
+const WRITE_FUNCTION = /^(mkdir|rm|writeFile|copyFile|symlink)Sync$/;
 const COMMANDS = 'features/index.ts';
 
 const PAGE = readFileSync(join(ROOT, 'docs/contributing/architecture.md'), 'utf8');
@@ -133,6 +139,22 @@ function checkPackage(module: string, { specifier }: ImportLine): string | undef
   return allowed.includes(basename(module))
     ? undefined
     : `only ${allowed.join(' and ')} may import it`;
+}
+
+/** Lists what would bypass the working directory, the overlays or the confinement of a call. */
+export function listHostBypasses(file: string, text: string): readonly string[] {
+  if (!PROJECT_READERS.test(file)) return [];
+  const imports = text.matchAll(/^import (?!type )([^;]+) from 'node:(fs|path)(?:\/promises)?'/gm);
+  const names = [...imports].flatMap(([, clause = '', module]) => {
+    const isAllowed = (name: string) =>
+      module === 'path'
+        ? clause.startsWith('{') && !['resolve', 'relative'].includes(name)
+        : OTHER_READERS.test(file) || WRITE_FUNCTION.test(name);
+    return (clause.match(/\w+/g) ?? []).filter((name) => !isAllowed(name));
+  });
+  // A template literal can hold the source of a child process.
+  const calls = /process\.(cwd|chdir)\(|(getBuiltinModule|import)\('node:fs/g;
+  return [...names, ...(text.replace(/= `[^`]*`;/g, '').match(calls) ?? [])];
 }
 
 export function findCycle(graph: ReadonlyMap<string, Iterable<string>>): string | undefined {

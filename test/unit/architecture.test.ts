@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
@@ -9,6 +9,7 @@ import {
   findViolation,
   getModule,
   getRow,
+  listHostBypasses,
   MODULES,
   resolveImport,
 } from '../support/import-table.ts';
@@ -58,6 +59,27 @@ test('every import is allowed by the architecture page', () => {
     }),
   );
   assert.deepEqual(violations, []);
+});
+
+test('project files and the working directory are read only through base/host', () => {
+  const bypasses = FILES.flatMap(({ file }) =>
+    listHostBypasses(file, readFileSync(join(SOURCE, file), 'utf8')).map(
+      (name) => `src/${file}: ${name}`,
+    ),
+  );
+  assert.deepEqual(bypasses, []);
+});
+
+test('listHostBypasses names reads and relative paths, but not writes', () => {
+  const text = `import { mkdirSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+process.cwd();`;
+  assert.deepEqual(listHostBypasses('deploy/targets/a.ts', text), [
+    'statSync',
+    'resolve',
+    'process.cwd(',
+  ]);
+  assert.deepEqual(listHostBypasses('cli/a.ts', text), []);
 });
 
 test('files have no import cycles', () => assert.equal(findCycle(GRAPH), undefined));

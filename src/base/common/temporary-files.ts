@@ -4,9 +4,9 @@ import { UserError } from './user-error.ts';
 export function createTemporaryDirectory(prefix: string): string {
   const { mkdtempSync } = process.getBuiltinModule('node:fs');
   const { tmpdir } = process.getBuiltinModule('node:os');
-  const { join } = process.getBuiltinModule('node:path');
+  const { resolve } = process.getBuiltinModule('node:path');
   try {
-    return mkdtempSync(join(tmpdir(), prefix));
+    return mkdtempSync(resolve(tmpdir(), prefix));
   } catch (cause) {
     throw createTemporaryDirectoryError(cause);
   }

@@ -2,6 +2,7 @@ import { basename, join, sep } from 'node:path';
 import { type Environment, getMember, parseObject, UserError } from '../../base/common/index.ts';
 import { existsSync, readdirSync, relative, resolve } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
+import { joinPath } from '../../deploy/targets/cdk/settings.ts';
 import type { CdkSynthesis } from '../../deploy/targets/cdk/synthesize.ts';
 import { readText } from '../../deploy/targets/read-text.ts';
 import { openTargets, type StackTarget, type TargetOptions } from '../../deploy/targets/targets.ts';
@@ -341,8 +342,14 @@ function hasService(stacks: readonly StackTarget[]): boolean {
   );
 }
 
+/** `app` can name an assembly instead of a command. */
 function findOutputDirectory(directory: string): string {
   const file = join(directory, 'cdk.json');
-  const output = existsSync(file) && getMember(parseObject(readText(file, READ_HINT)), 'output');
-  return join(directory, typeof output === 'string' ? output : 'cdk.out');
+  const settings = existsSync(file) ? parseObject(readText(file, READ_HINT)) : undefined;
+  const [app, output] = ['app', 'output'].map((key) => {
+    const path = getMember(settings, key);
+    return typeof path === 'string' ? joinPath(directory, path) : undefined;
+  });
+  if (app !== undefined && existsSync(join(app, 'manifest.json'))) return app;
+  return output ?? join(directory, 'cdk.out');
 }
