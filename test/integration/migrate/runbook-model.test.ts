@@ -28,6 +28,7 @@ const SCRIPTS: { readonly [variant: string]: readonly Script[] } = {
     ['switch', 'down appRunner'],
     ['switch', 'switch-rollback 2'],
     ['', 'prepare 2; cert-request'],
+    ['', 'prepare 3; prepare-rollback 1'],
     ['adopt-validation', 'rebuild 4; rollback-rebuild'],
     ['ready', 'rollback-rebuild 22; rollback-rebuild'],
     ['ready', 'down ecs; switch unverified', 'no_healthy_target'],

@@ -25,8 +25,8 @@ export function readProgress(manifest: RebuildManifest, directory: string): Prog
       files.map(([subject, file]) => [subject, listMatches(manifest, directory, file)]),
     ),
     hasWorkerOffPlan: existsSync(join(directory, 'work/worker-off.json')),
-    checked: ['rebuild', 'new-host', 'start', 'taskdef-on', 'rollback-rebuild'].filter((id) =>
-      existsSync(join(directory, `work/${id}.json`)),
+    checked: ['prepare', 'rebuild', 'new-host', 'start', 'taskdef-on', 'rollback-rebuild'].filter(
+      (id) => existsSync(join(directory, `work/${id}.json`)),
     ),
   };
 }

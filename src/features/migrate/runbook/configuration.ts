@@ -19,7 +19,7 @@ export interface Progress {
   readonly matches: { readonly [Name in Subject]?: readonly string[] };
   /** The verification of the worker-on step reads this plan. */
   readonly hasWorkerOffPlan: boolean;
-  /** Of the phases that add to the rebuild root or delete it, those whose plan has passed its check. */
+  /** Of `prepare` and the phases that add to the rebuild root or delete it, those whose plan passed its check. */
   readonly checked?: readonly string[];
   /** The addresses of deleted resources without which Terraform cannot update the ECS service. */
   readonly deleted?: readonly string[];

@@ -217,6 +217,8 @@ function findRollbackStep(situation: Situation, emergency: Step | undefined): St
     return steps.find(({ id }) => dns[id]) ?? STOP_TASKS;
   const mustDeploy = canDeploy && !isWorkRestored && seen.revision !== off;
   const prepare = findConfigured(migration, seen, 'prepare');
+  // The log lacks a prepare step whose apply was interrupted.
+  const wasPrepared = 'cert-requested' in staged || Boolean(seen.checked?.includes('prepare'));
   const needs: Flags = {
     ...dns,
     'hand-over-rollback':
@@ -228,7 +230,7 @@ function findRollbackStep(situation: Situation, emergency: Step | undefined): St
       seen.hasCertificate || seen.hasService || isInterrupted(seen, 'rollback-rebuild'),
     'prepare-rollback': prepare.logged
       ? prepare.logged === 'prepare' || prepare.phase === 'prepare'
-      : prepare.phase === 'prepare' || (prepare.phase !== undefined && 'cert-requested' in staged),
+      : prepare.phase === 'prepare' || (prepare.phase !== undefined && wasPrepared),
   };
   return steps.find(({ id }) => needs[id]);
 }
