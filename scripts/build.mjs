@@ -44,10 +44,10 @@ await runStep('notices', [...bundledFileLists, 'scripts/build', 'data/NOTICE.txt
   writeNotices(NOTICES, bundledFileLists),
 );
 if (process.argv.includes('--tests')) {
+  const sources = ['test', 'scripts', 'editors/vscode/src'];
+  const outputs = sources.map((source) => `dist/lib/${source}`);
   // This project does not follow imports: `src` is compiled, and package types are slow to read.
-  await runStep('tests', ['test', 'scripts'], ['dist/lib/test', 'dist/lib/scripts'], () =>
-    compile('scripts/build/tsconfig.tests.json'),
-  );
+  await runStep('tests', sources, outputs, () => compile('scripts/build/tsconfig.tests.json'));
 }
 
 /** Runs a step whose `bundle` returns esbuild's metafile, and includes it in the notices. */

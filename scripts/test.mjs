@@ -20,7 +20,7 @@ import { divideIntoShards } from './test-shards.mjs';
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 /** Suites that need an external program. Their files share it, so they run one after another. */
-const EXTERNAL = /^test[/\\](cdk|ci|clients|docker|kubernetes|sam|browser|terraform)[/\\]/;
+const EXTERNAL = /^test[/\\](cdk|ci|clients|docker|editors|kubernetes|sam|browser|terraform)[/\\]/;
 
 const EXCEPT = '--except=';
 const SLOWEST_FILES_SHOWN = 10;

@@ -95,7 +95,7 @@ function listParents(path, root) {
 }
 
 /** Lists packages with identical texts together. */
-function formatNotices(notices) {
+export function formatNotices(notices) {
   const titlesByText = new Map();
   for (const { title, texts } of notices) {
     const text = texts.join(`\n\n${'-'.repeat(80)}\n\n`);
