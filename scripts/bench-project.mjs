@@ -1,13 +1,15 @@
-// Compares `check` with `deploy --ephemeral`, 50 stacks with 5, and `check --base` with `check`.
-// Run `node scripts/bench-project.mjs [runs]` after a build.
+// Compares `check` with `deploy --ephemeral`, large projects with small ones, and `check --base` with
+// `check`. Run `node scripts/bench-project.mjs [runs] [directory]` after a build. The directory holds
+// another build of this package, with which some commands are then compared.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const RUNS = Number(process.argv[2] ?? 7);
 const BIN = fileURLToPath(new URL('../bin/overcast-cfn.js', import.meta.url));
+const OTHER_BIN = process.argv[3] && resolve(process.argv[3], 'bin/overcast-cfn.js');
 const DEPLOY = ['--ephemeral', '--invent', '--runtime', 'simulation', '--progress', 'none'];
 const root = mkdtempSync(join(tmpdir(), 'overcast-bench-'));
 
@@ -59,6 +61,30 @@ function writeStacks(count) {
   write(`assembly-${count}/cdk.out/manifest.json`, { version: '36.0.0', artifacts });
 }
 
+/** Writes a root template with a nested stack for each service. */
+function writeNestedStacks(count) {
+  const Resources = {};
+  for (let index = 0; index < count; index++) {
+    const TemplateURL = `services/web${index}.json`;
+    write(`nested-${count}/${TemplateURL}`, createTemplate(`web${index}`));
+    Resources[`Web${index}`] = { Type: 'AWS::CloudFormation::Stack', Properties: { TemplateURL } };
+  }
+  write(`nested-${count}/root.json`, { Resources });
+}
+
+/** Writes services that import one cluster, so that all stacks are deployed in one account. */
+function writeLinkedStacks(count) {
+  for (let index = 0; index < count; index++) {
+    const { Task, Service } = createTemplate(`web${index}`).Resources;
+    Service.Properties.Cluster = { 'Fn::ImportValue': 'cluster' };
+    write(`linked-${count}/web${index}.json`, { Resources: { Task, Service } });
+  }
+  write(`linked-${count}/cluster.json`, {
+    Resources: { Cluster: { Type: 'AWS::ECS::Cluster' } },
+    Outputs: { Cluster: { Value: { Ref: 'Cluster' }, Export: { Name: 'cluster' } } },
+  });
+}
+
 /** Commits the stacks to a repository, and then changes the image of each, so that all are updated. */
 function writeRepository(count) {
   const directory = `repository-${count}`;
@@ -83,16 +109,60 @@ const COMMANDS = {
   'check, 5 stacks': ['check', 'assembly-5'],
   'check, 5 templates': ['check', 'templates-5'],
   'check, 50 templates': ['check', 'templates-50'],
+  'check, 500 templates': ['check', 'templates-500'],
+  'check, 10 nested stacks': ['check', 'nested-10'],
+  'check, 100 nested stacks': ['check', 'nested-100'],
+  'check, 10 linked stacks': ['check', 'linked-10'],
+  'check, 100 linked stacks': ['check', 'linked-100'],
   'check, repository of 1': ['check', 'repository-1'],
   'check --base, repository of 1': ['check', 'repository-1', '--base', 'HEAD'],
   'check, repository of 5': ['check', 'repository-5'],
   'check --base, repository of 5': ['check', 'repository-5', '--base', 'HEAD'],
 };
 
+/** Each ratio has a title, its two commands, the kind of time, and its limit. */
+const RATIOS = [
+  ['check / deploy, 1 template', 'check, 1 template', 'deploy, 1 template', 'wallMs', 1.2],
+  ['check / deploy, 5 stacks', 'check, 5 stacks', 'deploy, 5 stacks', 'wallMs', 1.2],
+  ['50 templates / 5', 'check, 50 templates', 'check, 5 templates', 'wallMs', 10],
+  ['500 templates / 50, CPU', 'check, 500 templates', 'check, 50 templates', 'cpuMs', 10],
+  [
+    '100 nested stacks / 10, CPU',
+    'check, 100 nested stacks',
+    'check, 10 nested stacks',
+    'cpuMs',
+    10,
+  ],
+  [
+    '100 linked stacks / 10, CPU',
+    'check, 100 linked stacks',
+    'check, 10 linked stacks',
+    'cpuMs',
+    10,
+  ],
+  ...[1, 5].map((count) => [
+    `check --base / check, repository of ${count}, CPU`,
+    `check --base, repository of ${count}`,
+    `check, repository of ${count}`,
+    'cpuMs',
+    2.2,
+  ]),
+];
+
+/** The commands that the other build also runs. */
+const COMPARED = OTHER_BIN
+  ? [
+      'deploy, 1 template',
+      'check, 500 templates',
+      'check, 100 nested stacks',
+      'check, 100 linked stacks',
+    ]
+  : [];
+
 /** The last line of `times` has the CPU time of the shell's children, which includes that of Git. */
-function measure(args) {
+function measure({ bin, args }) {
   const startedAt = performance.now();
-  const shell = ['-c', '"$@" > /dev/null && times', 'bash', process.execPath, BIN, ...args];
+  const shell = ['-c', '"$@" > /dev/null && times', 'bash', process.execPath, bin, ...args];
   const output = execFileSync('bash', shell, { cwd: root, stdio: 'pipe', encoding: 'utf8' });
   const wallMs = performance.now() - startedAt;
   const [userMs, systemMs] = [...output.matchAll(/(\d+)m(\d+)[.,](\d{3})s/g)]
@@ -101,34 +171,49 @@ function measure(args) {
   return { wallMs, cpuMs: userMs + systemMs };
 }
 
-try {
-  for (const count of [1, 5, 50]) writeStacks(count);
-  for (const count of [1, 5]) writeRepository(count);
-  const commands = Object.values(COMMANDS);
+const formatRow = (title, text) => `${title.padEnd(48)} ${text}`;
+const formatMs = (ms) => `${ms.toFixed(0).padStart(7)} ms`;
+const formatRatio = (ratio) => ratio.toFixed(2).padStart(7);
+const toOtherTitle = (title) => `${title}, other build`;
+
+/** Runs the commands in turns, and returns their median times by title. */
+function measureAll() {
+  const commands = Object.entries(COMMANDS).flatMap(([title, args]) => [
+    { title, bin: BIN, args },
+    ...(COMPARED.includes(title) ? [{ title: toOtherTitle(title), bin: OTHER_BIN, args }] : []),
+  ]);
   commands.forEach(measure); // Fills the code cache.
   const runs = Array.from({ length: RUNS }, () => commands.map(measure));
-  const [wall, cpu] = ['wallMs', 'cpuMs'].map((field) =>
-    commands.map(
-      (_, index) =>
-        runs.map((run) => run[index][field]).sort((a, b) => a - b)[Math.floor(RUNS / 2)],
-    ),
+  const getMedian = (index, field) =>
+    runs.map((run) => run[index][field]).sort((a, b) => a - b)[Math.floor(RUNS / 2)];
+  return new Map(
+    commands.map(({ title }, index) => [
+      title,
+      { wallMs: getMedian(index, 'wallMs'), cpuMs: getMedian(index, 'cpuMs') },
+    ]),
   );
-  const format = (ms) => `${ms.toFixed(0).padStart(7)} ms`;
-  for (const [index, title] of Object.keys(COMMANDS).entries())
-    console.log(`${title.padEnd(44)} ${format(wall[index])} ${format(cpu[index])} CPU`);
-  const [deployOne, checkOne, deployFive, checkFive, five, fifty] = wall;
-  const [headOne, baseOne, headFive, baseFive] = cpu.slice(-4);
-  const limits = [
-    ['check / deploy, 1 template', checkOne / deployOne, 1.2],
-    ['check / deploy, 5 stacks', checkFive / deployFive, 1.2],
-    ['50 templates / 5 templates', fifty / five, 10],
-    ['check --base / check, 1 template, CPU', baseOne / headOne, 2.2],
-    ['check --base / check, 5 templates, CPU', baseFive / headFive, 2.2],
-  ];
-  for (const [title, value, limit] of limits) {
-    const mark = value > limit ? '  EXCEEDED' : '';
-    console.log(`${title.padEnd(44)} ${value.toFixed(2).padStart(7)} (at most ${limit})${mark}`);
-    if (value > limit) process.exitCode = 1;
+}
+
+try {
+  for (const count of [1, 5, 50, 500]) writeStacks(count);
+  for (const count of [1, 5]) writeRepository(count);
+  for (const count of [10, 100]) writeNestedStacks(count);
+  for (const count of [10, 100]) writeLinkedStacks(count);
+  const times = measureAll();
+  const divide = (title, other, field) => times.get(title)[field] / times.get(other)[field];
+  for (const [title, { wallMs, cpuMs }] of times)
+    console.log(formatRow(title, `${formatMs(wallMs)} ${formatMs(cpuMs)} CPU`));
+  for (const [title, command, other, field, limit] of RATIOS) {
+    const ratio = divide(command, other, field);
+    const mark = ratio > limit ? '  EXCEEDED' : '';
+    console.log(formatRow(title, `${formatRatio(ratio)} (at most ${limit})${mark}`));
+    if (ratio > limit) process.exitCode = 1;
+  }
+  for (const title of COMPARED) {
+    const [wall, cpu] = ['wallMs', 'cpuMs'].map((field) =>
+      formatRatio(divide(title, toOtherTitle(title), field)),
+    );
+    console.log(formatRow(`${title} / other build`, `${wall}    ${cpu}    CPU`));
   }
 } finally {
   rmSync(root, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 import { FARGATE_PROVIDERS } from '../../aws/ecs/index.ts';
-import { filterObjects, type JsonObject, type Path } from '../../base/common/index.ts';
+import { filterObjects, type JsonObject, memoize, type Path } from '../../base/common/index.ts';
 import {
   type ContainerInference,
   createVariableReader,
@@ -27,8 +27,25 @@ export interface InferredContainer extends ContainerInference {
   readonly isRequired: boolean;
 }
 
+/** By the resources of a lint pass, whose rules all ask about the same task definitions. */
+const inferrers = new WeakMap<
+  LintContext['resources'],
+  (definition: LintResource) => readonly InferredContainer[]
+>();
+
 /** Leaves out containers whose behavior is known from a scenario or from running them. */
 export function listInferredContainers(
+  definition: LintResource,
+  context: LintContext,
+): readonly InferredContainer[] {
+  const infer =
+    inferrers.get(context.resources) ??
+    memoize((one: LintResource) => inferDefinition(one, context));
+  inferrers.set(context.resources, infer);
+  return infer(definition);
+}
+
+function inferDefinition(
   definition: LintResource,
   { profiles, isImageDescribed, runsContainers, model, resources }: LintContext,
 ): readonly InferredContainer[] {

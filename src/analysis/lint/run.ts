@@ -1,4 +1,4 @@
-import { isObject, type JsonObject, type LogicalId } from '../../base/common/index.ts';
+import { isObject, type JsonObject, type LogicalId, memoize } from '../../base/common/index.ts';
 import { getPolicy, type RawFinding, toFindingTarget } from '../../base/findings/index.ts';
 import {
   containsNewName,
@@ -24,13 +24,27 @@ import type { LintInput, LintPass, LintProblem, LintRule } from './rule.ts';
 
 export function runLintPass(pass: LintPass, input: LintInput): readonly RawFinding[] {
   const rules = LINT_RULES.filter(({ appliesOn }) => appliesOn.includes(pass));
-  return rules.flatMap((rule) => runLintRule(rule, { ...input, pass }));
+  const shared = { ...input, pass };
+  const listResources = createResourceLister(input);
+  return rules.flatMap((rule) =>
+    runLintRule(rule, shared, listResources(rule.expandsExpress === true)),
+  );
 }
 
-export function runLintRule(rule: LintRule, input: LintInput): readonly RawFinding[] {
+/** The rules of a pass get the same arrays, so that they can share what they derive from them. */
+function createResourceLister({ model }: LintInput) {
+  const declared = Object.values(model.resources);
+  return memoize((isExpanded: boolean) =>
+    isExpanded ? expandExpressServices(declared) : declared,
+  );
+}
+
+export function runLintRule(
+  rule: LintRule,
+  input: LintInput,
+  resources = createResourceLister(input)(rule.expandsExpress === true),
+): readonly RawFinding[] {
   const { resourceTypes } = rule;
-  const declared = Object.values(input.model.resources);
-  const resources = rule.expandsExpress ? expandExpressServices(declared) : declared;
   const targets = resourceTypes === 'any' ? resources : filterByType(resources, ...resourceTypes);
   if (resourceTypes !== 'any' && targets.length === 0) return [];
   const context = { checked: [], isNew: () => true, ...input, resources, targets };

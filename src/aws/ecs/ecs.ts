@@ -135,8 +135,13 @@ export function createEcs(context: EcsContext): Ecs {
     const service = state.services[arn];
     return service?.status === 'INACTIVE' ? undefined : service;
   };
+  let api: EcsApi | undefined;
   const ecs: Ecs = {
-    api: createEcsApi(context),
+    // Most callers use only the methods below, and binding every operation is costly.
+    get api() {
+      api ??= createEcsApi(context);
+      return api;
+    },
     createCluster: (request) => createCluster(context, request),
     deleteCluster: (name) => {
       deleteCluster(context, name);

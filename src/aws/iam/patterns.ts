@@ -32,10 +32,15 @@ const WILDCARD = /[*?]/;
 export function matchPolicyPattern(pattern: string, text: string): PolicyMatch {
   const answer = matchText(pattern, text);
   if (answer !== 'no') return answer;
+  if (!hasDefaultEnvironment(pattern) && !hasDefaultEnvironment(text)) return 'no';
   const own = substituteEnvironment(pattern, text);
   // A region on its own is a literal of the policy, even if it is the default one.
   const placed = pattern === DEFAULT_REGION ? pattern : substituteEnvironment(text, pattern);
   return matchText(placed, own) === 'no' ? 'no' : 'maybe';
+}
+
+function hasDefaultEnvironment(text: string): boolean {
+  return text === DEFAULT_REGION || text.includes(DEFAULT_ACCOUNT);
 }
 
 const ACCOUNT = /^\d{12}$/;

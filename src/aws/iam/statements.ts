@@ -53,8 +53,10 @@ function matchStatement(
   statement: JsonObject,
   { action, resources, context }: AccessRequest,
 ): PolicyMatch {
+  const forAction = matchElement(statement, 'Action', [action], context);
+  if (forAction === 'no') return 'no';
   return matchAll([
-    matchElement(statement, 'Action', [action], context),
+    forAction,
     matchElement(statement, 'Resource', resources, context),
     evaluatePolicyCondition(statement['Condition'], context),
   ]);
@@ -69,15 +71,17 @@ function matchElement(
 ): PolicyMatch {
   const isAction = element === 'Action'; // Actions are case-insensitive.
   const normalize = (text: string) => (isAction ? text.toLowerCase() : text);
-  const { [element]: included, [`Not${element}`]: excluded } = statement;
+  const included = statement[element];
+  const excluded = statement[isAction ? 'NotAction' : 'NotResource'];
   if (included === undefined && excluded === undefined) return 'yes';
-  const answer = matchAny(
-    toPolicyValues(included ?? excluded)
-      .flatMap((pattern) => substituteTags(pattern, context) ?? [])
-      .flatMap((pattern) =>
-        values.map((text) => matchPolicyPattern(normalize(pattern), normalize(text))),
-      ),
-  );
+  const answers: PolicyMatch[] = [];
+  for (const written of toPolicyValues(included ?? excluded)) {
+    const pattern = substituteTags(written, context);
+    if (pattern === null) continue;
+    for (const text of values)
+      answers.push(matchPolicyPattern(normalize(pattern), normalize(text)));
+  }
+  const answer = matchAny(answers);
   return included === undefined ? negateMatch(answer) : answer;
 }
 

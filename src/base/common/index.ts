@@ -76,6 +76,7 @@ export {
 } from './json.ts';
 export { createLimiter, type Limiter } from './limiter.ts';
 export { escapeLogCommands } from './log-commands.ts';
+export { memoize, memoizeWeakly } from './memoize.ts';
 export type { NetworkHop } from './network-hop.ts';
 export {
   describeOrigin,

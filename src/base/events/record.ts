@@ -1,5 +1,6 @@
 import type { EpochMs, ServiceArn, StackId, TaskId } from '../common/index.ts';
-import type { AssumptionEvent, RecordedEvent, ServiceEvent, TaskStoppedEvent } from './event.ts';
+import type { RecordedEvent, ServiceEvent, TaskStoppedEvent } from './event.ts';
+import { hasAssumption, listRecordedEvents } from './record-index.ts';
 
 /**
  * The append-only event log of one stack operation, as plain data.
@@ -29,7 +30,7 @@ export function createRecord(): EventRecord {
 }
 
 export function append(record: EventRecord, event: RecordedEvent): void {
-  if (event.type === 'assumption' && hasAssumption(record, event)) return;
+  if (event.type === 'assumption' && hasAssumption(record, event.text)) return;
   record.appended += 1;
   if (event.type !== 'ecs-service' && event.type !== 'ecs-task-stopped') {
     record.entries.push(event);
@@ -49,22 +50,15 @@ export function append(record: EventRecord, event: RecordedEvent): void {
     record.entries.push(createRepeatedEvent(event, fold.count, event.atMs));
 }
 
-function hasAssumption({ entries }: EventRecord, { text }: AssumptionEvent): boolean {
-  return entries.some((event) => event.type === 'assumption' && event.text === text);
-}
-
 /** Returns a resource's physical ID at the time of its failure, which may have changed since. */
 export function findFailedPhysicalId(
-  { entries }: EventRecord,
+  record: EventRecord,
   stackId: StackId,
   logicalId: string,
 ): string | undefined {
-  const failed = entries.find(
+  const failed = listRecordedEvents(record, stackId).find(
     (event) =>
-      event.type === 'stack-resource' &&
-      event.stackId === stackId &&
-      event.logicalId === logicalId &&
-      event.cause !== undefined,
+      event.type === 'stack-resource' && event.logicalId === logicalId && event.cause !== undefined,
   );
   return failed?.type === 'stack-resource' ? failed.physicalId : undefined;
 }

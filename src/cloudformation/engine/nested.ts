@@ -15,7 +15,20 @@ function listChildren({ stacks }: EngineState, { stackId }: Stack): readonly Sta
 
 /** Returns a stack and all its descendants, parents first. */
 export function listStackTree(state: EngineState, stack: Stack): readonly Stack[] {
-  return [stack, ...listChildren(state, stack).flatMap((nested) => listStackTree(state, nested))];
+  const children = new Map<StackId, Stack[]>();
+  for (const nested of Object.values(state.stacks)) {
+    if (nested.parentId === undefined) continue;
+    const siblings = children.get(nested.parentId) ?? [];
+    children.set(nested.parentId, siblings);
+    siblings.push(nested);
+  }
+  const tree: Stack[] = [];
+  const visit = (member: Stack): void => {
+    tree.push(member);
+    children.get(member.stackId)?.forEach(visit);
+  };
+  visit(stack);
+  return tree;
 }
 
 /** Links imported stacks to their new parent (CloudFormation rule C11). */

@@ -73,7 +73,8 @@ export async function deployStacks(
   await followAll(context, done, runner);
   if (context.request.remove) context.beforeRemoval?.();
   const outcomes = context.request.remove ? await removeAll(context, done, runner) : done;
-  for (const { world } of outcomes) context.tx.session(world.kind).commit();
+  for (const kind of new Set(outcomes.map(({ world }) => world.kind)))
+    context.tx.session(kind).commit();
   const kind = outcomes.find(({ world }) => isRealTime(world))?.world.kind;
   return addConnectionLoss(outcomes, runner.lost, kind);
 }

@@ -19,6 +19,7 @@ import {
   findEssentialExit,
   findFailedPhysicalId,
   type InstancesStartedEvent,
+  listRecordedEvents,
   omitEarlierTasks,
   type RecordedEvent,
   type ServiceEndedEvent,
@@ -197,23 +198,20 @@ export function mapLogicalIds(
   subject: Stack,
 ): ReadonlyMap<string, string> {
   const stacks = Object.values(engine.stacks).filter(({ stackId }) => stackId !== subject.stackId);
-  return new Map(
-    [...stacks, subject].flatMap((stack) =>
-      // A resource that was replaced and rolled back has had two physical IDs.
-      sortOwnersLast([
-        ...Object.values(stack.resources),
-        ...snapshotResources(stack, record),
-      ]).flatMap(({ logicalId, physicalId }) => {
-        if (physicalId === null || physicalId.length < MIN_PHYSICAL_ID_LENGTH) return [];
-        const name = stack === subject ? logicalId : `${stack.stackName}/${logicalId}`;
-        // Messages name a secret by the last part of its ARN.
-        const secret = /^arn:[^:]*:secretsmanager:.*:secret:(.+)$/.exec(physicalId)?.[1];
-        return [physicalId, ...(secret === undefined ? [] : [secret])].map(
-          (id) => [id, name] as const,
-        );
-      }),
-    ),
-  );
+  const names = new Map<string, string>();
+  for (const stack of [...stacks, subject]) {
+    // A resource that was replaced and rolled back has had two physical IDs.
+    const resources = [...Object.values(stack.resources), ...snapshotResources(stack, record)];
+    for (const { logicalId, physicalId } of sortOwnersLast(resources)) {
+      if (physicalId === null || physicalId.length < MIN_PHYSICAL_ID_LENGTH) continue;
+      const name = stack === subject ? logicalId : `${stack.stackName}/${logicalId}`;
+      names.set(physicalId, name);
+      // Messages name a secret by the last part of its ARN.
+      const secret = /^arn:[^:]*:secretsmanager:.*:secret:(.+)$/.exec(physicalId)?.[1];
+      if (secret !== undefined) names.set(secret, name);
+    }
+  }
+  return names;
 }
 
 /** A `BucketPolicy` shares its physical ID with its bucket. The owner has the shorter type name. */
@@ -227,12 +225,12 @@ function sortOwnersLast(snapshots: readonly ResourceSnapshot[]): readonly Resour
  */
 export function snapshotResources(
   { stackId, resources }: Stack,
-  { entries }: EventRecord,
+  record: EventRecord,
 ): readonly ResourceSnapshot[] {
   const ids = new Map<string, string>();
   const changed = new Map<string, ResourceSnapshot>();
-  for (const event of entries) {
-    if (event.type !== 'stack-resource' || event.stackId !== stackId) continue;
+  for (const event of listRecordedEvents(record, stackId)) {
+    if (event.type !== 'stack-resource') continue;
     if (event.physicalId !== '' && !ids.has(event.logicalId)) {
       ids.set(event.logicalId, event.physicalId);
     }

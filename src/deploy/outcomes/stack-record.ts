@@ -1,5 +1,10 @@
 import type { StackId } from '../../base/common/index.ts';
-import type { EventRecord, RecordedEvent, ResourceEvent } from '../../base/events/index.ts';
+import {
+  type EventRecord,
+  listRecordedEvents,
+  type RecordedEvent,
+  type ResourceEvent,
+} from '../../base/events/index.ts';
 import type { Stack, StackResource } from '../../cloudformation/engine/index.ts';
 import type { StackModel } from '../../input/language/index.ts';
 
@@ -49,10 +54,10 @@ function listForeignResources(
  * Returns the stack as an operation saw it: with the model it tried to deploy, and with the
  * resources that a rollback has since removed.
  */
-export function toReportedStack(stack: Stack, model: StackModel, { entries }: EventRecord): Stack {
+export function toReportedStack(stack: Stack, model: StackModel, record: EventRecord): Stack {
   const removed: { [logicalId: string]: StackResource } = {};
-  for (const event of entries) {
-    if (event.type !== 'stack-resource' || event.stackId !== stack.stackId) continue;
+  for (const event of listRecordedEvents(record, stack.stackId)) {
+    if (event.type !== 'stack-resource') continue;
     if (stack.resources[event.logicalId] === undefined)
       removed[event.logicalId] = toLastKnownResource(event);
   }

@@ -1,6 +1,6 @@
 import { createNotSimulatedFinding } from '../../analysis/diagnosis/index.ts';
 import { assertDefined, type OperationId, type StackId } from '../../base/common/index.ts';
-import { createRecord, type EventRecord } from '../../base/events/index.ts';
+import { createRecord, type EventRecord, listRecordedEvents } from '../../base/events/index.ts';
 import { assignToStack, type Finding } from '../../base/findings/index.ts';
 import {
   listStackTree,
@@ -38,7 +38,7 @@ export interface StackMember {
 export function listRecordedMembers(world: World, stack: Stack): readonly StackMember[] {
   const { record, engine } = world;
   const isRecorded = ({ stackId }: Stack) =>
-    record.entries.some((event) => event.type === 'stack' && event.stackId === stackId);
+    listRecordedEvents(record, stackId).some(({ type }) => type === 'stack');
   const all = listStackTree(engine, stack)
     .slice(1)
     .filter(isRecorded)
@@ -159,31 +159,28 @@ export function buildMemberOutcome(
 
 /** Whether a service stabilized but its containers keep exiting because of a local problem. */
 function exitsForLocalProblem(world: World, stack: Stack): boolean {
-  const recorded = world.record.entries.flatMap((event) =>
-    event.type === 'only-here' ? [event.service] : [],
-  );
+  const recorded = world.record.entries
+    .filter((event) => event.type === 'only-here')
+    .map(({ service }) => service);
   if (recorded.length === 0) return false;
   return getCurrentServices(world, stack).some(
     (view) => recorded.includes(view.serviceArn) && isStillFailing(view),
   );
 }
 
-function listRecordedOperations(
-  { entries }: EventRecord,
-  { stackId, operation, operations }: Stack,
-) {
+function listRecordedOperations(record: EventRecord, { stackId, operation, operations }: Stack) {
   const recorded = new Set(
-    entries.flatMap((event) =>
-      event.type === 'stack' && event.stackId === stackId ? [event.operationId] : [],
+    listRecordedEvents(record, stackId).flatMap((event) =>
+      event.type === 'stack' ? [event.operationId] : [],
     ),
   );
   const all = operation === null ? operations : [...operations, operation];
   return all.filter(({ id }) => recorded.has(id));
 }
 
-function countRecordedResources({ entries }: EventRecord, { stackId }: Stack): number {
-  const ids = entries.flatMap((event) =>
-    event.type === 'stack-resource' && event.stackId === stackId ? [event.logicalId] : [],
+function countRecordedResources(record: EventRecord, { stackId }: Stack): number {
+  const ids = listRecordedEvents(record, stackId).flatMap((event) =>
+    event.type === 'stack-resource' ? [event.logicalId] : [],
   );
   return new Set(ids).size;
 }

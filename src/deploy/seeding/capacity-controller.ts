@@ -4,7 +4,12 @@ import {
   stepAutoScaling,
 } from '../../aws/autoscaling/index.ts';
 import { trackClusterInstances, untrackClusterInstances } from '../../aws/ecs/index.ts';
-import { type EnvironmentKey, type EpochMs, toEnvironmentKey } from '../../base/common/index.ts';
+import {
+  type EnvironmentKey,
+  type EpochMs,
+  memoize,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
@@ -13,7 +18,7 @@ import { createEcsContext, type World } from '../../runtime/world/index.ts';
 import { ensureEnvironment } from '../workspace/environments.ts';
 import {
   describeUnknownInstances,
-  describeUnknownRegistration,
+  describeUnknownRegistrations,
   getFleetFacts,
   startsContainerInstances,
 } from './launch-facts.ts';
@@ -24,13 +29,16 @@ import {
  * Other stacks' clusters are assumed to have unlimited capacity.
  */
 export function createCapacityController(world: World): Controller {
-  const visited = new Set<string>();
+  const memory: Memory = {
+    getVisited: memoize(() => new Set<string>()),
+    unknownInstances: new WeakMap(),
+  };
   const keys = Object.keys(world.accounts) as EnvironmentKey[];
   const contexts = keys.map((key) => createScalingContext(world, key));
   return {
     step() {
       for (const context of contexts) stepAutoScaling(context);
-      for (const key of keys) classifyClusters(world, key, visited);
+      for (const key of keys) classifyClusters(world, key, memory);
     },
     nextDueMs() {
       const due = contexts.flatMap(({ state }) => getAutoScalingDueMs(state, world.nowMs) ?? []);
@@ -49,54 +57,75 @@ function createScalingContext(world: World, key: EnvironmentKey): AutoScalingCon
   };
 }
 
-/** @param visited - Skips a cluster until the active stacks or the number of fleets change */
-function classifyClusters(world: World, key: EnvironmentKey, visited: Set<string>): void {
+/** What the controller keeps between rounds. */
+interface Memory {
+  /** Returns what has been classified under these conditions. */
+  getVisited(conditions: string): Set<string>;
+  /** Finding nested templates reads files, so it happens once for each version of a stack. */
+  readonly unknownInstances: WeakMap<Stack['model'], string | undefined>;
+}
+
+/** Classifies a cluster again when the active stacks or the number of fleets change. */
+function classifyClusters(world: World, key: EnvironmentKey, memory: Memory): void {
   const { ecs, autoscaling } = ensureEnvironment(world, key);
   if (!ecs.assumesInstances) return; // The scenario lists the instances.
   const fleets = Object.values(autoscaling.fleets);
   // Another stack affects a cluster only through a fleet that could join any cluster.
   const isShared = fleets.some(({ registration }) => registration.type === 'unknown');
-  if (isShared) assumeFleetJoins(world, key, visited);
+  if (isShared) assumeFleetJoins(world, key, memory.getVisited(key));
+  const getVisited = memoize((activity: string) =>
+    memory.getVisited(`${fleets.length} ${activity}`),
+  );
+  const getTreeFacts = memoize((root: Stack) => readTreeFacts(world, key, root, memory));
   for (const { name, root, activity } of listOwnedClusters(world, key, isShared)) {
-    const { arn, status, assumed } = ecs.clusters[name] ?? {};
-    const cacheKey = `${arn} ${fleets.length} ${activity}`;
-    if (assumed || status !== 'ACTIVE' || visited.has(cacheKey)) continue;
-    visited.add(cacheKey);
-    const isOwn = startsContainerInstances(world, root);
-    const isServed = world.stackCalls?.[root.stackId] !== undefined;
-    const isEmpty =
-      isServed || isCreatingServices(world, root) || ecs.instances[name]?.length === 0;
-    if (!isOwn && !isEmpty) continue;
-    const hasKnownFleets = fleets.length > 0;
-    const why = isOwn
-      ? describeUnknownFleet(world, key, root)
-      : (describeUnknownFleet(world, key) ??
-        describeUnknownInstances(world, root) ??
-        (hasKnownFleets ? undefined : describeUnknownRegistration(world, root, name)));
+    const cluster = ecs.clusters[name];
+    const visited = getVisited(activity);
+    if (cluster?.status !== 'ACTIVE' || cluster.assumed || visited.has(cluster.arn)) continue;
+    visited.add(cluster.arn);
+    const { isOwn, isEmpty, unknownSource, registrations } = getTreeFacts(root);
+    if (!isOwn && !isEmpty && ecs.instances[name]?.length !== 0) continue;
+    const why = unknownSource ?? (isOwn || fleets.length > 0 ? undefined : registrations.get(name));
     if (why === undefined) trackClusterInstances(createEcsContext(world, key), name);
     else assumeCapacity(world, key, name, why);
   }
 }
 
+/** Reads what applies to all clusters of a stack tree. */
+function readTreeFacts(world: World, key: EnvironmentKey, root: Stack, memory: Memory) {
+  const family = listStackTree(world.engine, root);
+  const isOwn = startsContainerInstances(family);
+  const describeInstances = (stack: Stack) => {
+    if (!memory.unknownInstances.has(stack.model))
+      memory.unknownInstances.set(stack.model, describeUnknownInstances(world, stack));
+    return memory.unknownInstances.get(stack.model);
+  };
+  return {
+    isOwn,
+    // Nothing outside the stack can have registered instances in a new cluster.
+    isEmpty:
+      world.stackCalls?.[root.stackId] !== undefined ||
+      (root.operation?.kind === 'CREATE' && family.some(declaresService)),
+    unknownSource: isOwn
+      ? describeUnknownFleet(world, key, family)
+      : (describeUnknownFleet(world, key) ??
+        family.map(describeInstances).find((why) => why !== undefined)),
+    registrations: describeUnknownRegistrations(family),
+  };
+}
+
 /** A fleet whose cluster is unknown may join an empty cluster that CreateCluster made. */
 function assumeFleetJoins(world: World, key: EnvironmentKey, visited: Set<string>): void {
   const why = describeUnknownFleet(world, key);
-  if (why === undefined || visited.has(`${key} ${why}`)) return;
-  visited.add(`${key} ${why}`);
+  if (why === undefined || visited.has(why)) return;
+  visited.add(why);
   const owned = new Set(listOwnedClusters(world, key, true).map(({ name }) => name));
   for (const [name, instances] of Object.entries(ensureEnvironment(world, key).ecs.instances)) {
     if (instances.length === 0 && !owned.has(name)) assumeCapacity(world, key, name, why);
   }
 }
 
-/** If so, nothing outside the stack can have registered instances in its new cluster. */
-function isCreatingServices({ engine }: World, root: Stack): boolean {
-  return (
-    root.operation?.kind === 'CREATE' &&
-    listStackTree(engine, root).some(({ model }) =>
-      Object.values(model.resources).some(({ type }) => type === 'AWS::ECS::Service'),
-    )
-  );
+function declaresService({ model }: Stack): boolean {
+  return Object.values(model.resources).some(({ type }) => type === 'AWS::ECS::Service');
 }
 
 interface OwnedCluster {
@@ -138,9 +167,13 @@ function hasNestedStacks({ resources }: Stack): boolean {
   return Object.values(resources).some(({ type }) => type === NESTED_STACK);
 }
 
-/** Explains why it is unknown which cluster a fleet joins. Without `root`, checks all stacks. */
-function describeUnknownFleet(world: World, key: EnvironmentKey, root?: Stack): string | undefined {
-  const own = root && listPhysicalIds(world, root);
+/** Explains why it is unknown which cluster a fleet joins. Without `family`, checks all stacks. */
+function describeUnknownFleet(
+  world: World,
+  key: EnvironmentKey,
+  family?: readonly Stack[],
+): string | undefined {
+  const own = family && listPhysicalIds(family);
   const { fleets } = ensureEnvironment(world, key).autoscaling;
   const unknown = Object.values(fleets).find(
     ({ name, registration }) => registration.type === 'unknown' && own?.has(name) !== false,
@@ -150,8 +183,8 @@ function describeUnknownFleet(world: World, key: EnvironmentKey, root?: Stack): 
     : undefined;
 }
 
-function listPhysicalIds({ engine }: World, root: Stack): ReadonlySet<string | null> {
-  const resources = listStackTree(engine, root).flatMap((stack) => Object.values(stack.resources));
+function listPhysicalIds(family: readonly Stack[]): ReadonlySet<string | null> {
+  const resources = family.flatMap((stack) => Object.values(stack.resources));
   return new Set(resources.map(({ physicalId }) => physicalId));
 }
 

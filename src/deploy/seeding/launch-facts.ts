@@ -13,6 +13,7 @@ import {
   resolve,
 } from '../../input/language/index.ts';
 import { findDeployedActor, getStackSettings, type World } from '../../runtime/world/index.ts';
+import type { TemplateFiles } from '../targets/included-files.ts';
 import {
   assumeNestedTemplate,
   findNestedTemplate,
@@ -90,58 +91,54 @@ function findScriptAssociation({ engine }: World, stack: Stack): string | undefi
 
 const UNSIMULATED_FLEETS = /^AWS::EC2::(EC2|Spot)Fleet$/;
 
-/** Explains how instances that are not simulated could join the stack's clusters, if they could. */
+/** Explains how instances that a stack declares and that are not simulated could join a cluster. */
 export function describeUnknownInstances(world: World, stack: Stack): string | undefined {
-  return listStackTree(world.engine, stack)
-    .flatMap((member) =>
-      Object.values(member.model.resources).map((resource) => ({ member, resource })),
-    )
-    .map(({ member, resource: { logicalId, type, properties } }) => {
-      const { TemplateURL: url, AutoScalingGroupProvider: provider } = properties;
-      const files = getTemplateFiles(world, member);
-      const isAvailable =
-        typeof url === 'string' &&
-        (findNestedTemplate(url, files) ??
-          assumeNestedTemplate(toTemplateReference(properties, member.model), files));
-      if (type === NESTED_STACK && !isAvailable)
-        return `the template of ${logicalId} is not available locally`;
-      const isOutside = typeof getMember(provider, 'AutoScalingGroupArn') === 'string';
-      if (isOutside) return `the Auto Scaling group of ${logicalId} is outside the stack`;
-      return UNSIMULATED_FLEETS.test(type)
-        ? `the instances of ${logicalId} are not simulated`
-        : undefined;
-    })
-    .find((why) => why !== undefined);
+  const { model } = stack;
+  let files: TemplateFiles | undefined;
+  const isAvailable = (properties: JsonObject) => {
+    const url = properties['TemplateURL'];
+    if (typeof url !== 'string') return false;
+    files ??= getTemplateFiles(world, stack);
+    return (
+      findNestedTemplate(url, files) ??
+      assumeNestedTemplate(toTemplateReference(properties, model), files)
+    );
+  };
+  for (const { logicalId, type, properties } of Object.values(model.resources)) {
+    if (type === NESTED_STACK && !isAvailable(properties))
+      return `the template of ${logicalId} is not available locally`;
+    const group = getMember(properties['AutoScalingGroupProvider'], 'AutoScalingGroupArn');
+    if (typeof group === 'string')
+      return `the Auto Scaling group of ${logicalId} is outside the stack`;
+    if (UNSIMULATED_FLEETS.test(type)) return `the instances of ${logicalId} are not simulated`;
+  }
+  return undefined;
 }
 
 /**
- * Explains how something could register instances in a cluster of a stack that has no recognizable
- * container instances. That requires the name of the cluster, which is usually generated.
+ * Explains, by cluster name, how something could register instances in a stack tree that has no
+ * recognizable container instances. That requires the name, which is usually generated.
  */
-export function describeUnknownRegistration(
-  world: World,
-  root: Stack,
-  cluster: string,
-): string | undefined {
-  const family = listStackTree(world.engine, root);
+export function describeUnknownRegistrations(
+  family: readonly Stack[],
+): ReadonlyMap<string | null, string> {
+  const reasons = new Map<string | null, string>();
   if (!family.some(({ model }) => Object.values(model.resources).some(mayUseInstances)))
-    return undefined;
-  return family
-    .map((stack) => {
-      const owner = Object.values(stack.resources).find(
-        ({ type, physicalId }) => type === 'AWS::ECS::Cluster' && physicalId === cluster,
-      );
-      if (owner === undefined) return undefined;
-      const launcher = Object.values(stack.model.resources).find(
+    return reasons;
+  for (const { resources, model } of family) {
+    for (const { type, logicalId, physicalId } of Object.values(resources)) {
+      if (type !== 'AWS::ECS::Cluster' || reasons.has(physicalId)) continue;
+      const launcher = Object.values(model.resources).find(
         ({ type, dependsOn }) =>
-          (LAUNCH_TYPES.test(type) || isCustomType(type)) && dependsOn.includes(owner.logicalId),
+          (LAUNCH_TYPES.test(type) || isCustomType(type)) && dependsOn.includes(logicalId),
       );
-      if (launcher !== undefined) return `${launcher.logicalId} may register instances`;
-      const isNamed =
-        stack.model.resources[owner.logicalId]?.properties['ClusterName'] !== undefined;
-      return isNamed ? 'instances outside the template can join it by name' : undefined;
-    })
-    .find((why) => why !== undefined);
+      if (launcher !== undefined)
+        reasons.set(physicalId, `${launcher.logicalId} may register instances`);
+      else if (model.resources[logicalId]?.properties['ClusterName'] !== undefined)
+        reasons.set(physicalId, 'instances outside the template can join it by name');
+    }
+  }
+  return reasons;
 }
 
 function mayUseInstances({ type, properties }: ResourceModel): boolean {
@@ -149,9 +146,8 @@ function mayUseInstances({ type, properties }: ResourceModel): boolean {
   return type === 'AWS::ECS::Service' && !JSON.stringify(capacity).includes('FARGATE');
 }
 
-/** Whether the stack or its nested stacks declare ECS instances, all of which are simulated. */
-export function startsContainerInstances({ engine }: World, stack: Stack): boolean {
-  const family = listStackTree(engine, stack);
+/** Whether a stack tree declares ECS instances, all of which are simulated. */
+export function startsContainerInstances(family: readonly Stack[]): boolean {
   const types = family.flatMap(({ model }) => Object.values(model.resources));
   if (types.some(({ type }) => UNSIMULATED_FLEETS.test(type))) return false;
   return family.some(

@@ -163,7 +163,8 @@ function omitTemplates(
   enclosing: readonly Pick<Stack, 'model'>[],
 ): readonly string[] | undefined {
   const resources = enclosing.flatMap(({ model }) => Object.values(model.resources));
-  const used = new Set(resources.map(({ source }) => resolve(source.file)));
+  const files = new Set(resources.map(({ source }) => source.file));
+  const used = new Set([...files].map((file) => resolve(file)));
   return templates?.filter((file) => !used.has(file));
 }
 

@@ -38,7 +38,8 @@ export function matchTemplate(
     ...listInventedValues(parent).map((text) => path.replaceAll(text, '/')),
   ].filter((text) => text.includes('/'));
   if (variants.length === 0) return { kind: 'none' };
-  const own = new Set(Object.values(parent.resources).map(({ source }) => resolve(source.file)));
+  const sources = new Set(Object.values(parent.resources).map(({ source }) => source.file));
+  const own = new Set([...sources].map((file) => resolve(file)));
   const others = templates.filter((file) => !own.has(file));
   const [parentFile = ''] = own;
   const fitting = listNestedCandidates(variants, others, parentFile).map((file) => ({

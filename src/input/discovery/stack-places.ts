@@ -1,6 +1,6 @@
 // The account and Region of a stack. ARNs in its parameters are valid only in their own.
 
-import { DEFAULT_REGION } from '../../base/common/index.ts';
+import { DEFAULT_REGION, memoize } from '../../base/common/index.ts';
 import type { NamedValues, ParsedStack, ProjectStack } from './model.ts';
 
 type Place = Pick<ProjectStack, 'account' | 'region'>;
@@ -47,13 +47,13 @@ export function sharePlaces(
     const merged = [...new Set([name, ...dependsOn].flatMap((member) => groups.get(member) ?? []))];
     for (const member of merged) groups.set(member.name, merged);
   }
-  return stacks.map((stack) => {
-    const group = groups.get(stack.name) ?? [];
+  const getPlace = memoize((group: readonly ProjectStack[]) => {
     const accounts = group.map(({ account }) => account);
     const regions = group.flatMap(({ region }) => region ?? []);
     const region = regions.length > 0 ? getOnly(regions) : inferImageRegion(group.map(readInputs));
-    return { ...toPlace(getOnly(accounts), region), ...stack };
+    return toPlace(getOnly(accounts), region);
   });
+  return stacks.map((stack) => ({ ...getPlace(groups.get(stack.name) ?? []), ...stack }));
 }
 
 function toPlace(account: string | undefined, region: string | undefined): Place {

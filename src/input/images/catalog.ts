@@ -1,3 +1,4 @@
+import { memoize } from '../../base/common/index.ts';
 import { readDataFile } from '../../base/data/index.ts';
 import { parseImageName } from './image-name.ts';
 import {
@@ -94,8 +95,11 @@ export function getProgramCatalog(): ProgramCatalog {
 
 /** Returns the start of a command line that one of the patterns matches, in whole words. */
 export function matchCommand(patterns: readonly string[], line: string): string | undefined {
-  return new RegExp(`^(?:${patterns.join('|')})(?= |$)`).exec(line)?.[0];
+  return compileCommand(patterns.join('|')).exec(line)?.[0];
 }
+
+/** The patterns come from the catalog, so their number is limited. */
+const compileCommand = memoize((source: string) => new RegExp(`^(?:${source})(?= |$)`));
 
 /** Returns the profile of a well-known public image. */
 export function findCatalogProfile(image: string): CatalogProfile | undefined {

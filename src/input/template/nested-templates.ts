@@ -29,9 +29,11 @@ export function listClosestFiles(
   urls: readonly string[],
   files: readonly string[],
 ): readonly string[] {
-  const scores = files.map((file) => Math.max(...urls.map((url) => countShared(url, file))));
+  const names = urls.map((url) => url.slice(url.lastIndexOf('/') + 1));
+  const named = files.filter((file) => names.some((name) => file.endsWith(name)));
+  const scores = named.map((file) => Math.max(...urls.map((url) => countShared(url, file))));
   const best = Math.max(1, ...scores);
-  return files.filter((_, index) => scores[index] === best);
+  return named.filter((_, index) => scores[index] === best);
 }
 
 /** A packaging step gives such a name to any template. */

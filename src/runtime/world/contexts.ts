@@ -84,15 +84,20 @@ export function createEcsContext(
   const listPlanned = () => listPlannedResources(world, key);
   const awaitsRoutes = (stackId: string, logicalId: string) =>
     hasPendingRoutes(world, stackId, logicalId);
-  const actors = {
-    findActor: (subject: ActorSubject) => findDeployedActor(world, env, subject),
-    getActorRevision: () => getActorRevision(world),
-  };
   const waiveTaskFault = (failure: TaskStartFailure) =>
     world.base !== undefined && waiveFault(world.base, identifyTaskFault(failure), false);
-  const lookups = { otherRegions, otherAccounts, listPlanned, awaitsRoutes, waiveTaskFault };
   return bindToWorld(world, {
-    account: { ...lookups, findInstanceType, ...actors, ...account },
+    account: {
+      otherRegions,
+      otherAccounts,
+      listPlanned,
+      awaitsRoutes,
+      waiveTaskFault,
+      findInstanceType,
+      findActor: (subject: ActorSubject) => findDeployedActor(world, env, subject),
+      getActorRevision: () => getActorRevision(world),
+      ...account,
+    },
     state: account.ecs,
     env,
     timing,

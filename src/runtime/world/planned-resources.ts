@@ -3,9 +3,11 @@ import type { PlannedResource } from '../../aws/resources/index.ts';
 import {
   type EnvironmentKey,
   type LogicalId,
+  memoizeWeakly,
   type StackId,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
 import type { World } from './world.ts';
 
 /** Types that tasks refer to by name, so that the template implies no dependency. */
@@ -20,18 +22,26 @@ export function listPlannedResources(
   { engine }: World,
   key: EnvironmentKey,
 ): readonly PlannedResource[] {
-  return engine.active.flatMap((id) => {
+  const planned: PlannedResource[] = [];
+  for (const id of engine.active) {
     const stack = engine.stacks[id];
     const { phase, imports = {} } = stack?.operation ?? {};
-    const isCreating = phase === 'creating' || phase === 'updating';
-    if (stack === undefined || !isCreating || toEnvironmentKey(stack.place) !== key) return [];
-    return Object.values(stack.model.resources).flatMap(({ logicalId, type, properties }) => {
-      const name = properties[NAME_PROPERTIES[type] ?? ''];
+    if (stack === undefined || (phase !== 'creating' && phase !== 'updating')) continue;
+    for (const { logicalId, resource } of listNamedResources(stack.model)) {
       const isPlanned = stack.resources[logicalId]?.physicalId == null && !(logicalId in imports);
-      return typeof name === 'string' && isPlanned ? [[type, name] as const] : [];
-    });
-  });
+      if (isPlanned && toEnvironmentKey(stack.place) === key) planned.push(resource);
+    }
+  }
+  return planned;
 }
+
+/** Each task that starts asks about every active stack. */
+const listNamedResources = memoizeWeakly((model: Stack['model']) =>
+  Object.values(model.resources).flatMap(({ logicalId, type, properties }) => {
+    const name = properties[NAME_PROPERTIES[type] ?? ''];
+    return typeof name === 'string' ? [{ logicalId, resource: [type, name] as const }] : [];
+  }),
+);
 
 /** Whether a stack has yet to make a subnet public, and does not wait for `subject` to do so. */
 export function hasPendingRoutes({ engine }: World, stackId: string, subject: LogicalId): boolean {

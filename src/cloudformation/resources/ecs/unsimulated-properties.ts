@@ -3,6 +3,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  memoize,
 } from '../../../base/common/index.ts';
 import { readDataFile } from '../../../base/data/index.ts';
 
@@ -14,6 +15,20 @@ interface PropertyTable {
 
 const NOT_SIMULATED = 'not simulated: ';
 
+const listUnsimulated = memoize((type: string) =>
+  Object.entries(readTable().types[type] ?? {})
+    .filter(([, status]) => status.startsWith(NOT_SIMULATED))
+    .map(([path, status]) => ({
+      path,
+      segments: path.split('.'),
+      name: status.slice(NOT_SIMULATED.length),
+    })),
+);
+
+function readTable(): PropertyTable {
+  return readDataFile<PropertyTable>('ecs-properties.json');
+}
+
 /**
  * Names each property of an ECS resource that is set, can decide whether tasks start or become
  * healthy, and is not simulated. Returns one clause for each assumption that this takes.
@@ -23,12 +38,11 @@ export function describeUnsimulatedProperties(
   properties: JsonObject,
 ): readonly string[] {
   if (!type.startsWith('AWS::ECS::')) return [];
-  const { assumptions, types } = readDataFile<PropertyTable>('ecs-properties.json');
+  const { assumptions } = readTable();
   const byAssumption = new Map<string, string[]>();
-  for (const [path, status] of Object.entries(types[type] ?? {})) {
-    if (!status.startsWith(NOT_SIMULATED) || !isSet(properties, path.split('.'))) continue;
-    const name = status.slice(NOT_SIMULATED.length);
-    byAssumption.set(name, [...(byAssumption.get(name) ?? []), path]);
+  for (const { path, segments, name } of listUnsimulated(type)) {
+    if (isSet(properties, segments))
+      byAssumption.set(name, [...(byAssumption.get(name) ?? []), path]);
   }
   return [...byAssumption].map(([name, paths]) => {
     const assumption = assertDefined(assumptions[name], 'the table defines each assumption');

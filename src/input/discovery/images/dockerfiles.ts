@@ -29,7 +29,16 @@ export function countSharedDirectories(a: string, b: string): number {
 
 /** Whether a Dockerfile can be that of a service. Directories that also hold the template say nothing. */
 export function isDeployable(files: ProjectFiles, dockerfile: string, template: string): boolean {
-  const path = dockerfile.split('/').slice(countSharedDirectories(dockerfile, template)).join('/');
+  return isDeployableBelow(files, dockerfile, countSharedDirectories(dockerfile, template));
+}
+
+/** @param shared - The number of leading directories to ignore */
+export function isDeployableBelow(
+  files: ProjectFiles,
+  dockerfile: string,
+  shared: number,
+): boolean {
+  const path = dockerfile.split('/').slice(shared).join('/');
   if (isAuxiliaryName(path) || isSidecarName(path)) return false;
   const text = files.read(dockerfile) ?? '';
   return /^\s*FROM\s/im.test(text) && !OTHER_RUNTIME.test(text);

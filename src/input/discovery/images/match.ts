@@ -1,3 +1,4 @@
+import { memoize, memoizeWeakly } from '../../../base/common/index.ts';
 import { isImageToken } from '../../language/index.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { DescribedBuild } from './build-commands.ts';
@@ -6,7 +7,7 @@ import {
   countSharedDirectories,
   findLastStage,
   isAuxiliaryName,
-  isDeployable,
+  isDeployableBelow,
   listDockerfileKeywords,
 } from './dockerfiles.ts';
 import { classifyImage, isKnown, listKeywords, splitImageName } from './names.ts';
@@ -60,13 +61,24 @@ export function matchImage(
   );
 }
 
+/** Every container is compared with every Dockerfile, so each is interpreted only once. */
+const indexDockerfiles = memoizeWeakly((evidence: ImageEvidence) => ({
+  getKeywords: memoize(listDockerfileKeywords),
+  entries: evidence.dockerfiles.map((dockerfile) => ({
+    dockerfile,
+    getCandidates: memoize((shared: number) =>
+      isDeployableBelow(evidence.files, dockerfile, shared) ? listStages(dockerfile, evidence) : [],
+    ),
+  })),
+}));
+
 function listCandidates(
   { template }: StackContainer,
   evidence: ImageEvidence,
 ): readonly Candidate[] {
-  return evidence.dockerfiles
-    .filter((dockerfile) => isDeployable(evidence.files, dockerfile, template))
-    .flatMap((dockerfile) => listStages(dockerfile, evidence));
+  return indexDockerfiles(evidence).entries.flatMap(({ dockerfile, getCandidates }) =>
+    getCandidates(countSharedDirectories(dockerfile, template)),
+  );
 }
 
 function listStages(
@@ -107,8 +119,8 @@ function selectBuilds(
   isSelected: (build: DescribedBuild) => boolean,
 ): readonly Candidate[] {
   return candidates
-    .map((candidate) => ({ ...candidate, builds: candidate.builds.filter(isSelected) }))
-    .filter(({ builds }) => builds.length > 0);
+    .filter(({ builds }) => builds.some(isSelected))
+    .map((candidate) => ({ ...candidate, builds: candidate.builds.filter(isSelected) }));
 }
 
 function selectCommands(candidates: readonly Candidate[]): readonly Candidate[] {
@@ -171,8 +183,10 @@ function matchImageDefinition(
 function matchNames(
   container: StackContainer,
   all: readonly Candidate[],
-  { containers }: ImageEvidence,
+  evidence: ImageEvidence,
 ): ImageMatch | undefined {
+  const { containers } = evidence;
+  const { getKeywords } = indexDockerfiles(evidence);
   const neighbors = containers.filter(
     (other) =>
       other.template === container.template &&
@@ -196,9 +210,7 @@ function matchNames(
         ({ service = '' }) => listKeywords(service).join('') === words.join(''),
       );
       const file = composed[0]?.builds[0]?.file;
-      const named = selectBest(all, ({ dockerfile }) =>
-        scoreName(listDockerfileKeywords(dockerfile), words),
-      );
+      const named = selectBest(all, ({ dockerfile }) => scoreName(getKeywords(dockerfile), words));
       const fitting = file === undefined ? named : addVariants(composed, all);
       if (fitting.length === 0) continue;
       const nearest = selectBest(
@@ -246,15 +258,16 @@ function selectBest(
   candidates: readonly Candidate[],
   score: (candidate: Candidate) => number,
 ): readonly Candidate[] {
-  const best = Math.max(1, ...candidates.map(score));
-  return candidates.filter((candidate) => score(candidate) === best);
+  const scores = candidates.map(score);
+  const best = Math.max(1, ...scores);
+  return candidates.filter((_, index) => scores[index] === best);
 }
 
 /** Is equal for containers that appear to run the same image. */
-function toIdentity({ image: { text, sources } }: StackContainer): string {
+const toIdentity = memoizeWeakly(({ image: { text, sources } }: StackContainer): string => {
   const names = [splitImageName(text).repository, ...(isKnown(text) ? [] : sources)];
   return [...new Set(names.flatMap(listKeywords))].join(' ');
-}
+});
 
 function isOnlyImage(container: StackContainer, containers: readonly StackContainer[]): boolean {
   return containers.every((other) => {

@@ -1,4 +1,4 @@
-import { PLACEHOLDER_REGISTRY } from '../../../base/common/index.ts';
+import { memoizeWeakly, PLACEHOLDER_REGISTRY } from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import { isImageToken } from '../../language/index.ts';
 import type { StackContainer } from './containers.ts';
@@ -60,7 +60,9 @@ export function isSidecarName(name: string): boolean {
  * Says who builds a container's image. A `private` one is in Amazon ECR or is supplied at
  * deployment. A `public` one is the project's own only if the project builds it under that name.
  */
-export function classifyImage({
+export const classifyImage = memoizeWeakly(readImageKind);
+
+function readImageKind({
   name,
   image: { text, sources },
 }: StackContainer): 'private' | 'public' | 'asset' | 'other' {
