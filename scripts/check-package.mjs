@@ -1,24 +1,53 @@
 // Installs the package from a tarball and from a Git URL (the last commit), as a user would, and
-// checks the CLI, the library, its declarations, the test matchers and the license notices.
+// checks the CLI, the library, its declarations, the test matchers, the CDK plugin and the license notices.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { checkMcp } from './package/mcp.mjs';
-import { createProject, ROOT, run, runNode, TYPESCRIPT_7 } from './package/project.mjs';
+import {
+  createProject,
+  ROOT,
+  run,
+  runNode,
+  TYPESCRIPT_5,
+  TYPESCRIPT_7,
+} from './package/project.mjs';
 import { checkJest, checkVitest } from './package/test-runners.mjs';
 
 /** The first is the oldest version that `engines` allows. */
 const NODE_VERSIONS = ['20.19.0', '22.23.3', '24.24.0'];
 const INSTALLED_BYTES_MAX = 50e6;
 const TEMPLATE = 'node_modules/overcast-cfn/templates/web-service.yml';
+const CDK_TYPES = join(ROOT, 'node_modules/aws-cdk-lib/core/lib/validation/validation.js');
+const CDK_APP = `import type * as cdk from ${JSON.stringify(CDK_TYPES)};
+import { OvercastPlugin } from 'overcast-cfn/cdk';
+const plugin = new OvercastPlugin() satisfies cdk.IPolicyValidationPlugin & cdk.IPolicyValidationPluginBeta1;
+console.log(plugin.validate({ templatePaths: ['out/Web.json'] }).violations[0]?.ruleName);`;
 const FILES = {
   'package.json': { private: true, type: 'module' },
   'program.ts': `import { validate, type Verdict } from 'overcast-cfn';
 import { simulate } from 'overcast-cfn/testing';
 const verdict: Verdict = (await validate({ target: '${TEMPLATE}' })).result.verdict;
 console.log(verdict, (await simulate('${TEMPLATE}')).verdict);`,
+  'out/manifest.json': {
+    version: '36.0.0',
+    artifacts: {
+      Web: { type: 'aws:cloudformation:stack', properties: { templateFile: 'Web.json' } },
+    },
+  },
+  'out/Web.json': {
+    Resources: {
+      Task: {
+        Type: 'AWS::ECS::TaskDefinition',
+        Properties: { ContainerDefinitions: [{ Name: 'web', Image: 'web' }] },
+      },
+      Service: { Type: 'AWS::ECS::Service', Properties: { TaskDefinition: { Ref: 'Task' } } },
+    },
+  },
+  'esm-app.mts': CDK_APP,
+  'cjs-app.cts': CDK_APP,
 };
 
 const scratch = mkdtempSync(join(tmpdir(), 'overcast-package-'));
@@ -93,8 +122,12 @@ async function checkGit(directory) {
   await checkInstallation(directory, process.execPath, 'node_modules/.bin/overcast-cfn');
 }
 
-function compile(directory) {
-  return runNode(directory, TYPESCRIPT_7, '--strict', '--module', 'nodenext', 'program.ts');
+async function compile(directory) {
+  const files = ['program.ts', 'esm-app.mts'];
+  await runNode(directory, TYPESCRIPT_7, '--strict', '--module', 'nodenext', ...files);
+  // Older CDK projects resolve modules without the `exports` of a package.
+  const older = ['--module', 'commonjs', '--moduleResolution', 'node', '--target', 'es2020'];
+  await runNode(directory, TYPESCRIPT_5, '--strict', ...older, 'cjs-app.cts');
 }
 
 /** Reads the first `deploy` command of the installed README, with the installed template. */
@@ -116,5 +149,7 @@ async function checkInstallation(directory, node, cli) {
   assert.match(await run(directory, node, [cli, ...readReadmeArguments(directory)]), /^STABLE /);
   assert.equal(await run(directory, node, ['program.js']), 'stable stable');
   await checkMcp(directory, node, cli);
+  for (const app of ['esm-app.mjs', 'cjs-app.cjs'])
+    assert.equal(await run(directory, node, [app], { CDK_OUTDIR: 'out' }), 'ECS-TASK-SIZE');
   rmSync(join(directory, '.overcast-cfn'), { recursive: true });
 }

@@ -11,18 +11,36 @@ const ENTRIES = { index: './src/index.ts', testing: './src/testing/index.ts' };
 const GLOBALS = 'Array, Boolean, JSON, Map, Math, Number, Object, RegExp, Set, String, Symbol';
 
 /**
- * Bundles all entry points into one CommonJS file. Jest can load it without ES module support, and
+ * Bundles the library's entry points into one CommonJS file. Jest can load it without ES module support, and
  * `import` and `require` get the same classes.
  */
 export async function bundleLibrary() {
-  const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
   const contents = [
     ...Object.entries(ENTRIES).map(([name, file]) => `export * as ${name} from '${file}';`),
     "export { extendGlobalExpect } from './src/testing/matchers.ts';",
   ].join('\n');
-  const { metafile } = await build({
-    stdin: { contents, resolveDir: '.' },
-    outfile: join(OUTPUT, 'bundle.cjs'),
+  const { metafile } = await bundle('bundle.cjs', { stdin: { contents, resolveDir: '.' } });
+  // Every synthesis and unit test of a CDK app loads the plugin, so it has a small bundle of its own.
+  await bundle('cdk.cjs', { entryPoints: ['src/cdk/index.ts'] });
+  for (const [name, file] of Object.entries(ENTRIES)) {
+    // Node.js finds the named exports of a CommonJS file by reading its assignments.
+    const lines = (await listExports(file)).map((key) => `exports.${key} = api.${key};`);
+    writeLines(`${name}.cjs`, [`const api = require('./bundle.cjs').${name};`, ...lines]);
+  }
+  writeLines('matchers.cjs', ["require('./bundle.cjs').extendGlobalExpect();"]);
+  writeLines('vitest.mjs', [
+    "import { expect } from 'vitest';",
+    "import { matchers } from './testing.cjs';",
+    'expect.extend(matchers);',
+  ]);
+  return metafile;
+}
+
+function bundle(name, input) {
+  const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+  return build({
+    ...input,
+    outfile: join(OUTPUT, name),
     bundle: true,
     format: 'cjs',
     platform: 'node',
@@ -40,23 +58,11 @@ const moduleUrl = require('node:url').pathToFileURL(__filename).href;
 const { ${GLOBALS} } = globalThis;`,
     },
   });
-  for (const [name, file] of Object.entries(ENTRIES)) {
-    // Node.js finds the named exports of a CommonJS file by reading its assignments.
-    const lines = (await listExports(file)).map((key) => `exports.${key} = api.${key};`);
-    writeLines(`${name}.cjs`, [`const api = require('./bundle.cjs').${name};`, ...lines]);
-  }
-  writeLines('matchers.cjs', ["require('./bundle.cjs').extendGlobalExpect();"]);
-  writeLines('vitest.mjs', [
-    "import { expect } from 'vitest';",
-    "import { matchers } from './testing.cjs';",
-    'expect.extend(matchers);',
-  ]);
-  return metafile;
 }
 
 /** Copies the declarations that the entry points use, and marks them as CommonJS like the bundle. */
 export function copyDeclarations() {
-  for (const entry of ['index', 'testing/index', 'testing/jest', 'testing/vitest']) {
+  for (const entry of ['index', 'cdk/index', 'testing/index', 'testing/jest', 'testing/vitest']) {
     copyDeclaration(entry);
   }
   writeFileSync(join(TYPES, 'package.json'), '{ "type": "commonjs" }\n');

@@ -102,6 +102,7 @@ export interface CheckFlags
   readonly saveScenario?: string;
   readonly environment?: string;
   readonly config?: string;
+  readonly assembly?: string;
   readonly init?: true;
   readonly base?: string;
   readonly onlyNew?: boolean;

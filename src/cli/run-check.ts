@@ -30,8 +30,9 @@ export async function runCheck(directory: string, given: CheckFlags, context: Cl
   await runWatchedStacks(sources, { ...flags, stateDir: '.overcast-cfn' }, context, check);
 }
 
-function validateActions({ init, apply, watch, fromAws, saveScenario }: CheckFlags): void {
-  rejectCombination({ '--init': init, '--apply': apply, '--watch': watch });
+function validateActions(flags: CheckFlags): void {
+  const { init, apply, watch, fromAws, saveScenario, assembly } = flags;
+  rejectCombination({ '--init': init, '--apply': apply, '--watch': watch, '--assembly': assembly });
   rejectCombination({ '--init': init, '--from-aws': fromAws });
   // The saved file would start the next run.
   rejectCombination({ '--watch': watch, '--save-scenario': saveScenario });
@@ -58,7 +59,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     predict,
     ...(flags.synth === false && { synthesize: false }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
-    ...omitUndefined({ region, account, scenario, failOn, ignore }),
+    ...omitUndefined({ region, account, scenario, failOn, ignore, assembly: flags.assembly }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),
     ...omitUndefined({ tags, runFunctions, checkImages, importExistingResources }),
     ...omitUndefined({ secretsFile, publish, awsEndpoint, timing, stabilizeTimeoutMs }),

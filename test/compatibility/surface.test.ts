@@ -53,6 +53,7 @@ function describeCommands(): string[] {
 const SURFACES = {
   library: () => [
     ...describeExports('src/index.ts'),
+    ...describeExports('src/cdk/index.ts'),
     ...describeExports('src/base/findings/index.ts', 'FindingCode'),
     ...Object.keys(readJson('package.json').exports).map((entry) => `package exports: ${entry}`),
   ],

@@ -19,9 +19,12 @@ function createProgram(): ts.Program {
   const host = ts.createCompilerHost(options);
   // The SDK's declarations are large, and no public type refers to them.
   host.fileExists = (file) => !file.includes('/@aws-sdk/') && ts.sys.fileExists(file);
-  const entries = ['src/index.ts', 'src/testing/index.ts', 'src/runtime/world/index.ts'].map(
-    findDeclarations,
-  );
+  const entries = [
+    'src/index.ts',
+    'src/cdk/index.ts',
+    'src/testing/index.ts',
+    'src/runtime/world/index.ts',
+  ].map(findDeclarations);
   return ts.createProgram(entries, options, host);
 }
 

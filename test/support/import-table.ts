@@ -38,7 +38,7 @@ const IO_MODULES = [
   /^runtime\/(?!simulated$|world$)/,
   /^deploy\//,
   /^features\/(?!migrate$)/,
-  /^cli$/,
+  /^(cli|cdk)$/,
 ];
 const EXTRA_ENTRIES = [
   /^(deploy|runtime\/(loop|backends))\//,

@@ -32,7 +32,10 @@ const GRAPH = new Map(
 
 test('the source has only the areas of the architecture page and the entry points', () => {
   assert.equal(AREAS.length, 9);
-  assert.deepEqual([...AREAS, 'cli', 'index.ts', 'testing'].sort(), readdirSync(SOURCE).sort());
+  assert.deepEqual(
+    [...AREAS, 'cdk', 'cli', 'index.ts', 'testing'].sort(),
+    readdirSync(SOURCE).sort(),
+  );
 });
 
 test('the architecture page lists exactly the modules that exist', () => {

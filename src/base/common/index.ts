@@ -94,6 +94,7 @@ export {
   UNKNOWN_PART,
 } from './placeholders.ts';
 export { normalizePlatform } from './platform.ts';
+export { CONFIG_FILES, SKIP_PLUGIN_VARIABLE } from './product-names.ts';
 export type { Queue } from './queue.ts';
 export { createQueue, dequeue, enqueue, getNextWakeMs } from './queue.ts';
 export type { RandomState } from './random.ts';

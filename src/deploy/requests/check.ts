@@ -19,6 +19,8 @@ export interface CheckRequest
   readonly directory?: string;
   /** The configuration file. @default - `overcast-cfn.yml` in the directory, if it exists */
   readonly config?: string;
+  /** A cloud assembly to check instead of the project's stacks and apps. The configuration still applies. @default - none */
+  readonly assembly?: string;
   /** The environment to select from the configuration or the parameter files. @default - none */
   readonly environment?: string;
   /** Parameter values. Each goes to the stacks that declare it, and one must. @default {} */

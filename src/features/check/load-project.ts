@@ -11,6 +11,7 @@ import {
   type ProjectFiles,
   readProjectConfig,
 } from '../../input/discovery/index.ts';
+import { loadAssemblyProject } from './given-assembly.ts';
 
 export interface LoadedProject {
   readonly project: Project;
@@ -25,6 +26,10 @@ export interface LoadedProject {
  * @throws UserError if the directory or the configuration is invalid
  */
 export async function loadProject(request: CheckRequest): Promise<LoadedProject> {
+  if (request.assembly !== undefined) {
+    validateDirectory(request.directory ?? '.');
+    return loadAssemblyProject(request.assembly, request);
+  }
   const { project: discovered, files } = await discoverWithoutConfig(request);
   const { config: file, environment } = request;
   const config = readProjectConfig(files.directory, { file, environment });

@@ -54,7 +54,8 @@ export async function runCheck(workspace: Workspace, input: CheckRequest): Promi
   const loaded = await loadProject(request);
   const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.
-  const needsDirectory = request.base !== undefined || loaded.project.apps.length > 0;
+  const needsDirectory =
+    request.base !== undefined || loaded.project.apps.some((app) => !app.isAssembly);
   return needsDirectory ? withTemporaryDirectory(check) : check(devNull);
 }
 

@@ -12,10 +12,14 @@ export interface PolicyViolation {
 }
 
 /**
- * The CDK's own plugins. Annotations are read from the stack's metadata, and templates are
+ * The CDK's own plugins, and ours. Annotations are read from the stack's metadata, and templates are
  * validated by the simulation, which knows the values that are placeholders.
  */
-const BUILT_IN_PLUGINS: readonly string[] = ['Construct Annotations', 'CloudFormation Validate'];
+const BUILT_IN_PLUGINS: readonly string[] = [
+  'Construct Annotations',
+  'CloudFormation Validate',
+  'overcast-cfn',
+];
 const MINOR_SEVERITIES: readonly string[] = ['warning', 'info'];
 
 /** Returns the violations of the plugins that concluded with a failure. */

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import {
+  CONFIG_FILES,
   decodeText,
   type Path,
   reportInput,
@@ -12,7 +13,6 @@ import {
 import { existsSync, readFileSync, requireInside, statSync } from '../../base/host/index.ts';
 import { type ProjectSettings, parseConfig } from './config-format.ts';
 
-export const CONFIG_FILES = ['overcast-cfn.yml', 'overcast-cfn.yaml'] as const;
 const MAX_CONFIG_BYTES = 1_000_000;
 
 export interface ConfigOptions {

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Document } from 'yaml';
-import { UserError } from '../../base/common/index.ts';
-import { CONFIG_FILES, findConfigFile } from './config.ts';
+import { CONFIG_FILES, UserError } from '../../base/common/index.ts';
+import { findConfigFile } from './config.ts';
 import type { Project, ProjectChoice, ProjectStack } from './model.ts';
 
 const HEADER = `# yaml-language-server: $schema=./node_modules/overcast-cfn/data/configuration.schema.json

@@ -4,6 +4,7 @@ import {
   createTemporaryDirectory,
   type Environment,
   type JsonObject,
+  SKIP_PLUGIN_VARIABLE,
   UserError,
 } from '../../../base/common/index.ts';
 import { existsSync, relative, resolve, statSync } from '../../../base/host/index.ts';
@@ -180,6 +181,7 @@ async function runApp(
     ...(options.isOffline && OFFLINE_VARIABLES),
     ...(options.isOffline && !findMissingRunner(command, directory) && OFFLINE_NPM_VARIABLES),
     ...(options.skipsBundling && NO_DOCKER_VARIABLES),
+    [SKIP_PLUGIN_VARIABLE]: 'true',
     CDK_OUTDIR: resolve(output),
     CDK_DEFAULT_ACCOUNT: environment.accountId,
     CDK_DEFAULT_REGION: environment.region,

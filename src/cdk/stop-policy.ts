@@ -1,0 +1,92 @@
+// Decides which errors stop the CDK. The check creates every stack in an empty account, but
+// `cdk deploy` can update some of them, with other parameters.
+
+import { basename } from 'node:path';
+import { describeOrigin } from '../base/common/index.ts';
+import type { FindingCode } from '../base/findings/index.ts';
+import type { FindingResult, ResultDocument } from '../output/result/index.ts';
+import { listAmendments } from './amendments.ts';
+import type { SynthesizedApp, SynthesizedStack } from './app.ts';
+
+/**
+ * Faults in the definition of a service. Other errors can depend on what already exists: names,
+ * exports, container instances, the contents of secrets, or schemas that are newer than ours.
+ */
+const STOPPING_CODES: readonly string[] = [
+  'ECS-TASK-SIZE',
+  'ECS-PORT',
+  'ECS-CONTAINER-DEPENDENCY',
+  'ECS-LOG-CONFIGURATION',
+  'ECS-HEALTH-CHECK',
+  'ECS-LOAD-BALANCER',
+  'ECS-NETWORK',
+  'ECS-PLACEMENT',
+  'ECS-DISCOVERY',
+  'ECS-DEPLOYMENT',
+  'CONTAINER-EXITED',
+  'ESSENTIAL-ENDED',
+  'OUT-OF-MEMORY',
+  'WRONG-PLATFORM',
+  'IMAGE-NOT-PULLED',
+  'PROGRAM-MISSING',
+  'TARGET-UNHEALTHY',
+  'CHECK-FAILS',
+  'CONTAINER-WAITS',
+  'TASK-CANNOT-REACH',
+  'TASK-NOT-ALLOWED',
+] satisfies readonly FindingCode[];
+
+/** Returns why an error does not stop the CDK, or undefined if it does. */
+export function findExemption(
+  finding: FindingResult,
+  stack: SynthesizedStack | undefined,
+  app: SynthesizedApp,
+  result: ResultDocument,
+): string | undefined {
+  const { code, firstCreationOnly, restsOn = [] } = finding;
+  if (firstCreationOnly) return 'it concerns only the first creation of the stack';
+  if (stack === undefined || !STOPPING_CODES.includes(code))
+    return 'the outcome can depend on what is already deployed';
+  const late = findLateAmendment(finding, stack, app, result);
+  if (late !== undefined) return `${late} may supply what is missing if it is already deployed`;
+  const needed = app.stacks.filter(({ id }) => stack.needs.includes(id));
+  // Stacks that share a name have their origin after it.
+  const unstable = result.stacks.flatMap(({ stackName, verdict }) =>
+    verdict === 'stable' ? [] : stackName.replace(/ .*/, ''),
+  );
+  const absent = needed.find((one) => one !== stack && unstable.includes(one.stackName));
+  if (absent !== undefined)
+    return `the simulation could not deploy stack ${absent.displayName} first`;
+  const parameters = new Set(needed.flatMap((one) => one.parameters));
+  if (parameters.size > 0)
+    return `cdk deploy can use other values for ${[...parameters].join(', ')}`;
+  const open = restsOn.find(({ kind }) => kind !== 'given');
+  if (open !== undefined) return `it rests on the ${describeOrigin(open)}`;
+  return app.isForDeployment ? undefined : 'this command deploys no template';
+}
+
+/** Finds a resource that the service may need, and that the simulation may not have created before it. */
+function findLateAmendment(
+  { code, where }: FindingResult,
+  stack: SynthesizedStack,
+  { stacks }: SynthesizedApp,
+  result: ResultDocument,
+): string | undefined {
+  const own = basename(where?.file ?? stack.templateFile);
+  const started = new Set(
+    result.stacks.flatMap(({ resources }) => resources.map((one) => one.logicalId)),
+  );
+  const isRelated = ({ id, needs }: SynthesizedStack) =>
+    id === stack.id ||
+    (!stack.needs.includes(id) && needs.some((one) => stack.needs.includes(one)));
+  for (const other of stacks.filter(isRelated)) {
+    for (const { file, body } of other.templates) {
+      const late = listAmendments(body, code).find(
+        ({ logicalId, isForeign }) =>
+          (other === stack && !started.has(logicalId)) || (isForeign && basename(file) !== own),
+      );
+      if (late !== undefined) return `${late.logicalId} in stack ${other.displayName}`;
+    }
+  }
+  return undefined;
+}
