@@ -1,4 +1,4 @@
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';
 import { getContext } from './context.ts';
 
@@ -18,13 +18,14 @@ export function relative(from: string, to: string): string {
 
 /** Follows the links in the part of an absolute path that exists. */
 export function toRealPath(file: string): string {
+  const parent = path.dirname(file);
   try {
-    return realpathSync.native(file);
+    // An exception for each missing file would take much longer than this test.
+    if (parent === file || existsSync(file)) return realpathSync.native(file);
   } catch (error) {
-    const parent = path.dirname(file);
     if (parent === file) throw error;
-    return path.join(toRealPath(parent), path.basename(file));
   }
+  return path.join(toRealPath(parent), path.basename(file));
 }
 
 /** Whether a path is a directory or lies below it. Both are absolute and normalized. */

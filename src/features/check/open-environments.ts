@@ -34,14 +34,16 @@ export async function openEnvironments(
     ? config.environments
     : (loaded.project.environments?.names ?? []);
   // The options that set values are meant for the environment of the command.
-  const { environment: _own, parameterOverrides, base, runtime, ...shared } = omitProgress(request);
+  const { environment: own, parameterOverrides, base, runtime, ...shared } = omitProgress(request);
   const environments = [];
   for (const environment of [...named, undefined]) {
     const label =
       environment === undefined ? 'the default environment' : `environment ${environment}`;
     try {
       const selected = { ...shared, ...(environment !== undefined && { environment }) };
-      environments.push({ label, ...(await openEnvironment(selected)) });
+      const isLoaded = environment === own && base === undefined;
+      const project = isLoaded ? loaded : await loadProject(selected);
+      environments.push({ label, ...(await openEnvironment(project, selected)) });
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       environments.push(`it was not tried in ${label}: ${error.message}`);
@@ -54,8 +56,7 @@ function omitProgress({ note, recorded, view, output, interruptible, ...rest }: 
   return rest;
 }
 
-async function openEnvironment(options: CheckRequest): Promise<Omit<Environment, 'label'>> {
-  const loaded = await loadProject(options);
+async function openEnvironment(loaded: LoadedProject, options: CheckRequest): Promise<Omit<Environment, 'label'>> {
   const request = { ...toDeployRequest(loaded.project, options), predict: false };
   const scenario = readScenario(request.scenario);
   const opened = await openTemplates(loaded.project, options, scenario);

@@ -1,6 +1,6 @@
 // Skips a deployment whose inputs and files are those of one in the previous check.
 
-import { computeDigest, isObject } from '../../base/common/index.ts';
+import { computeDigest, copyJson, isObject, type JsonValue } from '../../base/common/index.ts';
 import {
   addCached,
   areReadsCurrent,
@@ -64,7 +64,7 @@ export async function reuseOutcomes(
   );
   throwIfAborted();
   if (outcomes.every(({ interrupted, result }) => !interrupted && result.runtime.deterministic)) {
-    const entry: Entry = { outcomes: structuredClone(outcomes), notes, reads };
+    const entry: Entry = { outcomes: copyOutcomes(outcomes), notes, reads };
     addCached(readsExports ? keys.withExports() : keys.own, entry);
   }
   return outcomes;
@@ -75,10 +75,14 @@ function isSelfContained({ runtime, fromAws, checkImages, runFunctions }: Resolv
   return runtime === 'simulation' && !fromAws && !checkImages && !runFunctions;
 }
 
-/** The caller gets a copy, which it may change. */
+/** A caller may change its result. `structuredClone` would take several times as long. */
+function copyOutcomes(outcomes: readonly Outcome[]): readonly Outcome[] {
+  return copyJson(outcomes as readonly Outcome[] & JsonValue);
+}
+
 function replay({ outcomes, notes }: Entry, { note }: ResolvedDeploy): readonly Outcome[] {
   for (const text of notes) note?.(text);
-  return structuredClone(outcomes).map((outcome) => ({
+  return copyOutcomes(outcomes).map((outcome) => ({
     ...outcome,
     result: { ...outcome.result, wallSeconds: getWallSeconds() },
   }));
