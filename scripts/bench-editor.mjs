@@ -37,10 +37,15 @@ const CLUSTER = `Resources:
 Outputs:
   Cluster: { Value: !Ref Cluster, Export: { Name: shared-cluster } }
 `;
-const IMPORTER = SAMPLE.replace('Cluster: !Ref Cluster', 'Cluster: !ImportValue shared-cluster');
 
-const copy = (text, count) =>
-  Object.fromEntries(Array.from({ length: count }, (_, index) => [`web${index}.yml`, text]));
+/** Listeners with the same port could conflict, so their stacks would get separate accounts. */
+const createImporter = (index) =>
+  SAMPLE.replace('Cluster: !Ref Cluster', 'Cluster: !ImportValue shared-cluster')
+    .replace('Balancer\n      Port: 80', `Balancer\n      Port: ${8000 + index}`)
+    .replace('ToPort: 80, CidrIp', 'ToPort: 9000, CidrIp');
+
+const createFiles = (count, create = () => SAMPLE) =>
+  Object.fromEntries(Array.from({ length: count }, (_, index) => [`web${index}.yml`, create(index)]));
 
 /** Starts a server for the files, and passes an editor to the action. */
 async function withEditor(files, action) {
@@ -144,11 +149,11 @@ function measureMemory(files) {
   });
 }
 
-await measureEdits('1 template', copy(SAMPLE, 1), { limitMs: 150 });
-await measureEdits('50 templates', copy(SAMPLE, 50), { limitMs: 300 });
+await measureEdits('1 template', createFiles(1), { limitMs: 150 });
+await measureEdits('50 templates', createFiles(50), { limitMs: 300 });
 // Stacks that share an account are deployed together, so these have no limit.
 for (const count of [5, 50]) {
-  const files = { ...copy(IMPORTER, count - 1), 'cluster.yml': CLUSTER };
-  await measureEdits(`${count} linked templates`, files, { kinds: ['stable'], runs: 3 });
+  const files = { ...createFiles(count - 1, createImporter), 'cluster.yml': CLUSTER };
+  await measureEdits(`${count} templates in one account`, files, { kinds: ['stable'], runs: 3 });
 }
-if (EDITS > 0) await measureMemory(copy(SAMPLE, 5));
+if (EDITS > 0) await measureMemory(createFiles(5));
