@@ -45,7 +45,9 @@ const createImporter = (index) =>
     .replace('ToPort: 80, CidrIp', 'ToPort: 9000, CidrIp');
 
 const createFiles = (count, create = () => SAMPLE) =>
-  Object.fromEntries(Array.from({ length: count }, (_, index) => [`web${index}.yml`, create(index)]));
+  Object.fromEntries(
+    Array.from({ length: count }, (_, index) => [`web${index}.yml`, create(index)]),
+  );
 
 /** Starts a server for the files, and passes an editor to the action. */
 async function withEditor(files, action) {
@@ -91,8 +93,13 @@ function createEditor(connection, root, files) {
     const uri = pathToFileURL(join(root, name)).href;
     const textDocument = { uri, version, languageId: 'yaml' };
     await (opened.has(uri)
-      ? connection.sendNotification('textDocument/didChange', { textDocument, contentChanges: [{ text }] })
-      : connection.sendNotification('textDocument/didOpen', { textDocument: { ...textDocument, text } }));
+      ? connection.sendNotification('textDocument/didChange', {
+          textDocument,
+          contentChanges: [{ text }],
+        })
+      : connection.sendNotification('textDocument/didOpen', {
+          textDocument: { ...textDocument, text },
+        }));
     opened.add(uri);
     // The server answers after it has published the diagnostics of the edit.
     const lenses = await connection.sendRequest('textDocument/codeLens', { textDocument });

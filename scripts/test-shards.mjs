@@ -10,6 +10,7 @@ const SECONDS_PER_FILE = [
   // These run the CLI in a worker thread.
   ['test/compatibility/', 2.4],
   ['test/e2e/', 3.5],
+  ['test/integration/check/cache', 6],
   ['test/integration/check', 2],
   ['test/integration/confidence/', 1.4],
   ['test/integration/migrate', 2.5],

@@ -56,7 +56,10 @@ function omitProgress({ note, recorded, view, output, interruptible, ...rest }: 
   return rest;
 }
 
-async function openEnvironment(loaded: LoadedProject, options: CheckRequest): Promise<Omit<Environment, 'label'>> {
+async function openEnvironment(
+  loaded: LoadedProject,
+  options: CheckRequest,
+): Promise<Omit<Environment, 'label'>> {
   const request = { ...toDeployRequest(loaded.project, options), predict: false };
   const scenario = readScenario(request.scenario);
   const opened = await openTemplates(loaded.project, options, scenario);
