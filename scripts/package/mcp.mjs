@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 /** Gets a verdict from the installed MCP server, whose SDK is bundled and not installed. */
-export async function checkMcp(directory, node, cli) {
-  const args = [cli, 'mcp', 'node_modules/overcast-cfn/templates'];
+export async function checkMcp(directory, node, cli, template) {
+  cpSync(join(directory, template), join(directory, 'infra/web.yml'));
+  const args = [cli, 'mcp', 'infra'];
   const child = spawn(node, args, { cwd: directory, stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   const request = async (method, params) => {
