@@ -21,6 +21,11 @@ const SUPPLIED_LICENSES = [
   { name: /^split-ca$/, license: 'ISC', file: 'scripts/build/split-ca-license.txt' },
 ];
 
+/** The licenses of code that a package includes without them. */
+const INCLUDED_LICENSES = {
+  '@modelcontextprotocol/server': ['scripts/build/content-type-license.txt'],
+};
+
 /** The sources of `dist/schema-pack`. None of their code is included. */
 const SCHEMA_LICENSES = {
   '@aws-cdk/aws-service-spec': ['LICENSE'],
@@ -66,6 +71,7 @@ function readNotice(directory, files) {
   const texts = [
     ...readLicenses(directory, manifest),
     ...readMatching(directory, NOTICE_FILE),
+    ...(INCLUDED_LICENSES[manifest.name] ?? []).map(readText),
     // Code that a package took from another project has its license beside it or in a comment.
     ...[...subdirectories].flatMap((path) => readMatching(path, LICENSE_FILE)),
     ...files

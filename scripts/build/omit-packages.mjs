@@ -21,7 +21,8 @@ export function omitPackages() {
         namespace: 'no-ajv',
       }));
       onLoad({ filter: /.*/, namespace: 'no-ajv' }, () => ({
-        contents: 'export const { process } = globalThis; export class DefaultJsonSchemaValidator {}',
+        contents:
+          'export const { process } = globalThis; export class DefaultJsonSchemaValidator {}',
       }));
       onLoad({ filter: /.*/, namespace: 'silent' }, () => ({
         contents: 'export default () => () => {};',
