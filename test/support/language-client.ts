@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
@@ -42,11 +43,16 @@ export function toUri(path: string): string {
 }
 
 /** Runs `overcast-cfn lsp` in a new process, and acts as an editor. Files are named by path. */
-export function startLanguageServer(args: readonly string[] = []) {
+export function startLanguageServer(
+  args: readonly string[] = [],
+  nodeArgs: readonly string[] = [],
+) {
   const bin = join(ROOT, 'bin/overcast-cfn.js');
-  const child = spawn(process.execPath, [bin, 'lsp', '--stdio', ...args], {
+  const child = spawn(process.execPath, [...nodeArgs, bin, 'lsp', '--stdio', ...args], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
+  // A server that has exited can no longer be answered.
+  child.stdin.on('error', (error: NodeJS.ErrnoException) => assert.equal(error.code, 'EPIPE'));
   const exited = once(child, 'exit').then(([code]) => code as number | null);
   const received: Received[] = [];
   const events = new EventEmitter();
@@ -59,7 +65,8 @@ export function startLanguageServer(args: readonly string[] = []) {
   reader.onError((error) => events.emit('error', error));
   reader.listen((message) => {
     const { id, method } = message as Received;
-    if (method !== undefined && id !== undefined) send({ id, result: null });
+    if (method !== undefined && id !== undefined && child.stdin.writable)
+      send({ id, result: null });
     received.push(message as Received);
     events.emit('message');
   });
@@ -100,6 +107,7 @@ export function startLanguageServer(args: readonly string[] = []) {
     child,
     exited,
     received,
+    documents,
     write,
     notify,
     request,

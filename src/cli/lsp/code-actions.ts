@@ -66,9 +66,10 @@ async function createFix(
 ): Promise<QuickFix | undefined> {
   if (fix === undefined || fix.parameters !== undefined) return undefined;
   const path = resolve(snapshot.root, fix.file ?? own);
-  const change = await createChange(snapshot, path, (template) =>
-    matchesDiff(template.text, fix.diff, 'before') ? readPatch(template, fix.patch) : [],
-  );
+  const change = await createChange(snapshot, path, (template) => {
+    const isCurrent = matchesDiff(template.text.replace(/^\uFEFF/, ''), fix.diff, 'before');
+    return isCurrent ? readPatch(template, fix.patch) : [];
+  });
   const title = `Verified fix: ${fix.summary}${path === own ? '' : ` (in ${fix.file})`}`;
   return change && { title, isPreferred: true, path, change };
 }

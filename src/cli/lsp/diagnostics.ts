@@ -10,7 +10,13 @@ import { findAncestor, isGenerated } from './files.ts';
 import { findTemplatePosition, TOP, toFileRange } from './locations.ts';
 import type { Project, Synthesis } from './project.ts';
 import { SECTION } from './settings.ts';
-import { findChoice, listStacksOf, listUnsynthesizedApps, type Snapshot } from './snapshot.ts';
+import {
+  findChoice,
+  findStackSource,
+  listStacksOf,
+  listUnsynthesizedApps,
+  type Snapshot,
+} from './snapshot.ts';
 import { describeOmission, listServices } from './verdicts.ts';
 
 export interface FileDiagnostic {
@@ -96,7 +102,7 @@ function listRelated({ result }: Snapshot, finding: FindingResult): readonly Rel
     ...relate(toTop(fix?.file), 'The fix changes this file'),
     ...restsOn.flatMap((origin) => {
       const stack = result?.stacks.find((one) => one.stackName === origin.source);
-      const file = stack?.resources[0]?.source?.file ?? origin.source;
+      const file = findStackSource(stack)?.file ?? origin.source;
       return relate(toTop(file), `Rests on ${describeOrigin(origin)}`);
     }),
   ];

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Range } from 'vscode-languageserver';
 import type { FindingResult, Position } from '../../output/result/index.ts';
 import { readSavedText } from './files.ts';
-import { listStackFiles, type Snapshot } from './snapshot.ts';
+import { findStackSource, type Snapshot } from './snapshot.ts';
 
 export interface FileRange {
   readonly path: string;
@@ -38,7 +38,7 @@ export function findTemplatePosition(
   const { where, logicalId, locatedIn = finding.stackName } = finding;
   if (where !== null) return where;
   const stack = snapshot.result?.stacks.find(({ stackName }) => stackName === locatedIn);
-  const [file] = stack ? listStackFiles(snapshot, stack) : [];
+  const file = findStackSource(stack)?.file;
   const source = stack?.resources.find((one) => one.logicalId === logicalId)?.source;
   return source ?? (file === undefined ? undefined : { file, ...TOP });
 }

@@ -39,10 +39,12 @@ export function openProject(root: string, host: ProjectHost): Project {
   let synthesized: Synthesis | undefined;
   const cache = createCheckCache();
   const run = async (request: CheckRequest): Promise<Snapshot> => {
-    const files = host.readOpenFiles(root);
-    const overlays = Object.fromEntries([...files].map(([path, one]) => [path, one.checkedText]));
-    const { environment } = host.getSettings();
+    let files: Snapshot['files'] = new Map();
     try {
+      // An app runs as it was saved, and never with a half-typed command in `cdk.json`.
+      if (!request.synthesize) files = host.readOpenFiles(root);
+      const overlays = Object.fromEntries([...files].map(([path, one]) => [path, one.checkedText]));
+      const { environment } = host.getSettings();
       const { check } = await import('../../features/index.ts');
       const options = { cwd: root, overlays, ...(environment !== undefined && { environment }) };
       const { result } = await check({ ...options, runtime: 'simulation', ...request });

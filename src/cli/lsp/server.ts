@@ -1,7 +1,6 @@
 import { relative } from 'node:path';
 import {
   type ClientCapabilities,
-  type CodeAction,
   CodeActionKind,
   type Connection,
   DidChangeWatchedFilesNotification,
@@ -12,13 +11,11 @@ import {
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { getMember } from '../../base/common/index.ts';
 import { readPackageVersion } from '../version.ts';
-import { listQuickFixes } from './code-actions.ts';
 import { toPath } from './files.ts';
-import { overlaps } from './locations.ts';
 import { createPublisher } from './publisher.ts';
+import { addRequestHandlers } from './requests.ts';
 import { readDebounceMs, readSettings, SECTION } from './settings.ts';
 import { openTransport, type Streams } from './transport.ts';
-import { listVerdicts } from './verdicts.ts';
 import { Workspace } from './workspace.ts';
 
 /** Files that change often, and that `check` does not read. */
@@ -49,9 +46,7 @@ export function startServer(streams: Streams): void {
   const toPaths = (items: readonly { readonly uri: string }[]) =>
     items.flatMap(({ uri }) => toPath(uri) ?? []);
   const updateProjects = () => {
-    const count = workspace.projects.size;
-    workspace.updateProjects();
-    if (workspace.projects.size !== count) publish(workspace);
+    if (workspace.updateProjects()) publish(workspace);
   };
   const checkProjectsOf = (path: string) => {
     for (const project of workspace.listProjectsOf(path))
@@ -81,8 +76,7 @@ export function startServer(streams: Streams): void {
     connection.onNotification('workspace/didChangeWorkspaceFolders', ({ event }) => {
       for (const path of toPaths(event.removed)) workspace.folders.delete(path);
       for (const path of toPaths(event.added)) workspace.folders.add(path);
-      workspace.updateProjects();
-      publish(workspace);
+      updateProjects();
     });
     if (client.workspace?.didChangeWatchedFiles?.dynamicRegistration) {
       const options = { watchers: [{ globPattern: '**/*' }] };
@@ -135,56 +129,6 @@ export function startServer(streams: Streams): void {
   documents.listen(connection);
   addRequestHandlers(connection, workspace, () => client, onError);
   connection.listen();
-}
-
-/** Each request waits for the run that includes the last edit. */
-function addRequestHandlers(
-  connection: Connection,
-  workspace: Workspace,
-  getClient: () => ClientCapabilities,
-  onError: (error: unknown) => void,
-): void {
-  const settle = async (uri: string) => {
-    const path = toPath(uri);
-    const snapshot = path && (await workspace.listProjectsOf(path)[0]?.settle());
-    return path && snapshot ? { path, snapshot } : undefined;
-  };
-  const findVerdicts = async (uri: string) => {
-    const found = await settle(uri);
-    return found ? listVerdicts(found.snapshot, found.path) : [];
-  };
-  const report = (error: unknown): never => {
-    onError(error);
-    throw error;
-  };
-  connection.onCodeLens(async ({ textDocument }) => {
-    const verdicts = await findVerdicts(textDocument.uri).catch(report);
-    return verdicts.map(({ range, title }) => ({ range, command: { title, command: '' } }));
-  });
-  connection.onHover(async ({ textDocument, position }) => {
-    const all = await findVerdicts(textDocument.uri).catch(report);
-    const verdicts = all.filter(({ range }) => overlaps(range, { start: position, end: position }));
-    const value = verdicts.map(({ title, details }) => [title, ...details].join('\n')).join('\n\n');
-    return verdicts[0]
-      ? { range: verdicts[0].range, contents: { kind: 'plaintext', value } }
-      : null;
-  });
-  connection.onCodeAction(async ({ textDocument, range, context }) => {
-    if (context.only?.includes(CodeActionKind.QuickFix) === false) return [];
-    const getVersion = (path = '') => workspace.documents.get(path)?.version ?? null;
-    const requested = getVersion(toPath(textDocument.uri));
-    const found = await settle(textDocument.uri);
-    if (found === undefined) return [];
-    const fixes = await listQuickFixes(found.snapshot, found.path, range).catch(report);
-    if (getVersion(found.path) !== requested) return [];
-    const hasVersions = getClient().workspace?.workspaceEdit?.documentChanges;
-    return fixes
-      .filter(({ path, change }) => getVersion(path) === change.textDocument.version)
-      .map(({ path, change, ...action }): CodeAction => {
-        const changes = { [change.textDocument.uri]: change.edits };
-        return { ...action, edit: hasVersions ? { documentChanges: [change] } : { changes } };
-      });
-  });
 }
 
 function createReporter(connection: Connection) {

@@ -1,6 +1,7 @@
 import { relative, resolve } from 'node:path';
 import type { UserError } from '../../base/common/index.ts';
 import type {
+  Position,
   ProjectChoiceResult,
   ResultDocument,
   StackResult,
@@ -18,20 +19,30 @@ export interface Snapshot {
   readonly error?: UserError;
 }
 
-/** Lists the templates of a stack. A rejected stack has no resources, but its findings have one. */
-export function listStackFiles({ root, result }: Snapshot, stack: StackResult): readonly string[] {
-  const sources = stack.resources.flatMap(({ source }) => source ?? []);
-  const own = result?.diagnosis.filter(
-    ({ stackName, locatedIn = stackName }) => locatedIn === stack.stackName,
+/** Lists the stacks that were deployed from a template, or else those that have a finding in it. */
+export function listStacksOf({ root, result }: Snapshot, path: string): readonly StackResult[] {
+  const { stacks = [], diagnosis = [] } = result ?? {};
+  const files = new Set(
+    stacks.flatMap(({ resources }) => resources.map((one) => one.source?.file)),
   );
-  const positions = sources.length > 0 ? sources : (own ?? []).flatMap(({ where }) => where ?? []);
-  return [...new Set(positions.map(({ file }) => file))].map((file) => resolve(root, file));
+  const own = [...files].filter((file) => file !== undefined && resolve(root, file) === path);
+  const deployed = stacks.filter(({ resources }) =>
+    resources.some(({ source }) => own.includes(source?.file)),
+  );
+  if (deployed.length > 0) return deployed;
+  const findings = diagnosis.filter(({ where }) => where && resolve(root, where.file) === path);
+  // A nested stack that was rejected is not in the result. Its name starts with that of its parent.
+  const owners = findings.map(
+    ({ stackName: name }) =>
+      stacks.find(({ stackName }) => stackName === name) ??
+      stacks.findLast(({ stackName }) => name.startsWith(`${stackName}-`)),
+  );
+  return stacks.filter((stack) => owners.includes(stack));
 }
 
-/** Lists the stacks that were deployed from a template, or rejected because of it. */
-export function listStacksOf(snapshot: Snapshot, path: string): readonly StackResult[] {
-  const stacks = snapshot.result?.stacks ?? [];
-  return stacks.filter((stack) => listStackFiles(snapshot, stack).includes(path));
+/** Finds a position in the template of a stack. A rejected stack has none. */
+export function findStackSource(stack: StackResult | undefined): Position | undefined {
+  return stack?.resources.find(({ source }) => source)?.source ?? undefined;
 }
 
 /** Finds what discovery decided about a template. */

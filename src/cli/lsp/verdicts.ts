@@ -65,6 +65,9 @@ export function describeOmission(snapshot: Snapshot, path: string): string {
   const { result, error } = snapshot;
   if (result === undefined) return error?.message ?? 'overcast-cfn had an internal error';
   const choice = findChoice(snapshot, path);
-  if (choice === undefined) return 'no stack of the project was deployed from this template';
-  return choice.chosen === null ? choice.reason : `${choice.chosen} did not deploy this template`;
+  if (choice !== undefined)
+    return choice.chosen === null ? choice.reason : `${choice.chosen} did not deploy this template`;
+  // Such a finding is about another file, such as a parameter file, and names no template.
+  const unusable = result.diagnosis.find(({ code }) => code === 'INPUT-UNUSABLE');
+  return `no stack was deployed from this template${unusable ? ` (${unusable.title})` : ''}`;
 }

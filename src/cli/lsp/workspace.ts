@@ -34,24 +34,29 @@ export class Workspace {
     for (const map of [this.documents, this.#files, this.#looseRoots]) map.delete(path);
   }
 
-  /** Opens and closes projects after a change to the folders or documents. */
-  updateProjects(): void {
+  /**
+   * Opens and closes projects after a change to the folders or documents.
+   *
+   * @returns whether a project was closed
+   */
+  updateProjects(): boolean {
     for (const [path, document] of this.documents) {
       if ([...this.folders].some((folder) => isWithin(folder, path))) this.#looseRoots.delete(path);
       else if (!this.#looseRoots.has(path) && resemblesTemplate(document.getText()))
         this.#looseRoots.set(path, findProjectRoot(path));
     }
     const roots = new Set([...this.folders, ...this.#looseRoots.values()]);
-    for (const [root, project] of this.projects) {
-      if (roots.delete(root)) continue;
+    const closed = [...this.projects.values()].filter(({ root }) => !roots.has(root));
+    for (const project of closed) {
       project.close();
-      this.projects.delete(root);
+      this.projects.delete(project.root);
     }
-    for (const root of roots) {
+    for (const root of [...roots].filter((one) => !this.projects.has(one))) {
       const project = openProject(root, this.#host);
       this.projects.set(root, project);
       project.check(0);
     }
+    return closed.length > 0;
   }
 
   #readOpenFiles(root: string): ReadonlyMap<string, OpenFile> {

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, afterEach, before, type TestContext } from 'node:test';
+import type { Diagnostic } from 'vscode-languageserver';
+import { type LanguageClient, startLanguageServer } from '../../support/language-client.ts';
+import { writeProjectFolder } from '../../support/project-folder.ts';
+import { ROOT } from '../../support/root.ts';
+
+export const WEB = readFileSync(join(ROOT, 'templates/web-service.yml'), 'utf8');
+export const WORKER = readFileSync(join(ROOT, 'templates/worker.yml'), 'utf8');
+/** Its finding is TASK-CANNOT-REACH, with a verified fix. */
+export const UNREACHABLE = WEB.replace('AssignPublicIp: ENABLED', 'AssignPublicIp: DISABLED');
+
+/** Shares one server among the tests of a `describe` block. Each test adds its own folders. */
+export function useServer() {
+  let client: LanguageClient;
+  const folders: string[] = [];
+  before(() => {
+    client = startLanguageServer();
+    return client.initialize([]);
+  });
+  afterEach(() => {
+    for (const path of client.documents.keys()) client.close(path);
+    client.changeFolders([], folders.splice(0));
+    assert.deepEqual(
+      listMessages(client).filter((text) => /internal error|\n +at /.test(text)),
+      [],
+    );
+  });
+  after(() => client.stop());
+  return (t: TestContext, files: { readonly [path: string]: string }, { isFolder = true } = {}) => {
+    const root = writeProjectFolder(t, files);
+    if (isFolder) {
+      folders.push(root);
+      client.changeFolders([root]);
+    }
+    return { client, root, at: (path: string) => join(root, path) };
+  };
+}
+
+/** Lists what the server showed or logged. */
+export function listMessages({ received }: LanguageClient): readonly string[] {
+  return received.flatMap(({ method, params }) =>
+    method?.startsWith('window/') ? params.message : [],
+  );
+}
+
+export function listCodes(diagnostics: readonly Diagnostic[]) {
+  return diagnostics.map(({ code }) => code);
+}
+
+/** Returns the text that a diagnostic on one line marks. */
+export function readMarked(text: string, diagnostic: Pick<Diagnostic, 'range'> | undefined) {
+  const { start, end } = diagnostic?.range ?? {};
+  return text.split('\n')[start?.line ?? -1]?.slice(start?.character, end?.character);
+}
