@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import type { CliContext } from './app.ts';
 import { COMMANDS } from './main-help.ts';
-import { addCdkOptions, addCommonOptions, addReportOption, addRunOptions } from './options.ts';
+import { addCdkOptions, addCommonOptions, addReportOption, addResultOptions, addRunOptions } from './options.ts';
 
 const DESTROY_EXAMPLES = `
 Beside a cdk.json, the names select stacks of the app, and the stacks that
@@ -27,7 +27,7 @@ export function addCdkCommands(program: Command, context: CliContext): void {
   const destroy = define('destroy', DESTROY_EXAMPLES)
     .option('--all', 'Delete all stacks')
     .option('-f, --force', 'Accepted as in the CDK CLI; no confirmation is asked for');
-  addCommonOptions(addReportOption(addRunOptions(destroy))).action(async () => {
+  addCommonOptions(addReportOption(addRunOptions(destroy)), addResultOptions).action(async () => {
     const { runDestroy } = await import('./run-cdk.ts');
     await runDestroy(destroy.args, destroy.opts(), context);
   });

@@ -12,7 +12,7 @@ import {
   addAccountOptions,
   addContainerOptions,
   addEnvironmentOptions,
-  addOutputOptions,
+  addResultOptions,
   addProgressOption,
   addReportOption,
   addTimeoutOption,
@@ -28,6 +28,7 @@ Examples:
   overcast-cfn check --base origin/main... --only-new --fail-on warning
   overcast-cfn check --from-aws --profile staging
   overcast-cfn check --runtime docker
+  overcast-cfn check --output brief
   overcast-cfn check --output json > result.json
 
 By default, the command runs the "app" command of each cdk.json, and nothing else
@@ -80,7 +81,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     'Check the project as an update of its deployed stacks (read-only)',
   ).option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
   command.optionsGroup('Output options:');
-  for (const add of [addProgressOption, addOutputOptions, addReportOption]) add(command);
+  for (const add of [addProgressOption, addResultOptions, addReportOption]) add(command);
   command.action(async (directory: string) => {
     const { runCheck } = await import('./run-check.ts');
     await runCheck(directory, command.opts<CheckFlags>(), context);

@@ -2,13 +2,14 @@ import type { Command } from 'commander';
 import type { CliContext } from './app.ts';
 import type { ExplainFlags } from './flags.ts';
 import { collectFile, collectParameter } from './option-values.ts';
-import { addAccountOptions, addCommonOptions, addReportOption } from './options.ts';
+import { addAccountOptions, addCommonOptions, addReportOption, addResultOptions } from './options.ts';
 
 const EXAMPLES = `
 Examples:
   overcast-cfn explain                         Explain the only stack
   overcast-cfn explain web --verbose           Include all events and resources
   overcast-cfn explain web --apply ESSENTIAL-ENDED
+  overcast-cfn explain --code ESSENTIAL-ENDED  Explain a finding code
   overcast-cfn explain --result result.json    Explain a result saved in CI
   overcast-cfn explain web --print-scenario > scenario.yml
     Replay without Docker: overcast-cfn deploy web.yml --scenario scenario.yml
@@ -36,6 +37,7 @@ export function addExplainCommand(program: Command, context: CliContext): void {
     .command('explain')
     .argument('[stack]', 'Stack name (optional if there is only one stack)')
     .description("Explain the outcome of a stack's last operation and suggest fixes.")
+    .option('--code <code>', 'Explain a finding code instead of a stack')
     .option('--result <file>', 'Explain a saved result document instead of a stack')
     .option('--apply <code>', "Apply a finding's verified fix to the template")
     .option('--print-scenario', "Print the stack's image behavior as a scenario file")
@@ -58,7 +60,11 @@ export function addExplainCommand(program: Command, context: CliContext): void {
     .option('--service <cluster/name>', 'Explain an ECS service (name or ARN) instead of a stack')
     .option('--watch', 'Follow the deployment, and exit non-zero as soon as it cannot succeed')
     .option('--save <dir>', 'Save what was read for --evidence, with environment values redacted');
-  addCommonOptions(command).action(async (stack: string | undefined) => {
+  addCommonOptions(command, addResultOptions).action(async (stack: string | undefined) => {
+    if (command.getOptionValue('code') !== undefined) {
+      const { runExplainCode } = await import('./explain-code.ts');
+      return runExplainCode(command, context.terminal);
+    }
     const { runExplain } = await import('./run-stacks.ts');
     await runExplain(stack, command.opts<ExplainFlags>(), context);
   });

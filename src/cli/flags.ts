@@ -6,8 +6,9 @@ export interface CommonFlags {
   readonly region?: string;
   readonly account?: string;
   readonly scenario?: string;
-  readonly output: 'text' | 'json' | 'jsonl';
+  readonly output: 'text' | 'brief' | 'json' | 'jsonl';
   readonly verbose?: true;
+  readonly quiet?: true;
 }
 
 export interface ReportFlags {

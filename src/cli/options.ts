@@ -21,7 +21,7 @@ import {
 
 // Option groups shared by commands. `flags.ts` has the types of the parsed values.
 
-export function addCommonOptions(command: Command): Command {
+export function addCommonOptions(command: Command, addOutput = addOutputOptions): Command {
   command
     .optionsGroup('Global options:')
     .option('--state-dir <dir>', 'Directory that stores stack state', '.overcast-cfn');
@@ -30,7 +30,7 @@ export function addCommonOptions(command: Command): Command {
       .argParser(createDurationParser('--lock-timeout'))
       .default(MINUTE_MS, '60s'),
   );
-  return addOutputOptions(command);
+  return addOutput(command);
 }
 
 export function addEnvironmentOptions(command: Command): Command {
@@ -48,12 +48,18 @@ export function addEnvironmentOptions(command: Command): Command {
     .option('--scenario <file>', 'Scenario file that describes images, hosts and networks');
 }
 
-export function addOutputOptions(command: Command): Command {
+function addOutputOptions(command: Command, formats = ['text', 'json', 'jsonl']): Command {
   return command
-    .addOption(
-      choice('--output <format>', 'Output format', ['text', 'json', 'jsonl']).default('text'),
-    )
+    .addOption(choice('--output <format>', 'Output format', formats).default('text'))
     .option('--verbose', 'Show full details instead of a summary');
+}
+
+/** Adds the output options of a command that prints a result document. */
+export function addResultOptions(command: Command): Command {
+  const quiet = new Option('-q, --quiet', 'Print no progress or notes, only what needs attention');
+  return addOutputOptions(command, ['text', 'brief', 'json', 'jsonl']).addOption(
+    quiet.conflicts('verbose'),
+  );
 }
 
 export function addProgressOption(command: Command): Command {

@@ -20,7 +20,7 @@ export interface ProgressDisplay {
 }
 
 type ProgressMode = 'tree' | 'events' | 'errors' | 'none';
-type ProgressFlags = Pick<RunFlags, 'progress' | 'output'>;
+type ProgressFlags = Pick<RunFlags, 'progress' | 'output' | 'quiet'>;
 
 export function createProgressDisplay(terminal: Terminal, flags: ProgressFlags): ProgressDisplay {
   const mode = selectProgressMode(flags, terminal);
@@ -31,7 +31,9 @@ export function createProgressDisplay(terminal: Terminal, flags: ProgressFlags):
 
   return {
     progress: {
-      note: printLine,
+      note: (text) => {
+ if (!flags.quiet) printLine(text);
+},
       recorded: events,
       view(snapshot) {
         const { stderr, env } = terminal;
@@ -57,15 +59,15 @@ export function createProgressDisplay(terminal: Terminal, flags: ProgressFlags):
   };
 }
 
-/** JSON lines on a terminal already show progress, so `auto` adds nothing to them. */
+/** `auto` adds nothing to brief output, or to JSON lines on a terminal, which already show progress. */
 export function selectProgressMode(
-  { progress, output }: ProgressFlags,
+  { progress, output, quiet }: ProgressFlags,
   terminal: Terminal,
 ): ProgressMode {
   const { stdout, stderr, env } = terminal;
   const canPaint = stderr.isTTY && env['TERM'] !== 'dumb';
   if (progress === 'auto') {
-    if (output === 'jsonl' && stdout.isTTY) return 'none';
+    if (quiet || output === 'brief' || (output === 'jsonl' && stdout.isTTY)) return 'none';
     return canPaint && !env['CI'] ? 'tree' : 'events';
   }
   return progress === 'tree' && !canPaint ? 'events' : progress;

@@ -3,6 +3,7 @@ import { UserError } from '../base/common/index.ts';
 import { sanitizeText } from '../output/render/index.ts';
 import type { CliContext } from './app.ts';
 import type { CdkFlags, CommonFlags, RunFlags } from './flags.ts';
+import { createNotePrinter } from './print-result.ts';
 import { omitUndefined, toCommonOptions } from './requests.ts';
 import { printItems, runQuery } from './run-query.ts';
 import { runDelete } from './run-stacks.ts';
@@ -51,7 +52,7 @@ function hasApp({ app, context }: CdkFlags): boolean {
 }
 
 function toAppRequest(stacks: readonly string[], flags: ListFlags, { terminal }: CliContext) {
-  const note = (text: string) => terminal.stderr.write(`note: ${sanitizeText(text)}\n`);
+  const note = createNotePrinter(flags, terminal);
   const { app, context } = flags;
   return { ...toCommonOptions(flags), ...omitUndefined({ app, context }), stacks, note };
 }

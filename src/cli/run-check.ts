@@ -5,6 +5,7 @@ import type { CheckRequest, Progress } from '../features/index.ts';
 import { renderAppliedFix, sanitizeText } from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
 import type { CheckFlags } from './flags.ts';
+import { isText } from './print-result.ts';
 import { omitUndefined } from './requests.ts';
 import { runStacks, runWatchedStacks } from './run-stacks.ts';
 
@@ -16,7 +17,7 @@ export async function runCheck(directory: string, given: CheckFlags, context: Cl
   if (flags.init) {
     const file = await (await context.loadApp()).initProject(request);
     const { stdout, stderr } = context.terminal;
-    (flags.output === 'text' ? stdout : stderr).write(`Wrote ${sanitizeText(file)}\n`);
+    (isText(flags) ? stdout : stderr).write(`Wrote ${sanitizeText(file)}\n`);
     return;
   }
   const check = (app: App, progress: Progress) => app.check({ ...request, ...progress });
@@ -82,7 +83,7 @@ async function applyFix(
     const outcome = await app.check({ ...request, ...progress });
     if (outcome.interrupted) return outcome;
     const applied = await app.applyFix(outcome.result, code, command);
-    terminal[flags.output === 'text' ? 'stdout' : 'stderr'].write(renderAppliedFix(applied));
-    return flags.output === 'text' && flags.report === undefined ? undefined : outcome;
+    terminal[isText(flags) ? 'stdout' : 'stderr'].write(renderAppliedFix(applied));
+    return isText(flags) && flags.report === undefined ? undefined : outcome;
   });
 }

@@ -3,10 +3,8 @@ import {
   renderAppliedFix,
   renderChanges,
   renderDeletion,
-  renderResult,
-  sanitizeText,
 } from '../output/render/index.ts';
-import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
+import type { ChangesDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
 import { EXIT_CHANGES, EXIT_CODES, EXIT_INTERRUPTED, EXIT_WARNINGS } from './exit-codes.ts';
 import { toAwsExplainRequest, toEvidenceRequest, toExplainRequest } from './explain-requests.ts';
@@ -19,6 +17,7 @@ import type {
   RunFlags,
   ValidateFlags,
 } from './flags.ts';
+import { createNotePrinter, formatJson, isText, type OutputFlags, printResult, toTextOptions } from './print-result.ts';
 import { createProgressDisplay } from './progress.ts';
 import {
   openReports,
@@ -35,9 +34,8 @@ import {
   toValidateRequest,
 } from './requests.ts';
 import { toServiceExplainRequest } from './service-request.ts';
-import { detectColorLevel, type Terminal } from './terminal.ts';
+import type { Terminal } from './terminal.ts';
 
-type OutputFlags = Pick<RunFlags, 'output' | 'verbose'>;
 type DisplayFlags = OutputFlags & Pick<RunFlags, 'progress' | 'report'>;
 
 export async function runDeploy(args: readonly string[], flags: DeployFlags, context: CliContext) {
@@ -82,14 +80,14 @@ export async function runDelete(names: readonly string[], flags: DeleteFlags, co
 async function runDeleteDryRun(request: DeleteRequest, flags: DeleteFlags, context: CliContext) {
   const { terminal, setExitCode } = context;
   const app = await context.loadApp();
-  const note = (text: string) => terminal.stderr.write(`note: ${sanitizeText(text)}\n`);
+  const note = createNotePrinter(flags, terminal);
   const { result, deletion } = await app.deleteStacks({ ...request, note });
   if (deletion === undefined) {
     printResult(result, flags, terminal);
     return setExitCode(EXIT_CODES[result.verdict]);
   }
   terminal.stdout.write(
-    flags.output === 'text'
+    isText(flags)
       ? renderDeletion(deletion, toTextOptions(flags, terminal))
       : formatJson(deletion, flags),
   );
@@ -120,11 +118,11 @@ export async function runValidate(
 ) {
   const { terminal } = context;
   const reports = openReports(flags, terminal);
-  if (flags.tags !== undefined) terminal.stderr.write('note: --tags has no effect on validate\n');
+  const note = createNotePrinter(flags, terminal);
+  if (flags.tags !== undefined) note('--tags has no effect on validate');
   const request = toValidateRequest(args, flags);
   const { target } = request;
   const { validate } = await context.loadValidate();
-  const note = (text: string) => terminal.stderr.write(`note: ${sanitizeText(text)}\n`);
   const outcome = await validate({ ...request, note, ...(await readInput(target, terminal)) });
   await reportOutcome(outcome, { target, reports }, flags, context);
 }
@@ -147,7 +145,7 @@ export async function runExplain(
     return;
   }
   const input = evidence?.evidence.includes('-') ? await readInput('-', terminal) : {};
-  const note = (text: string) => terminal.stderr.write(`${sanitizeText(text)}\n`);
+  const note = createNotePrinter(flags, terminal, '');
   const explanation = await (remote
     ? 'service' in remote
       ? app.explainService({ ...remote, note })
@@ -162,7 +160,7 @@ export async function runExplain(
       : await app.applyFix(result, flags.apply, explanation.command);
   const target = flags.template ?? flags.result ?? result.stacks[0]?.stackName ?? '';
   if (applied === undefined) printResult(result, flags, terminal);
-  else if (flags.output === 'text') terminal.stdout.write(renderAppliedFix(applied));
+  else if (isText(flags)) terminal.stdout.write(renderAppliedFix(applied));
   else {
     printResult(result, flags, terminal);
     terminal.stderr.write(renderAppliedFix(applied));
@@ -240,23 +238,4 @@ async function reportOutcome(
   const verdict = result.failsLikeBase ? 'stable' : result.verdict;
   const code = result.failedOnWarnings ? EXIT_WARNINGS : EXIT_CODES[verdict];
   setExitCode(interrupted ? EXIT_INTERRUPTED : code);
-}
-
-function toTextOptions(flags: OutputFlags, { stdout, env }: Terminal) {
-  return {
-    color: detectColorLevel(stdout, env),
-    verbose: flags.verbose === true,
-    width: stdout.isTTY ? stdout.columns : undefined,
-  };
-}
-
-function printResult(result: ResultDocument, flags: OutputFlags, terminal: Terminal): void {
-  const options = toTextOptions(flags, terminal);
-  terminal.stdout.write(
-    flags.output === 'text' ? renderResult(result, options) : formatJson(result, flags),
-  );
-}
-
-function formatJson(document: object, { output }: Pick<OutputFlags, 'output'>): string {
-  return `${JSON.stringify(document, null, output === 'json' ? 2 : 0)}\n`;
 }

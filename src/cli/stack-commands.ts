@@ -5,6 +5,7 @@ import { collectSkippedResource } from './option-values.ts';
 import {
   addAccountOptions,
   addCommonOptions,
+  addResultOptions,
   addDeleteOptions,
   addDeployOptions,
   addImportOption,
@@ -77,7 +78,7 @@ export function addDeployCommand(program: Command, context: CliContext): void {
     command,
     'Read the deployed stack and what it refers to; deploy locally',
   ).option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
-  addCommonOptions(command).action(async () => {
+  addCommonOptions(command, addResultOptions).action(async () => {
     const { runDeploy } = await import('./run-stacks.ts');
     await runDeploy(command.args, command.opts<DeployFlags>(), context);
   });
@@ -89,7 +90,7 @@ export function addDeleteCommand(program: Command, context: CliContext): void {
     .description('Delete stacks and their resources.')
     .addHelpText('after', DELETE_EXAMPLES);
   for (const add of [addDeleteOptions, addRunOptions, addReportOption]) add(command);
-  addCommonOptions(command).action(async () => {
+  addCommonOptions(command, addResultOptions).action(async () => {
     const { runDelete } = await import('./run-stacks.ts');
     await runDelete(command.args, command.opts<DeleteFlags>(), context);
   });
@@ -109,7 +110,7 @@ export function addRollbackCommands(program: Command, context: CliContext): void
     );
   for (const command of [rollback, continueRollback]) {
     for (const add of [addRunOptions, addReportOption]) add(command);
-    addCommonOptions(command).action(async (name: string) => {
+    addCommonOptions(command, addResultOptions).action(async (name: string) => {
       const { runRollback } = await import('./run-stacks.ts');
       const method = command === continueRollback ? 'continueRollback' : 'rollBack';
       await runRollback(method, name, command.opts<RollbackFlags>(), context);
@@ -143,7 +144,7 @@ export function addValidateCommand(program: Command, context: CliContext): void 
     )
     .addHelpText('after', VALIDATE_EXAMPLES);
   for (const add of [addTemplateOptions, addReportOption, addWarningOptions]) add(command);
-  addCommonOptions(command).action(async () => {
+  addCommonOptions(command, addResultOptions).action(async () => {
     const { runValidate } = await import('./run-stacks.ts');
     await runValidate(command.args, command.opts<ValidateFlags>(), context);
   });

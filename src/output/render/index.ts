@@ -15,7 +15,7 @@ export { renderDetails, renderListing, renderLogLine, renderLogs } from './listi
 export type { ColorLevel } from './paint.ts';
 export { prepareChangesReports } from './reports/changes.ts';
 export { REPORTS, renderGithubAnnotations, renderMarkdownReport } from './reports/index.ts';
-export { renderResult } from './result-text.ts';
-export { pluralize, sanitizeText } from './text.ts';
+export { renderProblems, renderResult } from './result-text.ts';
+export { pluralize, sanitizeText, wrapText } from './text.ts';
 export { formatElapsed, formatShortDuration } from './time-text.ts';
 export { renderTreeFrame } from './tree-frame.ts';

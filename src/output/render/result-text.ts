@@ -11,6 +11,8 @@ import { createPaint, getStatusColor } from './paint.ts';
 import { isQuiet, renderProject, renderQuietHeading } from './project-text.ts';
 import { describeCoverage, describeNextStep } from './proof-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
+import { listUnassignedFindings } from './reports/outline.ts';
+import { describeSuppression } from './suppression-text.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
@@ -51,12 +53,10 @@ const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
  * at the end.
  */
 export function renderResult(result: ResultDocument, options: TextOptions): string {
-  const { stacks, diagnosis, fragment } = result;
+  const { stacks, fragment } = result;
   if (fragment !== undefined)
     return `${[...renderFragment(result, fragment, options), ...renderFooter(result, options)].join('\n')}\n`;
   const paint = createPaint(options.color);
-  const names = new Set(stacks.map(({ stackName }) => stackName));
-  const unassigned = diagnosis.filter(({ stackName }) => !names.has(stackName));
   // The stack with the cause comes before nested stacks that were only rolled back with it.
   const ordered = stacks.toSorted((a, b) => Number(isCollateral(a)) - Number(isCollateral(b)));
   const isBrief = result.project !== undefined && !options.verbose && stacks.length > 1;
@@ -67,20 +67,52 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
       .filter((stack) => !quiet.has(stack))
       .map((stack) => renderStack(stack, result, options)),
   ].filter((lines) => lines.length > 0);
-  const skipped = describeSkippedStacks(result).map(({ stackName, why }) => {
-    const title = `${paint.warn(paint.strong('SKIPPED'))}  ${paint.strong(stackName)}`;
-    return joinToWidth([title, why], options.width);
-  });
   const lines = [
     ...renderProject(result, options),
     ...(needsTotals(result) ? [formatTotals(result, paint), ''] : []),
-    ...joinBlocks([...blocks, ...skipped]),
-    ...renderFindings(unassigned, createRenderContext(options, null)),
+    ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
+    ...renderFindings(listUnassignedFindings(result), createRenderContext(options, null)),
+    ...renderSuppression(result, options),
     ...renderFooter(result, options),
   ];
   const text = `${lines.join('\n')}\n`;
   if (text.split('\n').length <= SCREEN_LINES) return text;
   return `${text}\n${formatClosingVerdict(result, { paint, width: options.width })}\n`;
+}
+
+/** Renders only what needs attention. A stable result without warnings or unread files has no text. */
+export function renderProblems(full: ResultDocument, options: TextOptions): string {
+  if (full.fragment !== undefined) return renderResult(full, options);
+  const diagnosis = full.diagnosis.filter(({ severity }) => severity !== 'note');
+  const choices = full.project?.choices.filter(({ kind }) => kind === 'file') ?? [];
+  const result = { ...full, ...(full.project && { project: { ...full.project, choices } }) };
+  const blocks = result.stacks
+    .filter((stack) => !isQuiet(stack, result))
+    .map((stack) => renderOutcome(stack, result, createStackContext(stack, result, options), diagnosis));
+  const project = renderProject(result, options);
+  const lines = [
+    ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
+    ...renderFindings(listUnassignedFindings({ ...result, diagnosis }), createRenderContext(options, null)),
+    ...renderSuppression(result, options),
+  ];
+  if (result.verdict === 'stable' && lines.length + project.length === 0) return '';
+  const hasHeadline = blocks.length > 0 && !needsTotals(result);
+  const totals = hasHeadline ? [] : [formatTotals(result, createPaint(options.color)), ''];
+  return `${[...project, ...totals, ...lines].join('\n').trimEnd()}\n`;
+}
+
+function renderSkippedStacks(result: ResultDocument, { color, width }: TextOptions): string[][] {
+  const paint = createPaint(color);
+  return describeSkippedStacks(result).map(({ stackName, why }) => {
+    const title = `${paint.warn(paint.strong('SKIPPED'))}  ${paint.strong(stackName)}`;
+    return joinToWidth([title, why], width);
+  });
+}
+
+/** Errors come first, and cannot be suppressed. */
+function renderSuppression({ diagnosis }: ResultDocument, options: TextOptions): string[] {
+  const text = diagnosis.some(({ severity }) => severity === 'error') ? undefined : describeSuppression(diagnosis);
+  return text === undefined ? [] : ['', ...wrapText(text, 0, options.width).map(createPaint(options.color).faint)];
 }
 
 /** Separates multiline blocks with a blank line. */
@@ -114,15 +146,19 @@ function renderQuietStack(
     : [...renderQuietHeading(stack, result, page), ...services];
 }
 
-function renderStack(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {
-  const findings = result.diagnosis.filter(({ stackName }) => stackName === stack.stackName);
-  const own = findings.filter(({ locatedIn }) => locatedIn === undefined);
+function createStackContext(stack: StackResult, { diagnosis }: ResultDocument, options: TextOptions): RenderContext {
+  const own = diagnosis.filter(({ stackName, locatedIn }) => stackName === stack.stackName && locatedIn === undefined);
   const paths = [...stack.resources, ...own].map(({ constructPath }) => constructPath);
-  const page: RenderContext = {
+  return {
     ...createRenderContext(options, stack.startedAt),
     constructNames: listConstructNames(stack.resources),
     shortenPaths: createPathShortener(stack.stackName, paths),
   };
+}
+
+/** Renders the verdict, the first failure, and the stack's share of the findings to show. */
+function renderOutcome(stack: StackResult, result: ResultDocument, page: RenderContext, shown = result.diagnosis): string[] {
+  const findings = shown.filter(({ stackName }) => stackName === stack.stackName);
   const summary = [
     explainVerdict(stack, result),
     explainAwsDifference(stack, findings),
@@ -134,8 +170,16 @@ function renderStack(stack: StackResult, result: ResultDocument, options: TextOp
     ...summary.flatMap((text) => (text === undefined ? [] : wrapText(text, 0, page.width))),
     ...renderFailure(stack, result.stacks, findings, page),
     ...renderFindings(findings, page),
-    ...renderServices(stack, result, findings.length > 0, page),
-    ...renderAppRunnerServices(stack, findings.length > 0, page),
+  ];
+}
+
+function renderStack(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {
+  const page = createStackContext(stack, result, options);
+  const hasFindings = result.diagnosis.some(({ stackName }) => stackName === stack.stackName);
+  return [
+    ...renderOutcome(stack, result, page),
+    ...renderServices(stack, result, hasFindings, page),
+    ...renderAppRunnerServices(stack, hasFindings, page),
     // The outputs of a check refer to an account that no longer exists.
     ...(result.project === undefined || page.verbose ? renderOutputs(stack, page) : []),
     ...renderListeners(stack, page),

@@ -1,0 +1,30 @@
+import type { Command } from 'commander';
+import { UserError } from '../base/common/index.ts';
+import { explainFindingCode } from '../base/findings/index.ts';
+import { wrapText } from '../output/render/index.ts';
+import { formatJson, isText, type OutputFlags, toTextOptions } from './print-result.ts';
+import type { Terminal } from './terminal.ts';
+
+/** The options that select something else to explain, or act on a result. */
+const CONFLICTS = /^--(result|apply|print-scenario|template|evidence|from-aws|service|watch|save|report)$/;
+
+/** Implements `explain --code`. */
+export function runExplainCode(command: Command, terminal: Terminal): void {
+  const flags = command.opts<OutputFlags & { code: string }>();
+  const option = command.options.find(
+    (one) => CONFLICTS.test(one.long ?? '') && command.getOptionValue(one.attributeName()) !== undefined,
+  );
+  if (option !== undefined || command.args.length > 0) {
+    throw new UserError('InvalidOption', `Cannot use --code with ${option?.long ?? 'a stack name'}`, {
+      hint: 'The explanation of a code is the same for every stack. Specify only --code.',
+    });
+  }
+  const explanation = explainFindingCode(flags.code);
+  const code = flags.code.trim().toUpperCase();
+  const { width } = toTextOptions(flags, terminal);
+  terminal.stdout.write(
+    isText(flags)
+      ? `${[code, '', ...wrapText(explanation, 0, width)].join('\n')}\n`
+      : formatJson({ schemaVersion: 1, code, explanation }, flags),
+  );
+}

@@ -1,0 +1,42 @@
+import { escapeLogCommands } from '../base/common/index.ts';
+import { formatBrief, renderProblems, renderResult, sanitizeText } from '../output/render/index.ts';
+import type { ResultDocument } from '../output/result/index.ts';
+import type { CommonFlags } from './flags.ts';
+import { detectColorLevel, type Terminal } from './terminal.ts';
+
+export type OutputFlags = Pick<CommonFlags, 'output' | 'verbose' | 'quiet'>;
+
+export function printResult(result: ResultDocument, flags: OutputFlags, terminal: Terminal): void {
+  const { stdout } = terminal;
+  const options = toTextOptions(flags, terminal);
+  if (flags.output === 'brief') {
+    // The guard of the stream would remove the CRLF line endings that a diff needs.
+    const parts = formatBrief(result, options).split('\r\n');
+    (stdout.unguarded ?? stdout).write(parts.map((part) => escapeLogCommands(part)).join('\r\n'));
+  } else if (flags.output === 'text') {
+    stdout.write((flags.quiet ? renderProblems : renderResult)(result, options));
+  } else stdout.write(formatJson(result, flags));
+}
+
+/** Whether standard output may hold other text than a document. */
+export function isText({ output }: OutputFlags): boolean {
+  return output === 'text' || output === 'brief';
+}
+
+export function createNotePrinter({ quiet }: OutputFlags, { stderr }: Terminal, prefix = 'note: ') {
+  return (text: string): void => {
+    if (!quiet) stderr.write(`${prefix}${sanitizeText(text)}\n`);
+  };
+}
+
+export function toTextOptions(flags: OutputFlags, { stdout, env }: Terminal) {
+  return {
+    color: detectColorLevel(stdout, env),
+    verbose: flags.verbose === true,
+    width: stdout.isTTY ? stdout.columns : undefined,
+  };
+}
+
+export function formatJson(document: object, { output }: OutputFlags): string {
+  return `${JSON.stringify(document, null, output === 'json' ? 2 : 0)}\n`;
+}
