@@ -3,7 +3,13 @@
 import type { Command } from 'commander';
 import type { CliContext } from './app.ts';
 import { COMMANDS } from './main-help.ts';
-import { addCdkOptions, addCommonOptions, addReportOption, addResultOptions, addRunOptions } from './options.ts';
+import {
+  addCdkOptions,
+  addCommonOptions,
+  addReportOption,
+  addResultOptions,
+  addRunOptions,
+} from './options.ts';
 
 const DESTROY_EXAMPLES = `
 Beside a cdk.json, the names select stacks of the app, and the stacks that

@@ -6,18 +6,24 @@ import { formatJson, isText, type OutputFlags, toTextOptions } from './print-res
 import type { Terminal } from './terminal.ts';
 
 /** The options that select something else to explain, or act on a result. */
-const CONFLICTS = /^--(result|apply|print-scenario|template|evidence|from-aws|service|watch|save|report)$/;
+const CONFLICTS =
+  /^--(result|apply|print-scenario|template|evidence|from-aws|service|watch|save|report)$/;
 
 /** Implements `explain --code`. */
 export function runExplainCode(command: Command, terminal: Terminal): void {
   const flags = command.opts<OutputFlags & { code: string }>();
   const option = command.options.find(
-    (one) => CONFLICTS.test(one.long ?? '') && command.getOptionValue(one.attributeName()) !== undefined,
+    (one) =>
+      CONFLICTS.test(one.long ?? '') && command.getOptionValue(one.attributeName()) !== undefined,
   );
   if (option !== undefined || command.args.length > 0) {
-    throw new UserError('InvalidOption', `Cannot use --code with ${option?.long ?? 'a stack name'}`, {
-      hint: 'The explanation of a code is the same for every stack. Specify only --code.',
-    });
+    throw new UserError(
+      'InvalidOption',
+      `Cannot use --code with ${option?.long ?? 'a stack name'}`,
+      {
+        hint: 'The explanation of a code is the same for every stack. Specify only --code.',
+      },
+    );
   }
   const explanation = explainFindingCode(flags.code);
   const code = flags.code.trim().toUpperCase();

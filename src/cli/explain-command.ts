@@ -2,14 +2,19 @@ import type { Command } from 'commander';
 import type { CliContext } from './app.ts';
 import type { ExplainFlags } from './flags.ts';
 import { collectFile, collectParameter } from './option-values.ts';
-import { addAccountOptions, addCommonOptions, addReportOption, addResultOptions } from './options.ts';
+import {
+  addAccountOptions,
+  addCommonOptions,
+  addReportOption,
+  addResultOptions,
+} from './options.ts';
 
 const EXAMPLES = `
 Examples:
   overcast-cfn explain                         Explain the only stack
   overcast-cfn explain web --verbose           Include all events and resources
   overcast-cfn explain web --apply ESSENTIAL-ENDED
-  overcast-cfn explain --code ESSENTIAL-ENDED  Explain a finding code
+  overcast-cfn explain --code DATA-LOSS        Explain a finding code
   overcast-cfn explain --result result.json    Explain a result saved in CI
   overcast-cfn explain web --print-scenario > scenario.yml
     Replay without Docker: overcast-cfn deploy web.yml --scenario scenario.yml

@@ -32,8 +32,8 @@ export function createProgressDisplay(terminal: Terminal, flags: ProgressFlags):
   return {
     progress: {
       note: (text) => {
- if (!flags.quiet) printLine(text);
-},
+        if (!flags.quiet) printLine(text);
+      },
       recorded: events,
       view(snapshot) {
         const { stderr, env } = terminal;

@@ -1,9 +1,5 @@
 import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../features/index.ts';
-import {
-  renderAppliedFix,
-  renderChanges,
-  renderDeletion,
-} from '../output/render/index.ts';
+import { renderAppliedFix, renderChanges, renderDeletion } from '../output/render/index.ts';
 import type { ChangesDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
 import { EXIT_CHANGES, EXIT_CODES, EXIT_INTERRUPTED, EXIT_WARNINGS } from './exit-codes.ts';
@@ -17,7 +13,14 @@ import type {
   RunFlags,
   ValidateFlags,
 } from './flags.ts';
-import { createNotePrinter, formatJson, isText, type OutputFlags, printResult, toTextOptions } from './print-result.ts';
+import {
+  createNotePrinter,
+  formatJson,
+  isText,
+  type OutputFlags,
+  printResult,
+  toTextOptions,
+} from './print-result.ts';
 import { createProgressDisplay } from './progress.ts';
 import {
   openReports,

@@ -5,11 +5,11 @@ import { collectSkippedResource } from './option-values.ts';
 import {
   addAccountOptions,
   addCommonOptions,
-  addResultOptions,
   addDeleteOptions,
   addDeployOptions,
   addImportOption,
   addReportOption,
+  addResultOptions,
   addRunOptions,
   addTemplateOptions,
   addWarningOptions,

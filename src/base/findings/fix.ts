@@ -34,7 +34,10 @@ export interface Fix {
   readonly summary: string;
   /** A JSON Patch for the template. A path that ends in `-` appends to a list. */
   readonly patch: readonly { readonly op: 'add'; readonly path: string; readonly value: unknown }[];
-  /** The change as a unified diff of the source file. */
+  /**
+   * The change as a unified diff of the source file. If it starts with `diff --git`, `git apply`
+   * accepts it in the working directory of the command.
+   */
   readonly diff: string;
   /** The file to change, if it is not the file of the finding. */
   readonly file?: string;
@@ -48,4 +51,9 @@ export interface Fix {
 export interface SuggestedFix extends Fix {
   /** Why the fix is not verified. */
   readonly reason: string;
+}
+
+/** Returns the hunks of a fix's diff. */
+export function omitDiffHeaders(diff: string): string {
+  return diff.replace(/^diff --git .*\n.*\n/, '');
 }

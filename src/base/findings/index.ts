@@ -24,5 +24,5 @@ export {
   type RawFinding,
   toFindingTarget,
 } from './finding.ts';
-export type { CdkChange, Fix, SuggestedFix } from './fix.ts';
+export { type CdkChange, type Fix, omitDiffHeaders, type SuggestedFix } from './fix.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';

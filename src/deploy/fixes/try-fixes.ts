@@ -16,6 +16,7 @@ import {
   revealsNewFailure,
 } from './attempts.ts';
 import { findRemainingProblem } from './caveats.ts';
+import { findDiffTarget } from './diff-target.ts';
 import { type PassedTrial, repeatTrial } from './second-trial.ts';
 import { filterByStack, isResultOf, runTrial, type TrialOutcome } from './trial.ts';
 import type { FixChange } from './value-sources.ts';
@@ -217,7 +218,10 @@ async function toFix(
   return {
     summary,
     patch: edits.map(({ path, value }) => ({ op: 'add', path: toPointer(path), value })),
-    diff: edits.length === 0 ? '' : await createUnifiedDiff(template.text, changed.text),
+    diff:
+      edits.length === 0
+        ? ''
+        : await createUnifiedDiff(template, changed, findDiffTarget(template)),
     ...(edits.length > 0 && isOtherFile && { file: template.file }),
     ...(Object.keys(parameters).length > 0 && { parameters }),
     tried: { verdict, status },

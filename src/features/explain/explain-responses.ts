@@ -23,7 +23,7 @@ import {
   type StackId,
   UserError,
 } from '../../base/common/index.ts';
-import type { Finding } from '../../base/findings/index.ts';
+import { type Finding, omitDiffHeaders } from '../../base/findings/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { buildResultDocument, type DocumentParts } from '../../deploy/documents/result-document.ts';
 import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
@@ -425,7 +425,9 @@ function redactSource(finding: Finding, redact: (text: string) => string): Findi
   return {
     ...finding,
     where: where && { ...where, lineText: redact(where.lineText) },
-    ...(fix && { fix: { ...fix, diff: redact(fix.diff) } }),
-    ...(suggestedFix && { suggestedFix: { ...suggestedFix, diff: redact(suggestedFix.diff) } }),
+    ...(fix && { fix: { ...fix, diff: redact(omitDiffHeaders(fix.diff)) } }),
+    ...(suggestedFix && {
+      suggestedFix: { ...suggestedFix, diff: redact(omitDiffHeaders(suggestedFix.diff)) },
+    }),
   };
 }

@@ -134,7 +134,7 @@ async function prepareChange({ file, findings }: TemplateFixes): Promise<Templat
   for (const { fix } of findings) assertFixApplies(file, template.text, fix);
   const text = await editTemplate(template, readPatch(template, patch));
   if (text === undefined) throw createStaleFixError(file);
-  const diff = await createUnifiedDiff(template.text, text);
+  const diff = await createUnifiedDiff(template, parseTemplate(text, file));
   const after = encodeTextLike(text, before);
   if (after === undefined) {
     throw new UserError(

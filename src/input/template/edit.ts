@@ -91,25 +91,3 @@ function setAtPath(
   const member = setAtPath(container?.[step], rest, value);
   return member === undefined ? undefined : { ...container, [step]: member };
 }
-
-/** Returns the hunks of a unified diff, without file headers. */
-export async function createUnifiedDiff(before: string, after: string): Promise<string> {
-  const { createTwoFilesPatch } = await import('diff');
-  const patch = createTwoFilesPatch('', '', before, after, '', '', { context: 2 });
-  return patch.slice(patch.indexOf('@@')).replaceAll('\r\n', '\n').trimEnd();
-}
-
-/** Whether a text contains the `before` or `after` side of every hunk, at any position. */
-export function matchesDiff(text: string, diff: string, when: 'before' | 'after'): boolean {
-  const normalize = (lines: readonly string[]) =>
-    `\n${lines.map((line) => line.trimEnd()).join('\n')}\n`;
-  const content = normalize(text.split('\n'));
-  const excludedPrefix = when === 'before' ? '+' : '-';
-  return diff.split(/^@@.*@@$/m).every((hunk) => {
-    const lines = hunk.split('\n').filter((line) => line !== '' && !/^\\/.test(line));
-    const expected = lines
-      .filter((line) => !line.startsWith(excludedPrefix))
-      .map((line) => line.slice(1));
-    return expected.length === 0 || content.includes(normalize(expected));
-  });
-}

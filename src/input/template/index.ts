@@ -1,9 +1,8 @@
 /** Parses and edits YAML and JSON with source locations, without interpreting the values. */
 export { parseData, parseResponse } from './data-document.ts';
+export { createUnifiedDiff, type DiffTarget, matchesDiff } from './diff.ts';
 export {
-  createUnifiedDiff,
   editTemplate,
-  matchesDiff,
   readPatch,
   type TemplateEdit,
 } from './edit.ts';

@@ -2,7 +2,7 @@ import { isObject, type JsonObject, type Path, type SourceSpan } from '../../bas
 
 type Locate = (path: Path) => SourceSpan;
 
-const REDACTED = '****';
+export const REDACTED = '****';
 
 /** Redacts source lines that contain a NoEcho value (CloudFormation rule P17). */
 export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
@@ -15,6 +15,30 @@ export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
     const { file, line, column } = span; // The end would reveal the length of the value.
     return lines.has(line) ? { file, line, column, lineText: REDACTED } : span;
   };
+}
+
+/** Returns the numbers of the lines that hold a NoEcho value, including those that continue one. */
+export function findSecretLines({
+  text,
+  body,
+  locate,
+}: {
+  text: string;
+  body: JsonObject;
+  locate: Locate;
+}): ReadonlySet<number> {
+  const lines = text.split('\n');
+  return new Set(
+    findSecretPaths(body).flatMap((path) => {
+      const { line } = locate(path);
+      const indent = lines[line - 1]?.search(/\S/) ?? 0;
+      const rest = lines.slice(line);
+      const end = rest.findIndex((next) => next.slice(0, indent + 1).trim() !== '');
+      const count =
+        rest.slice(0, end < 0 ? undefined : end).findLastIndex((next) => next.trim()) + 2;
+      return Array.from({ length: count }, (_, index) => line + index);
+    }),
+  );
 }
 
 /** Removes the declared values of NoEcho parameters. Returns `body` itself if there are none. */

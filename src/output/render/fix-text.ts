@@ -5,6 +5,7 @@ import {
   formatParameterOverrides,
 } from '../result/index.ts';
 import { layOutCode } from './code-layout.ts';
+import { renderDiff } from './diff-text.ts';
 import { sanitizeText, wrapText } from './text.ts';
 
 /** With the indentation of a fix, and the mark of a comment, these fill 80 columns. */
@@ -111,7 +112,7 @@ function describeVerifiedFix(change: string, tried: Fix['tried']): string {
 
 /** Renders the diff, followed by any parameter overrides that the fix needs. */
 export function renderFixDiff({ diff, parameters }: Pick<Fix, 'diff' | 'parameters'>): string[] {
-  const lines = diff === '' ? [] : sanitizeText(diff).split('\n');
+  const lines = renderDiff(diff);
   return parameters === undefined ? lines : [...lines, ` ${formatParameterOverrides(parameters)}`];
 }
 

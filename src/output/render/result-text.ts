@@ -12,10 +12,10 @@ import { isQuiet, renderProject, renderQuietHeading } from './project-text.ts';
 import { describeCoverage, describeNextStep } from './proof-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { listUnassignedFindings } from './reports/outline.ts';
-import { describeSuppression } from './suppression-text.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
+import { describeSuppression } from './suppression-text.ts';
 import {
   alignColumns,
   fitColumns,
@@ -88,11 +88,16 @@ export function renderProblems(full: ResultDocument, options: TextOptions): stri
   const result = { ...full, ...(full.project && { project: { ...full.project, choices } }) };
   const blocks = result.stacks
     .filter((stack) => !isQuiet(stack, result))
-    .map((stack) => renderOutcome(stack, result, createStackContext(stack, result, options), diagnosis));
+    .map((stack) =>
+      renderOutcome(stack, result, createStackContext(stack, result, options), diagnosis),
+    );
   const project = renderProject(result, options);
   const lines = [
     ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
-    ...renderFindings(listUnassignedFindings({ ...result, diagnosis }), createRenderContext(options, null)),
+    ...renderFindings(
+      listUnassignedFindings({ ...result, diagnosis }),
+      createRenderContext(options, null),
+    ),
     ...renderSuppression(result, options),
   ];
   if (result.verdict === 'stable' && lines.length + project.length === 0) return '';
@@ -109,10 +114,12 @@ function renderSkippedStacks(result: ResultDocument, { color, width }: TextOptio
   });
 }
 
-/** Errors come first, and cannot be suppressed. */
-function renderSuppression({ diagnosis }: ResultDocument, options: TextOptions): string[] {
-  const text = diagnosis.some(({ severity }) => severity === 'error') ? undefined : describeSuppression(diagnosis);
-  return text === undefined ? [] : ['', ...wrapText(text, 0, options.width).map(createPaint(options.color).faint)];
+/** The code is never wrapped, so that it can be copied. */
+function renderSuppression({ diagnosis }: ResultDocument, { color, width }: TextOptions): string[] {
+  const advice = describeSuppression(diagnosis);
+  if (advice === undefined) return [];
+  const lines = joinToWidth([...wrapText(advice.lead, 0, width), advice.code], width);
+  return ['', ...lines.map((line) => createPaint(color).faint(line))];
 }
 
 /** Separates multiline blocks with a blank line. */
@@ -146,8 +153,14 @@ function renderQuietStack(
     : [...renderQuietHeading(stack, result, page), ...services];
 }
 
-function createStackContext(stack: StackResult, { diagnosis }: ResultDocument, options: TextOptions): RenderContext {
-  const own = diagnosis.filter(({ stackName, locatedIn }) => stackName === stack.stackName && locatedIn === undefined);
+function createStackContext(
+  stack: StackResult,
+  { diagnosis }: ResultDocument,
+  options: TextOptions,
+): RenderContext {
+  const own = diagnosis.filter(
+    ({ stackName, locatedIn }) => stackName === stack.stackName && locatedIn === undefined,
+  );
   const paths = [...stack.resources, ...own].map(({ constructPath }) => constructPath);
   return {
     ...createRenderContext(options, stack.startedAt),
@@ -157,7 +170,12 @@ function createStackContext(stack: StackResult, { diagnosis }: ResultDocument, o
 }
 
 /** Renders the verdict, the first failure, and the stack's share of the findings to show. */
-function renderOutcome(stack: StackResult, result: ResultDocument, page: RenderContext, shown = result.diagnosis): string[] {
+function renderOutcome(
+  stack: StackResult,
+  result: ResultDocument,
+  page: RenderContext,
+  shown = result.diagnosis,
+): string[] {
   const findings = shown.filter(({ stackName }) => stackName === stack.stackName);
   const summary = [
     explainVerdict(stack, result),

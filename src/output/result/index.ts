@@ -3,6 +3,7 @@
 export {
   type CdkChange,
   type Fix,
+  omitDiffHeaders,
   type SuggestedFix,
   VERDICTS,
   type Verdict,

@@ -35,7 +35,7 @@ describe('Bash completion', () => {
   test('offers the choices of an option, also after an equals sign', () => {
     assert.deepEqual(complete('deploy', '--output', 'j'), ['json', 'jsonl']);
     assert.deepEqual(complete('deploy', '--output', '=', 't'), ['text']);
-    assert.deepEqual(complete('deploy', '--output', '='), ['text', 'json', 'jsonl']);
+    assert.deepEqual(complete('deploy', '--output', '='), ['text', 'brief', 'json', 'jsonl']);
   });
 
   test('leaves other arguments to file completion', () => {

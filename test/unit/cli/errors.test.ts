@@ -23,7 +23,7 @@ const refused: readonly [string, RegExp][] = [
   ['deploy stack.yml --seed -1', /--seed: "-1" is not a valid whole number/],
   ['deploy stack.yml --timeout-in-minutes 0', /whole number of at least 1/],
   ['deploy stack.yml --runtime moon', /Allowed choices are auto, simulation, docker/],
-  ['deploy stack.yml --output yaml', /Allowed choices are text, json, jsonl/],
+  ['deploy stack.yml --output yaml', /Allowed choices are text, brief, json, jsonl/],
   ['deploy --capabilities stack.yml', /--capabilities: "stack.yml" is not a valid capability/],
   ['deploy --capabilities CAPABILITY_IAN x.yml', /Did you mean CAPABILITY_IAM\?/],
   ['deploy --parameter-overrides stack.yml', /pass a file with --parameters-file/],

@@ -154,6 +154,7 @@ const NOT_PRINTED_BY_CHECK: { readonly [file: string]: readonly string[] } = {
 /** Options of other programs, in sentences that name no command. */
 const FOREIGN_OPTIONS = [
   '--dev',
+  '--git',
   '--host',
   '--include-property-values',
   '--max-old-space-size',

@@ -43,13 +43,16 @@ export function toBriefResult(result: ResultDocument, { verbose }: BriefOptions 
   const assumed = outlineAssumptions(result, !verbose);
   const assumptions = assumed.shown.map(({ text, hint }) => (hint ? `${text}. ${hint}` : text));
   const suppression = describeSuppression(shown);
+  const findings = toBriefFindings(shown, shorten, limit('changeLength'));
+  const apply = describeApply(findings.flatMap(({ fix }) => fix?.diff ?? []));
   const next = describeNext(result);
   return {
     verdict: result.verdict,
     summary: summarize(result),
     stacks: take(describeStacks(result), 'stack'),
-    findings: toBriefFindings(shown, shorten, limit('changeLength')),
-    ...(suppression !== undefined && { suppression: shorten(suppression) }),
+    findings,
+    ...(apply !== undefined && { apply }),
+    ...(suppression && { suppression: `${shorten(suppression.lead)} ${suppression.code}` }),
     notChecked: [
       ...take(listUnchecked(result), 'unchecked input'),
       ...listUnknowns(result).map(shorten),
@@ -92,6 +95,12 @@ function describeStack(outline: StackOutline, result: ResultDocument): string {
     stack.failure?.then && `The rollback also failed: ${stack.failure.then}`,
   ];
   return [heading, ...new Set(sentences.filter(Boolean))].join('\n');
+}
+
+function describeApply(diffs: readonly string[]): string | undefined {
+  if (diffs.length === 0) return undefined;
+  const option = diffs.some((diff) => /^.*\/\.\.\//.test(diff)) ? ' --unsafe-paths' : '';
+  return `To apply a diff, pass it to "git apply${option}" in the working directory. Then run the command again.`;
 }
 
 function listUnchecked(result: ResultDocument): string[] {

@@ -9,6 +9,8 @@ export interface BriefResult {
   readonly stacks: readonly string[];
   /** The errors, then the warnings. */
   readonly findings: readonly BriefFinding[];
+  /** How to apply the diffs. */
+  readonly apply?: string;
   /** How to suppress one of the warnings. */
   readonly suppression?: string;
   /** The stacks, files and parts of a deployment that the verdict does not cover. */
@@ -41,9 +43,9 @@ export interface BriefFix {
   readonly verified: boolean;
   /** The change, and the outcome of its trial or why it is not verified. */
   readonly summary: string;
-  /** The change to a template. If it has file headers, `git apply` accepts it. */
+  /** The change to a template, for `git apply`. */
   readonly diff?: string;
-  /** The change to a CDK app. */
+  /** The change to make by hand, such as code for a CDK app. */
   readonly code?: string;
   /** Parameter values to pass to the next deployment. */
   readonly parameters?: { readonly [name: string]: string };

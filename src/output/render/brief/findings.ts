@@ -1,7 +1,8 @@
 import { isGuess } from '../../../base/common/index.ts';
-import type { FindingResult } from '../../result/index.ts';
+import { type FindingResult, omitDiffHeaders } from '../../result/index.ts';
+import { renderDiff } from '../diff-text.ts';
 import { findErrorEvidence } from '../error-evidence.ts';
-import { formatFix, omitRepeatedCode, renderFixDiff } from '../fix-text.ts';
+import { formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { formatAge } from '../verdict-text.ts';
 import type { BriefFinding, BriefFix } from './document.ts';
@@ -64,18 +65,23 @@ function describeFinding(finding: FindingResult, shorten: Shorten): BriefFinding
 function toBriefFix(finding: FindingResult, shorten: Shorten): BriefFix | undefined {
   const described = formatFix(finding);
   if (described === undefined) return undefined;
-  const { diff, parameters } = finding.fix ?? finding.suggestedFix ?? {};
+  const { diff = '', parameters } = finding.fix ?? finding.suggestedFix ?? {};
   const fix = { verified: described.mark === '✓', summary: shorten(described.text) };
   if (finding.cdkFix) return { ...fix, code: described.lines.join('\n') };
-  // The next synthesis would overwrite a change to the template.
-  const isGenerated = finding.constructPath !== undefined;
-  return {
-    ...fix,
-    ...(diff && !isGenerated && { diff }),
-    ...(diff &&
-      isGenerated && {
-        code: ['Make the CDK app synthesize this change:', ...renderFixDiff({ diff })].join('\n'),
-      }),
-    ...(parameters && { parameters }),
-  };
+  const settings = { ...fix, ...(parameters && { parameters }) };
+  if (diff === '') return settings;
+  if (diff !== omitDiffHeaders(diff)) return { ...settings, diff: addFileLines(diff) };
+  const lead =
+    finding.constructPath === undefined
+      ? 'Make this change by hand, because "git apply" cannot:'
+      : 'Change the CDK app so that it synthesizes this:';
+  return { ...settings, code: [lead, ...renderDiff(diff)].join('\n') };
+}
+
+/** Gives the diff of a fix the header that `git diff` prints, in which a tab ends a name with spaces. */
+function addFileLines(diff: string): string {
+  return diff.replace(/^(diff --git a\/(.+) b\/\2\n).*\n/, (_, first: string, path: string) => {
+    const name = path.includes(' ') ? `${path}\t` : path;
+    return `${first}--- a/${name}\n+++ b/${name}\n`;
+  });
 }

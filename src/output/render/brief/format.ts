@@ -10,12 +10,12 @@ import type { BriefFinding, BriefFix, BriefOptions } from './document.ts';
  */
 export function formatBrief(result: ResultDocument, options: BriefOptions = {}): string {
   const brief = toBriefResult(result, options);
-  const { verdict, summary, stacks, findings, suppression, next, omitted } = brief;
+  const { verdict, summary, stacks, findings, apply, suppression, next, omitted } = brief;
   const rest = `Not shown: ${omitted.join('; ')}. To see all, run the command with --verbose.`;
   const blocks = [
     [`${toLabel(verdict)}  ${summary}`, ...stacks.map(formatItem)],
     ...findings.map(formatFinding),
-    suppression === undefined ? [] : [indent('', suppression)],
+    [apply, suppression].flatMap((text) => (text === undefined ? [] : indent('', text))),
     [
       ...formatList('Not checked', brief.notChecked),
       ...formatList('Assumed', brief.assumptions),

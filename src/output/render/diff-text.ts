@@ -1,0 +1,22 @@
+import { omitDiffHeaders } from '../result/index.ts';
+import { sanitizeText } from './text.ts';
+
+const CONTEXT_SHOWN = 2;
+
+/** Returns the lines of a diff for a reader, who needs no file headers and little context. */
+export function renderDiff(diff: string): string[] {
+  const hunks = sanitizeText(omitDiffHeaders(diff)).replace('\uFEFF', '').replace(/\n$/, '');
+  return hunks === '' ? [] : hunks.split(/\n(?=@@ )/).flatMap(shortenHunk);
+}
+
+function shortenHunk(hunk: string): string[] {
+  const [header = '', ...lines] = hunk.split('\n');
+  const isChange = (line: string) => /^[-+]/.test(line);
+  const first = Math.max(0, lines.findIndex(isChange) - CONTEXT_SHOWN);
+  const end = lines.findLastIndex(isChange) + 1 + CONTEXT_SHOWN;
+  const shown = lines.slice(first, lines[end]?.startsWith('\\') ? end + 1 : end);
+  const count = (signs: RegExp) => shown.filter((line) => signs.test(line)).length;
+  const [, oldStart, newStart] = /-(\d+)\S* \+(\d+)/.exec(header) ?? [];
+  const ranges = `-${Number(oldStart) + first},${count(/^[- ]/)} +${Number(newStart) + first},${count(/^[+ ]/)}`;
+  return [shown.length === lines.length ? header : `@@ ${ranges} @@`, ...shown];
+}
