@@ -137,15 +137,16 @@ function listUnrunApps(snapshot: Snapshot): readonly FileDiagnostic[] {
 function listAppDiagnostics(snapshot: Synthesis): readonly FileDiagnostic[] {
   const failed = listUnsynthesizedApps(snapshot);
   const findings = (snapshot.result?.diagnosis ?? []).flatMap((finding) => {
-    const template = findTemplatePosition(snapshot, finding)?.file;
+    const template = findTemplatePosition(snapshot, finding);
     const isOfApp =
       template === undefined ||
       finding.constructPath !== undefined ||
-      isGenerated(resolve(snapshot.root, template));
+      isGenerated(resolve(snapshot.root, template.file));
     const file = findAppFile(snapshot, finding);
     // The earlier assembly of an app that failed says nothing about the current source.
-    if (!isOfApp || failed.includes(file) || !existsSync(file)) return [];
-    return [toDiagnostic(snapshot, finding, finding.appSource ?? { file, ...TOP })];
+    if (!isOfApp || failed.includes(file)) return [];
+    const position = finding.appSource ?? (existsSync(file) ? { file, ...TOP } : template);
+    return position ? [toDiagnostic(snapshot, finding, position)] : [];
   });
   const errors = failed.map((file) => {
     const message = ['The CDK app could not be synthesized', ...snapshot.notes].join('\n');

@@ -1,7 +1,9 @@
+import { resolve } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
 import { createCheckCache } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../features/index.ts';
 import type { OpenFile } from './documents.ts';
+import { readSavedText } from './files.ts';
 import { createRunner } from './runner.ts';
 import type { Settings } from './settings.ts';
 import { listUnsynthesizedApps, type Snapshot } from './snapshot.ts';
@@ -16,14 +18,16 @@ export interface Project {
   check(delayMs: number): void;
   synthesize(delayMs: number): void;
   forgetSynthesis(): void;
-  /** Returns `current` once it includes every change. */
-  settle(): Promise<Snapshot>;
+  /** Resolves when `current` includes every change. */
+  settle(): Promise<void>;
   close(): void;
 }
 
 export interface Synthesis extends Snapshot {
   /** What `check` noted, which includes the error of an app that has an earlier assembly. */
   readonly notes: readonly string[];
+  /** The saved text of each file that creates a service. */
+  readonly sources: ReadonlyMap<string, string | undefined>;
 }
 
 export interface ProjectHost {
@@ -70,7 +74,7 @@ export function openProject(root: string, host: ProjectHost): Project {
     const notes: string[] = [];
     const snapshot = await run({ signal, synthesize: true, note: (text) => notes.push(text) });
     if (signal.aborted) return;
-    synthesized = { ...snapshot, notes };
+    synthesized = { ...snapshot, notes, sources: readServiceSources(snapshot) };
     await checker.settle();
     host.onResult(snapshot);
   }, host.onError);
@@ -88,15 +92,21 @@ export function openProject(root: string, host: ProjectHost): Project {
       synthesizer.abort();
       synthesized = undefined;
     },
-    async settle() {
-      await checker.settle();
-      return current;
-    },
+    settle: checker.settle,
     close() {
       checker.abort();
       synthesizer.abort();
     },
   };
+}
+
+/** The earlier assembly of an app that failed says nothing about the current source. */
+function readServiceSources(snapshot: Snapshot): Synthesis['sources'] {
+  const stacks = listUnsynthesizedApps(snapshot).length > 0 ? [] : (snapshot.result?.stacks ?? []);
+  const paths = stacks
+    .flatMap(({ resources }) => resources.flatMap(({ appSource }) => appSource ?? []))
+    .map(({ file }) => resolve(snapshot.root, file));
+  return new Map([...new Set(paths)].map((path) => [path, readSavedText(path)]));
 }
 
 function hasApp(snapshot: Snapshot): boolean {

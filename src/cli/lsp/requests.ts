@@ -19,12 +19,13 @@ export function addRequestHandlers(
 ): void {
   const settle = async (uri: string) => {
     const path = toPath(uri);
-    const snapshot = path && (await workspace.listProjectsOf(path)[0]?.settle());
-    return path && snapshot ? { path, snapshot } : undefined;
+    const project = path === undefined ? undefined : workspace.listProjectsOf(path)[0];
+    await project?.settle();
+    return path && project ? { path, project } : undefined;
   };
   const findVerdicts = async (uri: string) => {
     const found = await settle(uri);
-    return found ? listVerdicts(found.snapshot, found.path) : [];
+    return found ? listVerdicts(found.project, found.path) : [];
   };
   const report = (error: unknown): never => {
     onError(error);
@@ -48,7 +49,7 @@ export function addRequestHandlers(
     const requested = getVersion(toPath(textDocument.uri));
     const found = await settle(textDocument.uri);
     if (found === undefined) return [];
-    const fixes = await listQuickFixes(found.snapshot, found.path, range).catch(report);
+    const fixes = await listQuickFixes(found.project.current, found.path, range).catch(report);
     if (getVersion(found.path) !== requested) return [];
     const hasVersions = getClient().workspace?.workspaceEdit?.documentChanges;
     return fixes

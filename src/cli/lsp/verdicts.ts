@@ -5,6 +5,7 @@ import { formatEditorVerdict } from '../../output/render/index.ts';
 import type { Position, StackResult } from '../../output/result/index.ts';
 import type { OpenFile } from './documents.ts';
 import { toFileRange } from './locations.ts';
+import type { Project, Synthesis } from './project.ts';
 import { findChoice, listMalformedFiles, listStacksOf, type Snapshot } from './snapshot.ts';
 
 export interface ServiceVerdict {
@@ -20,10 +21,39 @@ interface Service {
   readonly source: Position;
 }
 
-/** Lists a verdict for each service of a template, and for each stack that is deployed from it. */
-export function listVerdicts(snapshot: Snapshot, path: string): readonly ServiceVerdict[] {
-  const file = snapshot.files.get(path);
+/** Lists a verdict for each service of an open file, and for each stack that has the service. */
+export function listVerdicts(
+  { current, synthesized }: Project,
+  path: string,
+): readonly ServiceVerdict[] {
+  const file = current.files.get(path);
   if (file === undefined) return [];
+  return synthesized?.sources.has(path)
+    ? listAppVerdicts(synthesized, file)
+    : listTemplateVerdicts(current, file);
+}
+
+/** A file that has changed since the synthesis has no verdicts. */
+function listAppVerdicts(snapshot: Synthesis, { path, text }: OpenFile): readonly ServiceVerdict[] {
+  const { root, result, sources } = snapshot;
+  // Some editors change line endings when they open a file.
+  const normalize = (source = '') => source.replace(/^\uFEFF|\r/g, '');
+  if (result === undefined || normalize(sources.get(path)) !== normalize(text)) return [];
+  return result.stacks.flatMap((stack) => {
+    const positions = stack.resources
+      .flatMap(({ appSource }) => appSource ?? [])
+      .filter(({ file }) => resolve(root, file) === path);
+    // A loop creates several services on one line.
+    return [...new Map(positions.map((one) => [one.line, one])).values()].map((position) => {
+      const { title, details } = formatEditorVerdict(stack, result);
+      const { range } = toFileRange(snapshot, position);
+      return { range, title: `${title}; as last synthesized`, details };
+    });
+  });
+}
+
+function listTemplateVerdicts(snapshot: Snapshot, file: OpenFile): readonly ServiceVerdict[] {
+  const { path } = file;
   const { result, root } = snapshot;
   const stacks = listStacksOf(snapshot, path);
   const [malformed] = listMalformedFiles(snapshot);

@@ -1,11 +1,12 @@
-import type { Finding } from '../../base/findings/index.ts';
+import { isContainerServiceType } from '../../base/common/index.ts';
 import { readConstructSources } from '../../input/assembly/index.ts';
+import type { StackResult } from '../../output/result/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
 
 /**
- * Adds the location in the CDK app that creates each finding's construct, if the assembly records
- * it.
+ * Adds the location in the CDK app that creates each service and each finding's construct, if the
+ * assembly records it.
  */
 export function addAppSources(
   reports: readonly StackReport[],
@@ -14,13 +15,24 @@ export function addAppSources(
   const stacks = targets.flatMap(({ artifact, template }) =>
     artifact ? { ...artifact, templateFile: template.file } : [],
   );
-  if (stacks.length === 0 || reports.every(({ findings }) => findings.length === 0)) return reports;
-  const findSource = readConstructSources(stacks);
-  const addSource = (finding: Finding): Finding => {
-    const source =
-      finding.constructPath === undefined ? undefined : findSource(finding.constructPath);
-    if (source === undefined) return finding;
-    return { ...finding, appSource: { ...source, file: toDisplayPath(source.file) } };
+  if (stacks.length === 0) return reports;
+  let findSource: ReturnType<typeof readConstructSources> | undefined;
+  const addSource = <Item extends { readonly constructPath?: string | null }>(item: Item): Item => {
+    if (!item.constructPath) return item;
+    findSource ??= readConstructSources(stacks);
+    const source = findSource(item.constructPath);
+    return source ? { ...item, appSource: { ...source, file: toDisplayPath(source.file) } } : item;
   };
-  return reports.map((report) => ({ ...report, findings: report.findings.map(addSource) }));
+  const addToServices = (stack: StackResult): StackResult => ({
+    ...stack,
+    resources: stack.resources.map((one) =>
+      isContainerServiceType(one.type) ? addSource(one) : one,
+    ),
+  });
+  return reports.map((report) => ({
+    ...report,
+    result: addToServices(report.result),
+    ...(report.nested && { nested: report.nested.map(addToServices) }),
+    findings: report.findings.map(addSource),
+  }));
 }

@@ -255,6 +255,8 @@ export interface ResourceResult {
   readonly statusReason: string | null;
   readonly constructPath: string | null;
   readonly source: Position | null;
+  /** For an ECS or App Runner service, where the CDK app defines it, if known. */
+  readonly appSource?: Position;
 }
 
 export interface StackEventResult {

@@ -79,6 +79,13 @@ describe('a CDK app in the editor', () => {
     writeFileSync(source, createApp('ENABLED'));
     client.save(source);
     await waitForCodes(client, source, []);
+    assert.deepEqual(await client.readLenses(source), []);
+    client.type(source, createApp('ENABLED'));
+    const [lens] = await client.readLenses(source);
+    assert.match(
+      `${lens?.range.start.line} ${lens?.command?.title}`,
+      /^2 STABLE · On AWS: completes/,
+    );
   });
 
   for (const hasAssembly of [true, false]) {
