@@ -1,3 +1,4 @@
+import { receiveAbort } from '../../base/host/index.ts';
 import type { Timing } from '../../aws/ecs/index.ts';
 import { toPointer } from '../../base/common/index.ts';
 import { type Finding, hasWarningFix } from '../../base/findings/index.ts';
@@ -159,6 +160,7 @@ export async function searchFixes(
   let suggested: readonly Finding[] | undefined;
   let left = attempts;
   for (const attempt of queue) {
+    await receiveAbort();
     if (suggested !== undefined && attempt.caveat !== undefined) continue;
     if (left-- === 0) break;
     const changed = await applyEdits(attempt);

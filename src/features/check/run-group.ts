@@ -1,3 +1,4 @@
+import { receiveAbort } from '../../base/host/index.ts';
 import { assertDefined } from '../../base/common/index.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
@@ -53,6 +54,7 @@ export async function runGroup(
 ): Promise<readonly Outcome[]> {
   const [first] = stacks;
   if (first === undefined) return [];
+  await receiveAbort();
   const outcome = await deploy(stacks).catch((error: unknown) => ({
     result: reportUnusable(error, first.stackName),
     interrupted: false,

@@ -1,3 +1,4 @@
+import { receiveAbort } from '../../base/host/index.ts';
 import { lintPlannedStack } from '../../deploy/planning/check-request.ts';
 import {
   type PlaceholderAttempt,
@@ -35,11 +36,13 @@ export async function planWithPlaceholders(
   const survey = (target: StackTarget) => surveyPlaceholders(...toPlanArguments(context, target));
   const needsPrediction = predict && execute && !runFunctions;
   const plan = planStacks(initial);
+  await receiveAbort();
   if (!invent || (!needsPrediction && initial.every((one) => survey(one).choices.length === 0)))
     return { targets: initial, plan, findings: [] };
   // A copy of a stack that has containers cannot run before they have been observed.
   const hasContainers = initial.some((target) => isRealTime(getSession(context, target).world));
   const judge = async (targets: readonly StackTarget[], plan: Plan): Promise<PlannedAttempt> => {
+    await receiveAbort();
     if ('rejection' in plan) return { targets, plan, findings: plan.rejection.findings };
     if (hasContainers) return { targets, plan, findings: plan.all.flatMap(lintPlannedStack) };
     const request = { ...context.request, runFunctions: false };

@@ -8,6 +8,7 @@ import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { HAPROXY_IMAGE } from '../../../src/runtime/containers/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { setEnvironment } from '../../support/environment.ts';
+import { poll } from '../../support/poll.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { startContainerDaemon } from '../../unit/runtime/docker/container-daemon.ts';
 import { writeFiles } from './sample-project.ts';
@@ -87,7 +88,7 @@ async function createProject(t: TestContext, files: Files, crashing?: string) {
     };
     return (await check({ ...request, runtime: 'docker' })).result;
   };
-  return { run, started, directory };
+  return { run, started, directory, daemon };
 }
 
 function getContainerStart({ proof }: ResultDocument) {
@@ -297,4 +298,15 @@ test('an image that the user passes or replaces is not a placeholder', async (t)
     { images: { [NGINX]: SIDECAR } },
   ])
     assert.equal((await run(options)).verdict, 'stable');
+});
+
+test('cwd locates the build context, and an abort removes the containers', async (t) => {
+  const files = { ...dockerfiles('web'), 'stack.json': { Resources: web(`${ECR}/web:1`) } };
+  const { started, directory: cwd, daemon } = await createProject(t, files);
+  const controller = new AbortController();
+  const outcome = check({ cwd, runtime: 'docker', confine: true, signal: controller.signal });
+  await poll(async () => started.has('web-Dockerfile') || undefined);
+  controller.abort();
+  assert.equal((await outcome).interrupted, true);
+  assert.deepEqual([...daemon.containers.keys()], []);
 });
