@@ -1,7 +1,7 @@
-import { receiveAbort } from '../../base/host/index.ts';
 import type { Timing } from '../../aws/ecs/index.ts';
 import { toPointer } from '../../base/common/index.ts';
 import { type Finding, hasWarningFix } from '../../base/findings/index.ts';
+import { receiveAbort } from '../../base/host/index.ts';
 import { createUnifiedDiff, type Template } from '../../input/template/index.ts';
 import type { Fix } from '../../output/result/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';

@@ -108,6 +108,7 @@ function chooseStep(
   const coverage = done.flatMap((outcome) => outcome.coverage ?? []);
   const images = coverage.flatMap(({ unknownImages }) => unknownImages);
   const isCheck = request.command?.[0] === 'check';
+  if (request.command?.includes('--no-synth')) return undefined; // It excludes Docker.
   const isReal = coverage.some(({ isRealTime }) => isRealTime);
   if (isReal && !request.predict) return undefined;
   // `check` builds the Dockerfiles that it finds.

@@ -130,7 +130,7 @@ async function openAppOnce(
     return { ...addAssumptions(opened, [assumption]), choices: [choice, ...opened.choices] };
   };
   if (request.synthesize === false)
-    return openExisting(createNoAssemblyError(shown), 'the app was not run');
+    return openExisting(createNoAssemblyError(shown, app), 'the app was not run');
   try {
     const run = createAppRun(app, project, request, { account, region });
     return await openVariants(app, run, { name, shown }, open);
@@ -140,14 +140,12 @@ async function openAppOnce(
   }
 }
 
-function createNoAssemblyError(output: string): UserError {
-  return new UserError(
-    'InvalidAssembly',
-    `The CDK app was not run, and ${output} has no assembly`,
-    {
-      hint: 'Run "cdk synth" in the directory of the app, or check the project with synthesis turned on.',
-    },
-  );
+function createNoAssemblyError(output: string, { isBase }: LocatedApp): UserError {
+  const message = `The CDK app was not run, and ${output} has no assembly`;
+  const hint = isBase
+    ? 'The revision has no committed assembly. Remove --no-synth to run its app.'
+    : 'Run "cdk synth" in the directory of the app, then check again.';
+  return new UserError('InvalidAssembly', message, { hint });
 }
 
 function createAppRun(

@@ -1,5 +1,5 @@
-import { receiveAbort } from '../../base/host/index.ts';
 import { assertDefined } from '../../base/common/index.ts';
+import { receiveAbort } from '../../base/host/index.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';

@@ -247,6 +247,13 @@ describe('synthesize: false', () => {
     });
   }
 
+  test('the next step is not Docker, which the option excludes', (t) => {
+    const cwd = createProject(t, { 'web.yml': SERVICE });
+    const getNext = (...args: string[]) => overcastJson(['check', ...args], cwd).result.proof?.next;
+    assert.deepEqual(getNext()?.options, ['--runtime', 'docker']);
+    assert.equal(getNext('--no-synth'), undefined);
+  });
+
   test('an app without an assembly keeps the project from being stable', (t) => {
     const cwd = createProject(t, { ...APP, 'infra/web.yml': SERVICE });
     const { result } = overcastJson(['check', '--no-synth'], cwd);
