@@ -139,6 +139,15 @@ test('deploy, explain, validate and delete print brief output, and list does not
   assert.equal(brief('list').code, 2);
 });
 
+test('pasted text that names no stack gets no placeholder name', (t) => {
+  const { run } = createProject(t, {
+    'paste.txt':
+      '(service web) was unable to place a task. Reason: CannotPullContainerError: pull image manifest has been retried 5 time(s): failed to resolve ref example.com/web:1: not found.',
+  });
+  const { stdout } = run('explain', '--evidence', 'paste.txt', '--output', 'brief');
+  assert.match(stdout, /^UNDETERMINED {2}From pasted text\n.*^error IMAGE-NOT-PULLED web$/ms);
+});
+
 test('--quiet prints nothing for a stable result, and keeps problems, documents and exit codes', (t) => {
   const { run } = createProject(t, { 'good.yml': HEALTHY, 'bad.yml': FAULTY, 'odd.yml': WARNED });
   const deploy = (...argv: string[]) =>

@@ -108,6 +108,31 @@ test('a diff names the target of a symbolic link', (t) => {
   assert.equal(read('real/web.yml'), addSidecarFix(YAML));
 });
 
+test('git apply takes the fixes of two stacks for one file from the same output', (t) => {
+  const service = (name: string) =>
+    `${TASK}${SERVICE}`
+      .replace(/^ {2}(Task|Web):$/gm, `  $1${name}:\n    Condition: Is${name}`)
+      .replace('!Ref Task', `!Ref Task${name}`);
+  const head = `Parameters:
+  Part: { Type: String }
+Conditions:
+  IsA: !Equals [!Ref Part, a]
+  IsB: !Equals [!Ref Part, b]
+${BEFORE_TASK}`;
+  const { root, git, read, scenario } = createRepository(t, {
+    'web.yml': `${head}${service('A')}${service('B')}`,
+    'overcast-cfn.yml': `stacks:
+  a: { template: web.yml, parameters: { Part: a } }
+  b: { template: web.yml, parameters: { Part: b } }
+`,
+  });
+  git(['apply'], root, overcast(['check', '--output', 'brief', ...scenario], root).stdout);
+  assert.equal(
+    read('web.yml'),
+    `${head}${addSidecarFix(service('A'))}${addSidecarFix(service('B'))}`,
+  );
+});
+
 test('a diff that two stacks share is printed once', (t) => {
   const config = 'stacks:\n  a: { template: web.yml }\n  b: { template: web.yml }\n';
   const { root, git, read, scenario } = createRepository(t, {

@@ -45,12 +45,13 @@ export function toBriefResult(result: ResultDocument, { verbose }: BriefOptions 
   const suppression = describeSuppression(shown);
   const findings = toBriefFindings(shown, shorten, limit('changeLength'));
   const apply = describeApply(findings.flatMap(({ fix }) => fix?.diff ?? []));
+  const isUnnamed = result.fragment !== undefined && result.fragment.stackName === undefined;
   const next = describeNext(result);
   return {
     verdict: result.verdict,
     summary: summarize(result),
     stacks: take(describeStacks(result), 'stack'),
-    findings,
+    findings: isUnnamed ? findings.map(({ stackName, ...finding }) => finding) : findings,
     ...(apply !== undefined && { apply }),
     ...(suppression && { suppression: `${shorten(suppression.lead)} ${suppression.code}` }),
     notChecked: [

@@ -25,8 +25,9 @@ export interface BriefResult {
   readonly omitted: readonly string[];
 }
 
-export interface BriefFinding
-  extends Pick<FindingResult, 'severity' | 'code' | 'stackName' | 'title' | 'hint'> {
+export interface BriefFinding extends Pick<FindingResult, 'severity' | 'code' | 'title' | 'hint'> {
+  /** Absent if pasted text does not name the stack. */
+  readonly stackName?: string;
   /** `file:line` in the template, or in the source of a CDK app. */
   readonly location?: string;
   /** The construct path, or else the logical ID. */

@@ -32,7 +32,9 @@ export function formatBrief(result: ResultDocument, options: BriefOptions = {}):
 
 function formatFinding(finding: BriefFinding): string[] {
   const { severity, code, stackName, location, resource, title, evidence, restsOn, hint } = finding;
-  const subject = [code, location, resource, `(stack ${stackName})`].filter(Boolean).join(' ');
+  const subject = [code, location, resource, stackName && `(stack ${stackName})`]
+    .filter(Boolean)
+    .join(' ');
   const details = [title, evidence && `Evidence: ${evidence}`, restsOn, hint && `Hint: ${hint}`];
   return [
     indent(`${severity} `, subject),
