@@ -5,14 +5,6 @@ import { logRead } from './read-log.ts';
 
 export const OUTSIDE_REASON = 'it is outside the working directory';
 
-export class OutsideError extends UserError {
-  constructor(file: string) {
-    super('InvalidTarget', `Cannot read ${relative('.', file)}: ${OUTSIDE_REASON}`, {
-      hint: 'This check reads only files in its working directory, and follows no link out of it. Move the file there, or run the check in a directory that contains it.',
-    });
-  }
-}
-
 /** Whether the call is confined, and a path leads out of its directories. */
 export function isOutside(file: string): boolean {
   return logRead(`outside ${file}`, () => {
@@ -25,7 +17,10 @@ export function isOutside(file: string): boolean {
 
 /** @throws UserError `InvalidTarget` if the call may not read the path */
 export function requireInside(file: string): void {
-  if (isOutside(file)) throw new OutsideError(file);
+  if (!isOutside(file)) return;
+  throw new UserError('InvalidTarget', `Cannot read ${relative('.', file)}: ${OUTSIDE_REASON}`, {
+    hint: 'This check reads only files in its working directory, and follows no link out of it. Move the file there, or run the check in a directory that contains it.',
+  });
 }
 
 /** Lets a confined action also read a directory that this package created. */

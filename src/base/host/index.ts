@@ -11,7 +11,6 @@ export {
   allowDirectory,
   isOutside,
   OUTSIDE_REASON,
-  OutsideError,
   requireInside,
 } from './confinement.ts';
 export { type ReadLog, readUnconfined } from './context.ts';
