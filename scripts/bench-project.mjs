@@ -182,7 +182,8 @@ function measureAll() {
     { title, bin: BIN, args },
     ...(COMPARED.includes(title) ? [{ title: toOtherTitle(title), bin: OTHER_BIN, args }] : []),
   ]);
-  commands.forEach(measure); // Fills the code cache.
+  // Fills the code cache, which makes no difference to a large project.
+  commands.filter(({ title }) => !/\d{3}/.test(title)).forEach(measure);
   const runs = Array.from({ length: RUNS }, () => commands.map(measure));
   const getMedian = (index, field) =>
     runs.map((run) => run[index][field]).sort((a, b) => a - b)[Math.floor(RUNS / 2)];
