@@ -69,7 +69,7 @@ function checkTemplates(
   } catch (error) {
     // The CDK would turn an exception into a failed report.
     const reason = error instanceof Error ? error.message : String(error);
-    return [reportUnchecked(reason, first, 'To investigate, run "npx overcast-cfn check".')];
+    return [reportUnchecked(reason, first, 'To investigate, run "npx --no overcast-cfn check".')];
   }
 }
 

@@ -108,7 +108,7 @@ function describeFix(finding: FindingResult): string {
   return [
     ...(hint ? [hint] : []),
     ...(hint && /\s--[a-z]/.test(hint)
-      ? ['The options are those of "npx overcast-cfn check".']
+      ? ['The options are those of "npx --no overcast-cfn check".']
       : []),
     ...(change ? [change.text, ...change.lines.map((line) => `  ${line}`)] : []),
   ].join('\n');

@@ -12,7 +12,7 @@ export interface HostContext {
   /** An absolute path without links. */
   readonly cwd?: string;
   readonly signal?: CallSignal | undefined;
-  /** File contents by real path. */
+  /** @internal File contents by real path. The type would require those of Node.js. */
   readonly overlays?: ReadonlyMap<string, Buffer> | undefined;
   /** The real paths of the only directories whose files can be read. */
   readonly roots?: readonly string[] | undefined;

@@ -14,6 +14,7 @@ export {
   requireInside,
 } from './confinement.ts';
 export { type ReadLog, readUnconfined } from './context.ts';
+/** @internal Its types would require those of Node.js. */
 export {
   type DirectoryEntry,
   existsSync,
