@@ -4,19 +4,30 @@ import { listDiagnostics } from './diagnostics.ts';
 import { listStacksOf } from './snapshot.ts';
 import type { Workspace } from './workspace.ts';
 
-/**
- * Returns a function that sends the diagnostics that have changed, and clears those that are gone.
- * Each checked version of an open template gets a message, even if it has no diagnostics.
- */
-export function createPublisher(send: (params: PublishDiagnosticsParams) => void) {
+export interface Publisher {
+  /**
+   * Sends the diagnostics that have changed, and clears those that are gone. Each checked version of
+   * an open template gets a message, even if it has no diagnostics.
+   */
+  publish(workspace: Workspace): void;
+  /** Repeats the next message for a file, because some editors drop its diagnostics when it closes. */
+  forget(uri: string): void;
+}
+
+export function createPublisher(send: (params: PublishDiagnosticsParams) => void): Publisher {
   let published = new Map<string, string>();
-  return (workspace: Workspace): void => {
-    const messages = listMessages(workspace);
-    const next = new Map(messages.map((params) => [params.uri, JSON.stringify(params)]));
-    for (const uri of published.keys()) if (!next.has(uri)) send({ uri, diagnostics: [] });
-    for (const params of messages)
-      if (published.get(params.uri) !== next.get(params.uri)) send(params);
-    published = next;
+  return {
+    publish(workspace) {
+      const messages = listMessages(workspace);
+      const next = new Map(messages.map((params) => [params.uri, JSON.stringify(params)]));
+      for (const uri of published.keys()) if (!next.has(uri)) send({ uri, diagnostics: [] });
+      for (const params of messages)
+        if (published.get(params.uri) !== next.get(params.uri)) send(params);
+      published = next;
+    },
+    forget(uri) {
+      if (published.has(uri)) published.set(uri, '');
+    },
   };
 }
 

@@ -29,7 +29,7 @@ export function startServer(streams: Streams): void {
   let settings = readSettings(undefined);
   let debounceMs = 0;
   const { show, onError, logFailure } = createReporter(connection);
-  const publish = createPublisher(
+  const { publish, forget } = createPublisher(
     (params) => void connection.sendDiagnostics(params).catch(logFailure),
   );
   const workspace: Workspace = new Workspace({
@@ -118,6 +118,7 @@ export function startServer(streams: Streams): void {
       }
     };
   documents.onDidChangeContent(onDocument((path, one) => workspace.documents.set(path, one)));
+  documents.onDidOpen(({ document }) => forget(document.uri));
   documents.onDidClose(onDocument((path) => workspace.closeDocument(path)));
   documents.onDidSave(
     onDocument((path) => {

@@ -70,6 +70,19 @@ describe('the language server', () => {
     assert.deepEqual(published, [{ uri: toUri(at('web.yml')), version: 4, diagnostics: [] }]);
   });
 
+  test('a file that is reloaded gets its diagnostics again', async (t) => {
+    const { client, at } = open(t, { 'web.yml': UNREACHABLE });
+    client.type(at('web.yml'), UNREACHABLE);
+    await client.readDiagnostics(at('web.yml'));
+    const before = client.listPublished(at('web.yml'));
+    client.child.stdin.cork();
+    client.close(at('web.yml'));
+    client.type(at('web.yml'), UNREACHABLE);
+    client.child.stdin.uncork();
+    await client.readDiagnostics(at('web.yml'));
+    assert.deepEqual(client.listPublished(at('web.yml')), [...before, before.at(-1)]);
+  });
+
   test('files that are not open get diagnostics, which follow the disk and end with the folder', async (t) => {
     const { client, at, root } = open(t, { 'a.yml': UNREACHABLE, 'b.yml': WEB });
     const other = open(t, { 'a.yml': UNREACHABLE });
