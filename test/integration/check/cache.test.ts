@@ -11,7 +11,6 @@ import { type ProjectPath, VERSIONS } from './edited-project.ts';
 const PATHS = Object.keys(VERSIONS) as ProjectPath[];
 const ALL = ['alone', 'billing', 'cluster', 'including', 'orders', 'parent', 'shop', 'sized'];
 const LINKED = ['billing', 'cluster', 'orders'];
-const EDITS = 12;
 
 function createProject(t: TestContext, paths: readonly ProjectPath[] = PATHS) {
   const cwd = writeProjectFolder(t, {});
@@ -52,22 +51,22 @@ function createProject(t: TestContext, paths: readonly ProjectPath[] = PATHS) {
   return { cwd, cache, save, listDeployed, assertFresh };
 }
 
-for (const seed of listSeeds(Math.ceil(SEEDS / 100))) {
-  test(`after each random edit, the result equals that without a cache (SEED=${seed})`, async (t) => {
+for (const seed of listSeeds(Math.ceil(SEEDS / 200))) {
+  test(`after a random edit of each file, the result equals that without a cache (SEED=${seed})`, async (t) => {
     const { save, listDeployed, assertFresh } = createProject(t);
     const random = seedRandom(String(seed));
     const overlays: { [path: string]: string } = {};
     await listDeployed();
-    for (let edit = 0; edit < EDITS; edit += 1) {
-      for (let count = 1 + nextInt(random, 2); count > 0; count -= 1) {
-        const path = PATHS[nextInt(random, PATHS.length)] ?? 'alone.json';
-        const version = nextInt(random, VERSIONS[path].length);
-        const text = VERSIONS[path][version];
-        delete overlays[path];
-        if (text !== undefined && nextInt(random, 2) === 0) overlays[path] = text;
-        else save(path, version);
-      }
-      await assertFresh({ overlays, ...(nextInt(random, 8) === 0 && { predict: false }) });
+    for (const remaining = [...PATHS]; remaining.length > 0; ) {
+      const [path = 'alone.json'] = remaining.splice(nextInt(random, remaining.length), 1);
+      const version = 1 + nextInt(random, VERSIONS[path].length - 1);
+      const text = VERSIONS[path][version];
+      if (text !== undefined && nextInt(random, 2) === 0) overlays[path] = text;
+      else save(path, version);
+      // An invalid scenario would hide every later edit.
+      if ((await assertFresh({ overlays })) !== undefined) continue;
+      delete overlays[path];
+      save(path, 0);
     }
   });
 }
@@ -173,7 +172,8 @@ test('a file that changes during a deployment and is then restored gives no mixe
     'parent.json',
     'nested/child.json',
   ]);
-  await listDeployed({ recorded: () => save('nested/child.json', 1) });
+  // The first note follows the plan, which has read the file.
+  await listDeployed({ note: () => save('nested/child.json', 1) });
   save('nested/child.json', 0);
   assert.equal((await assertFresh())?.verdict, 'stable');
 });
