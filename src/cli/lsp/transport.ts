@@ -43,12 +43,14 @@ export function openTransport({ stdin, stdout }: Streams): Transport {
     listen(dispatch: DataCallback): Disposable {
       const receive = (message: Message) => {
         const { method, id, params } = { ...message } as { [name: string]: unknown };
-        const isComplete = method !== '$/cancelRequest' || params instanceof Object;
+        const isCancellation = method === '$/cancelRequest';
+        const isComplete = !isCancellation || params instanceof Object;
         if (!isComplete || !(typeof method === 'string' || Message.isResponse(message))) {
           const known = typeof id === 'number' || typeof id === 'string' ? id : null;
           return reject(ErrorCodes.InvalidRequest, 'The message is not a JSON-RPC request', known);
         }
-        queued = message;
+        // The connection cancels a running request at once, and never queues that message.
+        if (!isCancellation) queued = message;
         dispatch(message);
       };
       stdin.on('data', createFrameParser(receive, reject));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { frame, startLanguageServer } from '../../support/language-client.ts';
+import { frame, startLanguageServer, toUri } from '../../support/language-client.ts';
 import { writeProjectFolder } from '../../support/project-folder.ts';
 import { listCodes, listMessages, UNREACHABLE, WEB } from './support.ts';
 
@@ -41,6 +41,22 @@ test('each malformed message gets one error, and the next message is served', as
   client.type('untitled', UNREACHABLE, 'untitled:Untitled-1');
   assert.deepEqual(await client.readLenses('untitled'), []);
   const diagnostics = await client.readDiagnostics(join(root, 'web.yml'));
+  assert.deepEqual(listCodes(diagnostics), ['TASK-CANNOT-REACH']);
+});
+
+test('an edit gets its diagnostics if the last message cancels a request that waits for them', async (t) => {
+  const root = writeProjectFolder(t, { 'web.yml': WEB });
+  const path = join(root, 'web.yml');
+  const client = startLanguageServer();
+  t.after(() => client.stop());
+  await client.initialize([root], { debounceMs: 500 });
+  await client.readLenses(path);
+  client.type(path, UNREACHABLE);
+  const params = { textDocument: { uri: toUri(path) } };
+  client.write(frame(JSON.stringify({ id: 'lens', method: 'textDocument/codeLens', params })));
+  await assert.rejects(client.request('textDocument/absent')); // The first request is now running.
+  client.notify('$/cancelRequest', { id: 'lens' });
+  const { diagnostics } = await client.waitFor(() => client.listPublished(path).at(-1));
   assert.deepEqual(listCodes(diagnostics), ['TASK-CANNOT-REACH']);
 });
 
