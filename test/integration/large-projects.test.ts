@@ -22,31 +22,9 @@ import { matchImage } from '../../src/input/discovery/images/match.ts';
 import type { ParsedStack, ProjectFiles, ProjectStack } from '../../src/input/discovery/model.ts';
 import { sharePlaces } from '../../src/input/discovery/stack-places.ts';
 import { writeProjectFolder } from '../support/project-folder.ts';
+import { createServiceResources } from '../support/stack-folder.ts';
 
-const SERVICE = JSON.stringify({
-  Resources: {
-    Cluster: { Type: 'AWS::ECS::Cluster' },
-    Task: {
-      Type: 'AWS::ECS::TaskDefinition',
-      Properties: {
-        RequiresCompatibilities: ['FARGATE'],
-        NetworkMode: 'awsvpc',
-        Cpu: '256',
-        Memory: '512',
-        ContainerDefinitions: [{ Name: 'web', Image: 'example.com/web:1' }],
-      },
-    },
-    Service: {
-      Type: 'AWS::ECS::Service',
-      Properties: {
-        Cluster: { Ref: 'Cluster' },
-        TaskDefinition: { Ref: 'Task' },
-        LaunchType: 'FARGATE',
-        NetworkConfiguration: { AwsvpcConfiguration: { Subnets: ['subnet-0123abcd'] } },
-      },
-    },
-  },
-});
+const SERVICE = JSON.stringify({ Resources: createServiceResources() });
 
 function listNames(count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `web${index}`);
