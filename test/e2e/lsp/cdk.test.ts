@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
-import { describe, test } from 'node:test';
+import { test } from 'node:test';
 import { parseTemplate } from '../../../src/input/template/index.ts';
 import type { LanguageClient } from '../../support/language-client.ts';
-import { listCodes, UNREACHABLE, useServer, WEB } from './support.ts';
+import { describeWithServer, listCodes, UNREACHABLE, WEB } from './support.ts';
 
 /** Writes an assembly without the CDK, and leaves the file `ran` behind. */
 function createApp(publicIp: string): string {
@@ -41,9 +41,7 @@ function waitForCodes(client: LanguageClient, path: string, codes: readonly stri
   });
 }
 
-describe('a CDK app in the editor', () => {
-  const open = useServer();
-
+describeWithServer('a CDK app in the editor', (open) => {
   test('without the setting, the app never runs, and its assembly is checked but not edited', async (t) => {
     const settings = { '.vscode/settings.json': '{ "overcast-cfn.synthesizeOnSave": true }' };
     const { client, at, root } = open(t, { ...FILES, ...settings });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { describe, test } from 'node:test';
+import { test } from 'node:test';
 import { parseTemplate } from '../../../src/input/template/index.ts';
-import { listCodes, readMarked, UNREACHABLE, useServer, WEB, WORKER } from './support.ts';
+import { describeWithServer, listCodes, readMarked, UNREACHABLE, WEB, WORKER } from './support.ts';
 
 const toJson = (text: string, indent?: number) =>
   JSON.stringify({ ...parseTemplate(text, '').body, Description: '🚀' }, null, indent);
@@ -16,9 +16,7 @@ const FORMATS: { readonly [name: string]: (text: string) => string } = {
 /** The container names a queue that its role cannot use, which is a warning. */
 const UNGRANTED = WORKER.replace('Value: !Ref Jobs }', 'Value: !Ref DeadLetters }');
 
-describe('quick fixes', () => {
-  const open = useServer();
-
+describeWithServer('quick fixes', (open) => {
   for (const [name, format] of Object.entries(FORMATS)) {
     test(`the verified fix changes only its value, and clears the diagnostic, in ${name}`, async (t) => {
       const { client, at } = open(t, {});

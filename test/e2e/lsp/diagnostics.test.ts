@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { symlinkSync, writeFileSync } from 'node:fs';
-import { describe, test } from 'node:test';
+import { test } from 'node:test';
 import type { Hover } from 'vscode-languageserver';
 import { toUri } from '../../support/language-client.ts';
 import {
+  describeWithServer,
   listCodes,
   listMessages,
   readMarked,
   UNREACHABLE,
-  useServer,
   WEB,
   WORKER,
 } from './support.ts';
@@ -28,9 +28,7 @@ const PARENT = `Resources:
 `;
 const STABLE = /^STABLE · On AWS: completes in \d+ to \d+ min · stack \w+; containers not run$/;
 
-describe('the language server', () => {
-  const open = useServer();
-
+describeWithServer('the language server', (open) => {
   test('an unsaved mistake gets a diagnostic, a verdict and a hover, until the file is closed', async (t) => {
     const { client, at } = open(t, { 'web.yml': WEB });
     const file = at('web.yml');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, afterEach, before, type TestContext } from 'node:test';
+import { after, afterEach, before, describe, type TestContext } from 'node:test';
 import type { Diagnostic } from 'vscode-languageserver';
 import { type LanguageClient, startLanguageServer } from '../../support/language-client.ts';
 import { writeProjectFolder } from '../../support/project-folder.ts';
@@ -12,31 +12,39 @@ export const WORKER = readFileSync(join(ROOT, 'templates/worker.yml'), 'utf8');
 /** Its finding is TASK-CANNOT-REACH, with a verified fix. */
 export const UNREACHABLE = WEB.replace('AssignPublicIp: ENABLED', 'AssignPublicIp: DISABLED');
 
-/** Shares one server among the tests of a `describe` block. Each test adds its own folders. */
-export function useServer() {
-  let client: LanguageClient;
-  const folders: string[] = [];
-  before(() => {
-    client = startLanguageServer();
-    return client.initialize([]);
+type OpenProject = (
+  t: TestContext,
+  files: { readonly [path: string]: string },
+  options?: { readonly isFolder?: boolean },
+) => { client: LanguageClient; root: string; at(path: string): string };
+
+/** Declares a suite whose tests share one server. Each test adds its own folders. */
+export function describeWithServer(title: string, declareTests: (open: OpenProject) => void): void {
+  describe(title, () => {
+    let client: LanguageClient;
+    const folders: string[] = [];
+    before(() => {
+      client = startLanguageServer();
+      return client.initialize([]);
+    });
+    afterEach(() => {
+      for (const path of client.documents.keys()) client.close(path);
+      client.changeFolders([], folders.splice(0));
+      assert.deepEqual(
+        listMessages(client).filter((text) => /internal error|\n +at /.test(text)),
+        [],
+      );
+    });
+    after(() => client.stop());
+    declareTests((t, files, { isFolder = true } = {}) => {
+      const root = writeProjectFolder(t, files);
+      if (isFolder) {
+        folders.push(root);
+        client.changeFolders([root]);
+      }
+      return { client, root, at: (path: string) => join(root, path) };
+    });
   });
-  afterEach(() => {
-    for (const path of client.documents.keys()) client.close(path);
-    client.changeFolders([], folders.splice(0));
-    assert.deepEqual(
-      listMessages(client).filter((text) => /internal error|\n +at /.test(text)),
-      [],
-    );
-  });
-  after(() => client.stop());
-  return (t: TestContext, files: { readonly [path: string]: string }, { isFolder = true } = {}) => {
-    const root = writeProjectFolder(t, files);
-    if (isFolder) {
-      folders.push(root);
-      client.changeFolders([root]);
-    }
-    return { client, root, at: (path: string) => join(root, path) };
-  };
 }
 
 /** Lists what the server showed or logged. */
