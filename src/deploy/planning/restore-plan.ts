@@ -107,7 +107,7 @@ function restoreTemplates({
   return { written, compiled: { ...expanded, locate } };
 }
 
-/** Releases up to 0.4.0 stored no end positions. */
+/** Earlier releases stored no end positions. */
 function hasSameStart(a: SourceSpan, b: SourceSpan): boolean {
   return (['file', 'line', 'column', 'lineText'] as const).every((key) => a[key] === b[key]);
 }
