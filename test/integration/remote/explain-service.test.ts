@@ -319,10 +319,13 @@ describe('explain --service for a service behind a load balancer', () => {
     it(`gives the cause and no command for a first deployment with ${behavior}`, async (t) => {
       isolateAwsEnvironment(t);
       const scenario = createStackFolder(t).write('scenario.yml', `images: {"web:1": ${behavior}}`);
-      const { url, config } = await startTestServer(t, { scenario, speed: 1000 });
+      // A task must live longer than one poll takes, or each new task looks like a recovery.
+      const { url, config } = await startTestServer(t, { scenario, speed: 200 });
       const ecs = new ECS(config);
       t.after(() => ecs.destroy());
-      const TemplateBody = JSON.stringify(createWebTemplate({ HealthCheckGracePeriodSeconds: 60 }));
+      // The server keeps few stopped tasks. With one task at a time, they still show three failures.
+      const service = { HealthCheckGracePeriodSeconds: 60, DesiredCount: 1 };
+      const TemplateBody = JSON.stringify(createWebTemplate(service));
       // A rollback would delete the service while it is being watched.
       const stack = { StackName: 'shop', TemplateBody, DisableRollback: 'true' };
       await callCloudFormation(url, 'CreateStack', stack);
