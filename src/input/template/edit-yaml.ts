@@ -122,6 +122,10 @@ function addMember(
 
 function addItem({ text, step }: Source, list: YAMLSeq, value: JsonValue): Splice | undefined {
   const last = list.items.at(-1) as Node | undefined;
+  if (last === undefined && list.range != null) {
+    const inside = list.range[0] + 1;
+    return { from: inside, to: inside, text: formatInline(value) };
+  }
   if (last?.range == null) return undefined;
   const at = getEnd(last);
   if (list.flow === true) return { from: at, to: at, text: `, ${formatInline(value)}` };

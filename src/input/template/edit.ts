@@ -15,15 +15,18 @@ export interface TemplateEdit {
   readonly value: JsonValue;
 }
 
-/** Converts the `add` operations of a JSON Patch. */
+/** Converts the `add` operations of a JSON Patch. A path can refer to what an earlier one added. */
 export function readPatch(
   { body }: Template,
   patch: readonly { readonly path: string; readonly value: unknown }[],
 ): readonly TemplateEdit[] {
-  return patch.map(({ path, value }) => ({
-    path: parsePointer(body, path),
-    value: value as JsonValue,
-  }));
+  let current: JsonValue = body;
+  return patch.map(({ path, value }) => {
+    const edit = { path: parsePointer(current, path), value: value as JsonValue };
+    const applied = promoteScalarToList(current, edit);
+    current = setAtPath(current, applied.path, applied.value) ?? current;
+    return edit;
+  });
 }
 
 /**
@@ -42,7 +45,7 @@ export async function editTemplate(
   const root = template.wrapper === 'object' ? [TEMPLATE_BODY] : [];
   let { text, body } = template;
   for (const original of edits) {
-    const edit = promoteScalarToList(body, original);
+    const edit = replaceNullParent(body, promoteScalarToList(body, original));
     const expected = setAtPath(body, edit.path, edit.value);
     if (!isObject(expected)) return undefined;
     const changed = set(text, [...root, ...edit.path], edit.value);
@@ -56,10 +59,17 @@ export async function editTemplate(
 }
 
 /** Appending to a single string, as DependsOn allows, turns it into a list. */
-function promoteScalarToList(body: JsonObject, { path, value }: TemplateEdit): TemplateEdit {
+function promoteScalarToList(body: JsonValue, { path, value }: TemplateEdit): TemplateEdit {
   const parent = path.slice(0, -1);
   const single = path.at(-1) === '-' ? getAtPath(body, parent) : undefined;
   return typeof single === 'string' ? { path: parent, value: [single, value] } : { path, value };
+}
+
+/** Null has no text to insert a child into, so it is replaced as a whole. */
+function replaceNullParent(body: JsonValue, edit: TemplateEdit): TemplateEdit {
+  const length = edit.path.findIndex((_, at) => getAtPath(body, edit.path.slice(0, at)) === null);
+  const value = length < 0 ? undefined : setAtPath(null, edit.path.slice(length), edit.value);
+  return value === undefined ? edit : { path: edit.path.slice(0, length), value };
 }
 
 function parsesTo(text: string, file: string, body: JsonObject): boolean {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonValue, Path } from '../../../../src/base/common/index.ts';
-import { editTemplate, parseTemplate } from '../../../../src/input/template/index.ts';
+import { editTemplate, parseTemplate, readPatch } from '../../../../src/input/template/index.ts';
 
 // Edits must preserve the rest of the user's file.
 
@@ -161,6 +161,46 @@ for (const format of ['yaml', 'json']) {
       assert.equal(await editTemplate(template, [{ path, value: 'c' }]), undefined);
     }
   });
+}
+
+const emptyParentCases = [
+  ['an empty list', 'A:\n  B: []\n  C: 1\n', ['-'], 'A:\n  B: [2]\n  C: 1\n'],
+  ['a list with only a comment', 'A:\n  B: [ # none\n  ]\n', ['-'], 'A:\n  B: [2 # none\n  ]\n'],
+  ['a key without a value', 'A:\n  B:\n  C: 1\n', ['X'], 'A:\n  B:\n    X: 2\n  C: 1\n'],
+  ['null in JSON', '{"A":{"B":null,"C":1}}', ['X', '-'], '{"A":{"B":{"X":[2]},"C":1}}'],
+  ['a null item in JSON', '{"A":{"B":[null]}}', [0, 'X'], '{"A":{"B":[{"X":2}]}}'],
+] as const;
+
+for (const [name, before, steps, after] of emptyParentCases) {
+  test(`edit: adds a child to ${name}`, async () => {
+    const edit = { path: ['A', 'B', ...steps], value: 2 };
+    assert.equal(await editTemplate(parseTemplate(before, 't'), [edit]), after);
+  });
+}
+
+const laterItemCases = [
+  ['an appended item of a new list', undefined, '/-', { Port: 90 }, '/0/Port', [{ Port: 80 }]],
+  ['an item of a list that it set', undefined, '', [{ Port: 90 }], '/0/Port', [{ Port: 80 }]],
+  ['a list inside an appended item', [], '/-', { Ports: [90] }, '/0/Ports/0', [{ Ports: [80] }]],
+  ['a list that was one string', 'a', '/-', 'b', '/1', ['a', 80]],
+  ['a key of digits in a map that it set', undefined, '', { 0: 90 }, '/0', { 0: 80 }],
+] as const;
+
+for (const format of ['yaml', 'json']) {
+  for (const [name, Rules, first, value, second, expected] of laterItemCases) {
+    test(`edit: a patch changes ${name}: ${format}`, async () => {
+      const body = JSON.stringify({ Group: { Name: 'web', Rules } });
+      const template = parseTemplate(format === 'json' ? body : `# as YAML\n${body}`, 't');
+      const patch = [
+        { path: `/Group/Rules${first}`, value },
+        { path: `/Group/Rules${second}`, value: 80 },
+      ];
+      const edited = (await editTemplate(template, readPatch(template, patch))) ?? assert.fail();
+      assert.deepEqual(parseTemplate(edited, 't').body, {
+        Group: { Name: 'web', Rules: expected },
+      });
+    });
+  }
 }
 
 test('edit: JSON keeps its indentation', async () => {
