@@ -181,6 +181,22 @@ test('the printed Metadata suppresses a warning, and is mentioned once', (t) => 
   assert.doesNotMatch(stdout, /To accept/);
 });
 
+test('Metadata is not mentioned for a warning on which it has no effect', (t) => {
+  const disabled = `${HEALTHY.replace('  Web:\n', '$&    Condition: Never\n')}Conditions: { Never: !Equals [a, b] }\n`;
+  const { run } = createProject(t, { 'web.yml': disabled });
+  for (const output of ['text', 'brief']) {
+    const { stdout } = run('check', '--output', output);
+    assert.match(stdout, /add --ignore SERVICE-NOT-CHECKED/);
+    assert.doesNotMatch(stdout, /Metadata/);
+  }
+  const result = createProject(t, { 'web.yml': WARNED }).check();
+  const stacks = result.stacks.map((stack) => ({ ...stack, verdict: 'undetermined' as const }));
+  const runtime = { ...result.runtime, kind: 'aws' as const };
+  assert.match(formatBrief(result), /Metadata/);
+  for (const change of [{ stacks }, { runtime }])
+    assert.doesNotMatch(formatBrief({ ...result, ...change }), /Metadata/);
+});
+
 test('explain --code prints the explanation, and suggests a code for a misspelling', () => {
   const explain = (...argv: string[]) => overcast(['explain', '--code', ...argv]);
   assert.match(explain('essential-ended').stdout, /^ESSENTIAL-ENDED\n\nAn essential container/);

@@ -10,6 +10,7 @@ import {
   type Template,
   type TemplateEdit,
 } from '../../input/template/index.ts';
+import { isSuppressible } from '../../output/render/index.ts';
 import type { FindingResult } from '../../output/result/index.ts';
 import { toTemplateDiagnostic } from './diagnostics.ts';
 import { parse } from './documents.ts';
@@ -28,9 +29,6 @@ interface FileChange {
   readonly textDocument: { readonly uri: string; readonly version: number | null };
   readonly edits: TextEdit[];
 }
-
-/** `Metadata` has no effect on these warnings, which are added after suppression. */
-const UNSUPPRESSIBLE = ['SUPPRESSION-INVALID', 'SERVICE-NOT-CHECKED'];
 
 /** Lists the verified fixes, and then the suppressions, for the findings on some lines. */
 export async function listQuickFixes(
@@ -76,12 +74,14 @@ async function createFix(
 
 async function createSuppression(
   snapshot: Snapshot,
-  { code, severity, logicalId, where }: FindingResult,
+  finding: FindingResult,
   path: string,
 ): Promise<QuickFix | undefined> {
+  const { code, logicalId, where } = finding;
   const [section, located] = where?.path.split('/') ?? [];
   const id = (section === 'Resources' ? located : undefined) ?? logicalId;
-  if (severity === 'error' || id === null || UNSUPPRESSIBLE.includes(code)) return undefined;
+  if (id === null || !snapshot.result || !isSuppressible(finding, snapshot.result))
+    return undefined;
   const resource = ['Resources', id];
   const change = await createChange(snapshot, path, ({ body }) =>
     getAtPath(body, [...resource, 'Type']) === undefined

@@ -1,12 +1,13 @@
 import { homedir } from 'node:os';
 import { dirname } from 'node:path';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { CONFIG_FILES } from '../../base/common/index.ts';
 import { isWithin } from '../watch/source-filter.ts';
 import { type OpenFile, readOpenFile, resemblesTemplate } from './documents.ts';
 import { findAncestor } from './files.ts';
 import { openProject, type Project, type ProjectHost } from './project.ts';
 
-const PROJECT_MARKERS = ['overcast-cfn.yml', 'overcast-cfn.yaml', '.git'];
+const PROJECT_MARKERS = [...CONFIG_FILES, '.git'];
 
 /** The folders and files that are open in the editor, and the projects that they belong to. */
 export class Workspace {

@@ -115,8 +115,8 @@ function renderSkippedStacks(result: ResultDocument, { color, width }: TextOptio
 }
 
 /** The code is never wrapped, so that it can be copied. */
-function renderSuppression({ diagnosis }: ResultDocument, { color, width }: TextOptions): string[] {
-  const advice = describeSuppression(diagnosis);
+function renderSuppression(result: ResultDocument, { color, width }: TextOptions): string[] {
+  const advice = describeSuppression(result);
   if (advice === undefined) return [];
   const lines = joinToWidth([...wrapText(advice.lead, 0, width), advice.code], width);
   return ['', ...lines.map((line) => createPaint(color).faint(line))];

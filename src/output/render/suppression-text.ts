@@ -1,12 +1,29 @@
-import type { FindingResult } from '../result/index.ts';
+import type { FindingResult, ResultDocument } from '../result/index.ts';
+
+/** These warnings are added after suppression. */
+const UNSUPPRESSIBLE = ['SUPPRESSION-INVALID', 'SERVICE-NOT-CHECKED'];
+
+/**
+ * Whether `Metadata` is certain to remove a finding. It is not read for a stack on AWS. In an
+ * undetermined stack, a warning can be an error that was downgraded after suppression.
+ */
+export function isSuppressible(
+  { severity, code, stackName }: FindingResult,
+  { runtime, stacks }: ResultDocument,
+): boolean {
+  if (severity === 'error' || UNSUPPRESSIBLE.includes(code) || runtime.kind === 'aws') return false;
+  return !stacks.some((one) => one.stackName === stackName && one.verdict === 'undetermined');
+}
 
 /** Says how to suppress the first of the warnings that points to a resource of its own stack. */
 export function describeSuppression(
-  findings: readonly FindingResult[],
+  result: ResultDocument,
+  findings: readonly FindingResult[] = result.diagnosis,
 ): { readonly lead: string; readonly code: string } | undefined {
-  for (const { severity, code, where, locatedIn, constructPath, appSource } of findings) {
+  for (const finding of findings) {
+    const { severity, code, where, locatedIn, constructPath, appSource } = finding;
     const [section, logicalId] = where?.path.split('/') ?? [];
-    if (severity !== 'warning' || code === 'SUPPRESSION-INVALID') continue;
+    if (severity !== 'warning' || !isSuppressible(finding, result)) continue;
     if (section !== 'Resources' || logicalId === undefined || locatedIn !== undefined) continue;
     if (constructPath === undefined) {
       const lead = `To accept ${code}, add to the Metadata of ${logicalId}:`;

@@ -42,7 +42,7 @@ export function toBriefResult(result: ResultDocument, { verbose }: BriefOptions 
   };
   const assumed = outlineAssumptions(result, !verbose);
   const assumptions = assumed.shown.map(({ text, hint }) => (hint ? `${text}. ${hint}` : text));
-  const suppression = describeSuppression(shown);
+  const suppression = describeSuppression(result, shown);
   const findings = toBriefFindings(shown, shorten, limit('changeLength'));
   const apply = describeApply(findings.flatMap(({ fix }) => fix?.diff ?? []));
   const isUnnamed = result.fragment !== undefined && result.fragment.stackName === undefined;

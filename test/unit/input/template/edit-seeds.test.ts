@@ -22,7 +22,9 @@ function createValue(random: RandomState, depth: number): JsonValue {
 
 for (const format of ['yaml', 'json']) {
   test(`edit: a random patch is applied or declined, and never throws: ${format}`, async () => {
-    for (const seed of listSeeds(SEEDS)) {
+    const seeds = listSeeds(SEEDS);
+    let declined = 0;
+    for (const seed of seeds) {
       const random = seedRandom(`patch ${seed}`);
       const body = { Root: createValue(random, 3), Other: 'kept' };
       const text = format === 'json' ? JSON.stringify(body, null, 2) : stringify(body);
@@ -37,10 +39,14 @@ for (const format of ['yaml', 'json']) {
       const edited = await editTemplate(template, readPatch(template, patch)).catch((error) =>
         assert.fail(`SEED=${seed}: ${error}`),
       );
-      if (edited === undefined) continue;
+      if (edited === undefined) {
+        declined += 1;
+        continue;
+      }
       const { Root, Other } = parseTemplate(edited, 't').body;
       const actual = [getAtPath(Root, last.split('/').slice(1)), Other];
       assert.deepEqual(actual, ['last', 'kept'], `SEED=${seed}`);
     }
+    assert.ok(declined <= Math.ceil(0.8 * seeds.length), `${declined} patches were declined`);
   });
 }
