@@ -43,7 +43,7 @@ export function openRepository(root: string): Repository {
     gitDirectory,
     commonDirectory,
     ignoresCase: readIgnoreCase(config),
-    hashBytes: /objectformat\s*=\s*sha256/i.test(config) ? 32 : 20,
+    hashBytes: /objectformat\s*=\s*"?sha256/i.test(config) ? 32 : 20,
   };
 }
 

@@ -6,6 +6,8 @@ import { dirname, join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
 import { existsSync, readdirSync, resolve } from '../../base/host/index.ts';
 import { createBaseRepository } from './base-repository.ts';
+import { matchLineEndings } from './git-line-endings.ts';
+import { isDeployInput, sortMissingFiles } from './git-missing-files.ts';
 import { ignoreUnreadable } from './read-file.ts';
 import { queryGit, runGit } from './run-git.ts';
 import { createCheckoutTest } from './sparse-checkout.ts';
@@ -36,7 +38,7 @@ export interface ExportedRevision {
   readonly submodules: readonly string[];
   /** Those of the submodules that are missing, or have another commit. */
   readonly unavailable: readonly string[];
-  /** The files outside the project that a partial clone has not downloaded. */
+  /** The changed files that a partial clone has not downloaded, and that do not stop the check. */
   readonly missing: readonly string[];
 }
 
@@ -119,7 +121,7 @@ function findCommit(root: string, name: string): string | undefined {
  * Writes the files of the revision and of its submodules to an empty directory, and makes that a
  * repository. A sparse checkout applies to the revision too.
  *
- * @throws UserError `InvalidOption` if the clone lacks files of the project
+ * @throws UserError `InvalidOption` if the clone lacks a file that can define the project's stacks
  */
 export function exportRevision(revision: Revision, target: string): ExportedRevision {
   const listing = readObjects(revision, ['ls-tree', '-r', '-z', revision.commit]);
@@ -127,17 +129,27 @@ export function exportRevision(revision: Revision, target: string): ExportedRevi
   const isCheckedOut = createCheckoutTest(revision.root);
   const wanted = new Set(all.filter(({ path }) => isCheckedOut(path)));
   const absent = listMissingObjects(revision.root, revision.commit);
-  const missing = [...wanted].filter(({ id }) => absent.has(id)).map(({ path }) => path);
-  const needed = missing.find((path) => path.startsWith(revision.prefix));
+  const { intact, changed } = sortMissingFiles(
+    revision.root,
+    [...wanted].filter(({ id }) => absent.has(id)),
+  );
+  const missing = changed.map(({ path }) => path);
+  const needed = missing.find((path) => path.startsWith(revision.prefix) && isDeployInput(path));
   if (needed !== undefined) throw createMissingObjectError(revision, `${needed} is missing`);
   const entries = [...wanted].filter(({ id }) => !absent.has(id));
   const skipped = all.filter((entry) => !wanted.has(entry)).map(({ path }) => path);
   createBaseRepository(revision, target, skipped);
   // With all directories in place first, nothing can be written through a link.
-  for (const parent of new Set(entries.map(({ path }) => dirname(path)))) {
+  for (const parent of new Set([...entries, ...intact].map(({ path }) => dirname(path)))) {
     mkdirSync(join(target, parent), { recursive: true });
   }
   const links: [content: Buffer, file: string][] = [];
+  const sizes = new Map<string, number>();
+  const write = (path: string, mode: string, content: Buffer): void => {
+    writeFileSync(join(target, path), content, { mode: mode === EXECUTABLE ? 0o777 : 0o666 });
+    sizes.set(path, content.length);
+  };
+  for (const { path, mode, content } of intact) write(path, mode, content);
   const files = entries.filter(({ mode }) => mode !== SUBMODULE);
   for (const batch of splitBySize(revision, files)) {
     const output = readObjects(revision, ['cat-file', '--batch'], formatIds(batch));
@@ -149,16 +161,16 @@ export function exportRevision(revision: Revision, target: string): ExportedRevi
         throw createMissingObjectError(revision, `${path} is missing`);
       }
       const content = output.subarray(start, start + bytes);
-      const file = join(target, path);
       offset = start + bytes + 1;
       // Like Git for Windows, which needs a privilege for links, write the target as a file.
       if (mode === SYMBOLIC_LINK && process.platform !== 'win32') {
-        links.push([Buffer.from(content), file]);
+        links.push([Buffer.from(content), join(target, path)]);
       } else {
-        writeFileSync(file, content, { mode: mode === EXECUTABLE ? 0o777 : 0o666 });
+        write(path, mode, content);
       }
     }
   }
+  matchLineEndings(revision.root, target, sizes);
   const parts = entries
     .filter(({ mode }) => mode === SUBMODULE)
     .map((entry) => exportSubmodule(revision, entry, target));
