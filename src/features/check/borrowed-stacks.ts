@@ -1,4 +1,5 @@
-import type { ResultDocument, StackResult } from '../../output/result/index.ts';
+import type { StackResult } from '../../output/result/index.ts';
+import { omitStacks } from '../stacks/index.ts';
 import type { PartialResult } from './unchecked.ts';
 
 /** Reports a stack that several accounts need only once, unless it ends differently in another. */
@@ -19,22 +20,4 @@ export function omitBorrowedStacks(parts: readonly PartialResult[]): readonly Pa
     const own = skippedStacks.filter(({ stackName }) => !borrowed.includes(stackName));
     return { ...part, result: { ...omitStacks(result, repeated), skippedStacks: own } };
   });
-}
-
-/** Also omits their nested stacks, which follow their parents. */
-export function omitStacks(result: ResultDocument, roots: readonly StackResult[]): ResultDocument {
-  const omitted = [...roots];
-  for (const stack of result.stacks) {
-    if (omitted.some(({ stackId, stackName }) => (stackId ?? stackName) === stack.parent))
-      omitted.push(stack);
-  }
-  const isKept = ({ stackName }: { readonly stackName: string }) =>
-    !omitted.some((stack) => stack.stackName === stackName);
-  const { stacks, diagnosis, suppressed = [] } = result;
-  return {
-    ...result,
-    stacks: stacks.filter(isKept),
-    diagnosis: diagnosis.filter(isKept),
-    suppressed: suppressed.filter(isKept),
-  };
 }

@@ -1,12 +1,15 @@
 import { assertDefined } from '../../base/common/index.ts';
-import { receiveAbort } from '../../base/host/index.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import type { ResultDocument, StackResult } from '../../output/result/index.ts';
-import { deployEphemeral, deployOnce, deployOnFacts, type OpenedInputs } from '../stacks/index.ts';
-import { omitStacks } from './borrowed-stacks.ts';
+import {
+  deployEachStack,
+  deployEphemeral,
+  deployOnce,
+  deployOnFacts,
+  type OpenedInputs,
+} from '../stacks/index.ts';
 import { type DeploymentInputs, reuseOutcomes } from './reuse-outcomes.ts';
 import { reportUnusable } from './unchecked.ts';
 
@@ -42,59 +45,17 @@ function createStacks(
   );
 }
 
-/**
- * A rejected stack stops the others, and a failed one those that depend on it, so they are deployed
- * again without it. Its exports and outputs then get placeholders.
- *
- * @returns an outcome for each set of such stacks, and one for the rest
- */
-export async function runGroup(
+/** Gives every stack a result, even if one has an input that cannot be used. */
+export function runGroup(
   stacks: readonly StackTarget[],
   deploy: GroupDeployer,
 ): Promise<readonly Outcome[]> {
-  const [first] = stacks;
-  if (first === undefined) return [];
-  await receiveAbort();
-  const outcome = await deploy(stacks).catch((error: unknown) => ({
-    result: reportUnusable(error, first.stackName),
-    interrupted: false,
-  }));
-  const { result, interrupted } = outcome;
-  const blockers = result.stacks.filter((stack) => isRejected(stack) || isBlocking(stack, result));
-  const rest = stacks.filter(({ stackName }) =>
-    blockers.every((stack) => stack.stackName !== stackName),
+  return deployEachStack(stacks, (rest) =>
+    deploy(rest).catch((error: unknown) => ({
+      result: reportUnusable(error, rest[0]?.stackName ?? ''),
+      interrupted: false,
+    })),
   );
-  const isComplete = rest.every(({ stackName }) =>
-    result.stacks.some((stack) => stack.stackName === stackName),
-  );
-  if (interrupted || isComplete || rest.length === stacks.length || lacksRuntime(result))
-    return [outcome];
-  const { skippedStacks, ...document } = result;
-  const others = result.stacks.filter((stack) => !stack.parent && !blockers.includes(stack));
-  const hasRun = !blockers.every(isRejected);
-  const blocked: ResultDocument = {
-    ...omitStacks(document, others),
-    assumptions: [
-      ...(hasRun ? result.assumptions : []),
-      ...blockers.map(
-        ({ stackName }) => `Stack ${stackName} provides what other stacks need from it`,
-      ),
-    ],
-    inventions: hasRun ? result.inventions : [],
-  };
-  return [{ result: blocked, interrupted }, ...(await runGroup(rest, deploy))];
 }
 
-function isBlocking({ parent, stackName }: StackResult, result: ResultDocument): boolean {
-  const { skippedStacks = [] } = result;
-  return parent === null && skippedStacks.some(({ blockedBy }) => blockedBy === stackName);
-}
-
-function isRejected({ parent, operation, failure }: StackResult): boolean {
-  return parent === null && operation === null && failure !== null;
-}
-
-/** No other stack would fare better. */
-export function lacksRuntime({ stacks }: ResultDocument): boolean {
-  return stacks.some(({ failure }) => failure?.code === 'EngineUnavailable');
-}
+export { lacksRuntime } from '../stacks/index.ts';

@@ -1,6 +1,7 @@
 /** What other features use of the commands that change stacks. */
 
 export { deployOnce, runDeploy, validateOptions } from './deploy.ts';
+export { deployEachStack, lacksRuntime, omitStacks } from './deploy-each-stack.ts';
 export {
   deployEphemeral,
   describeRemovedStack,
