@@ -1,4 +1,4 @@
-import type { Verdict } from '../output/result/index.ts';
+import type { ResultDocument, Verdict } from '../output/result/index.ts';
 
 /** The worst verdict sets the exit code. Internal errors and interrupts have no verdict. */
 export const EXIT_CODES: Readonly<Record<Verdict, number>> = {
@@ -22,3 +22,7 @@ export const EXIT_CHECK_FAILED = 1;
 export const EXIT_BLOCKED = 1;
 export const EXIT_INTERNAL_ERROR = 70;
 export const EXIT_INTERRUPTED = 130;
+
+export function getExitCode({ verdict, failedOnWarnings, failsLikeBase }: ResultDocument): number {
+  return failedOnWarnings ? EXIT_WARNINGS : EXIT_CODES[failsLikeBase ? 'stable' : verdict];
+}

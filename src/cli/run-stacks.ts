@@ -2,7 +2,13 @@ import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../feature
 import { renderAppliedFix, renderChanges, renderDeletion } from '../output/render/index.ts';
 import type { ChangesDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
-import { EXIT_CHANGES, EXIT_CODES, EXIT_INTERRUPTED, EXIT_WARNINGS } from './exit-codes.ts';
+import {
+  EXIT_CHANGES,
+  EXIT_CODES,
+  EXIT_INTERRUPTED,
+  EXIT_WARNINGS,
+  getExitCode,
+} from './exit-codes.ts';
 import { toAwsExplainRequest, toEvidenceRequest, toExplainRequest } from './explain-requests.ts';
 import type {
   DeleteFlags,
@@ -238,7 +244,5 @@ async function reportOutcome(
 ): Promise<void> {
   printResult(result, flags, terminal);
   writeReports(reports, result, { target, terminal });
-  const verdict = result.failsLikeBase ? 'stable' : result.verdict;
-  const code = result.failedOnWarnings ? EXIT_WARNINGS : EXIT_CODES[verdict];
-  setExitCode(interrupted ? EXIT_INTERRUPTED : code);
+  setExitCode(interrupted ? EXIT_INTERRUPTED : getExitCode(result));
 }

@@ -17,7 +17,9 @@ export interface Origin {
     | 'token'
     | 'lookup'
     | 'link'
-    | 'dockerfile';
+    | 'dockerfile'
+    | 'variable'
+    | 'context';
   /** Names the input. A `link` is named after the other stack, a `dockerfile` after its container. */
   readonly name: string;
   /** The file or stack that supplied the value. */

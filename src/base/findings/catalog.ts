@@ -18,6 +18,12 @@ export interface FindingPolicy {
   readonly title: 'own' | 'aws' | 'generic';
   /** The scenario keys that can cause an error. */
   readonly scenario: readonly string[];
+  /** The outcome that such a finding makes inconclusive. Any other error still proves a `failure`. */
+  readonly leavesOpen?: 'success' | 'failure';
+  /** Set if suppressing the finding accepts what it leaves open. */
+  readonly isAcceptable?: true;
+  /** Set if the stack could not be checked on this machine, which no base excuses. */
+  readonly stopsCheck?: true;
   /** Set if every finding of the code can only stop a first creation. */
   readonly creationFault?: CreationFault;
   /** A fix that works while a stack on AWS is waiting, because ECS keeps retrying. */
@@ -30,9 +36,27 @@ export interface FindingPolicy {
 const CATALOG = {
   'TEMPLATE-REFUSED': { warning: 'risk', title: 'aws', scenario: ['ssm'] },
   'INPUT-UNUSABLE': { warning: 'risk', title: 'own', scenario: [] },
-  'APP-NOT-SYNTHESIZED': { warning: 'risk', title: 'own', scenario: [] },
-  'SERVICE-NOT-CHECKED': { warning: 'advice', title: 'own', scenario: [] },
-  'STACK-NOT-MATCHED': { warning: 'advice', title: 'own', scenario: [] },
+  'APP-NOT-SYNTHESIZED': {
+    warning: 'risk',
+    title: 'own',
+    scenario: [],
+    leavesOpen: 'failure',
+    stopsCheck: true,
+  },
+  'SERVICE-NOT-CHECKED': {
+    warning: 'advice',
+    title: 'own',
+    scenario: [],
+    leavesOpen: 'success',
+    isAcceptable: true,
+  },
+  'STACK-NOT-MATCHED': {
+    warning: 'advice',
+    title: 'own',
+    scenario: [],
+    leavesOpen: 'success',
+    isAcceptable: true,
+  },
   'PARAMETER-NOT-PASSED': { warning: 'create-risk', title: 'own', scenario: [] },
   'IMPORT-UNMATCHED': { warning: 'risk', title: 'own', scenario: [] },
   'CDK-ERROR-ANNOTATION': { warning: 'risk', title: 'own', scenario: [] },
@@ -76,8 +100,20 @@ const CATALOG = {
     liveFix: 'Push the image',
   },
   'IMAGE-BUILD-FAILED': { warning: 'risk', title: 'own', scenario: [] },
-  'IMAGE-BUILD-UNAVAILABLE': { warning: 'risk', title: 'own', scenario: [] },
-  'IMAGE-PLACEHOLDER': { warning: 'advice', title: 'own', scenario: [] },
+  'IMAGE-BUILD-UNAVAILABLE': {
+    warning: 'risk',
+    title: 'own',
+    scenario: [],
+    leavesOpen: 'failure',
+    stopsCheck: true,
+  },
+  'IMAGE-PLACEHOLDER': {
+    warning: 'advice',
+    title: 'own',
+    scenario: [],
+    leavesOpen: 'success',
+    isAcceptable: true,
+  },
   'IMAGE-NOT-DEPLOYED': { warning: 'risk', title: 'own', scenario: [] },
   'PROGRAM-MISSING': { warning: 'risk', title: 'own', scenario: ['images'] },
   'CONTAINER-REFUSED': { warning: 'risk', title: 'own', scenario: [] },
@@ -134,10 +170,10 @@ const CATALOG = {
   'IMAGE-ENDS': { warning: 'risk', title: 'own', scenario: [] },
   'INSTANCES-RECYCLED': { warning: 'risk', title: 'own', scenario: [] },
   'NAMES-UNRESOLVED': { warning: 'advice', title: 'own', scenario: [] },
-  'NOT-SIMULATED': { warning: 'risk', title: 'own', scenario: [] },
+  'NOT-SIMULATED': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'success' },
   'SCENARIO-NOT-APPLIED': { warning: 'risk', title: 'own', scenario: [] },
-  'FACTS-UNREAD': { warning: 'risk', title: 'own', scenario: [] },
-  'VALUE-INVENTED': { warning: 'risk', title: 'own', scenario: [] },
+  'FACTS-UNREAD': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'success' },
+  'VALUE-INVENTED': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'failure' },
   'RESOURCE-FAILED': {
     warning: 'risk',
     title: 'generic',
@@ -145,7 +181,13 @@ const CATALOG = {
   },
   'SERVICE-NOT-STABLE': { warning: 'risk', title: 'own', scenario: ['functions', 'pauses'] },
   'ONLY-HERE': { warning: 'risk', title: 'own', scenario: [] },
-  'ENGINE-LOST': { warning: 'risk', title: 'own', scenario: [] },
+  'ENGINE-LOST': {
+    warning: 'risk',
+    title: 'own',
+    scenario: [],
+    leavesOpen: 'success',
+    stopsCheck: true,
+  },
   'BASE-FAILED': { warning: 'risk', title: 'own', scenario: [] },
   'STACK-FAILED': { warning: 'risk', title: 'generic', scenario: ['importers'] },
   'STACK-WAITS': { warning: 'risk', title: 'own', scenario: [] },

@@ -15,7 +15,7 @@ import { findProjectImage } from '../../runtime/loop/built-images.ts';
 import { listStackModels } from '../../runtime/loop/known-images.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import type { PlaceholderImage } from '../documents/proof.ts';
-import { flattenResults, type StackReport } from '../documents/result-document.ts';
+import { flattenResults } from '../documents/result-document.ts';
 import {
   type ContainerImage,
   findImages,
@@ -23,7 +23,7 @@ import {
   listResources,
   type StackResource,
 } from '../origins/related-values.ts';
-import { markUndetermined, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 
 /** Returns the command of this run with more options, unless it could reveal a secret. */
@@ -48,17 +48,6 @@ export function addPlaceholderImages(
       .map((one) => toFinding(one, outcome, done, formatCommand));
     return { ...outcome, placeholderImages, findings: [...outcome.findings, ...findings] };
   });
-}
-
-/** Runs after suppression, because ignoring the warning accepts a result without the image. */
-export function applyPlaceholderPolicy(report: StackReport): StackReport {
-  const names = report.findings.flatMap(({ code, stackName }) => (code === CODE ? stackName : []));
-  if (names.length === 0) return report;
-  const nested = report.nested?.map((stack) =>
-    names.includes(stack.stackName) ? markUndetermined(stack, ['stable']) : stack,
-  );
-  const result = markUndetermined(report.result, ['stable']);
-  return { ...report, result, ...(nested && { nested }) };
 }
 
 function isSameContainer(a: ContainerImage, b: ContainerImage): boolean {

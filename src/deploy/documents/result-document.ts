@@ -7,7 +7,8 @@ import {
 } from '../../input/language/index.ts';
 import {
   addRisks,
-  getWorstVerdict,
+  applyFailurePolicy,
+  judgeResult,
   type ResultDocument,
   type RuntimeSummary,
   type SkippedStack,
@@ -18,7 +19,6 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { RuntimeKind, World } from '../../runtime/world/index.ts';
 import type { WarningOptions } from '../requests/index.ts';
 import { type AssumingReport, type RankedAssumptions, rankAssumptions } from './assumptions.ts';
-import { applyFailurePolicy } from './failure-policy.ts';
 import type { PlaceholderImage, StackCoverage } from './proof.ts';
 
 function listPredictionAssumptions({ runtime, stacks }: DocumentParts): readonly string[] {
@@ -93,11 +93,6 @@ export function summarizeRuns(
 
 /** Masks NoEcho values (CloudFormation rule P17). */
 export function buildResultDocument(parts: DocumentParts): ResultDocument {
-  const localVerdict = getWorstVerdict(parts.stacks.map((stack) => stack.verdict));
-  const verdict = getWorstVerdict([
-    localVerdict,
-    ...parts.stacks.flatMap(({ onAws }) => (onAws === undefined ? [] : [onAws.verdict])),
-  ]);
   const runtime: RuntimeSummary = {
     kind: parts.runtime,
     timing: parts.timing ?? 'local',
@@ -109,16 +104,14 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
   const decisiveAssumptions = parts.decisiveAssumptions?.filter(({ text }) =>
     parts.assumptions.includes(text),
   );
-  const result = maskNoEchoDeep<ResultDocument>({
+  const result = judgeResult({
     schemaVersion: 1,
-    verdict,
-    localVerdict,
     runtime,
     wallSeconds: getWallSeconds(),
     assumptions: [...new Set([...parts.assumptions, ...listPredictionAssumptions(parts)])],
     ...(decisiveAssumptions?.length && { decisiveAssumptions }),
     inventions: parts.inventions,
-    stacks: addRisks(parts.stacks, findings),
+    stacks: parts.stacks,
     ...(skippedStacks.length > 0 && { skippedStacks }),
     diagnosis: findings.map(toFindingResult),
     ...(suppressed.length > 0 && {
@@ -129,7 +122,8 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
       })),
     }),
   });
-  return applyFailurePolicy(result, parts);
+  const stacks = addRisks(result.stacks, findings);
+  return applyFailurePolicy(maskNoEchoDeep({ ...result, stacks }), parts);
 }
 
 export function getWallSeconds(): number {
@@ -139,12 +133,5 @@ export function getWallSeconds(): number {
 
 /** What an interrupted command did not get to could have failed, so its result is never stable. */
 export function markInterrupted(result: ResultDocument): ResultDocument {
-  const { proof, failedOnWarnings, failsLikeBase, ...rest } = result;
-  const isComplete = result.stacks.length > 0 && result.skippedStacks === undefined;
-  return {
-    ...rest,
-    verdict: getWorstVerdict([result.verdict, 'undetermined']),
-    localVerdict: getWorstVerdict([result.localVerdict, isComplete ? 'stable' : 'undetermined']),
-    interrupted: true,
-  };
+  return applyFailurePolicy(judgeResult({ ...result, interrupted: true }), {});
 }

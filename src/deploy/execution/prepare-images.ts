@@ -1,7 +1,7 @@
 import { type BuiltImages, getKeyImage } from '../../aws/task-runtime/index.ts';
 import { toEnvironmentKey } from '../../base/common/index.ts';
 import { findStack, listStackTree } from '../../cloudformation/engine/index.ts';
-import { buildUndeployedResult } from '../../output/result/index.ts';
+import { buildFailedCheck } from '../../output/result/index.ts';
 import { requireBackend } from '../../runtime/backends/backends.ts';
 import type { RuntimeKind } from '../../runtime/world/index.ts';
 import { attributeFailure, type FailedBuild } from '../checks/build-failures.ts';
@@ -97,11 +97,10 @@ function addBuiltImages(
 }
 
 function reportUnbuilt(stackName: string, failed: readonly FailedBuild[]): StackReport {
-  const verdict = failed.every(isLocal) ? 'undetermined' : 'failed';
-  const reason = verdict === 'failed' ? 'An image build failed' : 'An image was not built';
+  const reason = failed.every(isLocal) ? 'An image was not built' : 'An image build failed';
   const failure = { logicalId: '<stack>', reason, code: 'ImageNotBuilt', then: null };
   return {
-    result: { ...buildUndeployedResult(stackName, { ...failure, source: 'engine' }), verdict },
+    result: buildFailedCheck(stackName, { ...failure, source: 'engine' }),
     findings: failed.flatMap(describeFailedBuild),
     assumptions: [],
   };

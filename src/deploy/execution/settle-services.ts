@@ -134,10 +134,7 @@ function buildMemberResult(
       logicalId: `${path}${service.logicalId}`,
     })),
   );
-  const verdict =
-    first !== undefined && isLocalProblem(record, first.service, first.cause.reason)
-      ? 'undetermined'
-      : toWaitVerdict(first?.cause.hang, isSet);
+  const isLocal = first !== undefined && !isStackProblem(first);
   const failure = first && {
     logicalId: first.logicalId,
     ...toFailureFields(first.cause),
@@ -146,19 +143,20 @@ function buildMemberResult(
   const unchanged = buildUnchangedResult(stack, {
     record,
     currentServices,
-    down: failure && { failure, verdict },
+    down: failure && { failure, isLocal },
+    hasOwnTimeout: isSet,
+    cutOff: isCutOff,
   });
   const result = { ...unchanged, ...getLocalListeners(world, stack) };
   return {
-    result: isCutOff ? { ...result, verdict: 'undetermined' as const } : result,
-    findings: [...(verdict === 'undetermined' ? diagnoseLocalProblems(world, stack) : []), ...own],
+    result,
+    findings: [
+      ...(isLocal || (!isSet && failure?.hang === undefined)
+        ? diagnoseLocalProblems(world, stack)
+        : []),
+      ...own,
+    ],
   };
-}
-
-/** `isSet` means that the user chose the timeout (`decisions.md#hang-verdict`). */
-function toWaitVerdict(hang: FailureCause['hang'], isSet: boolean) {
-  if (hang !== undefined) return 'would-hang';
-  return isSet ? 'failed' : 'undetermined';
 }
 
 interface DownService {

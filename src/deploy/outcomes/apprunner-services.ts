@@ -1,4 +1,5 @@
 /** Reports the App Runner services of a stack. */
+
 import {
   type AppRunnerService,
   createAppRunnerContext,
@@ -9,7 +10,11 @@ import {
 import { getAtPath, type LogicalId, toEnvironmentKey } from '../../base/common/index.ts';
 import { type AppRunnerEndedEvent, findFailedPhysicalId } from '../../base/events/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
-import { getWorstVerdict, type StackResult, toAppRunnerResult } from '../../output/result/index.ts';
+import {
+  addAppRunnerRollbacks,
+  type StackResult,
+  toAppRunnerResult,
+} from '../../output/result/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 
 const SERVICE = 'AWS::AppRunner::Service';
@@ -81,12 +86,10 @@ export function addAppRunnerResults(
       )
       .flatMap(({ physicalId }) => findService(world, member, physicalId) ?? []),
   ]);
-  const verdicts = reverted.map(({ failures }) =>
-    failures.some(({ localProblem }) => localProblem) ? 'undetermined' : 'reverted',
+  return addAppRunnerRollbacks(
+    { ...result, ...(services.length > 0 && { appRunnerServices: services }) },
+    reverted.map(({ failures }) => ({
+      isLocalProblem: failures.some(({ localProblem }) => localProblem),
+    })),
   );
-  return {
-    ...result,
-    ...(services.length > 0 && { appRunnerServices: services }),
-    ...(result.failure === null && { verdict: getWorstVerdict([result.verdict, ...verdicts]) }),
-  };
 }

@@ -3,7 +3,11 @@ import { isEcsServiceType, type UserError } from '../../base/common/index.ts';
 import type { EventRecord } from '../../base/events/index.ts';
 import { assignToStack } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { getWorstVerdict, type StackResult, type Verdict } from '../../output/result/index.ts';
+import {
+  addFailedRemoval,
+  buildUndeployedResult,
+  type StackResult,
+} from '../../output/result/index.ts';
 import type { RuntimeKind, StackSettings, World } from '../../runtime/world/index.ts';
 import { describeRejection } from '../documents/rejection.ts';
 import type { StackReport } from '../documents/result-document.ts';
@@ -30,18 +34,6 @@ export interface StackOutcome extends StackReport {
 /** Whether the stack is stable both locally and in the AWS prediction. */
 export function isStableEverywhere({ result: { verdict, onAws } }: StackReport): boolean {
   return verdict === 'stable' && (onAws === undefined || onAws.verdict === 'stable');
-}
-
-/** Replaces the given verdicts, both locally and in the AWS prediction. */
-export function markUndetermined(stack: StackResult, verdicts: readonly Verdict[]): StackResult {
-  const replace = (verdict: Verdict): Verdict =>
-    verdicts.includes(verdict) ? 'undetermined' : verdict;
-  const { verdict, onAws } = stack;
-  return {
-    ...stack,
-    verdict: replace(verdict),
-    ...(onAws && { onAws: { ...onAws, verdict: replace(onAws.verdict) } }),
-  };
 }
 
 /** Whether dependent stacks can proceed. */
@@ -75,17 +67,9 @@ export function mergeRemoval(
     const nested = done.nested?.map(omitListeners);
     return { ...done, result: omitListeners(done.result), ...(nested && { nested }) };
   }
-  const { status, statusReason } = result;
   return {
     ...done,
-    result: {
-      ...done.result,
-      status,
-      statusReason,
-      verdict: getWorstVerdict([done.result.verdict, result.verdict]),
-      failure: done.result.failure ?? result.failure,
-      beforeRemoval: { verdict: done.result.verdict, status: done.result.status },
-    },
+    result: addFailedRemoval(done.result, result),
     findings: [...done.findings, ...findings],
   };
 }
@@ -106,12 +90,7 @@ export function mergeRejectedRemoval(done: StackOutcome, error: UserError): Stac
   const { failure, findings: errors } = describeRejection(error, result.stackName);
   return {
     ...done,
-    result: {
-      ...result,
-      verdict: getWorstVerdict([result.verdict, 'failed']),
-      failure: result.failure ?? failure,
-      beforeRemoval: { verdict: result.verdict, status: result.status },
-    },
+    result: addFailedRemoval(result, buildUndeployedResult(result.stackName, failure)),
     findings: [...findings, ...errors],
   };
 }
@@ -130,7 +109,6 @@ export function addConnectionLoss<T extends Pick<OperationOutcome, 'result' | 'f
   const { result, findings } = last;
   const updated: T = {
     ...last,
-    result: { ...result, verdict: getWorstVerdict([result.verdict, 'undetermined']) },
     findings: [assignToStack(createDaemonLostFinding(why, kind), result.stackName), ...findings],
   };
   return [...all.slice(0, -1), updated];

@@ -1,7 +1,7 @@
 import { createNotSimulatedFinding } from '../../analysis/diagnosis/index.ts';
 import { assignToStack } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { getWorstVerdict, type StackResult } from '../../output/result/index.ts';
+import type { StackResult } from '../../output/result/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { addAppRunnerResults } from './apprunner-services.ts';
 import { diagnoseEarlierReverts } from './earlier-reverts.ts';
@@ -19,12 +19,8 @@ export function reviewUnchangedStack(world: World, root: Stack, unchanged: Stack
     findUnsimulatedResources(world, stack).map((entry) => ({ ...entry, stack })),
   );
   const untrusted = unsimulated.filter(({ isTrusted }) => !isTrusted);
-  const verdict = getWorstVerdict([
-    unchanged.verdict,
-    untrusted.length > 0 ? 'undetermined' : 'stable',
-  ]);
-  const result = addAppRunnerResults(world, root, { ...unchanged, verdict }, false);
-  const blocking = result.verdict === 'undetermined' && result.failure === null ? untrusted : [];
+  const result = addAppRunnerResults(world, root, unchanged, false);
+  const blocking = result.failure === null ? untrusted : [];
   return {
     result,
     findings: [

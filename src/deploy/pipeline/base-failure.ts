@@ -1,10 +1,10 @@
 import { assignToStack } from '../../base/findings/index.ts';
 import {
-  getWorstVerdict,
+  getCombinedVerdict,
+  judgeResult,
   type ResultDocument,
   type StackResult,
   toFindingResult,
-  type Verdict,
 } from '../../output/result/index.ts';
 import { isDeployed } from '../outcomes/stack-outcome.ts';
 import type { Outcome } from '../requests/index.ts';
@@ -18,10 +18,6 @@ function exists(stack: StackResult): boolean {
   return stack.status === 'CREATE_COMPLETE' || isDeployed(stack);
 }
 
-function getVerdict({ verdict, onAws }: StackResult): Verdict {
-  return getWorstVerdict([verdict, onAws?.verdict ?? verdict]);
-}
-
 /** Turns the outcome of the base into that of an update that was never tried. */
 export function buildBaseFailure(
   { result, interrupted }: Outcome,
@@ -32,7 +28,7 @@ export function buildBaseFailure(
   const failed = result.stacks.filter((stack) => !exists(stack));
   const stacks = (failed.length > 0 ? failed : result.stacks).map((stack): StackResult => {
     const { onAws, ...local } = stack;
-    return { ...local, verdict: 'undetermined', baseVerdict: getVerdict(stack) };
+    return { ...local, baseVerdict: getCombinedVerdict(stack) };
   });
   const finding = assignToStack(
     {
@@ -54,14 +50,12 @@ export function buildBaseFailure(
     .map(({ fix, suggestedFix, ...error }) => error);
   return {
     interrupted,
-    result: {
+    result: judgeResult({
       ...document,
-      verdict: 'undetermined',
-      localVerdict: 'undetermined',
       stacks,
       diagnosis: [toFindingResult(finding), ...errors],
       base: { target, deployed: false },
-    },
+    }),
   };
 }
 

@@ -9,7 +9,7 @@ import { addConnectionWarnings } from '../checks/connections.ts';
 import { addHelperScriptWarnings } from '../checks/helper-scripts.ts';
 import { addIdleServiceWarnings, type InspectionContext } from '../checks/idle-services.ts';
 import { addImportWarnings } from '../checks/invented-imports.ts';
-import { addPlaceholderImages, applyPlaceholderPolicy } from '../checks/placeholder-images.ts';
+import { addPlaceholderImages } from '../checks/placeholder-images.ts';
 import { addCrossStackWarnings, addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
@@ -88,7 +88,6 @@ const PIPELINE = {
     'first-creation': (reports) => reports.map(markFirstCreation),
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds)),
-    'placeholder-verdicts': (reports) => reports.map(applyPlaceholderPolicy),
     // A guess or a suppression applies to one effect, so merging comes after both.
     'shared-causes': (reports) =>
       reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),

@@ -2,14 +2,13 @@ import { isObject } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
-import { markUndetermined } from '../outcomes/stack-outcome.ts';
 
 /** Whether the scenario has the sections of `--save-scenario` that change how `deploy` runs. */
 export function describesAccount(scenario: Scenario | undefined): scenario is Scenario {
   return (scenario?.world['stacks'] ?? scenario?.world['unread']) !== undefined;
 }
 
-/** Names the reads that failed, and turns `stable` into `undetermined`. */
+/** Names the reads that failed. */
 export function markUnreadFacts(
   reports: readonly StackReport[],
   scenario: Scenario | undefined,
@@ -27,10 +26,7 @@ export function markUnreadFacts(
     evidence: gaps.map((gap) => ({ source: 'inference', atMs: null, text: String(gap) })),
     hint: 'If a call was denied, grant the read-only policy in docs/guides/stacks-on-aws.md and run --from-aws again. Otherwise, describe these items in a scenario.',
   };
-  return reports.map(({ result, nested = [], findings, ...report }, index) => ({
-    ...report,
-    result: markUndetermined(result, ['stable']),
-    nested: nested.map((stack) => markUndetermined(stack, ['stable'])),
-    findings: index === reports.length - 1 ? [...findings, finding] : findings,
-  }));
+  return reports.map((report) =>
+    report === reports.at(-1) ? { ...report, findings: [...report.findings, finding] } : report,
+  );
 }

@@ -1,10 +1,6 @@
 import type { StackId } from '../../base/common/index.ts';
 import { MASK } from '../../input/language/index.ts';
-import {
-  getWorstVerdict,
-  type ResultDocument,
-  type StackResult,
-} from '../../output/result/index.ts';
+import { judgeResult, type ResultDocument, type StackResult } from '../../output/result/index.ts';
 import { getLatestOperation, listAllStacks } from '../../runtime/world/index.ts';
 import type { Outcome } from '../requests/index.ts';
 import type { Transaction } from './transaction.ts';
@@ -61,8 +57,6 @@ function filterDocument(result: ResultDocument, stack: StackResult): ResultDocum
     return true;
   });
   const names = new Set(stacks.map(({ stackName }) => stackName));
-  const localVerdict = getWorstVerdict(stacks.map(({ verdict }) => verdict));
-  const expected = stacks.flatMap(({ onAws }) => (onAws === undefined ? [] : [onAws.verdict]));
   const { skippedStacks: all = [], ...rest } = result;
   const blocking = new Set(names);
   const skippedStacks = all.filter(({ stackName, blockedBy }) => {
@@ -70,12 +64,10 @@ function filterDocument(result: ResultDocument, stack: StackResult): ResultDocum
     blocking.add(stackName);
     return true;
   });
-  return {
+  return judgeResult({
     ...rest,
     ...(skippedStacks.length > 0 && { skippedStacks }),
     stacks,
-    localVerdict,
-    verdict: getWorstVerdict([localVerdict, ...expected]),
     diagnosis: result.diagnosis.filter(({ stackName }) => names.has(stackName)),
-  };
+  });
 }

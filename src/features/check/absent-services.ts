@@ -8,7 +8,6 @@ import {
   toObject,
 } from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
-import { markUndetermined } from '../../deploy/outcomes/stack-outcome.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import type { ProjectChoice } from '../../input/discovery/index.ts';
 import { type ResultDocument, toFindingResult } from '../../output/result/index.ts';
@@ -82,15 +81,8 @@ export function requireCheckedService(
   return parts.map((part) => {
     const findings = (part.absent ?? []).filter(isUndecided).map(toFinding);
     if (findings.length === 0 || ignore.includes(CODE)) return part;
-    const { proof, failedOnWarnings, ...result } = part.result;
-    const verdict = 'undetermined';
-    const stacks = result.stacks.map((stack) =>
-      findings.some(({ stackName }) => stackName === stack.stackName)
-        ? markUndetermined(stack, ['stable'])
-        : stack,
-    );
-    const diagnosis = [...findings.map(toFindingResult), ...result.diagnosis];
-    return { ...part, result: { ...result, verdict, localVerdict: verdict, stacks, diagnosis } };
+    const diagnosis = [...findings.map(toFindingResult), ...part.result.diagnosis];
+    return { ...part, result: { ...part.result, diagnosis } };
   });
 }
 

@@ -2,18 +2,13 @@
 
 import { type Environment, getMember, toArray } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import { markUndetermined } from '../../deploy/outcomes/stack-outcome.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { findDeployedStack, preferDeployedValues } from '../../deploy/targets/deployed-targets.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { type ProjectChoice, readProjectConfig } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import {
-  getWorstVerdict,
-  type ResultDocument,
-  toFindingResult,
-} from '../../output/result/index.ts';
+import { type ResultDocument, toFindingResult } from '../../output/result/index.ts';
 import type { LoadedProject } from './load-project.ts';
 import type { OpenedPart } from './open-app.ts';
 import type { StackGroup } from './stack-groups.ts';
@@ -125,20 +120,13 @@ export function requireDeployedStacks<Part extends PartialResult>(
   ignore: readonly string[],
 ): readonly Part[] {
   return parts.map((part) => {
-    const { failedOnWarnings, ...result } = part.result;
+    const { result } = part;
     const findings = unmatched
       .filter(({ stackName }) => result.stacks.some((stack) => stack.stackName === stackName))
       .map(toFinding);
     if (findings.length === 0 || ignore.includes(CODE)) return part;
-    const stacks = result.stacks.map((stack) =>
-      findings.some(({ stackName }) => stackName === stack.stackName)
-        ? markUndetermined(stack, ['stable'])
-        : stack,
-    );
-    const verdict = getWorstVerdict([result.verdict, 'undetermined']);
-    const localVerdict = getWorstVerdict([result.localVerdict, 'undetermined']);
     const diagnosis = [...result.diagnosis, ...findings.map(toFindingResult)];
-    return { ...part, result: { ...result, verdict, localVerdict, stacks, diagnosis } };
+    return { ...part, result: { ...result, diagnosis } };
   });
 }
 

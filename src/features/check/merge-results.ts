@@ -1,9 +1,13 @@
 import { assertDefined } from '../../base/common/index.ts';
 import { relative } from '../../base/host/index.ts';
 import { mergeAssumptions } from '../../deploy/documents/assumptions.ts';
-import { applyFailurePolicy, type FailureOptions } from '../../deploy/documents/failure-policy.ts';
 import { mergeProofs } from '../../deploy/documents/proof.ts';
-import { getWorstVerdict, type ResultDocument } from '../../output/result/index.ts';
+import {
+  applyFailurePolicy,
+  type FailureOptions,
+  judgeResult,
+  type ResultDocument,
+} from '../../output/result/index.ts';
 import type { OpenedPart } from './open-app.ts';
 import type { PartialResult } from './unchecked.ts';
 
@@ -17,7 +21,6 @@ export function mergeResults(
     results.flatMap((result) => list(result) ?? []);
   const deployed = results.find(({ stacks }) => stacks.some(({ operation }) => operation !== null));
   const { runtime } = assertDefined(deployed ?? results[0], 'there is a result');
-  const verdict = getWorstVerdict(results.map((result) => result.verdict));
   const bases = results.flatMap((result) => result.base ?? []);
   // A finding that was not compared with the base counts as new.
   const diagnosis = collect((result) => result.diagnosis).map((finding) =>
@@ -28,10 +31,8 @@ export function mergeResults(
   const inventions = collect((result) => result.inventions);
   const failed = bases.filter((one) => !one.deployed);
   const base = failed.find((one) => !one.createdInstead) ?? failed[0] ?? bases[0];
-  const merged: ResultDocument = {
+  const merged = judgeResult({
     schemaVersion: 1,
-    verdict,
-    localVerdict: getWorstVerdict(results.map((result) => result.localVerdict)),
     runtime: { ...runtime, deterministic: results.every((one) => one.runtime.deterministic) },
     wallSeconds: Math.max(...results.map((result) => result.wallSeconds)),
     ...mergeAssumptions(results),
@@ -42,8 +43,8 @@ export function mergeResults(
     diagnosis,
     ...(suppressed.length > 0 && { suppressed }),
     ...(base && { base }),
-  };
-  return applyFailurePolicy(merged, options, results);
+  });
+  return applyFailurePolicy(merged, options);
 }
 
 /** Stacks are renamed only in the result, because their names become part of resource names. */

@@ -25,7 +25,7 @@ export function reportUnusable(error: unknown, stackName: string): ResultDocumen
 
 /** An app that fails on this machine says nothing about its stacks. */
 export function reportUnsynthesized({ message, hint }: UserError, name: string): ResultDocument {
-  const stack = buildUndeployedResult(name, {
+  const result = buildUndeployedResult(name, {
     logicalId: '<stack>',
     reason: message,
     source: 'engine',
@@ -44,7 +44,6 @@ export function reportUnsynthesized({ message, hint }: UserError, name: string):
     },
     name,
   );
-  const result = { ...stack, verdict: 'undetermined' } as const;
   const summary = summarizeRuns([], [{ result, findings: [finding], assumptions: [] }]);
   return buildResultDocument({ ...summary, seed: 0 });
 }

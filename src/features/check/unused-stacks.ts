@@ -3,7 +3,7 @@
 import { DEFAULTS, type ResolvedDeploy } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Project, ProjectChoice } from '../../input/discovery/index.ts';
-import { getWorstVerdict, type ResultDocument } from '../../output/result/index.ts';
+import { getCombinedVerdict, type ResultDocument } from '../../output/result/index.ts';
 import type { OpenedPart } from './open-app.ts';
 import { createGroupDeployer, runGroup } from './run-group.ts';
 
@@ -37,7 +37,7 @@ export function describeProblem(
   name: string,
 ): string | undefined {
   const stack = results.flatMap(({ stacks }) => stacks).find(({ stackName }) => stackName === name);
-  const verdict = stack && getWorstVerdict([stack.verdict, stack.onAws?.verdict ?? stack.verdict]);
+  const verdict = stack && getCombinedVerdict(stack);
   if (verdict === undefined || verdict === 'stable') return undefined;
   const findings = results
     .flatMap(({ diagnosis }) => diagnosis)

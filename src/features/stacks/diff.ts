@@ -46,6 +46,7 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { maskNoEcho, maskNoEchoDeep } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import {
+  applyFailurePolicy,
   buildEmptyChanges,
   buildStackChanges,
   buildUndeployedResult,
@@ -140,13 +141,10 @@ async function buildDocument(
     diagnosis,
     ...(suppressed && { suppressed }),
   } as const;
-  const isFailed =
-    failOn === 'warning' &&
-    toPreviewResult(changes).verdict === 'stable' &&
-    diagnosis.some(({ severity }) => severity === 'warning');
+  const { failedOnWarnings } = applyFailurePolicy(toPreviewResult(changes), { failOn });
   return maskNoEchoDeep<ChangesDocument>({
     ...changes,
-    ...(isFailed && { failedOnWarnings: true }),
+    ...(failedOnWarnings && { failedOnWarnings }),
   });
 }
 

@@ -1,7 +1,6 @@
 // Deploys the base of an update in a throwaway account, and then the new version on top of it.
 
 import type { EnvironmentKey } from '../../base/common/index.ts';
-import { applyFailurePolicy } from '../../deploy/documents/failure-policy.ts';
 import {
   addBaseWarning,
   buildBaseFailure,
@@ -19,6 +18,7 @@ import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
+import { applyFailurePolicy } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { createEcsContext, listTaskFaults } from '../../runtime/world/index.ts';
 

@@ -58,7 +58,11 @@ import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
 import { getRegistry, loadWorlds } from '../../deploy/workspace/transaction.ts';
 import { openWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import { buildUndeployedResult, type FailureResult } from '../../output/result/index.ts';
+import {
+  buildFailedCheck,
+  buildUndeployedResult,
+  type FailureResult,
+} from '../../output/result/index.ts';
 import { findOrCreateSimulation } from '../../runtime/backends/backends.ts';
 import type { World } from '../../runtime/world/index.ts';
 
@@ -178,9 +182,9 @@ function validateWithNested(
 
 /** An invalid nested template fails a resource of its parent; the request itself is accepted. */
 function attachToParent(nested: StackValidation, parent: string): StackValidation {
-  const { result } = nested;
-  const verdict = result.verdict === 'invalid' ? 'failed' : result.verdict;
-  return { ...nested, result: { ...result, verdict, parent: result.parent ?? parent } };
+  const { stackName, failure, parent: own } = nested.result;
+  const result = failure === null ? nested.result : buildFailedCheck(stackName, failure);
+  return { ...nested, result: { ...result, parent: own ?? parent } };
 }
 
 function validateStack(
@@ -223,7 +227,7 @@ function lintAcceptedStack(
   const failure = findFirstFailure(findings, checked);
   const result = buildUndeployedResult(stackName, null);
   return {
-    result: failure === null ? result : { ...result, verdict: 'failed', failure },
+    result: failure === null ? result : buildFailedCheck(stackName, failure),
     findings: [
       ...warnings,
       ...deduplicateFindings(assignToTarget(findings, { template, stackName })),

@@ -1,9 +1,10 @@
 import type { ProjectChoiceResult, ResultDocument, StackResult } from '../result/index.ts';
+import { getCombinedVerdict } from '../result/index.ts';
 import { createPaint } from './paint.ts';
 import type { RenderContext, TextOptions } from './render-context.ts';
 import { joinToWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import { formatMinuteRange } from './time-text.ts';
-import { getCombinedVerdict, isCollateral } from './verdict-text.ts';
+import { isCollateral } from './verdict-text.ts';
 
 const BRIEF_CHOICES = 5;
 const BRIEF_UNREAD = 10;

@@ -1,5 +1,6 @@
 import { extractName } from '../../base/common/index.ts';
 import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '../result/index.ts';
+import { getCombinedVerdict } from '../result/index.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
 import { outlineAssumptions } from './assumption-text.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
@@ -33,7 +34,6 @@ import {
   formatCriticalPath,
   formatStackHeading,
   formatTotals,
-  getCombinedVerdict,
   isCollateral,
   needsTotals,
 } from './verdict-text.ts';

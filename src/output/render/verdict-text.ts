@@ -1,7 +1,7 @@
 import { assertNever, extractName, isContainerServiceType } from '../../base/common/index.ts';
 import {
   type FindingResult,
-  getWorstVerdict,
+  getCombinedVerdict,
   isUpdateCost,
   type ResultDocument,
   type RuntimeSummary,
@@ -180,10 +180,6 @@ export function formatStackHeading(
 }
 
 /** Returns the worse of the local and the predicted verdict (decisions.md#combined-verdict). */
-export function getCombinedVerdict({ verdict, onAws }: StackResult): Verdict {
-  return onAws === undefined ? verdict : getWorstVerdict([verdict, onAws.verdict]);
-}
-
 export function formatCombinedVerdict(stack: StackResult): string {
   if (stack.baseVerdict !== undefined) return 'base failed';
   const worse = getCombinedVerdict(stack);

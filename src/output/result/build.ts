@@ -60,7 +60,7 @@ export function buildStackResult(finished: StackResultInput): StackResult {
     changes: finished.changes,
     status: stack.status,
     statusReason: stack.statusReason,
-    verdict: decideVerdict(finished, events, findFirstFailure(expanded)),
+    verdict: observeOperation(finished, events, findFirstFailure(expanded)),
     startedAt: toRfc3339(startedAtMs),
     finishedAt: toRfc3339(finishedAtMs),
     duration: toIsoDuration(finishedAtMs - startedAtMs),
@@ -78,7 +78,11 @@ export interface ServiceInspection {
   readonly record: EventRecord;
   readonly currentServices: readonly ServiceView[];
   /** Set if a service is down. */
-  readonly down: { readonly failure: FailureResult; readonly verdict: Verdict } | undefined;
+  readonly down: { readonly failure: FailureResult; readonly isLocal: boolean } | undefined;
+  /** Whether the user chose how long to wait for the services (decisions.md#hang-verdict). */
+  readonly hasOwnTimeout: boolean;
+  /** Whether the wait ended early. */
+  readonly cutOff: boolean;
 }
 
 /**
@@ -94,7 +98,7 @@ export function buildUnchangedResult(stack: Stack, inspection?: ServiceInspectio
     operation: 'UPDATE',
     status: stack.status,
     statusReason: stack.statusReason,
-    verdict: inspection?.down?.verdict ?? 'stable',
+    verdict: inspection ? observeServices(inspection) : 'stable',
     outputs: stack.outputs,
     exports: stack.exports,
     ...(inspection === undefined
@@ -102,6 +106,18 @@ export function buildUnchangedResult(stack: Stack, inspection?: ServiceInspectio
       : { services: buildServiceResults({ stack, kind: 'CREATE', ...inspection }) }),
     failure: inspection?.down?.failure ?? null,
   };
+}
+
+function observeServices({ down, hasOwnTimeout, cutOff }: ServiceInspection): Verdict {
+  if (cutOff || down?.isLocal) return 'undetermined';
+  if (down === undefined) return 'stable';
+  if (down.failure.hang !== undefined) return 'would-hang';
+  return hasOwnTimeout ? 'failed' : 'undetermined';
+}
+
+/** Builds the result of a request that AWS accepts, and whose failure is known without running it. */
+export function buildFailedCheck(stackName: string, failure: FailureResult): StackResult {
+  return { ...buildUndeployedResult(stackName, failure), verdict: 'failed' };
 }
 
 /** Builds the result of a request that was rejected or only validated. */
@@ -130,6 +146,11 @@ export function buildUndeployedResult(
   };
 }
 
+/** Returns the worse of the local verdict and that of the AWS prediction. */
+export function getCombinedVerdict({ verdict, onAws }: StackResult): Verdict {
+  return getWorstVerdict([verdict, onAws?.verdict ?? verdict]);
+}
+
 /** Returns `stable` for an empty list. */
 export function getWorstVerdict(verdicts: readonly Verdict[]): Verdict {
   return VERDICTS.find((verdict) => verdicts.includes(verdict)) ?? 'stable';
@@ -140,7 +161,7 @@ export function getWorstVerdict(verdicts: readonly Verdict[]): Verdict {
  * (decisions.md#hang-verdict). With real containers, a timeout alone or a local problem is
  * inconclusive.
  */
-function decideVerdict(
+function observeOperation(
   finished: StackResultInput,
   events: readonly StatusEvent[],
   first: FailureEvent | undefined,

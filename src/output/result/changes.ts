@@ -1,8 +1,9 @@
 import type { RolloutTasks } from '../../aws/ecs/index.ts';
 import type { LogicalId } from '../../base/common/index.ts';
 import type { ResourceChange } from '../../cloudformation/change-sets/index.ts';
-import { buildUndeployedResult, getWorstVerdict } from './build.ts';
+import { buildFailedCheck, buildUndeployedResult } from './build.ts';
 import type { FindingResult, ResultDocument, StackResult } from './document.ts';
+import { judgeResult } from './judgment.ts';
 
 /** The output of `diff`: the change sets that a deployment would execute. */
 export interface ChangesDocument extends Pick<ResultDocument, 'suppressed' | 'failedOnWarnings'> {
@@ -108,21 +109,18 @@ export function toPreviewResult({ stacks, ...findings }: ChangesDocument): Resul
       source: 'engine',
       then: null,
     } as const;
-    return { ...stack, verdict: 'failed', failure };
+    return { ...buildFailedCheck(stackName, failure), parent };
   };
   const results = stacks.flatMap(({ stackName, nestedStacks = [] }) => [
     toStackResult(stackName, null),
     ...nestedStacks.map((name) => toStackResult(name, stackName)),
   ]);
-  const verdict = getWorstVerdict(results.map((stack) => stack.verdict));
-  return {
+  return judgeResult({
     ...findings,
-    verdict,
-    localVerdict: verdict,
     runtime: { kind: 'simulation', timing: 'local', seed: 0, deterministic: true },
     wallSeconds: 0,
     assumptions: [],
     inventions: [],
     stacks: results,
-  };
+  });
 }

@@ -11,9 +11,11 @@ export {
 export { toAppRunnerResult } from './apprunner-services.ts';
 export type { DecisiveAssumption } from './assumptions.ts';
 export {
+  buildFailedCheck,
   buildStackResult,
   buildUnchangedResult,
   buildUndeployedResult,
+  getCombinedVerdict,
   getWorstVerdict,
   type ServiceInspection,
   type StackResultInput,
@@ -21,6 +23,7 @@ export {
 } from './build.ts';
 export type { ChangeResult, ChangesDocument, RolloutPlan, StackChanges } from './changes.ts';
 export { buildEmptyChanges, buildStackChanges, toPreviewResult } from './changes.ts';
+export { addAppRunnerRollbacks, addFailedRemoval } from './combine.ts';
 export type {
   DeleteHandler,
   DeletionDependent,
@@ -54,7 +57,9 @@ export type {
   TaskResult,
 } from './document.ts';
 export { formatParameterOverrides } from './document.ts';
+export { applyFailurePolicy, type FailureOptions, isExcusedByBase } from './failure-policy.ts';
 export { fromFindingResult, toFindingResult } from './findings.ts';
+export { judgeResult, mapCauses } from './judgment.ts';
 export { buildListenerResults, type LocalDatabase } from './listeners.ts';
 export { buildPrediction } from './prediction.ts';
 export type { ProjectChoiceResult, ProjectSummary } from './project.ts';

@@ -3,13 +3,11 @@
 import { describeOrigin, isGuess, type Origin } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import type { StackModel, StackModels, TracedInput } from '../../../input/language/index.ts';
-import type { StackResult } from '../../../output/result/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
 import type { StackReport } from '../../documents/result-document.ts';
 import { toErrorKey, traceFinding } from '../../origins/trace-finding.ts';
-import { markUndetermined } from '../../outcomes/stack-outcome.ts';
 import type { StackTarget } from '../../targets/targets.ts';
 
 /** Sets `restsOn` for each finding that depends on an input. */
@@ -59,22 +57,10 @@ function toOrigin({ origin, stackName }: TracedInput, finding: Finding): Origin 
 
 /**
  * An error that rests on a guess is not a failure, so it becomes a warning that asks for the value.
- * The stack is `undetermined` unless it has another error. A warning about a placeholder says
- * nothing about the template, so it becomes a note.
+ * A warning about a placeholder says nothing about the template, so it becomes a note.
  */
 export function applyGuessPolicy(report: StackReport): StackReport {
-  const findings = report.findings.map(weakenFinding);
-  const isExcused = report.findings.some(isErrorFinding) && !findings.some(isErrorFinding);
-  if (!isExcused) return { ...report, findings };
-  const excuse = (stack: StackResult): StackResult =>
-    markUndetermined(stack, ['invalid', 'failed', 'would-hang', 'reverted']);
-  const { result, nested } = report;
-  return {
-    ...report,
-    findings,
-    result: excuse(result),
-    ...(nested && { nested: nested.map(excuse) }),
-  };
+  return { ...report, findings: report.findings.map(weakenFinding) };
 }
 
 const ABOUT_GUESS = ['VALUE-INVENTED', 'IMAGE-PLACEHOLDER'];
@@ -129,6 +115,10 @@ function describeRemedy({ input, name }: Origin): string | undefined {
       return 'Pass the real image with --image, or set the parameters from which its name is built.';
     case 'token':
       return `Replace ${name} as your pipeline does, and run the command again.`;
+    case 'variable':
+      return `Set the environment variable ${name}.`;
+    case 'context':
+      return `Pass the real value with -c ${name}=<value>.`;
     case 'lookup':
       return 'Run "cdk synth" once with AWS credentials, and commit cdk.context.json.';
     case 'link':

@@ -1,9 +1,9 @@
 // Keeps a failure from being certain if a stand-in for an input of a CDK app can have caused it.
 
 import { isObject, type JsonValue } from '../../../base/common/index.ts';
-import { markUndetermined } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { ResultDocument, Verdict } from '../../../output/result/index.ts';
+import { judgeResult } from '../../../output/result/index.ts';
 import { formatAssignment, type Supplied, type SuppliedValue } from './supplied.ts';
 
 const FAILURES: readonly Verdict[] = ['failed', 'would-hang', 'invalid'];
@@ -19,7 +19,7 @@ const INERT_KEYS = [
   'Metadata',
 ];
 
-/** Replaces the verdicts and errors that can rest on a stand-in with `undetermined` and warnings. */
+/** Turns the errors that can rest on a stand-in into warnings that name it. */
 export function qualifyFailures(
   result: ResultDocument,
   stacks: readonly StackTarget[],
@@ -41,19 +41,19 @@ export function qualifyFailures(
   const names = causes.map(({ name }) => name).join(', ');
   const options = causes.map((one) => formatAssignment(one, '<value>')).join(' ');
   const caveat = `This can result from the stand-in for ${names}. To be certain, run the check with ${options}.`;
-  const { proof, ...rest } = result;
-  return {
-    ...rest,
-    verdict: 'undetermined',
-    localVerdict: FAILURES.includes(result.localVerdict) ? 'undetermined' : result.localVerdict,
-    stacks: result.stacks.map((stack) => markUndetermined(stack, FAILURES)),
+  const origins = causes.map(
+    ({ kind, name }) => ({ kind: 'invented', input: kind, name }) as const,
+  );
+  return judgeResult({
+    ...result,
     diagnosis: result.diagnosis.map((finding) => {
       if (finding.severity !== 'error') return finding;
       // A fix that was verified with a stand-in can be wrong for the real value.
       const { fix, cdkFix, command, hint, ...kept } = finding;
-      return { ...kept, severity: 'warning', hint: hint ? `${caveat}\n${hint}` : caveat };
+      const restsOn = [...(finding.restsOn ?? []), ...origins];
+      return { ...kept, restsOn, severity: 'warning', hint: hint ? `${caveat}\n${hint}` : caveat };
     }),
-  };
+  });
 }
 
 /** A short value, such as `dev` or `false`, can also select among the app's settings. */

@@ -6,6 +6,7 @@ import type {
   ResultDocument,
   ServiceResult,
 } from '../../result/index.ts';
+import { getCombinedVerdict } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
@@ -13,7 +14,7 @@ import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
-import { formatCombinedVerdict, getCombinedVerdict } from '../verdict-text.ts';
+import { formatCombinedVerdict } from '../verdict-text.ts';
 import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkup } from './markup.ts';
 import { DIAGRAM_STYLE, renderNetworkDiagram } from './network-diagram.ts';

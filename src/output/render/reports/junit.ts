@@ -1,10 +1,11 @@
 import { parseDurationMs } from '../../../base/common/index.ts';
 import type { FindingResult, ResultDocument, StackResult } from '../../result/index.ts';
+import { getCombinedVerdict, isExcusedByBase, mapCauses } from '../../result/index.ts';
 import { formatFix } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeSkippedStacks, type SkippedStackText } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
-import { describePrediction, getCombinedVerdict } from '../verdict-text.ts';
+import { describePrediction } from '../verdict-text.ts';
 import { escapeMarkup } from './markup.ts';
 import {
   formatFindingLocation,
@@ -94,7 +95,9 @@ function buildStackCase(
   const summary = formatStackSummary(stack, result);
   const name = 'Stack status';
   const type = getCombinedVerdict(stack);
-  if (type === 'stable' || result.failsLikeBase)
+  const isExcused = () =>
+    result.base?.onlyNew && isExcusedByBase(mapCauses(result).get(stack) ?? []);
+  if (type === 'stable' || result.failsLikeBase || isExcused())
     return { name, failure: result.failedOnWarnings ? failure : null, output };
   const onAws = type === stack.verdict ? undefined : describePrediction(stack);
   const message = sanitizeText(stack.failure?.reason ?? onAws ?? summary);

@@ -1,11 +1,12 @@
 import type { FindingResult, ResultDocument, Verdict } from '../../result/index.ts';
+import { getCombinedVerdict } from '../../result/index.ts';
 import { groupResources } from '../constructs.ts';
 import { formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText } from '../text.ts';
-import { formatCombinedVerdict, getCombinedVerdict } from '../verdict-text.ts';
+import { formatCombinedVerdict } from '../verdict-text.ts';
 import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkdown, toCodeBlock, toCodeSpan } from './markup.ts';
 import {

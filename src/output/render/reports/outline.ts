@@ -1,6 +1,7 @@
 /** Decides what a report leads with and what it folds. */
 import {
   type FindingResult,
+  getCombinedVerdict,
   type ResourceResult,
   type ResultDocument,
   type StackResult,
@@ -13,7 +14,6 @@ import {
   describeTotals,
   explainAwsDifference,
   explainVerdict,
-  getCombinedVerdict,
   isBaseFailure,
   needsTotals,
 } from '../verdict-text.ts';

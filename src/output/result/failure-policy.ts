@@ -1,0 +1,48 @@
+// Decides whether a result fails the command, as `--fail-on` and `--only-new` ask.
+
+import { getPolicy, isFindingCode } from '../../base/findings/index.ts';
+import { getCombinedVerdict } from './build.ts';
+import type { ResultDocument } from './document.ts';
+import { type JudgedFinding, mapCauses } from './judgment.ts';
+
+export interface FailureOptions {
+  readonly failOn?: 'error' | 'warning' | undefined;
+  readonly onlyNew?: boolean | undefined;
+}
+
+/** Sets `failedOnWarnings` and `failsLikeBase`, which together with the verdict are the exit code. */
+export function applyFailurePolicy(
+  { failedOnWarnings, failsLikeBase, ...result }: ResultDocument,
+  { failOn, onlyNew }: FailureOptions,
+): ResultDocument {
+  const counted = result.diagnosis.filter((finding) => !(onlyNew && isOld(finding)));
+  const has = (severity: string): boolean => counted.some((one) => one.severity === severity);
+  const isStable = result.verdict === 'stable';
+  const isExcused =
+    onlyNew &&
+    !isStable &&
+    !result.interrupted &&
+    !has('error') &&
+    [...mapCauses(result)].every(
+      ([stack, causes]) => getCombinedVerdict(stack) === 'stable' || isExcusedByBase(causes),
+    );
+  const failsOnWarnings = failOn === 'warning' && (isStable || isExcused) && has('warning');
+  return {
+    ...result,
+    ...(onlyNew && result.base && { base: { ...result.base, onlyNew } }),
+    ...(isExcused && { failsLikeBase: true }),
+    ...(failsOnWarnings && { failedOnWarnings: true }),
+  };
+}
+
+/** Whether the base has every cause of a stack's verdict. A verdict without a cause is not excused. */
+export function isExcusedByBase(causes: readonly JudgedFinding[]): boolean {
+  const isUnchecked = causes.some(
+    ({ code }) => isFindingCode(code) && getPolicy({ code }).stopsCheck,
+  );
+  return causes.length > 0 && causes.every(isOld) && !isUnchecked;
+}
+
+function isOld({ introduced }: JudgedFinding): boolean {
+  return introduced === false;
+}

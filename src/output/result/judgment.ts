@@ -1,0 +1,109 @@
+// Derives each stack's verdict from how its operation ended and from its findings.
+
+import { getPolicy, isFindingCode, type Verdict } from '../../base/findings/index.ts';
+import { getCombinedVerdict, getWorstVerdict } from './build.ts';
+import type { FindingResult, ResultDocument, StackResult } from './document.ts';
+
+/** A finding as far as it can affect a verdict. A suppressed one has no severity. */
+export type JudgedFinding = Pick<FindingResult, 'code' | 'stackName'> &
+  Partial<Pick<FindingResult, 'severity' | 'introduced' | 'restsOn'>>;
+
+export interface Judgment {
+  readonly verdict: Verdict;
+  /** The errors, and the findings that leave the outcome open. */
+  readonly causes: readonly JudgedFinding[];
+}
+
+type Facts = Pick<ResultDocument, 'stacks' | 'diagnosis' | 'suppressed'>;
+
+/**
+ * A success stands unless a finding leaves it open. So does a failure, which also stands if any
+ * error proves it.
+ *
+ * @param observed - how the operation ended, locally or in the AWS prediction
+ */
+export function judgeStack(observed: Verdict, findings: readonly JudgedFinding[]): Judgment {
+  const causes = findings.filter(isCause);
+  const open = causes.map(findOpenOutcome);
+  const isProven = open.includes(undefined);
+  const isOpen =
+    observed === 'stable' ? open.includes('success') : open.includes('failure') && !isProven;
+  return { verdict: isOpen ? 'undetermined' : observed, causes };
+}
+
+function isCause(finding: JudgedFinding): boolean {
+  return finding.severity === 'error' || findOpenOutcome(finding) !== undefined;
+}
+
+function findOpenOutcome({ code, severity, restsOn = [] }: JudgedFinding) {
+  if (severity === 'note' || !isFindingCode(code)) return undefined;
+  if (restsOn.some(({ input }) => input === 'variable' || input === 'context')) return 'failure';
+  const { leavesOpen, isAcceptable } = getPolicy({ code });
+  return severity === undefined && isAcceptable ? undefined : leavesOpen;
+}
+
+/** Sets every verdict of a result. Call it again after adding findings or removing stacks. */
+export function judgeResult({
+  schemaVersion,
+  ...result
+}: Omit<ResultDocument, 'verdict' | 'localVerdict'>): ResultDocument {
+  // A deployment on AWS had its real values and resources, so nothing leaves its outcome open.
+  const stacks = result.runtime.kind === 'aws' ? result.stacks : judgeStacks(result);
+  // What an interrupted command did not get to could have failed.
+  const best = result.interrupted ? 'undetermined' : 'stable';
+  const isComplete = stacks.length > 0 && result.skippedStacks === undefined;
+  const verdicts = {
+    verdict: getWorstVerdict([best, ...stacks.map(getCombinedVerdict)]),
+    localVerdict: getWorstVerdict([
+      isComplete ? 'stable' : best,
+      ...stacks.map((one) => one.verdict),
+    ]),
+  };
+  const { proof, ...unproven } = result;
+  const fields = verdicts.verdict === 'stable' ? result : unproven;
+  // The verdicts are the first fields of the document, and replace any earlier ones.
+  return Object.assign({ schemaVersion }, verdicts, fields, verdicts, { stacks });
+}
+
+function judgeStacks(result: Facts): readonly StackResult[] {
+  return [...mapCauses(result)].map(([stack, causes]): StackResult => {
+    const { verdict, onAws, baseVerdict } = stack;
+    // The entry of a base stands for an update that was not tried.
+    if (baseVerdict !== undefined) return { ...stack, verdict: 'undetermined' };
+    return {
+      ...stack,
+      verdict: judgeStack(verdict, causes).verdict,
+      ...(onAws && { onAws: { ...onAws, verdict: judgeStack(onAws.verdict, causes).verdict } }),
+    };
+  });
+}
+
+/**
+ * Gives each stack its own causes and those of its nested stacks. A nested stack that failed without
+ * a cause was canceled or rolled back with its parent, and has the parent's causes.
+ */
+export function mapCauses({
+  stacks,
+  diagnosis,
+  suppressed = [],
+}: Facts): ReadonlyMap<StackResult, readonly JudgedFinding[]> {
+  const all = [...diagnosis, ...suppressed].filter(isCause);
+  const causes = new Map(stacks.map((stack) => [stack, all.filter((one) => isAbout(one, stack))]));
+  const pairs = stacks.flatMap((child, index) => {
+    if (child.parent === null) return [];
+    const parent = stacks.findLast(
+      (one, at) => at < index && (one.stackId ?? one.stackName) === child.parent,
+    );
+    return parent ? { child, own: causes.get(child) ?? [], above: causes.get(parent) ?? [] } : [];
+  });
+  for (const { own, above } of pairs.toReversed()) above.push(...own);
+  for (const { child, own, above } of pairs)
+    if (own.length === 0 && getCombinedVerdict(child) !== 'stable') own.push(...above);
+  return causes;
+}
+
+function isAbout({ code, stackName }: JudgedFinding, stack: StackResult): boolean {
+  if (code === 'FACTS-UNREAD') return true; // Every stack can depend on the account.
+  if (code === 'NOT-SIMULATED' && stack.operation === null) return false; // It was only validated.
+  return stackName === stack.stackName;
+}
