@@ -8,7 +8,7 @@ import type { FindingResult, ResultDocument, StackResult } from './document.ts';
 export type JudgedFinding = Pick<FindingResult, 'code' | 'stackName'> &
   Partial<Pick<FindingResult, 'severity' | 'introduced' | 'restsOn'>>;
 
-export interface Judgment {
+interface Judgment {
   readonly verdict: Verdict;
   /** The errors, and the findings that leave the outcome open. */
   readonly causes: readonly JudgedFinding[];
@@ -35,7 +35,11 @@ function isCause(finding: JudgedFinding): boolean {
   return finding.severity === 'error' || findOpenOutcome(finding) !== undefined;
 }
 
-function findOpenOutcome({ code, severity, restsOn = [] }: JudgedFinding) {
+function findOpenOutcome({
+  code,
+  severity,
+  restsOn = [],
+}: JudgedFinding): 'success' | 'failure' | undefined {
   if (severity === 'note' || !isFindingCode(code)) return undefined;
   if (restsOn.some(({ input }) => input === 'variable' || input === 'context')) return 'failure';
   const { leavesOpen, isAcceptable } = getPolicy({ code });

@@ -18,6 +18,7 @@ import type { StackTarget } from '../../../../src/deploy/targets/targets.ts';
 import type { Session } from '../../../../src/deploy/workspace/transaction.ts';
 import { parseScenario } from '../../../../src/input/scenario/index.ts';
 import { buildUndeployedResult } from '../../../../src/output/result/index.ts';
+import { judgeStack } from '../../../../src/output/result/judgment.ts';
 import { createContainerWorld } from '../../../../src/runtime/world/index.ts';
 import { createStackTarget, createTestDeployContext } from '../../../support/deploy-context.ts';
 import { createSession, createTestTransaction, deployText } from '../../../support/world.ts';
@@ -173,7 +174,11 @@ test('after the daemon is lost, the remaining stacks are skipped with a note', a
   const deploying = createTestDeployContext(session, { remove: true, note });
   const done = await deployStacks(deploying, targets, planTargets(deploying, targets), losing);
   assert.deepEqual(
-    done.map(({ result, findings }) => [result.stackName, result.verdict, findings[0]?.code]),
+    done.map(({ result, findings }) => [
+      result.stackName,
+      judgeStack(result.verdict, findings).verdict,
+      findings[0]?.code,
+    ]),
     [['a', 'undetermined', 'ENGINE-LOST']],
   );
   assert.deepEqual(notes, ['Skipping stack b: the command was aborted']);

@@ -8,6 +8,7 @@ import {
   isDeployed,
 } from '../../../../src/deploy/outcomes/stack-outcome.ts';
 import { buildUndeployedResult, type StackResult } from '../../../../src/output/result/index.ts';
+import { judgeStack } from '../../../../src/output/result/judgment.ts';
 
 const FAILURE = { logicalId: 'Web', reason: 'no', source: 'engine', then: null } as const;
 const result = (changes: Partial<StackResult>): StackResult => ({
@@ -73,7 +74,10 @@ test('a lost daemon is reported once, on the last stack, even if that stack is c
   const all = ['a', 'b'].map((stackName) => ({ result: result({ stackName }), findings: [] }));
   const outcomes = addConnectionLoss(all, 'gone');
   assert.deepEqual(
-    outcomes.map((one) => [one.result.verdict, one.findings.map(({ code }) => code)]),
+    outcomes.map((one) => [
+      judgeStack(one.result.verdict, one.findings).verdict,
+      one.findings.map(({ code }) => code),
+    ]),
     [
       ['stable', []],
       ['undetermined', ['ENGINE-LOST']],
