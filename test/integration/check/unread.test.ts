@@ -286,6 +286,17 @@ describe('a run without a service', () => {
     }
   });
 
+  test('keeps its verdict whether or not the stack of another service is valid', async (t) => {
+    const invalid = format({
+      Resources: { ...others, Service: { ...(Service as JsonObject), DependsOn: 'Gone' } },
+    });
+    const { stacks } = await run(t, { ...switched, 'api.json': invalid });
+    assert.deepEqual(stacks.map((one) => `${one.stackName} ${one.verdict}`).sort(), [
+      'api invalid',
+      'web stable',
+    ]);
+  });
+
   test('names the absent service if another one ran', async (t) => {
     const result = await run(t, { ...switched, 'api.json': WEB });
     assert.equal(result.verdict, 'stable');

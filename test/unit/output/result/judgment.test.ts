@@ -222,7 +222,7 @@ describe('the exit code', () => {
         options,
       );
       assert.equal(getExitCode(result), expected);
-      assert.equal(result.base?.onlyNew, options.onlyNew);
+      assert.deepEqual(result.base, options.onlyNew ? { ...base, onlyNew: true } : base);
       if (result.verdict === 'stable') assert.equal(result.failsLikeBase, undefined);
     });
   }

@@ -8,6 +8,7 @@ import { createEngineRun, type TestResource } from '../../../support/engine-run.
 function resultOf(
   kind: 'CREATE' | 'DELETE',
   resources: { readonly [logicalId: string]: TestResource },
+  cutOff = false,
 ) {
   const run = createEngineRun({ resources });
   const stack = run.create();
@@ -26,7 +27,7 @@ function resultOf(
     finishedAtMs: run.turn.nowMs,
     undetermined: false,
     runtime: 'simulation' as const,
-    cutOff: false,
+    cutOff,
     paths: new Map([[stack.stackId, '']]),
   });
 }
@@ -41,6 +42,12 @@ test('a failed rollback keeps the first failure and reports its own reason in `t
     [failure?.logicalId, failure?.reason, failure?.then],
     ['B', 'no room', 'it went wrong'],
   );
+});
+
+test('an operation that loses its runtime is undetermined, even after a resource has failed', () => {
+  const resources = { A: { createFails: 'after-id' } } as const;
+  const verdicts = [false, true].map((cutOff) => resultOf('CREATE', resources, cutOff).verdict);
+  assert.deepEqual(verdicts, ['failed', 'undetermined']);
 });
 
 test('a delete has no rollback, so a second failure does not set `then`', () => {
