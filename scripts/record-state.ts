@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path';
 import { FIXTURES } from '../test/compatibility/state-fixtures.ts';
 import { recordConfiguration } from './record/configuration.ts';
 import { recordDocker, recordInterrupted, recordKubernetes } from './record/containers.ts';
+import { recordDocuments } from './record/documents.ts';
 import { recordMigration } from './record/migration.ts';
 import { openRecording, type Recording } from './record/recording.ts';
 import { recordServed } from './record/served.ts';
@@ -37,6 +38,7 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
   served: (recording) => recordServed(recording, 'SIGTERM'),
   killed: (recording) => recordServed(recording, 'SIGKILL'),
   configuration: recordConfiguration,
+  documents: recordDocuments,
   migration: recordMigration,
   docker: recordDocker,
   interrupted: recordInterrupted,

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -66,6 +74,7 @@ export function openRecording(bin: string, target: string): Recording {
     saveJson(name, value) {
       const text = JSON.stringify(value);
       rejectMachinePath(name, text);
+      mkdirSync(target, { recursive: true });
       writeFileSync(join(target, name), text);
     },
     async saveState() {

@@ -54,8 +54,8 @@ function readSavedResult(stateDir: string): ResultDocument {
   return JSON.parse(readFileSync(join(stateDir, 'results', file), 'utf8')).result;
 }
 
-test('each released format has fixtures', () => {
-  for (const format of ['format-10', 'format-11', 'format-12'])
+test('each release has fixtures', () => {
+  for (const format of ['format-10', 'format-11', 'format-12', 'format-12-0.4.0'])
     assert(FORMATS.includes(format), format);
 });
 

@@ -97,7 +97,7 @@ function toEvents(name: string, { events }: StubStack): JsonObject[] {
 }
 
 /** Serves stack `web`, whose creation waits for a service that runs out of memory. Tests change `state`. */
-export async function startStubAccount(t: TestContext) {
+export async function startStubAccount(t: Pick<TestContext, 'after'>) {
   isolateAwsEnvironment(t);
   start = getStart();
   const state = {
