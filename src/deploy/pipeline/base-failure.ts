@@ -1,5 +1,6 @@
 import { assignToStack } from '../../base/findings/index.ts';
 import {
+  type FindingResult,
   getCombinedVerdict,
   judgeResult,
   type ResultDocument,
@@ -9,9 +10,18 @@ import {
 import { isDeployed } from '../outcomes/stack-outcome.ts';
 import type { Outcome } from '../requests/index.ts';
 
-/** Whether every stack of a base exists, so that it can be updated. */
-export function isBaseUsable({ stacks }: ResultDocument): boolean {
-  return stacks.every(exists);
+/** Why some stacks of a base cannot be updated. */
+export interface InvalidBase {
+  readonly stackNames: readonly string[];
+  readonly result: ResultDocument;
+}
+
+/** Names the root stacks of a base that do not exist with all their nested stacks. */
+export function listInvalidStacks({ stacks }: ResultDocument): readonly string[] {
+  const isComplete = (stack: StackResult): boolean =>
+    exists(stack) &&
+    stacks.filter(({ parent }) => parent === (stack.stackId ?? stack.stackName)).every(isComplete);
+  return stacks.flatMap((one) => (one.parent === null && !isComplete(one) ? one.stackName : []));
 }
 
 function exists(stack: StackResult): boolean {
@@ -59,13 +69,16 @@ export function buildBaseFailure(
   };
 }
 
-/** Says that a result is that of a creation, because its base could not be deployed. */
-export function addBaseWarning(
-  result: ResultDocument,
-  base: ResultDocument,
+/** Says that a stack was created, because its base, or one that it needs, could not be deployed. */
+export function createBaseWarning(
+  stackName: string,
+  invalid: readonly InvalidBase[],
   target: string,
-): ResultDocument {
-  const errors = base.diagnosis.filter(({ severity }) => severity === 'error');
+): FindingResult {
+  const own = invalid.filter(({ stackNames }) => stackNames.includes(stackName));
+  const errors = (own.length > 0 ? own : invalid)
+    .flatMap(({ result }) => result.diagnosis)
+    .filter(({ severity }) => severity === 'error');
   const finding = assignToStack(
     {
       code: 'BASE-FAILED',
@@ -76,13 +89,9 @@ export function addBaseWarning(
       evidence: errors.map(({ title }) => ({ source: 'inference', atMs: null, text: title })),
       hint: 'What only an update can cause, such as data loss, was not checked. To check it, use the version that is deployed as the base.',
     },
-    result.stacks[0]?.stackName ?? '',
+    stackName,
   );
-  return {
-    ...result,
-    diagnosis: [...result.diagnosis, { ...toFindingResult(finding), introduced: false }],
-    base: { target, deployed: false, createdInstead: true },
-  };
+  return { ...toFindingResult(finding), introduced: false };
 }
 
 function formatTarget(target: string): string {

@@ -1,15 +1,18 @@
 // Tells the findings that a change introduces from those that its base already has.
 
 import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
+import { createIdentifier, type FindingIdentity, saysNothingNew } from './finding-identity.ts';
 
 type Findings = readonly FindingResult[];
 
+/** One run of the base. */
+export type BaseRun = Pick<ResultDocument, 'diagnosis' | 'stacks'>;
+
 /** From the most to the least certain. An inserted list item changes paths, and a count titles. */
-const MATCHERS: readonly ((old: FindingResult, next: FindingResult) => boolean)[] = [
-  (old, next) => old.title === next.title && old.where?.path === next.where?.path,
-  (old, next) => old.title === next.title,
-  (old, next) =>
-    old.where?.path === next.where?.path && old.where?.lineText === next.where?.lineText,
+const MATCHERS: readonly ((old: FindingIdentity, next: FindingIdentity) => boolean)[] = [
+  (old, next) => old.text === next.text && old.finding.where?.path === next.finding.where?.path,
+  (old, next) => old.text === next.text,
+  (old, next) => isSamePlace(old.finding, next.finding) && saysNothingNew(old, next),
 ];
 
 const RANKS = { note: 0, warning: 1, error: 2 } as const;
@@ -17,61 +20,44 @@ const RANKS = { note: 0, warning: 1, error: 2 } as const;
 const NOTE_HINT =
   'This would stop a new stack. The base is taken as deployed, so it does not stop the update. If the base is not deployed, check without a base.';
 
+/** Turns the errors of creating the base into notes, unless the update reports them too. */
+export function listBaseNotes(result: BaseRun, base: BaseRun): Findings {
+  const identify = createIdentifier([]);
+  const listErrors = (run: BaseRun) =>
+    identify(run).filter(({ finding }) => finding.severity === 'error');
+  const reported = new Set(listErrors(result).map(({ subject }) => subject));
+  return listErrors(base)
+    .filter(({ subject }) => !reported.has(subject))
+    .map(({ finding }) => toBaseNote(finding))
+    .filter(({ stackName }) => result.stacks.some((stack) => stack.stackName === stackName));
+}
+
 /**
- * Marks the findings, and adds the other errors of the base as notes.
+ * Sets `introduced` on every finding.
  *
- * @param before - the results of creating the base
+ * @param directories - Where the two versions are, because a title can name a file
  */
-export function compareWithBase(
-  result: ResultDocument,
-  before: readonly ResultDocument[],
-): Findings {
-  const marked = markFindings(result, before);
-  const isReported = (old: FindingResult): boolean =>
-    marked.some((next) => next.severity === 'error' && isSameSubject(old, next));
-  const notes = (before.at(-1)?.diagnosis ?? [])
-    .filter((old) => old.severity === 'error' && !isReported(old))
-    .filter(({ stackName }) => result.stacks.some((stack) => stack.stackName === stackName))
-    .map(toBaseNote);
-  return [...marked, ...notes];
-}
-
-export function hasNewProblems(result: ResultDocument, before: readonly ResultDocument[]): boolean {
-  return markFindings(result, before).some(({ introduced }) => introduced);
-}
-
-/** Sets `introduced` on every finding. */
 export function markFindings(
-  { diagnosis, stacks }: ResultDocument,
-  before: readonly ResultDocument[],
+  result: BaseRun,
+  before: readonly BaseRun[],
+  directories: readonly string[] = [],
 ): Findings {
-  // An update that repeats the request of a first creation fails where the deployed stack does not.
-  const isUpdate = stacks.some(({ operation }) => operation === 'UPDATE');
-  const existing = new Set(
-    before.flatMap((base) =>
-      listMatches(
-        diagnosis,
-        base.diagnosis.filter(
-          (old) => !(isUpdate && old.severity === 'error' && old.firstCreationOnly),
-        ),
-      ),
-    ),
-  );
-  return diagnosis.map((finding) => ({ ...finding, introduced: !existing.has(finding) }));
+  const identify = createIdentifier(directories);
+  const findings = identify(result);
+  const existing = new Set(before.flatMap((base) => listMatches(findings, identify(base))));
+  return findings.map((one) => ({ ...one.finding, introduced: !existing.has(one) }));
 }
 
 /** A finding of the base stands for one finding only, so that a second one of its kind is new. */
-function listMatches(findings: Findings, base: Findings): Findings {
+function listMatches(
+  findings: readonly FindingIdentity[],
+  base: readonly FindingIdentity[],
+): readonly FindingIdentity[] {
   const unused = new Set(base);
-  const matched = new Set<FindingResult>();
+  const matched = new Set<FindingIdentity>();
   for (const matches of MATCHERS) {
     for (const next of findings.filter((finding) => !matched.has(finding))) {
-      const old = [...unused].find(
-        (one) =>
-          isSameSubject(one, next) &&
-          RANKS[one.severity] >= RANKS[next.severity] &&
-          matches(one, next),
-      );
+      const old = [...unused].find((one) => canExcuse(one, next) && matches(one, next));
       if (old === undefined) continue;
       unused.delete(old);
       matched.add(next);
@@ -80,8 +66,14 @@ function listMatches(findings: Findings, base: Findings): Findings {
   return [...matched];
 }
 
-function isSameSubject(a: FindingResult, b: FindingResult): boolean {
-  return a.code === b.code && a.stackName === b.stackName && a.logicalId === b.logicalId;
+function canExcuse({ subject, finding: old }: FindingIdentity, next: FindingIdentity): boolean {
+  // An update that repeats the request of a first creation fails where the deployed stack does not.
+  if (next.isInUpdate && old.severity === 'error' && old.firstCreationOnly) return false;
+  return subject === next.subject && RANKS[old.severity] >= RANKS[next.finding.severity];
+}
+
+function isSamePlace({ where: a }: FindingResult, { where: b }: FindingResult): boolean {
+  return a?.path === b?.path && a?.lineText.trim() === b?.lineText.trim();
 }
 
 /** The note has no location, because the files of the base are not the user's working copy. */

@@ -8,8 +8,10 @@ import {
   isObject,
   parseObject,
   toEnvironmentKey,
+  UserError,
 } from '../../base/common/index.ts';
 import { existsSync, readdirSync, readFileSync, relative, resolve } from '../../base/host/index.ts';
+import type { InvalidBase } from '../../deploy/pipeline/base-failure.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import {
@@ -31,7 +33,6 @@ import {
   type Project,
   type ProjectApp,
   type ProjectChoice,
-  type ProjectVersion,
   pairStacks,
   type Revision,
   readProjectConfig,
@@ -39,15 +40,15 @@ import {
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { moveSupplied } from './app-inputs/supplied.ts';
-import { addProjectImages } from './group-images.ts';
+import { applyImages } from './apply-images.ts';
 import type { LoadedProject } from './load-project.ts';
 import { type OpenedPart, openProjectApp } from './open-app.ts';
-import { openProject, resolveProjectPath } from './open-project.ts';
+import { openTemplates, resolveProjectPath } from './open-project.ts';
+import { prepareGroups } from './prepare-groups.ts';
 import type { StackGroup } from './stack-groups.ts';
-import { replaceStandInDefaults } from './stand-in-defaults.ts';
 import type { PartialResult } from './unchecked.ts';
 
-export interface BaseRevision extends ProjectVersion {
+export interface BaseRevision extends LoadedProject {
   readonly revision: Revision;
   /** The copy of the repository. */
   readonly root: string;
@@ -59,10 +60,16 @@ export interface BaseRevision extends ProjectVersion {
   listUnreproduced(): Promise<readonly string[]>;
 }
 
-/** The stacks to deploy before a group, or why they cannot be read. */
+/** The stacks to deploy before a group, and those that cannot be read. */
 export interface GroupBase {
   readonly stacks: readonly LinkedTarget[];
-  readonly unreadable?: PartialResult | undefined;
+  readonly unreadable: readonly InvalidBase[];
+}
+
+export interface OpenedBase {
+  readonly groups: ReadonlyMap<StackGroup, GroupBase>;
+  /** The results of all templates that cannot be read. */
+  readonly unchecked: readonly PartialResult[];
 }
 
 /** An app that does not run needs no packages, and the work tree's assembly is not the base's. */
@@ -114,6 +121,7 @@ export function readBaseRevision(
       ...((await installation)?.unreproduced ?? []),
     ],
     files: base.files,
+    listsImages: base.listsImages,
     project: { ...base.project, stacks: sortStacks(pairs.base) },
     head: {
       ...project,
@@ -166,26 +174,12 @@ export async function openBaseStacks(
   groups: readonly StackGroup[],
   input: CheckRequest,
   scenario: Scenario | undefined,
-): Promise<ReadonlyMap<StackGroup, GroupBase>> {
-  // These options describe the images of the change.
-  const { dockerfiles, ...options } = input;
-  const request = { ...options, note: createBaseNote(base, input) };
-  const { project, files, head, root } = base;
-  const addImages = async (part: OpenedPart): Promise<OpenedPart> => {
-    const opened = { ...part, groups: (await replaceStandInDefaults(part.groups, files)).groups };
-    // A simulation needs no Dockerfile to start the old tasks.
-    if (request.runtime !== 'docker') return opened;
-    const loaded = { project, files, listsImages: project.images.length > 0 };
-    const own = { ...request, dockerfiles: toBaseDockerfiles(dockerfiles, base) };
-    return { ...opened, groups: (await addProjectImages(opened.groups, loaded, own)).groups };
-  };
-  const templates = await addImages(
-    await openProject({ ...project, apps: [] }, request, scenario, root),
-  );
-  const bases = new Map<StackGroup, GroupBase>();
-  for (const group of groups.filter(({ app }) => app === undefined)) {
-    bases.set(group, selectTemplates(templates, group.stacks));
-  }
+): Promise<OpenedBase> {
+  const dockerfiles = toBaseDockerfiles(input.dockerfiles, base);
+  const request = { ...input, dockerfiles, note: createBaseNote(base, input) };
+  const { project, head } = base;
+  const templates = await openTemplates(project, request, scenario);
+  const parts = new Map<ProjectApp | undefined, OpenedPart>([[undefined, templates]]);
   for (const app of head.apps) {
     const own = groups.filter((group) => group.app === app);
     const old = own.length === 0 ? undefined : await prepareBaseApp(base, app);
@@ -198,12 +192,44 @@ export async function openBaseStacks(
     const located = { ...old, supplied, includesAll: () => Promise.resolve(true) };
     const place = findOnlyPlace(own.flatMap(({ stacks }) => stacks));
     if (!old.isAssembly) await (await base.install()).completeAssets(listAssetDirectories(own));
-    const opened = await addImages(
-      await openBaseApp(base, located, { ...project, ...place }, request, scenario),
-    );
-    for (const group of own) bases.set(group, selectAppStacks(opened, group.stacks, app));
+    parts.set(app, await openBaseApp(base, located, { ...project, ...place }, request, scenario));
   }
-  return bases;
+  const all = [...parts].flatMap(([app, part]) =>
+    part.groups.map((group) => (app ? { ...group, app } : group)),
+  );
+  const version = await omitUnusableImages(base, all, request);
+  const prepared = await prepareGroups(all, version, request, scenario);
+  const bases = new Map<StackGroup, GroupBase>();
+  for (const group of groups) {
+    const { app, stacks } = group;
+    const part = parts.get(app);
+    if (part === undefined) continue;
+    const own = { ...part, groups: prepared.groups.filter((one) => one.app === app) };
+    bases.set(group, app ? selectAppStacks(own, stacks, app) : selectTemplates(own, stacks));
+  }
+  return { groups: bases, unchecked: templates.unchecked };
+}
+
+/** The change can be the one that repairs a configured Dockerfile, or that adds its stage. */
+async function omitUnusableImages(
+  base: LoadedProject,
+  groups: readonly StackGroup[],
+  { note }: CheckRequest,
+): Promise<LoadedProject> {
+  const { project } = base;
+  const sample = groups[0]?.stacks.slice(0, 1) ?? [];
+  const usable = new Set(project.images);
+  for (const image of project.images) {
+    const { stack, ...build } = image;
+    try {
+      await applyImages(sample, [build], project.directory, []);
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      note?.(error.message);
+      usable.delete(image);
+    }
+  }
+  return { ...base, project: { ...project, images: [...usable] } };
 }
 
 /** An app that loses its last service is still an update to check. */
@@ -295,9 +321,10 @@ function selectTemplates(
     const identity = next && { invented: next.invented ?? [], inventions: next.inventions ?? [] };
     return shareValues({ ...old, place, unsetEnvFields, ...identity }, next);
   });
-  const unreadable = unchecked.find(({ result }) =>
-    result.stacks.some(({ stackName }) => names.includes(stackName)),
-  );
+  const unreadable = unchecked.map(({ result }) => ({
+    result,
+    stackNames: result.stacks.map(({ stackName }) => stackName),
+  }));
   return { stacks, unreadable };
 }
 
@@ -315,7 +342,8 @@ function selectAppStacks(
     const lookedUp = { ...head[0]?.lookedUp, ...old.lookedUp };
     return shareValues(omitChangedAssetNames({ ...old, lookedUp }, head), findNext(old));
   });
-  return { stacks, unreadable: unchecked[0] };
+  const stackNames = head.map(({ stackName }) => stackName);
+  return { stacks, unreadable: unchecked.map(({ result }) => ({ result, stackNames })) };
 }
 
 /** A placeholder in the base would make a value that only the work tree knows look like a change. */
@@ -332,14 +360,27 @@ function shareValues(old: LinkedTarget, next: LinkedTarget | undefined): LinkedT
   });
 }
 
-/** Returns the base's own version of each given Dockerfile that it has. */
+/** Returns the base's version of each given Dockerfile. One outside the repository has no other. */
 function toBaseDockerfiles(
   given: CheckRequest['dockerfiles'] = {},
-  { project, head }: BaseRevision,
+  { project, head, root }: BaseRevision,
 ) {
   const entries = Object.entries(given).map(([image, path]) => {
-    const file = join(project.directory, relative(head.directory, toDockerfilePath(path)));
-    return [image, file] as const;
+    const own = toDockerfilePath(path);
+    const file = join(project.directory, relative(head.directory, own));
+    return [image, file.startsWith(`${root}${sep}`) ? file : own] as const;
   });
-  return Object.fromEntries(entries.filter(([, file]) => existsSync(file)));
+  const isUsable = (file: string) =>
+    existsSync(file) && /^\s*FROM\s/im.test(readFileSync(file, 'utf8'));
+  return Object.fromEntries(entries.filter(([, file]) => isUsable(file)));
+}
+
+/** Lists the directories by which the paths of the two versions differ. */
+export function listVersionDirectories({
+  project,
+  head,
+  root,
+  revision,
+}: BaseRevision): readonly string[] {
+  return [project.directory, head.directory, root, revision.root];
 }

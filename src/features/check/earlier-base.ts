@@ -5,9 +5,11 @@ import { join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
 import { markFindings } from '../../deploy/pipeline/new-findings.ts';
 import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
+import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { listAncestors } from '../../input/discovery/index.ts';
 import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
-import { type BaseRevision, readBaseRevision } from './base-revision.ts';
+import { listWithDependencies, omitInvalid, omitStacks } from '../stacks/index.ts';
+import { type BaseRevision, type GroupBase, readBaseRevision } from './base-revision.ts';
 import type { LoadedProject } from './load-project.ts';
 
 /** Each attempt copies the revision, and synthesizes its app if it has one. */
@@ -54,13 +56,17 @@ export function createEarlierBases(
 export async function updateEarlierBase(
   created: Outcome,
   earlier: EarlierBases,
-  update: (base: BaseRevision) => Promise<Outcome>,
+  update: (base: BaseRevision, invalidNames: readonly string[]) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const { base, diagnosis } = created.result;
-  const hasNewProblems = diagnosis.some((one) => one.introduced && one.severity !== 'note');
+  const { base, diagnosis, stacks } = created.result;
+  const invalid = diagnosis.flatMap((one) => (one.code === 'BASE-FAILED' ? one.stackName : []));
+  const others = stacks.filter((one) => one.parent === null && !invalid.includes(one.stackName));
+  const hasNewProblems = omitStacks(created.result, others).diagnosis.some(
+    (one) => one.introduced && one.severity !== 'note',
+  );
   if (created.interrupted || !base?.createdInstead || !hasNewProblems) return created;
   for (const ancestor of earlier.list()) {
-    const { result, interrupted } = await update(ancestor);
+    const { result, interrupted } = await update(ancestor, invalid);
     if (interrupted) return { ...created, interrupted };
     if (result.base?.createdInstead) continue;
     const isUsable = result.base?.deployed && (await ancestor.listUnreproduced()).length === 0;
@@ -68,6 +74,22 @@ export async function updateEarlierBase(
     return { interrupted, result: replaceCreation(created.result, result, base.target, ancestor) };
   }
   return created;
+}
+
+/** Takes only the invalid stacks from the ancestor, and those that could not deploy without them. */
+export function mixBases(
+  base: GroupBase,
+  ancestor: GroupBase,
+  invalidNames: readonly string[],
+  head: readonly StackTarget[],
+): GroupBase {
+  const kept = omitInvalid(base.stacks, invalidNames, head);
+  const isOpen = (name: string) => !kept.some(({ stackName }) => stackName === name);
+  const older = ancestor.stacks.filter(({ stackName }) => isOpen(stackName));
+  return {
+    stacks: listWithDependencies([...kept, ...older], []),
+    unreadable: ancestor.unreadable.filter(({ stackNames }) => stackNames.some(isOpen)),
+  };
 }
 
 /** What the named base has stays old, even if the ancestor does not have it. */

@@ -17,7 +17,12 @@ import {
   type ProjectChoice,
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import { receiveSignals, validateOptions, withTemporaryDirectory } from '../stacks/index.ts';
+import {
+  lacksRuntime,
+  receiveSignals,
+  validateOptions,
+  withTemporaryDirectory,
+} from '../stacks/index.ts';
 import {
   type AbsentService,
   describeAbsentServices,
@@ -30,15 +35,14 @@ import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { matchDeployedStacks, nameAllBases, requireDeployedStacks } from './deployed-stacks.ts';
 import { createEarlierBases } from './earlier-base.ts';
-import { addProjectImages } from './group-images.ts';
 import { omitGuessedLinks, runWithGuesses } from './guessed-links.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
 import { markIncompleteBase, mergeResults, relocateAssemblies } from './merge-results.ts';
 import { addSettingLines } from './missing-values.ts';
 import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
-import { createGroupDeployer, type GroupDeployer, lacksRuntime } from './run-group.ts';
+import { prepareGroups } from './prepare-groups.ts';
+import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
-import { replaceStandInDefaults } from './stand-in-defaults.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 import { describeUnusedStacks } from './unused-stacks.ts';
 import { createGroupUpdater } from './update-group.ts';
@@ -95,21 +99,17 @@ async function checkProject(
     ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
     : found.groups;
   const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
-  const replaced = await replaceStandInDefaults(
-    opened.groups,
-    loaded.files,
-    scenario?.world,
-    project.stacks,
-  );
-  const { groups, choices } = await addProjectImages(replaced.groups, loaded, request);
+  const version = { ...loaded, project };
+  const { groups, choices } = await prepareGroups(opened.groups, version, request, scenario);
   const stacks = groups.flatMap((group) => group.stacks);
   for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
   const inputs = { scenario, runtimeReason };
   const revisions = base && { base, earlier: createEarlierBases(base, loaded, request, outdir) };
-  const deploy = revisions
-    ? await createGroupUpdater(workspace, shared, inputs, { ...revisions, groups, request })
-    : createGroupDeployer(workspace, shared, inputs);
+  const updater =
+    revisions &&
+    (await createGroupUpdater(workspace, shared, inputs, { ...revisions, groups, request }));
+  const deploy = updater?.deploy ?? createGroupDeployer(workspace, shared, inputs);
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
   const { parts, interrupted, declined } = await runGroups(groups, deploy, project);
   const listed = interrupted
@@ -120,7 +120,8 @@ async function checkProject(
     opened.unmatched,
     shared.ignore ?? [],
   );
-  const all = [...opened.unchecked, ...reported];
+  const unchecked = opened.unchecked.map((part) => updater?.compareUnchecked(part) ?? part);
+  const all = [...unchecked, ...reported];
   // With a base, the update is what is checked.
   const judged = base ? all : requireCheckedService(all, shared.ignore ?? []);
   const combined = mergeResults(all.length === 0 ? [reportEmptyProject(project)] : judged, request);
@@ -138,7 +139,6 @@ async function checkProject(
         ...declined,
         ...listed,
         ...opened.choices,
-        ...replaced.choices,
         ...choices,
       ],
     },

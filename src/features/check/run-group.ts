@@ -57,5 +57,3 @@ export function runGroup(
     })),
   );
 }
-
-export { lacksRuntime } from '../stacks/index.ts';

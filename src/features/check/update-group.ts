@@ -1,4 +1,5 @@
 import { UserError } from '../../base/common/index.ts';
+import { markFindings } from '../../deploy/pipeline/new-findings.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { isSameStack } from '../../deploy/targets/base-targets.ts';
@@ -9,14 +10,19 @@ import {
   deployOnce,
   describeRemovedStack,
   type OpenedInputs,
-  reportBaseFailure,
   updateBase,
 } from '../stacks/index.ts';
-import { type BaseRevision, type GroupBase, openBaseStacks } from './base-revision.ts';
-import { type EarlierBases, updateEarlierBase } from './earlier-base.ts';
+import {
+  type BaseRevision,
+  type GroupBase,
+  listVersionDirectories,
+  openBaseStacks,
+} from './base-revision.ts';
+import { type EarlierBases, mixBases, updateEarlierBase } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import type { GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
+import type { PartialResult } from './unchecked.ts';
 
 const INSTRUCTION = 'Use another revision, or remove --base to check the new version alone.';
 
@@ -27,13 +33,21 @@ interface Change {
   readonly request: CheckRequest;
 }
 
+interface GroupUpdater {
+  readonly deploy: GroupDeployer;
+  /** Marks the findings of a template that cannot be opened, which the base can have too. */
+  compareUnchecked(part: PartialResult): PartialResult;
+}
+
+const NO_BASE: GroupBase = { stacks: [], unreadable: [] };
+
 /** Like `createGroupDeployer`, but first deploys each group as it was in the base. */
 export async function createGroupUpdater(
   workspace: Workspace,
   shared: ResolvedDeploy,
   { scenario, runtimeReason }: Required<Pick<OpenedInputs, 'scenario' | 'runtimeReason'>>,
   { base, earlier, groups, request }: Change,
-): Promise<GroupDeployer> {
+): Promise<GroupUpdater> {
   if (describesAccount(scenario)) {
     throw new UserError('InvalidOption', 'Cannot use --base with facts from an AWS account', {
       hint: 'The scenario already has the deployed stacks. Remove --base, or use another scenario.',
@@ -41,12 +55,12 @@ export async function createGroupUpdater(
   }
   const bases = await openBaseStacks(base, groups, request, scenario);
   const { name: target } = base.revision;
+  const listDirectories = () => [base, ...earlier.opened].flatMap(listVersionDirectories);
   const update = (
     stacks: readonly StackTarget[],
     group: StackGroup | undefined,
-    opened: ReadonlyMap<StackGroup, GroupBase>,
+    { stacks: all, unreadable }: GroupBase,
   ) => {
-    const { stacks: all = [], unreadable } = (group && opened.get(group)) ?? {};
     // A stack that was rejected is left out of the next attempt on both sides.
     const rejected = group?.stacks.filter((stack) => !stacks.includes(stack)) ?? [];
     const old = all.filter(({ stackName }) => !rejected.some((one) => one.stackName === stackName));
@@ -56,23 +70,41 @@ export async function createGroupUpdater(
       .filter((one) => one.fromAssembly && !group?.app?.stacks?.length)
       .filter((one) => !stacks.some((next) => isSameStack(one, next)))
       .map(({ stackName }) => describeRemovedStack(stackName));
-    const change = { head, target, instruction: INSTRUCTION };
-    const versions = { ...change, base: { stacks: old, scenario }, assumptions };
-    const failure = unreadable && { result: unreadable.result, interrupted: false };
+    const versions = {
+      head,
+      target,
+      assumptions,
+      instruction: INSTRUCTION,
+      base: { stacks: old, scenario },
+      unreadable: unreadable.filter((one) => one.stackNames.some((name) => names.includes(name))),
+      directories: listDirectories(),
+    };
     return deployEphemeral(
       workspace,
       { ...shared, stacks: names, stackName: names[0] ?? '' },
-      (account, resolved) =>
-        failure
-          ? reportBaseFailure(account, resolved, change, failure, deployOnce)
-          : updateBase(account, resolved, versions, deployOnce),
+      (account, resolved) => updateBase(account, resolved, versions, deployOnce),
     ).then((outcome) => locateRemovedResources(outcome, stacks));
   };
-  return async (stacks) => {
-    const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
-    return updateEarlierBase(await update(stacks, group, bases), earlier, async (ancestor) => {
-      const opened = await openBaseStacks(ancestor, group ? [group] : [], request, scenario);
-      return update(stacks, group, opened);
-    });
+  return {
+    async deploy(stacks) {
+      const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
+      const own = (group && bases.groups.get(group)) ?? NO_BASE;
+      return updateEarlierBase(
+        await update(stacks, group, own),
+        earlier,
+        async (ancestor, invalid) => {
+          const opened = await openBaseStacks(ancestor, group ? [group] : [], request, scenario);
+          const older = (group && opened.groups.get(group)) ?? NO_BASE;
+          return update(stacks, group, mixBases(own, older, invalid, stacks));
+        },
+      );
+    },
+    compareUnchecked({ result, ...part }) {
+      const before = bases.unchecked.map((one) => one.result);
+      const diagnosis = markFindings(result, before, listDirectories());
+      const isOld = diagnosis.some(({ introduced }) => !introduced);
+      const skipped = { target, deployed: false, createdInstead: true } as const;
+      return { ...part, result: { ...result, diagnosis, ...(isOld && { base: skipped }) } };
+    },
   };
 }

@@ -1,7 +1,7 @@
 import { receiveAbort } from '../../base/host/index.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import type { ResultDocument, StackResult } from '../../output/result/index.ts';
+import { judgeResult, type ResultDocument, type StackResult } from '../../output/result/index.ts';
 
 /**
  * A rejected stack stops the others, and a failed one those that depend on it, so they are deployed
@@ -72,4 +72,19 @@ export function omitStacks(result: ResultDocument, roots: readonly StackResult[]
     diagnosis: diagnosis.filter(isKept),
     suppressed: suppressed.filter(isKept),
   };
+}
+
+/** Joins two attempts that report different stacks of one deployment. */
+export function joinResults(first: ResultDocument, second: ResultDocument): ResultDocument {
+  const { suppressed: own, ...fields } = { ...second, ...first };
+  const suppressed = [first, second].flatMap((one) => one.suppressed ?? []);
+  const inventions = [...first.inventions, ...second.inventions];
+  return judgeResult({
+    ...fields,
+    assumptions: [...new Set([...first.assumptions, ...second.assumptions])],
+    inventions: [...new Map(inventions.map((one) => [JSON.stringify(one), one])).values()],
+    stacks: [...first.stacks, ...second.stacks],
+    diagnosis: [...first.diagnosis, ...second.diagnosis],
+    ...(suppressed.length > 0 && { suppressed }),
+  });
 }

@@ -20,7 +20,8 @@ import { openApp } from '../../deploy/targets/open-app.ts';
 import { readScenario, resolveStackName, type Targets } from '../../deploy/targets/targets.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import { formatCluster } from '../../runtime/backends/cluster-options.ts';
-import { type Deploy, type OpenedInputs, reportBaseFailure, updateBase } from './update-base.ts';
+import { listNames } from './deploy-base.ts';
+import { type Deploy, type OpenedInputs, updateBase, updateEachStack } from './update-base.ts';
 
 /** Implements `--ephemeral` and `--base`. The store of the given workspace is never opened. */
 export async function deployEphemeral(
@@ -77,7 +78,14 @@ async function deployOnBase(
     stacks = await openBase(request, scenario, head, join(workspace.stateDir, 'base.out'));
     shared = stacks.flatMap((stack) => compareNestedTemplates(stack, head.stacks));
   } catch (error) {
-    return reportBaseFailure(workspace, request, { head, target }, reject(error), deploy);
+    const unreadable = [{ result: reject(error).result, stackNames: listNames(head.stacks) }];
+    const base = { stacks: [], scenario };
+    return updateBase(
+      workspace,
+      request,
+      { head, base, target, unreadable, assumptions: [] },
+      deploy,
+    );
   }
   const runtimeReason =
     isAuto && scenario === undefined
@@ -88,7 +96,7 @@ async function deployOnBase(
     .map(({ stackName }) => describeRemovedStack(stackName));
   const assumptions = [...shared, ...removed];
   const versions = { head: { ...head, runtimeReason }, base: { stacks, scenario }, target };
-  return updateBase(workspace, request, { ...versions, assumptions }, deploy);
+  return updateEachStack(workspace, request, { ...versions, assumptions }, deploy);
 }
 
 export function describeRemovedStack(stackName: string): string {

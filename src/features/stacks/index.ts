@@ -1,6 +1,7 @@
 /** What other features use of the commands that change stacks. */
 
 export { deployOnce, runDeploy, validateOptions } from './deploy.ts';
+export { listWithDependencies, omitInvalid } from './deploy-base.ts';
 export { deployEachStack, lacksRuntime, omitStacks } from './deploy-each-stack.ts';
 export {
   deployEphemeral,
@@ -8,4 +9,4 @@ export {
 } from './deploy-ephemeral.ts';
 export { deployOnFacts } from './deploy-on-facts.ts';
 export { receiveSignals, withTemporaryDirectory } from './temporary-directory.ts';
-export { type OpenedInputs, reportBaseFailure, updateBase } from './update-base.ts';
+export { type OpenedInputs, updateBase } from './update-base.ts';

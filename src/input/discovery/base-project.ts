@@ -14,6 +14,8 @@ import type { ProjectVersion } from './pair-projects.ts';
 
 export interface BaseProject extends ProjectVersion, Pick<Project, 'choices'> {
   readonly exported: ExportedRevision;
+  /** Whether its configuration lists the images. */
+  readonly listsImages: boolean;
 }
 
 /**
@@ -37,7 +39,10 @@ export function loadBaseProject(
   const attempt = (read: () => ProjectConfig | undefined) => {
     try {
       const candidate = read();
-      return candidate && applyProjectConfig(discovered, candidate, files);
+      const listsImages = candidate?.settings.images !== undefined;
+      return (
+        candidate && { project: applyProjectConfig(discovered, candidate, files), listsImages }
+      );
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       const subject = `the configuration for ${revision.name}`;
@@ -45,11 +50,11 @@ export function loadBaseProject(
       return undefined;
     }
   };
-  const project =
+  const configured =
     attempt(() =>
       file === undefined ? readProjectConfig(directory, { environment }) : undefined,
     ) ?? attempt(() => config && omitMissing(config, discovered, files));
-  return { project: project ?? discovered, files, choices, exported };
+  return { project: discovered, listsImages: false, ...configured, files, choices, exported };
 }
 
 /** Keeps the settings that can apply to the base. Stacks that it lacks are left to the pairing. */
