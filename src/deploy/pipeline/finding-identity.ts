@@ -8,12 +8,13 @@ export interface FindingIdentity {
   readonly finding: FindingResult;
   /** The code, the stack and the resource. */
   readonly subject: string;
-  /** The title, without positions, directories and generated IDs. */
+  /** The title, without positions, measurements, directories and generated IDs. */
   readonly text: string;
   readonly isInUpdate: boolean;
 }
 
 const POSITION = /\b(line|column) \d+/g;
+const MEASUREMENT = /\bafter [\d.]+ s\b|\b\d+ tasks?(?=\))/g;
 const ASSET_HASH = /\b[0-9a-f]{64}\b/g;
 const GENERATED_ID =
   /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{16,32}\b|(?<=-)(?![A-Za-z][a-z]*\b)[A-Za-z0-9]{12}\b/g;
@@ -31,11 +32,11 @@ export function createIdentifier(
   const prefix = new RegExp(`(?<=^|[\\s"'(])(${prefixes.join('|')})`, 'g');
   return ({ diagnosis, stacks }) =>
     diagnosis.map((finding) => {
-      const { code, stackName, logicalId, title, where } = finding;
+      const { stackName, title, where } = finding;
       const stack = stacks.find((one) => one.stackName === stackName);
-      const name = stack?.parent ? stackName.replace(GENERATED_ID, '#') : stackName;
       const general = title
         .replace(prefix, '')
+        .replace(MEASUREMENT, '#')
         .replace(ASSET_HASH, '#')
         // An ID that the template states was not generated.
         .replace(GENERATED_ID, (id) => (where?.lineText.includes(id) ? id : '#'));
@@ -45,15 +46,30 @@ export function createIdentifier(
         text !== general && where?.path === '' ? ` ${where.column} ${where.lineText}` : '';
       return {
         finding,
-        subject: JSON.stringify([code, name, logicalId]),
+        subject: identifySubject(finding, stacks),
         text: `${text}${source}`.trimEnd(),
         isInUpdate: stack?.operation === 'UPDATE',
       };
     });
 }
 
+/** The name of a nested stack has a generated part. */
+export function identifySubject(
+  { code, stackName, logicalId }: Pick<FindingResult, 'code' | 'stackName' | 'logicalId'>,
+  stacks: ResultDocument['stacks'],
+): string {
+  const isRoot = stacks.some((one) => one.stackName === stackName && one.parent === null);
+  return JSON.stringify([
+    code,
+    isRoot ? stackName : stackName.replace(GENERATED_ID, '#'),
+    logicalId,
+  ]);
+}
+
 /** Whether a title names nothing that the old one does not. Counts and image tags can differ. */
 export function saysNothingNew(old: FindingIdentity, next: FindingIdentity): boolean {
+  // A warning about the next task quotes the error of a first one.
+  if (next.text.toLowerCase().endsWith(`: ${old.text.toLowerCase()}`)) return true;
   const known = new Set(listWords(old));
   return listWords(next).every((word) => known.has(word));
 }

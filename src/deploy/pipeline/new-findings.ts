@@ -1,12 +1,17 @@
 // Tells the findings that a change introduces from those that its base already has.
 
 import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
-import { createIdentifier, type FindingIdentity, saysNothingNew } from './finding-identity.ts';
+import {
+  createIdentifier,
+  type FindingIdentity,
+  identifySubject,
+  saysNothingNew,
+} from './finding-identity.ts';
 
 type Findings = readonly FindingResult[];
 
 /** One run of the base. */
-export type BaseRun = Pick<ResultDocument, 'diagnosis' | 'stacks'>;
+export type BaseRun = Pick<ResultDocument, 'diagnosis' | 'stacks' | 'suppressed'>;
 
 /** From the most to the least certain. An inserted list item changes paths, and a count titles. */
 const MATCHERS: readonly ((old: FindingIdentity, next: FindingIdentity) => boolean)[] = [
@@ -46,6 +51,25 @@ export function markFindings(
   const findings = identify(result);
   const existing = new Set(before.flatMap((base) => listMatches(findings, identify(base))));
   return findings.map((one) => ({ ...one.finding, introduced: !existing.has(one) }));
+}
+
+/** Also marks the suppressed findings, because one can leave a stack undetermined. */
+export function markResult(
+  result: ResultDocument,
+  before: readonly BaseRun[],
+  directories: readonly string[],
+): ResultDocument {
+  const known = new Set(
+    before.flatMap(({ diagnosis, suppressed = [], stacks }) =>
+      [...diagnosis, ...suppressed].map((one) => identifySubject(one, stacks)),
+    ),
+  );
+  const suppressed = result.suppressed?.map((one) => ({
+    ...one,
+    introduced: !known.has(identifySubject(one, result.stacks)),
+  }));
+  const diagnosis = markFindings(result, before, directories);
+  return { ...result, diagnosis, ...(suppressed && { suppressed }) };
 }
 
 /** A finding of the base stands for one finding only, so that a second one of its kind is new. */

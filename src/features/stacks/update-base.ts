@@ -6,7 +6,7 @@ import {
   createBaseWarning,
   type InvalidBase,
 } from '../../deploy/pipeline/base-failure.ts';
-import { type BaseRun, listBaseNotes, markFindings } from '../../deploy/pipeline/new-findings.ts';
+import { type BaseRun, listBaseNotes, markResult } from '../../deploy/pipeline/new-findings.ts';
 import type { Outcome, Progress, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { Targets } from '../../deploy/targets/targets.ts';
@@ -85,15 +85,13 @@ export async function updateBase(
     return buildBaseFailure(outcome, target, instruction);
   const first = await updateAccount(account, comparison);
   const before: BaseRun[] = [...unreadable, ...(outcome ? [outcome] : [])].map((one) => one.result);
-  const mark = (result: ResultDocument): ResultDocument => ({
-    ...result,
-    diagnosis: markFindings(result, before, directories),
-  });
+  const mark = (result: ResultDocument) => markResult(result, before, directories);
+  const { diagnosis, suppressed = [] } = mark(first.result);
   // The first run neither predicts nor shows what it waived. Most updates need no more than that.
   const isInDoubt =
     first.hasFaults ||
     invalid.length > 0 ||
-    mark(first.result).diagnosis.some((one) => one.introduced);
+    [...diagnosis, ...suppressed].some((one) => one.introduced);
   if (isInDoubt && !first.interrupted) before.push(await examineBase(workspace, comparison));
   const marked = { ...first, result: mark(first.result) };
   const { result, interrupted, created } = await updateDependents(marked, account, comparison);
@@ -101,11 +99,12 @@ export async function updateBase(
     result,
     result.stacks.filter(({ stackName }) => created.includes(stackName)),
   );
+  const final = mark(result);
   const compared: ResultDocument = {
-    ...result,
+    ...final,
     assumptions: [...result.assumptions, ...versions.assumptions],
     diagnosis: [
-      ...mark(result).diagnosis,
+      ...final.diagnosis,
       ...before.slice(-1).flatMap((run) => listBaseNotes(updated, run)),
       ...created.map((stackName) => createBaseWarning(stackName, invalid, target)),
     ],
@@ -183,6 +182,7 @@ async function examineBase(
   return {
     stacks: outcomes.flatMap(({ result }) => result.stacks),
     diagnosis: outcomes.flatMap(({ result }) => result.diagnosis),
+    suppressed: outcomes.flatMap(({ result }) => result.suppressed ?? []),
   };
 }
 

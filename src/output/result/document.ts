@@ -84,7 +84,10 @@ export interface SkippedStack {
 }
 
 /** A warning or note that is not reported. */
-export type SuppressedFinding = Pick<FindingResult, 'code' | 'stackName' | 'logicalId'>;
+export type SuppressedFinding = Pick<
+  FindingResult,
+  'code' | 'stackName' | 'logicalId' | 'introduced'
+>;
 
 export interface RuntimeSummary {
   /** `aws` means that nothing ran locally and the result describes a real deployment. */

@@ -91,7 +91,9 @@ export function mapCauses({
   diagnosis,
   suppressed = [],
 }: Facts): ReadonlyMap<StackResult, readonly JudgedFinding[]> {
-  const all = [...diagnosis, ...suppressed].filter(isCause);
+  const all = [...diagnosis, ...suppressed]
+    .filter(isCause)
+    .map((one): JudgedFinding => ({ ...one, stackName: findOwningStack(one, stacks) }));
   const causes = new Map(stacks.map((stack) => [stack, all.filter((one) => isAbout(one, stack))]));
   const pairs = stacks.flatMap((child, index) => {
     if (child.parent === null) return [];
@@ -110,4 +112,17 @@ function isAbout({ code, stackName }: JudgedFinding, stack: StackResult): boolea
   if (code === 'FACTS-UNREAD') return true; // Every stack can depend on the account.
   if (code === 'NOT-SIMULATED' && stack.operation === null) return false; // It was only validated.
   return stackName === stack.stackName;
+}
+
+/**
+ * Names the stack that answers for a finding. A nested stack that was rejected is not among the
+ * stacks of a result, and its name starts with that of its parent.
+ */
+export function findOwningStack(
+  { stackName }: { readonly stackName: string },
+  stacks: readonly StackResult[],
+): string {
+  const names = stacks.map((stack) => stack.stackName);
+  const candidates = names.filter((name) => `${stackName}-`.startsWith(`${name}-`));
+  return candidates.sort((a, b) => b.length - a.length)[0] ?? stackName;
 }

@@ -134,6 +134,16 @@ describe('an input of the base that cannot be used', () => {
 });
 
 describe('a warning about a Dockerfile', () => {
+  test('is marked even if it is suppressed', (t) => {
+    const part = { name: 'shop', layout: ONE_TEMPLATE };
+    const faulty = generateProject({ ...part, edits: [getFault('other exposed port').apply] });
+    const marks = [generateProject(part), faulty].map((base) => {
+      const { result } = checkPullRequest(t, base, faulty, '--ignore=PORT-NOT-EXPOSED');
+      return result.suppressed?.[0]?.introduced;
+    });
+    assert.deepEqual(marks, [true, false]);
+  });
+
   test('is new only if the base does not have it', (t) => {
     const exposed = getFault('other exposed port').apply;
     const released = set({ 'Task/ContainerDefinitions/0/Image': 'shop:2' });

@@ -59,6 +59,13 @@ describe('markFindings', () => {
     [false, 'another count', 'Web stops 1 task', 'Web stops 3 tasks'],
     [false, 'another image tag', 'web:1.2 has no curl', 'web:1.3 has no curl'],
     [false, 'a partial repair', error('Unresolved [A, B]'), error('Unresolved [B]')],
+    [
+      false,
+      'other measurements',
+      error('Exits after 2 s (1 task)'),
+      error('Exits after 3 s (9 tasks)'),
+    ],
+    [false, 'a quoted error', error('Web fails'), 'The next task may not start: web fails'],
     [false, 'a lower severity', { severity: 'error' }, {}],
     [false, 'a repeated creation', { ...FIRST, stackName: 'jobs' }, { stackName: 'jobs' }],
     [true, 'the request of a first creation in an update', FIRST, { severity: 'error' }],
