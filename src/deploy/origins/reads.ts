@@ -1,7 +1,6 @@
 // States which values each kind of finding is about. The default is the value that it points to.
 
-import { isDeferredValue } from '../../aws/resources/index.ts';
-import { isObject, type JsonValue, type Path } from '../../base/common/index.ts';
+import { isGuess, type Path } from '../../base/common/index.ts';
 import type { Finding, FindingCode } from '../../base/findings/index.ts';
 import {
   findLateReferences,
@@ -9,7 +8,9 @@ import {
   type StackModels,
   startsWithPath,
   type TracedResource,
+  traceValue,
 } from '../../input/language/index.ts';
+import { findRejectedValues } from './rejected-values.ts';
 import {
   findValues,
   listCapacity,
@@ -78,6 +79,7 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
   'PROPERTY-COMBINATION': readMemberConditions,
   'IMAGE-NOT-PULLED': ({ finding, located }) =>
     finding.severity === 'error' ? { values: located } : { references: located },
+  'RESOURCE-FAILED': readRejection,
   'ECS-TASK-SIZE': readTaskSize,
   'WRONG-PLATFORM': ({ tasks }) => ({ values: findValues(tasks, /^RuntimePlatform\./) }),
   'ECS-PORT': readPortMappings,
@@ -117,11 +119,37 @@ export function listReads(context: ReadContext): Reads {
   return (READERS[context.finding.code] ?? readLocated)(context);
 }
 
-/** A function call or a list of values, as opposed to a structure with properties of its own. */
-export function isPlainValue(value: JsonValue | undefined): boolean {
-  return Array.isArray(value)
-    ? value.every(isPlainValue)
-    : !isObject(value) || isDeferredValue(value);
+/** An error on a resource or a structure rests only on the values that its message is about. */
+function readRejection(context: ReadContext): Reads {
+  const {
+    finding: { stackName, cause },
+    located,
+    models,
+    path,
+  } = context;
+  const model = models.get(stackName);
+  if (located.length > 0 || !model || !cause || cause.source === 'engine')
+    return readLocated(context);
+  const at = path.length === 2 ? [...path, 'Properties'] : path;
+  const structure = getModelValue(model, at);
+  const paths = structure ? findRejectedValues(cause.reason, structure, at) : [];
+  const references = paths.map((one) => ({ stackName, path: one }));
+  return { references, values: references.filter((one) => !hasWrittenRevision(models, one)) };
+}
+
+/** No family makes `family:latest` valid. */
+function hasWrittenRevision(models: StackModels, { stackName, path }: ValueLocation): boolean {
+  const model = models.get(stackName);
+  const value = model && getModelValue(model, path);
+  if (path.at(-1) !== 'TaskDefinition' || typeof value !== 'string') return false;
+  const revision = value.slice(value.lastIndexOf(':') + 1);
+  return traceValue(models, stackName, path).every(({ origin, isCondition }) => {
+    const text = origin?.value ?? '';
+    return (
+      !isGuess(origin) ||
+      !(isCondition || revision.includes(text) || value.endsWith(text) || !value.includes(text))
+    );
+  });
 }
 
 function readLocated(context: ReadContext): Reads {

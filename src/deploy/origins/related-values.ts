@@ -126,6 +126,13 @@ export function findValues(
   );
 }
 
+/** A function call or a list of values, as opposed to a structure with properties of its own. */
+export function isPlainValue(value: JsonValue | undefined): boolean {
+  return Array.isArray(value)
+    ? value.every(isPlainValue)
+    : !isObject(value) || isDeferredValue(value);
+}
+
 export interface ContainerImage extends ValueLocation {
   /** The container, or the service that describes it. */
   readonly name: string;

@@ -15,11 +15,12 @@ import {
 } from '../../input/language/index.ts';
 import type { PlaceholderImage } from '../documents/proof.ts';
 import type { StackTarget } from '../targets/targets.ts';
-import { isPlainValue, listReads, type ReadContext } from './reads.ts';
+import { listReads, type ReadContext } from './reads.ts';
 import {
   findImages,
   findSurroundings,
   findValues,
+  isPlainValue,
   listResources,
   type Surroundings,
   type ValueLocation,
@@ -59,12 +60,19 @@ export function isRetainedConflict({ cause }: Finding): boolean {
   return cause?.detail?.values?.['retainedBy'] !== undefined;
 }
 
-/** Identifies an error together with one input, across deployments with different values. */
-export function toErrorKey(
-  { code, logicalId, where }: Finding,
-  { input }: Pick<TracedInput, 'input'>,
-): string {
-  return `${code} ${logicalId} ${toValuePath(where?.path ?? [])} ${input}`;
+/** Identifies an error within its root stack, across deployments with different values. */
+export function toErrorKey({ stackName, code, logicalId, where }: Finding): string {
+  return `${omitSuffixes(stackName)} ${code} ${logicalId} ${toValuePath(where?.path ?? [])}`;
+}
+
+/** Identifies an error together with one of its inputs. */
+export function toDependenceKey(error: Finding, { stackName, input }: TracedInput): string {
+  return `${toErrorKey(error)} ${omitSuffixes(stackName)} ${input}`;
+}
+
+/** Removes the random parts from the name of a nested stack. */
+export function omitSuffixes(stackName: string): string {
+  return stackName.replace(/-[A-Za-z0-9]{12}(?=-|$)/g, '');
 }
 
 function isSameInput(a: TracedInput, b: TracedInput): boolean {

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { formatActorAssumption } from '../../aws/actors/index.ts';
 import { listAvailabilityZones } from '../../aws/ec2/index.ts';
 import { getParameter, isAssumedParameter } from '../../aws/ssm/index.ts';
@@ -22,6 +23,7 @@ import {
 } from '../../input/language/index.ts';
 import { findDeployedActor, listAllStacks, type World } from '../../runtime/world/index.ts';
 import { readIncludedFile, type TemplateFiles } from '../targets/included-files.ts';
+import { readNestedCandidates } from '../targets/nested-template.ts';
 import {
   createPendingOutputs,
   getPendingOutputs,
@@ -111,6 +113,8 @@ export function createLookups(
       return facts === undefined ? [] : findPropertySchemas(facts, path);
     },
     includedFile: (location) => readIncludedFile(location, files),
+    listNestedTemplates: (url, parent, isOwn) =>
+      readNestedCandidates(url, parent, isOwn ? files : { ...files, folder: dirname(parent) }),
   };
 }
 

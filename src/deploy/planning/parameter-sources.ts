@@ -1,4 +1,4 @@
-import { getOwnMember } from '../../base/common/index.ts';
+import { getOwnMember, type Origin } from '../../base/common/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
@@ -35,18 +35,24 @@ export function applyParameterSources(target: LinkedTarget, worlds: readonly Wor
       return parts.includes(undefined) ? [] : [[name, parts.join(',')] as const];
     }),
   );
-  const origins = values.map(([name]) => {
-    const { stack, output, isGuess } = target.parameterSources?.[name] ?? {};
-    const origin = isGuess
-      ? { kind: 'assumed', input: 'link', name: stack }
-      : { kind: 'given', input: 'output', name: `${stack}.${output}` };
-    return [`parameter ${name}`, origin];
-  });
+  const origins = Object.entries(target.parameterSources)
+    .filter(([name]) => values.some(([known]) => known === name))
+    .map(([name, source]) => [`parameter ${name}`, toSourceOrigin(source)]);
   return {
     ...target,
     parameters: { ...target.parameters, ...Object.fromEntries(values) },
     origins: { ...target.origins, ...Object.fromEntries(origins) },
   };
+}
+
+export function toSourceOrigin({
+  stack,
+  output,
+  isGuess,
+}: NonNullable<LinkedTarget['parameterSources']>[string]): Origin {
+  return isGuess
+    ? { kind: 'assumed', input: 'link', name: stack }
+    : { kind: 'given', input: 'output', name: `${stack}.${output}` };
 }
 
 export function isListedDependency({ dependsOn = [] }: LinkedTarget, other: StackTarget): boolean {

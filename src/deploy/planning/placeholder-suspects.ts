@@ -1,4 +1,4 @@
-import type { LogicalId } from '../../base/common/index.ts';
+import { isGuess, type LogicalId } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import {
   type PlaceholderChoice,
@@ -6,46 +6,102 @@ import {
   type TracedInput,
   traceValue,
 } from '../../input/language/index.ts';
-import { traceFinding } from '../origins/trace-finding.ts';
+import {
+  isRetainedConflict,
+  omitSuffixes,
+  toDependenceKey,
+  traceFinding,
+} from '../origins/trace-finding.ts';
+import { findRootName, type Survey } from './placeholder-survey.ts';
 
 /**
  * How close a choice is to an error: in a `value` that the error rests on or quotes, in a
  * `condition` that selects such a value, or in a `neighbor` of the failed resource.
  */
-export type Proximity = 'value' | 'condition' | 'neighbor';
+type Proximity = 'value' | 'condition' | 'neighbor';
 
 /** Shorter values, such as `80`, occur in messages by chance. */
 const QUOTED_LENGTH_MIN = 4;
 
-/**
- * Returns a function that says whether a choice can have caused an error. A trial with another value
- * decides, so a wrong suspicion costs only time.
- *
- * @param error - Its `stackName` is the key of its stack in `models`
- */
-export function createProximityTest(
-  error: Finding,
-  models: ReadonlyMap<string, StackModel>,
-): (choice: PlaceholderChoice, isOwnStack: boolean) => Proximity | undefined {
-  const { stackName, logicalId, where, title, evidence } = error;
-  const model = models.get(stackName);
-  const read = traceFinding(error, models);
-  const neighbors = listNeighbors([logicalId, where?.path[1]], model);
+const PROXIMITIES: readonly Proximity[] = ['value', 'condition', 'neighbor'];
+
+/** A choice that can have caused an error. */
+export interface Suspect {
+  readonly choice: PlaceholderChoice;
+  readonly error: Finding;
+  readonly proximity: Proximity;
+  /** The keys of the dependences that are disproved if the error occurs with each value. */
+  readonly decides: readonly string[];
+  /** The stack that has the choice, and its index. */
+  readonly survey: Survey;
+  readonly position: number;
+}
+
+/** Lists the closest first. A trial with another value decides, so a wrong suspicion costs only time. */
+export function listSuspects(
+  errors: readonly Finding[],
+  surveys: readonly Survey[],
+): readonly Suspect[] {
+  // Another name would only avoid the retained or replaced resource, which the real name will not.
+  const all = errors
+    .filter(
+      (error) =>
+        !isRetainedConflict(error) &&
+        error.cause?.detail?.outgoing === undefined &&
+        !isRejectedOption(error),
+    )
+    .flatMap((error) => findSuspects(error, surveys));
+  return PROXIMITIES.flatMap((level) => all.filter(({ proximity }) => proximity === level));
+}
+
+function findSuspects(error: Finding, surveys: readonly Survey[]): readonly Suspect[] {
+  const { logicalId, where, title, evidence } = error;
+  const targets = surveys.map(({ target }) => target);
+  const root = findRootName(error.stackName, targets);
+  const models = new Map(surveys.flatMap((survey) => [...survey.models]));
+  const stackName = findSurveyedName(
+    error,
+    surveys.find(({ target }) => target.stackName === root),
+  );
+  const read = traceFinding({ ...error, stackName }, models);
+  const hasOneGuess = read.filter(({ origin }) => isGuess(origin)).length === 1;
+  const neighbors = listNeighbors([logicalId, where?.path[1]], models.get(stackName));
   const near = [
     ...neighbors.flatMap((id) => traceValue(models, stackName, ['Resources', id])),
     ...traceValue(models, stackName, ['Absent']),
   ];
   const text = [title, ...evidence.map((item) => item.text)].join('\n');
-  return ({ input, value, isWritten }, isOwnStack) => {
-    const isChoice = (traced: TracedInput): boolean => traced.input === input;
-    const direct = read.find(isChoice);
-    const isQuoted = isOwnStack && value.length >= QUOTED_LENGTH_MIN && text.includes(value);
-    if (isQuoted || (direct && !direct.isCondition)) return 'value';
-    if (isWritten) return undefined;
-    if (direct) return 'condition';
-    // Without a resource, any condition can have caused the error.
-    return (isOwnStack && neighbors.length === 0) || near.some(isChoice) ? 'neighbor' : undefined;
-  };
+  return surveys.flatMap((survey, position) =>
+    survey.choices.flatMap((choice): Suspect | [] => {
+      const { input, value, isWritten, isClosed } = choice;
+      const isOwn = survey.target.stackName === root;
+      const isChoice = (one: TracedInput): boolean =>
+        one.input === input && findRootName(one.stackName, targets) === survey.target.stackName;
+      const direct = read.filter(isChoice);
+      const keys = direct.map((one) => toDependenceKey(error, one));
+      const suspect = { choice, error, survey, position };
+      const isQuoted = isOwn && value.length >= QUOTED_LENGTH_MIN && text.includes(value);
+      // Two values may have to change together.
+      if (isQuoted || direct.some(({ isCondition }) => !isCondition))
+        return { ...suspect, proximity: 'value', decides: isClosed && hasOneGuess ? keys : [] };
+      if (isWritten) return [];
+      if (direct.length > 0) return { ...suspect, proximity: 'condition', decides: keys };
+      // Without a resource, any condition can have caused the error.
+      const isNear = (isOwn && neighbors.length === 0) || near.some(isChoice);
+      return isNear ? { ...suspect, proximity: 'neighbor', decides: [] } : [];
+    }),
+  );
+}
+
+/** A nested stack has a provisional name until it is deployed. */
+function findSurveyedName({ stackName, restsOn }: Finding, root: Survey | undefined): string {
+  if (root === undefined || root.models.has(stackName) || restsOn !== undefined) return stackName;
+  const names = [...root.models.keys()];
+  return (
+    names.findLast((name) => omitSuffixes(name) === omitSuffixes(stackName)) ??
+    names.findLast((name) => stackName.startsWith(`${name}-`)) ??
+    stackName
+  );
 }
 
 /** The resources, those that use them, and the dependencies of both. */
@@ -63,6 +119,6 @@ function listNeighbors(ids: readonly unknown[], model: StackModel | undefined): 
 const OPTIONAL_PROPERTIES: readonly unknown[] = ['WorkingDirectory', 'StartCommand'];
 
 /** Whether a service rejected an optional property, which a generated value would only hide. */
-export function isRejectedOption({ where }: Finding): boolean {
+function isRejectedOption({ where }: Finding): boolean {
   return OPTIONAL_PROPERTIES.includes(where?.path.at(-1));
 }

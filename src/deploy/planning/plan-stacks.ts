@@ -12,6 +12,7 @@ import type { ResolvedDeploy } from '../requests/index.ts';
 import type { FunctionRunner } from '../seeding/run-functions.ts';
 import { parseAwsEndpoint } from '../targets/aws-endpoint.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { applyBaseOrigins } from '../workspace/base-parameters.ts';
 import { applyPreviousValues } from '../workspace/stored-parameters.ts';
 import type { Session, Transaction } from '../workspace/transaction.ts';
 import { checkRequest, listOutputNames } from './check-request.ts';
@@ -149,7 +150,8 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
   const files = { ...target.files, ...(substitutions && { substitutions }) };
   const existing = findStack(world.engine, target.place, target.stackName);
   const linked = applyParameterSources({ ...target, files }, context.tx.worlds);
-  return applyPreviousValues(linked, existing, scenario);
+  const resolved = applyPreviousValues(linked, existing, scenario);
+  return existing && world.base ? applyBaseOrigins(resolved, existing) : resolved;
 }
 
 export function toPlanArguments(context: DeployContext, target: StackTarget) {

@@ -23,8 +23,13 @@ import {
 /** For each stack, the indexes of the earlier stacks that it depends on. */
 export type StackOrder = readonly (readonly number[])[];
 
+export type OrderedStack = Pick<StackPlan, 'target' | 'compiled' | 'existing'>;
+
 /** Derives dependencies from the assembly, from imports, and from references to resources. */
-export function computeDeployOrder(planned: readonly StackPlan[], registry: Registry): StackOrder {
+export function computeDeployOrder(
+  planned: readonly OrderedStack[],
+  registry: Registry,
+): StackOrder {
   if (planned.length < 2) return planned.map(() => []);
   const facts = planned.map((plan) => collectPlannedLinks(plan, registry));
   return facts.map((links, index) =>
@@ -34,7 +39,7 @@ export function computeDeployOrder(planned: readonly StackPlan[], registry: Regi
 
 type PlannedLinks = ReturnType<typeof collectPlannedLinks>;
 
-function collectPlannedLinks({ target, compiled, existing }: StackPlan, registry: Registry) {
+function collectPlannedLinks({ target, compiled, existing }: OrderedStack, registry: Registry) {
   const { model } = compiled;
   const resources = Object.values(model.resources);
   const parameters = Object.values(model.parameters).filter(({ type }) =>

@@ -6,6 +6,7 @@ import {
   type JsonObject,
   reportInput,
   toObject,
+  UNKNOWN_PART,
   UserError,
 } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
@@ -18,7 +19,7 @@ import {
   listInventedValues,
   type ResourceModel,
 } from '../../input/language/index.ts';
-import { parseTemplate, type Template } from '../../input/template/index.ts';
+import { listNestedCandidates, parseTemplate, type Template } from '../../input/template/index.ts';
 import { readObjectText } from '../../runtime/loop/objects.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import type { TemplateFiles } from './included-files.ts';
@@ -93,6 +94,28 @@ export function assumeNestedTemplate(
 ): string | undefined {
   const match = files.invents && matchProjectTemplate(reference, files);
   return match?.kind === 'one' ? match.file : undefined;
+}
+
+/**
+ * Reads the files that a URL can mean before its parent is compiled.
+ *
+ * @throws UserError if one cannot be read
+ */
+export function readNestedCandidates(
+  url: string,
+  parent: string,
+  files: TemplateFiles,
+): readonly { readonly text: string; readonly file: string }[] {
+  if (files.readObject !== undefined) return [readS3Url(url, files)];
+  const path = url.replaceAll(UNKNOWN_PART, '/');
+  const isKnown = path === url || parseS3Url(url) !== undefined;
+  const named = isKnown ? findNestedTemplate(url, files) : undefined;
+  if (named !== undefined) return [readNestedFile(named, files)];
+  const own = resolve(parent);
+  const others = files.projectTemplates?.filter((file) => file !== own) ?? [];
+  return listNestedCandidates([unescapeUrl(path.replace(/[?#].*/, ''))], others, own).map((file) =>
+    readNestedFile(file, files),
+  );
 }
 
 function isSame(a: S3Location | undefined, b: S3Location | undefined): boolean {

@@ -57,6 +57,8 @@ export interface StackTarget {
   readonly parameters: { readonly [name: string]: string };
   /** Parameters that keep their previous values. */
   readonly retainedParameters?: readonly string[];
+  /** Parameters for which a real deployment may use a value that `check` could not read. */
+  readonly openParameters?: readonly string[];
   /** If set, only these parameters may keep their values, as with UsePreviousValue. */
   readonly previousParameters?: readonly string[];
   readonly tags: { readonly [key: string]: string };
@@ -96,7 +98,7 @@ export interface StackTarget {
   readonly invented?: readonly string[];
   /** Where the inputs come from, unless the options give them. */
   readonly origins?: Origins;
-  /** Errors that occur with every value of one placeholder, as keys from `toErrorKey`. */
+  /** Errors that occur with every value of one placeholder, as keys from `toDependenceKey`. */
   readonly independentErrors?: readonly string[];
   /** For a nested stack: the parent resource that supplies its parameters. */
   readonly parentResource?: ParentStackResource;

@@ -74,7 +74,7 @@ export function getPreviousValues(
   return Object.fromEntries(values);
 }
 
-function getDefault(declared: JsonObject, name: string): string | undefined {
+export function getDefault(declared: JsonObject, name: string): string | undefined {
   const declaration = declared[name];
   const defaultValue = isObject(declaration) ? declaration['Default'] : undefined;
   return defaultValue === undefined ? undefined : String(defaultValue);

@@ -1,6 +1,7 @@
 // Keeps an output that was linked only by its name from failing a project.
 
-import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
+import { isListedDependency, type LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
+import { findRootName } from '../../deploy/planning/placeholder-survey.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
 import type { Project, ProjectChoice } from '../../input/discovery/index.ts';
 import { type GroupDeployer, runGroup } from './run-group.ts';
@@ -16,52 +17,149 @@ export function omitGuessedLinks(
   { stacks, app }: StackGroup,
   project: Project,
 ): readonly LinkedTarget[] {
-  if (app !== undefined) return stacks;
+  return app === undefined ? omitLinks(stacks, project, () => true) : stacks;
+}
+
+/** @param isOmitted - Selects guessed links by the names of their two stacks */
+function omitLinks(
+  stacks: readonly LinkedTarget[],
+  project: Project,
+  isOmitted: (user: string, provider: string) => boolean,
+): readonly LinkedTarget[] {
   const optional = listOptional(project);
-  return stacks
-    .filter(({ stackName }) => !optional.includes(stackName))
-    .map(({ dependsOn = [], parameterSources = {}, ...stack }) => {
-      const sources = Object.entries(parameterSources).filter(([, { isGuess }]) => !isGuess);
-      return {
-        ...stack,
-        dependsOn: dependsOn.filter((name) => !optional.includes(name)),
-        ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
-      };
-    });
+  const unlinked = stacks.map(({ dependsOn = [], parameterSources = {}, ...stack }) => {
+    const sources = Object.entries(parameterSources).filter(
+      ([, source]) => !source.isGuess || !isOmitted(stack.stackName, source.stack),
+    );
+    return {
+      ...stack,
+      dependsOn: dependsOn.filter(
+        (name) => !optional.includes(name) || !isOmitted(stack.stackName, name),
+      ),
+      ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
+    };
+  });
+  return addDependencies(
+    unlinked.filter(({ stackName }) => !optional.includes(stackName)),
+    unlinked,
+  );
+}
+
+/** Keeps the order of `all`. */
+function addDependencies(
+  stacks: readonly LinkedTarget[],
+  all: readonly LinkedTarget[],
+): readonly LinkedTarget[] {
+  const needed = new Set(stacks);
+  for (const stack of needed)
+    for (const other of all) if (isListedDependency(stack, other)) needed.add(other);
+  return all.filter((stack) => needed.has(stack));
+}
+
+interface GroupRun {
+  readonly stacks: readonly LinkedTarget[];
+  readonly outcomes: readonly Outcome[];
+  readonly choices: readonly ProjectChoice[];
 }
 
 /**
- * Runs a group. It runs again with placeholders for its guessed links if a stack that only they
- * need is not stable, or if it has an error that may come from them. The problem is then listed.
+ * Runs a group. Placeholders replace the guessed links to a stack that only they need and that is
+ * not stable, and those of a stack that has fewer errors without them. The problem is then listed.
  */
 export async function runWithGuesses(
-  group: StackGroup,
+  { stacks }: StackGroup,
   deploy: GroupDeployer,
   project: Project,
-): Promise<{ outcomes: readonly Outcome[]; choices: readonly ProjectChoice[] }> {
-  const outcomes = await runGroup(group.stacks, deploy);
-  const hasGuess = ({ parameterSources = {} }: LinkedTarget) =>
-    Object.values(parameterSources).some(({ isGuess }) => isGuess);
-  if (!group.stacks.some(hasGuess) || outcomes.some(({ interrupted }) => interrupted))
-    return { outcomes, choices: [] };
-  const results = outcomes.map(({ result }) => result);
-  const listProblems = (stacks: readonly LinkedTarget[], effect: string) =>
-    stacks.flatMap(({ stackName }): ProjectChoice | [] => {
-      const problem = describeProblem(results, stackName);
-      const subject = project.stacks.find(({ name }) => name === stackName)?.template ?? stackName;
-      const reason = `${effect}; ${problem}`;
-      return problem ? { kind: 'dependency', subject, chosen: null, reason } : [];
-    });
-  const broken = listProblems(
-    group.stacks.filter(({ stackName }) => listOptional(project).includes(stackName)),
-    'placeholders replace the outputs that were linked by name',
-  );
-  const hasError = (all: readonly Outcome[]) =>
-    all.some(({ result }) => result.diagnosis.some(({ severity }) => severity === 'error'));
-  if (broken.length === 0 && !hasError(outcomes)) return { outcomes, choices: [] };
-  const plain = await runGroup(omitGuessedLinks(group, project), deploy);
-  if (broken.length > 0) return { outcomes: plain, choices: broken };
-  if (hasError(plain)) return { outcomes, choices: [] };
+): Promise<Omit<GroupRun, 'stacks'>> {
+  let run: GroupRun = { stacks, outcomes: await runGroup(stacks, deploy), choices: [] };
+  for (const step of [omitBrokenProviders, omitHarmfulLinks]) {
+    if (run.stacks.some(hasGuess) && !isInterrupted(run.outcomes))
+      run = await step(run, deploy, project);
+  }
+  return run;
+}
+
+async function omitBrokenProviders(
+  run: GroupRun,
+  deploy: GroupDeployer,
+  project: Project,
+): Promise<GroupRun> {
+  const describe = (name: string) =>
+    listProblems(run, name, project, 'placeholders replace the outputs that were linked by name');
+  const broken = listOptional(project).filter((name) => describe(name).length > 0);
+  if (broken.length === 0) return run;
+  const stacks = omitLinks(run.stacks, project, (_, provider) => broken.includes(provider));
+  return { stacks, outcomes: await runGroup(stacks, deploy), choices: broken.flatMap(describe) };
+}
+
+async function omitHarmfulLinks(
+  run: GroupRun,
+  deploy: GroupDeployer,
+  project: Project,
+): Promise<GroupRun> {
+  const optional = listOptional(project);
+  // A stack can pass a linked value on to another.
+  const listUsers = (failed: readonly LinkedTarget[]): readonly string[] =>
+    addDependencies(failed, run.stacks)
+      .filter(hasGuess)
+      .map(({ stackName }) => stackName)
+      .filter((name) => !optional.includes(name));
+  const runWithout = async (users: readonly string[]): Promise<GroupRun> => {
+    const stacks = omitLinks(run.stacks, project, (user) => users.includes(user));
+    return { ...run, stacks, outcomes: await runGroup(stacks, deploy) };
+  };
+  const failed = run.stacks.filter((stack) => listErrors(run, stack).length > 0);
+  const suspects = listUsers(failed);
+  if (suspects.length === 0) return run;
+  const trial = await runWithout(suspects);
+  if (isInterrupted(trial.outcomes)) return trial;
+  const improved = failed.filter((stack) => {
+    const [before, after] = [listErrors(run, stack), listErrors(trial, stack)];
+    return after.length < before.length && after.every((error) => before.includes(error));
+  });
+  const users = listUsers(improved);
+  if (users.length === 0) return run;
   const effect = 'placeholders replace the outputs that were linked to it by name. With those';
-  return { outcomes: plain, choices: listProblems(group.stacks.filter(hasGuess), effect) };
+  return {
+    ...(users.length === suspects.length ? trial : await runWithout(users)),
+    choices: [
+      ...run.choices,
+      ...improved.flatMap(({ stackName }) => listProblems(run, stackName, project, effect)),
+    ],
+  };
+}
+
+function hasGuess({ parameterSources = {} }: LinkedTarget): boolean {
+  return Object.values(parameterSources).some(({ isGuess }) => isGuess);
+}
+
+function isInterrupted(outcomes: readonly Outcome[]): boolean {
+  return outcomes.some(({ interrupted }) => interrupted);
+}
+
+/** Identifies the errors of a stack and its nested stacks. */
+function listErrors({ stacks, outcomes }: GroupRun, root: LinkedTarget): readonly string[] {
+  return outcomes
+    .flatMap(({ result }) => result.diagnosis)
+    .filter(
+      ({ severity, stackName }) =>
+        severity === 'error' && findRootName(stackName, stacks) === root.stackName,
+    )
+    .map(({ code, logicalId }) => `${code} ${logicalId}`);
+}
+
+function listProblems(
+  { outcomes }: GroupRun,
+  stackName: string,
+  { stacks }: Project,
+  effect: string,
+): readonly ProjectChoice[] {
+  const problem = describeProblem(
+    outcomes.map(({ result }) => result),
+    stackName,
+  );
+  const subject = stacks.find(({ name }) => name === stackName)?.template ?? stackName;
+  return problem
+    ? [{ kind: 'dependency', subject, chosen: null, reason: `${effect}; ${problem}` }]
+    : [];
 }

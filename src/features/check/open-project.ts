@@ -111,6 +111,9 @@ function openTemplate(
     return {
       ...addOrigins(opened, origins),
       annotations: describeOmissions(stack, opened),
+      openParameters: Object.keys(getDeclarations(opened)).filter(
+        (key) => !stack.keptParameters?.includes(key),
+      ),
       projectExports: project.exports ?? [],
       dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
       ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),

@@ -1,10 +1,12 @@
 import { receiveAbort } from '../../base/host/index.ts';
+import { findStack } from '../../cloudformation/engine/index.ts';
 import { lintPlannedStack } from '../../deploy/planning/check-request.ts';
 import {
+  applyChoices,
   type PlaceholderAttempt,
-  searchPlaceholders,
-  surveyPlaceholders,
-} from '../../deploy/planning/placeholder-search.ts';
+} from '../../deploy/planning/placeholder-retries.ts';
+import { searchPlaceholders } from '../../deploy/planning/placeholder-search.ts';
+import { createSurveyor } from '../../deploy/planning/placeholder-survey.ts';
 import {
   type DeployContext,
   getSession,
@@ -13,6 +15,7 @@ import {
 } from '../../deploy/planning/plan-stacks.ts';
 import { type PredictedRun, predictDeploy } from '../../deploy/prediction/predict.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
+import { forkTransaction, type Transaction } from '../../deploy/workspace/transaction.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 
 type Plan = ReturnType<typeof planAll>;
@@ -29,15 +32,16 @@ interface PlannedAttempt extends PlaceholderAttempt {
  */
 export async function planWithPlaceholders(
   context: DeployContext,
-  initial: readonly StackTarget[],
+  requested: readonly StackTarget[],
   planStacks: (targets: readonly StackTarget[]) => Plan,
 ): Promise<PlannedAttempt> {
   const { invent, predict, execute, runFunctions } = context.request;
-  const survey = (target: StackTarget) => surveyPlaceholders(...toPlanArguments(context, target));
+  const survey = createSurveyor((target) => toPlanArguments(context, target));
+  const initial = requested.map((target) => inheritChoices(context, target));
   const needsPrediction = predict && execute && !runFunctions;
   const plan = planStacks(initial);
   await receiveAbort();
-  if (!invent || (!needsPrediction && initial.every((one) => survey(one).choices.length === 0)))
+  if (!invent || (!needsPrediction && survey(initial).every(({ choices }) => choices.length === 0)))
     return { targets: initial, plan, findings: [] };
   // A copy of a stack that has containers cannot run before they have been observed.
   const hasContainers = initial.some((target) => isRealTime(getSession(context, target).world));
@@ -47,9 +51,26 @@ export async function planWithPlaceholders(
     if (hasContainers) return { targets, plan, findings: plan.all.flatMap(lintPlannedStack) };
     const request = { ...context.request, runFunctions: false };
     const trial = { ...context, request, inspectsOnlyFailures: true };
-    const prediction = await predictDeploy(trial, context.tx, targets, 'aws', plan.all);
+    const tx = needsPrediction ? context.tx : omitWaivers(context.tx);
+    const prediction = await predictDeploy(trial, tx, targets, 'aws', plan.all);
     return { targets, plan, findings: prediction.findings, ...(needsPrediction && { prediction }) };
   };
   const run = (targets: readonly StackTarget[]) => judge(targets, planStacks(targets));
   return searchPlaceholders(await judge(initial, plan), { survey, run });
+}
+
+/** An update starts with the placeholders of its base, because others would be a change. */
+function inheritChoices(context: DeployContext, target: StackTarget): StackTarget {
+  const { base, engine, settings } = getSession(context, target).world;
+  const stack = base && findStack(engine, target.place, target.stackName);
+  const choices = stack && settings[stack.stackId]?.substitutions?.choices;
+  return choices ? applyChoices(target, choices) : target;
+}
+
+/** A base is deployed despite its faults, which would hide that a placeholder does not work. */
+function omitWaivers(tx: Transaction): Transaction {
+  if (!tx.worlds.some(({ base }) => base?.isDeploying)) return tx;
+  const fork = forkTransaction(tx);
+  for (const world of fork.worlds) delete world.base;
+  return fork;
 }

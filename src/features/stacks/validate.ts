@@ -34,10 +34,8 @@ import {
   type OutputNames,
   type PendingOutputs,
 } from '../../deploy/planning/pending-outputs.ts';
-import {
-  searchPlaceholders,
-  surveyPlaceholders,
-} from '../../deploy/planning/placeholder-search.ts';
+import { searchPlaceholders } from '../../deploy/planning/placeholder-search.ts';
+import { createSurveyor } from '../../deploy/planning/placeholder-survey.ts';
 import {
   DEFAULTS,
   type Outcome,
@@ -129,7 +127,7 @@ async function validateAll(
     return { targets: stacks, all, findings: all.flatMap(({ findings }) => findings) };
   };
   const { world, registry, invent } = context;
-  const survey = (target: StackTarget) => surveyPlaceholders(world, registry, target, context);
+  const survey = createSurveyor((target) => [world, registry, target, context]);
   const first = await run(targets);
   const { all, targets: chosen } = invent
     ? await searchPlaceholders(first, { survey, run })

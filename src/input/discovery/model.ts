@@ -95,6 +95,8 @@ export interface ProjectStack {
   readonly omitted?: { readonly file: string; readonly parameters: readonly string[] };
   /** The parameters whose unknown values, which a command passes, switch a service on. */
   readonly enabling?: readonly string[];
+  /** The parameters that its deploy command certainly leaves as they are. */
+  readonly keptParameters?: readonly string[];
   /** Set if only a guessed link needs it. */
   readonly isOptional?: true;
   /** These override the file. */
@@ -140,6 +142,8 @@ export interface StackDeployment {
   readonly enabling: readonly string[];
   /** Whether it passes parameters whose names cannot be read. */
   readonly hasUnreadValues: boolean;
+  /** The parameters that certainly keep their values in an update. */
+  readonly kept: readonly string[];
 }
 
 export interface PassedOutputs {

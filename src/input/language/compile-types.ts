@@ -106,6 +106,16 @@ export interface TemplateLookups {
   findPropertySchemas(typeName: string, path: Path): readonly JsonObject[];
   /** Reads an AWS::Include location: `s3://bucket/key`, or a path relative to the template. */
   includedFile(location: string): IncludedFile;
+  /**
+   * Reads the files that a TemplateURL can mean. The URL can have unknown parts.
+   *
+   * @param isOwn - Whether `parent` is the file that is compiled, as opposed to a nested one
+   */
+  listNestedTemplates?(
+    url: string,
+    parent: string,
+    isOwn: boolean,
+  ): readonly { readonly text: string; readonly file: string }[];
 }
 
 /** A file, or the reason it is unavailable. `unknown` means that it may exist. */

@@ -89,6 +89,8 @@ export function createPartialEvaluator(
         return Array.isArray(second)
           ? join(second.map(evaluate), evaluate(first).text)
           : toUnknownText();
+      case 'Fn::Select':
+        return evaluate(Array.isArray(second) ? second[Number(evaluateDeciding(first))] : null);
       case 'Fn::FindInMap': {
         const keys = [first, second, third].map(evaluateDeciding);
         const found = keys.reduce<Value>((map, key) => getOwnMember(map, key), body['Mappings']);

@@ -7,7 +7,8 @@ import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
 import type { StackReport } from '../../documents/result-document.ts';
-import { toErrorKey, traceFinding } from '../../origins/trace-finding.ts';
+import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
+import { findRootName } from '../../planning/placeholder-survey.ts';
 import type { StackTarget } from '../../targets/targets.ts';
 
 /** Sets `restsOn` for each finding that depends on an input. */
@@ -18,7 +19,6 @@ export function addFindingOrigins(
 ): readonly StackReport[] {
   if (reports.every(({ findings }) => findings.length === 0)) return reports;
   const requested = reports.flatMap(listRequestedModels);
-  const independent = new Set(targets.flatMap(({ independentErrors = [] }) => independentErrors));
   const running = listAllStacks(worlds.filter(isRealTime)).map(({ stackName }) => stackName);
   return reports.map((report) => {
     const { stackName } = report.result;
@@ -30,10 +30,14 @@ export function addFindingOrigins(
       ...listRequestedModels(report),
     ]);
     const target = targets.find((one) => one.stackName === stackName);
+    const root = findRootName(stackName, targets);
+    const independent = targets.flatMap(
+      (one) => (one.stackName === root && one.independentErrors) || [],
+    );
     const findings = report.findings.map((finding): Finding => {
       const hasRun = running.includes(stackName) || finding.code === 'IMAGE-BUILD-FAILED';
       const restsOn = traceFinding(finding, models, { ...target, hasRun, placeholderImages })
-        .filter((input) => !independent.has(toErrorKey(finding, input)))
+        .filter((input) => !independent.includes(toDependenceKey(finding, input)))
         .flatMap((input) => toOrigin(input, finding) ?? []);
       const { restsOn: _traced, ...rest } = finding;
       return restsOn.length === 0 ? rest : { ...rest, restsOn };

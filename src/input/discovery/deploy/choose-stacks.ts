@@ -138,6 +138,7 @@ function addDeployment(
       ...fields,
       ...(guesses.length > 0 && { origins: [...(fields.origins ?? []), ...guesses] }),
       ...(enabling.length > 0 && { enabling }),
+      ...(deployment.kept.length > 0 && { keptParameters: deployment.kept }),
     },
   };
 }

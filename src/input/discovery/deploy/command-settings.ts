@@ -67,6 +67,8 @@ function toSettings(
   const { step, named, passed, texts, score } = state;
   const { command, region, configEnv } = step;
   const isOpenEnded = step.isOpenEnded || named.isIncomplete;
+  // The other operations give an omitted parameter its default.
+  const keepsOmitted = !isOpenEnded && command.words.includes('deploy');
   const switches = listSwitches(body, texts);
   const outputs: Record<string, PassedOutputs> = {};
   const computed: string[] = [];
@@ -103,6 +105,9 @@ function toSettings(
       outputs,
       computed,
       hasUnreadValues: step.hasUnreadValues,
+      kept: Object.keys(toObject(body['Parameters'])).filter(
+        (key) => step.values.get(key) === null || (keepsOmitted && !passed.has(key)),
+      ),
       enabling: switches.filter((one) => computed.includes(one)),
     },
     configEnv,

@@ -23,11 +23,16 @@ export interface FittingValues {
   readonly nameLength?: number;
 }
 
-/** Finds values for a placeholder that agree with the properties that use it. */
+/**
+ * Finds values for a placeholder that agree with the properties that use it.
+ *
+ * @param seed - Keeps the IDs of two values apart if a nested template gives them the same name
+ */
 export function findFittingValues(
   name: string,
   paths: readonly Path[],
   { template, inputs, lookups }: FittingContext,
+  seed: string,
 ): FittingValues {
   const uses = paths.flatMap((path) => toPropertyUse(template, path) ?? []);
   const arnKinds = uses.flatMap((use) => findArnKind(use, name) ?? []);
@@ -45,9 +50,9 @@ export function findFittingValues(
     required: [
       ...independent.flatMap((use) => listCounterparts(use, template)),
       ...uses.flatMap((use) => [...listImageParts(use, name), ...listTaskSizes(use, template)]),
-      ...arnKinds.map((kind) => createFakeArn([kind], name, inputs)),
-      ...uses.flatMap((use) => listPropertyValues(use, name, { template, inputs, lookups })),
-      ...(isPartOfNumber ? ['1'] : []),
+      ...arnKinds.map((kind) => createFakeArn([kind], seed, inputs)),
+      ...uses.flatMap((use) => listPropertyValues(use, seed, { template, inputs, lookups })),
+      ...(isPartOfNumber || uses.some((use) => isRevision(use, name)) ? ['1'] : []),
     ],
     typed: uses.flatMap(({ joined }, index) => (joined ? [] : (typed[index] ?? []))),
     allowed: uses
@@ -57,8 +62,24 @@ export function findFittingValues(
 }
 
 /** Returns a registry, a repository, a tag or a digest, if the position calls for one. */
-function listImageParts({ type, property, joined }: PropertyUse, name: string): readonly string[] {
-  if (joined === undefined || !isImageProperty(type, property)) return [];
+function listImageParts(use: PropertyUse, name: string): readonly string[] {
+  if (!isImageProperty(use.type, use.property)) return [];
+  const [before = '', after] = splitAtPlaceholder(use, name);
+  if (after === undefined) return [];
+  const isPart = before === '' ? /^[/:@]/.test(after) : /[:@]$/.test(before) && after === '';
+  return isPart ? [generateImagePart(before, after, name)] : [];
+}
+
+/** Whether the placeholder is the number in `family:revision`. */
+function isRevision(use: PropertyUse, name: string): boolean {
+  if (!/^TaskDefinition(Arn)?$/.test(String(use.property.at(-1)))) return false;
+  const [before = '', after] = splitAtPlaceholder(use, name);
+  return before.endsWith(':') && after === '';
+}
+
+/** Returns the texts around a placeholder in a joined string. */
+function splitAtPlaceholder({ joined }: PropertyUse, name: string): readonly string[] {
+  if (joined === undefined) return [];
   const [first, items] = [joined.argument].flat();
   const toText = (item: JsonValue) => {
     if (typeof item === 'string') return item;
@@ -70,10 +91,7 @@ function listImageParts({ type, property, joined }: PropertyUse, name: string): 
       : String(first)
           .replaceAll(`\${${name}}`, GAP)
           .replace(/\$\{[^}]*\}/g, 'x');
-  const [before = '', after] = text.split(GAP);
-  if (after === undefined) return [];
-  const isPart = before === '' ? /^[/:@]/.test(after) : /[:@]$/.test(before) && after === '';
-  return isPart ? [generateImagePart(before, after, name)] : [];
+  return text.split(GAP);
 }
 
 /** Returns the half of a Fargate task size that goes with the other half, if that is known. */

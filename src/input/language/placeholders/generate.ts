@@ -15,9 +15,9 @@ import type { ParameterUses } from '../parameters/references.ts';
 import { listComparedValues, listUsageAlternatives } from './alternatives.ts';
 import { generateCandidates } from './candidates.ts';
 import { chooseValue } from './choices.ts';
-import { type FittingValues, findFittingValues } from './fitting.ts';
+import { collectDemands, type Demands } from './demands.ts';
+import type { FittingValues } from './fitting.ts';
 import { toShortSlug } from './ids.ts';
-import { findNestedParameter } from './nested-parameters.ts';
 import { generatePatternSample } from './pattern-sample.ts';
 import { fitName } from './property-values.ts';
 import { hasSelectedParts, listSelectableValues } from './selections.ts';
@@ -97,8 +97,11 @@ function listAlternatives(
   context: PlaceholderContext,
 ): readonly string[] {
   const { template } = context;
-  const usages = paths.map((at) => inferUsage(template, name, at));
-  const fitting = findFittingValues(name, paths, context);
+  const { all, usages, fitting, allowedValues, isValid } = collectDemands(
+    { template, name, paths },
+    context,
+  );
+  if (allowedValues !== undefined) return allowedValues;
   const unfitted = { required: [], typed: [], allowed: [] };
   const request = { type: 'String', fitting: unfitted, isList: false, seed: name };
   const byUse = [...usages, mergeUsages(name, [])].map((usage) =>
@@ -107,17 +110,13 @@ function listAlternatives(
   const slug = toShortSlug(name);
   const keys = usages.flatMap((usage) => usage.keys);
   if (keys.length > 0) return keys;
-  const nested = paths.flatMap((at) => findNestedParameter(at, template, context.lookups) ?? []);
   const specific = [
-    ...nested.flatMap(
-      ({ declaration, ...child }) =>
-        declaration.allowedValues ?? generateParameterValue(declaration, { ...context, ...child }),
-    ),
+    ...all.slice(1).flatMap((one) => listComparedValues(one.template, one.name)),
     ...fitting.required,
     ...fitting.allowed,
-    ...listUsageAlternatives(template, name, usages),
+    ...all.flatMap((one) => listUsageAlternatives(one.template, one.name, usages)),
     ...byUse.filter((value) => value !== slug),
-  ];
+  ].filter(isValid);
   // A name may be too long, or the same as another one.
   return specific.length > 0 ? specific : [`${slug.replaceAll('-', '').slice(0, 5)}2`];
 }
@@ -243,13 +242,12 @@ export function createCrossStackPlaceholder(
 /** Generates a value that has no constraints of its own. */
 function generateForUse(name: string, seed: string, at: Path, context: PlaceholderContext): string {
   const { template } = context;
-  const selections = [at, ...listRepeatedCalls(template, at)].flatMap(
+  const selections = listRepeatedCalls(template, at).flatMap(
     (path) => inferUsage(template, name, path).selections,
   );
-  const usage = { ...inferUsage(template, name, at), selections };
-  const fitting = findFittingValues(name, [at], context);
-  const isValid = () => true;
-  return generateValue({ type: 'String', usage, fitting, isList: false, seed, isValid }, context);
+  const demands = collectDemands({ template, name, paths: [at] }, context);
+  const usages = [...demands.usages, { ...mergeUsages(name, []), selections }];
+  return generateForDemands(name, seed, { ...demands, usages }, context);
 }
 
 function generateForDeclaration(
@@ -257,23 +255,28 @@ function generateForDeclaration(
   seed: string,
   context: ParameterContext,
 ): string {
-  const { name, kind, allowedValues } = declaration;
-  const uses = (context.uses.get(name) ?? []).map((at) => flattenPath(at));
-  const fitting = findFittingValues(name, uses, context);
+  const { name } = declaration;
+  const paths = (context.uses.get(name) ?? []).map((at) => flattenPath(at));
+  const demands = collectDemands({ template: context.template, name, paths, declaration }, context);
+  return generateForDemands(name, seed, demands, context);
+}
+
+function generateForDemands(
+  name: string,
+  seed: string,
+  { declarations, usages, fitting, allowedValues, isValid }: Demands,
+  context: PlaceholderContext,
+): string {
   if (allowedValues?.[0] !== undefined) {
     return fitting.required.find((value) => allowedValues.includes(value)) ?? allowedValues[0];
   }
-  const usage = mergeUsages(
-    name,
-    uses.map((at) => inferUsage(context.template, name, at)),
-  );
-  const isValid = (value: string) => findConstraintViolation(value, declaration) === undefined;
+  const type =
+    declarations.map(({ kind }) => kind.element).find((one) => one !== 'String') ?? 'String';
+  const isList = declarations.some(({ kind }) => kind.list);
   const derive = (candidates: readonly string[]) =>
-    deriveFromConstraints(candidates, declaration, isValid);
-  return generateValue(
-    { type: kind.element, usage, fitting, isList: kind.list, seed, isValid, derive },
-    context,
-  );
+    declarations.flatMap((one) => deriveFromConstraints(candidates, one, isValid) ?? [])[0];
+  const usage = mergeUsages(name, usages);
+  return generateValue({ type, usage, fitting, isList, seed, isValid, derive }, context);
 }
 
 interface ValueRequest {
