@@ -4,7 +4,9 @@ import type { Timing } from '../../src/aws/ecs/index.ts';
 import { toEnvironmentKey } from '../../src/base/common/index.ts';
 import type { OnFailure } from '../../src/cloudformation/engine/index.ts';
 import { openRegistry } from '../../src/cloudformation/schemas/index.ts';
+import { findStackProblems } from '../../src/deploy/checks/next-tasks/running-services.ts';
 import { createRunner } from '../../src/deploy/execution/run-operation.ts';
+import { tryTasks } from '../../src/deploy/execution/try-tasks.ts';
 import type { OperationOutcome } from '../../src/deploy/outcomes/stack-outcome.ts';
 import { planDeploy } from '../../src/deploy/planning/plan-deploy.ts';
 import type { FunctionFiles } from '../../src/deploy/seeding/run-functions.ts';
@@ -13,7 +15,7 @@ import type { Session, Transaction } from '../../src/deploy/workspace/transactio
 import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
 import { parseScenario, type Scenario } from '../../src/input/scenario/index.ts';
 import { parseTemplate } from '../../src/input/template/index.ts';
-import { BACKENDS } from '../../src/runtime/backends/backends.ts';
+import { BACKENDS, isRealTime } from '../../src/runtime/backends/backends.ts';
 import { createWorld, type World } from '../../src/runtime/world/index.ts';
 import { ROOT } from './root.ts';
 
@@ -136,7 +138,10 @@ export async function deployText(
   try {
     const type = existing === undefined ? 'CREATE' : 'UPDATE';
     const plan = { ...request, type, settings, assumptions, changes } as const;
-    return await runner.run(session, { type: 'deploy', plan }, seed);
+    const ended = await runner.run(session, { type: 'deploy', plan }, seed);
+    if (ended.result.verdict !== 'stable' || isRealTime(session.world)) return ended;
+    const warnings = await findStackProblems(session.world, ended.stack, { tryTasks });
+    return { ...ended, findings: [...warnings, ...ended.findings] };
   } finally {
     await runner.close();
   }

@@ -1,12 +1,13 @@
 /** Turns the record of an operation into findings with a cause, evidence and a location. Pure. */
 
 export { diagnoseConnectorRoute, diagnoseServiceConnection } from './apprunner/connections.ts';
-export { diagnoseRevertedUpdates } from './apprunner/diagnose.ts';
+export { diagnoseAppRunnerOperation, diagnoseRevertedUpdates } from './apprunner/diagnose.ts';
 export type { DiagnosisContext, UnfinishedResource } from './context.ts';
 export { diagnoseCacheRoute } from './ecs/cache-route.ts';
 export { mergeConnections } from './ecs/connections.ts';
 export { findExitedContainer } from './ecs/exited-container.ts';
 export { diagnoseLateFailures } from './ecs/late-exits.ts';
+export { diagnosePreconditions } from './ecs/preconditions.ts';
 export type { FailedServiceSnapshot, ResourceSnapshot } from './ecs/service-snapshot.ts';
 export { diagnoseSharedCause, hasSameCause } from './ecs/shared-connections.ts';
 export { suggestCycleFixes } from './fixes/dependency-cycle.ts';
@@ -22,9 +23,4 @@ export {
 } from './stack/local-problems.ts';
 export { diagnoseReplacementConflict } from './stack/name-conflict.ts';
 export { createNotSimulatedFinding, type UnsupportedResource } from './stack/not-simulated.ts';
-export {
-  diagnoseAssumedRoute,
-  diagnoseNextTask,
-  diagnosePostUpdateFailure,
-} from './stack/service-warnings.ts';
 export { createStackWaitFinding, formatMinute } from './stack/stack-waits.ts';

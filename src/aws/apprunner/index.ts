@@ -27,9 +27,19 @@ export { listAppRunnerLogStreams } from './log-streams.ts';
 export type { AppRunnerService, AppRunnerState } from './model.ts';
 export { checkUnused } from './references.ts';
 export { findMissingConnector, validateServiceRequest } from './request-rules.ts';
-export { addService, createService, deleteService, updateService } from './services.ts';
+export {
+  addService,
+  createService,
+  deleteService,
+  startDeployment,
+  updateService,
+} from './services.ts';
 export { listVariables, readHealthCheck, readImage, toServiceRequest } from './settings.ts';
-export { checkInstanceStart, findInstanceStartFailure } from './start-checks.ts';
+export {
+  checkInstanceStart,
+  findInstanceStartFailure,
+  requireTrustedRoles,
+} from './start-checks.ts';
 export { addStackTags } from './tags.ts';
 export { getAwsDeployMs } from './timing.ts';
 export { differsFromStack, toServiceView } from './views.ts';

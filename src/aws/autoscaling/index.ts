@@ -11,5 +11,11 @@ export { countExpectedSignals, SIGNAL_COMMANDS } from './signals.ts';
 export type { AutoScalingState } from './state.ts';
 export { createAutoScalingState } from './state.ts';
 export type { AutoScalingContext, FleetMetadata } from './step.ts';
-export { getAutoScalingDueMs, resolveGroupRegistration, stepAutoScaling } from './step.ts';
+export {
+  describeNextInstance,
+  getAutoScalingDueMs,
+  relaunchInstances,
+  resolveGroupRegistration,
+  stepAutoScaling,
+} from './step.ts';
 export { appendDecodedParts } from './user-data.ts';

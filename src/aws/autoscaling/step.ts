@@ -144,6 +144,26 @@ function syncFleet(
     launchInstances(context, existing, existing.size, true);
 }
 
+/** Returns text that differs if a group's next instance would register in another way, or not at all. */
+export function describeNextInstance(
+  { ecs, store }: AutoScalingContext,
+  { type, name, registration }: Fleet,
+): string {
+  if (type !== GROUP) return type;
+  if (registration.type !== 'joins') return registration.type;
+  const { cluster, instance, instanceProfile } = registration;
+  const connectivity = checkAgentConnectivity(ecs, store, name, registration);
+  return JSON.stringify([cluster, instance, instanceProfile, connectivity.type]);
+}
+
+/** Replaces all instances at once, unless it is unknown which cluster the new ones join. */
+export function relaunchInstances(context: AutoScalingContext, fleet: Fleet): void {
+  const { size, registration } = fleet;
+  if (registration.type === 'unknown') return;
+  resizeFleet(context, fleet, 0);
+  resizeFleet(context, fleet, size);
+}
+
 export function resolveGroupRegistration(
   store: ResourceStore,
   name: string,

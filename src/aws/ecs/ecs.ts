@@ -235,7 +235,7 @@ export function createEcs(context: EcsContext): Ecs {
       const obstacles = [
         ...checkHookPermissions(context, deployment),
         ...checkServicePreconditions(context, service, deployment),
-        ...findUnreachableTargets(context, service),
+        ...findUnreachableTargets(context, service, deployment),
         ...checkManagedScaling(context, service),
       ];
       const instances = (state.instances[service.cluster] ?? []).map(getInstanceCapacity);

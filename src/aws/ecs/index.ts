@@ -69,6 +69,7 @@ export type {
   Timing,
 } from './model.ts';
 export { listServicesWithInterfaceIn } from './network-interfaces.ts';
+export { replaceOneTask, validateNextDeployment } from './next-task.ts';
 export {
   LOCAL_RULES,
   PRESETS,

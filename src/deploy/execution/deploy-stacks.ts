@@ -7,6 +7,7 @@ import {
 } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { StackSettings } from '../../runtime/world/index.ts';
+import { changesImages, type EarlierWorld, trackEarlierWorld } from '../checks/next-tasks/reach.ts';
 import { describeRejection } from '../documents/rejection.ts';
 import {
   addConnectionLoss,
@@ -55,11 +56,15 @@ export async function deployStacks(
 ): Promise<readonly StackOutcome[]> {
   const order = computeDeployOrder(planned, getRegistry());
   const pending: PendingStack[] = [];
+  const earlier = trackEarlierWorld(context, targets);
   for (const [index, target] of targets.entries()) {
     const before = (order[index] ?? []).flatMap((at) => pending[at] ?? []);
     // Deploying a dependency can change the plan.
     const plan = before.length === 0 ? planned[index] : undefined;
-    pending.push({ target, done: deployAfter(context, target, before, plan, runner) });
+    pending.push({
+      target,
+      done: deployAfter({ ...context, earlier }, target, before, plan, runner),
+    });
   }
   const settled = await Promise.allSettled(pending.map(({ done }) => done));
   const finished = settled.flatMap((end) => {
@@ -69,7 +74,8 @@ export async function deployStacks(
     return [];
   });
   const isSkipped = context.inspectsOnlyFailures && finished.every(isStableEverywhere);
-  const done = isSkipped ? finished : await inspectStacks(finished, { ...context, tryTasks });
+  const inspection = { ...context, tryTasks, before: earlier.copy };
+  const done = isSkipped ? finished : await inspectStacks(finished, inspection);
   await followAll(context, done, runner);
   if (context.request.remove) context.beforeRemoval?.();
   const outcomes = context.request.remove ? await removeAll(context, done, runner) : done;
@@ -79,13 +85,17 @@ export async function deployStacks(
   return addConnectionLoss(outcomes, runner.lost, kind);
 }
 
+interface ChangeContext extends DeployContext {
+  readonly earlier: EarlierWorld;
+}
+
 interface PendingStack {
   readonly target: StackTarget;
   readonly done: Promise<StackOutcome | SkippedStack>;
 }
 
 async function deployAfter(
-  context: DeployContext,
+  context: ChangeContext,
   target: StackTarget,
   before: readonly PendingStack[],
   planned: StackPlan | undefined,
@@ -126,7 +136,7 @@ async function followAll(
 }
 
 async function deployOne(
-  context: DeployContext,
+  context: ChangeContext,
   target: StackTarget,
   planned: StackPlan | undefined,
   runner: OperationRunner,
@@ -135,11 +145,9 @@ async function deployOne(
   const session = getSession(context, target);
   try {
     const plan = planned ?? planTarget(context, target);
-    const isUntried = isScenarioUntried(
-      plan,
-      settings.scenario,
-      session.world.settings[plan.stackId],
-    );
+    const stored = session.world.settings[plan.stackId];
+    if (plan.step !== 'nothing' || changesImages(stored, settings)) context.earlier.keep();
+    const isUntried = isScenarioUntried(plan, settings.scenario, stored);
     const marked: StackSettings = isUntried ? { ...settings, isScenarioUntried: true } : settings;
     const done = await executePlan(context, session, marked, plan, runner);
     applyProtection(getLiveStack(done), plan.protection ?? readProtection(context.request));

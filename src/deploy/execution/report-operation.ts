@@ -14,8 +14,6 @@ import {
   splitNestedRecords,
 } from '../outcomes/stack-results.ts';
 import type { Session } from '../workspace/transaction.ts';
-import type { ControllerConfig } from './controllers.ts';
-import { findPostDeploymentProblems } from './post-deployment.ts';
 
 interface EndedOperation {
   readonly stack: Stack;
@@ -30,11 +28,10 @@ interface EndedOperation {
 }
 
 /** Adds the operation's records to the session, and diagnoses it. */
-export async function reportOperation(
+export function reportOperation(
   session: Session,
-  config: ControllerConfig,
   { stack, model, changes, lost, blocks = [], cost }: EndedOperation,
-): Promise<OperationOutcome> {
+): OperationOutcome {
   const { world } = session;
   const operation =
     stack.operation ?? assertDefined(stack.operations.at(-1), 'the stack has a finished operation');
@@ -55,9 +52,6 @@ export async function reportOperation(
   });
   const [first, ...nested] = outcomes;
   const { result } = assertDefined(first, 'the root stack is the first member');
-  const isUpdated = result.verdict === 'stable' && result.status === 'UPDATE_COMPLETE';
-  const later =
-    isUpdated && !isRealTime(world) ? await findPostDeploymentProblems(world, config, stack) : [];
   const recorded = readStackAssumptions(world, stack);
   return {
     stack,
@@ -70,7 +64,6 @@ export async function reportOperation(
         : [assignToStack(createDaemonLostFinding(lost, world.kind), stack.stackName)]),
       ...blocks,
       ...outcomes.flatMap(({ findings }) => findings),
-      ...later,
       ...(cost?.listFindings() ?? []),
     ],
     assumptionKinds: recorded.assumptionKinds,

@@ -317,5 +317,5 @@ async function awaitOperation(
   await watchTasks(session, context, loop, stack, notes?.update);
   if (!context.isInterrupted()) await Promise.all([connection.flush?.(), notes?.finish()]);
   const lost = stack.operation === null ? undefined : connection.lost;
-  return reportOperation(session, context.config, { stack, model, changes, lost, blocks, cost });
+  return reportOperation(session, { stack, model, changes, lost, blocks, cost });
 }

@@ -1,5 +1,6 @@
 import { diagnoseRevertedUpdates } from '../../analysis/diagnosis/index.ts';
 import {
+  type AppRunnerService,
   checkInstanceStart,
   createAppRunnerContext,
   findBlockedConnections,
@@ -27,21 +28,9 @@ export function diagnoseEarlierReverts(
   stack: Stack,
   sinceMs = Number.POSITIVE_INFINITY,
 ): readonly Finding[] {
-  const key = toEnvironmentKey(stack.place);
   const entries = listRevertedServices(world, stack)
     .filter(({ service }) => (service.operations[0]?.startedAtMs ?? 0) < sinceMs)
-    .map(({ service }): AppRunnerEndedEvent => {
-      const ecs = createEcsContext(world, key);
-      const context = createAppRunnerContext(getAccount(world, key), ecs);
-      return {
-        type: 'apprunner-service-ended',
-        atMs: world.nowMs,
-        service: service.arn,
-        view: toServiceView(service, world.nowMs),
-        obstacles: checkInstanceStart(context, service.arn, service.latest.settings),
-        connections: findBlockedConnections(ecs, service),
-      };
-    });
+    .map(({ service }) => toEndedEvent(world, stack, service));
   if (entries.length === 0) return [];
   const problems = entries.flatMap(({ service, view, atMs }) => {
     const { localProblem, message = '' } = view.failures.findLast((one) => one.localProblem) ?? {};
@@ -60,4 +49,23 @@ export function diagnoseEarlierReverts(
     evidence: finding.evidence.map((entry) => ({ ...entry, atMs: null })),
     hint: `${finding.hint ?? ''} ${REDEPLOY_HINT}`.trim(),
   }));
+}
+
+/** Describes a service whose latest operation failed while no handler was waiting for it. */
+export function toEndedEvent(
+  world: World,
+  { place }: Stack,
+  service: AppRunnerService,
+): AppRunnerEndedEvent {
+  const key = toEnvironmentKey(place);
+  const ecs = createEcsContext(world, key);
+  const context = createAppRunnerContext(getAccount(world, key), ecs);
+  return {
+    type: 'apprunner-service-ended',
+    atMs: world.nowMs,
+    service: service.arn,
+    view: toServiceView(service, world.nowMs),
+    obstacles: checkInstanceStart(context, service.arn, service.latest.settings),
+    connections: findBlockedConnections(ecs, service),
+  };
 }

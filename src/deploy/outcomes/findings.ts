@@ -1,34 +1,25 @@
 import {
   createLocalProblemFinding,
   diagnose,
-  diagnoseAssumedRoute,
+  diagnoseFailure,
   diagnoseLateFailures,
-  diagnoseNextTask,
-  type diagnosePostUpdateFailure,
   replacePhysicalIds,
 } from '../../analysis/diagnosis/index.ts';
 import { restateExpressFinding } from '../../analysis/lint/index.ts';
-import { enforceIsolatedSubnets } from '../../aws/ec2/index.ts';
-import { createEcs } from '../../aws/ecs/index.ts';
-import {
-  assertDefined,
-  type EpochMs,
-  isEcsServiceType,
-  type LogicalId,
-  type ServiceArn,
-  toEnvironmentKey,
-} from '../../base/common/index.ts';
+import type { EcsException } from '../../aws/ecs/index.ts';
+import { assertDefined, type EpochMs, type LogicalId } from '../../base/common/index.ts';
 import type { FailureCause, ServiceView } from '../../base/events/index.ts';
 import { assignToStack, type Finding, type RawFinding } from '../../base/findings/index.ts';
 import { inspect } from '../../base/store/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { createEcsContext, type World } from '../../runtime/world/index.ts';
+import type { World } from '../../runtime/world/index.ts';
 import {
   createDiagnosisContext,
   createServiceSnapshot,
   getCurrentServices,
   mapLogicalIds,
 } from './diagnosis-context.ts';
+import type { StackService } from './stack-services.ts';
 
 export function listStackAssumptions(world: World, stack: Stack): readonly string[] {
   return readStackAssumptions(world, stack).assumptions;
@@ -75,39 +66,6 @@ export function diagnoseStack(
   );
 }
 
-/** Warns about problems that a stable stack's services would have when starting their next task. */
-export function diagnoseNextTasks(
-  reported: Stack,
-  world: World,
-  services: readonly ServiceView[],
-): readonly Finding[] {
-  const { nowMs: atMs } = world;
-  // Resources that the update removed no longer have a logical ID in the template.
-  const snapshots = Object.entries(reported.resources).filter(
-    ([id]) => id in reported.model.resources,
-  );
-  const stack = { ...reported, resources: Object.fromEntries(snapshots) };
-  const diagnosis = createDiagnosisContext(stack, world, services);
-  const context = createEcsContext(world, toEnvironmentKey(stack.place));
-  const ecs = createEcs(context);
-  const ec2 = enforceIsolatedSubnets(context.account.ec2);
-  const strictEcs = ec2 && createEcs({ ...context, account: { ...context.account, ec2 } });
-  return Object.values(stack.resources)
-    .filter(({ type }) => isEcsServiceType(type))
-    .flatMap(({ logicalId, physicalId }) => {
-      const service = physicalId as ServiceArn;
-      const failures = ecs.checkPreconditions(service);
-      return failures.length > 0
-        ? diagnoseNextTask(diagnosis, { logicalId, atMs }, failures)
-        : diagnoseAssumedRoute(
-            diagnosis,
-            { logicalId, atMs },
-            strictEcs?.checkPreconditions(service) ?? [],
-          );
-    })
-    .map((finding) => toStackFinding(stack, finding));
-}
-
 /** Warns about containers that failed after the stack stabilized. */
 export function diagnoseStableServices(
   stack: Stack,
@@ -127,37 +85,38 @@ export function diagnoseStableServices(
     .map((finding) => toStackFinding(stack, finding));
 }
 
-/** Explains services that were stable at the end of an operation and failed afterward. */
-export function diagnoseOutages(
-  stack: Stack,
+/** Explains the failure that CloudFormation would report if it waited for a deployed service. */
+export function diagnoseOutage(
   world: World,
-  down: readonly { readonly logicalId: LogicalId; readonly cause: FailureCause }[],
-  explain: typeof diagnosePostUpdateFailure,
+  { stack, logicalId }: Pick<StackService, 'stack' | 'logicalId'>,
+  cause: FailureCause,
 ): readonly Finding[] {
   const diagnosis = createDiagnosisContext(stack, world, getCurrentServices(world, stack));
-  const { stackId, stackName, resources } = stack;
-  const operationId = assertDefined(
-    stack.operations.at(-1),
-    'A deployed stack must have an operation',
-  ).id;
-  return down
-    .flatMap(({ logicalId, cause }) => {
-      const { type: resourceType, physicalId } = resources[logicalId] ?? {};
-      return explain(diagnosis, {
-        type: 'stack-resource',
-        status: 'UPDATE_FAILED',
-        atMs: world.nowMs,
-        eventId: '',
-        stackId,
-        stackName,
-        operationId,
-        logicalId,
-        cause,
-        resourceType: resourceType ?? '',
-        physicalId: physicalId ?? '',
-      });
-    })
-    .map((finding) => toStackFinding(stack, finding));
+  const { stackId, stackName, resources, operations } = stack;
+  const { type, physicalId } = resources[logicalId] ?? {};
+  return diagnoseFailure(diagnosis, {
+    type: 'stack-resource',
+    status: 'UPDATE_FAILED',
+    atMs: world.nowMs,
+    eventId: '',
+    stackId,
+    stackName,
+    operationId: assertDefined(operations.at(-1), 'A deployed stack must have an operation').id,
+    logicalId,
+    cause,
+    resourceType: type ?? '',
+    physicalId: physicalId ?? '',
+  }).map((finding) => toStackFinding(stack, finding));
+}
+
+/** Explains a request for a deployed service that AWS would reject. */
+export function diagnoseRejection(
+  world: World,
+  service: StackService,
+  { message, detail }: Pick<EcsException, 'message' | 'detail'>,
+): readonly Finding[] {
+  const cause = { reason: message, source: 'handler', isRejected: true } as const;
+  return diagnoseOutage(world, service, { ...cause, ...(detail && { detail }) });
 }
 
 export function toStackFinding({ model, stackName }: Stack, finding: RawFinding): Finding {

@@ -14,12 +14,7 @@ import type { World } from '../../runtime/world/index.ts';
 import { addAppRunnerResults } from './apprunner-services.ts';
 import { getCurrentServices } from './diagnosis-context.ts';
 import { diagnoseEarlierReverts } from './earlier-reverts.ts';
-import {
-  diagnoseLocalProblems,
-  diagnoseNextTasks,
-  diagnoseStableServices,
-  diagnoseStack,
-} from './findings.ts';
+import { diagnoseLocalProblems, diagnoseStableServices, diagnoseStack } from './findings.ts';
 import { getLocalListeners, listListenerAssumptions } from './local-listeners.ts';
 import { isStillFailing } from './observed-images.ts';
 import { toReportedStack } from './stack-record.ts';
@@ -128,10 +123,6 @@ export function buildMemberOutcome(
       ...diagnoseStack(stack, world, currentServices),
       ...(result.failure === null && !isDelete
         ? diagnoseEarlierReverts(world, stack, first.startedAtMs)
-        : []),
-      // For real-time runtimes, the AWS prediction reports these.
-      ...(result.verdict === 'stable' && !isDelete && !isRealTime(world)
-        ? diagnoseNextTasks(stack, world, currentServices)
         : []),
       ...(result.verdict === 'stable' && !isDelete && isRealTime(world)
         ? diagnoseStableServices(

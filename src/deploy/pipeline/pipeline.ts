@@ -7,8 +7,10 @@ import { checkBuildPlatforms } from '../checks/build-platforms.ts';
 import { addCacheWarnings } from '../checks/cache-warnings.ts';
 import { addConnectionWarnings } from '../checks/connections.ts';
 import { addHelperScriptWarnings } from '../checks/helper-scripts.ts';
-import { addIdleServiceWarnings, type InspectionContext } from '../checks/idle-services.ts';
 import { addImportWarnings } from '../checks/invented-imports.ts';
+import { addIdleServiceWarnings } from '../checks/next-tasks/idle-services.ts';
+import { addNextTaskWarnings } from '../checks/next-tasks/index.ts';
+import type { InspectionContext } from '../checks/next-tasks/trial.ts';
 import { addPlaceholderImages } from '../checks/placeholder-images.ts';
 import { addCrossStackWarnings, addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
@@ -57,6 +59,7 @@ type ReportStage = (reports: Reports, options: StageOptions) => Reports | Promis
 const PIPELINE = {
   // These need the deployed stacks, so they precede `--rm`. Predictions and trials repeat them.
   inspect: {
+    'next-tasks': addNextTaskWarnings,
     'resource-access': addResourceAccessWarnings,
     locate: forEachStack(locateFindings),
     'retained-names': forEachStack(explainRetainedNames),

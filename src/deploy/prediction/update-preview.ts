@@ -27,13 +27,11 @@ import type { RolloutPlan } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { shareObjects } from '../../runtime/loop/objects.ts';
 import { beginOperation, forkWorld, type World } from '../../runtime/world/index.ts';
+import { findStackProblems } from '../checks/next-tasks/running-services.ts';
 import { type CostWatch, watchUpdateCost } from '../checks/update-cost/watch.ts';
 import { type ControllerConfig, createEngineContext } from '../execution/controllers.ts';
-import { findPostDeploymentProblems } from '../execution/post-deployment.ts';
 import { createForkContext, runWorld } from '../execution/run-world.ts';
-import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
-import { diagnoseNextTasks } from '../outcomes/findings.ts';
-import { listLiveMembers } from '../outcomes/stack-results.ts';
+import { tryTasks } from '../execution/try-tasks.ts';
 import { type StackPlan, toUpdateRequest } from '../planning/plan-deploy.ts';
 import { aliasAssetImages } from '../planning/plan-stacks.ts';
 import { toStoredScenario } from '../workspace/stored-scenario.ts';
@@ -121,12 +119,8 @@ export async function previewUpdate(
     const failure = findFirstFailure(forked, stack, rolloutPlans);
     return { ...summary, rolloutPlans, ...(failure !== undefined && { failure }) };
   }
-  const next = listLiveMembers(forked, stack).flatMap((member) =>
-    diagnoseNextTasks(member.stack, forked, getCurrentServices(forked, member.stack)),
-  );
-  const config = { registry, stabilizing: STABILIZING };
-  const later = await findPostDeploymentProblems(forked, config, stack);
-  return { ...summary, rolloutPlans, warnings: [...next, ...later] };
+  const warnings = await findStackProblems(forked, stack, { tryTasks, before: world });
+  return { ...summary, rolloutPlans, warnings };
 }
 
 function findFirstFailure(

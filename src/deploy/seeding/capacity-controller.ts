@@ -47,7 +47,7 @@ export function createCapacityController(world: World): Controller {
   };
 }
 
-function createScalingContext(world: World, key: EnvironmentKey): AutoScalingContext {
+export function createScalingContext(world: World, key: EnvironmentKey): AutoScalingContext {
   const { autoscaling: state, other: store } = ensureEnvironment(world, key);
   return {
     state,

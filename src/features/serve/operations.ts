@@ -140,7 +140,7 @@ export async function finishOperation(
   const { world } = session;
   const { [stack.stackId]: found, ...others } = world.served ?? {};
   const request = assertDefined(found, 'an ended operation is tracked');
-  const ended = await reportOperation(session, config, {
+  const ended = reportOperation(session, {
     ...request,
     stack,
     cost: COSTS.get(stack),

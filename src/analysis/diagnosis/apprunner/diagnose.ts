@@ -31,7 +31,7 @@ export function diagnoseAppRunnerFailure(
   const ended = listFailedOperations(context).find(
     ({ service }) => event.type === 'stack-resource' && service === event.physicalId,
   );
-  const [first, ...others] = ended === undefined ? [] : diagnoseOperation(context, ended);
+  const [first, ...others] = ended === undefined ? [] : diagnoseAppRunnerOperation(context, ended);
   return first === undefined ? [general] : [{ ...first, cause }, ...others];
 }
 
@@ -44,7 +44,7 @@ export function diagnoseRevertedUpdates(context: DiagnosisContext): readonly Raw
       const running = activeImage === container?.image ? 'its previous configuration' : activeImage;
       const text = `App Runner rolled the update back (ROLLBACK_SUCCEEDED), and the service still runs ${running}`;
       const rollback = { source: 'service-event', atMs: ended.atMs, text } as const;
-      return diagnoseOperation(context, ended).map((finding) => ({
+      return diagnoseAppRunnerOperation(context, ended).map((finding) => ({
         ...finding,
         evidence: [...finding.evidence, rollback],
       }));
@@ -65,7 +65,8 @@ function listFailedOperations({ record }: DiagnosisContext): readonly AppRunnerE
   );
 }
 
-function diagnoseOperation(
+/** Explains why the instances of an operation failed. */
+export function diagnoseAppRunnerOperation(
   context: DiagnosisContext,
   { service: arn, view, obstacles, connections = [], atMs }: AppRunnerEndedEvent,
 ): readonly RawFinding[] {

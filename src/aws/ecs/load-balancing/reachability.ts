@@ -111,9 +111,9 @@ function resolveEndpoint(
 export function findUnreachableTargets(
   context: EcsContext,
   service: ServiceState,
+  deployment = service.deployments[0],
 ): readonly PreconditionFailure[] {
   const { state, account } = context;
-  const [deployment] = service.deployments;
   if (deployment === undefined) return [];
   const { settings, taskDefinition } = deployment.revision;
   const network = settings['networkConfiguration'];

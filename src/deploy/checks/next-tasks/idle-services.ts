@@ -1,32 +1,15 @@
 /** Tries one task of each service with a desired count of 0, in a copy of the world. */
+import { ECS_DAEMON, toEnvironmentKey } from '../../../base/common/index.ts';
+import { type Finding, isSameProblem } from '../../../base/findings/index.ts';
+import type { World } from '../../../runtime/world/index.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
 import {
-  ECS_DAEMON,
-  isEcsServiceType,
-  type ServiceArn,
-  toEnvironmentKey,
-} from '../../base/common/index.ts';
-import { type Finding, isSameProblem } from '../../base/findings/index.ts';
-import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
-import type { World } from '../../runtime/world/index.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
-import type { DeployContext } from '../planning/plan-stacks.ts';
-
-export interface IdleService {
-  readonly stack: Stack;
-  readonly logicalId: string;
-  readonly arn: ServiceArn;
-}
-
-/** Starts one task of each service in a copy of the world, and returns what stops each. */
-export type TaskTrial = (
-  world: World,
-  services: readonly IdleService[],
-) => Promise<readonly (readonly Finding[])[]>;
-
-/** The pipeline cannot run a world itself, so its caller supplies the trial. */
-export interface InspectionContext extends DeployContext {
-  readonly tryTasks: TaskTrial;
-}
+  findActiveService,
+  listStackServices,
+  type StackService,
+} from '../../outcomes/stack-services.ts';
+import { hasFailedSupplier } from './failed-suppliers.ts';
+import type { InspectionContext, TaskTrial } from './trial.ts';
 
 /** Runs after all stacks are deployed, because a later stack may add what a task needs. */
 export async function addIdleServiceWarnings(
@@ -34,14 +17,14 @@ export async function addIdleServiceWarnings(
   { tryTasks }: InspectionContext,
 ): Promise<readonly StackOutcome[]> {
   const outcomes: StackOutcome[] = [];
-  const isComplete = done.every(({ result }) => isDeployed(result));
   for (const outcome of done) {
     const idle = isDeployed(outcome.result) ? listIdleServices(outcome) : [];
-    const found =
-      isComplete && idle.length > 0 ? await findObstacles(outcome.world, idle, tryTasks) : [];
-    const action = isComplete
-      ? 'Scaling up to one task was tried in a simulated copy'
-      : 'No task was tried';
+    const obstacles = await findObstacles(outcome.world, idle, tryTasks);
+    const found = obstacles.filter((finding) => !hasFailedSupplier(finding, outcome, done));
+    const action =
+      found.length === obstacles.length
+        ? 'Scaling up to one task was tried in a simulated copy'
+        : 'A stack that failed is assumed to supply what its tasks lack';
     outcomes.push({
       ...outcome,
       findings: [
@@ -60,42 +43,32 @@ export async function addIdleServiceWarnings(
   return outcomes;
 }
 
-function isDaemon({ stack, logicalId }: IdleService): boolean {
+function isDaemon({ stack, logicalId }: StackService): boolean {
   return stack.resources[logicalId]?.type === ECS_DAEMON;
 }
 
-function listIdleServices(outcome: StackOutcome): readonly IdleService[] {
-  const { engine, accounts } = outcome.world;
+function listIdleServices(outcome: StackOutcome): readonly StackService[] {
+  const { world } = outcome;
   const root = getLiveStack(outcome);
-  return (root === undefined ? [] : listStackTree(engine, root)).flatMap((stack) =>
-    Object.values(stack.resources).flatMap(({ type, logicalId, physicalId, properties }) => {
-      if (!isEcsServiceType(type) || properties['SchedulingStrategy'] === 'DAEMON') return [];
-      const arn = physicalId as ServiceArn;
-      const service = accounts[toEnvironmentKey(stack.place)]?.ecs.services[arn];
-      const isIdle = service?.status === 'ACTIVE' && service.desiredCount === 0;
-      // A service with an external controller has no task definition of its own.
-      const hasDefinition = type === ECS_DAEMON || properties['TaskDefinition'] !== undefined;
-      return isIdle && hasDefinition ? { stack, logicalId, arn } : [];
-    }),
-  );
+  return (root === undefined ? [] : listStackServices(world, root)).filter((service) => {
+    const { properties = {} } = service.stack.resources[service.logicalId] ?? {};
+    if (properties['SchedulingStrategy'] === 'DAEMON') return false;
+    // A service with an external controller has no task definition of its own.
+    const hasDefinition = isDaemon(service) || properties['TaskDefinition'] !== undefined;
+    return hasDefinition && findActiveService(world, service)?.desiredCount === 0;
+  });
 }
 
-/** The services start together, because they may need each other, but need not fit together. */
 async function findObstacles(
   world: World,
-  idle: readonly IdleService[],
+  idle: readonly StackService[],
   tryTasks: TaskTrial,
 ): Promise<readonly Finding[]> {
-  const together = await tryTasks(world, idle);
-  const findings: Finding[] = [];
-  for (const [index, service] of idle.entries()) {
-    const own = together[index] ?? [];
-    const isContended =
-      idle.length > 1 && own.some(({ code }) => code === 'NO-ROOM' || code === 'PORT-TAKEN');
-    const causes = isContended ? (await tryTasks(world, [service])).flat() : own;
-    findings.push(...mergeRepeats(causes.map((cause) => toIdleFinding(cause, service, world))));
-  }
-  return findings;
+  const started = idle.map((service) => ({ ...service, startsTask: true }));
+  const causes = await tryTasks(world, started);
+  return idle.flatMap((service, index) =>
+    mergeRepeats((causes[index] ?? []).map((cause) => toIdleFinding(cause, service, world))),
+  );
 }
 
 /** A task can lack dozens of secrets in the same way, which one finding covers. */
@@ -113,7 +86,7 @@ function mergeRepeats(findings: readonly Finding[]): readonly Finding[] {
 
 function toIdleFinding(
   { cause, remedies = [], ...finding }: Finding,
-  service: IdleService,
+  service: StackService,
   world: World,
 ): Finding {
   const isExpected = isReasonForZero(finding, service, world);
@@ -133,7 +106,7 @@ function toIdleFinding(
 /** Services commonly start at 0 because the image, secret values or instances arrive later. */
 function isReasonForZero(
   { code, facts }: Finding,
-  { stack }: IdleService,
+  { stack }: StackService,
   { accounts }: World,
 ): boolean {
   if (facts?.isEmptySecret) return true;

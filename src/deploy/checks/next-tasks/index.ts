@@ -1,0 +1,43 @@
+// CloudFormation does not check a service again when the resources around it change.
+
+import { isRealTime } from '../../../runtime/backends/backends.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
+import { listStackServices } from '../../outcomes/stack-services.ts';
+import { changesImages, changesSharedResources } from './reach.ts';
+import { findNextTaskProblems, type RunningService } from './running-services.ts';
+import type { InspectionContext } from './trial.ts';
+
+/** Runs after the last stack, because a later stack can remove or restore what a task needs. */
+export async function addNextTaskWarnings(
+  done: readonly StackOutcome[],
+  context: InspectionContext,
+): Promise<readonly StackOutcome[]> {
+  const deployed = done.filter(({ world, result }) => !isRealTime(world) && isDeployed(result));
+  const world = deployed[0]?.world;
+  if (world === undefined || context.inspectsOnlyFailures) return done;
+  const { before } = context;
+  const isUpdated = ({ ended }: StackOutcome): boolean => ended?.result.operation === 'UPDATE';
+  const isShared =
+    (before !== undefined || deployed.some(isUpdated)) &&
+    deployed.some(({ ended }) => ended && changesSharedResources(ended.record));
+  const services = deployed.flatMap((outcome) => {
+    const { settings, ended } = outcome;
+    const root = getLiveStack(outcome);
+    if (root === undefined) return [];
+    const isAffected = isShared || changesImages(before?.settings[root.stackId], settings);
+    return listStackServices(world, root).map(
+      (service): RunningService & { readonly outcome: StackOutcome } => ({
+        ...service,
+        outcome,
+        hasOperation: ended !== undefined,
+        isReached: isAffected || isUpdated(outcome),
+        startsTask: isAffected && !settings.isScenarioUntried,
+      }),
+    );
+  });
+  const problems = await findNextTaskProblems(world, services, context);
+  return done.map((outcome) => {
+    const own = problems.filter((_, index) => services[index]?.outcome === outcome);
+    return { ...outcome, findings: [...own.flat(), ...outcome.findings] };
+  });
+}

@@ -1,0 +1,118 @@
+// Finds what a change does to the services that CloudFormation has finished with.
+
+import type { Finding } from '../../../base/findings/index.ts';
+import type { Stack } from '../../../cloudformation/engine/index.ts';
+import type { World } from '../../../runtime/world/index.ts';
+import {
+  findActiveService,
+  findCounterpart,
+  listStackServices,
+} from '../../outcomes/stack-services.ts';
+import { findLostPull } from './placeholder-pulls.ts';
+import { changesSharedResources } from './reach.ts';
+import { findAssumedRoute, findRejection, findStartFailures } from './requirements.ts';
+import type { TrialContext, TriedService } from './trial.ts';
+
+export interface RunningService extends TriedService {
+  /** Whether the command created or updated its stack. */
+  readonly hasOperation: boolean;
+  /** Whether an update can affect it. */
+  readonly isReached: boolean;
+}
+
+type Problems = ReadonlyMap<TriedService, readonly Finding[]>;
+
+const NEXT_TASK = 'may fail to start its next task';
+
+/** Returns the warnings of each service. */
+export async function findNextTaskProblems(
+  world: World,
+  services: readonly RunningService[],
+  context: TrialContext,
+): Promise<readonly (readonly Finding[])[]> {
+  const { before } = context;
+  const tried = services.filter(
+    (one) => one.isReached && findActiveService(world, one)?.desiredCount !== 0,
+  );
+  const failures = await findNewFailures(world, tried, context);
+  const outages = await findOutages(world, failures, context);
+  return services.map((service) => {
+    const { hasOperation, isReached, logicalId } = service;
+    const earlier = before && findCounterpart(before, service);
+    const findNew = (find: typeof findStartFailures): readonly Finding[] => {
+      const found = isReached ? find(world, service) : [];
+      return earlier && found.length > 0 ? omitKnown(found, find(before, earlier)) : found;
+    };
+    const warn = (effect: string, findings: readonly Finding[]): readonly Finding[] =>
+      findings.map((finding) => toWarning(finding, `${logicalId} ${effect}`));
+    const unmet = hasOperation ? findStartFailures(world, service) : findNew(findStartFailures);
+    const own = omitKnown(failures.get(service) ?? [], unmet);
+    const next = omitKnown(own, outages.get(service) ?? []);
+    const rejection = findNew(findRejection);
+    const pull = earlier && isReached ? findLostPull([before, earlier], [world, service]) : [];
+    const route = hasOperation && unmet.length === 0 ? findAssumedRoute(world, service) : [];
+    return [
+      ...warn(NEXT_TASK, [...unmet, ...pull]),
+      ...warn('may not start on AWS', route),
+      ...warn('would fail its next deployment', rejection),
+      // Tasks behind a detached target group fail as a consequence.
+      ...(rejection.length > 0
+        ? []
+        : [...warn('fails after this update', omitKnown(own, next)), ...warn(NEXT_TASK, next)]),
+    ];
+  });
+}
+
+/** Returns the warnings after the only operation of a command. */
+export async function findStackProblems(
+  world: World,
+  root: Stack,
+  context: TrialContext,
+): Promise<readonly Finding[]> {
+  const isReached = root.status === 'UPDATE_COMPLETE';
+  const reach = { hasOperation: true, isReached, startsTask: changesSharedResources(world.record) };
+  const services = listStackServices(world, root).map((service) => ({ ...service, ...reach }));
+  return (await findNextTaskProblems(world, services, context)).flat();
+}
+
+/** Repeats a failed trial in the earlier world, to omit the failures that the change did not cause. */
+async function findNewFailures(
+  world: World,
+  services: readonly TriedService[],
+  { tryTasks, before }: TrialContext,
+): Promise<Problems> {
+  const found = await tryTasks(world, services, before);
+  const failed = new Map(services.map((service, index) => [service, found[index] ?? []]));
+  if (before === undefined || found.flat().length === 0) return failed;
+  const earlier = services.flatMap(
+    (current) => findCounterpart(before, { ...current, current }) ?? [],
+  );
+  const known = await tryTasks(before, earlier);
+  for (const [index, { current }] of earlier.entries())
+    failed.set(current, omitKnown(failed.get(current) ?? [], known[index] ?? []));
+  return failed;
+}
+
+/** Finds the failures that also occur if nothing replaces a task. */
+async function findOutages(
+  world: World,
+  failures: Problems,
+  { tryTasks }: TrialContext,
+): Promise<Problems> {
+  const started = [...failures].flatMap(([service, found]) =>
+    service.startsTask && found.length > 0 ? service : [],
+  );
+  const watched = started.map((service) => ({ ...service, startsTask: false }));
+  const found = await tryTasks(world, watched);
+  return new Map([...failures, ...started.map((one, index) => [one, found[index] ?? []] as const)]);
+}
+
+function omitKnown(findings: readonly Finding[], known: readonly Finding[]): readonly Finding[] {
+  return findings.filter(
+    ({ code, title }) => !known.some((other) => other.code === code && other.title === title),
+  );
+}
+
+function toWarning({ remedies, cause, ...finding }: Finding, prefix: string): Finding {
+  return { ...finding, severity: 'warning', title: `${prefix}: ${finding.title}` };
+}

@@ -1,0 +1,29 @@
+import type { Finding } from '../../../base/findings/index.ts';
+import type { World } from '../../../runtime/world/index.ts';
+import type { StackService } from '../../outcomes/stack-services.ts';
+import type { DeployContext } from '../../planning/plan-stacks.ts';
+
+export interface TriedService extends StackService {
+  /** If false, the trial only watches the running tasks. */
+  readonly startsTask: boolean;
+}
+
+/**
+ * Runs the services in a copy of the world, and returns the errors that stop each.
+ *
+ * @param before - Auto Scaling groups that launched other instances in this world replace theirs
+ */
+export type TaskTrial = (
+  world: World,
+  services: readonly TriedService[],
+  before?: World,
+) => Promise<readonly (readonly Finding[])[]>;
+
+export interface TrialContext {
+  /** The pipeline cannot run a world itself, so its caller supplies the trial. */
+  readonly tryTasks: TaskTrial;
+  /** The simulated world before the command changed it, if the stacks already had services. */
+  readonly before?: World | undefined;
+}
+
+export interface InspectionContext extends DeployContext, TrialContext {}

@@ -1,0 +1,44 @@
+import type { ServiceState } from '../../aws/ecs/index.ts';
+import {
+  isContainerServiceType,
+  type LogicalId,
+  type ServiceArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
+import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import type { World } from '../../runtime/world/index.ts';
+
+/** An ECS or App Runner service, and the stack that owns it. */
+export interface StackService {
+  readonly stack: Stack;
+  readonly logicalId: LogicalId;
+  readonly arn: ServiceArn;
+}
+
+/** Includes the services of nested stacks. */
+export function listStackServices({ engine }: World, root: Stack): readonly StackService[] {
+  return listStackTree(engine, root)
+    .filter(({ deletedAtMs }) => deletedAtMs === null)
+    .flatMap((stack) =>
+      Object.values(stack.resources).flatMap(({ type, logicalId, physicalId }) =>
+        isContainerServiceType(type) && physicalId !== null && logicalId in stack.model.resources
+          ? { stack, logicalId, arn: physicalId as ServiceArn }
+          : [],
+      ),
+    );
+}
+
+export function findActiveService(
+  { accounts }: World,
+  { stack, arn }: StackService,
+): ServiceState | undefined {
+  const service = accounts[toEnvironmentKey(stack.place)]?.ecs.services[arn];
+  return service?.status === 'ACTIVE' ? service : undefined;
+}
+
+/** Finds the same resource in another version of the world. */
+export function findCounterpart<T extends StackService>(world: World, service: T): T | undefined {
+  const stack = world.engine.stacks[service.stack.stackId];
+  const arn = stack?.resources[service.logicalId]?.physicalId;
+  return stack && arn ? { ...service, stack, arn } : undefined;
+}
