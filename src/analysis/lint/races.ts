@@ -7,7 +7,7 @@ import {
 import type { LintResource } from './check-resources.ts';
 import type { LintContext, LintProblem } from './rule.ts';
 
-type RaceContext = Pick<LintContext, 'model' | 'isNew'>;
+type RaceContext = Pick<LintContext, 'model' | 'isNew' | 'changes'>;
 
 /** The positions in a band that apply to each side of a race. */
 type Pace = Readonly<Record<'dependent' | 'prerequisite', 0 | 1 | 2>>;
@@ -30,16 +30,24 @@ export function isReadyBefore(
   return measureLead(prerequisite, dependent, context, WORST_CASE) > 0;
 }
 
+/** Whether an update leaves a deployed resource as it is, so that nothing has to wait for it. */
+export function isSettled(id: LogicalId, { changes }: Pick<RaceContext, 'changes'>): boolean {
+  return changes?.every(({ logicalId }) => logicalId !== id) === true;
+}
+
 function measureLead(
   prerequisite: LogicalId,
   dependent: LogicalId,
-  { model, isNew }: RaceContext,
+  context: RaceContext,
   pace: Pace,
 ): number {
+  if (isSettled(prerequisite, context)) return Infinity;
+  const { model, isNew } = context;
   return measureLeadSeconds(prerequisite, dependent, model.resources, {
     dependent: (resource) =>
       isNew(resource) ? getCreateSeconds(resource.type)[pace.dependent] : 0,
-    prerequisite: ({ type }) => getCreateSeconds(type)[pace.prerequisite],
+    prerequisite: ({ logicalId, type }) =>
+      isSettled(logicalId, context) ? 0 : getCreateSeconds(type)[pace.prerequisite],
   });
 }
 

@@ -12,11 +12,13 @@ import type { StackModel } from '../../input/language/index.ts';
 import { deduplicateFindings } from '../outcomes/deduplicate.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { lintPlannedStack } from '../planning/check-request.ts';
+import { createPendingOutputs } from '../planning/pending-outputs.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import {
   type DeployContext,
   expandNestedRejections,
   listDeployedNested,
+  listPlannedTree,
 } from '../planning/plan-stacks.ts';
 import { addCausingChanges } from './causing-changes.ts';
 
@@ -30,13 +32,17 @@ export function locateFindings(
 ): readonly Finding[] {
   if (plan === undefined) return findings;
   const own = expandNestedRejections(context, plan, enrichFindings(findings, plan));
-  const isNestedError = (finding: Finding): boolean =>
-    finding.stackName !== plan.target.stackName && isErrorFinding(finding);
-  if (!own.some(isNestedError)) return own;
-  return listDeployedNested(context, plan).reduce(
-    (located, nested) => enrichFindings(located, { ...nested, changeSet: [] }),
-    own,
-  );
+  const inNested = own.filter(({ stackName }) => stackName !== plan.target.stackName);
+  const isUpdate = plan.step === 'update' || plan.step === 'nothing';
+  if (!inNested.some((finding) => isUpdate || isErrorFinding(finding))) return own;
+  const deployed = listDeployedNested(context, plan);
+  // After a rollback or without changes, a deployed stack still has its earlier template.
+  const planned = isUpdate ? listPlannedTree(context, plan, createPendingOutputs()) : [];
+  return deployed.reduce((located, one) => {
+    const requested = planned.find(({ target }) => target.stackName === one.target.stackName);
+    const isStale = requested && requested.target.template.file !== one.target.template.file;
+    return enrichFindings(located, { ...(isStale ? requested : one), changeSet: [] });
+  }, own);
 }
 
 /**
@@ -98,8 +104,10 @@ function findReplacementConflicts(
 function locateProperty(finding: Finding, { compiled }: LocatedPlan): Finding {
   const own = finding.where?.path;
   const path = own?.[2] === 'Properties' ? own : finding.cause?.detail?.templatePath;
-  if (path === undefined) return finding;
-  return { ...finding, where: { ...compiled.locate(path), path } };
+  if (path !== undefined) return { ...finding, where: { ...compiled.locate(path), path } };
+  const source = own?.length === 2 && compiled.model.resources[String(own[1])]?.source;
+  const isStale = source && own[0] === 'Resources' && source.file !== finding.where?.file;
+  return isStale ? { ...finding, where: { ...source, path: own } } : finding;
 }
 
 /**

@@ -133,7 +133,6 @@ export function listEndedStacks({ served = {}, engine }: World): readonly Stack[
 /** Moves the events of an ended operation from the world to the session's records. */
 export async function finishOperation(
   session: Session,
-  config: ControllerConfig,
   stack: Stack,
   context: ServeContext,
 ): Promise<Outcome> {

@@ -161,7 +161,7 @@ export async function runAccount(
       const outcomes: Outcome[] = [];
       for (const stack of listEndedStacks(world)) {
         await link?.connection.flush?.();
-        outcomes.push(await finishOperation(session, config, stack, { tx, known }));
+        outcomes.push(await finishOperation(session, stack, { tx, known }));
         unpruned = { operations: unpruned.operations + 1, lastAtMs: clock.now() };
       }
       if (outcomes.length > 0) save(loaded);

@@ -1,6 +1,7 @@
 import { collectAtPath, type JsonObject, type LogicalId } from '../../../../base/common/index.ts';
 import type { LintResource } from '../../check-resources.ts';
 import { suggestDependsOn, toPropertyPath } from '../../problems.ts';
+import { isSettled } from '../../races.ts';
 import { collectDependencies, getReferencedId } from '../../references.ts';
 import type { LintContext, LintProblem, LintRule } from '../../rule.ts';
 
@@ -136,8 +137,9 @@ export const missingDependencyRule: LintRule = {
 function checkPrerequisite(
   resource: LintResource,
   { paths, through, types, reason }: Prerequisite,
-  { model, resources }: LintContext,
+  context: LintContext,
 ): readonly LintProblem[] {
+  const { model, resources } = context;
   const { logicalId } = resource;
   const dependencies = collectDependencies(logicalId, model);
   return paths.flatMap((property): LintProblem | [] => {
@@ -157,7 +159,8 @@ function checkPrerequisite(
     );
     const ids = prerequisites.map((prerequisite) => prerequisite.logicalId);
     const [first] = ids;
-    if (first === undefined || ids.some((id) => dependencies.has(id))) return [];
+    if (first === undefined || ids.some((id) => dependencies.has(id) || isSettled(id, context)))
+      return [];
     const others = ids.join(' and ');
     const dependsOn = `DependsOn: ${ids.length === 1 ? first : `[${ids.join(', ')}]`}`;
     const path = toPropertyPath(logicalId, ...property.split('.', 1));
