@@ -83,7 +83,6 @@ export const ON_INSTANCES: readonly Edit[] = [
 ];
 
 export const ON_APP_RUNNER: readonly Edit[] = [
-  remove('Task'),
   set({ 'Role/AssumeRolePolicyDocument': trust('build.apprunner.amazonaws.com') }),
   add('Service', 'service', 'AppRunner::Service', {
     SourceConfiguration: {

@@ -2,7 +2,7 @@ import { createDaemonLostFinding } from '../../analysis/diagnosis/index.ts';
 import { assertDefined } from '../../base/common/index.ts';
 import { assignToStack, type Finding } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
-import type { StackResult } from '../../output/result/index.ts';
+import { inheritRootVerdict } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { CostWatch } from '../checks/update-cost/watch.ts';
 import { readStackAssumptions } from '../outcomes/findings.ts';
@@ -69,17 +69,4 @@ export function reportOperation(
     assumptionKinds: recorded.assumptionKinds,
     assumptions: [...recorded.assumptions, ...outcomes.flatMap(({ assumptions }) => assumptions)],
   };
-}
-
-/**
- * A nested stack that was only rolled back with the others, or that cleanup failed to delete
- * (CloudFormation rule L35), has no failure of its own and takes the root's verdict.
- */
-function inheritRootVerdict(nested: StackResult, { verdict }: StackResult): StackResult {
-  const isLeftBehind = nested.operation === 'DELETE' && nested.status === 'DELETE_FAILED';
-  const isCollateral =
-    nested.verdict === 'failed' &&
-    nested.failure === null &&
-    (verdict !== 'stable' || isLeftBehind);
-  return isCollateral ? { ...nested, verdict } : nested;
 }

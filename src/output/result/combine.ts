@@ -28,3 +28,16 @@ export function addAppRunnerRollbacks(
   );
   return { ...stack, verdict: getWorstVerdict([stack.verdict, ...verdicts]) };
 }
+
+/**
+ * A nested stack that was only rolled back with the others, or that cleanup failed to delete
+ * (CloudFormation rule L35), has no failure of its own and takes the root's verdict.
+ */
+export function inheritRootVerdict(nested: StackResult, { verdict }: StackResult): StackResult {
+  const isLeftBehind = nested.operation === 'DELETE' && nested.status === 'DELETE_FAILED';
+  const isCollateral =
+    nested.verdict === 'failed' &&
+    nested.failure === null &&
+    (verdict !== 'stable' || isLeftBehind);
+  return isCollateral ? { ...nested, verdict } : nested;
+}

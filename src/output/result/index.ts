@@ -23,7 +23,7 @@ export {
 } from './build.ts';
 export type { ChangeResult, ChangesDocument, RolloutPlan, StackChanges } from './changes.ts';
 export { buildEmptyChanges, buildStackChanges, toPreviewResult } from './changes.ts';
-export { addAppRunnerRollbacks, addFailedRemoval } from './combine.ts';
+export { addAppRunnerRollbacks, addFailedRemoval, inheritRootVerdict } from './combine.ts';
 export type {
   DeleteHandler,
   DeletionDependent,

@@ -114,5 +114,7 @@ function omitKnown(findings: readonly Finding[], known: readonly Finding[]): rea
 }
 
 function toWarning({ remedies, cause, ...finding }: Finding, prefix: string): Finding {
-  return { ...finding, severity: 'warning', title: `${prefix}: ${finding.title}` };
+  // No task fails during the command, so the times mean nothing.
+  const evidence = finding.evidence.map((item) => ({ ...item, atMs: null }));
+  return { ...finding, evidence, severity: 'warning', title: `${prefix}: ${finding.title}` };
 }
