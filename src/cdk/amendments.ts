@@ -1,7 +1,13 @@
 // A rule, a route or a policy can be created after the service that needs it. It then comes too late
 // for a first creation, but an update already has it.
 
-import { getMember, type JsonObject, type JsonValue, toObject } from '../base/common/index.ts';
+import {
+  getMember,
+  isContainerServiceType,
+  type JsonObject,
+  type JsonValue,
+  toObject,
+} from '../base/common/index.ts';
 import type { FindingCode } from '../base/findings/index.ts';
 
 /** A resource that changes what another one allows. */
@@ -45,4 +51,19 @@ export function listAmendments(template: JsonObject, code: string): readonly Ame
     const target = name && getMember(getMember(resource, 'Properties'), name);
     return target ? { logicalId, isForeign: [target].flat().some(isForeign) } : [];
   });
+}
+
+const REFERENCE = /(?<="Ref":"|"Fn::GetAtt":\[?"|\$\{)\w+/g;
+
+/** Whether a resource depends on a service or a nested stack, directly or through other resources. */
+export function mayWaitForService(template: JsonObject, logicalId: string): boolean {
+  const resources = toObject(template['Resources']);
+  const needed = new Set([logicalId]);
+  for (const id of needed) {
+    const { Type, Properties, DependsOn } = toObject(resources[id]);
+    if (isContainerServiceType(String(Type)) || Type === 'AWS::CloudFormation::Stack') return true;
+    const references = JSON.stringify([Properties]).match(REFERENCE) ?? [];
+    for (const other of [DependsOn ?? [], references].flat()) needed.add(String(other));
+  }
+  return false;
 }

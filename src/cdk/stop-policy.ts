@@ -2,10 +2,10 @@
 // `cdk deploy` can update some of them, with other parameters.
 
 import { basename } from 'node:path';
-import { describeOrigin } from '../base/common/index.ts';
+import { describeOrigin, isContainerServiceType, type JsonObject } from '../base/common/index.ts';
 import type { FindingCode } from '../base/findings/index.ts';
 import type { FindingResult, ResultDocument } from '../output/result/index.ts';
-import { listAmendments } from './amendments.ts';
+import { listAmendments, mayWaitForService } from './amendments.ts';
 import type { SynthesizedApp, SynthesizedStack } from './app.ts';
 
 /**
@@ -76,6 +76,14 @@ function findLateAmendment(
   const started = new Set(
     result.stacks.flatMap(({ resources }) => resources.map((one) => one.logicalId)),
   );
+  // If another resource failed before any service, the check continued without recording events.
+  const failed = result.stacks.find(({ stackName }) => stackName === stack.stackName)?.failure;
+  const failedId = failed?.logicalId.split('/').at(-1);
+  const isHidden = !result.stacks.some(({ resources }) =>
+    resources.some(({ logicalId, type }) => logicalId === failedId && isContainerServiceType(type)),
+  );
+  const isLate = (body: JsonObject, logicalId: string): boolean =>
+    !started.has(logicalId) && (!isHidden || mayWaitForService(body, logicalId));
   const isRelated = ({ id, needs }: SynthesizedStack) =>
     id === stack.id ||
     (!stack.needs.includes(id) && needs.some((one) => stack.needs.includes(one)));
@@ -83,7 +91,7 @@ function findLateAmendment(
     for (const { file, body } of other.templates) {
       const late = listAmendments(body, code).find(
         ({ logicalId, isForeign }) =>
-          (other === stack && !started.has(logicalId)) || (isForeign && basename(file) !== own),
+          (other === stack && isLate(body, logicalId)) || (isForeign && basename(file) !== own),
       );
       if (late !== undefined) return `${late.logicalId} in stack ${other.displayName}`;
     }

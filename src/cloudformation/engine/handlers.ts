@@ -3,10 +3,12 @@ import {
   assertDefined,
   assertNever,
   type EpochMs,
+  isContainerServiceType,
   type JsonObject,
   type LogicalId,
   MINUTE_MS,
   nextUuid,
+  type Path,
   pushDue,
   SECOND_MS,
 } from '../../base/common/index.ts';
@@ -16,6 +18,7 @@ import { getPhysicalId, type HandlerRequest, type ProgressEvent } from '../schem
 import { getTypeFacts, type OperationScope } from './context.ts';
 import { ENGINE_FAILURES, type EngineFailure, REJECTION_CODES, toEngineCause } from './failures.ts';
 import type { HandlerInvocation, ObsoleteResource, Stack, StackResource } from './model.ts';
+import { isForwardPhase } from './next-actions.ts';
 import {
   configureNode,
   createResourceState,
@@ -26,6 +29,7 @@ import {
   type ResourceWork,
   recordRestored,
   recordStep,
+  waiveFailure,
 } from './nodes.ts';
 import { listOutgoing } from './outgoing.ts';
 import { listOwnedResources } from './owner.ts';
@@ -84,7 +88,41 @@ export function failWithoutHandler(
   status: FailedStatus,
   failure: EngineFailure,
 ): void {
-  failResource(work, status, failure.message, toEngineCause(failure));
+  failOrAssume(work, status, [failure.message, toEngineCause(failure)], {
+    invalid: failure.detail?.path ?? [],
+  });
+}
+
+/**
+ * Fails a resource, unless its stack continues past failures.
+ *
+ * @param options - `model` is set if the resource exists, and `invalid` if its handler was not called
+ */
+function failOrAssume(
+  work: ResourceWork,
+  status: FailedStatus,
+  [reason, cause]: readonly [string, FailureCause | undefined],
+  { model, invalid }: { readonly model?: JsonObject | undefined; readonly invalid?: Path },
+): void {
+  const { context, stack, operation, resource } = work;
+  const { assume } = context.getProvider(stack, resource.type);
+  if (assume === undefined || !isForwardPhase(operation.phase))
+    return failResource(work, status, reason, cause);
+  waiveFailure(work, status, reason, cause);
+  const invocation =
+    operation.inFlight[resource.logicalId] ??
+    (status === 'CREATE_FAILED'
+      ? beginInvocation(work, 'create', 'CREATE')
+      : beginInvocation(work, 'update', 'UPDATE'));
+  // A service that does not stabilize is nevertheless what its dependents need.
+  const { progress, isAssumed } = model
+    ? {
+        progress: { status: 'SUCCESS', model } as const,
+        isAssumed: !isContainerServiceType(resource.type),
+      }
+    : assume(buildRequest(work, invocation), invocation.named ? 'update' : 'create', invalid);
+  if (isAssumed) resource.isAssumed = true;
+  handleProgress(work, invocation, progress);
 }
 
 function beginInvocation(
@@ -240,7 +278,7 @@ function handleFailure(
   const conflict =
     progress.errorCode === 'AlreadyExists' ? findStackNameConflict(work, progress) : undefined;
   if (conflict !== undefined) return failWithoutHandler(work, status, conflict);
-  failResource(work, status, ...describeHandlerFailure(invocation, progress));
+  failOrAssume(work, status, describeHandlerFailure(invocation, progress), progress);
 }
 
 /** Names the stack that owns the resource quoted in the error (CloudFormation rule R19). */
@@ -368,7 +406,12 @@ function scheduleCallback(
     const reason = `Resource timed out waiting for completion (RequestToken: ${invocation.token})`;
     const cause = { reason, source: 'engine', limit: 'default' } as const;
     if (invocation.handler === 'delete') return failDelete(work, reason, cause);
-    return failResource(work, `${invocation.tells}_FAILED`, reason, cause);
+    return failOrAssume(
+      work,
+      `${invocation.tells}_FAILED`,
+      [reason, cause],
+      invocation.named ? resource : {},
+    );
   }
   invocation.callbackContext = progress.callbackContext;
   const requestedMs = addMs(context.nowMs, progress.callbackDelaySeconds * SECOND_MS);

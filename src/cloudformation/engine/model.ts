@@ -8,7 +8,12 @@ import type {
   Path,
   StackId,
 } from '../../base/common/index.ts';
-import type { ResourceStatus, StackEvent, StackStatus } from '../../base/events/index.ts';
+import type {
+  ResourceEvent,
+  ResourceStatus,
+  StackEvent,
+  StackStatus,
+} from '../../base/events/index.ts';
 import type { ResourceModel, StackModel } from '../../input/language/index.ts';
 import type { DependencyGraph } from '../change-sets/index.ts';
 
@@ -43,6 +48,8 @@ export interface Stack extends StackContents {
   operation: Operation | null;
   /** Oldest first. Each operation's record is stored under its ID. */
   readonly operations: OperationSummary[];
+  /** The failures that the stack continued past. Only forks have them. */
+  waivedFailures?: readonly ResourceEvent[];
 }
 
 /** The parts of a stack that an update changes and a rollback restores. */
@@ -66,6 +73,8 @@ export interface StackResource {
   leftOut?: readonly Path[]; // Properties omitted because their values are unknown.
   isImported?: true; // A rollback never deletes an imported resource.
   model: JsonObject; // As last returned by the handler.
+  /** Set if the resource failed and is only taken as complete. Only forks have such resources. */
+  isAssumed?: true;
 }
 
 /** The changes made since the stack's last stable state. */

@@ -118,6 +118,23 @@ export function failResource(
   operation.failed.push(resource.logicalId);
 }
 
+/** Keeps a failure for diagnosis, outside the record and without failing the operation. */
+export function waiveFailure(
+  work: ResourceWork,
+  status: FailedStatus,
+  statusReason: string,
+  cause: FailureCause | undefined,
+): void {
+  const { context, stack, resource } = work;
+  setResourceStatus(context, stack, resource, resource.status, snapshotChanges(work));
+  const event = context.record.entries.at(-1);
+  if (cause === undefined || event?.type !== 'stack-resource') return;
+  stack.waivedFailures = [
+    ...(stack.waivedFailures ?? []),
+    { ...event, status, statusReason, cause },
+  ];
+}
+
 /** Diagnosis needs the requested properties, which the rollback is about to overwrite. */
 function snapshotChanges({ stack, operation, resource }: ResourceWork): {
   readonly changed?: readonly ChangedResource[];

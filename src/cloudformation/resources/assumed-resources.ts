@@ -1,6 +1,6 @@
-// Lets the resources of a deployed base exist although their creation would fail today.
+// Lets resources exist although their creation fails: in a deployed base, and for further diagnosis.
 
-import { type AssumedResources, putResource } from '../../aws/resources/index.ts';
+import { type AssumedResources, findResource, putResource } from '../../aws/resources/index.ts';
 import { isContainerServiceType, isObject, type JsonObject } from '../../base/common/index.ts';
 import { append, createAssumptionEvent } from '../../base/events/index.ts';
 import {
@@ -26,7 +26,7 @@ type FailedEvent = Extract<ProgressEvent, { status: 'FAILED' }>;
 export function withAssumedResources(
   provider: ResourceProvider,
   facts: TypeFacts,
-  { account, ecs }: AccountContext,
+  context: AccountContext,
   base: AssumedResources,
 ): ResourceProvider {
   const { typeName } = facts;
@@ -34,18 +34,14 @@ export function withAssumedResources(
   const toKey = ({ stackId, logicalId }: HandlerRequest): string => `${stackId} ${logicalId}`;
 
   function assume(request: HandlerRequest, { message, model }: FailedEvent): ProgressEvent {
-    // ECS keeps its own state, which has no place for a resource that it refused.
-    const isAbsent = isService || (model === undefined && Object.hasOwn(ECS_PROVIDERS, typeName));
+    const isAbsent = isService || (model === undefined && hasOwnState(typeName));
     const label = `${request.logicalId} of stack ${request.stackName}`;
     base.resources[toKey(request)] = { label, message: omitRequestDetails(message), isAbsent };
     base.hasFaults = true;
     // Failing tasks would be reported against the update.
     if (model !== undefined)
       return isService ? pollAfter(1, { removing: model }) : { status: 'SUCCESS', model };
-    const { env, random, nowMs } = ecs;
-    const built = buildModel(facts, { env, random, nowMs, store: account.other }, request);
-    if (!isAbsent) putResource(account.other, typeName, getPrimaryIdentifier(facts, built), built);
-    return { status: 'SUCCESS', model: built };
+    return { status: 'SUCCESS', model: createAssumedModel(facts, context, request) };
   }
 
   function remove(
@@ -80,7 +76,7 @@ export function withAssumedResources(
     const isRefused = event.status === 'FAILED' && event.model === undefined;
     if (!isRefused || omitRequestDetails(event.message) !== assumed.message) return event;
     const text = `AWS accepts the update of ${assumed.label}, which was not simulated`;
-    append(ecs.record, createAssumptionEvent(nowMs, text, 'dependency'));
+    append(context.ecs.record, createAssumptionEvent(nowMs, text, 'dependency'));
     return keep();
   }
 
@@ -90,4 +86,65 @@ export function withAssumedResources(
     create,
     ...(handler && { update: (request) => update(request, () => handler(request)) }),
   };
+}
+
+/** The properties without which a refused resource still shows whether its tasks can run. */
+const DISPENSABLE: { readonly [typeName: string]: readonly string[] } = {
+  'AWS::ECS::Cluster': ['ClusterSettings', 'Configuration', 'Tags'],
+  'AWS::ECS::TaskDefinition': ['Cpu', 'Memory', 'EphemeralStorage', 'Tags'],
+  'AWS::ECS::Service': [
+    'LoadBalancers',
+    'Role',
+    'ServiceRegistries',
+    'PlacementStrategies',
+    'PropagateTags',
+    'Tags',
+  ],
+};
+
+/** Repeats a refused request without its dispensable properties, or else takes it as complete. */
+export function withContinuation(
+  provider: ResourceProvider,
+  facts: TypeFacts,
+  context: AccountContext,
+): ResourceProvider {
+  return {
+    ...provider,
+    assume({ callbackContext, ...request }, handler, invalid) {
+      const { desired, previous = {}, unknownPaths = [] } = request;
+      const omitted = (DISPENSABLE[facts.typeName] ?? []).filter((name) => name in desired);
+      if (omitted.some((name) => invalid === undefined || invalid[0] === name)) {
+        const progress = provider[handler]?.({
+          ...request,
+          desired: Object.fromEntries(
+            Object.entries(desired).filter(([name]) => !omitted.includes(name)),
+          ),
+          unknownPaths: [...unknownPaths, ...omitted.map((name) => [name])],
+        });
+        if (progress && progress.status !== 'FAILED' && 'model' in progress)
+          return { progress, isAssumed: false };
+      }
+      const model = handler === 'create' ? createAssumedModel(facts, context, request) : previous;
+      return { progress: { status: 'SUCCESS', model }, isAssumed: true };
+    },
+  };
+}
+
+/** ECS and App Runner keep their own state, which has no place for a resource that they refused. */
+function hasOwnState(typeName: string): boolean {
+  return isContainerServiceType(typeName) || Object.hasOwn(ECS_PROVIDERS, typeName);
+}
+
+/** Also stores the resource, unless another one has its name. */
+function createAssumedModel(
+  facts: TypeFacts,
+  { account: { other: store }, ecs: { env, random, nowMs } }: AccountContext,
+  request: HandlerRequest,
+): JsonObject {
+  const { typeName } = facts;
+  const model = buildModel(facts, { env, random, nowMs, store }, request);
+  const identifier = getPrimaryIdentifier(facts, model);
+  if (!hasOwnState(typeName) && findResource(store, typeName, identifier) === undefined)
+    putResource(store, typeName, identifier, model);
+  return model;
 }

@@ -68,6 +68,8 @@ export interface ProviderContext {
   readonly imageParameters: ImageParameters;
   /** Set if the account holds the base of an update. */
   readonly base?: AssumedResources | undefined;
+  /** Set if the stack continues past its failures, for diagnosis. */
+  readonly continues?: boolean;
   /** Runs nested stacks. */
   readonly stacks: StackRunner;
 }

@@ -4,7 +4,7 @@ import { isUsableOnlyWhenCreated } from '../../aws/resources/index.ts';
 import { assertDefined, getMember, parseDurationMs, SECOND_MS } from '../../base/common/index.ts';
 import type { ResourceProvider, TypeFacts } from '../schemas/index.ts';
 import { withAppRunnerService } from './apprunner/service-provider.ts';
-import { withAssumedResources } from './assumed-resources.ts';
+import { withAssumedResources, withContinuation } from './assumed-resources.ts';
 import { createCustomResourceProvider } from './cloudformation/custom-resource.ts';
 import type { AccountContext, ProviderContext } from './context.ts';
 import type { ResourceDefinition } from './definition.ts';
@@ -50,7 +50,10 @@ export function createProviders(context: ProviderContext): (typeName: string) =>
     const provider = createProvider(typeName, context);
     // A nested stack fails only through its own resources, or because its template is invalid.
     const facts = typeName !== 'AWS::CloudFormation::Stack' && context.registry.facts(typeName);
-    return base && facts ? withAssumedResources(provider, facts, context, base) : provider;
+    const outer = base && facts ? withAssumedResources(provider, facts, context, base) : provider;
+    return context.continues
+      ? withContinuation(outer, getFacts(typeName, context), context)
+      : outer;
   };
 }
 

@@ -117,6 +117,16 @@ export interface ResourceProvider {
   update?(request: HandlerRequest): ProgressEvent;
   delete(request: HandlerRequest): ProgressEvent;
   /**
+   * Present only if the stack continues past failures. Returns what replaces a refused request.
+   *
+   * @param invalid - set if the request never reached the handler, with the path of the invalid value
+   */
+  assume?(
+    request: HandlerRequest,
+    handler: 'create' | 'update',
+    invalid?: Path,
+  ): { readonly progress: ProgressEvent; readonly isAssumed: boolean };
+  /**
    * Returns the default that `create` applies to an omitted property, if any.
    *
    * @param property - a dotted path, such as `DeploymentConfiguration.MaximumPercent`

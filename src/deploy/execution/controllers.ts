@@ -32,6 +32,7 @@ import {
   createTargetHealth,
   getAccount,
   getStackSettings,
+  isContinued,
   listResourceStores,
   type World,
   waiveFault,
@@ -146,10 +147,11 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     formatImporters: (stack: Stack, name: string) => describeImporters([world], stack, name),
     resolveReference: (stack: Stack, reference: DynamicReference) =>
       resolveStackReference(world, stack, reference),
-    waiveError: ({ stackId }: Stack, { name, path, reason }: ValidationError) =>
-      world.base !== undefined &&
-      name === 'PROPERTY_VALIDATION' &&
-      waiveFault(world.base, `${stackId} ${path} ${reason}`, true),
+    waiveError: (stack: Stack, { name, path, reason }: ValidationError) =>
+      isContinued(world, stack) ||
+      (world.base !== undefined &&
+        name === 'PROPERTY_VALIDATION' &&
+        waiveFault(world.base, `${stack.stackId} ${path} ${reason}`, true)),
   });
   return context;
 
@@ -186,6 +188,11 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     const storesWithin = (reach: UniquenessScope) => listResourceStores(world, stack.place, reach);
     const parameters = () => getImageParameters(world, stack);
     const others = { functions, signals, isFull, stacks, storesWithin, base: world.base };
-    return createProviders({ ...shared, ...others, imageParameters: parameters });
+    return createProviders({
+      ...shared,
+      ...others,
+      imageParameters: parameters,
+      continues: isContinued(world, stack),
+    });
   }
 }

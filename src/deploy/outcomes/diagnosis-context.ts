@@ -51,10 +51,13 @@ export function createDiagnosisContext(
   const { record } = world;
   let names: ReadonlyMap<string, string> | undefined;
   const isOwn = (event: RecordedEvent) => !('stackId' in event) || event.stackId === stack.stackId;
+  const waived = world.continuation?.stackNames ? [] : (stack.waivedFailures ?? []);
   const diagnosis: DiagnosisContext = {
     record: {
       ...record,
-      entries: record.entries.filter(isOwn).flatMap(expandValidationErrors).map(addFailureDetails),
+      entries: [...record.entries.filter(isOwn), ...waived]
+        .flatMap(expandValidationErrors)
+        .map(addFailureDetails),
     },
     isNested: stack.parentId !== undefined,
     get names() {

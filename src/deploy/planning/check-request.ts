@@ -7,6 +7,7 @@ import {
   type Origin,
   type StackId,
   toEnvironmentKey,
+  UserError,
 } from '../../base/common/index.ts';
 import { assignToStack, type Finding } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
@@ -18,7 +19,13 @@ import {
   type GeneratedPlaceholder,
 } from '../../input/language/index.ts';
 import { omitSecrets, type Template } from '../../input/template/index.ts';
-import { countOperations, getSeedSuffix, type World } from '../../runtime/world/index.ts';
+import {
+  countOperations,
+  getSeedSuffix,
+  isContinued,
+  type World,
+} from '../../runtime/world/index.ts';
+import { describeRejection } from '../documents/rejection.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
 import { validateAnnotations } from '../targets/cdk/annotations.ts';
 import type { StackTarget } from '../targets/targets.ts';
@@ -27,6 +34,7 @@ import { describeRetainedParameters, needsRecreation } from '../workspace/stored
 import { getRegistry } from '../workspace/transaction.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';
 import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
+import { omitRejectedParts } from './rejected-parts.ts';
 
 /** A request that CloudFormation would accept. */
 export interface CheckedStack {
@@ -61,6 +69,53 @@ export function checkRequest(
   target: StackTarget,
   options: PlanOptions,
   pending: PendingOutputs = createPendingOutputs(),
+): CheckedStack {
+  const check = (template: Template): CheckedStack =>
+    compileRequest(world, registry, { ...target, template }, options, pending);
+  const accepted = isContinued(world, target)
+    ? checkAcceptedParts(world, target, check)
+    : undefined;
+  return accepted ?? compileRequest(world, registry, target, options, pending);
+}
+
+/** Each round of compilation reports the errors of one phase, or a single one. */
+const ROUNDS_MAX = 12;
+
+/** Omits the rejected parts of a template, and records their errors in the continued world. */
+function checkAcceptedParts(
+  { continuation }: World,
+  { stackName, template: original }: StackTarget,
+  check: (template: Template) => CheckedStack,
+): CheckedStack | undefined {
+  let template = original;
+  const recorded: Finding[] = [];
+  for (let round = 0; round < ROUNDS_MAX; round += 1) {
+    let errors: readonly Finding[];
+    try {
+      const checked = check(template);
+      if (checked.compiled.preflightFailure === undefined) return checked;
+      errors = lintPlannedStack(checked).filter(({ code }) => code === 'STACK-FAILED');
+    } catch (error) {
+      if (!(error instanceof UserError) || error.code !== 'ValidationError') throw error;
+      errors = describeRejection(error, stackName, template).findings;
+    }
+    const rest = omitRejectedParts(template, errors);
+    if (rest === undefined) return undefined;
+    template = rest.template;
+    // The omission can be the cause of a resource's next error.
+    const partial = recorded.flatMap(({ logicalId }) => logicalId ?? []);
+    recorded.push(...rest.errors.filter(({ logicalId }) => !partial.includes(logicalId ?? '')));
+    continuation?.rejections.set(stackName, recorded);
+  }
+  return undefined;
+}
+
+function compileRequest(
+  world: World,
+  registry: Registry,
+  target: StackTarget,
+  options: PlanOptions,
+  pending: PendingOutputs,
 ): CheckedStack {
   const { stackName, place, template, files, pendingParameters = [], annotations = [] } = target;
   validateAnnotations(annotations);

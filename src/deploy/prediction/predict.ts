@@ -12,7 +12,7 @@ import { listPredictedCallWarnings } from '../checks/aws-calls/index.ts';
 import { flattenResults, type StackReport } from '../documents/result-document.ts';
 import { deployStacks } from '../execution/deploy-stacks.ts';
 import { createRunner, type OperationRunner } from '../execution/run-operation.ts';
-import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
+import type { OperationOutcome, StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import { type DeployContext, planAll } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
@@ -43,6 +43,18 @@ export async function predictDeploy(
   timing: Timing,
   planned: readonly StackPlan[] = [],
 ): Promise<PredictedRun> {
+  const { tx, done } = await deployInFork(context, before, targets, timing, planned);
+  return toPredictedRun(tx, done);
+}
+
+/** Like `predictDeploy`, but returns the fork and the whole outcomes. */
+export async function deployInFork(
+  context: DeployContext,
+  before: Transaction,
+  targets: readonly StackTarget[],
+  timing: Timing,
+  planned: readonly StackPlan[],
+): Promise<{ readonly tx: Transaction; readonly done: readonly StackOutcome[] }> {
   const tx = forkWithTiming(before, timing);
   const quiet: ResolvedDeploy = {
     ...(timing === 'aws' ? omitLocalLimits : omitProgress)(context.request),
@@ -56,7 +68,7 @@ export async function predictDeploy(
   const forked: DeployContext = { ...context, tx, request: quiet, known };
   const plans =
     planned.length === 0 ? planOrder(forked, targets) : planned.map((plan) => rebindPlan(tx, plan));
-  return toPredictedRun(tx, await deployStacks(forked, targets, plans, runner));
+  return { tx, done: await deployStacks(forked, targets, plans, runner) };
 }
 
 /**
@@ -99,8 +111,8 @@ export async function prepareReplay(
   return forkAsSimulation(before, after, outcomes, realTime);
 }
 
-/** Predicted times are unrelated to those of the local containers. */
-function stripTimestamps(finding: Finding): Finding {
+/** Predicted times are unrelated to those of the reported run. */
+export function stripTimestamps(finding: Finding): Finding {
   return { ...finding, evidence: finding.evidence.map((item) => ({ ...item, atMs: null })) };
 }
 
@@ -264,7 +276,7 @@ function toStablePath(
   return `${toStablePath(parentStack, others)}/${own.logicalId}`;
 }
 
-function localizeFinding(names: ReadonlyMap<string, string>, finding: Finding): Finding {
+export function localizeFinding(names: ReadonlyMap<string, string>, finding: Finding): Finding {
   const { stackName, title, evidence, key } = finding;
   return {
     ...finding,

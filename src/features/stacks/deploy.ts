@@ -54,7 +54,13 @@ import {
   validateRuntime,
   validateTasks,
 } from './deploy-runtime.ts';
-import { buildDeployResult, type PredictedContext, resumePending, runPlans } from './run-plans.ts';
+import {
+  buildDeployResult,
+  continuePastFailures,
+  type PredictedContext,
+  resumePending,
+  runPlans,
+} from './run-plans.ts';
 import type { OpenedInputs } from './update-base.ts';
 
 export async function runDeploy(
@@ -344,7 +350,8 @@ async function reportRejection(
       : undefined;
   const report = (await fixes?.addValidationFix(context, targets, rejection)) ?? rejection;
   const run = { worlds: [], settings: { seed, timing: 'local' } } as const;
-  return { result: await buildDeployResult(context, targets, [report], run), interrupted };
+  const all = await continuePastFailures(context, targets, [report]);
+  return { result: await buildDeployResult(context, all.targets, all.reports, run), interrupted };
 }
 
 /** Implements `--no-execute`. */

@@ -1,3 +1,4 @@
+import { isErrorFinding } from '../../base/findings/index.ts';
 import { buildProof } from '../../deploy/documents/proof.ts';
 import {
   buildResultDocument,
@@ -71,7 +72,15 @@ export async function runPlans(
       ? done
       : await addPredictionsAndFixes(rerun, { before, after }, targets, planned, done);
   const run = { worlds: done.map(({ world }) => world), settings: done[0]?.settings, omit };
-  const result = await buildDeployResult(context, targets, outcomes, { ...run, skippedStacks });
+  const all =
+    before === undefined || isAborted(runner)
+      ? { targets, reports: outcomes }
+      : await continuePastFailures({ ...rerun, tx: before }, targets, outcomes);
+  const added = all.reports.slice(outcomes.length).map(({ result }) => result.stackName);
+  const result = await buildDeployResult(context, all.targets, all.reports, {
+    ...run,
+    skippedStacks: skippedStacks.filter(({ stackName }) => !added.includes(stackName)),
+  });
   // Ctrl-C is the usual end of `--follow`, which starts only after the deployment.
   const isFollowed = request.follow && skippedStacks.length === 0 && result.verdict === 'stable';
   if (runner.interrupted && !isFollowed)
@@ -81,6 +90,26 @@ export async function runPlans(
   const next = suggestNextStep(context, targets, outcomes, result.decisiveAssumptions);
   const proven = { ...result, proof: maskNoEchoDeep({ ...proof, ...(next && { next }) }) };
   return { result: proven, interrupted: false };
+}
+
+/**
+ * Appends the stacks and adds the findings that a failure hides, for `check` and `--only-new`.
+ *
+ * @param context - Its transaction is the state before the deployment
+ */
+export async function continuePastFailures(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  reports: readonly StackReport[],
+): Promise<{ readonly targets: readonly StackTarget[]; readonly reports: readonly StackReport[] }> {
+  const { retriesSkipped, onlyNew, predict, runtime } = context.request;
+  const isSimulated =
+    runtime === 'simulation' || (runtime === 'auto' && !context.tx.worlds.some(isRealTime));
+  const hasError = reports.some(({ findings }) => findings.some(isErrorFinding));
+  if (!(retriesSkipped || onlyNew) || !predict || !isSimulated || !hasError)
+    return { targets, reports };
+  const { continueDeployment } = await import('./continue-deployment.ts');
+  return continueDeployment(context, { targets, reports });
 }
 
 /** `before` is the state before the command; `after` is its final state, ahead of `--rm`. */

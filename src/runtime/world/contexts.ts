@@ -85,7 +85,8 @@ export function createEcsContext(
   const awaitsRoutes = (stackId: string, logicalId: string) =>
     hasPendingRoutes(world, stackId, logicalId);
   const waiveTaskFault = (failure: TaskStartFailure) =>
-    world.base !== undefined && waiveFault(world.base, identifyTaskFault(failure), false);
+    world.continuation?.waivedKinds?.includes(failure.kind) === true ||
+    (world.base !== undefined && waiveFault(world.base, identifyTaskFault(failure), false));
   return bindToWorld(world, {
     account: {
       otherRegions,

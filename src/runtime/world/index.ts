@@ -10,6 +10,7 @@ export {
   getAccount,
   listResourceStores,
 } from './contexts.ts';
+export { type Continuation, isContinued } from './continuation.ts';
 export {
   createDeployedBase,
   type DeployedBase,

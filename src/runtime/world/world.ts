@@ -23,6 +23,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import type { ClusterLocation, FindingResult } from '../../output/result/index.ts';
 import type { ApplicationCall, ContainerRuntimeState } from '../containers/index.ts';
 import type { SimulatedRuntimeState } from '../simulated/index.ts';
+import type { Continuation } from './continuation.ts';
 import type { DeployedBase } from './deployed-base.ts';
 
 export type RuntimeKind = 'simulation' | 'docker' | 'kubernetes';
@@ -66,6 +67,8 @@ export interface World {
   readonly seen?: ObservedImages;
   /** Set if the world holds the base of an update. */
   base?: DeployedBase;
+  /** Set in a fork that looks for the faults behind a failure. */
+  continuation?: Continuation;
   /** The scenario's images for services and tasks that were created through `serve`, in no stack. */
   stacklessImages?: Scenario['images'];
   /** The AWS emulators that containers call, by account and endpoint. */

@@ -142,6 +142,7 @@ function validate(t: TestContext, setup: Setup) {
   }
 }
 
+const INVALID_QUEUE = { Type: 'AWS::SQS::Queue', Properties: { Tags: 'jobs' } };
 const WARNED = 'continues, warning TASK-NOT-ALLOWED Web';
 const UNCHECKED = 'continues, warning NOT-CHECKED app';
 const CRASH = "images: { 'example.com/api:1': { exits: { after: 1s, code: 1 } } }";
@@ -190,6 +191,37 @@ const CASES: readonly (readonly [string, Setup, string, RegExp?])[] = [
     },
     WARNED,
     /Grant in stack Web/,
+  ],
+  [
+    'a service that would hang stops the CDK although another resource fails first',
+    {
+      stacks: {
+        Web: {
+          Resources: {
+            ...HANGING.Resources,
+            Jobs: INVALID_QUEUE,
+            Grant: createPolicy({ Ref: 'Other' }),
+            Other: ROLE,
+          },
+        },
+      },
+    },
+    'stops, error TASK-NOT-ALLOWED Web',
+  ],
+  [
+    'a permission that is granted after the service is a warning if another resource fails first',
+    {
+      stacks: {
+        Web: {
+          Resources: {
+            ...HANGING.Resources,
+            Jobs: INVALID_QUEUE,
+            Grant: { ...createPolicy({ Ref: 'Role' }), DependsOn: 'Service' },
+          },
+        },
+      },
+    },
+    'continues, warning PROPERTY-TYPE Web, warning TASK-NOT-ALLOWED Web',
   ],
   [
     'a fault behind a stack that did not deploy is a warning',

@@ -92,10 +92,7 @@ test('a rejected stack does not hide the stack that imports from it', async (t) 
   assert.deepEqual(listVerdicts(result), { base: 'invalid', api: 'stable' });
   assert.equal(result.verdict, 'invalid');
   assert.equal(result.skippedStacks, undefined);
-  assert.deepEqual(
-    result.inventions.map(({ name }) => name),
-    ['shared-cluster'],
-  );
+  assert.deepEqual(result.inventions, []);
 });
 
 test('a failed stack does not hide the stack that imports from it', async (t) => {
@@ -106,7 +103,7 @@ test('a failed stack does not hide the stack that imports from it', async (t) =>
   assert.equal(result.verdict, 'failed');
   assert.equal(result.skippedStacks, undefined);
   assert.equal(result.diagnosis.find(({ severity }) => severity === 'error')?.stackName, 'base');
-  assert.ok(result.inventions.some(({ name }) => name === 'shared-cluster'));
+  assert.deepEqual(result.inventions, []);
 });
 
 test('a parameter takes an output of an earlier stack, unless an override sets it', async (t) => {

@@ -14,7 +14,12 @@ import {
   type NetworkInterface,
 } from '../../ec2/index.ts';
 import type { ApiCall } from '../../iam/index.ts';
-import type { StartStep, TaskStartContext, TaskStartFailure } from './context.ts';
+import {
+  omitWaivedFailures,
+  type StartStep,
+  type TaskStartContext,
+  type TaskStartFailure,
+} from './context.ts';
 
 /**
  * Checks that a task can reach an AWS service (`ecr.api`) or the internet.
@@ -47,7 +52,7 @@ export function checkTaskEgress(
     : `dial tcp: lookup ${host}: i/o timeout`;
   const destination = DESTINATION_NAMES[to] ?? to;
   const subject = onFargate ? 'The task' : 'The container instance';
-  return [
+  const failures: readonly TaskStartFailure[] = [
     {
       kind: 'network',
       before: step.before,
@@ -63,6 +68,8 @@ export function checkTaskEgress(
       networkPath: traceEgress(task, from, result.blocker, destination),
     },
   ];
+  // A step reports only its first failure, so a waived one must not hide that a call is denied.
+  return calls.length > 0 ? omitWaivedFailures(task, failures) : failures;
 }
 
 function traceEgress(

@@ -1,0 +1,166 @@
+// A resource that is only taken as created may not work. This tells what could follow from that.
+
+import { isContainerServiceType } from '../../base/common/index.ts';
+import { type Finding, type FindingCode, getPolicy } from '../../base/findings/index.ts';
+import type { Stack, StackResource } from '../../cloudformation/engine/index.ts';
+import type { World } from '../../runtime/world/index.ts';
+
+const NETWORK = /::(EC2|EFS)::|::(LoadBalancer|Listener|ListenerRule)$/;
+const PERMISSIONS = /::(IAM|KMS)::|Policy$/;
+const CONTENTS = /::(Logs|SecretsManager|SSM|ECR|EFS|S3|KMS|RDS)::/;
+const CAPACITY = /::(AutoScaling|EC2|IAM|ECS)::/;
+const BALANCING = /::ElasticLoadBalancingV2::/;
+const PEERS = /::(ServiceDiscovery|Route53)::/;
+
+/** For findings about running tasks, the types that can cause them besides `UNIVERSAL_CAUSES`. */
+const CAUSES: { readonly [Code in FindingCode]?: readonly RegExp[] } = {
+  'TASK-CANNOT-REACH': [NETWORK],
+  'CONNECTION-BLOCKED': [NETWORK],
+  'RESOURCE-UNREACHABLE': [NETWORK],
+  'TASK-NOT-ALLOWED': [PERMISSIONS, CONTENTS],
+  'RESOURCE-NOT-GRANTED': [PERMISSIONS],
+  'TASK-LACKS': [CONTENTS],
+  'IMAGE-NOT-PULLED': [/::(ECR|CodeBuild|Lambda)::/],
+  'NO-INSTANCES': [CAPACITY],
+  'NO-ROOM': [CAPACITY],
+  'PORT-TAKEN': [CAPACITY],
+  'TARGET-UNHEALTHY': [BALANCING],
+  'CONTAINER-EXITED': [PEERS],
+  'CONTAINER-WAITS': [],
+  'CHECK-FAILS': [],
+  'ESSENTIAL-ENDED': [],
+  'OUT-OF-MEMORY': [],
+  'PORT-NOT-EXPOSED': [],
+  'PROGRAM-MISSING': [],
+  'WRONG-PLATFORM': [],
+  'SERVICE-NOT-STABLE': [/./],
+};
+
+/** These define the task, or can contain or do anything. */
+const UNIVERSAL_CAUSES = /TaskDefinition$|^Custom::|::CloudFormation::/;
+
+const UNKNOWN_CONTENTS = /::Stack$|^Custom::Unknown$/;
+
+/** These act on the resources that they refer to, so their users need not refer to them. */
+const ATTACHMENTS =
+  /(Associations?|Attachment|Policy|Permission|Ingress|Egress|Route|Gateway|Endpoint|Entry|CidrBlock|MountTarget|Listener|ListenerRule|RecordSet)$/;
+
+/** Tasks find these by a name, which a failed resource may not have received. */
+const FOUND_BY_NAME: readonly FindingCode[] = ['NO-INSTANCES', 'NO-ROOM', 'TASK-LACKS'];
+
+interface ResourceNode extends StackResource {
+  readonly stack: Stack;
+  /** Part of its definition was omitted, because the template was rejected. */
+  readonly isPartial: boolean;
+}
+
+export function isTaskFinding({ code }: Finding): boolean {
+  return CAUSES[code] !== undefined;
+}
+
+/**
+ * Returns a test of whether a finding could follow from another fault in a continued world. Its
+ * `isStatic` argument says that the template alone shows the finding.
+ */
+export function createConsequenceTest(
+  world: World,
+): (finding: Finding, isStatic: boolean) => boolean {
+  const nodes = listNodes(world);
+  const { listUsed, listNeeded, listInvolved } = createReferenceGraph(nodes);
+  const faults = nodes.filter(({ isPartial, isAssumed }) => isPartial || isAssumed);
+  const hasFailed = ({ stack, logicalId }: ResourceNode): boolean =>
+    stack.waivedFailures?.some((event) => event.logicalId === logicalId) === true;
+  // The reference of an attachment to its target can be the faulty value.
+  const affects = (fault: ResourceNode, used: readonly ResourceNode[]): boolean =>
+    used.includes(fault) || ATTACHMENTS.test(fault.type) || UNKNOWN_CONTENTS.test(fault.type);
+  return (finding, isStatic) => {
+    const { code, stackName, logicalId, severity, facts } = finding;
+    const subject = nodes.find(
+      (node) => node.stack.stackName === stackName && node.logicalId === logicalId,
+    );
+    if (subject === undefined) {
+      // The finding is about an output, or about a resource that the update removes.
+      const isFaulty = faults.some(({ stack }) => stack.stackName === stackName);
+      return (
+        code !== 'DATA-LOSS' && (isFaulty || world.continuation?.rejections.has(stackName) === true)
+      );
+    }
+    if (faults.length === 0 && severity === 'error') return false;
+    const used = listUsed(subject);
+    if (subject.isPartial) return true;
+    if (isStatic) return used.some(({ isPartial }) => isPartial);
+    const needed = listNeeded(subject);
+    // An omitted property can replace its resource, and those that refer to it.
+    if (code === 'DATA-LOSS') return needed.some(({ isPartial }) => isPartial);
+    // An assumed resource takes no time, which changes the order of the others.
+    const isOrder =
+      getPolicy(finding).warning === 'create-risk' || facts?.creationFault === 'order';
+    if (isOrder && faults.some((fault) => fault !== subject)) return true;
+    const causes = CAUSES[code];
+    if (causes === undefined) {
+      if (severity !== 'error' && [subject, ...used].some(hasFailed)) return true;
+      const inputs = [...used, ...listInvolved(subject).filter(({ type }) => NETWORK.test(type))];
+      return faults.some((fault) => fault !== subject && affects(fault, inputs));
+    }
+    // A finding about tasks can be on anything that their service needs.
+    const related = nodes
+      .filter((node) => node === subject || isContainerServiceType(node.type))
+      .map(listInvolved)
+      .filter((all) => all.includes(subject))
+      .flat();
+    return faults.some((fault) => {
+      const isCause = causes.some((types) => types.test(fault.type));
+      if (isCause && FOUND_BY_NAME.includes(code)) return true;
+      const isGeneral = UNIVERSAL_CAUSES.test(fault.type) || isContainerServiceType(fault.type);
+      return fault === subject || ((isCause || isGeneral) && affects(fault, related));
+    });
+  };
+}
+
+function listNodes({ engine, continuation }: World): readonly ResourceNode[] {
+  return Object.values(engine.stacks).flatMap((stack) => {
+    const errors = continuation?.rejections.get(stack.stackName) ?? [];
+    return Object.values(stack.resources).map((resource) => ({
+      ...resource,
+      stack,
+      isPartial: errors.some(({ logicalId }) => logicalId === resource.logicalId),
+    }));
+  });
+}
+
+/** Between stacks, a reference is a physical ID in a property. */
+function createReferenceGraph(nodes: readonly ResourceNode[]) {
+  const edges = new Map<ResourceNode, readonly ResourceNode[]>();
+  const attachments = nodes.filter(({ type }) => ATTACHMENTS.test(type));
+  function listUsed(node: ResourceNode): readonly ResourceNode[] {
+    const used = edges.get(node) ?? findUsed(node, nodes);
+    edges.set(node, used);
+    return used;
+  }
+  /** Includes the resource itself and indirect references. */
+  function listNeeded(node: ResourceNode): readonly ResourceNode[] {
+    const needed = new Set([node]);
+    for (const one of needed) for (const next of listUsed(one)) needed.add(next);
+    return [...needed];
+  }
+  /** Also includes what is attached to those resources, such as a subnet's routes. */
+  function listInvolved(node: ResourceNode): readonly ResourceNode[] {
+    const involved = new Set([node]);
+    for (const one of involved) {
+      const attached = attachments.filter((other) => listUsed(other).includes(one));
+      for (const next of [...listUsed(one), ...attached]) involved.add(next);
+    }
+    return [...involved];
+  }
+  return { listUsed, listNeeded, listInvolved };
+}
+
+function findUsed(node: ResourceNode, nodes: readonly ResourceNode[]): readonly ResourceNode[] {
+  const { dependsOn = [], properties } = node.stack.model.resources[node.logicalId] ?? {};
+  const text = JSON.stringify([node.properties, properties]);
+  return nodes.filter(
+    ({ stack, logicalId, physicalId }) =>
+      (stack === node.stack && dependsOn.includes(logicalId)) ||
+      (physicalId && text.includes(physicalId)),
+  );
+}
