@@ -151,7 +151,7 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
   const existing = findStack(world.engine, target.place, target.stackName);
   const linked = applyParameterSources({ ...target, files }, context.tx.worlds);
   const resolved = applyPreviousValues(linked, existing, scenario);
-  return existing && world.base ? applyBaseOrigins(resolved, existing) : resolved;
+  return existing && world.base ? applyBaseOrigins(resolved, existing, world.base) : resolved;
 }
 
 export function toPlanArguments(context: DeployContext, target: StackTarget) {

@@ -1,5 +1,6 @@
 // A simulated base has only the values that its own inputs gave it, so their origins still apply.
 
+import type { AssumedResources } from '../../aws/resources/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import type { PlaceholderChoice } from '../../input/language/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
@@ -9,7 +10,17 @@ import { getDeclarations, getDefault } from './stored-parameters.ts';
 const NEW_DEFAULTS = 'new defaults';
 
 /** Gives the values that a target retains from a base the origins that they have there. */
-export function applyBaseOrigins(target: StackTarget, { model }: Stack): StackTarget {
+export function applyBaseOrigins(
+  requested: StackTarget,
+  { model, stackId }: Stack,
+  { resources }: AssumedResources,
+): StackTarget {
+  // A stack that cannot be created with its defaults need not have them, whatever its command is.
+  const isDoubted = Object.keys(resources).some((key) => key.startsWith(stackId));
+  const target =
+    isDoubted && requested.openParameters
+      ? { ...requested, openParameters: requested.retainedParameters ?? [] }
+      : requested;
   const { retainedParameters = [], parameters, files, assumptions = [] } = target;
   const declared = getDeclarations(target);
   const inherited = retainedParameters.flatMap((name) => {

@@ -354,8 +354,13 @@ function shareValues(old: LinkedTarget, next: LinkedTarget | undefined): LinkedT
     getMember(declared[name], 'Default') === undefined &&
     old.parameterSources?.[name] === undefined;
   const shared = Object.entries(next?.parameters ?? {}).filter(isMissing);
+  const keys = shared.flatMap(([name]) =>
+    Object.hasOwn(old.parameters, name) ? [] : `parameter ${name}`,
+  );
+  const origins = Object.entries(next?.origins ?? {}).filter(([key]) => keys.includes(key));
   return keepDeclaredParameters({
     ...old,
+    origins: { ...old.origins, ...Object.fromEntries(origins) },
     parameters: { ...Object.fromEntries(shared), ...old.parameters },
   });
 }

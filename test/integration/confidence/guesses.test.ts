@@ -199,6 +199,11 @@ describe('in the update of a base', () => {
     assert.deepEqual(listOrigins(result), ['default of parameter Value = low']);
   });
 
+  test('a default with which the base cannot be created is not kept', (t) => {
+    const { result } = update(t, size('300', '512'), size('1024', '4096'), DEPLOY);
+    assert.deepEqual(summarizeResult(result), ['stable']);
+  });
+
   test('an old default that works is kept', (t) => {
     const { result } = update(t, size('256', '2048'), size('512', '2048'));
     assert.match(result.assumptions.join('\n'), /Value keeps its previous value "256"/);
@@ -222,3 +227,45 @@ describe('in the update of a base', () => {
   });
 });
 
+describe('an output that is linked by its name', () => {
+  const provider = {
+    Resources: CLUSTER_STACK.Resources,
+    Outputs: { ClusterName: { Value: { Ref: 'Cluster' } } },
+  };
+  const user = (task: object, service: object = {}) => ({
+    ...createImporter({}, { task, service: { Cluster: { Ref: 'ClusterName' }, ...service } }),
+    Parameters: { ClusterName: TEXT },
+  });
+  const broken = user({ Cpu: '300' });
+  const onSpot = user(
+    {},
+    { LaunchType: undefined, CapacityProviderStrategy: [{ CapacityProvider: 'spare', Weight: 1 }] },
+  );
+  const listDeclined = ({ project }: ResultDocument) =>
+    project?.choices.flatMap(({ subject, reason }) =>
+      reason.startsWith('placeholders replace') ? subject : [],
+    );
+
+  test('stays if the stack has the same error without it', (t) => {
+    const result = checkStacks(t, { 'cluster.json': provider, 'mail.json': broken });
+    assert.deepEqual(
+      result.stacks.map(({ stackName }) => stackName),
+      ['cluster', 'mail'],
+    );
+    assert.deepEqual([listUnstable(result), listDeclined(result)], [['mail failed'], []]);
+  });
+
+  test('is replaced only in the stack that it breaks, even if another stack fails', (t) => {
+    const result = checkStacks(t, {
+      'cluster.json': provider,
+      'jobs.json': onSpot,
+      'mail.json': broken,
+      'web.json': user({}),
+    });
+    assert.deepEqual(
+      [listUnstable(result), listDeclined(result)],
+      [['mail failed'], ['jobs.json']],
+    );
+    assert.ok(result.stacks.some(({ stackName }) => stackName === 'cluster'));
+  });
+});
