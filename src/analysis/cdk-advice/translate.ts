@@ -26,12 +26,15 @@ export function translateFindings(
   findings: readonly Finding[],
 ): readonly Finding[] {
   return findings.map((original) => {
-    const stack = tree.findStack(original.stackName);
+    const stack = tree.findStack(original.stackName) ?? tree.findStack(original.locatedIn ?? '');
     if (stack === undefined) return original;
     const finding = omitZeroCountFix(original);
     const problem = locateProblem(tree, finding);
     const cdkFix = problem ? suggestChanges(problem) : keepExport(tree, finding);
-    const constructPath = finding.constructPath ?? tree.find(stack, finding.logicalId)?.path;
+    const constructPath =
+      finding.constructPath ??
+      (finding.locatedIn === undefined ? tree.find(stack, finding.logicalId) : problem?.resource)
+        ?.path;
     const hint = cdkFix.length > 0 ? finding.hint?.replace(EXAMPLE_CALL, '') : undefined;
     return {
       ...renameResources(tree, stack, hint === undefined ? finding : { ...finding, hint }),
@@ -53,7 +56,7 @@ function omitZeroCountFix(finding: Finding): Finding {
 }
 
 function locateProblem(tree: ConstructTree, finding: Finding): Problem | undefined {
-  const stack = tree.findStack(finding.stackName);
+  const stack = tree.findStack(finding.locatedIn ?? finding.stackName);
   const [section, logicalId, attribute, ...path] = finding.where?.path ?? [];
   const resource = tree.find(stack, section === 'Resources' ? `${logicalId}` : finding.logicalId);
   return resource && { tree, finding, resource, path: attribute === 'Properties' ? path : [] };

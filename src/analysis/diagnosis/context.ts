@@ -21,6 +21,8 @@ import type {
 export interface DiagnosisContext {
   readonly record: EventRecord;
   readonly isNested: boolean;
+  /** Returns `<stack>/<logical ID>` for a resource of another stack. `findSource` accepts it. */
+  findRemoteId?(type: string, physicalId: string): string | undefined;
   findSource(logicalId: LogicalId): SourceSpan | undefined;
   /** The service as of the last wait that had ended by `atMs`. */
   findServiceView(logicalId: LogicalId, atMs: EpochMs): ServiceView | undefined;
@@ -65,7 +67,7 @@ export function toCauseFinding(context: DiagnosisContext, cause: ServiceFailureC
     code,
     title,
     severity: 'error',
-    logicalId: resource.logicalId,
+    logicalId: resource.usedBy ?? resource.logicalId,
     where: locateResource(context.findSource(resource.logicalId), resource.logicalId, path),
     evidence: because === undefined ? [] : [{ source: 'inference', atMs: null, text: because }],
     ...(hint === undefined ? {} : { hint }),

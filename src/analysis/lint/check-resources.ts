@@ -1,9 +1,32 @@
-import type { JsonObject } from '../../base/common/index.ts';
+import type { JsonObject, JsonValue } from '../../base/common/index.ts';
 import { checkStatic, type SchemaViolation } from '../../cloudformation/properties/index.ts';
 import type { Registry, TypeFacts } from '../../cloudformation/schemas/index.ts';
-import type { ResourceModel } from '../../input/language/index.ts';
+import type { ImageProfiles } from '../../input/images/index.ts';
+import type { ResourceModel, StackModel } from '../../input/language/index.ts';
+import type { Template } from '../../input/template/index.ts';
 
-export type LintResource = Pick<ResourceModel, 'logicalId' | 'type' | 'properties' | 'dependsOn'>;
+export interface LintResource
+  extends Pick<ResourceModel, 'logicalId' | 'type' | 'properties' | 'dependsOn'> {
+  /** Set for a resource of another stack, whose `logicalId` is `<stack>/<logical ID>`. */
+  readonly remote?: RemoteDeclaration;
+}
+
+export interface ImageKnowledge {
+  /** What Dockerfiles and registries say about images. */
+  readonly profiles?: ImageProfiles | undefined;
+  /** Whether a scenario describes an `Image`. */
+  readonly isImageDescribed?: (image: JsonValue | undefined) => boolean;
+}
+
+/** A resource as its own stack knows it. */
+interface RemoteDeclaration extends ImageKnowledge {
+  readonly logicalId: string;
+  readonly model: StackModel;
+  /** Undefined if that stack is not part of the command. */
+  readonly template: Template | undefined;
+  /** The resource of the checked stack that leads to it. */
+  readonly usedBy: string;
+}
 
 export interface CheckedResource {
   readonly resource: LintResource;

@@ -45,7 +45,7 @@ export function restateExpressFinding(
   };
   const { where, remedies } = finding;
   const restated = { ...finding, ...(remedies && { remedies: remedies.flatMap(mapFix) }) };
-  if (!where || !isRestated(where.path)) return restated;
+  if (!where || finding.locatedIn !== undefined || !isRestated(where.path)) return restated;
   const fallback = getType(where.path) === EXPRESS_SERVICE ? ['PrimaryContainer'] : [];
   const path = mapPath(where.path) ?? [...where.path.slice(0, 3), ...fallback];
   return { ...restated, where: { ...(locate?.(path) ?? where), path } };

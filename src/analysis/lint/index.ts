@@ -1,7 +1,7 @@
 /** Static checks of a template. To add a rule, create a file in `rules/` and list it in `registry.ts`. */
 
 export { OWN_STACK } from './actors.ts';
-export { type CheckedResource, checkResources } from './check-resources.ts';
+export { type CheckedResource, checkResources, type LintResource } from './check-resources.ts';
 export { restateExpressFinding } from './express-findings.ts';
 export { suggestDependsOn } from './problems.ts';
 export {

@@ -47,8 +47,10 @@ export function listInferredContainers(
 
 function inferDefinition(
   definition: LintResource,
-  { profiles, isImageDescribed, runsContainers, model, resources }: LintContext,
+  context: LintContext,
 ): readonly InferredContainer[] {
+  const { runsContainers, model, resources } = context;
+  const { profiles, isImageDescribed } = definition.remote ?? context;
   if (runsContainers) return [];
   const { logicalId, properties } = definition;
   const readVariable = createVariableReader(definition, resources, (holder) =>
@@ -73,7 +75,8 @@ function inferDefinition(
 }
 
 export function findInventedValues(model: LintModel, logicalId: string): InventedContainerValues {
-  return findInventedContainerValues(new Map([['', model]]), '', logicalId);
+  const home = model.resources[logicalId]?.remote ?? { model, logicalId };
+  return findInventedContainerValues(new Map([['', home.model]]), '', home.logicalId);
 }
 
 /** Lists the containers of all services, once for each task definition. */

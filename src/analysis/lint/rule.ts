@@ -1,9 +1,8 @@
 import type { ActorSubject } from '../../aws/actors/index.ts';
 import type { JsonObject, JsonValue, Path, SourceSpan } from '../../base/common/index.ts';
 import type { FindingCode, RawFinding } from '../../base/findings/index.ts';
-import type { ImageProfiles } from '../../input/images/index.ts';
 import type { CompiledTemplate, StackModel } from '../../input/language/index.ts';
-import type { CheckedResource, LintResource } from './check-resources.ts';
+import type { CheckedResource, ImageKnowledge, LintResource } from './check-resources.ts';
 
 /**
  * The points at which commands run rules.
@@ -15,7 +14,6 @@ import type { CheckedResource, LintResource } from './check-resources.ts';
  * - `rejected`: `validate`, on the literal properties of a template that does not compile.
  * - `plan`: every planned deployment, whatever its outcome.
  * - `changes`: like `plan`, but reported only for resources that the deployment changes.
- * - `cross-stack`: after all stacks of a command have been deployed.
  */
 export type LintPass =
   | 'request'
@@ -24,8 +22,7 @@ export type LintPass =
   | 'validate'
   | 'rejected'
   | 'plan'
-  | 'changes'
-  | 'cross-stack';
+  | 'changes';
 
 export interface LintRule {
   /** The rule's file under `rules/`, without the extension. */
@@ -36,6 +33,8 @@ export interface LintRule {
   readonly resourceTypes: readonly string[] | 'any';
   /** Whether the rule sees an Express service as the service and task definition it stands for. */
   readonly expandsExpress?: true;
+  /** Whether `resources` and `model` include what the stack uses in other stacks. `targets` never do. */
+  readonly spansStacks?: true;
   /** A race that creation cannot lose is not reported, unless deletion can lose it. */
   readonly racesOnDelete?: true;
   readonly appliesOn: readonly LintPass[];
@@ -59,16 +58,17 @@ export interface LintProblem
 
 /** A template, and what the command knows about its deployment. */
 export interface LintInput
-  extends Pick<
-    CompiledTemplate,
-    | 'template'
-    | 'locate'
-    | 'preflightError'
-    | 'preflightFailure'
-    | 'preflightHint'
-    | 'preflightPath'
-    | 'preflightSpan'
-  > {
+  extends ImageKnowledge,
+    Pick<
+      CompiledTemplate,
+      | 'template'
+      | 'locate'
+      | 'preflightError'
+      | 'preflightFailure'
+      | 'preflightHint'
+      | 'preflightPath'
+      | 'preflightSpan'
+    > {
   readonly model: LintModel;
   /** Set by `runLintPass`. */
   readonly pass?: LintPass;
@@ -77,12 +77,12 @@ export interface LintInput
   /** The capabilities that the request acknowledges. */
   readonly capabilities?: readonly string[];
   readonly fromAssembly?: boolean;
-  /** What Dockerfiles and registries say about images. */
-  readonly profiles?: ImageProfiles | undefined;
   /** Whether containers really run, which makes inference unnecessary. */
   readonly runsContainers?: boolean;
-  /** Whether a scenario describes an `Image`. */
-  readonly isImageDescribed?: (image: JsonValue | undefined) => boolean;
+  /** Returns the model with the resources that it uses in other deployed stacks. */
+  readonly getLinkedModel?: () => LintModel;
+  /** Replaces `checked` for the rules that read that model. */
+  readonly linkedChecks?: readonly CheckedResource[];
   readonly otherStacks?: readonly OtherStack[];
   /** Whether the deployment creates or replaces the resource. Defaults to true. */
   readonly isNew?: (resource: LintResource) => boolean;

@@ -1,5 +1,10 @@
 import { isObject, type JsonObject, type LogicalId, memoize } from '../../base/common/index.ts';
-import { getPolicy, type RawFinding, toFindingTarget } from '../../base/findings/index.ts';
+import {
+  getPolicy,
+  type RawFinding,
+  resolveRemoteResources,
+  toFindingTarget,
+} from '../../base/findings/index.ts';
 import {
   containsNewName,
   hasUnconfirmedConstraints,
@@ -14,25 +19,40 @@ import type { Registry, TypeFacts } from '../../cloudformation/schemas/index.ts'
 import type { CompiledTemplate } from '../../input/language/index.ts';
 import { packageLocalPaths } from '../../input/language/index.ts';
 import type { Template } from '../../input/template/index.ts';
-import { type CheckedResource, checkResources } from './check-resources.ts';
+import { type CheckedResource, checkResources, type LintResource } from './check-resources.ts';
 import { restateExpressFinding } from './express-findings.ts';
 import { mergeMisspellings } from './misspellings.ts';
 import { rateRace } from './races.ts';
 import { filterByType, listDeclaredResources } from './references.ts';
 import { LINT_RULES } from './registry.ts';
-import type { LintInput, LintPass, LintProblem, LintRule } from './rule.ts';
+import type { LintInput, LintModel, LintPass, LintProblem, LintRule } from './rule.ts';
 
 export function runLintPass(pass: LintPass, input: LintInput): readonly RawFinding[] {
   const rules = LINT_RULES.filter(({ appliesOn }) => appliesOn.includes(pass));
   const shared = { ...input, pass };
-  const listResources = createResourceLister(input);
-  return rules.flatMap((rule) =>
-    runLintRule(rule, shared, listResources(rule.expandsExpress === true)),
-  );
+  const getLister = memoize(createResourceLister);
+  let linked: LintModel | undefined;
+  return rules.flatMap((rule) => {
+    const isExpanded = rule.expandsExpress === true;
+    const own = getLister(input.model)(isExpanded);
+    if (!rule.spansStacks || listTargets(rule, own).length === 0)
+      return runLintRule(rule, shared, own);
+    linked ??= input.getLinkedModel?.() ?? input.model;
+    const checked = input.linkedChecks ?? input.checked ?? [];
+    return runLintRule(rule, { ...shared, model: linked, checked }, getLister(linked)(isExpanded));
+  });
+}
+
+function listTargets(
+  { resourceTypes }: LintRule,
+  resources: readonly LintResource[],
+): readonly LintResource[] {
+  if (resourceTypes === 'any') return resources;
+  return filterByType(resources, ...resourceTypes).filter(({ remote }) => remote === undefined);
 }
 
 /** The rules of a pass get the same arrays, so that they can share what they derive from them. */
-function createResourceLister({ model }: LintInput) {
+function createResourceLister(model: LintModel) {
   const declared = Object.values(model.resources);
   return memoize((isExpanded: boolean) =>
     isExpanded ? expandExpressServices(declared) : declared,
@@ -42,10 +62,10 @@ function createResourceLister({ model }: LintInput) {
 export function runLintRule(
   rule: LintRule,
   input: LintInput,
-  resources = createResourceLister(input)(rule.expandsExpress === true),
+  resources = createResourceLister(input.model)(rule.expandsExpress === true),
 ): readonly RawFinding[] {
   const { resourceTypes } = rule;
-  const targets = resourceTypes === 'any' ? resources : filterByType(resources, ...resourceTypes);
+  const targets = listTargets(rule, resources);
   if (resourceTypes !== 'any' && targets.length === 0) return [];
   const context = { checked: [], isNew: () => true, ...input, resources, targets };
   const isRace = getPolicy(rule).warning === 'create-risk' && !rule.racesOnDelete;
@@ -57,20 +77,29 @@ export function runLintRule(
     const hint = `With typical timing on AWS, this does not fail the stack. ${problem.hint}`;
     return { ...reported, severity: 'note', hint };
   });
-  const findings = problems.map(({ path, span = path && input.locate(path), ...problem }) => ({
-    code: rule.code,
-    severity: rule.severity,
-    evidence: [],
-    ...toFindingTarget(span, path),
-    ...problem,
-  }));
+  const findings = problems
+    .map(({ path, span = path && input.locate(path), ...problem }) => ({
+      code: rule.code,
+      severity: rule.severity,
+      evidence: [],
+      ...toFindingTarget(span, path),
+      ...problem,
+    }))
+    .map((finding) => assignToUser(finding, input));
   if (!rule.expandsExpress) return findings;
   return findings.map((finding) => restateExpressFinding(finding, input.model, input.locate));
 }
 
+/** A problem in another stack is reported for the resource that it endangers in this one. */
+function assignToUser(finding: RawFinding, { model, locate }: LintInput): RawFinding {
+  const logicalId = model.resources[finding.logicalId ?? '']?.remote?.usedBy;
+  if (logicalId === undefined) return finding;
+  return resolveRemoteResources({ ...finding, logicalId }, locate(['Resources', logicalId]));
+}
+
 /** Checks a template that CloudFormation accepts. Failures of the whole stack come first. */
 export function lintTemplate(
-  compiled: CompiledTemplate & Pick<LintInput, 'findDeployed'>,
+  compiled: CompiledTemplate & Pick<LintInput, 'findDeployed' | 'getLinkedModel' | 'linkedChecks'>,
   checked: readonly CheckedResource[],
 ): readonly RawFinding[] {
   return [

@@ -82,6 +82,8 @@ export interface FindingFacts {
   readonly sharedCause?: { readonly key: string; readonly effect: string; readonly owner?: string };
   /** The services that fail, which can be in another stack than the property to change. */
   readonly endangered?: readonly { readonly stackName: string; readonly logicalId: string }[];
+  /** The task definition and the target groups that the service has in other stacks. */
+  readonly remoteParts?: readonly { readonly stackName: string; readonly logicalId: string }[];
   /** A directory of a read-only root file system that needs a volume. */
   readonly volumePath?: string;
   /** The service runs no tasks yet, so the problem cannot stop the operation. */

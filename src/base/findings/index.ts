@@ -25,4 +25,5 @@ export {
   toFindingTarget,
 } from './finding.ts';
 export { type CdkChange, type Fix, omitDiffHeaders, type SuggestedFix } from './fix.ts';
+export { resolveRemoteResources } from './remote-resources.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';

@@ -1,5 +1,7 @@
 /** An image that is built without a platform gets the architecture of the machine that builds it. */
+
 import os from 'node:os';
+import type { ResourceSnapshot } from '../../analysis/diagnosis/index.ts';
 import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
 import { filterObjects, getAtPath, type JsonValue } from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
@@ -9,6 +11,8 @@ import { findImageProfile } from '../../input/images/index.ts';
 import { findImageBehavior } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getKnownImages } from '../../runtime/loop/known-images.ts';
+import type { World } from '../../runtime/world/index.ts';
+import { findResourceSource, snapshotRemoteParts } from '../outcomes/diagnosis-context.ts';
 import { toStackFinding } from '../outcomes/findings.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 
@@ -16,6 +20,8 @@ type Architecture = 'amd64' | 'arm64';
 
 interface ImageUse {
   readonly logicalId: string;
+  /** The service, if its task definition is in another stack. */
+  readonly usedBy?: string | undefined;
   readonly image: string;
   readonly container: string;
   /** Unknown if the container instance determines it. */
@@ -50,15 +56,18 @@ export function checkBuildPlatforms(
   const assumed = builds.filter((build) => !isForeign(build)).map(describeAssumption);
   return {
     ...outcome,
-    findings: [...findings, ...[...foreign.values()].map((build) => toWarning(build, machine))],
+    findings: [
+      ...findings,
+      ...[...foreign.values()].map((build) => toWarning(world, build, machine)),
+    ],
     assumptions: [...assumptions, ...new Set(assumed)],
   };
 }
 
 function listUnpinnedBuilds({ world, plan }: StackOutcome, stack: Stack): readonly UnpinnedBuild[] {
-  const known = getKnownImages(world, stack);
-  if (known.profiles === undefined) return [];
-  return listImageUses(stack).flatMap((use) => {
+  return listImageUses(world, stack).flatMap((use) => {
+    const known = getKnownImages(world, stack, use.usedBy);
+    if (known.profiles === undefined) return [];
     const { image, container } = use;
     const profile = known.profiles?.[container] ?? findImageProfile(known.profiles, image);
     const tag = image.slice(image.lastIndexOf(':') + 1);
@@ -75,7 +84,7 @@ function listUnpinnedBuilds({ world, plan }: StackOutcome, stack: Stack): readon
   });
 }
 
-function listImageUses(stack: Stack): readonly ImageUse[] {
+function listImageUses(world: World, stack: Stack): readonly ImageUse[] {
   const resources = expandExpressServices(Object.values(stack.resources));
   return resources.flatMap((service): readonly ImageUse[] => {
     if (service.type === 'AWS::AppRunner::Service') {
@@ -83,16 +92,19 @@ function listImageUses(stack: Stack): readonly ImageUse[] {
       const { logicalId } = service;
       return [{ logicalId, image, container: '', architecture: 'amd64' }];
     }
-    const definition = findServiceTaskDefinition(service, resources);
-    if (service.type !== 'AWS::ECS::Service' || definition === undefined) return [];
-    const { logicalId, properties } = definition;
+    if (service.type !== 'AWS::ECS::Service') return [];
+    const definition: ResourceSnapshot | undefined =
+      findServiceTaskDefinition(service, resources) ??
+      findServiceTaskDefinition(service, snapshotRemoteParts(world, stack, service));
+    if (definition === undefined) return [];
+    const { logicalId, usedBy, properties } = definition;
     const { LaunchType, CapacityProviderStrategy } = service.properties;
     const architecture = toArchitecture(
       getAtPath(properties, ['RuntimePlatform', 'CpuArchitecture']),
       JSON.stringify([LaunchType, CapacityProviderStrategy]).includes('"FARGATE'),
     );
     return filterObjects(properties['ContainerDefinitions']).map(({ Name, Image }) => {
-      return { logicalId, image: String(Image), container: String(Name), architecture };
+      return { logicalId, usedBy, image: String(Image), container: String(Name), architecture };
     });
   });
 }
@@ -118,13 +130,14 @@ function describeAssumption(build: UnpinnedBuild): string {
   return `Images without a platform are built on ${machine} (to be sure, ${describeFix(build)})`;
 }
 
-function toWarning(build: UnpinnedBuild, machine: Architecture): Finding {
+function toWarning(world: World, build: UnpinnedBuild, machine: Architecture): Finding {
   const { stack, logicalId, name, architecture, isAsset } = build;
-  const { source } = stack.model.resources[logicalId] ?? {};
+  const source = findResourceSource(world, stack, logicalId);
   return toStackFinding(stack, {
     code: 'WRONG-PLATFORM',
     severity: 'warning',
     ...toFindingTarget(source, ['Resources', logicalId]),
+    logicalId: build.usedBy ?? logicalId,
     title: `This machine would build an ${machine} image for ${logicalId}, which runs on ${architecture}`,
     evidence: [
       {

@@ -1,4 +1,4 @@
-import { lintPlan, type OtherStack, runLintPass } from '../../analysis/lint/index.ts';
+import { type LintInput, lintPlan, type OtherStack } from '../../analysis/lint/index.ts';
 import { type EnvironmentKey, toEnvironmentKey } from '../../base/common/index.ts';
 import { type Finding, getPolicy } from '../../base/findings/index.ts';
 import { isDefiniteChange, type ResourceChange } from '../../cloudformation/change-sets/index.ts';
@@ -8,26 +8,44 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
 import { deduplicateFindings } from '../outcomes/deduplicate.ts';
-import { getLiveStack, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import { toChangeSetType } from '../planning/plan-deploy.ts';
-import { type DeployContext, listDeployedNested } from '../planning/plan-stacks.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { getRegistry } from '../workspace/transaction.ts';
+import { type AccountView, createAccountView } from './account-view.ts';
 import { createActorLookup } from './deployed-actors.ts';
 import { getImageKnowledge } from './image-knowledge.ts';
 import { createLogGroupLookup } from './known-log-groups.ts';
 import { findRemovedValue } from './removed-values.ts';
 
-interface LintSession extends Pick<Session, 'world'> {
+interface LintSession
+  extends Pick<Session, 'world'>,
+    Pick<LintInput, 'getLinkedModel' | 'otherStacks'> {
   readonly scenario?: Scenario | null;
 }
 
 /** Adds the warnings that apply however the operation ends, without duplicates. */
-export function addPlanWarnings(outcome: StackOutcome, context: DeployContext): readonly Finding[] {
+export function addPlanWarnings(
+  done: readonly StackOutcome[],
+  context: DeployContext,
+): readonly StackOutcome[] {
+  const account = createAccountView(done, context);
+  return done.map((outcome) => ({
+    ...outcome,
+    findings: mergeWarnings(outcome, account, listOtherStacks(outcome, done)),
+  }));
+}
+
+function mergeWarnings(
+  outcome: StackOutcome,
+  account: AccountView,
+  otherStacks: readonly OtherStack[],
+): readonly Finding[] {
   const { findings, plan } = outcome;
   if (plan === undefined) return findings;
-  const warnings = [...plan.warnings, ...lintPlannedTree(plan, outcome, context)];
+  const warnings = [...plan.warnings, ...lintPlannedTree(plan, outcome, account, otherStacks)];
   return [
     ...findings.filter((finding) => !isExplained(finding, warnings, plan.compiled.model)),
     ...warnings.filter(
@@ -38,25 +56,38 @@ export function addPlanWarnings(outcome: StackOutcome, context: DeployContext): 
 
 function lintPlannedTree(
   plan: StackPlan,
-  { world, settings: { scenario } }: StackOutcome,
-  context: DeployContext,
+  outcome: StackOutcome,
+  account: AccountView,
+  otherStacks: readonly OtherStack[],
 ): readonly Finding[] {
-  const session = { world, scenario };
-  // An unchanged stack keeps its warnings, so that repeating a command does not clear them.
-  if (plan.step === 'nothing') {
-    return runPlanRules(plan, session).filter(
-      (finding) => finding.severity === 'warning' && getPolicy(finding).warning !== 'create-risk',
+  const session = { world: outcome.world, scenario: outcome.settings.scenario, otherStacks };
+  const lint = (
+    planned: Pick<StackPlan, 'compiled' | 'target'>,
+    changeSet?: readonly ResourceChange[],
+  ) =>
+    runPlanRules(
+      planned,
+      { ...session, getLinkedModel: () => account.link(outcome, planned) },
+      changeSet,
     );
-  }
   const { builds, profiles } = plan.target;
   const images = { ...(builds && { builds }), ...(profiles && { profiles }) };
-  const nested = toChangeSetType(plan.step) === 'CREATE' ? listDeployedNested(context, plan) : [];
-  return [
-    ...(plan.hasAllWarnings ? [] : runPlanRules(plan, session, plan.changeSet)),
-    ...nested.flatMap(({ compiled, target }) =>
-      runPlanRules({ compiled, target: { ...target, ...images } }, session),
-    ),
-  ];
+  const nested = account.listNested(plan).flatMap(({ compiled, target }) => {
+    const planned = { compiled, target: { ...target, ...images } };
+    const isCreated =
+      toChangeSetType(plan.step) === 'CREATE' ||
+      outcome.ended?.nested.some(
+        ({ stackName, operation }) => stackName === target.stackName && operation === 'CREATE',
+      );
+    return isCreated ? lint(planned) : lint(planned, []).filter(isLasting);
+  });
+  // An unchanged stack keeps its warnings, so that repeating a command does not clear them.
+  if (plan.step === 'nothing') return [...lint(plan).filter(isLasting), ...nested];
+  return [...(plan.hasAllWarnings ? [] : lint(plan, plan.changeSet)), ...nested];
+}
+
+function isLasting(finding: Finding): boolean {
+  return finding.severity === 'warning' && getPolicy(finding).warning !== 'create-risk';
 }
 
 /** Both findings name the same inferred evidence. */
@@ -68,7 +99,7 @@ function isConfirmed({ evidence }: Finding, findings: readonly Finding[]): boole
 /** Runs the plan rules. Without a change set, as for a nested stack, every resource counts as new. */
 export function runPlanRules(
   { compiled, target }: Pick<StackPlan, 'compiled' | 'target'>,
-  { world, scenario }: LintSession,
+  { world, scenario, ...account }: LintSession,
   changeSet?: readonly ResourceChange[],
 ): readonly Finding[] {
   const hasChange = (logicalId: string, matches: (change: ResourceChange) => boolean) =>
@@ -80,6 +111,7 @@ export function runPlanRules(
   const findings = lintPlan(
     {
       ...compiled,
+      ...account,
       ...getImageKnowledge(target, scenario),
       runsContainers: isRealTime(world) || world.seen !== undefined,
       isNew: ({ logicalId }) => hasChange(logicalId, createsResource),
@@ -118,15 +150,12 @@ function changesLoadBalancers({ Details }: ResourceChange): boolean {
   return Details.some(({ Target }) => Target.Name === 'LoadBalancers');
 }
 
-/** Checks a stack against the other stacks deployed by the same command. */
-export function addCrossStackWarnings(
+function listOtherStacks(
   done: StackOutcome,
   outcomes: readonly StackOutcome[],
-): readonly Finding[] {
-  const [model, target] = [getLiveStack(done)?.model, done.plan?.target];
-  if (model === undefined || target === undefined || outcomes.length === 1) return done.findings;
+): readonly OtherStack[] {
   const position = outcomes.indexOf(done);
-  const otherStacks = outcomes.flatMap(({ ended }, index): OtherStack | [] => {
+  return outcomes.flatMap(({ ended }, index): OtherStack | [] => {
     if (ended === undefined || index === position) return [];
     return {
       stackName: ended.stack.stackName,
@@ -135,18 +164,6 @@ export function addCrossStackWarnings(
       created: ended.result.resources.filter(({ status }) => status === 'CREATE_COMPLETE'),
     };
   });
-  const { template } = target;
-  const findings = runLintPass('cross-stack', {
-    template,
-    locate: template.locate,
-    model,
-    otherStacks,
-    hasDeployedActor: createActorLookup(done.world, target.place, model),
-  });
-  const added = assignToTarget(findings, target).filter(
-    (finding) => !isReported(finding, done.findings),
-  );
-  return [...done.findings, ...added];
 }
 
 function isReported({ code, logicalId }: Finding, findings: readonly Finding[]): boolean {

@@ -41,6 +41,7 @@ export function findSurroundings(
   models: StackModels,
   stackName: string,
   logicalIds: readonly unknown[],
+  remoteParts: readonly Pick<StackResource, 'stackName' | 'logicalId'>[] = [],
 ): Surroundings {
   const all = listResources(models, stackName);
   const named = all.filter(({ logicalId }) => logicalIds.includes(logicalId));
@@ -58,11 +59,16 @@ export function findSurroundings(
     ].find(({ length }) => length > 0) ??
     // A rule or a policy can concern any service, but an unused task definition concerns none.
     (named.some(({ type }) => type === TASK_DEFINITION) ? [] : everyService);
+  const remote = remoteParts.flatMap((part) =>
+    listResources(models, part.stackName).filter(({ logicalId }) => logicalId === part.logicalId),
+  );
   const listUsed = (type: string): readonly StackResource[] =>
-    all.filter(
+    [...all, ...remote].filter(
       (one) =>
         one.type === type &&
-        (named.includes(one) || services.some((service) => uses(service, one))),
+        (named.includes(one) ||
+          remote.includes(one) ||
+          services.some((service) => uses(service, one))),
     );
   // An Express or App Runner service describes its own container.
   const inline = services.filter(({ type }) => type !== 'AWS::ECS::Service');

@@ -22,12 +22,15 @@ import {
   findValues,
   isPlainValue,
   listResources,
+  type StackResource,
   type Surroundings,
   type ValueLocation,
 } from './related-values.ts';
 
 /** What is known about the images of a finding's stack. */
 export interface ImageSources extends Pick<StackTarget, 'profiles' | 'projectBuilds'> {
+  /** All stacks of the command, because another one can have the task definition. */
+  readonly targets?: readonly StackTarget[];
   readonly hasRun?: boolean;
   readonly placeholderImages?: readonly PlaceholderImage[];
 }
@@ -80,18 +83,22 @@ function isSameInput(a: TracedInput, b: TracedInput): boolean {
 }
 
 function createContext(finding: Finding, models: StackModels): ReadContext {
-  const { stackName, logicalId, where } = finding;
+  const { where, locatedIn: stackName = finding.stackName } = finding;
   const path = toValuePath(where?.path ?? []);
   const model = models.get(stackName);
   const isValue = path.length > (path[0] === 'Resources' && path[2] === 'Properties' ? 3 : 2);
   const isPlain = isValue && model !== undefined && isPlainValue(getModelValue(model, path));
   const located = isPlain ? [{ stackName, path }] : [];
-  const ids = [logicalId, path[0] === 'Resources' && path[1]];
+  const ids = [
+    finding.logicalId,
+    stackName === finding.stackName && path[0] === 'Resources' && path[1],
+  ];
   // Most kinds of finding read only their own value, and the search visits the whole stack.
   let found: Surroundings | undefined;
-  const search = (): Surroundings => (found ??= findSurroundings(models, stackName, ids));
+  const search = (): Surroundings =>
+    (found ??= findSurroundings(models, finding.stackName, ids, finding.facts?.remoteParts));
   return {
-    finding,
+    finding: { ...finding, stackName },
     models,
     path,
     located,
@@ -123,7 +130,7 @@ function traceReads(context: ReadContext, sources: ImageSources): readonly Trace
     ...trace(values),
     ...findEmptySelection(context),
     ...[...left, ...right].filter((one) => !isGuess(one.origin) || !isShared(one)),
-    ...trace([...references, ...images]).filter(
+    ...trace([...references, ...images, ...listRemoteReferences(context, images)]).filter(
       ({ origin }) => !isGuess(origin) || origin?.input === 'link',
     ),
     ...(sources.hasRun || finding.facts?.isFromDockerfile
@@ -142,6 +149,26 @@ function traceReads(context: ReadContext, sources: ImageSources): readonly Trace
   ];
 }
 
+/** A finding about a part in another stack also depends on the reference to that part. */
+function listRemoteReferences(
+  context: ReadContext,
+  images: readonly ValueLocation[],
+): readonly ValueLocation[] {
+  const {
+    finding: { facts, stackName },
+    path,
+  } = context;
+  if (facts?.remoteParts === undefined) return [];
+  const read = [{ stackName, path }, ...images];
+  const isRead = (part: StackResource) =>
+    read.some((at) => at.stackName === part.stackName && at.path[1] === part.logicalId);
+  const { services, tasks, targetGroups } = context;
+  return [
+    ...(tasks.some(isRead) ? findValues(services, /\.TaskDefinition(Arn)?$/) : []),
+    ...(targetGroups.some(isRead) ? findValues(services, /\.TargetGroupArn$/) : []),
+  ];
+}
+
 function isAboutImage(finding: Finding): boolean {
   const { code, facts } = finding;
   if (finding.networkPath !== undefined) return false;
@@ -156,8 +183,10 @@ function findDockerfile(
   models: StackModels,
   { stackName, path }: ValueLocation,
   name: string,
-  { profiles, projectBuilds }: ImageSources,
+  sources: ImageSources,
 ): readonly TracedInput[] {
+  const { profiles, projectBuilds } =
+    sources.targets?.find((one) => one.stackName === stackName) ?? sources;
   const model = models.get(stackName);
   const key = findContainerKey(profiles, name, String(model && getModelValue(model, path))) ?? '';
   const [match, source] = [profiles?.[key]?.match, projectBuilds?.[key]?.name];

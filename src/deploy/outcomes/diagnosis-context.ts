@@ -10,6 +10,7 @@ import {
   extractName,
   isEcsServiceType,
   type LogicalId,
+  type SourceSpan,
   type TaskId,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
@@ -38,7 +39,14 @@ import { findImageBehavior } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { listDeployedSources } from '../../runtime/loop/deployed-variables.ts';
 import { getKnownImages } from '../../runtime/loop/known-images.ts';
-import { findServiceView, getImageFacts, type World } from '../../runtime/world/index.ts';
+import {
+  createResourceLinks,
+  findServiceView,
+  getImageFacts,
+  listRemoteParts,
+  toQualifiedId,
+  type World,
+} from '../../runtime/world/index.ts';
 import { findFailingClients } from './connection-failures.ts';
 import { referToGroup } from './group-references.ts';
 import { listDependents, listUnfinishedResources } from './unfinished-resources.ts';
@@ -67,7 +75,11 @@ export function createDiagnosisContext(
     get resources() {
       return snapshotResources(stack, record);
     },
-    findSource: (logicalId: LogicalId) => stack.model.resources[logicalId]?.source,
+    findSource: (logicalId: LogicalId) => findResourceSource(world, stack, logicalId),
+    findRemoteId(type, physicalId) {
+      const found = createResourceLinks([world], stack.place).find(stack, type, physicalId);
+      return found && found.stack.stackId !== stack.stackId ? toQualifiedId(found) : undefined;
+    },
     findServiceView(logicalId: LogicalId, atMs: EpochMs) {
       const arn = findServiceArn(stack, logicalId, record);
       const view =
@@ -106,6 +118,36 @@ export function createDiagnosisContext(
   return diagnosis;
 }
 
+/** @param id - A logical ID, or `<stack>/<logical ID>` */
+export function findResourceSource(
+  { engine }: World,
+  stack: Stack,
+  id: string,
+): SourceSpan | undefined {
+  const [logicalId = '', name] = id.split('/').reverse();
+  const owner =
+    name === undefined
+      ? stack
+      : Object.values(engine.stacks).findLast(({ stackName }) => stackName === name);
+  return owner?.model.resources[logicalId]?.source;
+}
+
+export function snapshotRemoteParts(
+  world: World,
+  stack: Stack,
+  service: ResourceSnapshot,
+): readonly ResourceSnapshot[] {
+  return listRemoteParts(world, stack, service).flatMap((part) =>
+    snapshotResources(part.stack, world.record)
+      .filter(({ logicalId }) => logicalId === part.resource.logicalId)
+      .map((snapshot) => ({
+        ...snapshot,
+        logicalId: toQualifiedId(part),
+        usedBy: service.logicalId,
+      })),
+  );
+}
+
 /**
  * Finds the last snapshot of a service up to `atMs`. Among simultaneous snapshots the first wins,
  * because the rollback starts at the same instant and removes the tasks' dependencies.
@@ -133,9 +175,10 @@ export function createServiceSnapshot(
   }: Pick<ServiceEndedEvent, 'view' | 'instances' | 'occupants' | 'hostNames'>,
 ) {
   const { record } = world;
-  const snapshots = snapshotResources(stack, record);
-  const service = snapshots.find((snapshot) => snapshot.logicalId === logicalId);
+  const own = snapshotResources(stack, record);
+  const service = own.find((snapshot) => snapshot.logicalId === logicalId);
   if (service === undefined) return undefined;
+  const snapshots = [...own, ...snapshotRemoteParts(world, stack, service)];
   const known = getKnownImages(world, stack, logicalId);
   const definition = findServiceTaskDefinition(service, snapshots);
   return {

@@ -9,13 +9,19 @@ import { restateExpressFinding } from '../../analysis/lint/index.ts';
 import type { EcsException } from '../../aws/ecs/index.ts';
 import { assertDefined, type EpochMs, type LogicalId } from '../../base/common/index.ts';
 import type { FailureCause, ServiceView } from '../../base/events/index.ts';
-import { assignToStack, type Finding, type RawFinding } from '../../base/findings/index.ts';
+import {
+  assignToStack,
+  type Finding,
+  type RawFinding,
+  resolveRemoteResources,
+} from '../../base/findings/index.ts';
 import { inspect } from '../../base/store/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import {
   createDiagnosisContext,
   createServiceSnapshot,
+  findResourceSource,
   getCurrentServices,
   mapLogicalIds,
 } from './diagnosis-context.ts';
@@ -73,7 +79,7 @@ export function diagnoseStableServices(
   services: readonly ServiceView[],
   sinceMs: EpochMs,
 ): readonly Finding[] {
-  const findSource = (logicalId: LogicalId) => stack.model.resources[logicalId]?.source;
+  const findSource = (logicalId: LogicalId) => findResourceSource(world, stack, logicalId);
   return services
     .flatMap((view) => {
       const snapshots = Object.values(stack.resources);
@@ -121,5 +127,6 @@ export function diagnoseRejection(
 
 export function toStackFinding({ model, stackName }: Stack, finding: RawFinding): Finding {
   const resource = model.resources[finding.logicalId ?? ''];
-  return assignToStack(restateExpressFinding(finding, model), stackName, resource?.constructPath);
+  const resolved = resolveRemoteResources(restateExpressFinding(finding, model), resource?.source);
+  return assignToStack(resolved, stackName, resource?.constructPath);
 }

@@ -46,10 +46,10 @@ function readNestedStacks(
   roots: readonly SynthesizedStack[],
 ): readonly SynthesizedStack[] {
   const files = new Map(
-    findings.flatMap(({ stackName, where }) =>
+    findings.flatMap(({ stackName, locatedIn = stackName, where }) =>
       // A template that came through the API is no file.
       where?.file.endsWith(NESTED_SUFFIX) && existsSync(where.file)
-        ? [[stackName, where.file] as const]
+        ? [[locatedIn, where.file] as const]
         : [],
     ),
   );

@@ -1,3 +1,4 @@
+import { lintLinkedStack } from '../checks/account-view.ts';
 import { diagnoseReplacementConflict } from '../../analysis/diagnosis/index.ts';
 import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
 import type { LogicalId } from '../../base/common/index.ts';
@@ -26,12 +27,11 @@ type LocatedPlan = Pick<StackPlan, 'compiled' | 'target' | 'changeSet'> &
   Partial<Pick<StackPlan, 'existing' | 'lintFindings'>>;
 
 /** Adds details from static checks of a stack's templates, including nested ones. */
-export function locateFindings(
-  { findings, plan }: StackOutcome,
-  context: DeployContext,
-): readonly Finding[] {
+export function locateFindings(outcome: StackOutcome, context: DeployContext): readonly Finding[] {
+  const { findings, plan } = outcome;
   if (plan === undefined) return findings;
-  const own = expandNestedRejections(context, plan, enrichFindings(findings, plan));
+  const lint: typeof lintPlannedStack = (planned) => lintLinkedStack(outcome, context, planned);
+  const own = expandNestedRejections(context, plan, enrichFindings(findings, plan, lint));
   const inNested = own.filter(({ stackName }) => stackName !== plan.target.stackName);
   const isUpdate = plan.step === 'update' || plan.step === 'nothing';
   if (!inNested.some((finding) => isUpdate || isErrorFinding(finding))) return own;
@@ -41,7 +41,7 @@ export function locateFindings(
   return deployed.reduce((located, one) => {
     const requested = planned.find(({ target }) => target.stackName === one.target.stackName);
     const isStale = requested && requested.target.template.file !== one.target.template.file;
-    return enrichFindings(located, { ...(isStale ? requested : one), changeSet: [] });
+    return enrichFindings(located, { ...(isStale ? requested : one), changeSet: [] }, lint);
   }, own);
 }
 
@@ -52,6 +52,7 @@ export function locateFindings(
 export function enrichFindings(
   findings: readonly Finding[],
   analysis: LocatedPlan,
+  lint: typeof lintPlannedStack = lintPlannedStack,
 ): readonly Finding[] {
   const { target, compiled, changeSet, existing } = analysis;
   const [{ stackName }, { model }] = [target, compiled];
@@ -60,7 +61,7 @@ export function enrichFindings(
       candidate.stackName === stackName ? locateProperty(candidate, analysis) : candidate,
     );
   }
-  const linted = analysis.lintFindings ?? lintPlannedStack(analysis);
+  const linted = analysis.lintFindings ?? lint(analysis);
   const known = [...findReplacementConflicts(findings, analysis), ...linted];
   const merged = findings.flatMap((candidate) => {
     if (candidate.stackName !== stackName) return [candidate]; // Nested stacks have their own templates.

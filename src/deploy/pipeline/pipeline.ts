@@ -2,6 +2,7 @@ import type { Finding } from '../../base/findings/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { addAwsCallWarnings } from '../checks/aws-calls/index.ts';
+import { addTrafficWarnings } from '../checks/blocked-traffic.ts';
 import { addStaleImageWarnings } from '../checks/build-findings.ts';
 import { checkBuildPlatforms } from '../checks/build-platforms.ts';
 import { addCacheWarnings } from '../checks/cache-warnings.ts';
@@ -12,7 +13,7 @@ import { addIdleServiceWarnings } from '../checks/next-tasks/idle-services.ts';
 import { addNextTaskWarnings } from '../checks/next-tasks/index.ts';
 import type { InspectionContext } from '../checks/next-tasks/trial.ts';
 import { addPlaceholderImages } from '../checks/placeholder-images.ts';
-import { addCrossStackWarnings, addPlanWarnings } from '../checks/plan-warnings.ts';
+import { addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
@@ -32,6 +33,7 @@ import { extendCommand } from './next-step.ts';
 import { markFirstCreation } from './policy/first-creation.ts';
 import { addFindingOrigins, applyGuessPolicy } from './policy/guesses.ts';
 import { addRaceWarnings } from './policy/races.ts';
+import { locateRemoteFindings, omitRepeatedWarnings } from './remote-findings.ts';
 import { explainRetainedNames } from './retained-names.ts';
 import { mergeSharedCauses } from './shared-causes.ts';
 import { markUnreadFacts } from './unread-facts.ts';
@@ -61,13 +63,13 @@ const PIPELINE = {
   inspect: {
     'next-tasks': addNextTaskWarnings,
     'resource-access': addResourceAccessWarnings,
+    traffic: forEachStack(addTrafficWarnings),
     locate: forEachStack(locateFindings),
     'retained-names': forEachStack(explainRetainedNames),
     'nested-placeholders': addNestedPlaceholders,
-    'plan-warnings': forEachStack(addPlanWarnings),
+    'plan-warnings': addPlanWarnings,
     races: forEachStack(addRaceWarnings),
     'untried-scenario': forEachStack(addUntriedScenario),
-    'cross-stack': forEachStack((outcome, _, all) => addCrossStackWarnings(outcome, all)),
     'stale-images': forEachStack(addStaleImageWarnings),
     'pull-through-cache': forEachStack(addCacheWarnings),
     'helper-scripts': forEachStack(addHelperScriptWarnings),
@@ -77,6 +79,7 @@ const PIPELINE = {
     'aws-calls': addAwsCallWarnings,
     'observed-access': forEachStack(({ findings }) => omitObservedAccess(findings)),
     'idle-services': addIdleServiceWarnings,
+    'remote-locations': locateRemoteFindings,
     candidates: forEachStack(restateCandidates),
     'placeholder-images': (all, context) =>
       addPlaceholderImages(all, context, (options) => extendCommand(context.request, all, options)),
@@ -94,6 +97,7 @@ const PIPELINE = {
     // A guess or a suppression applies to one effect, so merging comes after both.
     'shared-causes': (reports) =>
       reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),
+    'repeated-warnings': omitRepeatedWarnings,
     'earlier-scenario': (reports, { scenario, worlds, targets }) =>
       scenario ? reports : reports.map((report) => markEarlierScenario(report, worlds, targets)),
     'unread-facts': (reports, { scenario }) => markUnreadFacts(reports, scenario),
@@ -124,8 +128,8 @@ export async function completeFindings(
 }
 
 function forEachStack(
-  revise: (outcome: StackOutcome, context: DeployContext, all: Outcomes) => readonly Finding[],
+  revise: (outcome: StackOutcome, context: DeployContext) => readonly Finding[],
 ): InspectionStage {
   return (all, context) =>
-    all.map((outcome) => ({ ...outcome, findings: revise(outcome, context, all) }));
+    all.map((outcome) => ({ ...outcome, findings: revise(outcome, context) }));
 }

@@ -14,6 +14,7 @@ import {
   toFindingTarget,
 } from '../../base/findings/index.ts';
 import type { ResourceModel, StackModel } from '../../input/language/index.ts';
+import { listStackModels } from '../../runtime/loop/known-images.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { flattenResults, type StackReport } from '../documents/result-document.ts';
 import type { WarningOptions } from '../requests/index.ts';
@@ -47,10 +48,11 @@ export function suppressWarnings(
   // A stored model lacks this command's changes after a rollback or with --no-execute.
   const requested = compiled ? [[result.stackName, compiled.model] as const] : [];
   const models = new Map([...findStoredModels(report, worlds), ...nestedModels, ...requested]);
+  const findModel = (name: string) => models.get(name) ?? listStackModels(worlds).get(name);
   const isSuppressed = (finding: Finding): boolean =>
     finding.severity !== 'error' &&
     (ignore.includes(finding.code) ||
-      listSubjects(finding, models).some((resource) =>
+      listSubjects(finding, findModel).some((resource) =>
         readIgnoredCodes(resource)?.includes(finding.code),
       ));
   const all = [...findings, ...(compiled ? lintSuppressions(models) : [])];
@@ -76,12 +78,13 @@ function findStoredModels(
 
 /** A finding about a service can point to a line of another resource, such as its task definition. */
 function listSubjects(
-  { stackName, logicalId, where }: Finding,
-  models: ModelsByStackName,
+  { stackName, logicalId, where, locatedIn = stackName }: Finding,
+  findModel: ModelsByStackName['get'],
 ): readonly ResourceModel[] {
   const located = toFindingTarget(undefined, where?.path).logicalId;
-  const resources = models.get(stackName)?.resources ?? {};
-  return [logicalId, located].flatMap((id) => resources[id as LogicalId] ?? []);
+  const find = (name: string, id: string | null) =>
+    findModel(name)?.resources[id as LogicalId] ?? [];
+  return [find(stackName, logicalId), find(locatedIn, located)].flat();
 }
 
 /** Returns undefined if the key is malformed. */

@@ -39,6 +39,7 @@ export {
 } from './origins/invented-values.ts';
 export {
   getModelValue,
+  listValueSources,
   type StackModels,
   startsWithPath,
   type TracedInput,

@@ -1,4 +1,5 @@
 import { type LogicalId, toEnvironmentKey } from '../../base/common/index.ts';
+import { inspect } from '../../base/store/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { findInventedContainerValues, type StackModel } from '../../input/language/index.ts';
 import type { KnownImages } from '../simulated/index.ts';
@@ -7,6 +8,8 @@ import {
   getStackSettings,
   type ImageFacts,
   listAllStacks,
+  listRemoteParts,
+  type StackSettings,
   toQualifiedStackName,
   type World,
 } from '../world/index.ts';
@@ -18,7 +21,20 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
   const { place, stackName } = root;
   const observed = world.seen?.byStack[toQualifiedStackName(place, stackName)];
   if (observed !== undefined) return { images: observed, service };
-  const { scenario, builds, profiles, invents } = getStackSettings(world, stack) ?? {};
+  const settings = getStackSettings(world, stack);
+  const { scenario, invents } = settings ?? {};
+  const [definition] = inspect(() =>
+    listRemoteParts(world, stack, { logicalId: logicalId ?? '' }, ['AWS::ECS::TaskDefinition']).map(
+      ({ stack: { stackName, stackId, rootId = stackId }, resource }) => ({
+        stackName,
+        stackId: rootId,
+        logicalId: resource.logicalId,
+      }),
+    ),
+  );
+  const { builds, profiles } = definition
+    ? mergeImageSources(settings, getStackSettings(world, definition))
+    : (settings ?? {});
   const images =
     scenario?.images ?? toListeningImages(getImageFacts(world, toEnvironmentKey(place)));
   const properties = stack.model.resources[logicalId ?? '']?.properties ?? {};
@@ -29,14 +45,35 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
     stack.stackName,
     logicalId ?? '',
   );
+  const remote =
+    definition && findInventedContainerValues(models, definition.stackName, definition.logicalId);
   return {
     images,
     service,
     hasProxy,
-    invented: [...(root.model.invented ?? []), ...invented],
-    inventedPorts,
+    invented: [...(root.model.invented ?? []), ...invented, ...(remote?.invented ?? [])],
+    inventedPorts: [...inventedPorts, ...(remote?.inventedPorts ?? [])],
     ...(builds && { builds }),
     ...(profiles && { profiles }),
+  };
+}
+
+type ImageSources = Pick<StackSettings, 'builds' | 'profiles'>;
+
+/**
+ * Describes the images of a task definition that is in another stack than its service. Dockerfiles
+ * that were discovered for the service's stack belong to other containers.
+ */
+export function mergeImageSources(
+  service: ImageSources = {},
+  definition: ImageSources = {},
+): ImageSources {
+  const given = Object.entries(service.profiles ?? {}).filter(
+    ([, { match }]) => match === undefined || match === 'configured',
+  );
+  return {
+    builds: { ...service.builds, ...definition.builds },
+    profiles: { ...Object.fromEntries(given), ...definition.profiles },
   };
 }
 

@@ -17,6 +17,13 @@ export {
   listTaskFaults,
   waiveFault,
 } from './deployed-base.ts';
+export {
+  type AccountResource,
+  createResourceLinks,
+  listRemoteParts,
+  type ResourceLinks,
+  toQualifiedId,
+} from './resource-links.ts';
 export { findActiveCall } from './stack-calls.ts';
 export {
   findServiceStack,

@@ -34,7 +34,9 @@ export function diagnoseLateFailures(
   const { container, at, ...finding } = failure;
   const { resource, path } = locateContainer(service, container, ...at);
   const where = locateResource(findSource(resource.logicalId), resource.logicalId, path);
-  return [{ ...finding, severity: 'warning', logicalId: resource.logicalId, where }];
+  return [
+    { ...finding, severity: 'warning', logicalId: resource.usedBy ?? resource.logicalId, where },
+  ];
 }
 
 function findLateExit(

@@ -50,7 +50,7 @@ export function diagnosePreconditions(
       const group = resource.logicalId;
       return {
         severity: 'error',
-        logicalId: group,
+        logicalId: resource.usedBy ?? group,
         ...explained,
         where: locateResource(context.findSource(group), group, path),
         evidence: [
@@ -61,16 +61,17 @@ export function diagnosePreconditions(
     }
     const [property] = [failure.statement, failure.at].flatMap((at) => {
       const owner = service?.resources.find((resource) => ownsProperty(resource, at));
-      return owner && at ? [{ logicalId: owner.logicalId, path: at.path }] : [];
+      return owner && at ? [{ ...owner, path: at.path }] : [];
     });
-    const id = property?.logicalId ?? logicalId;
+    const located = property ?? findRemoteProperty(context, failure);
+    const id = located?.logicalId ?? logicalId;
     const { advice, remedies } = explainOrder(failure, logicalId, unfinished) ?? { advice: hint };
     return {
       code: CODES[kind],
       severity: 'error',
-      logicalId: id,
+      logicalId: property?.usedBy ?? property?.logicalId ?? logicalId,
       title: title === undefined ? text : replacePhysicalIds(context.names, title),
-      where: locateResource(context.findSource(id), id, property?.path),
+      where: locateResource(context.findSource(id), id, located?.path),
       evidence: [
         { source: kind === 'capacity' ? 'service-event' : 'task', atMs, text: reason },
         ...summarizeRelatedFailures(failure, related).map((other) => ({
@@ -88,6 +89,13 @@ export function diagnosePreconditions(
       ],
     };
   });
+}
+
+function findRemoteProperty(context: DiagnosisContext, { statement, at }: PreconditionFailure) {
+  return [statement, at].flatMap((one) => {
+    const logicalId = one && context.findRemoteId?.(one.type, one.id);
+    return one && logicalId ? { logicalId, path: one.path } : [];
+  })[0];
 }
 
 function describeFacts(

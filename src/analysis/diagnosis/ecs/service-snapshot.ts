@@ -27,12 +27,14 @@ export interface ResourceSnapshot {
   readonly type: string;
   readonly physicalId: string | null;
   readonly properties: JsonObject;
+  /** For a resource of another stack, named `<stack>/<logical ID>`: the service that uses it. */
+  readonly usedBy?: LogicalId;
 }
 
 /** Everything known about a service that did not stabilize. */
 export interface FailedServiceSnapshot {
   readonly service: ResourceSnapshot;
-  /** Undefined if the task definition is not part of this stack. */
+  /** Undefined if the task definition is not part of a stack. */
   readonly definition: ResourceSnapshot | undefined;
   readonly resources: readonly ResourceSnapshot[];
   /** The service's state when its handler stopped waiting. */

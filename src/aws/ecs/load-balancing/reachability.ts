@@ -16,6 +16,7 @@ import {
   isLatticeGroup,
   listGroupLoadBalancers,
 } from '../../elbv2/index.ts';
+import { findResource } from '../../resources/index.ts';
 import type { EcsContext } from '../context.ts';
 import { recordEcsAssumption } from '../context.ts';
 import { findContainerInstance } from '../instances/task-placement.ts';
@@ -113,6 +114,54 @@ export function findUnreachableTargets(
   service: ServiceState,
   deployment = service.deployments[0],
 ): readonly PreconditionFailure[] {
+  return listBalancedTargets(context, service, deployment).flatMap((checked) => {
+    const { loadBalancer, group, target, taskSubnets } = checked;
+    return [
+      ...checkLoadBalancerZones(context.account.other, { loadBalancer, group }, taskSubnets),
+      ...describeBlockedRoute(context, findRecordedRoute(context, loadBalancer, target), checked),
+    ];
+  });
+}
+
+/** Reports load balancers that reach the health check port of the tasks, but not their traffic port. */
+export function findBlockedTraffic(
+  context: EcsContext,
+  service: ServiceState,
+): readonly PreconditionFailure[] {
+  return listBalancedTargets(context, service).flatMap(
+    ({ loadBalancer, group, target, traffic }) => {
+      if (traffic.port === target.port || !findRoute(context, loadBalancer, target).reaches)
+        return [];
+      const model = findResource(
+        context.account.other,
+        'AWS::ElasticLoadBalancingV2::TargetGroup',
+        group,
+      );
+      const protocol = String(model?.['Protocol']);
+      if (!/^(HTTPS?|TCP|TLS)$/.test(protocol)) return [];
+      // A Network Load Balancer can preserve the client's address, which a rule may allow instead.
+      if (
+        !protocol.startsWith('HTTP') &&
+        findRoute(context, EXTERNAL_LOAD_BALANCER, traffic).reaches
+      )
+        return [];
+      const route = findRoute(context, loadBalancer, traffic);
+      return describeBlockedRoute(context, route, { loadBalancer, group, target: traffic });
+    },
+  );
+}
+
+interface BalancedTarget extends CheckedTarget {
+  /** Where requests go. */
+  readonly traffic: CheckEndpoint;
+  readonly taskSubnets: readonly string[];
+}
+
+function listBalancedTargets(
+  context: EcsContext,
+  service: ServiceState,
+  deployment = service.deployments[0],
+): readonly BalancedTarget[] {
   const { state, account } = context;
   if (deployment === undefined) return [];
   const { settings, taskDefinition } = deployment.revision;
@@ -131,18 +180,17 @@ export function findUnreachableTargets(
   return [...balanced, ...named].flatMap(({ group, port }) => {
     const { port: otherPort } = getTargetHealthCheck(account.other, group);
     const query = { taskInterface, port, otherPort };
-    const target = resolveEndpoint(query, instance?.agentSide?.interface ?? null, definition);
+    const host = instance?.agentSide?.interface ?? null;
+    const target = resolveEndpoint(query, host, definition);
+    const traffic = resolveEndpoint({ ...query, otherPort: undefined }, host, definition);
     const taskSubnets = taskInterface === null ? [target.interface?.subnet ?? []].flat() : subnets;
-    return listSenders(group, listGroupLoadBalancers(account.other, group)).flatMap(
-      (loadBalancer) => [
-        ...checkLoadBalancerZones(account.other, { loadBalancer, group }, taskSubnets),
-        ...describeBlockedRoute(context, findRecordedRoute(context, loadBalancer, target), {
-          loadBalancer,
-          group,
-          target,
-        }),
-      ],
-    );
+    return listSenders(group, listGroupLoadBalancers(account.other, group)).map((loadBalancer) => ({
+      loadBalancer,
+      group,
+      target,
+      traffic,
+      taskSubnets,
+    }));
   });
 }
 

@@ -65,7 +65,7 @@ export function listPredictedCallWarnings(
 function listCallers(world: World, stack: Stack, observed: readonly ReplayedCall[]): Caller[] {
   const key = toEnvironmentKey(stack.place);
   const context = createEcsContext(world, key);
-  return listApiClients(context, stack).flatMap((client) => {
+  return listApiClients(world, context, stack).flatMap((client) => {
     const calls = resolveCalls(world, observed, stack, client.logicalId);
     if (calls.length === 0) return [];
     const findInstanceRole = () => {

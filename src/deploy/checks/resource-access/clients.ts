@@ -15,6 +15,9 @@ import {
 } from '../../../base/common/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { APP_RUNNER_PATHS } from '../../../input/images/index.ts';
+import { listValueSources } from '../../../input/language/index.ts';
+import { listStackModels } from '../../../runtime/loop/known-images.ts';
+import { listRemoteParts, toQualifiedId, type World } from '../../../runtime/world/index.ts';
 
 export interface ClientContainer {
   readonly name: string;
@@ -43,17 +46,24 @@ export interface ApiClient {
 
 const EGRESS = ['NetworkConfiguration', 'EgressConfiguration'];
 
-export function listApiClients(context: EcsContext, stack: Stack): readonly ApiClient[] {
+export function listApiClients(
+  world: World,
+  context: EcsContext,
+  stack: Stack,
+): readonly ApiClient[] {
   return Object.values(stack.resources).flatMap((resource) => {
     if (!(resource.logicalId in stack.model.resources)) return [];
     if (resource.type === 'AWS::AppRunner::Service')
-      return describeAppRunnerService(context, stack, resource);
+      return describeAppRunnerService(world, context, stack, resource);
     const service = context.state.services[resource.physicalId as ServiceArn];
-    return service?.status === 'ACTIVE' ? describeService(context, stack, resource, service) : [];
+    return service?.status === 'ACTIVE'
+      ? describeService(world, context, stack, resource, service)
+      : [];
   });
 }
 
 function describeService(
+  world: World,
   { state }: EcsContext,
   stack: Stack,
   { logicalId, type }: ResourceSnapshot,
@@ -63,8 +73,11 @@ function describeService(
   if (deployment === undefined || definition === undefined || definition.assumed) return [];
   const holder = type.includes('Express')
     ? logicalId
-    : Object.values(stack.resources).find(({ physicalId }) => physicalId === definition.arn)
-        ?.logicalId;
+    : (Object.values(stack.resources).find(({ physicalId }) => physicalId === definition.arn)
+        ?.logicalId ??
+      listRemoteParts(world, stack, { logicalId }, ['AWS::ECS::TaskDefinition']).map(
+        toQualifiedId,
+      )[0]);
   const awsvpc = getMember(
     deployment.revision.settings['networkConfiguration'],
     'awsvpcConfiguration',
@@ -88,6 +101,7 @@ function describeService(
           ),
     containers: definition.containerDefinitions.map((container, index) =>
       addLocation(
+        world,
         stack,
         {
           ...container,
@@ -103,6 +117,7 @@ function describeService(
 }
 
 function describeAppRunnerService(
+  world: World,
   { account }: EcsContext,
   stack: Stack,
   { logicalId, physicalId, properties }: ResourceSnapshot,
@@ -140,7 +155,7 @@ function describeAppRunnerService(
     role: asText(read(['InstanceConfiguration', 'InstanceRoleArn'])) || null,
     interfaces: toInterfaces(connector?.['Subnets'], connector?.['SecurityGroups'], false),
     containers: [
-      addLocation(stack, container, ([member, ...rest]) => ({
+      addLocation(world, stack, container, ([member, ...rest]) => ({
         logicalId,
         path:
           member === 'Environment'
@@ -161,6 +176,7 @@ function toInterfaces(
 }
 
 function addLocation(
+  world: World,
   stack: Stack,
   container: Omit<ClientContainer, 'locate' | 'refersTo'>,
   locate: ClientContainer['locate'],
@@ -170,14 +186,16 @@ function addLocation(
     locate,
     refersTo(setting, owner) {
       const { logicalId, path } = locate(setting);
-      const written = getAtPath(stack.model.resources[logicalId]?.properties, path);
-      const isReference = typeof written === 'object' && owner.stack === stack;
-      return isReference && listReferencedIds(written).includes(owner.logicalId);
+      const [id = '', stackName = stack.stackName] = logicalId.split('/').reverse();
+      return listValueSources(listStackModels([world], stack), stackName, [
+        'Resources',
+        id,
+        'Properties',
+        ...path,
+      ]).some(
+        (source) =>
+          source.stackName === owner.stack.stackName && source.logicalId === owner.logicalId,
+      );
     },
   };
-}
-
-function listReferencedIds(value: JsonValue): readonly string[] {
-  const found = JSON.stringify(value).matchAll(/(?:"Ref":"|"Fn::GetAtt":\["|\$\{)(\w+)/g);
-  return [...found].map(([, id = '']) => id);
 }

@@ -108,10 +108,10 @@ export function describeMissingRoute(
   };
 }
 
-function describeReferences({ stack, client, references }: AccessProblem) {
+function describeReferences({ stack, diagnosis, client, references }: AccessProblem) {
   const [{ container, path }] = references;
   const at = container.locate(path);
-  const source = stack.model.resources[at.logicalId]?.source;
+  const source = diagnosis.findSource(at.logicalId);
   return {
     severity: 'warning',
     key: client.logicalId,

@@ -56,7 +56,7 @@ function isLive({ deletedAtMs }: Stack): boolean {
 function checkStack(world: World, stack: Stack): readonly Finding[] {
   const key = toEnvironmentKey(stack.place);
   const context = createEcsContext(world, key);
-  const clients = listApiClients(context, stack);
+  const clients = listApiClients(world, context, stack);
   if (clients.length === 0) return [];
   const stacks = Object.values(world.engine.stacks).filter(
     (other) => isLive(other) && toEnvironmentKey(other.place) === key,

@@ -36,7 +36,12 @@ export function addFindingOrigins(
     );
     const findings = report.findings.map((finding): Finding => {
       const hasRun = running.includes(stackName) || finding.code === 'IMAGE-BUILD-FAILED';
-      const restsOn = traceFinding(finding, models, { ...target, hasRun, placeholderImages })
+      const restsOn = traceFinding(finding, models, {
+        ...target,
+        targets,
+        hasRun,
+        placeholderImages,
+      })
         .filter((input) => !independent.includes(toDependenceKey(finding, input)))
         .flatMap((input) => toOrigin(input, finding) ?? []);
       const { restsOn: _traced, ...rest } = finding;

@@ -45,7 +45,7 @@ export function traceValue(
   seen: Set<string> = new Set(),
 ): readonly TracedInput[] {
   const model = models.get(stackName);
-  const id = [stackName, ...path].join('/');
+  const id = JSON.stringify([stackName, ...path]);
   if (model === undefined || seen.has(id)) return [];
   seen.add(id);
   const own = (model.origins?.reads ?? [])
@@ -66,6 +66,22 @@ export function traceValue(
     },
   );
   return [...own, ...attributes];
+}
+
+/** Lists the resources that a value refers to, also through imports, parameters and outputs. */
+export function listValueSources(
+  models: StackModels,
+  stackName: string,
+  path: Path,
+): readonly { readonly stackName: string; readonly logicalId: string }[] {
+  const visited = new Set<string>();
+  traceValue(models, stackName, path, visited);
+  return [...visited].flatMap((id) => {
+    const [name, ...steps]: [string, ...Path] = JSON.parse(id);
+    const model = models.get(name);
+    const references = findLateReferences((model && getModelValue(model, steps)) ?? null);
+    return references.map(({ logicalId }) => ({ stackName: name, logicalId }));
+  });
 }
 
 /** Replaces an input that another stack supplies with the inputs of that stack's value. */

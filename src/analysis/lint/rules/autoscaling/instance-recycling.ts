@@ -15,6 +15,7 @@ export const instanceRecyclingRule: LintRule = {
   code: 'INSTANCES-RECYCLED',
   severity: 'warning',
   resourceTypes: ['AWS::AutoScaling::AutoScalingGroup'],
+  spansStacks: true,
   appliesOn: ['template', 'plan'],
   source: 'https://github.com/wellcomecollection/wellcomecollection.org/pull/104',
   check({ targets, resources, model }) {

@@ -33,7 +33,8 @@ export const emptyRepositoryRule: LintRule = {
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service', APP_RUNNER_SERVICE],
   expandsExpress: true,
-  appliesOn: ['validate', 'plan', 'cross-stack'],
+  spansStacks: true,
+  appliesOn: ['validate', 'plan'],
   source: 'Amazon ECS Developer Guide, CannotPullContainer task errors',
   check(context) {
     const repositories = listEmptyRepositories(context);
@@ -68,9 +69,11 @@ export const emptyRepositoryRule: LintRule = {
         return { service, repository, problem };
       });
     });
-    return context.otherStacks === undefined
-      ? uses.map(toEmptyRepositoryProblem)
-      : summarizeOtherStacks(uses);
+    const isOwn = ({ repository }: Use) => repository.otherStack === undefined;
+    return [
+      ...uses.filter(isOwn).map(toEmptyRepositoryProblem),
+      ...summarizeOtherStacks(uses.filter((use) => !isOwn(use))),
+    ];
   },
 };
 
@@ -98,36 +101,35 @@ function describeAppRunnerProblem(service: string, { name }: EmptyRepository): L
   };
 }
 
-/** Looks in the other stacks during the cross-stack pass, and otherwise in the stack itself. */
 function listEmptyRepositories({
   resources,
   isNew,
-  otherStacks,
+  otherStacks = [],
 }: LintContext): readonly EmptyRepository[] {
-  if (otherStacks === undefined) {
-    return filterByType(resources, REPOSITORY)
-      .filter(isNew)
-      .map((repository) => ({
-        name: repository.logicalId,
-        pattern: toReferencePattern(repository),
-        subject: toSubject(repository, OWN_STACK),
-      }));
-  }
-  return otherStacks.flatMap((stack) =>
+  const own = filterByType(resources, REPOSITORY)
+    .filter(isNew)
+    .map((repository) => ({
+      name: repository.logicalId,
+      pattern: toReferencePattern(repository),
+      subject: toSubject(repository, OWN_STACK),
+    }));
+  const others = otherStacks.flatMap((stack) =>
     filterByType(stack.resources, REPOSITORY).flatMap((repository) => {
       const { logicalId } = repository;
       const { physicalId } =
         stack.created.find((resource) => resource.logicalId === logicalId) ?? {};
       if (!physicalId) return [];
-      const pattern = new RegExp(`/${physicalId.replaceAll('.', '\\.')}[:@"]`);
+      const name = `${stack.stackName}/${logicalId}`;
+      const pattern = new RegExp(`/${physicalId.replaceAll('.', '\\.')}[:@"]|["{]${name}["}.]`);
       return {
-        name: `${stack.stackName}/${logicalId}`,
+        name,
         otherStack: stack.stackName,
         pattern,
         subject: toSubject(repository, stack.stackName, physicalId),
       };
     }),
   );
+  return [...own, ...others];
 }
 
 function toSubject(repository: LintResource, stack: string, physicalId?: string): ActorSubject {

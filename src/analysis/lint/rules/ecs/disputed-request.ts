@@ -24,11 +24,14 @@ export const disputedRequestRule: LintRule = {
   code: 'MAY-BE-REJECTED',
   severity: 'warning',
   resourceTypes: [SERVICE, TASK_DEFINITION],
+  spansStacks: true,
   appliesOn: ['template', 'plan'],
   source: 'ECS rules 1.36, 1.144, 1.204 to 1.206, 4.61, 6.11 and 6.71',
-  check({ targets, model }) {
-    const toRequest = ({ properties }: LintResource) =>
-      toEcsRequest(maskPlaceholders(properties, model.invented ?? []) as JsonObject);
+  check({ targets, resources, model }) {
+    const toRequest = ({ properties, remote }: LintResource) =>
+      toEcsRequest(
+        maskPlaceholders(properties, (remote?.model ?? model).invented ?? []) as JsonObject,
+      );
     const findRoute = (reference: JsonValue | undefined) => {
       const route = model.resources[getRequestRef(reference) ?? ''];
       return route && parseListenerRoute(route.type, route.properties);
@@ -37,7 +40,7 @@ export const disputedRequestRule: LintRule = {
     const services = filterByType(targets, SERVICE).map((resource) => ({
       resource,
       request: toRequest(resource),
-      definition: findServiceTaskDefinition(resource, definitions),
+      definition: findServiceTaskDefinition(resource, resources),
     }));
     return [
       ...definitions.flatMap((resource) => {

@@ -12,6 +12,7 @@ export const exitingImageRule: LintRule = {
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
   expandsExpress: true,
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'https://github.com/aws/copilot-cli/issues/2874',
   check: (context) =>

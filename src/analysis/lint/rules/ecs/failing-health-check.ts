@@ -7,6 +7,7 @@ export const failingHealthCheckRule: LintRule = {
   code: 'CHECK-FAILS',
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'Amazon ECS API Reference, HealthCheck',
   check: (context) =>

@@ -16,6 +16,7 @@ export const heapSizeRule: LintRule = {
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
   expandsExpress: true,
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'Amazon ECS API Reference, TaskDefinition and ContainerDefinition (memory)',
   check: (context) => listServiceTasks(context).flatMap(checkTask),

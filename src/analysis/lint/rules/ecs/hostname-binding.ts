@@ -8,6 +8,7 @@ export const hostnameBindingRule: LintRule = {
   code: 'CHECK-FAILS',
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'https://github.com/vercel/next.js/issues/58657',
   check: (context) =>

@@ -17,6 +17,7 @@ export const privilegedPortRule: LintRule = {
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
   expandsExpress: true,
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'https://github.com/aws/containers-roadmap/issues/1721',
   check: (context) =>

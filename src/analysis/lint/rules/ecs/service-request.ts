@@ -29,6 +29,7 @@ export const serviceRequestRule: LintRule = {
   code: 'ECS-REQUEST',
   severity: 'error',
   resourceTypes: ['AWS::ECS::Service'],
+  spansStacks: true,
   appliesOn: ['template'],
   source: 'Amazon ECS API Reference, CreateService',
   check({ checked, resources }) {
@@ -38,7 +39,8 @@ export const serviceRequestRule: LintRule = {
     );
     return buildEcsRequests(checked, 'AWS::ECS::Service').flatMap(
       ({ resource, request, violations }) => {
-        const { logicalId } = resource;
+        const { logicalId, remote } = resource;
+        if (remote !== undefined) return [];
         const definition = requestsById.get(
           findServiceTaskDefinition(resource, resources)?.logicalId ?? '',
         );

@@ -37,14 +37,18 @@ export const stackDependencyRule: LintRule = {
   code: 'CREATED-TOO-EARLY',
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
-  appliesOn: ['cross-stack'],
+  spansStacks: true,
+  appliesOn: ['plan'],
   source: 'AWS CDK Developer Guide, stack dependencies',
   check: ({ targets, resources, otherStacks = [] }) =>
     otherStacks
       .filter(({ isCreatedLater }) => isCreatedLater)
       .flatMap(listNamedResources)
       .flatMap(({ name, pattern, stackName }) => {
-        const own = listNamedResources({ stackName, resources });
+        const own = listNamedResources({
+          stackName,
+          resources: resources.filter(({ remote }) => !remote),
+        });
         if (own.some((named) => named.pattern.source === pattern.source)) return [];
         const usesName = (resource?: LintResource) =>
           resource !== undefined && pattern.test(JSON.stringify(resource.properties));

@@ -14,6 +14,7 @@ export const volumeOwnerRule: LintRule = {
   code: 'VOLUME-NOT-WRITABLE',
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'https://github.com/aws/containers-roadmap/issues/938',
   check: (context) =>

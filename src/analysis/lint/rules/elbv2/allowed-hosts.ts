@@ -16,6 +16,7 @@ export const allowedHostsRule: LintRule = {
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
   expandsExpress: true,
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'Elastic Load Balancing user guides, Troubleshoot your load balancers',
   check(context) {

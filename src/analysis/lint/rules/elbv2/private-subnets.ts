@@ -16,6 +16,7 @@ export const privateSubnetsRule: LintRule = {
   code: 'BALANCER-UNREACHABLE',
   severity: 'warning',
   resourceTypes: ['AWS::ElasticLoadBalancingV2::LoadBalancer'],
+  spansStacks: true,
   appliesOn: ['template', 'plan'],
   source:
     'https://docs.aws.amazon.com/elasticloadbalancing/latest/application/load-balancer-troubleshooting.html',

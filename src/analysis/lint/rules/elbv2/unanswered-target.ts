@@ -15,6 +15,7 @@ export const unansweredTargetRule: LintRule = {
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
   expandsExpress: true,
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'Dockerfile reference, EXPOSE',
   check: (context) =>

@@ -21,6 +21,7 @@ export const missingLogGroupRule: LintRule = {
   code: 'TASK-LACKS',
   severity: 'warning',
   resourceTypes: ['AWS::ECS::Service'],
+  spansStacks: true,
   appliesOn: ['validate', 'plan'],
   source: 'ECS rule 6.134',
   check(context) {
@@ -31,13 +32,16 @@ export const missingLogGroupRule: LintRule = {
         .flatMap((service) => findServiceTaskDefinition(service, resources) ?? []),
     );
     let creatorsJson: string | undefined;
-    const uses = [...definitions].flatMap(({ logicalId, properties }) =>
+    const uses = [...definitions].flatMap(({ logicalId, properties, remote }) =>
       filterObjects(properties['ContainerDefinitions']).flatMap(
         (container, index): LogGroupUse | [] => {
           const option = ['LogConfiguration', 'Options', 'awslogs-group'];
           const group = getAtPath(container, option);
           const path = toPropertyPath(logicalId, 'ContainerDefinitions', index, ...option);
-          if (typeof group !== 'string' || !isHardCoded(getAtPath(template.body, path))) return [];
+          const written = remote
+            ? getAtPath(remote.template?.body, path.with(1, remote.logicalId))
+            : getAtPath(template.body, path);
+          if (typeof group !== 'string' || !isHardCoded(written)) return [];
           creatorsJson ??= JSON.stringify(resources.flatMap(listPossibleCreators));
           if (isLogGroupKnown?.(group) || creatorsJson.includes(JSON.stringify(group))) return [];
           const subject = { kind: 'log-group', names: [group] } as const;
@@ -86,7 +90,7 @@ function toProblem(uses: readonly LogGroupUse[]): LintProblem | [] {
   };
 }
 
-/** The stack that owns a shared cluster commonly owns its log groups too. */
+/** An unknown stack that owns the cluster commonly owns its log groups too. */
 function usesSharedCluster({ properties: { Cluster } }: LintResource): boolean {
   return Cluster !== undefined && getReferencedId(Cluster) === undefined;
 }

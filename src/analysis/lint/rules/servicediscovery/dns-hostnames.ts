@@ -15,6 +15,7 @@ export const dnsHostnamesRule: LintRule = {
   code: 'NAMES-UNRESOLVED',
   severity: 'warning',
   resourceTypes: ['AWS::ServiceDiscovery::PrivateDnsNamespace'],
+  spansStacks: true,
   appliesOn: ['template', 'plan'],
   source: 'Amazon VPC User Guide, "DNS attributes for your VPC"',
   check: ({ targets, resources, model }) =>

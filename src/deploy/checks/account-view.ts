@@ -1,0 +1,107 @@
+import { checkResources, type LintInput } from '../../analysis/lint/index.ts';
+import { memoize, toEnvironmentKey } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import type { CompiledTemplate } from '../../input/language/index.ts';
+import { mergeImageSources } from '../../runtime/loop/known-images.ts';
+import {
+  createResourceLinks,
+  getStackSettings,
+  listAllStacks,
+  type ResourceLinks,
+} from '../../runtime/world/index.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
+import { lintPlannedStack } from '../planning/check-request.ts';
+import { createPendingOutputs } from '../planning/pending-outputs.ts';
+import type { StackPlan } from '../planning/plan-deploy.ts';
+import {
+  type DeployContext,
+  listDeployedNested,
+  listPlannedTree,
+} from '../planning/plan-stacks.ts';
+import { getRegistry } from '../workspace/transaction.ts';
+import { getImageKnowledge } from './image-knowledge.ts';
+import { linkModel } from './linked-model.ts';
+
+/** The deployed stacks of all runtimes, with the templates that the command has for them. */
+export interface AccountView {
+  /** Looks in the environment of the outcome. */
+  findStack(outcome: StackOutcome, stackName: string): Stack | undefined;
+  listNested(plan: StackPlan): ReturnType<typeof listDeployedNested>;
+  /** Returns undefined for a stack that is not part of the command. */
+  findTemplate(stack: Stack): CompiledTemplate | undefined;
+  /** Adds the resources of other stacks to the requested model of the outcome's stack, or of a nested one. */
+  link(outcome: StackOutcome, planned: Pick<StackPlan, 'compiled' | 'target'>): LintInput['model'];
+}
+
+export function createAccountView(
+  done: readonly StackOutcome[],
+  context: DeployContext,
+): AccountView {
+  const { worlds } = context.tx;
+  const listNested = memoize((plan: StackPlan) => listCurrentNested(context, plan));
+  const linksByEnvironment = new Map<string, ResourceLinks>();
+  const findStack: AccountView['findStack'] = ({ plan, ended }, stackName) => {
+    const place = plan?.target.place ?? ended?.stack.place;
+    const named = listAllStacks(worlds).filter(
+      (one) =>
+        one.stackName === stackName &&
+        place &&
+        toEnvironmentKey(one.place) === toEnvironmentKey(place),
+    );
+    return named.find(({ deletedAtMs }) => deletedAtMs === null) ?? named.at(-1);
+  };
+  const findTemplate = ({ stackId, rootId = stackId, stackName }: Stack) => {
+    const plan = done.find((outcome) => outcome.plan?.stackId === rootId)?.plan;
+    if (plan === undefined || rootId === stackId) return plan?.compiled;
+    return listNested(plan).find(({ target }) => target.stackName === stackName)?.compiled;
+  };
+  const link: AccountView['link'] = (outcome, { compiled: { model }, target }) => {
+    const stack = findStack(outcome, target.stackName);
+    if (stack === undefined || listAllStacks(worlds).length === 1) return model;
+    const key = toEnvironmentKey(stack.place);
+    const links = linksByEnvironment.get(key) ?? createResourceLinks(worlds, stack.place);
+    linksByEnvironment.set(key, links);
+    const describe = memoize((other: Stack) => {
+      const [settings] = worlds.flatMap((world) => getStackSettings(world, other) ?? []);
+      return {
+        model: other.model,
+        template: findTemplate(other)?.template,
+        ...getImageKnowledge(mergeImageSources(target, settings), outcome.settings.scenario),
+      };
+    });
+    return linkModel({ ...stack, model }, links, describe);
+  };
+  return { findStack, listNested, findTemplate, link };
+}
+
+/** A nested stack that an update leaves as it is can still name the file of an earlier revision. */
+function listCurrentNested(
+  context: DeployContext,
+  plan: StackPlan,
+): ReturnType<typeof listDeployedNested> {
+  const deployed = listDeployedNested(context, plan);
+  if (deployed.length === 0 || plan.existing === undefined) return deployed;
+  const planned = listPlannedTree(context, plan, createPendingOutputs());
+  return deployed.map((one) => {
+    const requested = planned.find(({ target }) => target.stackName === one.target.stackName);
+    return requested
+      ? { ...one, compiled: { ...one.compiled, locate: requested.compiled.locate } }
+      : one;
+  });
+}
+
+/** Runs the rules that explain a failure, with the resources that the stack uses in others. */
+export function lintLinkedStack(
+  outcome: StackOutcome,
+  context: DeployContext,
+  planned: Pick<StackPlan, 'compiled' | 'target'>,
+): readonly Finding[] {
+  const model = createAccountView([outcome], context).link(outcome, planned);
+  if (model === planned.compiled.model) return lintPlannedStack(planned);
+  const linkedChecks = Object.values(model.resources).flatMap((resource) =>
+    checkResources([resource], getRegistry(), (resource.remote?.model ?? model).invented),
+  );
+  const compiled = { ...planned.compiled, getLinkedModel: () => model, linkedChecks };
+  return lintPlannedStack({ ...planned, compiled });
+}
