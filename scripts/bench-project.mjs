@@ -1,15 +1,18 @@
 // Compares `check` with `deploy --ephemeral`, large projects with small ones, and `check --base` with
-// `check`. Run `node scripts/bench-project.mjs [runs] [directory]` after a build. The directory holds
-// another build of this package, with which some commands are then compared.
+// `check`, and this build with a baseline. Run `node scripts/bench-project.mjs [runs] [directory]`
+// after a build. The directory holds a build of the baseline, which is otherwise built from Git.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const RUNS = Number(process.argv[2] ?? 7);
-const BIN = fileURLToPath(new URL('../bin/overcast-cfn.js', import.meta.url));
-const OTHER_BIN = process.argv[3] && resolve(process.argv[3], 'bin/overcast-cfn.js');
+const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
+const BIN = 'bin/overcast-cfn.js';
+/** Release 0.4.0. */
+const BASELINE_COMMIT = '2f9b87c1';
+const MAX_BASELINE_RATIO = 1.05;
 const DEPLOY = ['--ephemeral', '--invent', '--runtime', 'simulation', '--progress', 'none'];
 const root = mkdtempSync(join(tmpdir(), 'overcast-bench-'));
 
@@ -102,9 +105,19 @@ function writeRepository(count) {
   writeVersion(2);
 }
 
+/** Builds the baseline with the dependencies of its own lock file, and returns its directory. */
+function buildBaseline() {
+  const cwd = join(root, 'baseline');
+  execFileSync('git', ['clone', '--quiet', '--shared', '--no-checkout', PACKAGE, cwd]);
+  execFileSync('git', ['checkout', '--quiet', '--detach', BASELINE_COMMIT], { cwd });
+  execFileSync('npm', ['ci', '--workspaces=false', '--prefer-offline', '--no-audit'], { cwd });
+  return cwd;
+}
+
 const COMMANDS = {
   'deploy, 1 template': ['deploy', 'templates-1/web0.json', ...DEPLOY],
   'check, 1 template': ['check', 'templates-1'],
+  'check, web service': ['check', 'web-service'],
   'deploy, 5 stacks': ['deploy', 'assembly-5/cdk.out', ...DEPLOY],
   'check, 5 stacks': ['check', 'assembly-5'],
   'check, 5 templates': ['check', 'templates-5'],
@@ -119,6 +132,17 @@ const COMMANDS = {
   'check, repository of 5': ['check', 'repository-5'],
   'check --base, repository of 5': ['check', 'repository-5', '--base', 'HEAD'],
 };
+
+/** The commands that the baseline also runs. */
+const COMPARED = [
+  'deploy, 1 template',
+  'check, web service',
+  'check, 500 templates',
+  'check, 100 nested stacks',
+  'check, 100 linked stacks',
+  'check --base, repository of 5',
+];
+const toBaselineTitle = (title) => `${title}, baseline`;
 
 /** Each ratio has a title, its two commands, the kind of time, and its limit. */
 const RATIOS = [
@@ -147,17 +171,14 @@ const RATIOS = [
     'cpuMs',
     2.2,
   ]),
+  ...COMPARED.map((title) => [
+    `${title} / baseline, CPU`,
+    title,
+    toBaselineTitle(title),
+    'cpuMs',
+    MAX_BASELINE_RATIO,
+  ]),
 ];
-
-/** The commands that the other build also runs. */
-const COMPARED = OTHER_BIN
-  ? [
-      'deploy, 1 template',
-      'check, 500 templates',
-      'check, 100 nested stacks',
-      'check, 100 linked stacks',
-    ]
-  : [];
 
 /** The last line of `times` has the CPU time of the shell's children, which includes that of Git. */
 function measure({ bin, args }) {
@@ -174,13 +195,14 @@ function measure({ bin, args }) {
 const formatRow = (title, text) => `${title.padEnd(48)} ${text}`;
 const formatMs = (ms) => `${ms.toFixed(0).padStart(7)} ms`;
 const formatRatio = (ratio) => ratio.toFixed(2).padStart(7);
-const toOtherTitle = (title) => `${title}, other build`;
 
 /** Runs the commands in turns, and returns their median times by title. */
-function measureAll() {
+function measureAll(baseline) {
   const commands = Object.entries(COMMANDS).flatMap(([title, args]) => [
-    { title, bin: BIN, args },
-    ...(COMPARED.includes(title) ? [{ title: toOtherTitle(title), bin: OTHER_BIN, args }] : []),
+    { title, bin: join(PACKAGE, BIN), args },
+    ...(COMPARED.includes(title)
+      ? [{ title: toBaselineTitle(title), bin: resolve(baseline, BIN), args }]
+      : []),
   ]);
   // Fills the code cache, which makes no difference to a large project.
   commands.filter(({ title }) => !/\d{3}/.test(title)).forEach(measure);
@@ -200,7 +222,8 @@ try {
   for (const count of [1, 5]) writeRepository(count);
   for (const count of [10, 100]) writeNestedStacks(count);
   for (const count of [10, 100]) writeLinkedStacks(count);
-  const times = measureAll();
+  cpSync(join(PACKAGE, 'templates/web-service.yml'), join(root, 'web-service/web.yml'));
+  const times = measureAll(process.argv[3] ?? buildBaseline());
   const divide = (title, other, field) => times.get(title)[field] / times.get(other)[field];
   for (const [title, { wallMs, cpuMs }] of times)
     console.log(formatRow(title, `${formatMs(wallMs)} ${formatMs(cpuMs)} CPU`));
@@ -209,12 +232,6 @@ try {
     const mark = ratio > limit ? '  EXCEEDED' : '';
     console.log(formatRow(title, `${formatRatio(ratio)} (at most ${limit})${mark}`));
     if (ratio > limit) process.exitCode = 1;
-  }
-  for (const title of COMPARED) {
-    const [wall, cpu] = ['wallMs', 'cpuMs'].map((field) =>
-      formatRatio(divide(title, toOtherTitle(title), field)),
-    );
-    console.log(formatRow(`${title} / other build`, `${wall}    ${cpu}    CPU`));
   }
 } finally {
   rmSync(root, { recursive: true, force: true });
