@@ -1,6 +1,7 @@
 // Reports the services that a condition keeps `check` from deploying.
 
 import {
+  findDeep,
   getMember,
   isContainerServiceType,
   isGuess,
@@ -51,8 +52,10 @@ function listParameters(body: StackTarget['template']['body'], condition: string
   const conditions = new Set([condition]);
   const words = new Set<string>();
   for (const name of conditions) {
-    const text = JSON.stringify(getMember(body['Conditions'], name) ?? null);
-    for (const [, other = ''] of text.matchAll(/"Condition":"(\w+)"/g)) conditions.add(other);
+    const expression = getMember(body['Conditions'], name) ?? null;
+    for (const { path, value } of findDeep(expression, (item) => typeof item === 'string'))
+      if (path.at(-1) === 'Condition') conditions.add(value);
+    const text = JSON.stringify(expression);
     for (const [, word = ''] of text.matchAll(/(?:"Ref":"|\$\{)(\w+)/g)) words.add(word);
   }
   return Object.keys(toObject(body['Parameters'])).filter((name) => words.has(name));

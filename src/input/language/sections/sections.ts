@@ -12,7 +12,7 @@ import { didYouMean, toErrorAtSpan, toTemplateError } from '../errors.ts';
 import { scalarToString } from '../intrinsics/functions.ts';
 import { descend } from '../linked-path.ts';
 import { type ParameterDeclaration, readParameters } from '../parameters/declarations.ts';
-import { getSectionEntries, requireObjectEntry, type SectionEntry } from './entries.ts';
+import { getSectionEntries, requireObjectEntry } from './entries.ts';
 import { declaresBlueGreen, listBlueGreenHooks } from './hooks.ts';
 import { readMappings } from './mappings.ts';
 import { type OutputDeclaration, readDescription, readOutputs } from './outputs.ts';
@@ -64,7 +64,7 @@ export function readSections(
     parameters: readParameters(template, errors),
     mappings: readMappings(template, extended, errors),
     rules: readRules(template, errors),
-    conditions: readConditions(template, errors),
+    conditions: readConditions(template),
     resources: readResources(template, errors),
     outputs: readOutputs(template, errors),
   };
@@ -185,20 +185,9 @@ function readRules(template: Template, errors: TemplateErrors): ReadonlyMap<stri
   return new Map(entries.flatMap(([name, rule]) => (rule === undefined ? [] : [[name, rule]])));
 }
 
-/** Condition names are less restricted; even `AWS::NoValue` is valid (CloudFormation rule T5). */
-function readConditions(
-  template: Template,
-  errors: TemplateErrors,
-): ReadonlyMap<string, JsonValue> {
-  const members = getSectionEntries(template, 'Conditions');
-  for (const member of members) tryOrCollect(errors, () => checkConditionName(template, member));
-  return new Map(members.map(({ name, value }) => [name, value]));
-}
-
-function checkConditionName(template: Template, { name, at }: SectionEntry): void {
-  if (/^[a-zA-Z0-9&_]{1,255}$/.test(name) || name === 'AWS::NoValue') return;
-  const message = `Template format error: Condition name ${name} is non alphanumeric.`;
-  throw toTemplateError(template, message, at, 'Use only letters and digits.');
+/** Unlike a logical ID, a condition name can have any character (CloudFormation rule T5). */
+function readConditions(template: Template): ReadonlyMap<string, JsonValue> {
+  return new Map(getSectionEntries(template, 'Conditions').map(({ name, value }) => [name, value]));
 }
 
 /** Parameters and resources share one namespace (CloudFormation rule T5). */
