@@ -3,6 +3,7 @@
 import {
   isMisspelling,
   listPipelineTokens,
+  replacePipelineTokens,
   suggestName,
   toInputKey,
 } from '../../base/common/index.ts';
@@ -58,6 +59,19 @@ export function addImportWarnings(
   });
 }
 
+const removeTokens = (text: string): string => replacePipelineTokens(text, () => '');
+
+/**
+ * Whether a token was meant for Fn::Sub, and not for a pipeline. It names a parameter, or has the
+ * syntax of Fn::Sub without the capitals of an environment variable.
+ */
+function isTemplateVariable(token: string, { parameters }: Compiled['model']): boolean {
+  const name = /^(?:\$?\{|\$)((?:AWS::)?[\w.-]+)\}?$/.exec(token)?.[1];
+  if (name === undefined) return false;
+  if (name.startsWith('AWS::') || Object.hasOwn(parameters, name)) return true;
+  return token.startsWith('${') && /[a-z]/.test(name);
+}
+
 function findProblem(
   name: string,
   { model, inventions }: Compiled,
@@ -66,7 +80,9 @@ function findProblem(
   const own = Object.values(model.outputs).map(({ exportName }) => exportName);
   // A placeholder in the name says nothing about the real name.
   const placeholders = inventions.filter(({ kind }) => kind !== 'export');
-  const written = placeholders.reduce((text, { value }) => text.replaceAll(value, ''), name);
+  const removePlaceholders = (whole: string): string =>
+    placeholders.reduce((text, { value }) => text.replaceAll(value, ''), whole);
+  const written = removePlaceholders(name);
   if (written === name && own.includes(name) && model.imports.includes(name)) {
     return {
       title: `The stack imports its own export ${name}`,
@@ -85,9 +101,14 @@ function findProblem(
     similar.map((one) => one.name),
   );
   const match = similar.find((one) => one.name === closest);
-  const invalid = /[^A-Za-z0-9:-]/.exec(written)?.[0];
-  if (invalid !== undefined && listPipelineTokens(name).length === 0) {
-    const advice = `Use ${match?.name ?? 'the name under which the value is exported'}.`;
+  const variable = listPipelineTokens(name).find((token) => isTemplateVariable(token, model));
+  // A placeholder can be part of a token, or contain one.
+  const literals = [removePlaceholders(removeTokens(name)), removeTokens(written)];
+  if (variable !== undefined || literals.every((text) => /[^A-Za-z0-9:-]/.test(text))) {
+    const advice =
+      variable === undefined
+        ? `Use ${match?.name ?? 'the name under which the value is exported'}.`
+        : `Fn::ImportValue does not replace ${variable}. To build the name from a parameter, use Fn::Sub inside Fn::ImportValue. To add text to an imported value, use Fn::Join around it.`;
     return {
       title: `No export can be named "${name}"`,
       hint: `Export names have only letters, digits, colons and hyphens, so AWS fails with "No export named … found". ${advice}`,

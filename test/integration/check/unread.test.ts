@@ -211,6 +211,7 @@ describe('--environment', () => {
 
 describe('an import that gets a placeholder', () => {
   const queue = createExporter('queue-JobsUrl');
+  const staged = { Parameters: { STAGE: { Type: 'String', Default: 'dev' } } };
   const own = { Outputs: { A: { Value: 'a', Export: { Name: 'web-A' } } } };
   const rows: readonly [name: string, warning: RegExp | undefined, rest?: JsonObject][] = [
     ['queue-JobUrl', /queue\.yml exports queue-JobsUrl/],
@@ -218,6 +219,18 @@ describe('an import that gets a placeholder', () => {
     ['queue_JobsUrl', /No export can be named .* Use queue-JobsUrl/],
     ['network.VpcId', /No export can be named/],
     ['web-A', /its own export/, own],
+    ['${images-url}:1', /No export can be named .* does not replace \$\{images-url\}/],
+    ['${AWS::StackName}-Url', /Fn::Sub/],
+    ['${Stage}-JobsUrl', /Fn::Sub/],
+    ['${STAGE}-JobsUrl', /Fn::Sub/, staged],
+    ['$STAGE-JobsUrl', /Fn::Sub/, staged],
+    ['{STAGE}-JobsUrl', /Fn::Sub/, staged],
+    ['${STAGE}-jobs.url', /No export can be named .* Use the name/],
+    ['${STAGE}-JobsUrl', undefined],
+    ['${STAGE:-dev}-JobsUrl', undefined],
+    ['${opt:stage}-JobsUrl', undefined],
+    ['{{ stage }}-JobsUrl', undefined],
+    ['__STAGE__-JobsUrl', undefined],
     ['queue-JobsUrl2', undefined],
     ['network-VpcId', undefined],
   ];
@@ -229,6 +242,21 @@ describe('an import that gets a placeholder', () => {
       if (warning) assert.match(`${found[0]?.title} ${found[0]?.hint}`, warning);
     });
   }
+
+  test('is reported in a nested stack that lacks Fn::Sub', async (t) => {
+    const Web = { Type: 'AWS::CloudFormation::Stack', Properties: { TemplateURL: 'web.json' } };
+    const files = {
+      'root.json': format({ Resources: { Web } }),
+      'web.json': createImporter('${Stage}-Url'),
+    };
+    assert.equal(listWarnings(await run(t, files), 'IMPORT-UNMATCHED').length, 1);
+  });
+
+  test('is not reported if Fn::Sub inserts a placeholder', async (t) => {
+    const Parameters = { Domain: { Type: 'String' } };
+    const files = { 'web.json': createImporter({ 'Fn::Sub': '${Domain}-Url' }, { Parameters }) };
+    assert.deepEqual(listWarnings(await run(t, files), 'IMPORT-UNMATCHED'), []);
+  });
 });
 
 describe('a parameter without a default', () => {
