@@ -116,8 +116,8 @@ export interface ResourceDefinition {
   /** The type's failure messages, so that they are recognized in AWS output and older records. */
   readonly failures?: readonly FailureParser[];
   /**
-   * A clause that names a workload that is not run. The resource is created, but its health is
-   * undetermined (decisions.md#unknown-resource-types).
+   * A clause that names a workload that is not run. The resource is created, and is assumed to
+   * work unless a container service depends on it (decisions.md#unknown-resource-types).
    */
   readonly notSimulated?: string;
 }

@@ -1,5 +1,10 @@
 import { findResource } from '../../aws/resources/index.ts';
-import { ECS_DAEMON, EXPRESS_SERVICE, toEnvironmentKey } from '../../base/common/index.ts';
+import {
+  ECS_DAEMON,
+  EXPRESS_SERVICE,
+  isContainerServiceType,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { NESTED_STACK, NOT_SIMULATED } from '../../cloudformation/resources/index.ts';
 import {
@@ -11,6 +16,7 @@ import { isModuleType, type ResourceModel } from '../../input/language/index.ts'
 import type { World } from '../../runtime/world/index.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import { runsAppRunnerImage } from './apprunner-services.ts';
+import { hasDependentService } from './dependent-services.ts';
 import { describeUnavailableTemplate, type UnsimulatedBehavior } from './unavailable-templates.ts';
 
 type UnsimulatedResource = ResourceModel & UnsimulatedBehavior;
@@ -30,10 +36,24 @@ export function findUnsimulatedResources(
       const behavior = describeUnavailableTemplate(world, stack, resource.logicalId);
       return behavior === undefined ? [] : [{ ...resource, ...behavior }];
     }
-    const what = facts?.unlisted ? describeUnlistedType(facts) : NOT_SIMULATED[resource.type];
+    // If the type does not exist, AWS rejects the whole template.
+    if (facts?.unlisted)
+      return [{ ...resource, what: describeUnlistedType(facts), isTrusted: false }];
+    const what = NOT_SIMULATED[resource.type];
     if (what === undefined || runsAppRunnerImage(world, stack, resource.logicalId)) return [];
-    return [{ ...resource, what, isTrusted: false }];
+    if (runsService(resource) || hasDependentService(world, stack, resource.logicalId))
+      return [{ ...resource, what, isTrusted: false }];
+    return [{ ...resource, what: `${what}; it is assumed to deploy`, isTrusted: true }];
   });
+}
+
+/** Whether a resource is a container service, or has one in an inline template. */
+function runsService({ type, properties }: ResourceModel): boolean {
+  const inlineTypes =
+    JSON.stringify(properties['TemplateBody'] ?? '').match(/AWS::\w+::\w+/g) ?? [];
+  return (
+    type === 'AWS::Lightsail::Container' || [type, ...inlineTypes].some(isContainerServiceType)
+  );
 }
 
 /** A registered type is trusted like a custom resource. A module may contain services. */
