@@ -1,7 +1,12 @@
 import { receiveAbort } from '../../base/host/index.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { judgeResult, type ResultDocument, type StackResult } from '../../output/result/index.ts';
+import {
+  findOwningStack,
+  judgeResult,
+  type ResultDocument,
+  type StackResult,
+} from '../../output/result/index.ts';
 
 /**
  * A rejected stack stops the others, and a failed one those that depend on it, so they are deployed
@@ -63,8 +68,9 @@ export function omitStacks(result: ResultDocument, roots: readonly StackResult[]
     if (omitted.some(({ stackId, stackName }) => (stackId ?? stackName) === stack.parent))
       omitted.push(stack);
   }
-  const isKept = ({ stackName }: { readonly stackName: string }) =>
-    !omitted.some((stack) => stack.stackName === stackName);
+  const names = new Set(omitted.map(({ stackName }) => stackName));
+  const isKept = (item: { readonly stackName: string }) =>
+    !names.has(findOwningStack(item, result.stacks));
   const { stacks, diagnosis, suppressed = [] } = result;
   return {
     ...result,

@@ -59,7 +59,7 @@ export type {
 export { formatParameterOverrides } from './document.ts';
 export { applyFailurePolicy, type FailureOptions, isExcusedByBase } from './failure-policy.ts';
 export { fromFindingResult, toFindingResult } from './findings.ts';
-export { judgeResult, mapCauses } from './judgment.ts';
+export { findOwningStack, judgeResult, mapCauses } from './judgment.ts';
 export { buildListenerResults, type LocalDatabase } from './listeners.ts';
 export { buildPrediction } from './prediction.ts';
 export type { ProjectChoiceResult, ProjectSummary } from './project.ts';
