@@ -49,7 +49,7 @@ export function createEarlierBases(
 
 /**
  * A creation in place of an update repeats requests that the change does not, and an invalid base
- * shows few of its findings. If that creation has new problems, the latest valid ancestor is updated.
+ * shows few of its findings. If that creation is in doubt, the latest valid ancestor is updated.
  *
  * @returns `created` if no valid ancestor can be reproduced
  */
@@ -61,10 +61,8 @@ export async function updateEarlierBase(
   const { base, diagnosis, stacks } = created.result;
   const invalid = diagnosis.flatMap((one) => (one.code === 'BASE-FAILED' ? one.stackName : []));
   const others = stacks.filter((one) => one.parent === null && !invalid.includes(one.stackName));
-  const hasNewProblems = omitStacks(created.result, others).diagnosis.some(
-    (one) => one.introduced && one.severity !== 'note',
-  );
-  if (created.interrupted || !base?.createdInstead || !hasNewProblems) return created;
+  const { diagnosis: own } = omitStacks(created.result, others);
+  if (created.interrupted || !base?.createdInstead || !mayDifferInUpdate(own)) return created;
   for (const ancestor of earlier.list()) {
     const { result, interrupted } = await update(ancestor, invalid);
     if (interrupted) return { ...created, interrupted };
@@ -74,6 +72,12 @@ export async function updateEarlierBase(
     return { interrupted, result: replaceCreation(created.result, result, base.target, ancestor) };
   }
   return created;
+}
+
+function mayDifferInUpdate(findings: readonly FindingResult[]): boolean {
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  const failsOnlyAtFirst = errors.length > 0 && errors.every((one) => one.firstCreationOnly);
+  return failsOnlyAtFirst || findings.some((one) => one.introduced && one.severity !== 'note');
 }
 
 /** Takes only the invalid stacks from the ancestor, and those that could not deploy without them. */

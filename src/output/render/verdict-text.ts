@@ -94,10 +94,11 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
         beforeRemoval === undefined &&
         !resources.some(({ type }) => isContainerServiceType(type)),
     );
+  const isUpdated = stacks.every(({ operation }) => operation === 'UPDATE');
   return [
     ...(result.interrupted ? ['interrupted'] : []),
     ...(result.base?.unreproduced ? ['base incomplete'] : []),
-    ...(result.base?.createdInstead ? ['update not checked'] : []),
+    ...(result.base?.createdInstead && !isUpdated ? ['update not checked'] : []),
     ...(result.failsLikeBase ? ['no new failure (--only-new)'] : []),
     ...(isWithoutService && result.proof ? ['no service checked'] : []),
     ...summarizeWarnings(

@@ -79,8 +79,8 @@ describe('check --only-new with an invalid base', () => {
     for (const history of [[BROKEN], [RETIRED, ...Array(6).fill(BROKEN)]]) {
       const result = checkChange(t, history, RETIRED);
       assert.deepEqual(
-        [result.base?.createdInstead, result.introduced],
-        [true, ['SERVICE-REQUEST Function']],
+        [result.base?.createdInstead, result.verdict, result.introduced],
+        [true, 'failed', []],
       );
     }
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
-import { createTempDir, overcastJson } from '../../support/command.ts';
+import { createTempDir, overcast, overcastJson } from '../../support/command.ts';
 import { getFault, set } from '../../support/generated-application.ts';
 import {
   checkPullRequest,
@@ -99,6 +99,13 @@ describe('a base with one invalid stack', () => {
       assert.equal(overcastJson(args, directory).code, 6);
     });
   }
+
+  test('says of only that stack that its update was not checked', (t) => {
+    const broken = createStacks({ api: FAULTS['an undefined reference'] });
+    const directory = createRepository(t, broken, createStacks({}, 'sku'));
+    const { stdout } = overcast(['check', '--base=HEAD', '--only-new'], directory);
+    assert.deepEqual(stdout.match(/(?<=^STABLE +)(api|web)(?= .*update not checked)/gm), ['api']);
+  });
 
   test('takes only that stack from an ancestor', (t) => {
     const broken = createStacks({ api: FAULTS['an undefined reference'] }, 'sku');
