@@ -37,6 +37,7 @@ import { SERVICE_TOKEN_TYPES } from '../seeding/functions.ts';
 import { applyProtection, readProtection } from '../targets/protection.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { getRegistry, type Session } from '../workspace/transaction.ts';
+import { followMovedTemplates } from './moved-templates.ts';
 import { isAborted, type OperationRunner } from './run-operation.ts';
 import { toStoredSettings } from './start-plan.ts';
 import { tryTasks } from './try-tasks.ts';
@@ -150,6 +151,7 @@ async function deployOne(
     const isUntried = isScenarioUntried(plan, settings.scenario, stored);
     const marked: StackSettings = isUntried ? { ...settings, isScenarioUntried: true } : settings;
     const done = await executePlan(context, session, marked, plan, runner);
+    followMovedTemplates(context, done);
     applyProtection(getLiveStack(done), plan.protection ?? readProtection(context.request));
     return done;
   } catch (error) {

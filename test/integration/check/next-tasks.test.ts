@@ -163,3 +163,30 @@ test('an idle service is tried although an unrelated stack fails', (t) => {
   const { result } = checkProject(t, files);
   assert.deepEqual(listNewCodes(result), ['TASK-CANNOT-REACH', 'TASK-NOT-ALLOWED']);
 });
+
+for (const link of ['exports', 'nesting'] as const) {
+  test(`a new fault of an unchanged idle service is located in the work tree, with ${link}`, (t) => {
+    const idle = set({ 'Service/DesiredCount': 0 });
+    const { result } = checkChange(t, [idle], [remove('NatRoute')], { ...STACKS, link });
+    assert.deepEqual(listNewCodes(result), ['TASK-CANNOT-REACH']);
+    assert.match(result.diagnosis[0]?.where?.file ?? '', /^shop\//);
+  });
+}
+
+test('an idle service is not blamed for a permission that a failed stack would add', (t) => {
+  const edits: Edits = [
+    set({ 'Service/DesiredCount': 0, 'Role/Policies': [] }),
+    ({ resources }) => Object.assign(resources['Service'] ?? {}, { tier: 'task' }),
+    add('Grant', 'service', 'IAM::Policy', {
+      ...allow(['secretsmanager:*'], '*'),
+      Roles: [ref('Role')],
+    }),
+    add('Outside', 'service', 'EC2::Subnet', { VpcId: ref('Vpc'), CidrBlock: '10.9.0.0/24' }),
+  ];
+  const layout: Layout = { link: 'exports', cuts: ['service'] };
+  const { result } = checkProject(t, generateProject({ name: 'shop', layout, edits }));
+  assert.deepEqual(
+    result.diagnosis.map(({ logicalId }) => logicalId),
+    ['Outside'],
+  );
+});
