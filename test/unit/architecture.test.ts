@@ -15,6 +15,7 @@ import {
 } from '../support/import-table.ts';
 import { type ImportLine, listImports, readImports } from '../support/imports.ts';
 import { ROOT } from '../support/root.ts';
+import { listJudgmentWrites } from '../support/verdict-writers.ts';
 
 const SOURCE = join(ROOT, 'src');
 
@@ -171,3 +172,22 @@ for (const [file, code, error] of EXAMPLES) {
     else assert.match(violation ?? '', error);
   });
 }
+
+test('only output/result writes a verdict or decides the exit code', () => {
+  // These describe something else than a local stack: AWS, a migration, the trial of a fix or a report.
+  const otherSubjects =
+    /^(features\/(explain|migrate)|output\/render)\/|^deploy\/fixes\/tr(ial|y-fixes)\.ts/;
+  const writes = FILES.filter(({ file }) => !otherSubjects.test(file)).flatMap(({ file }) =>
+    listJudgmentWrites(readFileSync(join(SOURCE, file), 'utf8')).map((field) => `${file} ${field}`),
+  );
+  assert.deepEqual(writes.sort(), [
+    'features/stacks/diff.ts failedOnWarnings', // Copies it into the document of a diff.
+    'output/result/build.ts verdict', // How an operation ended.
+    'output/result/combine.ts verdict',
+    'output/result/failure-policy.ts failedOnWarnings',
+    'output/result/failure-policy.ts failsLikeBase',
+    'output/result/judgment.ts localVerdict',
+    'output/result/judgment.ts verdict',
+    'output/result/prediction.ts verdict',
+  ]);
+});

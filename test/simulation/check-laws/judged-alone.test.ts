@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { NETWORK } from '../../integration/check/sample-project.ts';
-import { changeTableKey, type Edit, FAULTS, getFault, set } from '../../support/generated-application.ts';
+import {
+  changeTableKey,
+  type Edit,
+  FAULTS,
+  getFault,
+  set,
+} from '../../support/generated-application.ts';
 import {
   checkProject,
   checkPullRequest,
@@ -26,10 +32,18 @@ const FAULTY = FAULTS.map(({ apply }) => apply);
 /** The findings of these need an update or a trial, and do not fail the operation. */
 const SUBTLE = [[addUnreadStack], [changeTableKey], [stopTasks, getFault('no route').apply]];
 
-/** The shared cluster puts the applications in one account. */
+function useOwnPort({ name }: Part): Edit {
+  const [port, rule] = [name === 'shop' ? 80 : 81, 'BalancerGroup/SecurityGroupIngress/0'];
+  return set({ 'Listener/Port': port, [`${rule}/FromPort`]: port, [`${rule}/ToPort`]: port });
+}
+
+/** Applications that share a cluster, and no listener port, are deployed in one account. */
 function generateLinked(...parts: Part[]): Files {
   const files = generateProject(
-    ...parts.map((part) => ({ ...part, edits: [useSharedCluster, ...(part.edits ?? [])] })),
+    ...parts.map((part) => ({
+      ...part,
+      edits: [useSharedCluster, useOwnPort(part), ...(part.edits ?? [])],
+    })),
   );
   const config = JSON.parse(files['overcast-cfn.yml'] ?? '');
   config.stacks.shared = { template: 'shared.yml' };
@@ -52,9 +66,16 @@ describe('an unrelated stack in the same account', () => {
     const choose = createChooser(seed);
     const createVersions = (name: string, before: Edit[], after: Edit[]): [Part, Part] => {
       const layout = choose.layout(['access', 'task']);
-      return [{ name, layout, edits: before }, { name, layout, edits: after }];
+      return [
+        { name, layout, edits: before },
+        { name, layout, edits: after },
+      ];
     };
-    const [oldShop, shop] = createVersions('shop', [], choose.one([...SUBTLE, choose.some(FAULTY, 2)]));
+    const [oldShop, shop] = createVersions(
+      'shop',
+      [],
+      choose.one([...SUBTLE, choose.some(FAULTY, 2)]),
+    );
     const old = [choose.one([choose.one(FAULTY), getFault('undefined reference').apply])];
     const next = choose.one([[], old, choose.some(FAULTY, 1)]);
     const [oldOther, other] = createVersions(choose.one(['admin', 'worker']), old, next);
