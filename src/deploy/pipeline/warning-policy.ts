@@ -88,7 +88,11 @@ function listSubjects(
 }
 
 /** Returns undefined if the key is malformed. */
-function readIgnoredCodes({ metadata }: ResourceModel): readonly string[] | undefined {
+export function readIgnoredCodes({
+  metadata,
+}: {
+  readonly metadata?: JsonValue | undefined;
+}): readonly string[] | undefined {
   const settings = getAtPath(metadata, [METADATA_KEY]);
   if (settings === undefined) return [];
   const value = isObject(settings) ? settings['ignore'] : undefined;

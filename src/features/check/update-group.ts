@@ -19,6 +19,7 @@ import {
   openBaseStacks,
 } from './base-revision.ts';
 import { type EarlierBases, mixBases, updateEarlierBase } from './earlier-base.ts';
+import { tryNewDefaults } from './new-defaults.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import type { GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
@@ -56,7 +57,7 @@ export async function createGroupUpdater(
   const bases = await openBaseStacks(base, groups, request, scenario);
   const { name: target } = base.revision;
   const listDirectories = () => [base, ...earlier.opened].flatMap(listVersionDirectories);
-  const update = (
+  const update = async (
     stacks: readonly StackTarget[],
     group: StackGroup | undefined,
     { stacks: all, unreadable }: GroupBase,
@@ -71,7 +72,6 @@ export async function createGroupUpdater(
       .filter((one) => !stacks.some((next) => isSameStack(one, next)))
       .map(({ stackName }) => describeRemovedStack(stackName));
     const versions = {
-      head,
       target,
       assumptions,
       instruction: INSTRUCTION,
@@ -79,11 +79,24 @@ export async function createGroupUpdater(
       unreadable: unreadable.filter((one) => one.stackNames.some((name) => names.includes(name))),
       directories: listDirectories(),
     };
-    return deployEphemeral(
-      workspace,
-      { ...shared, stacks: names, stackName: names[0] ?? '' },
-      (account, resolved) => updateBase(account, resolved, versions, deployOnce),
-    ).then((outcome) => locateRemovedResources(outcome, stacks));
+    const run = (next: readonly StackTarget[], options: ResolvedDeploy) =>
+      deployEphemeral(
+        workspace,
+        { ...options, stacks: names, stackName: names[0] ?? '' },
+        (account, resolved) =>
+          updateBase(
+            account,
+            resolved,
+            { ...versions, head: { ...head, stacks: next } },
+            deployOnce,
+          ),
+      );
+    const { note, recorded, view, output, ...quiet } = shared;
+    const change = { base: old, head: stacks, ignore: shared.ignore ?? [] };
+    const outcome = await tryNewDefaults(await run(stacks, shared), change, (next) =>
+      run(next, { ...quiet, runtime: 'simulation' }),
+    );
+    return locateRemovedResources(outcome, stacks);
   };
   return {
     async deploy(stacks) {
