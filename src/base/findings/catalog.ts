@@ -166,6 +166,7 @@ const CATALOG = {
   'HOST-NOT-ALLOWED': { warning: 'risk', title: 'own', scenario: [] },
   'VOLUME-NOT-WRITABLE': { warning: 'risk', title: 'own', scenario: [] },
   'HEAP-EXCEEDS-MEMORY': { warning: 'advice', title: 'own', scenario: [] },
+  'TRAFFIC-BLOCKED': { warning: 'advice', title: 'own', scenario: [] },
   'BALANCER-UNREACHABLE': { warning: 'advice', title: 'own', scenario: [] },
   'IMAGE-ENDS': { warning: 'risk', title: 'own', scenario: [] },
   'INSTANCES-RECYCLED': { warning: 'risk', title: 'own', scenario: [] },

@@ -109,6 +109,7 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
     ],
   }),
   'TASK-CANNOT-REACH': readNetworkPath,
+  'TRAFFIC-BLOCKED': readNetworkPath,
   'TARGET-UNHEALTHY': (context) =>
     isAboutSecurityGroup(context) ? readNetworkPath(context) : readLocated(context),
   'TASK-NOT-ALLOWED': readPermission,

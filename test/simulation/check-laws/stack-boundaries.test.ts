@@ -256,7 +256,7 @@ describe('a traffic port that differs from the health check port', () => {
       generate(ONE_TEMPLATE, checkSecondPort),
       generate(ONE_TEMPLATE, checkSecondPort, blockTraffic),
     );
-    assert.deepEqual([result.verdict, listNewCodes(result)], ['stable', ['TASK-CANNOT-REACH']]);
+    assert.deepEqual([result.verdict, listNewCodes(result)], ['stable', ['TRAFFIC-BLOCKED']]);
     assert.match(String(listProblems(result)[0]?.fix?.summary), /8080 from BalancerGroup/);
   });
 

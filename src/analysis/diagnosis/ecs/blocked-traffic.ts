@@ -17,6 +17,7 @@ export function diagnoseBlockedTraffic(
   return diagnosePreconditions(context, { logicalId, atMs }, failures, resources).map(
     (finding) => ({
       ...finding,
+      code: 'TRAFFIC-BLOCKED',
       severity: 'warning',
       title: `${logicalId} gets no requests: ${finding.title}`,
       evidence: finding.evidence.filter(({ source }) => source !== 'task'),

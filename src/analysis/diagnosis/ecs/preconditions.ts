@@ -25,7 +25,7 @@ const NEEDED_TYPES: { readonly [Kind in PreconditionFailure['kind']]?: RegExp } 
     /^AWS::(EFS::MountTarget|Logs::LogGroup|SecretsManager::Secret(TargetAttachment)?|SSM::Parameter)$/,
 };
 
-export type ServiceAtTime = Pick<ResourceEvent, 'logicalId' | 'atMs'>;
+type ServiceAtTime = Pick<ResourceEvent, 'logicalId' | 'atMs'>;
 
 /** Reports each failed precondition at the property to change, or else at the service. */
 export function diagnosePreconditions(

@@ -9,7 +9,7 @@ const PRIVATE_CLIENT = /^AWS::(ApiGateway::VpcLink|EC2::VPCEndpointService)$/;
 
 /**
  * An internet-facing load balancer in private subnets is created, but no client can reach it.
- * Reported only if the template defines the route tables and routes of all its subnets.
+ * Reported only if the stacks define the route tables and routes of all its subnets.
  */
 export const privateSubnetsRule: LintRule = {
   id: 'elbv2/private-subnets',
