@@ -38,6 +38,7 @@ import {
   listResourcePlaceholders,
   type ResolvedProperties,
   resolveResourceProperties,
+  resolveWithPlaceholders,
 } from './resolve-properties.ts';
 import { setResourceStatus } from './status-events.ts';
 
@@ -109,6 +110,7 @@ function failOrAssume(
   if (assume === undefined || !isForwardPhase(operation.phase))
     return failResource(work, status, reason, cause);
   waiveFailure(work, status, reason, cause);
+  if (invalid !== undefined) applyProperties(work, resolveWithPlaceholders(work));
   const invocation =
     operation.inFlight[resource.logicalId] ??
     (status === 'CREATE_FAILED'

@@ -11,6 +11,7 @@ import { append, createAssumptionEvent } from '../../base/events/index.ts';
 import {
   findLateReferences,
   isCustomType,
+  type ReferenceResolver,
   replaceDynamicReferences,
   resolve,
 } from '../../input/language/index.ts';
@@ -39,19 +40,33 @@ export interface ResolvedProperties {
   readonly ignored?: string;
 }
 
+/** Gives each missing attribute a placeholder, for a stack that continues past its failures. */
+export function resolveWithPlaceholders(work: ResourceWork): ResolvedProperties {
+  const late = createLateReferences(work.stack, work.context.registry);
+  return resolveResourceProperties(work, {
+    ...late,
+    getAtt(logicalId, attribute) {
+      try {
+        return late.getAtt(logicalId, attribute);
+      } catch (error) {
+        if (!(error instanceof ResolutionError)) throw error;
+        return `${logicalId}-${attribute.replace(/^Outputs\./, '')}`;
+      }
+    },
+  });
+}
+
 /** Resolves references and validates the result against the resource type's schema. */
-export function resolveResourceProperties({
-  context,
-  stack,
-  resource,
-}: ResourceWork): ResolvedProperties {
+export function resolveResourceProperties(
+  { context, stack, resource }: ResourceWork,
+  late: ReferenceResolver = createLateReferences(stack, context.registry),
+): ResolvedProperties {
   const { logicalId } = resource;
   const model = assertDefined(
     stack.model.resources[logicalId],
     'The resource must be in the model',
   );
   const facts = getTypeFacts(context.registry, model.type);
-  const late = createLateReferences(stack, context.registry);
   const evaluate = (value: JsonValue, onAssumed?: AssumptionListener) =>
     replaceDynamicReferences(resolve(value, late), (reference) =>
       readDynamicReference(context.resolveReference(stack, reference), onAssumed),

@@ -1,7 +1,12 @@
 // Lets resources exist although their creation fails: in a deployed base, and for further diagnosis.
 
 import { type AssumedResources, findResource, putResource } from '../../aws/resources/index.ts';
-import { isContainerServiceType, isObject, type JsonObject } from '../../base/common/index.ts';
+import {
+  isContainerServiceType,
+  isObject,
+  type JsonObject,
+  type Path,
+} from '../../base/common/index.ts';
 import { append, createAssumptionEvent } from '../../base/events/index.ts';
 import {
   getPrimaryIdentifier,
@@ -88,19 +93,28 @@ export function withAssumedResources(
   };
 }
 
-/** The properties without which a refused resource still shows whether its tasks can run. */
-const DISPENSABLE: { readonly [typeName: string]: readonly string[] } = {
-  'AWS::ECS::Cluster': ['ClusterSettings', 'Configuration', 'Tags'],
-  'AWS::ECS::TaskDefinition': ['Cpu', 'Memory', 'EphemeralStorage', 'Tags'],
+type PropertyGroups = readonly (readonly string[])[];
+
+/** The groups of properties without which a refused resource still shows whether its tasks can run. */
+const DISPENSABLE: { readonly [typeName: string]: PropertyGroups } = {
+  'AWS::ECS::Cluster': [['ClusterSettings', 'Configuration', 'Tags']],
+  'AWS::ECS::TaskDefinition': [['Cpu', 'Memory', 'EphemeralStorage', 'Tags']],
   'AWS::ECS::Service': [
-    'LoadBalancers',
-    'Role',
-    'ServiceRegistries',
-    'PlacementStrategies',
-    'PropagateTags',
-    'Tags',
+    ['ServiceRegistries', 'PlacementStrategies', 'PropagateTags', 'Tags'],
+    ['LoadBalancers', 'Role'],
   ],
 };
+
+/** Lists the sets of properties without which to repeat a request, smallest first. */
+function listOmissions(typeName: string, desired: JsonObject, invalid?: Path): PropertyGroups {
+  // A nested stack can run with a placeholder for a parameter.
+  if (typeName === 'AWS::CloudFormation::Stack')
+    return invalid?.[0] === 'Parameters' && isObject(desired['Parameters']) ? [[]] : [];
+  const groups = DISPENSABLE[typeName] ?? [];
+  return (groups.length > 1 ? [...groups, groups.flat()] : groups)
+    .map((names) => names.filter((name) => name in desired))
+    .filter((names) => names.some((name) => invalid === undefined || invalid[0] === name));
+}
 
 /** Repeats a refused request without its dispensable properties, or else takes it as complete. */
 export function withContinuation(
@@ -112,8 +126,7 @@ export function withContinuation(
     ...provider,
     assume({ callbackContext, ...request }, handler, invalid) {
       const { desired, previous = {}, unknownPaths = [] } = request;
-      const omitted = (DISPENSABLE[facts.typeName] ?? []).filter((name) => name in desired);
-      if (omitted.some((name) => invalid === undefined || invalid[0] === name)) {
+      for (const omitted of listOmissions(facts.typeName, desired, invalid)) {
         const progress = provider[handler]?.({
           ...request,
           desired: Object.fromEntries(

@@ -3,6 +3,7 @@
 import { isContainerServiceType } from '../../base/common/index.ts';
 import { type Finding, type FindingCode, getPolicy } from '../../base/findings/index.ts';
 import type { Stack, StackResource } from '../../cloudformation/engine/index.ts';
+import { findLateReferences } from '../../input/language/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 
 const NETWORK = /::(EC2|EFS)::|::(LoadBalancer|Listener|ListenerRule)$/;
@@ -73,14 +74,19 @@ export function createConsequenceTest(
   // The reference of an attachment to its target can be the faulty value.
   const affects = (fault: ResourceNode, used: readonly ResourceNode[]): boolean =>
     used.includes(fault) || ATTACHMENTS.test(fault.type) || UNKNOWN_CONTENTS.test(fault.type);
+  const placeholders = nodes.filter(hasFailed).flatMap(listPassedPlaceholders);
   return (finding, isStatic) => {
+    const texts = [finding.title, ...finding.evidence.map(({ text }) => text)].join(' ');
+    if (placeholders.some((value) => texts.includes(value))) return true;
     const { code, stackName, logicalId, severity, facts } = finding;
     const subject = nodes.find(
       (node) => node.stack.stackName === stackName && node.logicalId === logicalId,
     );
     if (subject === undefined) {
       // The finding is about an output, or about a resource that the update removes.
-      const isFaulty = faults.some(({ stack }) => stack.stackName === stackName);
+      const isFaulty = faults.some(
+        ({ stack }) => logicalId !== null || stack.stackName === stackName,
+      );
       return (
         code !== 'DATA-LOSS' && (isFaulty || world.continuation?.rejections.has(stackName) === true)
       );
@@ -95,7 +101,12 @@ export function createConsequenceTest(
     // An assumed resource takes no time, which changes the order of the others.
     const isOrder =
       getPolicy(finding).warning === 'create-risk' || facts?.creationFault === 'order';
-    if (isOrder && faults.some((fault) => fault !== subject)) return true;
+    if (isOrder) {
+      const involved = listInvolved(subject).filter((node) => node !== subject);
+      if (faults.some((fault) => involved.includes(fault) || BALANCING.test(fault.type)))
+        return true;
+      if (code === 'SERVICE-BEFORE-LISTENER') return false;
+    }
     const causes = CAUSES[code];
     if (causes === undefined) {
       if (severity !== 'error' && [subject, ...used].some(hasFailed)) return true;
@@ -115,6 +126,14 @@ export function createConsequenceTest(
       return fault === subject || ((isCause || isGeneral) && affects(fault, related));
     });
   };
+}
+
+/** A nested stack gets `<logical ID>-<attribute>` for a parameter that could not be resolved. */
+function listPassedPlaceholders({ stack, logicalId, properties }: ResourceNode): readonly string[] {
+  const passed = JSON.stringify([properties['Parameters']]);
+  return findLateReferences(stack.model.resources[logicalId]?.properties ?? {})
+    .map((late) => `${late.logicalId}-${late.attribute?.replace(/^Outputs\./, '')}`)
+    .filter((value) => passed.includes(value));
 }
 
 function listNodes({ engine, continuation }: World): readonly ResourceNode[] {

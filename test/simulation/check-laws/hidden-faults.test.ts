@@ -156,3 +156,17 @@ test('a failure that rests on a placeholder does not hide a proven one', (t) => 
     ['failed', 'ECS-TASK-SIZE', 'VALUE-INVENTED'],
   );
 });
+
+test('a missing output does not hide the nested stack that it is passed to', (t) => {
+  const files = generateProject({
+    name: 'shop',
+    layout: NESTED,
+    edits: [getFault('task size').apply],
+  });
+  const root = String(files['shop/root.json']).replace(
+    /"Outputs\.(Public|Private)A"/g,
+    '"Outputs.Gone"',
+  );
+  const { result } = checkProject(t, { ...files, 'shop/root.json': root });
+  assert.deepEqual(listNewCodes(result), ['ECS-TASK-SIZE', 'RESOURCE-FAILED']);
+});
