@@ -102,7 +102,8 @@ export function createConsequenceTest(
     const isOrder =
       getPolicy(finding).warning === 'create-risk' || facts?.creationFault === 'order';
     if (isOrder) {
-      const involved = listInvolved(subject).filter((node) => node !== subject);
+      const involved =
+        severity === 'error' ? listInvolved(subject).filter((node) => node !== subject) : [];
       if (faults.some((fault) => involved.includes(fault) || BALANCING.test(fault.type)))
         return true;
       if (code === 'SERVICE-BEFORE-LISTENER') return false;

@@ -3,7 +3,7 @@
 import { isGuess, type Origin } from '../../base/common/index.ts';
 import { type Finding, isErrorFinding, isSameProblem } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
-import { buildUndeployedResult, type StackResult } from '../../output/result/index.ts';
+import { buildUnstartedResult, type StackResult } from '../../output/result/index.ts';
 import type { Continuation } from '../../runtime/world/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
@@ -142,7 +142,7 @@ function mergeFindings(
   };
 }
 
-/** Lists the nested stacks that have findings but no result. They end as their root stack did. */
+/** Lists the nested stacks that have findings but no result. */
 function listUnstarted(
   { result, nested = [] }: StackReport,
   names: readonly string[],
@@ -151,11 +151,7 @@ function listUnstarted(
   return names
     .filter((name) => findings.some(({ stackName }) => stackName === name))
     .filter((name) => !nested.some(({ stackName }) => stackName === name))
-    .map((name) => ({
-      ...buildUndeployedResult(name, null),
-      parent: result.stackId ?? result.stackName,
-      verdict: result.verdict,
-    }));
+    .map((name) => buildUnstartedResult(name, result));
 }
 
 /** Names of nested stacks differ between runs. One that never started keeps its name from the fork. */

@@ -2,9 +2,8 @@ import { switchToAwsTiming, type Timing } from '../../aws/ecs/index.ts';
 import { type Finding, isSameProblem } from '../../base/findings/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import {
-  buildPrediction,
+  buildObservedPrediction,
   getWorstVerdict,
-  type Prediction,
   type StackResult,
 } from '../../output/result/index.ts';
 import type { RuntimeKind, World } from '../../runtime/world/index.ts';
@@ -175,7 +174,10 @@ export function addPredictions<T extends StackReport>(
       const match = predicted.get(toStablePath(result, family));
       if (match === undefined) return result;
       names.set(match.stackName, result.stackName);
-      return { ...result, onAws: toPrediction(match, findUnobserved(report, isObserved)) };
+      return {
+        ...result,
+        onAws: buildObservedPrediction(match, findUnobserved(report, isObserved)),
+      };
     };
     const nested = report.nested?.map(withPrediction);
     return { ...report, result: withPrediction(report.result), ...(nested && { nested }) };
@@ -229,13 +231,6 @@ function findUnobserved({ findings }: StackReport, hasContainers: boolean): stri
   return hasContainers && hasTimedOut
     ? 'the local run ended before the containers showed an outcome'
     : undefined;
-}
-
-/** Containers whose outcome was not observed are assumed to work, so only a failure is conclusive. */
-function toPrediction(run: StackResult, unobserved: string | undefined): Prediction {
-  const prediction = buildPrediction(run);
-  if (unobserved === undefined || run.verdict !== 'stable' || run.changes === 0) return prediction;
-  return { ...prediction, verdict: 'undetermined', dominatedBy: unobserved };
 }
 
 /** A fix can be verified only if the simulation reproduces the failure. */

@@ -151,6 +151,12 @@ export function getCombinedVerdict({ verdict, onAws }: StackResult): Verdict {
   return getWorstVerdict([verdict, onAws?.verdict ?? verdict]);
 }
 
+/** A nested stack that the operation did not reach ends as its root stack did. */
+export function buildUnstartedResult(stackName: string, root: StackResult): StackResult {
+  const parent = root.stackId ?? root.stackName;
+  return { ...buildUndeployedResult(stackName, null), parent, verdict: root.verdict };
+}
+
 /** Returns `stable` for an empty list. */
 export function getWorstVerdict(verdicts: readonly Verdict[]): Verdict {
   return VERDICTS.find((verdict) => verdicts.includes(verdict)) ?? 'stable';

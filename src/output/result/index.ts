@@ -15,6 +15,7 @@ export {
   buildStackResult,
   buildUnchangedResult,
   buildUndeployedResult,
+  buildUnstartedResult,
   getCombinedVerdict,
   getWorstVerdict,
   type ServiceInspection,
@@ -61,7 +62,7 @@ export { applyFailurePolicy, type FailureOptions, isExcusedByBase } from './fail
 export { fromFindingResult, toFindingResult } from './findings.ts';
 export { findOwningStack, judgeResult, mapCauses } from './judgment.ts';
 export { buildListenerResults, type LocalDatabase } from './listeners.ts';
-export { buildPrediction } from './prediction.ts';
+export { buildObservedPrediction, buildPrediction } from './prediction.ts';
 export type { ProjectChoiceResult, ProjectSummary } from './project.ts';
 export {
   type AreaCoverage,

@@ -130,3 +130,13 @@ function formatRounded(ms: number): string {
   if (ms < 120 * MINUTE_MS) return `${Math.round(ms / MINUTE_MS)} min`;
   return `${Math.round(ms / MINUTE_MS / 60)} h`;
 }
+
+/** Containers whose outcome was not observed are assumed to work, so only a failure is conclusive. */
+export function buildObservedPrediction(
+  run: StackResult,
+  unobserved: string | undefined,
+): Prediction {
+  const prediction = buildPrediction(run);
+  if (unobserved === undefined || run.verdict !== 'stable' || run.changes === 0) return prediction;
+  return { ...prediction, verdict: 'undetermined', dominatedBy: unobserved };
+}
