@@ -193,22 +193,6 @@ const CASES: readonly (readonly [string, Setup, string, RegExp?])[] = [
     /Grant in stack Web/,
   ],
   [
-    'a service that would hang stops the CDK although another resource fails first',
-    {
-      stacks: {
-        Web: {
-          Resources: {
-            ...HANGING.Resources,
-            Jobs: INVALID_QUEUE,
-            Grant: createPolicy({ Ref: 'Other' }),
-            Other: ROLE,
-          },
-        },
-      },
-    },
-    'stops, error TASK-NOT-ALLOWED Web',
-  ],
-  [
     'a permission that is granted after the service is a warning if another resource fails first',
     {
       stacks: {
@@ -335,4 +319,13 @@ test('check --assembly rejects a missing directory, and options that need the ap
   assert.match(reject('infra/cdk.out', '--base', 'main'), /Cannot use --assembly with --base/);
   assert.match(reject('infra/cdk.out', '-c', 'a=b'), /Cannot use --assembly with --context/);
   assert.match(reject('infra/cdk.out', '--watch'), /Cannot use --watch with --assembly/);
+});
+
+test('CDK plugin: a service that would hang stops the CDK although another resource fails first', (t) => {
+  const others = { Jobs: INVALID_QUEUE, Grant: createPolicy({ Ref: 'Other' }), Other: ROLE };
+  const { outcome, printed } = validate(t, {
+    stacks: { Web: { Resources: { ...HANGING.Resources, ...others } } },
+  });
+  assert.equal(outcome, 'stops, error TASK-NOT-ALLOWED Web');
+  assert.match(printed, /^WARNING Jobs .*PROPERTY-TYPE/);
 });
