@@ -180,7 +180,6 @@ export function formatStackHeading(
   return join(first, [summary, ...listCaveats([stack], result)]);
 }
 
-/** Returns the worse of the local and the predicted verdict (decisions.md#combined-verdict). */
 export function formatCombinedVerdict(stack: StackResult): string {
   if (stack.baseVerdict !== undefined) return 'base failed';
   const worse = getCombinedVerdict(stack);

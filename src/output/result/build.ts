@@ -146,7 +146,7 @@ export function buildUndeployedResult(
   };
 }
 
-/** Returns the worse of the local verdict and that of the AWS prediction. */
+/** Returns the worse of the local and the predicted verdict (decisions.md#combined-verdict). */
 export function getCombinedVerdict({ verdict, onAws }: StackResult): Verdict {
   return getWorstVerdict([verdict, onAws?.verdict ?? verdict]);
 }

@@ -61,3 +61,21 @@ test('a parameter that is declared under Resources gets a hint to move it', asyn
   const { result } = await check({ directory });
   assert.match(result.diagnosis[0]?.hint ?? '', /Move the declaration from Resources/);
 });
+
+test('a failure that only AWS timing shows decides the verdict, and that of a fix', async (t) => {
+  const template = JSON.stringify({ Resources: createServiceResources() }, null, 1);
+  const run = async (text: string) => {
+    const directory = writeProjectFolder(t, {
+      'web.json': text,
+      'late-exit.yml': "images: { '*': { exits: { after: 15s, code: 1 } } }",
+      'overcast-cfn.yml': 'scenario: late-exit.yml',
+    });
+    return (await check({ directory })).result;
+  };
+  const { verdict, localVerdict } = await run(template);
+  assert.deepEqual([verdict, localVerdict], ['would-hang', 'stable']);
+  const { diagnosis } = await run(template.replace('512', '4096'));
+  const size = diagnosis.find(({ code }) => code === 'ECS-TASK-SIZE');
+  assert(size);
+  assert.deepEqual([size.fix, size.suggestedFix], [undefined, undefined]);
+});
