@@ -2,6 +2,7 @@ import { getMember, type JsonObject, type JsonValue, UserError } from '../../bas
 import { readDataFile } from '../../base/data/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { createAjv } from '../../cloudformation/schemas/index.ts';
+import { addStartWarnings } from '../../deploy/checks/next-tasks/running-services.ts';
 import { buildResultDocument, summarizeRuns } from '../../deploy/documents/result-document.ts';
 import { listStackAssumptions } from '../../deploy/outcomes/findings.ts';
 import { toReportedStack } from '../../deploy/outcomes/stack-record.ts';
@@ -84,6 +85,7 @@ async function rebuildResult(reader: StateReader, stack: Stack): Promise<ResultD
       return buildMemberOutcome(snapshot, member, isOwn ? { operation } : undefined, undefined);
     },
   );
+  if (outcomes[0]) outcomes[0] = await addStartWarnings(snapshot, stack, outcomes[0]);
   const options = { targets: [], worlds: [world], omit: ['earlier-scenario'] } as const;
   const summary = summarizeRuns([world], await completeFindings(outcomes, options));
   const assumptions = [

@@ -1,5 +1,6 @@
 import { assertDefined, UserError } from '../../base/common/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
+import { addStartWarnings } from '../../deploy/checks/next-tasks/running-services.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { buildResultDocument, summarizeRuns } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
@@ -88,7 +89,7 @@ async function runOnStack(
       own.world.engine.stacks[stackId],
       'the forked world contains the stack',
     );
-    return [await action(own, copy, runner, seed)];
+    return [await addStartWarnings(own.world, copy, await action(own, copy, runner, seed))];
   };
   const { outcomes, interrupted } = await runAndPredict(tx, request, {
     sessions: [session],

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { createTempDir, overcastJson } from '../../support/command.ts';
 import { createSession, deployText } from '../../support/world.ts';
 
 // CloudFormation deletes removed resources last and does not check services again, so the update
@@ -31,6 +34,25 @@ const SERVICE = `
       NetworkConfiguration: { AwsvpcConfiguration: { Subnets: [!Ref One, !Ref Two], AssignPublicIp: ENABLED } }
 `;
 const whole = `Resources:${NETWORK}${ROUTE}${POLICY}${SERVICE}`;
+
+test('rollback, and explain without a saved result, warn about the next task', (t) => {
+  const folder = createTempDir(t);
+  const run = (...args: string[]) => overcastJson([...args, '--state-dir', 'state'], folder).result;
+  const deploy = (text: string, ...args: string[]) => {
+    writeFileSync(join(folder, 'shop.yml'), text);
+    return run('deploy', 'shop.yml', ...args);
+  };
+  const countWarnings = (command: string) =>
+    run(command, 'shop').diagnosis.filter(({ title }) => title.includes('its next task')).length;
+  const broken = whole.replace(ROUTE, '');
+  deploy(whole);
+  deploy(broken);
+  rmSync(join(folder, 'state', 'results'), { recursive: true });
+  assert.equal(countWarnings('explain'), 1);
+  const overlap = `  Three: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: 10.0.2.0/24 } }\n`;
+  assert.equal(deploy(broken + overlap, '--disable-rollback').stacks[0]?.status, 'UPDATE_FAILED');
+  assert.equal(countWarnings('rollback'), 1);
+});
 
 const rows = [
   { removed: 'nothing', by: '', expected: /^$/ },

@@ -2,7 +2,9 @@
 
 import type { Finding } from '../../../base/findings/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
+import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
+import type { OperationOutcome } from '../../outcomes/stack-outcome.ts';
 import {
   findActiveService,
   findCounterpart,
@@ -73,6 +75,17 @@ export async function findStackProblems(
   const reach = { hasOperation: true, isReached, startsTask: changesSharedResources(world.record) };
   const services = listStackServices(world, root).map((service) => ({ ...service, ...reach }));
   return (await findNextTaskProblems(world, services, context)).flat();
+}
+
+/** Adds the warnings that need no trial, for a command that deploys no template. */
+export async function addStartWarnings<T extends Pick<OperationOutcome, 'result' | 'findings'>>(
+  world: World,
+  root: Stack,
+  outcome: T,
+): Promise<T> {
+  if (outcome.result.verdict !== 'stable' || isRealTime(world)) return outcome;
+  const warnings = await findStackProblems(world, root, { tryTasks: async () => [] });
+  return { ...outcome, findings: [...outcome.findings, ...warnings] };
 }
 
 /** Repeats a failed trial in the earlier world, to omit the failures that the change did not cause. */
