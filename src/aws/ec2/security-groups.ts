@@ -36,17 +36,22 @@ export function checkSecurityGroups(
   return toReachable('the default security group', ...assumed);
 }
 
-/** Checks ingress from an unknown source, which may have any address and any external group. */
+/**
+ * Checks ingress from an unknown source, which may have any address and any external group.
+ *
+ * @param mayHaveAnyGroup - whether the source may also have a group that a stack created
+ */
 export function checkExternalIngress(
   topology: NetworkTopology,
   location: NetworkLocation,
   port: number,
+  mayHaveAnyGroup: boolean,
 ): Reachability {
   const sourceGroups = resolveSecurityGroups(topology, location)
     .flatMap((id) => listRules(topology, id, 'in') ?? [])
     .flatMap((rule) => asNonEmptyString(rule['SourceSecurityGroupId']) ?? []);
   const securityGroups = sourceGroups.filter(
-    (id) => findEc2Resource(topology, 'SecurityGroup', id) === undefined,
+    (id) => mayHaveAnyGroup || findEc2Resource(topology, 'SecurityGroup', id) === undefined,
   );
   const peer: NetworkPeer = { name: 'external sources', addresses: 'unknown', securityGroups };
   return checkSecurityGroups(topology, location, 'in', peer, port);

@@ -12,6 +12,7 @@ export {
   findTargetGroupSummary,
   getLoadBalancerArn,
   getTargetGroupAttachment,
+  listForwardTargets,
   summarizeTargetGroup,
 } from './listeners.ts';
 export {

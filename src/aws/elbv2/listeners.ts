@@ -112,7 +112,7 @@ export function getLoadBalancerArn(store: ResourceStore, listener: string): stri
 }
 
 /** A target group with weight 0 still counts as in use. */
-function listForwardTargets(actions: JsonValue | undefined): readonly string[] {
+export function listForwardTargets(actions: JsonValue | undefined): readonly string[] {
   const all = filterObjects(actions);
   return all.flatMap(({ TargetGroupArn, ForwardConfig }: JsonObject) => {
     const groups = getMember(ForwardConfig, 'TargetGroups');

@@ -94,6 +94,8 @@ export function createEcsContext(
       listPlanned,
       awaitsRoutes,
       waiveTaskFault,
+      listPlaceholders: () =>
+        Object.values(world.engine.stacks).flatMap(({ model }) => model.invented ?? []),
       findInstanceType,
       findActor: (subject: ActorSubject) => findDeployedActor(world, env, subject),
       getActorRevision: () => getActorRevision(world),

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { checkProject } from '../../support/generated-project.ts';
 import { createSession, deployText } from '../../support/world.ts';
 
 // An external load balancer's settings are unknown, but the tasks' ingress rules can be checked
@@ -34,6 +35,23 @@ const rows: readonly (readonly [ingress: string, what: string, passes: boolean])
   [port('CidrIp: 10.0.0.0/16').replaceAll('80', '8080'), 'addresses on another port', false],
   ['', 'no traffic', false],
 ];
+
+const RULE = `Listener: { Type: AWS::ElasticLoadBalancingV2::ListenerRule, Properties: { ListenerArn: !ImportValue listener, Priority: 1, Conditions: [{ Field: path-pattern, Values: ['/*'] }], Actions`;
+
+for (const [what, from, to] of [
+  ['target group', '80, TargetGroupArn: !Ref Targets', '80, TargetGroupArn: !ImportValue targets'],
+  ['load balancer', /'arn:[^']+'/, '!ImportValue balancer'],
+  ['listener', /Listener: .+DefaultActions/, RULE],
+] as const) {
+  test(`5.50: an invented ${what} may use any security group, but needs an open port`, (t) => {
+    const verdicts = [port('SourceSecurityGroupId: !Ref OfDatabase'), ''].map(
+      (ingress) =>
+        checkProject(t, { 'web.yml': template(ingress, IN_STACK).replace(from, to) }).result
+          .verdict,
+    );
+    assert.deepEqual(verdicts, ['stable', 'would-hang']);
+  });
+}
 
 for (const [ingress, what, passes] of rows) {
   for (const [origin, balancers] of Object.entries({ 'in-stack': IN_STACK, external: EXTERNAL })) {

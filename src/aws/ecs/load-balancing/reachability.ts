@@ -1,4 +1,4 @@
-import { asText, parseCidrBlock } from '../../../base/common/index.ts';
+import { asText, containsPlaceholder, parseCidrBlock } from '../../../base/common/index.ts';
 import { isGatewayGroup, type PreconditionFailure } from '../../../base/events/index.ts';
 import {
   checkConnection,
@@ -14,9 +14,10 @@ import {
   findLoadBalancerLocation,
   getTargetHealthCheck,
   isLatticeGroup,
+  listForwardTargets,
   listGroupLoadBalancers,
 } from '../../elbv2/index.ts';
-import { findResource } from '../../resources/index.ts';
+import { findResource, listResourcesOfType } from '../../resources/index.ts';
 import type { EcsContext } from '../context.ts';
 import { recordEcsAssumption } from '../context.ts';
 import { findContainerInstance } from '../instances/task-placement.ts';
@@ -57,7 +58,7 @@ export function canLoadBalancerReach(
   return listSenders(targetGroup, loadBalancers).some(
     (loadBalancer) =>
       findDisabledZone(context.account.other, loadBalancer, targetSubnet) === undefined &&
-      findRoute(context, loadBalancer, target).reaches,
+      findRoute(context, { loadBalancer, group: targetGroup, target }).reaches,
   );
 }
 
@@ -115,10 +116,10 @@ export function findUnreachableTargets(
   deployment = service.deployments[0],
 ): readonly PreconditionFailure[] {
   return listBalancedTargets(context, service, deployment).flatMap((checked) => {
-    const { loadBalancer, group, target, taskSubnets } = checked;
+    const { loadBalancer, group, taskSubnets } = checked;
     return [
       ...checkLoadBalancerZones(context.account.other, { loadBalancer, group }, taskSubnets),
-      ...describeBlockedRoute(context, findRecordedRoute(context, loadBalancer, target), checked),
+      ...describeBlockedRoute(context, findRecordedRoute(context, checked), checked),
     ];
   });
 }
@@ -130,7 +131,10 @@ export function findBlockedTraffic(
 ): readonly PreconditionFailure[] {
   return listBalancedTargets(context, service).flatMap(
     ({ loadBalancer, group, target, traffic }) => {
-      if (traffic.port === target.port || !findRoute(context, loadBalancer, target).reaches)
+      if (
+        traffic.port === target.port ||
+        !findRoute(context, { loadBalancer, group, target }).reaches
+      )
         return [];
       const model = findResource(
         context.account.other,
@@ -139,14 +143,14 @@ export function findBlockedTraffic(
       );
       const protocol = String(model?.['Protocol']);
       if (!/^(HTTPS?|TCP|TLS)$/.test(protocol)) return [];
+      const checked = { loadBalancer, group, target: traffic };
       // A Network Load Balancer can preserve the client's address, which a rule may allow instead.
       if (
         !protocol.startsWith('HTTP') &&
-        findRoute(context, EXTERNAL_LOAD_BALANCER, traffic).reaches
+        findRoute(context, { ...checked, loadBalancer: EXTERNAL_LOAD_BALANCER }).reaches
       )
         return [];
-      const route = findRoute(context, loadBalancer, traffic);
-      return describeBlockedRoute(context, route, { loadBalancer, group, target: traffic });
+      return describeBlockedRoute(context, findRoute(context, checked), checked);
     },
   );
 }
@@ -272,24 +276,30 @@ function describeBlockedRoute(
 const OPEN: Reachability = { reaches: true, by: 'a network outside the stacks', assumed: [] };
 
 /** Records the assumptions of a route that is open only if an actor has opened it. */
-function findRecordedRoute(
-  context: EcsContext,
-  loadBalancer: string,
-  target: CheckEndpoint,
-): Reachability {
+function findRecordedRoute(context: EcsContext, checked: CheckedTarget): Reachability {
   const { findActor, ...account } = context.account;
-  const declared = findRoute({ account }, loadBalancer, target);
+  const declared = findRoute({ account }, checked);
   if (declared.reaches) return declared;
-  const route = findRoute(context, loadBalancer, target);
+  const route = findRoute(context, checked);
   for (const text of route.reaches ? route.assumed : [])
     recordEcsAssumption(context, text, 'network');
   return route;
 }
 
+/** A placeholder for a target group, or for what forwards to it, stands for any load balancer. */
+function isBehindPlaceholder(account: EcsContext['account'], group: string): boolean {
+  const placeholders = account.listPlaceholders?.() ?? [];
+  const listeners = listResourcesOfType(account.other, 'AWS::ElasticLoadBalancingV2::ListenerRule')
+    .filter(([, rule]) => listForwardTargets(rule['Actions']).includes(group))
+    .map(([, rule]) => rule['ListenerArn']);
+  return [group, ...listeners, ...listGroupLoadBalancers(account.other, group)].some((arn) =>
+    containsPlaceholder(arn, placeholders),
+  );
+}
+
 function findRoute(
   { account }: Pick<EcsContext, 'account'>,
-  loadBalancer: string,
-  target: CheckEndpoint,
+  { loadBalancer, group, target }: CheckedTarget,
 ): Reachability {
   if (target.interface === null) return OPEN;
   const { subnet, securityGroups } = target.interface;
@@ -299,6 +309,6 @@ function findRoute(
     return checkSecurityGroups(facts, to, 'in', LATTICE_PEER, target.port);
   const from = findLoadBalancerLocation(account.other, loadBalancer);
   return from === undefined
-    ? checkExternalIngress(facts, to, target.port)
+    ? checkExternalIngress(facts, to, target.port, isBehindPlaceholder(account, group))
     : checkConnection(facts, from, to, target.port);
 }
