@@ -39,10 +39,14 @@ export function withAssumedResources(
   const toKey = ({ stackId, logicalId }: HandlerRequest): string => `${stackId} ${logicalId}`;
 
   function assume(request: HandlerRequest, { message, model }: FailedEvent): ProgressEvent {
-    const isAbsent = isService || (model === undefined && hasOwnState(typeName));
+    // Only a service that runs shows what the update does to its tasks.
+    const reduced = model === undefined ? repeatReduced(provider, 'create', request) : undefined;
+    const isAbsent = !reduced && (isService || (model === undefined && hasOwnState(typeName)));
     const label = `${request.logicalId} of stack ${request.stackName}`;
-    base.resources[toKey(request)] = { label, message: omitRequestDetails(message), isAbsent };
+    const reason = base.resources[toKey(request)]?.message ?? toReason(message);
+    base.resources[toKey(request)] = { label, message: reason, isAbsent };
     base.hasFaults = true;
+    if (reduced) return reduced;
     // Failing tasks would be reported against the update.
     if (model !== undefined)
       return isService ? pollAfter(1, { removing: model }) : { status: 'SUCCESS', model };
@@ -79,10 +83,10 @@ export function withAssumedResources(
     if (assumed.isAbsent && isRollback) return keep();
     const event = assumed.isAbsent ? provider.create({ ...request, previous: {} }) : next();
     const isRefused = event.status === 'FAILED' && event.model === undefined;
-    if (!isRefused || omitRequestDetails(event.message) !== assumed.message) return event;
+    if (!isRefused || toReason(event.message) !== assumed.message) return event;
     const text = `AWS accepts the update of ${assumed.label}, which was not simulated`;
     append(context.ecs.record, createAssumptionEvent(nowMs, text, 'dependency'));
-    return keep();
+    return assumed.isAbsent ? keep() : (repeatReduced(provider, 'update', request) ?? keep());
   }
 
   const handler = provider.update?.bind(provider);
@@ -116,6 +120,32 @@ function listOmissions(typeName: string, desired: JsonObject, invalid?: Path): P
     .filter((names) => names.some((name) => invalid === undefined || invalid[0] === name));
 }
 
+/** Returns the progress of the first request without dispensable properties that is accepted. */
+function repeatReduced(
+  provider: ResourceProvider,
+  handler: 'create' | 'update',
+  { callbackContext, ...request }: HandlerRequest,
+  invalid?: Path,
+): Exclude<ProgressEvent, FailedEvent> | undefined {
+  const { desired, unknownPaths = [] } = request;
+  for (const omitted of listOmissions(provider.typeName, desired, invalid)) {
+    const progress = provider[handler]?.({
+      ...request,
+      desired: Object.fromEntries(
+        Object.entries(desired).filter(([name]) => !omitted.includes(name)),
+      ),
+      unknownPaths: [...unknownPaths, ...omitted.map((name) => [name])],
+    });
+    if (progress && progress.status !== 'FAILED' && 'model' in progress) return progress;
+  }
+  return undefined;
+}
+
+/** Omits what differs between two requests that are refused for the same reason. */
+function toReason(message: string): string {
+  return omitRequestDetails(message).replace('Update Service: ', 'Create Service: ');
+}
+
 /** Repeats a refused request without its dispensable properties, or else takes it as complete. */
 export function withContinuation(
   provider: ResourceProvider,
@@ -125,18 +155,9 @@ export function withContinuation(
   return {
     ...provider,
     assume({ callbackContext, ...request }, handler, invalid) {
-      const { desired, previous = {}, unknownPaths = [] } = request;
-      for (const omitted of listOmissions(facts.typeName, desired, invalid)) {
-        const progress = provider[handler]?.({
-          ...request,
-          desired: Object.fromEntries(
-            Object.entries(desired).filter(([name]) => !omitted.includes(name)),
-          ),
-          unknownPaths: [...unknownPaths, ...omitted.map((name) => [name])],
-        });
-        if (progress && progress.status !== 'FAILED' && 'model' in progress)
-          return { progress, isAssumed: false };
-      }
+      const progress = repeatReduced(provider, handler, request, invalid);
+      if (progress) return { progress, isAssumed: false };
+      const { previous = {} } = request;
       const model = handler === 'create' ? createAssumedModel(facts, context, request) : previous;
       return { progress: { status: 'SUCCESS', model }, isAssumed: true };
     },

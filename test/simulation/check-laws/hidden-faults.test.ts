@@ -75,7 +75,7 @@ const SINGLE_FAULTS: readonly (readonly [string, Edit])[] = [
 
 for (const [id, edit] of SINGLE_FAULTS) {
   test(`what follows from an invalid ${id} is not reported`, (t) => {
-    for (const layout of [ONE_TEMPLATE, NESTED]) {
+    for (const layout of [ONE_TEMPLATE, NESTED, SPLIT]) {
       const { result } = checkProject(t, generateProject({ name: 'shop', layout, edits: [edit] }));
       const problems = result.diagnosis.filter(({ severity }) => severity !== 'note');
       assert.deepEqual(
@@ -85,6 +85,35 @@ for (const [id, edit] of SINGLE_FAULTS) {
     }
   });
 }
+
+for (const [name, layout] of [
+  ['task size', SPLIT],
+  ['container name', SPLIT],
+] as const) {
+  test(`a ${name} that ECS rejects in the base does not hide a lost route`, (t) => {
+    const generate = (...names: string[]) =>
+      generateProject({ name: 'shop', layout, edits: names.map((it) => getFault(it).apply) });
+    const { result } = checkPullRequest(t, generate(name), generate(name, 'no route'));
+    assert.deepEqual(listNewCodes(result), ['TASK-CANNOT-REACH']);
+  });
+}
+
+test('a service that ECS rejects in the base can be scaled and repaired', (t) => {
+  const generate = (...edits: Edit[]) =>
+    generateProject({ name: 'shop', layout: ONE_TEMPLATE, edits });
+  for (const { apply } of ['task size', 'container name'].map(getFault)) {
+    for (const head of [
+      generate(
+        apply,
+        set({ 'Service/DesiredCount': 3, 'Task/Tags': [{ Key: 'team', Value: 'web' }] }),
+      ),
+      generate(),
+    ]) {
+      const { result, code } = checkPullRequest(t, generate(apply), head);
+      assert.deepEqual([listNewCodes(result), code], [[], 0]);
+    }
+  }
+});
 
 test('a stack that depends on a failed one gets its own verdict from the real network', (t) => {
   const edits = ['health check timeout', 'no route'].map((name) => getFault(name).apply);
