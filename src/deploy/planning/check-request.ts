@@ -23,6 +23,7 @@ import {
   countOperations,
   getSeedSuffix,
   isContinued,
+  type RejectedPart,
   type World,
 } from '../../runtime/world/index.ts';
 import { describeRejection } from '../documents/rejection.ts';
@@ -88,7 +89,7 @@ function checkAcceptedParts(
   check: (template: Template) => CheckedStack,
 ): CheckedStack | undefined {
   let template = original;
-  const recorded: Finding[] = [];
+  const recorded: RejectedPart[] = [];
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     let errors: readonly Finding[];
     try {
@@ -103,7 +104,9 @@ function checkAcceptedParts(
     if (rest === undefined) return undefined;
     template = rest.template;
     // The omission can be the cause of a resource's next error.
-    const partial = recorded.flatMap(({ logicalId }) => logicalId ?? []);
+    const partial = recorded
+      .filter((one) => !one.isRepaired)
+      .flatMap(({ logicalId }) => logicalId ?? []);
     recorded.push(...rest.errors.filter(({ logicalId }) => !partial.includes(logicalId ?? '')));
     continuation?.rejections.set(stackName, recorded);
   }

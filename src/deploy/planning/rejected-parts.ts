@@ -5,27 +5,41 @@ import {
   isObject,
   type JsonObject,
   type SourceSpan,
+  suggestName,
   toObject,
 } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import {
+  isCustomType,
+  PARAMETER_KEYS,
+  RESOURCE_KEYS,
+  TOP_LEVEL,
+} from '../../input/language/index.ts';
 import type { Template } from '../../input/template/index.ts';
+import type { RejectedPart } from '../../runtime/world/index.ts';
+import { getRegistry } from '../workspace/transaction.ts';
 
 /** Stands for a resource whose type is unusable. It has every attribute. */
 const UNKNOWN_RESOURCE = { Type: 'Custom::Unknown' };
 
 /**
- * Omits the outputs, resource attributes and properties that contain the errors.
+ * Omits the unknown keys, outputs, resource attributes and properties that contain the errors.
  *
  * @returns undefined if an error is elsewhere. The returned errors name their resources.
  */
 export function omitRejectedParts(
   template: Template,
   errors: readonly Finding[],
-): { readonly template: Template; readonly errors: readonly Finding[] } | undefined {
+): { readonly template: Template; readonly errors: readonly RejectedPart[] } | undefined {
   const body: JsonObject = structuredClone(template.body);
-  const named: Finding[] = [];
+  const named: RejectedPart[] = [];
   for (const error of errors) {
-    const [section, id, attribute, property] = error.where ? findPart(template, error.where) : [];
+    const path = error.where ? findPart(template, error.where) : [];
+    if (repairPart(body, path)) {
+      named.push({ ...error, isRepaired: true });
+      continue;
+    }
+    const [section, id, attribute, property] = path;
     if (id === undefined || (section !== 'Resources' && section !== 'Outputs')) return undefined;
     const members = toObject(body[section]);
     const resource = toObject(members[id]);
@@ -37,6 +51,47 @@ export function omitRejectedParts(
   }
   if (Object.keys(toObject(body['Outputs'])).length === 0) delete body['Outputs'];
   return { template: { ...template, body }, errors: named };
+}
+
+/** Removes an error if that loses nothing that the template deploys, and returns whether it did. */
+function repairPart(body: JsonObject, [section, id = '', key = '']: readonly string[]): boolean {
+  if (section === undefined) return false;
+  if (section === 'AWSTemplateFormatVersion' || section === 'Description')
+    return delete body[section];
+  if (!TOP_LEVEL.has(section)) return repairKeys(body, section, TOP_LEVEL);
+  const entry = toObject(toObject(body[section])[id]);
+  if (section === 'Parameters')
+    return key === 'Description' ? delete entry[key] : repairKeys(entry, key, PARAMETER_KEYS);
+  const facts = section === 'Resources' && getRegistry().facts(String(entry['Type']));
+  const properties = facts ? Object.keys(toObject(facts.schema['properties'])) : [];
+  if (properties.length === 0 || isCustomType(String(entry['Type']))) return false;
+  return repairKeys(entry, key, RESOURCE_KEYS, properties);
+}
+
+/**
+ * Renames misspelled keys and omits other unknown ones, unless one could be wrongly indented content.
+ *
+ * @param inner - The keys that belong one level deeper
+ */
+function repairKeys(
+  mapping: JsonObject,
+  rejected: string,
+  known: ReadonlySet<string>,
+  inner: readonly string[] = [],
+): boolean {
+  const unknown = Object.entries(mapping)
+    .filter(([key]) => !known.has(key))
+    .map(([key, value]) => ({ key, value, meant: suggestName(key, [...known]) }));
+  const isSafe = unknown.every(({ key, value, meant }) => {
+    if (inner.includes(key) || suggestName(key, inner) !== undefined) return false;
+    return meant === undefined ? typeof value !== 'object' : !(meant in mapping);
+  });
+  if (!isSafe || !unknown.some(({ key }) => key === rejected)) return false;
+  for (const { key, value, meant } of unknown) {
+    delete mapping[key];
+    if (meant !== undefined) mapping[meant] = value;
+  }
+  return true;
 }
 
 /** Returns the keys of the nested mappings that contain a position. */

@@ -143,7 +143,7 @@ function listNodes({ engine, continuation }: World): readonly ResourceNode[] {
     return Object.values(stack.resources).map((resource) => ({
       ...resource,
       stack,
-      isPartial: errors.some(({ logicalId }) => logicalId === resource.logicalId),
+      isPartial: errors.some((one) => !one.isRepaired && one.logicalId === resource.logicalId),
     }));
   });
 }

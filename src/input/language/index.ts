@@ -50,7 +50,11 @@ export {
 } from './origins/trace.ts';
 export { isPublicParameter } from './parameters/assumed-ssm.ts';
 export { findConstraintViolation } from './parameters/constraints.ts';
-export { type ParameterDeclaration, readParameters } from './parameters/declarations.ts';
+export {
+  PARAMETER_KEYS,
+  type ParameterDeclaration,
+  readParameters,
+} from './parameters/declarations.ts';
 export type { NoEchoValues } from './parameters/no-echo.ts';
 export {
   createPendingToken,
@@ -82,6 +86,7 @@ export {
   listBlueGreenHooks,
 } from './sections/hooks.ts';
 export { SNAPSHOT_IGNORING_TYPES, SNAPSHOT_TYPES } from './sections/policies.ts';
-export { isCustomType, isModuleType } from './sections/resources.ts';
+export { isCustomType, isModuleType, RESOURCE_KEYS } from './sections/resources.ts';
+export { TOP_LEVEL } from './sections/sections.ts';
 export { createModelPathMapper } from './source-path.ts';
 export { summarizeTemplate } from './summarize.ts';

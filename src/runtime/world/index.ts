@@ -10,7 +10,7 @@ export {
   getAccount,
   listResourceStores,
 } from './contexts.ts';
-export { type Continuation, isContinued } from './continuation.ts';
+export { type Continuation, isContinued, type RejectedPart } from './continuation.ts';
 export {
   createDeployedBase,
   type DeployedBase,

@@ -57,6 +57,30 @@ describeWithServer('the language server', (open) => {
     assert.deepEqual(await client.readDiagnostics(file), []);
   });
 
+  test('a withdrawn database version does not hide a service that hangs', async (t) => {
+    const database = `  Database:
+    Type: AWS::RDS::DBCluster
+    Properties:
+      Engine: aurora-postgresql
+      EngineVersion: "15.4"
+      MasterUsername: shop
+      ManageMasterUserPassword: true
+`;
+    const text = UNREACHABLE.replace(/^ {2}Service:$/m, `${database}$&`).replace(
+      'DependsOn: Listener',
+      'DependsOn: [Listener, Database]',
+    );
+    const { client, at } = open(t, { 'web.yml': WEB });
+    client.type(at('web.yml'), text);
+    const errors = (await client.readDiagnostics(at('web.yml'))).filter(
+      (one) => one.severity === 1,
+    );
+    assert.deepEqual(errors.map((one) => readMarked(text, one)).sort(), [
+      'AssignPublicIp: DISABLED',
+      'EngineVersion: "15.4"',
+    ]);
+  });
+
   test('of several quick edits, only the last is published', async (t) => {
     const { client, at } = open(t, { 'web.yml': WEB });
     client.child.stdin.cork();

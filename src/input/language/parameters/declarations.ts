@@ -35,7 +35,7 @@ export interface ParameterDeclaration {
 const MAX_DESCRIPTION_BYTES = 4_000;
 const COMMON_TYPES = ['String', 'Number', 'CommaDelimitedList', 'List<Number>'];
 
-const KEYS: ReadonlySet<string> = new Set([
+export const PARAMETER_KEYS: ReadonlySet<string> = new Set([
   'AllowedPattern',
   'AllowedValues',
   'ConstraintDescription',
@@ -71,7 +71,7 @@ function readParameter(template: Template, member: SectionEntry): ParameterDecla
   validateEntryName(template, 'Parameter', member);
   const value = requireObjectEntry(template, 'Parameters', member);
   const { at, name } = member;
-  validateEntryKeys(template, 'parameter', { value, at }, KEYS);
+  validateEntryKeys(template, 'parameter', { value, at }, PARAMETER_KEYS);
   const { type, kind } = readType(template, value, at);
   const defaultValue = readString(template, value, 'Default', at);
   checkDefault(template, name, defaultValue, at);

@@ -28,7 +28,7 @@ export interface ResourceDeclaration {
 export type AttributeName = 'Metadata' | 'CreationPolicy' | 'UpdatePolicy';
 const ATTRIBUTES: readonly AttributeName[] = ['Metadata', 'CreationPolicy', 'UpdatePolicy'];
 
-const KEYS: ReadonlySet<string> = new Set([
+export const RESOURCE_KEYS: ReadonlySet<string> = new Set([
   ...ATTRIBUTES,
   'Condition',
   'DeletionPolicy',
@@ -38,7 +38,7 @@ const KEYS: ReadonlySet<string> = new Set([
   'Type',
   'UpdateReplacePolicy',
 ]);
-const CUSTOM_KEYS: ReadonlySet<string> = new Set([...KEYS, 'Version']);
+const CUSTOM_KEYS: ReadonlySet<string> = new Set([...RESOURCE_KEYS, 'Version']);
 
 export function isCustomType(type: string): boolean {
   return type.startsWith('Custom::') || type === 'AWS::CloudFormation::CustomResource';
@@ -90,7 +90,12 @@ function readResource(template: Template, member: SectionEntry): ResourceDeclara
   const value = requireObjectEntry(template, 'Resources', member);
   const { at, name } = member;
   const type = readType(template, value, member);
-  validateEntryKeys(template, 'resource', { value, at }, isCustomType(type) ? CUSTOM_KEYS : KEYS);
+  validateEntryKeys(
+    template,
+    'resource',
+    { value, at },
+    isCustomType(type) ? CUSTOM_KEYS : RESOURCE_KEYS,
+  );
   const properties = value['Properties'] ?? {};
   if (!isObject(properties))
     throw createNotObjectError(template, 'Properties', descend(at, 'Properties'));

@@ -29,7 +29,7 @@ export interface TemplateSections {
   readonly outputs: ReadonlyMap<string, OutputDeclaration>;
 }
 
-const TOP_LEVEL: ReadonlySet<string> = new Set([
+export const TOP_LEVEL: ReadonlySet<string> = new Set([
   'AWSTemplateFormatVersion',
   'Conditions',
   'Description',
