@@ -41,7 +41,6 @@ const CATALOG = {
     title: 'own',
     scenario: [],
     leavesOpen: 'failure',
-    stopsCheck: true,
   },
   'SERVICE-NOT-CHECKED': {
     warning: 'advice',

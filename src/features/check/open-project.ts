@@ -41,7 +41,11 @@ export async function openProject(
       ...(hadService && { includesAll: () => hadService(app) }),
     };
     const part = await openProjectApp({ ...app, ...paths }, project, request, scenario);
-    parts.push({ ...part, groups: part.groups.map((group) => ({ ...group, app })) });
+    parts.push({
+      ...part,
+      groups: part.groups.map((group) => ({ ...group, app })),
+      unchecked: part.unchecked.map((one) => ({ ...one, app })),
+    });
   }
   return {
     groups: parts.flatMap(({ groups }) => groups),

@@ -44,6 +44,7 @@ import { prepareGroups } from './prepare-groups.ts';
 import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
+import { markUntouchedApp } from './untouched-apps.ts';
 import { describeUnusedStacks } from './unused-stacks.ts';
 import { createGroupUpdater } from './update-group.ts';
 
@@ -120,7 +121,11 @@ async function checkProject(
     opened.unmatched,
     shared.ignore ?? [],
   );
-  const unchecked = opened.unchecked.map((part) => updater?.compareUnchecked(part) ?? part);
+  const unchecked = opened.unchecked
+    .map((part) => updater?.compareUnchecked(part) ?? part)
+    .map((part) =>
+      base && request.synthesize === false ? markUntouchedApp(part, base, loaded.files) : part,
+    );
   const all = [...unchecked, ...reported];
   // With a base, the update is what is checked.
   const judged = base ? all : requireCheckedService(all, shared.ignore ?? []);

@@ -10,6 +10,7 @@ export {
 export { applyProjectConfig } from './apply-config.ts';
 export { type BaseInstallation, installBase } from './base-installation.ts';
 export { loadBaseProject } from './base-project.ts';
+export { listChangedFiles } from './changed-files.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { createTempDir, overcast, spawnCli } from '../../support/command.ts';
 import { NETWORK, PROJECT, TABLE, WEB, writeFiles } from './sample-project.ts';
-import { check, createRepository, git } from './sample-repository.ts';
+import { check, createApp, createRepository, git } from './sample-repository.ts';
 
 const REKEYED = WEB.replaceAll(': id', ': sku');
 
@@ -13,6 +13,19 @@ describe('check --base', () => {
     const { verdict, changes, base } = check(createRepository(t, PROJECT));
     assert.deepEqual([verdict, base], ['stable', { target: 'HEAD', deployed: true }]);
     assert.deepEqual(changes, ['network UPDATE 0', 'web UPDATE 0']);
+  });
+
+  test('with --no-synth, an app that did not run blocks only a change in its directory', (t) => {
+    const app = Object.entries(createApp("'id'")).map(([path, text]) => [`cdk/${path}`, text]);
+    const files = { ...PROJECT, ...Object.fromEntries(app) };
+    const results = ['src/main.js', 'cdk/NOTES.md', 'cdk/app.js', 'cdk/new.js'].map((path) =>
+      check(createRepository(t, files, { [path]: '1' }), '--only-new', '--no-synth'),
+    );
+    assert(results.every(({ verdict }) => verdict === 'undetermined'));
+    assert.deepEqual(
+      results.map((one) => one.failsLikeBase),
+      [true, true, undefined, undefined],
+    );
   });
 
   test('reports data loss, also for a project below the top of the repository', (t) => {

@@ -212,7 +212,7 @@ describe('the exit code', () => {
     ['failed', 'stable', ['a error CODE-OF-A-LATER-RELEASE old'], STRICT, 0],
     ['stable', 'stable', ['a warning NOT-SIMULATED old'], {}, 5],
     ['invalid', 'stable', ['a error INPUT-UNUSABLE old'], STRICT, 0],
-    ['invalid', 'stable', ['a error APP-NOT-SYNTHESIZED old'], STRICT, 5],
+    ['invalid', 'stable', ['a error IMAGE-BUILD-UNAVAILABLE old'], STRICT, 5],
   ];
   for (const [a, b, findings, options, expected] of ROWS) {
     test(`is ${expected} for ${a} and ${b} with [${findings}] and [${Object.keys(options)}]`, () => {
