@@ -1,0 +1,162 @@
+import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
+import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
+import { readSecrets } from '../../deploy/targets/secret-values.ts';
+import { readScenario } from '../../deploy/targets/targets.ts';
+import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import { type Project, type ProjectApp, type ProjectChoice } from '../../input/discovery/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import type { ResultDocument } from '../../output/result/index.ts';
+import { lacksRuntime, receiveSignals, validateOptions } from '../stacks/index.ts';
+import {
+  type AbsentService,
+  describeAbsentServices,
+  listAbsentServices,
+  requireCheckedService,
+} from './absent-services.ts';
+import { qualifyFailures } from './app-inputs/stand-in-results.ts';
+import { type BaseRevision, hasBaseService } from './base-revision.ts';
+import { omitBorrowedStacks } from './borrowed-stacks.ts';
+import { toDeployRequest } from './deploy-request.ts';
+import { matchDeployedStacks, nameAllBases, requireDeployedStacks } from './deployed-stacks.ts';
+import { createEarlierBases } from './earlier-base.ts';
+import { omitGuessedLinks, runWithGuesses } from './guessed-links.ts';
+import { type LoadedProject } from './load-project.ts';
+import { addSettingLines } from './missing-values.ts';
+import type { OpenedPart } from './open-app.ts';
+import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
+import { prepareGroups } from './prepare-groups.ts';
+import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
+import type { StackGroup } from './stack-groups.ts';
+import { type PartialResult } from './unchecked.ts';
+import { markUntouchedApp } from './untouched-apps.ts';
+import { describeUnusedStacks } from './unused-stacks.ts';
+import { createGroupUpdater } from './update-group.ts';
+
+/** What the check of one deployment found, before it is merged with the rest of the project. */
+export interface CheckedDeployment {
+  readonly project: Project;
+  readonly groups: readonly StackGroup[];
+  readonly parts: readonly PartialResult[];
+  readonly choices: readonly ProjectChoice[];
+  /** The temporary directories that the parts can mention. */
+  readonly assemblies: OpenedPart['assemblies'];
+  readonly interrupted: boolean;
+  /** Adds what the deployment's settings and account explain to the merged result. */
+  annotate(result: ResultDocument): ResultDocument;
+}
+
+/** Opens and simulates the stacks of one environment. */
+export async function checkDeployment(
+  workspace: Workspace,
+  loaded: LoadedProject,
+  base: BaseRevision | undefined,
+  request: CheckRequest,
+  outdir: string,
+): Promise<CheckedDeployment> {
+  const project = base?.head ?? loaded.project;
+  const shared = toDeployRequest(project, request);
+  validateOptions(shared);
+  validateWarningOptions(shared);
+  readSecrets(shared.secretsFile); // Otherwise each group of stacks would report an unusable file.
+  const unused = await openTemplates(
+    { ...project, stacks: project.unused ?? [] },
+    request,
+    undefined,
+  );
+  const open = async (given: Scenario | undefined) => {
+    const hadService = base && ((app: ProjectApp) => hasBaseService(base, app, request, given));
+    const part = await openProject(project, request, given, outdir, hadService);
+    if (part.groups.length > 0) validateParameterOverrides(part, request, unused);
+    return { opened: part, scenario: given };
+  };
+  const aws = request.fromAws ? await import('./read-account.ts') : undefined;
+  const own = readScenario(shared.scenario);
+  const { opened: found, scenario } = await (aws
+    ? aws.openWithAccount(workspace, project, shared, own, open)
+    : open(own));
+  // A deployed stack has real values.
+  const relevant = describesAccount(scenario)
+    ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
+    : found.groups;
+  const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
+  const version = { ...loaded, project };
+  const { groups, choices } = await prepareGroups(opened.groups, version, request, scenario);
+  const stacks = groups.flatMap((group) => group.stacks);
+  for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
+  const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
+  const inputs = { scenario, runtimeReason };
+  const revisions = base && { base, earlier: createEarlierBases(base, loaded, request, outdir) };
+  const updater =
+    revisions &&
+    (await createGroupUpdater(workspace, shared, inputs, { ...revisions, groups, request }));
+  const deploy = updater?.deploy ?? createGroupDeployer(workspace, shared, inputs);
+  await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
+  const { parts, interrupted, declined } = await runGroups(groups, deploy, project);
+  const listed = interrupted
+    ? project.choices
+    : await describeUnusedStacks(workspace, shared, project, unused);
+  const reported = requireDeployedStacks(
+    omitBorrowedStacks(parts),
+    opened.unmatched,
+    shared.ignore ?? [],
+  );
+  const unchecked = opened.unchecked
+    .map((part) => updater?.compareUnchecked(part) ?? part)
+    .map((part) =>
+      base && request.synthesize === false ? markUntouchedApp(part, base, loaded.files) : part,
+    );
+  const all = [...unchecked, ...reported];
+  const copies = (revisions ? [revisions.base, ...revisions.earlier.opened] : []).map(
+    ({ root, revision }) => ({ actual: root, shown: `${revision.name}:` }),
+  );
+  return {
+    project,
+    groups,
+    // With a base, the update is what is checked.
+    parts: base ? all : requireCheckedService(all, shared.ignore ?? []),
+    choices: [
+      ...describeAbsentServices(parts.flatMap(({ absent = [] }) => absent)),
+      ...declined,
+      ...listed,
+      ...opened.choices,
+      ...choices,
+    ],
+    assemblies: [...opened.assemblies, ...copies],
+    interrupted,
+    annotate(result) {
+      const named = nameAllBases(addSettingLines(result, project), opened.deployed);
+      return aws && scenario ? aws.addReadAssumption(named, scenario) : named;
+    },
+  };
+}
+
+async function runGroups(groups: readonly StackGroup[], deploy: GroupDeployer, project: Project) {
+  const declined: ProjectChoice[] = [];
+  const parts: (PartialResult & { readonly absent?: readonly AbsentService[] })[] = [];
+  for (const [index, { stacks, ...group }] of groups.entries()) {
+    const { outcomes, choices } = await runWithGuesses({ ...group, stacks }, deploy, project);
+    declined.push(...choices);
+    for (const { result, interrupted } of outcomes) {
+      const qualified = qualifyFailures(result, stacks, group.supplied);
+      parts.push({ ...group, result: qualified, absent: listAbsentServices(stacks, result) });
+      if (!interrupted && !lacksRuntime(result)) continue;
+      const unreached = groups.slice(index + 1).map((later) => ({
+        ...later,
+        result: {
+          ...result,
+          stacks: [],
+          diagnosis: [],
+          suppressed: [],
+          skippedStacks: later.stacks.map(
+            ({ stackName }) => ({ stackName, reason: 'aborted' }) as const,
+          ),
+        },
+      }));
+      parts.push(...unreached);
+      return { parts, interrupted, declined };
+    }
+  }
+  return { parts, interrupted: false, declined };
+}
