@@ -23,7 +23,15 @@ export function loadAssemblyProject(assembly: string, request: CheckRequest) {
   const files = listProjectFiles(directory);
   const config = readProjectConfig(files.directory, { file, environment });
   const { stacks: _templates, ...settings } = config?.settings ?? {};
-  const empty = { directory, apps: [], stacks: [], images: [], ignore: [], choices: [] };
+  const empty = {
+    directory,
+    apps: [],
+    stacks: [],
+    images: [],
+    ignore: [],
+    choices: [],
+    deployments: [],
+  };
   const project = applyProjectConfig(empty, config && { ...config, settings }, files);
   const own =
     project.apps.find((app) => resolve(join(directory, app.directory)) === resolve('.')) ??

@@ -1,5 +1,5 @@
 import { UserError } from '../../base/common/index.ts';
-import { requireInside, runSteps } from '../../base/host/index.ts';
+import { relative, requireInside, runSteps } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { isFolder } from '../../deploy/targets/targets.ts';
 import {
@@ -30,23 +30,60 @@ export async function loadProject(request: CheckRequest): Promise<LoadedProject>
     validateDirectory(request.directory ?? '.');
     return loadAssemblyProject(request.assembly, request);
   }
-  const { project: discovered, files } = await discoverWithoutConfig(request);
-  const { config: file, environment } = request;
+  return configureProject(await discoverWithoutConfig(request), request);
+}
+
+/**
+ * Returns the stacks and values of another environment, from the files that are already parsed.
+ *
+ * @param environment - Undefined selects what `check` selects by default
+ * @throws UserError if the project has no such environment, or if its configuration is invalid
+ */
+export async function loadDeployment(
+  { files }: LoadedProject,
+  environment: string | undefined,
+  { environment: _own, ...shared }: CheckRequest,
+): Promise<LoadedProject> {
+  const request = { ...shared, ...(environment !== undefined && { environment }) };
+  if (request.assembly !== undefined) return loadProject(request);
+  return configureProject(await discoverFiles(files, request), request);
+}
+
+function configureProject(
+  { project: discovered, files }: LoadedProject,
+  { config: file, environment }: CheckRequest,
+): LoadedProject {
   const config = readProjectConfig(files.directory, { file, environment });
   const configured = applyProjectConfig(discovered, config, files);
   const unselected = config?.environment ? [] : checkEnvironment(discovered, environment, files);
-  const project = { ...configured, choices: [...unselected, ...configured.choices] };
+  const listed = config?.environments.length && {
+    environment: config.environment,
+    deployments: config.environments.map((name) => ({
+      environment: name,
+      statedIn: {
+        file: relative(files.directory, config.file).replaceAll('\\', '/'),
+        line: config.locate(['environments', name]).line,
+      },
+    })),
+  };
+  const project = {
+    ...configured,
+    ...(listed || {}),
+    choices: [...unselected, ...configured.choices],
+  };
   return { project, files, listsImages: config?.settings.images !== undefined };
 }
 
-export async function discoverWithoutConfig({
-  directory = '.',
-  environment,
-  base,
-  fromAws,
-}: CheckRequest): Promise<LoadedProject> {
+export async function discoverWithoutConfig(request: CheckRequest): Promise<LoadedProject> {
+  const { directory = '.' } = request;
   validateDirectory(directory);
-  const files = listProjectFiles(directory);
+  return discoverFiles(listProjectFiles(directory), request);
+}
+
+async function discoverFiles(
+  files: ProjectFiles,
+  { environment, base, fromAws }: CheckRequest,
+): Promise<LoadedProject> {
   // A guess that differs from the earlier version's value would look like a change.
   const guessesOutputs = base === undefined && !fromAws;
   const project = await runSteps(discoverInSteps(files, { environment, guessesOutputs }));

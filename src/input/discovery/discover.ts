@@ -1,25 +1,23 @@
 import { finishSteps, type Steps } from '../../base/host/index.ts';
 import { type ChosenStack, chooseStacks, describeUnreadValues } from './deploy/choose-stacks.ts';
-import { listCommandSettings } from './deploy/command-settings.ts';
-import { findOmittedParameters, listDeployCommands, skipMergedParts } from './deploy-commands.ts';
+import { findOmittedParameters } from './deploy-commands.ts';
 import { listEnvironments } from './environments.ts';
 import { findApps } from './find-apps.ts';
-import { findTemplates } from './find-templates.ts';
 import { type LinkedStacks, linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
-import { listSiblingFiles, matchParameterFiles } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
+import { findEnvironmentWord, namesEnvironment } from './path-words.ts';
 import { recoverExports } from './recover-exports.ts';
-import { omitOtherEnvironments, type RootTemplate, selectRoots } from './root-templates.ts';
-import { readSamConfigs } from './sam-config.ts';
-import { scanFiles } from './scan-files.ts';
+import { omitOtherEnvironments, type RootTemplate } from './root-templates.ts';
 import { nameStacks } from './stack-names.ts';
 import { sharePlaces } from './stack-places.ts';
 import { addWorkflowVariables } from './supplied-variables.ts';
-import { readTaskcatConfigs } from './taskcat-config.ts';
+import { type Survey, surveyProject } from './survey.ts';
 import { listUnusedTemplates } from './unused-templates.ts';
 
 type ConfiguredRoot = RootTemplate & ChosenStack & { readonly isUnused: boolean };
+
+const surveys = new WeakMap<ProjectFiles, Survey>();
 
 export interface DiscoveryOptions {
   readonly environment?: string | undefined;
@@ -40,36 +38,21 @@ export function* discoverInSteps(
   { environment, guessesOutputs = false }: DiscoveryOptions,
 ): Steps<Project> {
   const { apps, choices: appChoices } = findApps(files, environment);
-  const scan = yield* scanFiles(files);
-  const found = yield* findTemplates(files, scan.paths, apps.length > 0);
-  const isNeeded = found.some(
-    (one) => !one.skipReason && (one.hasService || one.hasTaskDefinition),
-  );
-  const templates = isNeeded ? skipMergedParts(files, found) : found;
-  const all = selectRoots(templates, apps.length > 0);
-  const commands = isNeeded ? listDeployCommands(files, templates) : [];
-  const { roots, choices: omitted } = omitOtherEnvironments(all.roots, environment);
-  const choices = [...appChoices, ...scan.choices, ...all.choices, ...omitted];
+  const survey = surveys.get(files) ?? (yield* surveyProject(files, apps.length > 0));
+  surveys.set(files, survey);
+  const { commands, settings, stated } = survey;
+  const { roots, choices: omitted } = omitOtherEnvironments(survey.roots, environment);
+  const choices = [...appChoices, ...survey.choices, ...omitted];
   const project = {
     directory: files.directory,
     apps: addWorkflowVariables(apps, files),
     images: [],
     ignore: [],
+    deployments: [],
   };
   if (!roots.some(({ isChecked }) => isChecked))
     return { ...project, stacks: [], choices, environments: listEnvironments(new Map(), apps) };
 
-  yield;
-  const paths = templates.map(({ path }) => path);
-  const configs = readSamConfigs(files, paths);
-  const matched = matchParameterFiles(files, scan.paths, templates);
-  const stated = listCommandSettings(commands, files);
-  const settings = [
-    ...configs,
-    ...matched,
-    ...listSiblingFiles(matched, stated),
-    ...readTaskcatConfigs(files),
-  ];
   const listOwn = <Settings extends StackSettings>(list: readonly Settings[], path: string) =>
     list.filter(({ template }) => template === path);
   const listSources = (path: string) => listOwn([...settings, ...stated], path);
@@ -99,9 +82,16 @@ export function* discoverInSteps(
       ...(root.template ? describeUnreadValues(root.template, root) : []),
     ]);
   const sources = new Map([...used].map((path) => [path, listSources(path)]));
+  const deployments = listEnvironments(sources, []).names.map((name) => {
+    const source = [...sources.values()].flat().find(({ label }) => namesEnvironment(label, name));
+    const file = source?.source.replace(/ \[.*/, '') ?? [...used][0] ?? '';
+    return { environment: name, statedIn: { file } };
+  });
   return {
     ...project,
     ...linked,
+    deployments,
+    environment: environment ?? findEnvironmentWord(configured[0]?.settings?.label ?? ''),
     environments: listEnvironments(sources, apps),
     choices: [...choices, ...parameterChoices, ...linked.choices],
   };

@@ -26,6 +26,16 @@ export interface Project {
   /** The export names of all templates, as far as they are known before a deployment. */
   readonly exports?: readonly ProjectExport[];
   readonly environments?: ProjectEnvironments;
+  /** All environments. Empty if the project has one unnamed deployment. */
+  readonly deployments: readonly ProjectDeployment[];
+  /** The environment that the stacks are for, also by default. Undefined if they are for no single one. */
+  readonly environment?: string | undefined;
+}
+
+/** An environment that the project deploys. */
+export interface ProjectDeployment {
+  readonly environment: string;
+  readonly statedIn: { readonly file: string; readonly line?: number };
 }
 
 export interface ProjectExport {
