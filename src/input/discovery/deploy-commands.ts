@@ -149,7 +149,10 @@ function readCommand(command: ProjectCommand, files: ProjectFiles): Step | undef
     .slice(start + 1)
     .find(
       (word, index) =>
-        !word.startsWith('-') && !/^--(region|profile)$/.test(texts[start + index] ?? ''),
+        !word.startsWith('-') &&
+        !/^--(region|profile|output|query|color|endpoint-url|ca-bundle|cli-\w+-(timeout|format))$/.test(
+          texts[start + index] ?? '',
+        ),
     );
   if (!OPERATIONS[isSam ? 'sam' : 'cloudformation'].test(operation ?? '')) return undefined;
   if (texts.includes('help') || texts.includes('--help')) return undefined;

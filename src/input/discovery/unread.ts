@@ -53,7 +53,11 @@ export function parseSettingsFile(path: string, text: string): ParsedSettings {
   const isFlow = /\.ya?ml$/.test(path) && /^\s*[[{]/.test(text);
   const flow = isFlow ? parseData(`---\n${text}`) : result;
   if ('body' in flow) return flow;
-  if (SUBSTITUTION.test(text.replace(QUOTED_OR_COMMENT, '')))
+  // GitHub reads a workflow as it is.
+  if (
+    !/^\.github\/workflows\/[^/]+\.ya?ml$/.test(path) &&
+    SUBSTITUTION.test(text.replace(QUOTED_OR_COMMENT, ''))
+  )
     return { unread: { path, reason: 'another tool has to fill it in first' } };
   const { line = 1, column = 1 } = result.span ?? {};
   return { unread: { path, reason: result.problem, errorAt: { line, column } } };

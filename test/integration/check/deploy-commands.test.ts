@@ -276,7 +276,7 @@ test('an invented import is the ARN of a secret if a container selects a key fro
   assert.doesNotMatch(JSON.stringify(result.diagnosis), /ssm:GetParameters/);
 });
 
-test('the defaults of conditions are listed if a program builds the parameters', async (t) => {
+test('the defaults are listed if a program builds the parameters', async (t) => {
   const template = format({
     Parameters: { Secret: { Type: 'String', Default: '' }, Size: { Type: 'Number', Default: 1 } },
     Conditions: { HasNoSecret: { 'Fn::Equals': [{ Ref: 'Secret' }, ''] } },
@@ -284,6 +284,6 @@ test('the defaults of conditions are listed if a program builds the parameters',
   });
   const read = async (values: string) =>
     listReasons(await run(t, { 'web.json': template, 'up.sh': deploy('web', values) }), 'web.json');
-  assert.match(await read('$(python3 values.py)'), /the defaults of Secret are assumed/);
+  assert.match(await read('$(python3 values.py)'), /the defaults of Secret, Size are assumed/);
   assert.doesNotMatch(await read('Size=2'), /are assumed/);
 });

@@ -1,5 +1,8 @@
+import { parseShell } from './parse-shell.ts';
 import { copyShell, type Place, type Shell, type Value } from './shell-state.ts';
 import { isKnown, OTHER } from './values.ts';
+
+const UNKNOWN_TEST = parseShell('(( x ))').body;
 
 export type Branch = (shell: Shell) => void;
 
@@ -12,10 +15,15 @@ export function readBranches(shell: Shell, branches: readonly Branch[]): void {
       ({ length }) => length > 0,
     ) ?? [];
   if (first === undefined) return;
-  const outputs = new Set([first, ...others].map(({ output }) => output.join('')));
+  const departed = find('break', 'continue', 'return').filter(
+    (one) => one !== first && !others.includes(one),
+  );
+  shell.departed.push(...departed);
+  const printing = departed.filter(({ output }) => output.join('') !== '');
+  const outputs = new Set([first, ...others, ...printing].map(({ output }) => output.join('')));
   for (const other of others) mergeShell(first, other);
-  const { output, isConditional } = shell;
-  Object.assign(shell, first, { output, isConditional });
+  const { output, isConditional, isBranch } = shell;
+  Object.assign(shell, first, { output, isConditional, isBranch });
   output.push(outputs.size === 1 ? first.output.join('') : OTHER);
 }
 
@@ -37,8 +45,20 @@ export function readDefaultBranch(
   if (shell.jump === 'exit') Object.assign(shell, start, { output: shell.output });
 }
 
+/** Reads a loop, function or file, and keeps what also holds for the branches that leave it early. */
+export function readBlock(shell: Shell, jumps: readonly Shell['jump'][], read: () => void): void {
+  const outer = shell.departed;
+  shell.departed = [];
+  read();
+  for (const one of shell.departed) {
+    if (jumps.includes(one.jump)) mergeShell(shell, one);
+    else outer.push(one);
+  }
+  shell.departed = outer;
+}
+
 function readBranch(shell: Shell, branch: Branch): Shell {
-  branch(Object.assign(shell, { isConditional: true, output: [] }));
+  branch(Object.assign(shell, { isConditional: true, isBranch: true, output: [] }));
   return shell;
 }
 
@@ -49,24 +69,38 @@ function mergeShell(shell: Shell, other: Shell): void {
       mergeValues(shell, shell.variables.get(name), other.variables.get(name)),
     );
   for (const name of other.exported) shell.exported.add(name);
-  for (const [name, definition] of other.functions) shell.functions.set(name, definition);
+  for (const [name, definition] of other.functions) {
+    const { body: then } = shell.functions.get(name) ?? definition;
+    const either = { kind: 'if', test: UNKNOWN_TEST, then, otherwise: definition.body } as const;
+    shell.functions.set(
+      name,
+      then === definition.body ? definition : { ...definition, body: either },
+    );
+  }
   if (shell.args.join() !== other.args.join()) shell.args = shell.args.map(() => OTHER);
   shell.place = mergePlaces(shell.place, other.place);
   shell.hasUnreadVariables ||= other.hasUnreadVariables;
+  shell.doubtsDefaults ||= other.doubtsDefaults;
+  for (const [name, value] of other.hidden)
+    if (!shell.hidden.has(name)) shell.hidden.set(name, value);
 }
 
 function mergeValues(
-  { run }: Shell,
+  { run, doubtsDefaults }: Shell,
   a: Value | null | undefined,
   b: Value | null | undefined,
 ): Value | null {
   if (a === b) return a ?? null;
   if (typeof a === 'string' && typeof b === 'string') {
+    const { origins } = run.reader;
+    if (origins.reveal(a, 'doubtful') === origins.reveal(b, 'doubtful'))
+      return a === origins.reveal(a, 'doubtful') ? b : a;
     // A known value is the default of one that a user may supply.
     const [known, supplied] = isKnown(a) ? [a, b] : [b, a];
-    if (!isKnown(known) || run.reader.origins.findUnsetName(supplied) === undefined) return OTHER;
+    const name = origins.findUnsetName(supplied);
+    if (!isKnown(known) || name === undefined) return OTHER;
     run.defaults.add(known);
-    return known;
+    return doubtsDefaults && !/^\d/.test(name) ? origins.withhold(name, known, 'doubtful') : known;
   }
   if (!Array.isArray(a) || !Array.isArray(b)) return OTHER;
   const end = a.findIndex((item, index) => item !== b[index]);

@@ -1,5 +1,7 @@
 import { posix } from 'node:path';
+import { forgetArithmetic } from './expand-words.ts';
 import { findDirectory, findFile, type Shell, spendText, toAbsolutePath } from './shell-state.ts';
+import { doubtVariables } from './unread-effects.ts';
 import { isKnown, matchPattern, OTHER, ROOT, removeUnknown, USER_ARGUMENTS } from './values.ts';
 
 /** Whether a command succeeds. Undefined if that is unknown. */
@@ -34,23 +36,35 @@ export function runBuiltin(
     case 'continue':
       shell.jump = program;
       return { status: first === undefined || !isKnown(first) ? undefined : first === '0' };
+    case 'let':
+      forgetArithmetic(args.join(' '), shell);
+      return { status: undefined };
     case 'shift': {
+      if (!isKnown(first ?? ''))
+        shell.args = shell.args.map((one) => (one === USER_ARGUMENTS ? one : OTHER));
       const open = shell.args.indexOf(USER_ARGUMENTS);
       shell.args = shell.args.slice(Math.min(Number(first ?? 1) || 0, open < 0 ? Infinity : open));
       break;
     }
     case 'set':
-      if (args[0] === '--') shell.args = args.slice(1);
+      if (args.includes('--') || /^[^-+]/.test(args[0] ?? ''))
+        shell.args = args.slice(args.indexOf('--') + 1);
       else if (/^[-+](\w*a|o allexport)/.test(args.join(' ')))
         shell.exportsAll = args[0]?.[0] === '-';
       break;
     case 'unset':
-      for (const name of operands) shell.variables.set(name, null);
+      if (!operands.every(isKnown)) doubtVariables(shell);
+      for (const [name = '', index] of operands.map((word) => word.split('['))) {
+        if (args[0] === '-f') shell.functions.delete(name);
+        else shell.variables.set(name, index === undefined ? null : OTHER);
+      }
       break;
     case 'read':
     case 'readarray':
     case 'mapfile':
     case 'getopts':
+      if (program === 'getopts') shell.variables.set(args[1] ?? '', OTHER);
+      else if (removeUnknown(args.at(-1) || '-') === '') doubtVariables(shell);
       // What a user types is as open as an argument.
       for (const name of program === 'getopts' ? [] : operands.filter((word) => /^\w+$/.test(word)))
         shell.variables.set(
@@ -112,10 +126,16 @@ export function predictOutput(
   const isPath = isKnown(path.replace(ROOT, '')) && path !== ROOT;
   switch (program) {
     case 'echo':
-      return `${args.slice(/^-[neE]+$/.test(args[0] ?? '') ? 1 : 0).join(' ')}${args[0] === '-n' ? '' : '\n'}`;
+      if (
+        args[0]?.startsWith('-') &&
+        (args.join().includes('\\') || /^-[neE]+$/.test(args[1] ?? ''))
+      )
+        return undefined;
+      return `${args.slice(/^-[neE]+$/.test(args[0] ?? '') ? 1 : 0).join(' ')}${/^-e?ne?$/.test(args[0] ?? '') ? '' : '\n'}`;
     case 'printf': {
       const [format = '', ...values] = args;
-      if (/^-|%[^s]/.test(format) || format.split('%s').length <= values.length) return undefined;
+      if (/^-|%[^s]|\\[^n]/.test(format) || format.split('%s').length <= values.length)
+        return undefined;
       return format.replaceAll('\\n', '\n').replaceAll('%s', () => values.shift() ?? '');
     }
     case 'cat':

@@ -7,6 +7,7 @@ import {
   type Value,
 } from './shell-state.ts';
 import type { ParameterPart, Statement, Word, WordPart } from './syntax.ts';
+import { doubtVariables } from './unread-effects.ts';
 import { isKnown, matchPattern, OTHER, ROOT, removeUnknown, USER_ARGUMENTS } from './values.ts';
 
 export interface Expansion {
@@ -34,7 +35,7 @@ export function expandFields(word: Word, context: Expansion): readonly string[] 
     const isWhole = part.isQuoted || (part.kind === 'text' && !isOperand);
     for (const [index, item] of [expandPart(part, context)].flat().entries()) {
       if (index > 0) fields.push(undefined);
-      const [first = '', ...rest] = isWhole ? [item] : item.split(/[ \t\n]+/);
+      const [first = '', ...rest] = isWhole ? [item] : splitFields(item, context.shell);
       if (isWhole || first !== '') append(first);
       for (const field of rest) fields.push(field || undefined);
     }
@@ -44,10 +45,37 @@ export function expandFields(word: Word, context: Expansion): readonly string[] 
   return fields.filter((field) => field !== undefined);
 }
 
+/** Only separators that are white space are followed. */
+function splitFields(text: string, { variables }: Shell): readonly string[] {
+  const separators = String(variables.get('IFS') ?? ' \t\n');
+  if (!isKnown(separators) || [...separators].some((one) => /\S/.test(one) && text.includes(one)))
+    return [OTHER];
+  return text.split(new RegExp(`[${separators.replace(/\S/g, '')}]+`));
+}
+
+/** Expands a pattern, or the text that it is matched with. Quoted wildcards are not followed. */
+export function expandPattern(word: Word, context: Expansion): string {
+  return word
+    .map((part) => {
+      const text = expandText([part], context);
+      return part.isQuoted && /[*?]/.test(text) ? OTHER : text;
+    })
+    .join('');
+}
+
+/** Arithmetic is not evaluated. If it assigns anything, each variable that it names is unknown. */
+export function forgetArithmetic(expression: string, shell: Shell): void {
+  if (!/(?<![=!<>])=(?!=)|<<=|>>=|\+\+|--/.test(spendText(shell.run, expression))) return;
+  if (/\$\{?\w+\}?\s*[-+*/]?=(?!=)/.test(expression)) doubtVariables(shell);
+  for (const [name] of expression.matchAll(/(?<![\w${#])[a-z_]\w*/gi))
+    shell.variables.set(name, OTHER);
+}
+
 function expandPart(part: WordPart, context: Expansion): Value {
   const { run } = context.shell;
   if (part.kind === 'text') return spendText(run, part.text);
   if (part.kind === 'substitution') return spendText(run, context.substitute(part.body));
+  if (part.kind === 'opaque') forgetArithmetic(part.arithmetic ?? '', context.shell);
   if (part.kind !== 'parameter') return OTHER;
   const value = descend(run, () => expandParameter(part, context));
   return typeof value === 'string'
@@ -60,7 +88,9 @@ function lookUp({ name, index }: ParameterPart, shell: Shell): Value | null {
   const { args, run } = shell;
   const open = args.indexOf(USER_ARGUMENTS);
   if (name === '@') return args;
-  if (name === '*') return args.join(' ');
+  if (run.untracked?.includes(name)) return OTHER;
+  const separator = String(shell.variables.get('IFS') ?? ' ').startsWith(' ') ? ' ' : OTHER;
+  if (name === '*') return args.join(separator);
   if (name === '#') return open < 0 ? String(args.length) : OTHER;
   if (name === '0') return shell.script;
   if (name === 'BASH_SOURCE') return `${ROOT}/${shell.source.file}`;
@@ -73,7 +103,7 @@ function lookUp({ name, index }: ParameterPart, shell: Shell): Value | null {
   if (value === undefined) return /^\w/.test(name) ? run.reader.origins.markVariable(name) : OTHER;
   if (value === null || (typeof value === 'string' && index === undefined)) return value;
   const items = [value].flat();
-  if (index === '@' || index === '*') return index === '@' ? items : items.join(' ');
+  if (index === '@' || index === '*') return index === '@' ? items : items.join(separator);
   const position = (index ?? '0').replace(/^\$?([a-z_]\w*)$/i, (_, one) =>
     String(shell.variables.get(one)),
   );
@@ -86,10 +116,10 @@ function lookUp({ name, index }: ParameterPart, shell: Shell): Value | null {
 function isMissing(part: ParameterPart, shell: Shell): boolean | undefined {
   const value = lookUp(part, shell);
   if (value === null) return true;
-  const text = [value].flat().join(' ');
+  const text = shell.run.reader.origins.reveal([value].flat().join(' '), 'sourced');
   const name = shell.run.reader.origins.findUnsetName(text);
   if (name !== undefined) return shell.hasUnreadVariables && !/^\d/.test(name) ? undefined : true;
-  if (!part.operator?.startsWith(':') || removeUnknown(text) !== '') return false;
+  if (removeUnknown(text) !== '' || (text === '' && !part.operator?.startsWith(':'))) return false;
   return text === '' ? true : undefined;
 }
 
@@ -109,7 +139,7 @@ function expandParameter(part: ParameterPart, context: Expansion): Value {
   if (operator === '' || operator.endsWith('?')) return value;
   if (!/[-=+]$/.test(operator))
     return typeof value === 'string'
-      ? editText(value, operator, expandText(operand, context), shell)
+      ? editText(value, operator, expandPattern(operand, context), shell)
       : OTHER;
   const missing = isMissing(part, shell);
   // Whether a user adds an option is unknown.
@@ -120,8 +150,12 @@ function expandParameter(part: ParameterPart, context: Expansion): Value {
   // An empty default only keeps `set -u` from failing.
   if (fallback === '' && text !== '') return value;
   if (text !== '') shell.run.defaults.add(fallback);
-  if (operator.endsWith('=')) shell.variables.set(name, fallback);
-  return fallback;
+  const result =
+    text !== '' && shell.doubtsDefaults && !/^\d/.test(name)
+      ? shell.run.reader.origins.withhold(name, fallback, 'doubtful')
+      : fallback;
+  if (operator.endsWith('=')) shell.variables.set(name, result);
+  return result;
 }
 
 function editText(text: string, operator: string, operand: string, { run }: Shell): string {
@@ -129,6 +163,7 @@ function editText(text: string, operator: string, operand: string, { run }: Shel
     return text.replace(/\/[^/]*$/, '');
   if (!isKnown(text + operand) || /[[(]/.test(operand) || text.length + operand.length > 200)
     return OTHER;
+  if (/^[,^]/.test(operator) ? operand !== '' : operand.includes('&')) return OTHER;
   if (operator === '^^') return text.toUpperCase();
   if (operator === ',,') return text.toLowerCase();
   if (operator.startsWith('/')) {

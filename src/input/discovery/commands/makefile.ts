@@ -14,13 +14,18 @@ import {
   spendText,
   toAbsolutePath,
 } from './shell-state.ts';
+import { doubtVariables } from './unread-effects.ts';
 import { isKnown, OTHER, ROOT } from './values.ts';
 
-const ASSIGNMENT = /^((?:(?:export|override)\s+){0,2})([\w.-]+)\s*(:{1,3}=|[?+!]?=)\s*(.*)$/s;
+const ASSIGNMENT =
+  /^((?:(?:export|override|private)\s+){0,2})([\w.-]+)\s*(:{1,3}=|[?+!]?=)\s*(.*)$/s;
 
 interface Variable {
   readonly text: string;
   readonly isExpanded: boolean;
+  readonly isOverride?: boolean;
+  /** Whether something unread may have replaced it. */
+  readonly isDoubtful?: boolean;
 }
 
 export interface Rule {
@@ -55,10 +60,19 @@ export function loadMakefile(
   return make;
 }
 
-function includeFile(file: string, make: Makefile): void {
+function doubtMakefile({ shell, variables }: Makefile): void {
+  doubtVariables(shell);
+  spend(shell.run, variables.size / 10);
+  for (const [name, variable] of variables)
+    if (/^(?!MAKEFILE_LIST)[a-z_]/i.test(name))
+      variables.set(name, { ...variable, isDoubtful: true });
+}
+
+function includeFile(file: string, make: Makefile, isOptional = false): void {
   const { shell, variables } = make;
   const content = spendText(shell.run, shell.run.reader.read(file));
   shell.hasUnreadVariables ||= content === '';
+  if (content === '') doubtMakefile(make);
   const list = `${variables.get('MAKEFILE_LIST')?.text ?? ''} ${ROOT}/${file}`;
   variables.set('MAKEFILE_LIST', { text: list.trim(), isExpanded: true });
   const lines = content.split('\n');
@@ -74,11 +88,12 @@ function includeFile(file: string, make: Makefile): void {
     const isActive = conditions.every(
       (results) => results.at(-1) !== false && !results.slice(0, -1).includes(true),
     );
+    const isUncertain = isOptional || conditions.some((results) => results.includes(undefined));
     const addRecipe = (text: string) => {
       recipe.push({ text, source });
       for (const rule of current) rule.recipe = recipe;
     };
-    if (raw.startsWith('\t') && current.length > 0) {
+    if (raw.startsWith(variables.get('.RECIPEPREFIX')?.text[0] ?? '\t') && current.length > 0) {
       if (isActive) addRecipe(raw.slice(1));
       continue;
     }
@@ -89,7 +104,8 @@ function includeFile(file: string, make: Makefile): void {
       .join(' ')
       .replace(/(?<!\\)#.*/s, '')
       .trim();
-    const [, word = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(line) ?? [];
+    const [, word = '', rest = ''] =
+      /^(?:(?:override|export)\s+(?=(?:un)?define\s))?(\S*)\s*(.*)$/s.exec(line) ?? [];
     if (/^ifn?(eq|def)\b/.test(word)) conditions.push([evaluateCondition(line, make)]);
     else if (word === 'else') conditions.at(-1)?.push(rest === '' || evaluateCondition(rest, make));
     else if (word === 'endif') conditions.pop();
@@ -97,14 +113,17 @@ function includeFile(file: string, make: Makefile): void {
       const body: string[] = [];
       while (++index < lines.length && lines[index]?.trim() !== 'endef')
         body.push(lines[index] ?? '');
+      const head = line.replace(/define\s+/, '');
       if (isActive)
-        variables.set(rest.split(/[\s=:]/)[0] ?? '', { text: body.join('\n'), isExpanded: false });
+        assign(`${head}${head.endsWith('=') ? '' : '='}${body.join('\n')}`, make, isUncertain);
     } else if (!isActive || line === '') continue;
-    else if (ASSIGNMENT.test(line))
+    else if (ASSIGNMENT.test(line)) assign(line, make, isUncertain);
+    else if (word === 'undefine') assign(`${expandMake(rest, make)} =`, make, true);
+    else if (/^[^:=]*:*=/.test(line) && !/^\$[({][a-z]+\s/.test(line))
       assign(
-        line,
+        line.replace(/^[^:=]*/, (name) => expandMake(name, make)),
         make,
-        conditions.some((results) => results.includes(undefined)),
+        isUncertain,
       );
     else if (word === 'export')
       for (const name of splitWords(expandMake(rest || '*', make))) make.exported.add(name);
@@ -113,15 +132,26 @@ function includeFile(file: string, make: Makefile): void {
         const included = findFile(shell, path);
         if (included !== undefined) shell.run.reader.called.add(included);
         if (included !== undefined)
-          callOnce(shell.run, included, () => includeFile(included, make));
+          callOnce(shell.run, included, () => includeFile(included, make, isUncertain));
+        else doubtMakefile(make);
       }
+    } else if (/^\$[({](eval|foreach|call|if)\s[^:]*(:=.*)?$/s.test(line)) {
+      const before = new Map(variables);
+      expandMake(line, make);
+      for (const [name, one] of variables)
+        if (isUncertain && one !== before.get(name))
+          variables.set(name, { ...one, isDoubtful: true });
     } else {
-      const [, targets = '', after = ''] = /^([^:]*)::?(.*)$/s.exec(line) ?? [];
+      const [, targets = '', colon, after = ''] = /^([^:]*)(::?)(.*)$/s.exec(line) ?? [];
       const [needed = '', inline] = after.split(/;(.*)/s);
       current = splitWords(expandMake(targets, make)).map((name) =>
-        addRule(name, needed.trim(), make),
+        addRule(
+          name,
+          isUncertain ? needed.trim().replace(/=.*/s, `=${OTHER}`) : needed.trim(),
+          make,
+        ),
       );
-      recipe = [];
+      recipe = colon === '::' ? [...(current[0]?.recipe ?? [])] : [];
       if (inline !== undefined) addRecipe(inline);
     }
   }
@@ -130,7 +160,18 @@ function includeFile(file: string, make: Makefile): void {
 function addRule(name: string, needed: string, make: Makefile): Rule {
   const rule = make.rules.get(name) ?? { prerequisites: [], assignments: [], recipe: [] };
   make.rules.set(name, rule);
-  if (ASSIGNMENT.test(needed)) rule.assignments.push(needed);
+  // Make expands `:=` where it is written, and not when the target runs.
+  if (ASSIGNMENT.test(needed))
+    rule.assignments.push(
+      needed.replace(
+        /^([^=]*:=)(.*)/s,
+        (_, start, text) =>
+          start +
+          (rule.assignments.some((one) => text.includes(ASSIGNMENT.exec(one)?.[2]))
+            ? text
+            : expandMake(text, make).replaceAll('$', '$$$$')),
+      ),
+    );
   else for (const word of splitWords(expandMake(needed, make))) rule.prerequisites.push(word);
   return rule;
 }
@@ -154,14 +195,25 @@ function evaluateCondition(line: string, make: Makefile): boolean | undefined {
 }
 
 function isUnset(value: string, { shell }: Makefile): boolean {
-  return !shell.hasUnreadVariables && shell.run.reader.origins.findUnsetName(value) !== undefined;
+  return (
+    !shell.hasUnreadVariables &&
+    !shell.doubtsDefaults &&
+    shell.run.reader.origins.findUnsetName(value) !== undefined
+  );
 }
 
 export function assign(line: string, make: Makefile, isUncertain = false): void {
   const [, modifiers = '', name = '', operator = '', text = ''] = ASSIGNMENT.exec(line) ?? [];
   const { variables, shell } = make;
-  const before = variables.get(name);
+  const given =
+    make.overrides.get(name) ?? (variables.has(name) ? undefined : shell.variables.get(name));
+  const own = variables.get(name);
+  const before: Variable | undefined =
+    typeof given === 'string' && !own?.isOverride ? { text: given, isExpanded: false } : own;
+  const isOverride = modifiers.includes('override');
+  if (name === '') doubtMakefile(make);
   if (modifiers.includes('export')) make.exported.add(name);
+  if (name === '' || (before?.isOverride && !isOverride)) return;
   if (
     operator === '?=' &&
     (before || shell.variables.has(name) || shell.hasUnreadVariables || text === '')
@@ -172,8 +224,12 @@ export function assign(line: string, make: Makefile, isUncertain = false): void 
   const written = operator === '!=' ? `$(shell ${text})` : text;
   const added = isUncertain ? OTHER : isExpanded ? expandMake(written, make) : written;
   variables.set(name, {
-    text: operator === '+=' && before ? `${before.text} ${added}` : added,
+    text: operator === '+=' && before?.text ? `${before.text} ${added}` : added,
     isExpanded,
+    isOverride,
+    isDoubtful:
+      modifiers.includes('private') ||
+      (/^[?+]/.test(operator) && (before?.isDoubtful ?? shell.doubtsDefaults)),
   });
 }
 
@@ -181,14 +237,20 @@ export function lookUp(name: string, make: Makefile): string {
   const { shell } = make;
   const variable = make.variables.get(name);
   const override = make.overrides.get(name);
-  if (override !== undefined) return override;
-  if (variable?.isExpanded) return variable.text;
+  if (override !== undefined && !variable?.isOverride) return override;
   if (variable !== undefined) {
-    let text = OTHER;
-    callOnce(shell.run, variable, () => {
-      text = expandMake(variable.text, make);
-    });
-    return text;
+    let text = variable.isExpanded ? variable.text : OTHER;
+    if (!variable.isExpanded)
+      callOnce(shell.run, variable, () => {
+        text = expandMake(variable.text, make);
+      });
+    if (!variable.isDoubtful) return text;
+    // The shell has yet to parse the text, so its syntax has to stay visible.
+    const withhold = (part: string) => shell.run.reader.origins.withhold(name, part, 'doubtful');
+    return text.replace(
+      /[$;|&`\n]/.test(text) ? /(?<==)[\w.:/-]+(?![^\s"'])/g : /[^"'\\<>@]+|^$/g,
+      withhold,
+    );
   }
   if (name === 'MAKE') return 'make';
   if (name === 'CURDIR' || name === 'PWD') return toAbsolutePath(shell.place);
@@ -270,16 +332,25 @@ function expandReference(reference: string, make: Makefile): string {
         )
         .join(' ');
     case 'eval':
-      if (ASSIGNMENT.test(rest)) assign(expandMake(rest, make), make);
+      for (const line of expandMake(rest, make).split('\n'))
+        if (
+          !line.startsWith('\t') &&
+          (/=|include\s/.test(line) || (!isKnown(line) && !line.includes(':')))
+        )
+          assign(line.trim(), make, !ASSIGNMENT.test(rest));
       return '';
     case 'if':
     case 'or': {
       const first = expand(0).trim();
-      if (first === '' || isUnset(first, make)) return expand(name === 'if' ? 2 : 1);
+      if (first === '' || isUnset(first, make))
+        return name === 'or' && args.length > 2
+          ? expandReference(`or ${args.slice(1).join()}`, make)
+          : expandMake(args.slice(name === 'if' ? 2 : 1).join(), make);
+      if (!isKnown(first) && /[({]eval\s/.test(rest)) doubtMakefile(make);
       return name === 'or' ? first : isKnown(first) ? expand(1) : OTHER;
     }
     case 'subst': {
-      const [from, to, text] = [expand(0), expand(1), expand(2)];
+      const [from, to, text] = [expand(0), expand(1), expandMake(args.slice(2).join(), make)];
       return isKnown(from + text) ? text.replaceAll(from, () => spendText(shell.run, to)) : OTHER;
     }
     case 'strip':

@@ -32,6 +32,8 @@ export interface ProjectCommand {
   readonly variables: CommandTexts;
   /** Whether it runs only under a condition whose result is unknown. */
   readonly isConditional: boolean;
+  /** The files that earlier commands changed, each with a text that was replaced. An empty text stands for any. */
+  readonly edits?: readonly { readonly path: string; readonly replaced: string }[] | undefined;
   /** The `id` of the workflow step that runs it. */
   readonly stepId?: string | undefined;
   readonly action?: ActionCall | undefined;
@@ -65,7 +67,7 @@ export interface CommandText {
 export type UnknownOrigin =
   /** The output of a command substitution. A pipeline has several commands. */
   | { readonly kind: 'output'; readonly commands: readonly ProjectCommand[] }
-  /** A variable that the project does not set. The name of an argument is its number. */
+  /** A variable that the project does not set, or whose text is withheld. The name of an argument is its number. */
   | { readonly kind: 'variable'; readonly name: string }
   /** A workflow expression, such as `steps.network.outputs.VpcId` or `secrets.TOKEN`. */
   | { readonly kind: 'expression'; readonly expression: string }

@@ -6,6 +6,11 @@ import type { CaseClause, ParsedScript, Redirection, Statement, Word, WordPart }
 const DEPTH_MAX = 100;
 const EMPTY: Statement = { kind: 'list', items: [] };
 const OPAQUE: WordPart = { kind: 'opaque', isQuoted: false };
+const UNREAD: Statement = {
+  kind: 'command',
+  words: [[{ kind: 'text', text: 'eval', isQuoted: false }], [OPAQUE]],
+  line: 0,
+};
 const ALL_ARGUMENTS: Word = [{ kind: 'parameter', name: '@', isQuoted: true }];
 const CLOSER = /(?:then|elif|else|fi|do|done|esac|\})(?![^\s;&|()<>])|\)|;;|;&/y;
 const OPENER = /(?:if|while|until|for|select|case|function|\{|!|\[\[)(?=[\s(])|\(\(?/y;
@@ -205,10 +210,9 @@ class ShellParser {
       case '[[':
         return this.#parseTest();
       case '((':
-        this.#skipParentheses(2);
         return {
           kind: 'command',
-          words: [[{ kind: 'text', text: 'test', isQuoted: false }], [OPAQUE]],
+          words: [[{ kind: 'text', text: 'test', isQuoted: false }], [this.#parseArithmetic()]],
           line: this.#line,
         };
       case '(':
@@ -247,7 +251,7 @@ class ShellParser {
 
   #parseFor(opener: string): Statement {
     const name = this.#take(/\w+/y);
-    if (this.#take(/\(\(/y)) this.#skipParentheses(2);
+    const unknown = this.#take(/\(\(/y) ? this.#parseArithmetic() : OPAQUE;
     this.#skipLines();
     const items = this.#take(/in\b/y)
       ? this.#parseWords(() => this.#skipBlanks())
@@ -256,7 +260,7 @@ class ShellParser {
     return {
       kind: 'for',
       name: name ?? '',
-      items: isKnown ? items : [[OPAQUE]],
+      items: isKnown ? items : [[unknown]],
       body: this.#parseLoopBody(),
     };
   }
@@ -270,8 +274,12 @@ class ShellParser {
       this.#take(/\(/y);
       const patterns = this.#parseWords(() => this.#take(/[ \t|]+/y));
       if (!this.#take(/\)/y)) break;
-      clauses.push({ patterns, body: this.#parseList() });
-      this.#take(/;;&?|;&/y);
+      const body = this.#parseList();
+      const fallsThrough = this.#take(/;;&?|;&/y)?.endsWith('&');
+      clauses.push({
+        patterns,
+        body: fallsThrough ? { kind: 'list', items: [body, UNREAD] } : body,
+      });
     }
     this.#expect(/esac/y);
     return { kind: 'case', subject, clauses };
@@ -286,9 +294,11 @@ class ShellParser {
     return { kind: 'command', words, line };
   }
 
-  #skipParentheses(open: number): void {
-    for (let count = open; count > 0 && this.#position < this.#text.length; )
+  #parseArithmetic(): WordPart {
+    const start = this.#position;
+    for (let count = 2; count > 0 && this.#position < this.#text.length; )
       count += this.#match(/[^()]*(.?)/y)?.[1] === '(' ? 1 : -1;
+    return { kind: 'opaque', isQuoted: false, arithmetic: this.#text.slice(start, this.#position) };
   }
 
   #parseWords(skip: () => void): readonly Word[] {
@@ -316,7 +326,11 @@ class ShellParser {
         const [, content = '', end] =
           this.#match(next === '$' ? /\$'((?:[^'\\]|\\.)*)('?)/sy : /'([^']*)('?)/y) ?? [];
         if (!end) this.#report();
-        addQuoted(next === '$' ? content.replaceAll('\\n', '\n').replaceAll('\\t', '\t') : content);
+        if (next === '$' && /\\[^nt]/.test(content)) parts.push(OPAQUE);
+        else
+          addQuoted(
+            next === '$' ? content.replaceAll('\\n', '\n').replaceAll('\\t', '\t') : content,
+          );
       } else if (mode !== 'quote' && this.#take(/"/y)) {
         const inner = this.#parseWord('quote');
         if (inner.length === 0) addQuoted('');
@@ -346,10 +360,7 @@ class ShellParser {
     if (name !== undefined) return { kind: 'parameter', name, isQuoted };
     if (opener === undefined) return { kind: 'text', text: '$', isQuoted };
     if (opener === '(') return { kind: 'substitution', body: this.#parseUntil(/\)/y), isQuoted };
-    if (opener === '((') {
-      this.#skipParentheses(2);
-      return OPAQUE;
-    }
+    if (opener === '((') return this.#parseArithmetic();
     const [, prefix, variable, index, operator] = this.#match(PARAMETER) ?? [];
     const isPattern = /^[#%/]/.test(operator ?? '');
     const operand = this.#parseWord(isQuoted && !isPattern ? 'quotedBrace' : 'brace');

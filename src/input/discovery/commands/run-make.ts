@@ -33,13 +33,16 @@ export function followMake(args: readonly string[], caller: Shell): boolean {
   );
   for (let index = 0; index < words.length; index++) {
     const word = words[index] ?? '';
-    const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(word) ?? [];
+    const [, name, value = ''] = /^(\w+):?=(.*)$/s.exec(word) ?? [];
     if (/^(-n|--dry-run)$/.test(word)) return false;
+    if (/^(-e|--environment-overrides)$/.test(word))
+      for (const [key, text] of shell.variables)
+        overrides.set(key, overrides.get(key) ?? String(text));
     if (name !== undefined) overrides.set(name, value);
     else if (/^(-C|--directory)$/.test(word))
       shell.place = findDirectory(shell, words[++index] ?? '');
     else if (/^(-f|--file)$/.test(word)) names = [words[++index] ?? ''];
-    else if (!/^(-|\d+$)/.test(word)) goals.push(word);
+    else if (!/^(-|\d+$)/.test(word)) goals.push(shell.run.reader.origins.reveal(word));
   }
   const [file] = names.flatMap((name) => findFile(shell, name) ?? []);
   if (file === undefined || !goals.every(isKnown)) return false;
@@ -60,19 +63,37 @@ export function listTargets({ rules }: Makefile): readonly string[] {
   return [...rules.keys()].filter((name) => !name.startsWith('.') && isKnown(name));
 }
 
-function findRule(
+function findRule(target: string, make: Makefile): { rule: Rule; stem: string } | undefined {
+  const { rules, shell } = make;
+  const rule = rules.get(target);
+  const own = rule && { rule, stem: shell.run.reader.origins.markVariable('*') };
+  if (rule?.recipe.length || (rule && rules.get('.PHONY')?.prerequisites.includes(target)))
+    return own;
+  const found = listPatternRules(target, make).findLast((one) => one.rule.recipe.length > 0);
+  if (found === undefined || rule === undefined) return found ?? own;
+  return {
+    ...found,
+    rule: { ...found.rule, prerequisites: [...found.rule.prerequisites, ...rule.prerequisites] },
+  };
+}
+
+/** The most specific pattern comes last. */
+function listPatternRules(
   target: string,
   { rules, shell }: Makefile,
-): { rule: Rule; stem: string } | undefined {
-  const rule = rules.get(target);
-  if (rule !== undefined) return { rule, stem: shell.run.reader.origins.markVariable('*') };
-  spend(shell.run, rules.size / 5);
-  for (const [pattern, candidate] of rules) {
-    const [start = '', end] = pattern.split('%');
-    if (end !== undefined && target.startsWith(start) && target.endsWith(end))
-      return { rule: candidate, stem: target.slice(start.length, target.length - end.length) };
-  }
-  return undefined;
+): readonly { rule: Rule; stem: string }[] {
+  spend(shell.run, rules.size / 20);
+  return [...rules]
+    .flatMap(([pattern, rule]) => {
+      const [start = '', end] = pattern.split('%');
+      return end !== undefined &&
+        pattern !== target &&
+        target.startsWith(start) &&
+        target.endsWith(end)
+        ? { rule, stem: target.slice(start.length, target.length - end.length) }
+        : [];
+    })
+    .sort((a, b) => b.stem.length - a.stem.length);
 }
 
 /** Reads a target after its prerequisites. Each line of a recipe runs in a shell of its own. */
@@ -90,11 +111,15 @@ export function runTarget(target: string, file: string, outer: Makefile, done: S
     ['<', needed[0] ?? ''],
     ['^', needed.join(' ')],
   ]);
-  for (const line of rule.assignments) assign(line, make);
+  for (const one of [
+    ...listPatternRules(target, outer).map((found) => found.rule),
+    outer.rules.get(target),
+  ])
+    for (const line of one?.assignments ?? []) assign(line, make);
+  const inherited = new Map(make.variables);
   callOnce(run, rule, () => {
     for (const name of needed) runTarget(name, file, make, done);
   });
-  const inherited = new Map(make.variables);
   let shared: Shell | undefined;
   for (const { text, source } of rule.recipe) {
     make.shell.source = source;

@@ -2,9 +2,9 @@
 
 import { assertNever } from '../../../base/common/index.ts';
 import { markUnread } from '../unread.ts';
-import { type Branch, readBranches, readDefaultBranch } from './branches.ts';
+import { type Branch, readBlock, readBranches, readDefaultBranch } from './branches.ts';
 import { negate, predictOutput, runBuiltin, type Status } from './builtins.ts';
-import { type Expansion, expandFields, expandText } from './expand-words.ts';
+import { type Expansion, expandFields, expandPattern, expandText } from './expand-words.ts';
 import { parseShell } from './parse-shell.ts';
 import {
   addCommand,
@@ -19,11 +19,20 @@ import {
 } from './shell-state.ts';
 import { findOpenQuote, MENTIONS_TOOL } from './sources.ts';
 import type { SimpleCommand, Statement, Word } from './syntax.ts';
-import { isKnown, matchPattern, OTHER, USER_ARGUMENTS } from './values.ts';
+import {
+  doubtVariables,
+  isEdited,
+  recordEdit,
+  recordProgramEdits,
+  withholdVariables,
+} from './unread-effects.ts';
+import { isKnown, matchPattern, OTHER, removeUnknown, USER_ARGUMENTS } from './values.ts';
 
 const ASSIGNMENT = /^([A-Za-z_]\w*)(\[[^\]]*\]|\+)?=/;
 const DECLARATION = /^(export|local|declare|typeset|readonly)$/;
 const WRAPPER = /^(sudo|time|exec|command|env|nohup|cross-env)$/;
+/** These files only select the version of a tool. */
+const TOOL_SETUP = /\/(bin\/activate|nvm\.sh)$/;
 
 type Node<Kind> = Extract<Statement, { kind: Kind }>;
 
@@ -50,7 +59,7 @@ export function runScript(text: string, shell: Shell): void {
 }
 
 /** Reads a script of the project in the given shell, as `source` does. */
-export function runFile(file: string, shell: Shell): void {
+export function runFile(file: string, shell: Shell, isSourced = false): void {
   const { run, source } = shell;
   if (file !== run.entry.file) run.reader.called.add(file);
   const text = run.reader.read(file);
@@ -58,8 +67,9 @@ export function runFile(file: string, shell: Shell): void {
   shell.hasUnreadVariables ||= text === '';
   const malformed = findOpenQuote(file, text);
   const unread = malformed && markUnread(run.reader.files, malformed);
-  shell.source = { file, line: 1, stepId: source.stepId, unread };
-  callOnce(run, file, () => runScript(unread ? text.replace(/["']/g, '') : text, shell));
+  shell.source = { file, line: 1, stepId: source.stepId, unread, isSourced };
+  runBody(file, shell, () => runScript(unread ? text.replace(/["']/g, '') : text, shell));
+  if (text === '' || isEdited(shell, file)) doubtVariables(shell);
   shell.source = source;
   if (shell.jump === 'return') shell.jump = undefined;
 }
@@ -69,11 +79,19 @@ export function callFunction(name: string, args: readonly string[], shell: Shell
   if (definition === undefined) return undefined;
   const saved = { args: shell.args, source: shell.source, hidden: shell.hidden };
   Object.assign(shell, { args, source: definition.source, hidden: new Map() });
-  callOnce(shell.run, definition, () => runStatement(definition.body, shell));
+  runBody(definition, shell, () => runStatement(definition.body, shell));
   restoreVariables(shell, shell.hidden);
   Object.assign(shell, saved);
   if (shell.jump !== 'exit') shell.jump = undefined;
   return undefined;
+}
+
+/** Reads a file or a function. A recursive call is not followed. */
+function runBody(key: unknown, shell: Shell, read: () => void): void {
+  const before = shell.source.isSourced ? new Map(shell.variables) : undefined;
+  if (shell.run.active.has(key)) doubtVariables(shell);
+  readBlock(shell, ['return'], () => callOnce(shell.run, key, read));
+  if (before !== undefined) withholdVariables(shell, 'sourced', before);
 }
 
 function restoreVariables({ variables }: Shell, saved: Shell['hidden']): void {
@@ -87,7 +105,7 @@ function toExpansion(shell: Shell): Expansion {
   const substitute = (body: Statement) => {
     const child = { ...copyShell(shell), output: [] };
     runStatement(body, child);
-    return child.output.join('').trimEnd();
+    return child.output.join('').replace(/(?<!\n)\n+$/, '');
   };
   return { shell, substitute };
 }
@@ -128,10 +146,11 @@ function runNode(node: Statement, shell: Shell): Outcome {
       return UNDECIDED;
     case 'while':
       runStatement(node.test, shell);
-      runOptionalIteration(node.body, shell);
+      runOpenLoop(node.body, shell);
       return UNDECIDED;
     case 'for':
-      return runFor(node, shell);
+      readBlock(shell, ['break'], () => runFor(node, shell));
+      return UNDECIDED;
     case 'case':
       return runCase(node, shell);
     case 'function':
@@ -158,6 +177,7 @@ function choose(
 function runChain({ items }: Node<'chain'>, shell: Shell): Outcome {
   let outcome = SUCCESS;
   let isAssumed = false;
+  let certain: Shell['variables'] | undefined;
   for (const { operator, body } of items) {
     const isAnd = operator === '&&';
     const status: Status = isAnd ? outcome.status : negate(outcome.status);
@@ -166,6 +186,7 @@ function runChain({ items }: Node<'chain'>, shell: Shell): Outcome {
     const branch: Branch = (copy) => {
       next = runStatement(body, copy);
     };
+    if (isAnd && isAssumed && status === undefined) certain ??= copyShell(shell).variables;
     choose(isAnd && isAssumed ? SUCCESS : { ...outcome, status }, branch, () => {}, shell);
     if (status === false) continue;
     isAssumed =
@@ -174,6 +195,7 @@ function runChain({ items }: Node<'chain'>, shell: Shell): Outcome {
       (shell.run.commands.length > count || next.status === true);
     outcome = status ? { ...next, byDefault: next.byDefault ?? outcome.byDefault } : UNDECIDED;
   }
+  if (certain !== undefined) withholdVariables(shell, 'doubtful', certain);
   return outcome;
 }
 
@@ -185,45 +207,67 @@ function runRedirected({ body, redirections }: Node<'redirect'>, shell: Shell): 
     if (operator.startsWith('<<')) shell.input = text;
     if (!/^[1&]?>/.test(operator)) continue;
     shell.output = [];
+    recordEdit(shell, text);
     channel = shell.channels.get(shell.run.reader.origins.findUnsetName(text) ?? '');
   }
   const outcome = runStatement(body, shell);
-  channel?.push(shell.output.join(''));
+  const written = channel ? shell.output.join('') : '';
+  const { origins } = shell.run.reader;
+  channel?.push(
+    shell.isBranch
+      ? written.replace(
+          /^([\w-]+)=(.*)/gm,
+          (_, name, text) => `${name}=${origins.withhold(name, text, 'doubtful')}`,
+        )
+      : written,
+  );
   Object.assign(shell, { output, input });
   return outcome;
 }
 
 /** Returns whether the loop continues. */
 function runIteration(body: Statement, shell: Shell): boolean {
-  runStatement(body, shell);
+  readBlock(shell, ['continue'], () => runStatement(body, shell));
   const { jump } = shell;
   if (jump === 'break' || jump === 'continue') shell.jump = undefined;
   return jump === undefined || jump === 'continue';
 }
 
-function runOptionalIteration(body: Statement, shell: Shell): void {
-  readBranches(shell, [() => {}, (copy) => runIteration(body, copy)]);
+/** Reads a loop with any number of iterations, until a further one makes no more variables unknown. */
+function runOpenLoop(body: Statement, shell: Shell): void {
+  const { commands } = shell.run;
+  const start = commands.length;
+  for (let isSettled = false; !isSettled; ) {
+    const known = [...shell.variables].filter(([, value]) => isKnown(String(value)));
+    commands.length = start;
+    readBlock(shell, ['break'], () =>
+      readBranches(shell, [() => {}, (copy) => runIteration(body, copy)]),
+    );
+    isSettled = known.every(([name]) => isKnown(String(shell.variables.get(name))));
+  }
 }
 
-function runFor({ name, items, body }: Node<'for'>, shell: Shell): Outcome {
+function runFor({ name, items, body }: Node<'for'>, shell: Shell): void {
   for (const item of items.flatMap((word) => expandFields(word, toExpansion(shell)))) {
     const isOpen = item === USER_ARGUMENTS || /[*?]|\{.*(,|\.\.)/.test(item.slice(0, 200));
     shell.variables.set(name, isOpen ? OTHER : item);
-    // A user may pass no arguments.
-    if (item === USER_ARGUMENTS) runOptionalIteration(body, shell);
+    if (isOpen || removeUnknown(revealSourced(item, shell) || '-') === '') runOpenLoop(body, shell);
     else if (!runIteration(body, shell)) break;
   }
-  return UNDECIDED;
+}
+
+function revealSourced(text: string, { run }: Shell): string {
+  return run.reader.origins.reveal(text, 'sourced');
 }
 
 function runCase({ subject, clauses }: Node<'case'>, shell: Shell): Outcome {
   const context = toExpansion(shell);
-  const text = expandText(subject, context);
+  const text = revealSourced(expandText(subject, context), shell);
   const possible: Branch[] = [];
   const others: Branch[] = [];
   let isMatched = false;
   for (const { patterns, body } of clauses) {
-    const results = patterns.map((pattern) => matchPattern(expandText(pattern, context), text));
+    const results = patterns.map((pattern) => matchPattern(expandPattern(pattern, context), text));
     (isMatched || results.every((result) => result === false) ? others : possible).push(
       toBranch(body),
     );
@@ -248,8 +292,12 @@ function parseAssignment(
     rest[0]?.kind === 'array'
       ? rest[0].items.flatMap((item) => expandFields(item, context))
       : expandText([{ ...first, text: first.text.slice(start.length) }, ...rest], context);
+  if (typeof value !== 'string' && value.some((item) => /^\[\S*\]=|^\{\w+(,|\.\.)/.test(item)))
+    return [name, OTHER];
   if (operator !== '+') return [name, operator === undefined ? value : OTHER];
-  const before = context.shell.variables.get(name);
+  const { variables, doubtsDefaults } = context.shell;
+  const before = variables.has(name) || !doubtsDefaults ? variables.get(name) : OTHER;
+  if (Array.isArray(before) && typeof value === 'string') return [name, OTHER];
   spend(context.shell.run, (before?.length ?? 0) / 20);
   return [
     name,
@@ -258,23 +306,33 @@ function parseAssignment(
 }
 
 function declare(program: string, words: readonly Word[], context: Expansion): void {
-  const { variables, exported, hidden } = context.shell;
+  const { variables, exported, hidden, run } = context.shell;
+  let attributes = '';
   let isExported = program === 'export';
   let isLocal = !/^(export|readonly)$/.test(program);
-  for (const word of words) {
+  // All words are expanded before the first one is assigned.
+  const items = words.flatMap((word): readonly (readonly [string, Value | undefined])[] => {
     const assignment = parseAssignment(word, context);
-    const items = assignment
+    return assignment
       ? [assignment]
-      : expandFields(word, context).map((field) => field.split(/=(.*)/s));
-    for (const [name = '', value] of items) {
-      isExported ||= /^-\w*x/.test(name);
-      isLocal &&= !/^-\w*g/.test(name);
-      context.shell.hasUnreadVariables ||= !isKnown(name);
-      if (!/^\w+$/.test(name)) continue;
-      if (isLocal && !hidden.has(name)) hidden.set(name, variables.get(name));
-      if (value !== undefined || isLocal) variables.set(name, value ?? null);
-      if (isExported) exported.add(name);
-    }
+      : expandFields(word, context)
+          .map((field) => field.split(/=(.*)/s))
+          .map(([name = '', value]) => [name, value]);
+  });
+  for (const [name, value] of items) {
+    if (name.startsWith('-')) attributes += name;
+    isExported ||= /^-\w*x/.test(name);
+    isLocal &&= !/^-\w*g/.test(name);
+    context.shell.hasUnreadVariables ||= !isKnown(name);
+    if (!isKnown(name)) doubtVariables(context.shell);
+    if (!/^\w+$/.test(name) || /[fFp]/.test(attributes)) continue;
+    if (/[ilnu]/.test(attributes))
+      run.untracked = [...new Set(run.untracked).add(name).add(String(value))];
+    const isNewLocal = program === 'local' && !hidden.has(name);
+    if (isLocal && !hidden.has(name)) hidden.set(name, variables.get(name));
+    if (value !== undefined || isNewLocal) variables.set(name, value ?? null);
+    else if (isLocal) variables.set(name, variables.has(name) ? OTHER : null);
+    if (isExported) exported.add(name);
   }
 }
 
@@ -289,9 +347,12 @@ function runCommand({ words, line }: SimpleCommand, shell: Shell): Outcome {
     declare(program, rest, context);
     return SUCCESS;
   }
-  const fields = (first ? [first, ...rest] : []).flatMap((word) =>
-    program === '[[' ? expandText(word, context) : expandFields(word, context),
-  );
+  const isTest = /^(\[\[?|test)$/.test(program);
+  const fields = (first ? [first, ...rest] : [])
+    .flatMap((word) =>
+      program === '[[' ? expandPattern(word, context) : expandFields(word, context),
+    )
+    .map((field) => (isTest ? revealSourced(field, shell) : field));
   const saved: Shell['hidden'] = new Map();
   const { exported, run } = shell;
   const count = run.commands.length;
@@ -306,7 +367,6 @@ function runCommand({ words, line }: SimpleCommand, shell: Shell): Outcome {
   const status = runProgram(fields, line, shell);
   restoreVariables(shell, saved);
   if (start > 0) shell.exported = exported;
-  const isTest = /^(\[\[?|test)$/.test(program);
   return {
     status,
     byDefault: isTest ? fields.find((field) => run.defaults.has(field)) : undefined,
@@ -314,8 +374,16 @@ function runCommand({ words, line }: SimpleCommand, shell: Shell): Outcome {
 }
 
 function runProgram(words: readonly string[], line: number, shell: Shell): Status {
-  const [program = '', ...args] = words;
   const { run, source } = shell;
+  const [name = '', ...args] = words;
+  const program = run.reader.origins.reveal(name);
+  if (
+    /^(time|builtin|command)$/.test(program) &&
+    /^[^-]/.test(args[0] ?? '') &&
+    !ASSIGNMENT.test(args[0] ?? '') &&
+    (program === 'time' || !shell.functions.has(args[0] ?? ''))
+  )
+    return descend(run, () => runProgram(args, line, shell));
   if (shell.functions.has(program)) return callFunction(program, args, shell);
   const builtin = runBuiltin(words, shell);
   if (builtin !== undefined) return builtin.status;
@@ -335,19 +403,43 @@ function runProgram(words: readonly string[], line: number, shell: Shell): Statu
     const file = findFile(shell, args[0] ?? '');
     const saved = shell.args;
     if (args.length > 1) shell.args = args.slice(1);
-    if (file !== undefined) runFile(file, shell);
+    if (file !== undefined) runFile(file, shell, true);
+    else if (!TOOL_SETUP.test(args[0] ?? '')) doubtVariables(shell);
     if (args.length > 1) shell.args = saved;
     return true;
   }
   shell.source = { ...source, line: source.line + line };
   if (program === 'eval') runScript(args.join(' '), shell);
-  const isFollowed = program === 'eval' || run.reader.follow(words, shell);
+  const isFollowed = program === 'eval' || run.reader.follow([program, ...args], shell);
   shell.source = source;
+  if (
+    program === 'eval' &&
+    args.some((word) => !isKnown(word.split('=')[0] ?? '')) &&
+    !MENTIONS_TOOL.test(args.join(' '))
+  )
+    doubtVariables(shell);
   if (isFollowed) return undefined;
   run.hasComputedCall ||= !isKnown(program);
   const output = predictOutput(words, shell);
   const command = addCommand(shell, words, line);
-  if (program === 'printf' && args[0] === '-v') shell.variables.set(args[1] ?? '', OTHER);
+  if (program === 'printf' && args[0] === '-v')
+    runBuiltin(['read', args[1]?.split('[')[0] ?? ''], shell);
+  recordProgramEdits(words, shell);
+  // A computed name can be that of any function. An unread file can define further ones.
+  const mayBeFunction = isKnown(program)
+    ? shell.doubtsDefaults && /^\w+$/.test(program) && /[_A-Z]/.test(program)
+    : shell.functions.size > 0 && !program.includes('/') && !MENTIONS_TOOL.test(args.join(' '));
+  if (mayBeFunction || DECLARATION.test(program)) doubtVariables(shell);
+  for (const [variable, channel] of shell.channels) {
+    const mentions = (word: string) => {
+      const file = /\.(py|[cm]?[jt]s|rb)$/.test(word) ? findFile(shell, word) : undefined;
+      return (
+        file ? run.reader.read(file) : (run.reader.origins.findUnsetName(word) ?? word)
+      ).includes(variable);
+    };
+    if (!/^(cat|echo|grep)$/.test(program) && [...words, shell.input].some(mentions))
+      channel.push(OTHER);
+  }
   shell.output.push(output ?? run.reader.origins.mark({ kind: 'output', commands: [command] }));
   return output === undefined ? undefined : true;
 }

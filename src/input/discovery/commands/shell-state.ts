@@ -36,6 +36,9 @@ export interface Run {
   depth: number;
   /** Whether the name of a command was unknown, so that any function may be called. */
   hasComputedCall?: boolean;
+  /** The variables whose attributes change what an assignment does, as `declare -n` does. */
+  untracked?: readonly string[];
+  edits?: ProjectCommand['edits'];
 }
 
 /** Ends the reading of an entry point that takes too much work. */
@@ -52,6 +55,7 @@ export interface Source {
   readonly line: number;
   readonly stepId?: string | undefined;
   readonly unread?: UnreadFile | undefined;
+  readonly isSourced?: boolean;
 }
 
 export type Value = string | readonly string[];
@@ -77,9 +81,15 @@ export interface Shell {
   /** Receives what is appended to `$GITHUB_ENV` and `$GITHUB_OUTPUT`. */
   channels: ReadonlyMap<string, string[]>;
   isConditional: boolean;
+  /** Whether a condition within the script is open, and not only that of its job or step. */
+  isBranch: boolean;
   exportsAll: boolean;
   /** Whether a file of the project that is not read may have set any variable. */
   hasUnreadVariables: boolean;
+  /** Whether anything else that is not read may have set one, so that defaults are doubtful. */
+  doubtsDefaults: boolean;
+  /** Receives the states of the branches that leave a loop, function or file early. */
+  departed: Shell[];
   jump: 'exit' | 'return' | 'break' | 'continue' | undefined;
 }
 
@@ -102,8 +112,11 @@ export function createShell(run: Run, place: Place): Shell {
     input: OTHER,
     channels: new Map(),
     isConditional: false,
+    isBranch: false,
     exportsAll: false,
     hasUnreadVariables: false,
+    doubtsDefaults: false,
+    departed: [],
     jump: undefined,
   };
 }
@@ -160,6 +173,8 @@ export function spawnShell(shell: Shell): Shell {
     channels,
     isConditional,
     hasUnreadVariables,
+    isBranch: shell.isBranch,
+    doubtsDefaults: shell.doubtsDefaults,
   };
   exportVariables(child, listEnvironment(shell));
   return child;
@@ -191,7 +206,18 @@ export function addCommand(
   action?: ActionCall,
 ): ProjectCommand {
   const { run, source, place } = shell;
-  const texts = marked.map((word) => run.reader.origins.resolve(word));
+  const { origins } = run.reader;
+  const plain = marked.map((word) => origins.reveal(word));
+  // An app cannot be synthesized without its inputs.
+  const isApp =
+    plain.some((word) => /(^|\/)(aws-)?cdk(@.*)?$/.test(word)) &&
+    !plain.some((word) => /^(cloudformation|sam|docker)$/.test(word));
+  const texts = marked.flatMap((word, index) => {
+    const text = plain[index] ?? '';
+    if (text === word) return origins.resolve(word);
+    if (text === '' && !plain.includes('cloudformation')) return [];
+    return origins.resolve(isApp ? text : revealArgument(word, plain[index - 1] ?? '', shell));
+  });
   const command: ProjectCommand = {
     ...source,
     line: source.line + line,
@@ -200,12 +226,27 @@ export function addCommand(
     directories: place.directories,
     words: texts.map(({ text }) => text),
     origins: texts.map(({ origins }) => origins),
-    variables: resolveTexts(run, listEnvironment(shell)),
+    variables: resolveTexts(
+      run,
+      listEnvironment(shell).map(([name, text]) => [name, isApp ? origins.reveal(text) : text]),
+    ),
+    edits: run.edits,
     isConditional: shell.isConditional,
     ...(action && { action }),
   };
   run.commands.push(command);
   return command;
+}
+
+/** Withheld text can name a program, an option or an existing file, but it never becomes a value. */
+function revealArgument(word: string, previous: string, shell: Shell): string {
+  const { origins } = shell.run.reader;
+  const plain = origins.reveal(word);
+  const [, option = previous, text = ''] = /^(?:(--[\w-]+)=)?(.*)$/s.exec(plain) ?? [];
+  if (/=|^\s*[[{]/.test(text)) return word;
+  if (/^--(stack-name|region|target)$/.test(option)) return origins.reveal(word, 'doubtful');
+  const isPath = /template(-file)?$/.test(option) || text.startsWith('file://');
+  return isPath && findFile(shell, text.replace('file://', '')) === undefined ? word : plain;
 }
 
 export function resolveTexts(
@@ -235,7 +276,8 @@ function locate({ place, source }: Shell, path: string): Place {
   };
 }
 
-export function findDirectory(shell: Shell, path: string): Place {
+export function findDirectory(shell: Shell, marked: string): Place {
+  const path = shell.run.reader.origins.reveal(marked);
   // A directory that is only a variable can be any directory.
   if (path !== ROOT && removeUnknown(path) === '' && path !== '')
     return { directories: [], isCertain: false };
@@ -245,7 +287,9 @@ export function findDirectory(shell: Shell, path: string): Place {
 }
 
 export function findFile(shell: Shell, path: string): string | undefined {
-  return locate(shell, path).directories.find((one) => shell.run.reader.paths.has(one));
+  return locate(shell, shell.run.reader.origins.reveal(path)).directories.find((one) =>
+    shell.run.reader.paths.has(one),
+  );
 }
 
 export function toAbsolutePath({ directories: [first], isCertain }: Place): string {

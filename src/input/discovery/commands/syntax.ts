@@ -8,7 +8,7 @@ export type WordPart = { readonly isQuoted: boolean } & (
   | { readonly kind: 'substitution'; readonly body: Statement }
   | { readonly kind: 'array'; readonly items: readonly Word[] }
   /** Arithmetic, or another expansion that is not evaluated. */
-  | { readonly kind: 'opaque' }
+  | { readonly kind: 'opaque'; readonly arithmetic?: string }
 );
 
 export interface ParameterPart {

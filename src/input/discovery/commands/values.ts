@@ -19,9 +19,44 @@ export function removeUnknown(text: string): string {
   return text.replace(MARKER, (marker) => (marker === ROOT ? '/' : ''));
 }
 
+/**
+ * Why a text that was read is no value of a deployment. Something unread may have replaced a
+ * `doubtful` text. A `sourced` text is certain, but can be a secret. Both still lead to files.
+ */
+export type Reservation = 'doubtful' | 'sourced';
+
+const WORD = /(ParameterKey=\w+,ParameterValue=|\w+=(?!=))?(\S+)|^$/g;
+
 export class OriginTable {
   readonly #origins: UnknownOrigin[] = [];
   readonly #variables = new Map<string, string>();
+  readonly #withheld = new Map<string, { text: string; reason: Reservation }>();
+
+  /** Replaces each word of a variable's text with a marker. The name in `Name=value` stays. */
+  withhold(name: string, value: string, reason: Reservation): string {
+    if (value === '' && reason === 'sourced') return value;
+    return value.replace(WORD, (word, key = '', text = '') => {
+      const isUnknown = text !== '' && removeUnknown(this.reveal(text, 'sourced')) === '';
+      if (isUnknown || text.startsWith(ROOT) || this.#withheld.get(text)?.reason === reason)
+        return word;
+      // Nested markers could otherwise hide a text of any length from the limit on work.
+      if (this.reveal(text).length > 500) return key + OTHER;
+      const id = `${reason} ${name} ${text}`;
+      const marker = this.#variables.get(id) ?? this.mark({ kind: 'variable', name });
+      this.#variables.set(id, marker);
+      this.#withheld.set(marker, { text, reason });
+      return key + marker;
+    });
+  }
+
+  /** Restores the texts that were withheld for the reason, or for any reason. */
+  reveal(marked: string, reason?: Reservation): string {
+    if (this.#withheld.size === 0) return marked;
+    return marked.replace(MARKER, (marker) => {
+      const one = this.#withheld.get(marker);
+      return one && one.reason === (reason ?? one.reason) ? this.reveal(one.text, reason) : marker;
+    });
+  }
 
   mark(origin: UnknownOrigin): string {
     return `\uFDD0${this.#origins.push(origin) - 1}\uFDD1`;
@@ -36,7 +71,7 @@ export class OriginTable {
   /** Returns the name if the text is only a variable or argument that the project does not set. */
   findUnsetName(text: string): string | undefined {
     const origin = this.#origins[Number(/^\uFDD0(\d+)\uFDD1$/.exec(text)?.[1])];
-    return origin?.kind === 'variable' ? origin.name : undefined;
+    return origin?.kind === 'variable' && !this.#withheld.has(text) ? origin.name : undefined;
   }
 
   resolve(marked: string): CommandText {

@@ -22,9 +22,14 @@ import {
   spendText,
 } from './shell-state.ts';
 import { createLineFinder, parseBuildFile, toText } from './sources.ts';
+import { doubtVariables, withholdVariables } from './unread-effects.ts';
 import { isKnown, OTHER, ROOT } from './values.ts';
 
 const MATRIX_JOBS_MAX = 16;
+/** The key of the directory into which a job checks the project out, among its values. */
+const CHECKOUT = 'checkout path';
+/** Actions are not read. These names suggest one that sets the project's own variables. */
+const SETS_VARIABLES = /env|secret|ssm|param|var(iable)?s|vault|config\b|export/i;
 
 export interface Workflow {
   readonly file: string;
@@ -85,6 +90,7 @@ export function runJob(id: string, workflow: Workflow, caller: Shell): void {
     spend(shell.run, workflow.values.size / 10);
     const scope = { shell, values: new Map([...workflow.values, ...matrix]) };
     for (const { env } of [workflow.body, job]) exportVariables(shell, interpolateAll(env, scope));
+    if (isSkipped(job['if'], scope)) continue;
     const file = typeof job['uses'] === 'string' ? findFile(shell, job['uses']) : undefined;
     if (file !== undefined) {
       shell.run.reader.called.add(file);
@@ -139,21 +145,45 @@ function runStep(
   shell.isConditional ||= step['if'] !== undefined;
   shell.variables.set('GITHUB_WORKSPACE', ROOT);
   exportVariables(shell, interpolateAll(step['env'], scope));
+  if (isSkipped(step['if'], scope)) return;
   if (step['run'] === undefined) {
     const inputs = interpolateAll(step['with'], scope);
     addCommand(shell, [], 0, { name: text.split('@')[0] ?? '', inputs: resolveTexts(run, inputs) });
+    const { path = '', repository } = Object.fromEntries(inputs);
+    const folder = /^(?:\.\/)?([\w-]+(?:\/[\w-]+)*)\/?$/.exec(path)?.[1];
+    if (
+      text.startsWith('actions/checkout@') &&
+      !repository &&
+      folder &&
+      !run.reader.isDirectory(folder)
+    )
+      job.values.set(CHECKOUT, folder);
     const [file] = ['yml', 'yaml'].flatMap(
       (type) => findFile(shell, `${text}/action.${type}`) ?? [],
     );
-    if (file === undefined) return;
-    const action = loadWorkflow(file, shell, inputs);
+    const action = file === undefined ? undefined : loadWorkflow(file, shell, inputs);
+    if (
+      action
+        ? getAtPath(action.body, ['runs', 'steps']) === undefined
+        : SETS_VARIABLES.test(text) || /exportVariable|GITHUB_ENV/.test(inputs.join())
+    )
+      doubtVariables(job.shell);
+    if (action === undefined) return;
+    const inherited = new Map(shell.variables);
     callOnce(run, file, () => {
       for (const inner of filterObjects(getAtPath(action.body, ['runs', 'steps'])))
         runStep(inner, undefined, action, { shell, values: action.values });
     });
+    if (step['if'] !== undefined) withholdVariables(shell, 'doubtful', inherited);
+    job.shell.doubtsDefaults ||= shell.doubtsDefaults;
+    for (const [name, value] of shell.variables)
+      if (value !== inherited.get(name)) exportVariables(job.shell, [[name, String(value)]]);
     return;
   }
-  if (/^(pwsh|powershell|python|cmd|node)/.test(toText(step['shell']))) return;
+  if (/^(pwsh|powershell|python|cmd|node)/.test(toText(step['shell']))) {
+    if (text.includes('GITHUB_ENV')) doubtVariables(job.shell);
+    return;
+  }
   const [variables, outputs]: [string[], string[]] = [[], []];
   shell.channels = new Map([
     ['GITHUB_ENV', variables],
@@ -161,7 +191,10 @@ function runStep(
   ]);
   shell.place = findDirectory(
     shell,
-    interpolate(step['working-directory'] ?? directory ?? '.', scope),
+    interpolate(
+      `${toText(step['working-directory'] ?? directory ?? '.') || '.'}${job.values.has(CHECKOUT) ? '/' : ''}`,
+      scope,
+    ),
   );
   runScript(interpolate(text, scope), shell);
   const before = (name: string) => job.shell.variables.get(name);
@@ -173,14 +206,43 @@ function runStep(
       step['if'] === undefined || (before(name) ?? value) === value ? value : OTHER,
     ]),
   );
+  if (
+    variables
+      .join('\n')
+      .split('\n')
+      .some((line) => !isKnown(line.split('=')[0] ?? ''))
+  )
+    doubtVariables(job.shell);
   for (const [name, value] of parseChannel(outputs))
     job.values.set(`steps.${stepId}.outputs.${name}`, value);
+}
+
+/** Whether a condition is false in every run that succeeds. A user can change an input. */
+function isSkipped(condition: JsonValue | undefined, scope: Scope): boolean {
+  const expression = toText(condition).replace(/\$\{\{|\}\}/g, '');
+  const isFalse = (term: string) => {
+    const [, name, operator, literal = ''] =
+      /^((?:env|matrix)\.[\w.-]+)\s*([=!]=)\s*'([^']*)'$/.exec(term) ?? [];
+    if (name === undefined) return /^(false|(failure|cancelled|!\s*success)\(\))$/.test(term);
+    const value = evaluate(name, scope);
+    return (
+      isKnown(value) &&
+      !scope.shell.run.defaults.has(value) &&
+      (value.toLowerCase() === literal.toLowerCase()) !== (operator === '==')
+    );
+  };
+  return (
+    !/(?<!\w)\(/.test(expression) &&
+    expression.split('||').every((all) => all.split('&&').some((term) => isFalse(term.trim())))
+  );
 }
 
 /** A name that is written with different values, as in two branches, is unknown. */
 function parseChannel(written: readonly string[]): Entries {
   const values = new Map<string, string>();
-  for (const [, name = '', value = ''] of written.join('\n').matchAll(/^([\w-]+)=(.*)$/gm))
+  for (const [, name = '', value = OTHER] of written
+    .join('\n')
+    .matchAll(/^([\w-]+)(?:=(.*)$|<<)/gm))
     values.set(name, (values.get(name) ?? value) === value ? value : OTHER);
   return [...values];
 }
@@ -194,9 +256,16 @@ function interpolateAll(values: JsonValue | undefined, scope: Scope): Entries {
 
 function interpolate(value: JsonValue, scope: Scope): string {
   const { run } = scope.shell;
-  return spendText(run, toText(value)).replace(
+  const text = spendText(run, toText(value)).replace(
     /\$\{\{((?:[^{}]|\{\d\})*)\}\}/g,
     (_, expression: string) => spendText(run, evaluate(expression.trim(), scope)),
+  );
+  const folder = scope.values.get(CHECKOUT);
+  if (folder === undefined) return text;
+  const start = `(?:^|\\s)["']?|file://|(?:${ROOT}|GITHUB_WORKSPACE}?)/`;
+  return text.replace(
+    new RegExp(`(?<=${start})(\\./)?${folder}(?=/)|(?<=(cd|-C) )${folder}(?![\\w.-])`, 'g'),
+    '.',
   );
 }
 
@@ -210,6 +279,7 @@ function evaluate(expression: string, { shell, values }: Scope): string {
       /^'([^']*)'$/.exec(term)?.[1] ??
       values.get(term) ??
       (term === 'github.workspace' ? ROOT : variable);
+    if (typeof value === 'string' && term.startsWith("'")) shell.run.defaults.add(value);
     if (typeof value === 'string' && (value !== '' || !expression.includes('||'))) return value;
     if (value !== '' && !/^inputs\.[\w-]+$/.test(term)) break;
   }

@@ -17,6 +17,7 @@ export interface PassedParameters {
 /** Each tool separates its `Name=Value` pairs in another way. */
 export type ParameterSyntax = 'aws' | 'sam' | 'action';
 
+const OVERRIDES = '--parameter-overrides';
 const QUOTED = String.raw`"(?:\\.|[^"\\])*"|'[^']*'`;
 const SAM_PAIR = new RegExp(String.raw`(?:${QUOTED}|\\.|[^\s\\])+`, 'gs');
 const ACTION_PAIR = new RegExp(`(?:${QUOTED}|[^,])+`, 'gs');
@@ -38,7 +39,12 @@ export function sliceText(
 
 /** Returns the words of a command, with `--name=value` as two words. */
 export function listArguments({ words, origins }: ProjectCommand): readonly CommandText[] {
-  return words.flatMap((text, index) => {
+  return words.flatMap((written, index) => {
+    // The AWS CLI accepts any unambiguous start of an option's name.
+    const text =
+      words.includes('cloudformation') && words.includes('deploy')
+        ? written.replace(/^--par[\w-]*/, (name) => (OVERRIDES.startsWith(name) ? OVERRIDES : name))
+        : written;
     const word = { text, origins: origins[index] ?? [] };
     const end = /^--[\w-]+=/.exec(text)?.[0].length;
     return end === undefined ? word : [sliceText(word, 0, end - 1), sliceText(word, end)];

@@ -4,7 +4,7 @@ import { getAtPath, type Origin, toObject } from '../../../base/common/index.ts'
 import type { Template } from '../../template/index.ts';
 import { type ChosenSettings, chooseSettings, narrowSettings } from '../choose-settings.ts';
 import type { ProjectChoice, StackDeployment } from '../model.ts';
-import { isReadByCondition, type StackSettings } from '../parameter-values.ts';
+import { isUnfilled, type StackSettings } from '../parameter-values.ts';
 import { findEnvironmentWord, keepBest, rankEnvironment } from '../path-words.ts';
 import { inferPlace } from '../stack-places.ts';
 import type { CommandSettings } from './command-settings.ts';
@@ -90,7 +90,10 @@ function addCommand(
   if (fitting === undefined || (isRival && !isSameEnvironment(fitting, settings)))
     return addDeployment(template, chosen, command.deployment);
   const added = [...command.entries].flatMap(([name, value]) =>
-    value !== null && command.switches.includes(name) && !Object.hasOwn(chosen.values, name)
+    value !== null &&
+    (!command.hasValues && settings !== undefined
+      ? getAtPath(template.body, ['Parameters', name]) !== undefined && !isUnfilled(value)
+      : command.switches.includes(name) && !Object.hasOwn(chosen.values, name))
       ? [[name, value] as const]
       : [],
   );
@@ -122,13 +125,9 @@ function addDeployment(
   deployment: StackDeployment,
 ): ChosenStack {
   const isOpen = (name: string) => !Object.hasOwn(chosen.values, name);
-  const guesses = deployment.computed
-    .filter(
-      (name) => isOpen(name) && getAtPath(body, ['Parameters', name, 'Default']) !== undefined,
-    )
-    .map(
-      (name): Origin => ({ kind: 'assumed', input: 'parameter', name, source: deployment.file }),
-    );
+  const guesses = listGuessedDefaults(body, { ...chosen, deployment }).map(
+    (name): Origin => ({ kind: 'assumed', input: 'parameter', name, source: deployment.file }),
+  );
   const enabling = deployment.enabling.filter(isOpen);
   const { fields } = chosen;
   return {
@@ -143,17 +142,28 @@ function addDeployment(
   };
 }
 
-/** Names the defaults that decide a condition, if the command may replace them unnoticed. */
+function listGuessedDefaults(
+  body: Template['body'],
+  { deployment, values }: ChosenStack,
+): readonly string[] {
+  return Object.keys(toObject(body['Parameters'])).filter(
+    (name) =>
+      (deployment?.computed.includes(name) ||
+        (deployment?.hasUnreadValues && !Object.hasOwn(deployment.outputs, name))) &&
+      !Object.hasOwn(values, name) &&
+      getAtPath(body, ['Parameters', name, 'Default']) !== undefined,
+  );
+}
+
+/** Names the defaults that stand in for what the command passes. */
 export function describeUnreadValues(
   { body, file }: Template,
-  { deployment, values }: ChosenStack,
+  stack: ChosenStack,
 ): readonly ProjectChoice[] {
-  if (!deployment?.hasUnreadValues) return [];
-  const names = Object.keys(toObject(body['Parameters']))
-    .filter((name) => getAtPath(body, ['Parameters', name, 'Default']) !== undefined)
-    .filter((name) => !Object.hasOwn(values, name) && isReadByCondition(body, name));
-  if (names.length === 0) return [];
-  const reason = `its values cannot be read, so the defaults of ${names.join(', ')} are assumed; if it replaces them, set them under "parameters" in overcast-cfn.yml`;
+  const { deployment } = stack;
+  const names = listGuessedDefaults(body, stack);
+  if (deployment === undefined || names.length === 0) return [];
+  const reason = `a guess: the defaults of ${names.join(', ')} are assumed, because the command's values are not read; set them under "parameters" in overcast-cfn.yml`;
   return [{ kind: 'parameters', subject: file, chosen: deployment.file, reason }];
 }
 

@@ -14,6 +14,7 @@ import {
 } from '../parameter-values.ts';
 import { keepBest, rankEnvironment } from '../path-words.ts';
 import { markUnread, readOrMark } from '../unread.ts';
+import { hasUnknownOptions, listArguments } from './arguments.ts';
 import { findPassedOutputs, toStackKey } from './passed-outputs.ts';
 import { listSwitches, scoreServices } from './switches.ts';
 
@@ -57,6 +58,8 @@ function toSettings(
   const current = new Map<string, PassedValue>();
   const states = steps.map((step) => {
     const named = readNamedFiles(step, files);
+    if (step.hasUnreadValues || named.isIncomplete)
+      for (const name of current.keys()) current.set(name, { text: UNKNOWN, origins: [], step });
     for (const [name, value] of named.values) current.set(name, value);
     for (const [name, value] of step.values) if (value) current.set(name, { ...value, step });
     const texts = Object.fromEntries([...current].map(([name, { text }]) => [name, text]));
@@ -78,16 +81,21 @@ function toSettings(
     if (found) outputs[name] = found;
     else computed.push(name);
   }
-  const usable = selectLiterals(body, texts, { computed, switches, isOpenEnded });
-  const entries = new Map(
-    Object.keys(texts).map((name) => [name, usable.includes(name) ? (texts[name] ?? null) : null]),
+  const usable = selectLiterals(body, texts, { computed, switches });
+  computed.push(
+    ...Object.keys(texts).filter(
+      (name) => !usable.includes(name) && !texts[name]?.includes(UNKNOWN),
+    ),
   );
-  for (const name of [...computed, ...Object.keys(outputs)]) entries.delete(name);
+  const entries = new Map(usable.map((name) => [name, texts[name] ?? null]));
   const name = step.stackName?.text ?? '';
   const environments = Object.values(texts).filter((value) => rankEnvironment(value) >= 0);
   const words = [posix.basename(command.entry.file), command.entry.name, name, ...named.paths];
   const [file] = named.paths;
-  const isOnlyFile = named.isStandard && [...passed.values()].every((one) => one.path === file);
+  const isOnlyFile =
+    named.isStandard &&
+    computed.length === 0 &&
+    [...passed.values()].every((one) => one.path === file);
   return {
     template: path,
     source: file ?? command.file,
@@ -104,7 +112,10 @@ function toSettings(
       position: all.indexOf(steps[0] ?? step),
       outputs,
       computed,
-      hasUnreadValues: step.hasUnreadValues,
+      hasUnreadValues:
+        step.hasUnreadValues ||
+        named.isIncomplete ||
+        (passed.size === 0 && hasUnknownOptions(listArguments(command).slice(1))),
       kept: Object.keys(toObject(body['Parameters'])).filter(
         (key) => step.values.get(key) === null || (keepsOmitted && !passed.has(key)),
       ),
@@ -125,7 +136,7 @@ function toSettings(
 function selectLiterals(
   body: JsonObject,
   texts: NamedValues,
-  facts: { computed: readonly string[]; switches: readonly string[]; isOpenEnded: boolean },
+  facts: { computed: readonly string[]; switches: readonly string[] },
 ): readonly string[] {
   const hasDefault = (name: string) =>
     getAtPath(body, ['Parameters', name, 'Default']) !== undefined;
@@ -136,7 +147,8 @@ function selectLiterals(
     Object.hasOwn(toObject(body['Parameters']), name) &&
     hasDefault(name) &&
     !facts.switches.includes(name) &&
-    (facts.isOpenEnded || (isUndecided && isReadByCondition(body, name)));
+    isUndecided &&
+    isReadByCondition(body, name);
   return Object.keys(texts).filter((name) => !texts[name]?.includes(UNKNOWN) && !isDoubtful(name));
 }
 
@@ -152,9 +164,26 @@ function readNamedFiles(step: DeployCommand, files: ProjectFiles) {
     ...parseParameterFile(path, readOrMark(files, path)),
   }));
   const unread = parsed.flatMap((one) => (one.unread ? markUnread(files, one.unread) : []));
+  const edits = parsed.flatMap(({ path, entries }) =>
+    (step.command.edits ?? [])
+      .filter((edit) => edit.path === path)
+      .map(({ replaced }) => ([...entries.values()].join('\n').includes(replaced) ? replaced : '')),
+  );
   const values = parsed.flatMap(({ path, entries }) =>
     [...entries].flatMap(([name, text]): [string, PassedValue][] =>
-      text === null ? [] : [[name, { text, origins: [], step, path }]],
+      text === null
+        ? []
+        : [
+            [
+              name,
+              {
+                text: edits.some((replaced) => text.includes(replaced)) ? UNKNOWN : text,
+                origins: [],
+                step,
+                path,
+              },
+            ],
+          ],
     ),
   );
   return {
@@ -162,6 +191,9 @@ function readNamedFiles(step: DeployCommand, files: ProjectFiles) {
     values,
     unread: unread.find(({ errorAt }) => errorAt),
     isStandard: parsed.every(({ isStandard }) => isStandard),
-    isIncomplete: paths.length < step.paths.length || unread.some(({ errorAt }) => !errorAt),
+    isIncomplete:
+      edits.includes('') ||
+      paths.length < step.paths.length ||
+      unread.some(({ errorAt }) => !errorAt),
   };
 }

@@ -121,7 +121,10 @@ function listUnknowns({ proof }: ResultDocument): string[] {
 
 function listAmbiguousChoices({ project }: ResultDocument): string[] {
   return (project?.choices ?? [])
-    .filter(({ chosen, alternatives = [] }) => chosen !== null && alternatives.length > 0)
+    .filter(
+      ({ chosen, alternatives = [], reason }) =>
+        chosen !== null && (alternatives.length > 0 || reason.startsWith('a guess:')),
+    )
     .map((choice) => describeChoice(choice, { verbose: false }));
 }
 

@@ -31,6 +31,7 @@ describe('parameters of deploy commands', () => {
     'previous.sh': `aws --region eu-west-1 cloudformation update-stack --template-body file://infra/web.yml --parameters ParameterKey=Vpc,UsePreviousValue=true ParameterValue=3000,ParameterKey=Port`,
     'json.sh': `aws cloudformation create-change-set --template-body=file://infra/web.yml --parameters '[{"ParameterKey": "Port", "ParameterValue": "3000"}]'`,
     'computed.sh': `${DEPLOY} --parameter-overrides Port=3000 Certificate=$ARN`,
+    'open.sh': `${DEPLOY} --parameter-overrides Port=3000 $MORE`,
     'sam.sh': `sam build -t infra/web.yml\nsam deploy --parameter-overrides "Vpc=$VPC Port='3000'"`,
     'package.sh': `aws cloudformation package --template-file infra/web.yml --output-template-file out.yml\n${DEPLOY.replace('infra/web', 'out')} --parameter-overrides Port=3000`,
     '.github/workflows/action.yml': `jobs:\n  up:\n    steps:\n      - uses: aws-actions/aws-cloudformation-github-deploy@v1\n        with:\n          template: infra/web.yml\n          parameter-overrides: >-\n            Vpc=\${{ secrets.VPC }},\n            Port=3000\n`,
@@ -44,7 +45,6 @@ describe('parameters of deploy commands', () => {
   }
 
   const UNUSED = {
-    'has further unknown values': `${DEPLOY} --parameter-overrides Port=443 $MORE`,
     'is only printed': `echo ${DEPLOY} --parameter-overrides Port=443`,
     'names another template': `${DEPLOY.replace('infra', 'other')} --parameter-overrides Port=443`,
   };
