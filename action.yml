@@ -7,6 +7,9 @@ inputs:
     description: Git revision to deploy first, so that the change is checked as an update. With a target, a template or assembly
   environment:
     description: Environment of overcast-cfn.yml or of the parameter files. Only without a target
+  all-environments:
+    description: With "true", check every environment. Only without a target
+    default: "false"
   stacks:
     description: Stacks to select from the assembly, one per line (default is all). Only with a target
   fail-on:
@@ -84,6 +87,7 @@ runs:
         INPUT_TARGET: ${{ inputs.target }}
         INPUT_BASE: ${{ inputs.base }}
         INPUT_ENVIRONMENT: ${{ inputs.environment }}
+        INPUT_ALL_ENVIRONMENTS: ${{ inputs.all-environments }}
         INPUT_STACKS: ${{ inputs.stacks }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_ONLY_NEW: ${{ inputs.only-new }}

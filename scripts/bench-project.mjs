@@ -88,6 +88,17 @@ function writeLinkedStacks(count) {
   });
 }
 
+/** Writes five stacks, and environments that each deploy them to an account of their own. */
+function writeEnvironments(count) {
+  for (let index = 0; index < 5; index++)
+    write(`environments/web${index}.json`, createTemplate(`web${index}`));
+  const entries = Array.from({ length: count }, (_, index) => [
+    `env${index}`,
+    { account: String(111122223300 + index) },
+  ]);
+  write('environments/overcast-cfn.yml', { environments: Object.fromEntries(entries) });
+}
+
 /** Commits the stacks to a repository, and then changes the image of each, so that all are updated. */
 function writeRepository(count) {
   const directory = `repository-${count}`;
@@ -127,6 +138,8 @@ const COMMANDS = {
   'check, 100 nested stacks': ['check', 'nested-100'],
   'check, 10 linked stacks': ['check', 'linked-10'],
   'check, 100 linked stacks': ['check', 'linked-100'],
+  'check, 1 environment': ['check', 'environments', '--environment', 'env0'],
+  'check, 10 environments': ['check', 'environments', '--all-environments'],
   'check, repository of 1': ['check', 'repository-1'],
   'check --base, repository of 1': ['check', 'repository-1', '--base', 'HEAD'],
   'check, repository of 5': ['check', 'repository-5'],
@@ -164,6 +177,7 @@ const RATIOS = [
     'cpuMs',
     10,
   ],
+  ['10 environments / 1, CPU', 'check, 10 environments', 'check, 1 environment', 'cpuMs', 10],
   ...[1, 5].map((count) => [
     `check --base / check, repository of ${count}, CPU`,
     `check --base, repository of ${count}`,
@@ -222,6 +236,7 @@ try {
   for (const count of [1, 5]) writeRepository(count);
   for (const count of [10, 100]) writeNestedStacks(count);
   for (const count of [10, 100]) writeLinkedStacks(count);
+  writeEnvironments(10);
   cpSync(join(PACKAGE, 'templates/web-service.yml'), join(root, 'web-service/web.yml'));
   const times = measureAll(process.argv[3] ?? buildBaseline());
   const divide = (title, other, field) => times.get(title)[field] / times.get(other)[field];

@@ -29,6 +29,8 @@ process.exitCode = code;
 
 function findInputConflict() {
   if (env.INPUT_TARGET) {
+    if (env.INPUT_ALL_ENVIRONMENTS === 'true')
+      return 'The all-environments input cannot be used with a target.';
     return env.INPUT_ENVIRONMENT && 'The environment input cannot be used with a target.';
   }
   return (
@@ -42,6 +44,7 @@ function buildCheckArguments() {
     'check',
     ...toOptions('base', [env.INPUT_BASE]),
     ...toOptions('environment', [env.INPUT_ENVIRONMENT]),
+    ...(env.INPUT_ALL_ENVIRONMENTS === 'true' ? ['--all-environments'] : []),
     ...buildSharedOptions(),
   ];
 }

@@ -42,6 +42,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .addHelpText('after', EXAMPLES)
     .optionsGroup('Project options:')
     .option('--environment <name>', 'Environment of the configuration or the parameter files')
+    .option('--all-environments', 'Check every environment')
     .option('--config <file>', 'Configuration file (default: overcast-cfn.yml, if it exists)')
     .option('--assembly <directory>', 'Check only this cloud assembly, without running its app')
     .option('--init', 'Write what was found to overcast-cfn.yml instead of checking it')

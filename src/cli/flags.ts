@@ -102,6 +102,7 @@ export interface CheckFlags
     WarningFlags {
   readonly saveScenario?: string;
   readonly environment?: string;
+  readonly allEnvironments?: boolean;
   readonly config?: string;
   readonly assembly?: string;
   readonly init?: true;

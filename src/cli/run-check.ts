@@ -35,6 +35,7 @@ function validateActions(flags: CheckFlags): void {
   const { init, apply, watch, fromAws, saveScenario, assembly } = flags;
   rejectCombination({ '--init': init, '--apply': apply, '--watch': watch, '--assembly': assembly });
   rejectCombination({ '--init': init, '--from-aws': fromAws });
+  rejectCombination({ '--init': init, '--all-environments': flags.allEnvironments });
   // The saved file would start the next run.
   rejectCombination({ '--watch': watch, '--save-scenario': saveScenario });
 }
@@ -59,6 +60,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     runtime,
     predict,
     ...(flags.synth === false && { synthesize: false }),
+    ...(flags.allEnvironments && { allEnvironments: true }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
     ...omitUndefined({ region, account, scenario, failOn, ignore, assembly: flags.assembly }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),

@@ -23,6 +23,8 @@ export interface CheckRequest
   readonly assembly?: string;
   /** The environment to select from the configuration or the parameter files. @default - none */
   readonly environment?: string;
+  /** Checks every environment. Otherwise, one is checked, and with `base` all that the change affects. @default false */
+  readonly allEnvironments?: boolean;
   /** Parameter values. Each goes to the stacks that declare it, and one must. @default {} */
   readonly parameterOverrides?: { readonly [name: string]: string };
   /** Context values for CDK apps. @default {} */

@@ -33,6 +33,7 @@ import {
   type Project,
   type ProjectApp,
   type ProjectChoice,
+  type ProjectStack,
   pairStacks,
   type Revision,
   readProjectConfig,
@@ -54,11 +55,17 @@ export interface BaseRevision extends LoadedProject {
   readonly root: string;
   /** The work tree's project, with the choices of the pairing and the stacks that it added. */
   readonly head: Project;
+  /** The names of the environments that the revision has. */
+  readonly environments: readonly string[];
+  /** Returns the base of another deployment, from the same copy. */
+  select(head: LoadedProject, request: CheckRequest): BaseRevision;
   /** Copies the installed packages on the first call, because only an app needs them. */
   install(): Promise<BaseInstallation>;
   /** Says which of the parts that were needed so far could not be reproduced. */
   listUnreproduced(): Promise<readonly string[]>;
 }
+
+type BaseProject = ReturnType<typeof loadBaseProject>;
 
 /** The stacks to deploy before a group, and those that cannot be read. */
 export interface GroupBase {
@@ -84,23 +91,45 @@ const NO_INSTALLATION: BaseInstallation = {
 export function readBaseRevision(
   name: string,
   head: LoadedProject,
-  { config: file, environment, note, synthesize }: CheckRequest,
+  request: CheckRequest,
   outdir: string,
 ): BaseRevision {
   const { project } = head;
+  const { config: file, note, synthesize } = request;
   const revision = resolveRevision(project.directory, name);
   const behind = describeLaterCommits(revision);
   for (const { subject, reason } of behind) note?.(`${subject}: ${reason}`);
   const root = join(outdir, 'base');
   mkdirSync(root);
-  const config = readProjectConfig(project.directory, { file, environment });
-  const base = loadBaseProject(revision, root, config, { file, environment });
+  const load = (environment: string | undefined, copy?: BaseProject) => {
+    const config = readProjectConfig(project.directory, { file, environment });
+    const version = loadBaseProject(revision, root, config, { file, environment }, copy);
+    return { ...version, listsStacks: config !== undefined && listsStacks(config) };
+  };
+  const base = load(request.environment);
+  const { environments } = base;
   let installation: Promise<BaseInstallation> | undefined;
-  const pairs = pairStacks(head, base);
-  const emptied = config !== undefined && listsStacks(config) ? [] : pairs.emptied;
-  return {
+  const pair = (next: LoadedProject, old: typeof base, isNew: boolean): BaseRevision => {
+    const pairs = isNew ? pairNewEnvironment(next.project, old.project) : pairStacks(next, old);
+    return {
+      ...shared,
+      listsImages: old.listsImages,
+      project: { ...old.project, stacks: sortStacks(pairs.base) },
+      head: {
+        ...next.project,
+        stacks: sortStacks([...next.project.stacks, ...(old.listsStacks ? [] : pairs.emptied)]),
+        choices: [...behind, ...next.project.choices, ...old.choices, ...pairs.choices],
+      },
+    };
+  };
+  const shared: Omit<BaseRevision, 'project' | 'head' | 'listsImages'> = {
     revision,
     root,
+    environments,
+    select: (next, { environment = '' }) =>
+      environments.includes(environment)
+        ? pair(next, load(environment, base), false)
+        : pair(next, base, true),
     install() {
       if (synthesize === false) return Promise.resolve(NO_INSTALLATION);
       if (installation === undefined) note?.('base: Copying the installed packages');
@@ -121,14 +150,25 @@ export function readBaseRevision(
       ...((await installation)?.unreproduced ?? []),
     ],
     files: base.files,
-    listsImages: base.listsImages,
-    project: { ...base.project, stacks: sortStacks(pairs.base) },
-    head: {
-      ...project,
-      stacks: sortStacks([...project.stacks, ...emptied]),
-      choices: [...behind, ...project.choices, ...base.choices, ...pairs.choices],
-    },
   };
+  const { environment, deployments } = project;
+  const isListed = (name: string | undefined) =>
+    deployments.some((one) => one.environment === name);
+  if (environment === undefined || !isListed(environment)) return pair(head, base, false);
+  // If an environment is gone, this one can be its new name.
+  if (!environments.includes(environment))
+    return pair(head, base, environments.length > 0 && environments.every(isListed));
+  const isSame = request.environment !== undefined || base.project.environment === environment;
+  return pair(head, isSame ? base : load(environment, base), false);
+}
+
+/** A new environment creates its stacks, except those that it shares with an existing one. */
+function pairNewEnvironment(head: Project, base: Project): ReturnType<typeof pairStacks> {
+  const identify = ({ name, template, parametersFile, parameters }: ProjectStack) =>
+    JSON.stringify([name, template, parametersFile, parameters]);
+  const isSamePlace = head.account === base.account && head.region === base.region;
+  const shared = new Set(isSamePlace ? head.stacks.map(identify) : []);
+  return { base: base.stacks.filter((one) => shared.has(identify(one))), emptied: [], choices: [] };
 }
 
 /** What was added to the base since the branch left it looks as if the branch removed it. */
@@ -366,7 +406,7 @@ function shareValues(old: LinkedTarget, next: LinkedTarget | undefined): LinkedT
 }
 
 /** Returns the base's version of each given Dockerfile. One outside the repository has no other. */
-function toBaseDockerfiles(
+export function toBaseDockerfiles(
   given: CheckRequest['dockerfiles'] = {},
   { project, head, root }: BaseRevision,
 ) {

@@ -47,13 +47,18 @@ export interface CheckedDeployment {
   annotate(result: ResultDocument): ResultDocument;
 }
 
-/** Opens and simulates the stacks of one environment. */
+/**
+ * Opens and simulates the stacks of one environment.
+ *
+ * @param names - Limits a further environment to these stacks and those that are linked to them
+ */
 export async function checkDeployment(
   workspace: Workspace,
   loaded: LoadedProject,
   base: BaseRevision | undefined,
   request: CheckRequest,
   outdir: string,
+  names?: readonly string[],
 ): Promise<CheckedDeployment> {
   const project = base?.head ?? loaded.project;
   const shared = toDeployRequest(project, request);
@@ -68,7 +73,7 @@ export async function checkDeployment(
   const open = async (given: Scenario | undefined) => {
     const hadService = base && ((app: ProjectApp) => hasBaseService(base, app, request, given));
     const part = await openProject(project, request, given, outdir, hadService);
-    if (part.groups.length > 0) validateParameterOverrides(part, request, unused);
+    if (!names && part.groups.length > 0) validateParameterOverrides(part, request, unused);
     return { opened: part, scenario: given };
   };
   const aws = request.fromAws ? await import('./read-account.ts') : undefined;
@@ -82,7 +87,14 @@ export async function checkDeployment(
     : found.groups;
   const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
   const version = { ...loaded, project };
-  const { groups, choices } = await prepareGroups(opened.groups, version, request, scenario);
+  const { groups: prepared, choices } = await prepareGroups(
+    opened.groups,
+    version,
+    request,
+    scenario,
+  );
+  const isWanted = ({ stackName }: { readonly stackName: string }) => names?.includes(stackName);
+  const groups = prepared.filter((group) => !names || group.stacks.some(isWanted));
   const stacks = groups.flatMap((group) => group.stacks);
   for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
@@ -103,6 +115,7 @@ export async function checkDeployment(
     shared.ignore ?? [],
   );
   const unchecked = opened.unchecked
+    .filter(({ result }) => !names || result.stacks.some(isWanted))
     .map((part) => updater?.compareUnchecked(part) ?? part)
     .map((part) =>
       base && request.synthesize === false ? markUntouchedApp(part, base, loaded.files) : part,
@@ -114,8 +127,8 @@ export async function checkDeployment(
   return {
     project,
     groups,
-    // With a base, the update is what is checked.
-    parts: base ? all : requireCheckedService(all, shared.ignore ?? []),
+    // With a base, the update is what is checked. A further environment may have no service.
+    parts: base || names ? all : requireCheckedService(all, shared.ignore ?? []),
     choices: [
       ...describeAbsentServices(parts.flatMap(({ absent = [] }) => absent)),
       ...declined,

@@ -7,8 +7,17 @@ const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO
 
 /** Returns what the deployments of all groups have in common. */
 export function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
-  const { directory, config, environment, context, base, dockerfiles, synthesize, ...options } =
-    request;
+  const {
+    directory,
+    config,
+    environment,
+    allEnvironments,
+    context,
+    base,
+    dockerfiles,
+    synthesize,
+    ...options
+  } = request;
   const { runtime = 'simulation', ignore = [] } = request;
   if (synthesize === false) rejectPrograms(request);
   // A configured scenario describes simulated images, and the option overrides it.

@@ -49,34 +49,49 @@ export function mergeResults(
 
 /** Stacks are renamed only in the result, because their names become part of resource names. */
 function makeNamesUnique(parts: readonly PartialResult[]): readonly ResultDocument[] {
-  const listNames = ({ stacks, skippedStacks = [] }: ResultDocument) =>
-    new Set([...stacks, ...skippedStacks].map(({ stackName }) => stackName));
   const counts = new Map<string, number>();
-  for (const name of parts.flatMap(({ result }) => [...listNames(result)]))
+  for (const name of parts.flatMap(({ result }) => [...listStackNames(result)]))
     counts.set(name, (counts.get(name) ?? 0) + 1);
   return parts.map(({ origin, result }) => {
-    const own = listNames(result);
+    const own = listStackNames(result);
     const rename = (name: string) =>
       own.has(name) && counts.get(name) !== 1 ? `${name} (${origin})` : name;
-    const renameItem = <Item extends { readonly stackName: string }>(item: Item): Item => ({
-      ...item,
-      stackName: rename(item.stackName),
-    });
-    const { stacks, diagnosis, skippedStacks = [], suppressed = [] } = result;
-    return {
-      ...result,
-      stacks: stacks.map((stack) => ({
-        ...renameItem(stack),
-        parent: stack.parent && rename(stack.parent),
-      })),
-      diagnosis: diagnosis.map(renameItem),
-      suppressed: suppressed.map(renameItem),
-      skippedStacks: skippedStacks.map((stack) => ({
-        ...renameItem(stack),
-        ...(stack.blockedBy !== undefined && { blockedBy: rename(stack.blockedBy) }),
-      })),
-    };
+    return renameStacks(result, rename);
   });
+}
+
+export function listStackNames({
+  stacks,
+  skippedStacks = [],
+}: ResultDocument): ReadonlySet<string> {
+  return new Set([...stacks, ...skippedStacks].map(({ stackName }) => stackName));
+}
+
+export function renameStacks(
+  result: ResultDocument,
+  rename: (name: string) => string,
+): ResultDocument {
+  const renameItem = <Item extends { readonly stackName: string }>(item: Item): Item => ({
+    ...item,
+    stackName: rename(item.stackName),
+  });
+  const { stacks, diagnosis, skippedStacks = [], suppressed = [] } = result;
+  return {
+    ...result,
+    stacks: stacks.map((stack) => ({
+      ...renameItem(stack),
+      parent: stack.parent && rename(stack.parent),
+    })),
+    diagnosis: diagnosis.map((one) => ({
+      ...renameItem(one),
+      ...(one.locatedIn !== undefined && { locatedIn: rename(one.locatedIn) }),
+    })),
+    suppressed: suppressed.map(renameItem),
+    skippedStacks: skippedStacks.map((stack) => ({
+      ...renameItem(stack),
+      ...(stack.blockedBy !== undefined && { blockedBy: rename(stack.blockedBy) }),
+    })),
+  };
 }
 
 /** With a base that is not the real one, equal templates do not show that nothing changed. */

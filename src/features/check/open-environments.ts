@@ -1,11 +1,10 @@
 import { UserError } from '../../base/common/index.ts';
 import type { CheckRequest, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
-import { readProjectConfig } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { addProjectImages } from './group-images.ts';
-import { type LoadedProject, loadProject } from './load-project.ts';
+import { type LoadedProject, loadDeployment } from './load-project.ts';
 import { openTemplates, resolveProjectPath } from './open-project.ts';
 import type { StackGroup } from './stack-groups.ts';
 import { replaceStandInDefaults } from './stand-in-defaults.ts';
@@ -29,10 +28,7 @@ export async function openEnvironments(
   loaded: LoadedProject,
   request: CheckRequest,
 ): Promise<(Environment | string)[]> {
-  const config = readProjectConfig(loaded.files.directory, { file: request.config });
-  const named = config?.environments.length
-    ? config.environments
-    : (loaded.project.environments?.names ?? []);
+  const named = loaded.project.deployments.map(({ environment }) => environment);
   // The options that set values are meant for the environment of the command.
   const { environment: own, parameterOverrides, base, runtime, ...shared } = omitProgress(request);
   const environments = [];
@@ -42,7 +38,7 @@ export async function openEnvironments(
     try {
       const selected = { ...shared, ...(environment !== undefined && { environment }) };
       const isLoaded = environment === own && base === undefined;
-      const project = isLoaded ? loaded : await loadProject(selected);
+      const project = isLoaded ? loaded : await loadDeployment(loaded, environment, selected);
       environments.push({ label, ...(await openEnvironment(project, selected)) });
     } catch (error) {
       if (!(error instanceof UserError)) throw error;

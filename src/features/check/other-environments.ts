@@ -11,7 +11,12 @@ import {
   readPatch,
   type Template,
 } from '../../input/template/index.ts';
-import type { FindingResult, Fix, ResultDocument } from '../../output/result/index.ts';
+import {
+  type FindingResult,
+  type Fix,
+  findOwningStack,
+  type ResultDocument,
+} from '../../output/result/index.ts';
 import { deployEphemeral, deployOnce } from '../stacks/index.ts';
 import type { LoadedProject } from './load-project.ts';
 import { type Environment, openEnvironments } from './open-environments.ts';
@@ -26,7 +31,10 @@ const HARMFUL: readonly string[] = [
   'VALUE-INVENTED',
 ];
 
-/** What the command checked. */
+/** Each fix is tried in every environment, so those of further environments are limited. */
+const MAX_FURTHER_FIXES = 3;
+
+/** What the command checked in one environment. */
 interface Checked {
   readonly loaded: LoadedProject;
   readonly request: CheckRequest;
@@ -39,24 +47,40 @@ type Stacks = readonly LinkedTarget[];
 /**
  * Tries each verified fix of a template wherever else the project uses that template, and makes it a
  * suggestion if it fails there. A CDK app is not synthesized again.
+ *
+ * @param others - The further environments that the command checked, by name
  */
 export async function verifyInOtherEnvironments(
   workspace: Workspace,
   result: ResultDocument,
-  checked: Checked,
+  first: Checked,
+  others: ReadonlyMap<string | undefined, Checked>,
 ): Promise<ResultDocument> {
   let environments: readonly (Environment | string)[] | undefined;
+  const objections = new Map<string, string | undefined>();
+  let further = 0;
+  const verify = async (finding: FindingResult, fix: Fix): Promise<string | undefined> => {
+    const owner = findOwningStack(finding, result.stacks);
+    const name = result.stacks.find(({ stackName }) => stackName === owner)?.environment;
+    if (others.size > 0 && fix.parameters !== undefined)
+      return `its parameter values are only for environment ${name}`;
+    const checked = others.get(name) ?? first;
+    const changed = await applyPatch(finding, fix, checked);
+    if (changed === undefined) return undefined;
+    const key = JSON.stringify([changed.file, fix.patch, finding.code, finding.logicalId]);
+    if (checked !== first && objections.has(key)) return objections.get(key);
+    if (checked !== first && ++further > MAX_FURTHER_FIXES)
+      return `it was not tried in the other environments. To verify it, check only environment ${name}`;
+    environments ??= await openEnvironments(first.loaded, first.request);
+    const change = { finding, fix, changed };
+    objections.set(key, await findObjection(workspace, environments, checked, change));
+    return objections.get(key);
+  };
   const diagnosis: FindingResult[] = [];
   for (const finding of result.diagnosis) {
     const { fix, ...rest } = finding;
-    const changed = fix && (await applyPatch(finding, fix, checked));
-    if (fix === undefined || changed === undefined) {
-      diagnosis.push(finding);
-      continue;
-    }
-    environments ??= await openEnvironments(checked.loaded, checked.request);
-    const reason = await findObjection(workspace, environments, checked, { finding, fix, changed });
-    diagnosis.push(reason === undefined ? finding : { ...rest, suggestedFix: { ...fix, reason } });
+    const reason = fix && (await verify(finding, fix));
+    diagnosis.push(fix && reason ? { ...rest, suggestedFix: { ...fix, reason } } : finding);
   }
   return { ...result, diagnosis };
 }

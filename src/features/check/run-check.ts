@@ -8,10 +8,12 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
 import { readBaseRevision } from './base-revision.ts';
-import { checkDeployment } from './check-deployment.ts';
+import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
+import { mergeChoices, mergeDeployments } from './merge-deployments.ts';
 import { markIncompleteBase, mergeResults, relocateAssemblies } from './merge-results.ts';
+import { checkOtherDeployments, validateSelection } from './select-deployments.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 
 /** Checks a project. The store of the workspace is never opened. */
@@ -23,6 +25,7 @@ export async function runCheck(workspace: Workspace, input: CheckRequest): Promi
     });
   }
   const loaded = await loadProject(request);
+  validateSelection(loaded.project, request);
   const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.
   const needsDirectory =
@@ -41,26 +44,45 @@ async function checkProject(
       ? undefined
       : readBaseRevision(request.base, loaded, request, outdir);
   const first = await checkDeployment(workspace, loaded, base, request, outdir);
-  const { project, groups, interrupted } = first;
+  const selected = await checkOtherDeployments({ workspace, loaded, base, request, outdir }, first);
+  const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
+  const interrupted = all.some((one) => one.interrupted);
+  const { project } = first;
   const parts = [...first.parts];
-  const merged = first.annotate(
+  const own = first.annotate(
     mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
   );
+  const merged = mergeDeployments(own, project.environment, selected, request);
   const unreproduced = (await base?.listUnreproduced()) ?? [];
   const result = {
     ...markIncompleteBase(interrupted ? markInterrupted(merged) : merged, unreproduced),
     project: {
       directory: project.directory,
       ...(request.environment !== undefined && { environment: request.environment }),
-      choices: [...listUnreadFiles(project, loaded.files), ...first.choices],
+      choices: [...listUnreadFiles(project, loaded.files), ...mergeChoices(all)],
+      ...(selected.length > 0 && { deployments: selected.map(({ summary }) => summary) }),
     },
   };
-  const checked = { loaded, request, groups, scenario: toDeployRequest(project, request).scenario };
+  const describe = ({ groups, project: version }: CheckedDeployment) => ({
+    loaded,
+    request,
+    groups,
+    scenario: toDeployRequest(version, request).scenario,
+  });
+  const others = new Map(
+    selected.flatMap(({ summary, checked }) =>
+      checked ? [[summary.environment, describe(checked)] as const] : [],
+    ),
+  );
   const fixes = result.diagnosis.some(({ fix }) => fix)
     ? await import('./other-environments.ts') // Most runs have no fix.
     : undefined;
-  const verified = (await fixes?.verifyInOtherEnvironments(workspace, result, checked)) ?? result;
-  return { result: relocateAssemblies(verified, first.assemblies), interrupted };
+  const verified =
+    (await fixes?.verifyInOtherEnvironments(workspace, result, describe(first), others)) ?? result;
+  const copies = new Map(
+    all.flatMap(({ assemblies }) => assemblies.map((one) => [one.actual, one])),
+  );
+  return { result: relocateAssemblies(verified, [...copies.values()]), interrupted };
 }
 
 function reportEmptyProject(project: Project): PartialResult {

@@ -16,24 +16,29 @@ export interface BaseProject extends ProjectVersion, Pick<Project, 'choices'> {
   readonly exported: ExportedRevision;
   /** Whether its configuration lists the images. */
   readonly listsImages: boolean;
+  /** The names of its discovered and configured environments. */
+  readonly environments: readonly string[];
 }
 
 /**
  * @param root - An empty directory
  * @param config - That of the work tree. It applies if the revision has no valid one, or with `file`
+ * @param copy - Another environment of the revision, whose files are already in `root`
  */
 export function loadBaseProject(
   revision: Revision,
   root: string,
   config: ProjectConfig | undefined,
   { file, environment }: ConfigOptions,
+  copy?: BaseProject,
 ): BaseProject {
-  const exported = exportRevision(revision, root);
+  const exported = copy?.exported ?? exportRevision(revision, root);
   const directory = join(root, revision.prefix, '.');
   // The project may be new.
   mkdirSync(directory, { recursive: true });
-  const files = listProjectFiles(directory);
+  const files = copy?.files ?? listProjectFiles(directory);
   const discovered = discoverProject(files, environment === undefined ? {} : { environment });
+  const environments = discovered.deployments.map((one) => one.environment);
   const choices: ProjectChoice[] = [];
   // The change may be the one that repairs the configuration, or that adds the environment.
   const attempt = (read: () => ProjectConfig | undefined) => {
@@ -41,7 +46,11 @@ export function loadBaseProject(
       const candidate = read();
       const listsImages = candidate?.settings.images !== undefined;
       return (
-        candidate && { project: applyProjectConfig(discovered, candidate, files), listsImages }
+        candidate && {
+          project: applyProjectConfig(discovered, candidate, files),
+          listsImages,
+          environments: [...environments, ...candidate.environments],
+        }
       );
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
@@ -54,7 +63,15 @@ export function loadBaseProject(
     attempt(() =>
       file === undefined ? readProjectConfig(directory, { environment }) : undefined,
     ) ?? attempt(() => config && omitMissing(config, discovered, files));
-  return { project: discovered, listsImages: false, ...configured, files, choices, exported };
+  return {
+    project: discovered,
+    listsImages: false,
+    environments,
+    ...configured,
+    files,
+    choices,
+    exported,
+  };
 }
 
 /** Keeps the settings that can apply to the base. Stacks that it lacks are left to the pairing. */

@@ -5,6 +5,7 @@ import { formatAppRunnerSummary } from './apprunner-text.ts';
 import { outlineAssumptions } from './assumption-text.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases } from './database-text.ts';
+import { omitRepeatedFaults } from './environment-text.ts';
 import { renderFindings } from './finding-text.ts';
 import { renderFragment } from './fragment-text.ts';
 import { describePlaceholders } from './origin-text.ts';
@@ -52,7 +53,8 @@ const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
  * the output is verbose, one failing service fits on one screen. A long result repeats its verdict
  * at the end.
  */
-export function renderResult(result: ResultDocument, options: TextOptions): string {
+export function renderResult(document: ResultDocument, options: TextOptions): string {
+  const result = omitRepeatedFaults(document);
   const { stacks, fragment } = result;
   if (fragment !== undefined)
     return `${[...renderFragment(result, fragment, options), ...renderFooter(result, options)].join('\n')}\n`;
@@ -81,7 +83,8 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
 }
 
 /** Renders only what needs attention. A stable result without warnings or unread files has no text. */
-export function renderProblems(full: ResultDocument, options: TextOptions): string {
+export function renderProblems(document: ResultDocument, options: TextOptions): string {
+  const full = omitRepeatedFaults(document);
   if (full.fragment !== undefined) return renderResult(full, options);
   const diagnosis = full.diagnosis.filter(({ severity }) => severity !== 'note');
   const choices = full.project?.choices.filter(({ kind }) => kind === 'file') ?? [];

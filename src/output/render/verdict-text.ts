@@ -10,6 +10,7 @@ import {
   type Verdict,
 } from '../result/index.ts';
 import { listConstructNames } from './constructs.ts';
+import { coversEnvironments, describeEnvironments } from './environment-text.ts';
 import type { Paint } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
 import { fitsWidth, pluralize, sanitizeText, wrapText } from './text.ts';
@@ -17,7 +18,9 @@ import { formatIsoDuration, formatMinuteRange, formatShortDuration } from './tim
 import { explainUndetermined } from './undetermined-text.ts';
 
 /** Whether the result needs a headline of its own. Otherwise, its only stack has the headline. */
-export function needsTotals({ stacks, skippedStacks = [], interrupted }: ResultDocument): boolean {
+export function needsTotals(result: ResultDocument): boolean {
+  const { stacks, skippedStacks = [], interrupted } = result;
+  if (coversEnvironments(result)) return true;
   return stacks.length !== 1 || skippedStacks.length > 0 || interrupted === true;
 }
 
@@ -57,6 +60,8 @@ export function describeTotals(result: ResultDocument): string {
   if (result.interrupted && result.stacks.length === 0)
     return 'Interrupted before any stack was deployed';
   if (result.stacks.length + skipped === 0) return 'No stack was changed';
+  if (coversEnvironments(result))
+    return [describeEnvironments(result), ...listCaveats(result.stacks, result)].join('; ');
   if (isBaseFailure(result)) return pluralize(result.stacks.length, 'stack');
   const judged = result.stacks.filter((stack) => !isCollateral(stack));
   const counts = VERDICTS.map((verdict) => ({
@@ -95,7 +100,10 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
         !resources.some(({ type }) => isContainerServiceType(type)),
     );
   const isUpdated = stacks.every(({ operation }) => operation === 'UPDATE');
+  const isHeadline = stacks.length === result.stacks.length && !coversEnvironments(result);
+  const environment = isHeadline && describeEnvironments(result);
   return [
+    ...(environment ? [environment] : []),
     ...(result.interrupted ? ['interrupted'] : []),
     ...(result.base?.unreproduced ? ['base incomplete'] : []),
     ...(result.base?.createdInstead && !isUpdated ? ['update not checked'] : []),
@@ -132,11 +140,11 @@ export function summarizeWarnings(
   ];
 }
 
-/** Returns a suffix for the title of a warning or an error that the change did not introduce. */
-export function formatAge({ introduced, severity, code }: FindingResult): string {
-  return introduced === false && severity !== 'note' && code !== 'BASE-FAILED'
-    ? ' (also in the base)'
-    : '';
+/** Returns a suffix for a title that says which environments have the finding, and if the base does. */
+export function formatAge({ introduced, severity, code, environments }: FindingResult): string {
+  const isOld = introduced === false && severity !== 'note' && code !== 'BASE-FAILED';
+  const places = environments ? ` (in ${sanitizeText(environments.join(', '))})` : '';
+  return isOld ? `${places} (also in the base)` : places;
 }
 
 function hasDeployed({ operation, duration }: StackResult): boolean {

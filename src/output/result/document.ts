@@ -122,6 +122,8 @@ export interface InventionSummary {
 
 export interface StackResult {
   readonly stackName: string;
+  /** Set if `check` simulated several environments. `(default)` stands for the settings without one. */
+  readonly environment?: string;
   readonly stackId: string | null;
   /** The ID of the parent stack, or its name if nothing was deployed. */
   readonly parent: string | null;
@@ -406,6 +408,8 @@ export interface FindingResult {
   readonly restsOn?: readonly Origin[];
   /** Set if the fault can only stop the first creation of the stack. Never set for an update. */
   readonly firstCreationOnly?: true;
+  /** If `check` simulated several environments, those with this finding. Each has its own entry. */
+  readonly environments?: readonly string[];
   /** Set with a base: true if the change causes the finding, and false if the base has it too. */
   readonly introduced?: boolean;
   /**

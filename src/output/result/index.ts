@@ -63,7 +63,7 @@ export { fromFindingResult, toFindingResult } from './findings.ts';
 export { findOwningStack, judgeResult, mapCauses } from './judgment.ts';
 export { buildListenerResults, type LocalDatabase } from './listeners.ts';
 export { buildObservedPrediction, buildPrediction } from './prediction.ts';
-export type { ProjectChoiceResult, ProjectSummary } from './project.ts';
+export type { DeploymentSummary, ProjectChoiceResult, ProjectSummary } from './project.ts';
 export {
   type AreaCoverage,
   combineCoverage,

@@ -1,3 +1,5 @@
+import type { Verdict } from '../../base/findings/index.ts';
+
 /** What `check` found in a project. */
 export interface ProjectSummary {
   /** The directory as it was specified. */
@@ -5,6 +7,21 @@ export interface ProjectSummary {
   /** The name that `--environment` selected, if any. */
   readonly environment?: string;
   readonly choices: readonly ProjectChoiceResult[];
+  /** Every environment of the project. Absent if it has none. */
+  readonly deployments?: readonly DeploymentSummary[];
+}
+
+/** What `check` did with one environment. */
+export interface DeploymentSummary {
+  readonly environment: string;
+  /** Where the project names it, relative to the project's directory. */
+  readonly statedIn: { readonly file: string; readonly line?: number };
+  /** An `unaffected` environment has the same inputs in the base, and was not simulated. */
+  readonly state: 'checked' | 'unaffected' | 'not-checked';
+  /** The worst verdict of its checked stacks. */
+  readonly verdict?: Verdict;
+  /** Why all or part of it was left out, although the command asked for it. */
+  readonly reason?: string;
 }
 
 /** A decision that `check` made, or declined to make. */

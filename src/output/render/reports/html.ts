@@ -8,6 +8,7 @@ import type {
 } from '../../result/index.ts';
 import { getCombinedVerdict } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
+import { omitRepeatedFaults } from '../environment-text.ts';
 import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeNextStep } from '../proof-text.ts';
@@ -59,7 +60,8 @@ article p, article ul { margin: .5rem 0; } .failures { margin: 0; padding-left: 
 .stack { margin: .5rem 0; } .stack[open] { margin-bottom: 2rem; }${DIAGRAM_STYLE}${TIMELINE_STYLE}`;
 
 /** Renders a self-contained page without scripts. */
-export function renderHtmlReport(result: ResultDocument): string {
+export function renderHtmlReport(document: ResultDocument): string {
+  const result = omitRepeatedFaults(document);
   const skipped = describeSkippedStacks(result);
   const names = [...result.stacks, ...skipped].map(({ stackName }) => stackName).join(', ');
   const title = `${result.verdict}: ${names}`;

@@ -1,6 +1,7 @@
 import type { FindingResult, ResultDocument, Verdict } from '../../result/index.ts';
 import { getCombinedVerdict } from '../../result/index.ts';
 import { groupResources } from '../constructs.ts';
+import { omitRepeatedFaults } from '../environment-text.ts';
 import { formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
@@ -29,7 +30,8 @@ import {
 const SEVERITY_MARKS = { error: '❌', warning: '⚠️', note: 'ℹ️' } as const;
 
 /** Renders the result for a pull request comment or a job summary. */
-export function renderMarkdownReport(result: ResultDocument): string {
+export function renderMarkdownReport(document: ResultDocument): string {
+  const result = omitRepeatedFaults(document);
   const skipped = describeSkippedStacks(result).map(
     ({ stackName, why }) => `## ⏭️ ${escapeMarkdown(stackName)}: skipped\n\n${escapeMarkdown(why)}`,
   );

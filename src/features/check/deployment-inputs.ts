@@ -1,0 +1,89 @@
+// Reduces what a deployment reads to text that is equal in two copies of a project.
+
+import { sep } from 'node:path';
+import { isGuess } from '../../base/common/index.ts';
+import { relative, resolve } from '../../base/host/index.ts';
+import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import { readScenario } from '../../deploy/targets/targets.ts';
+import { listChangedFiles, type ProjectFiles } from '../../input/discovery/index.ts';
+import { toDeployRequest } from './deploy-request.ts';
+import type { LoadedProject } from './load-project.ts';
+import { openTemplates } from './open-project.ts';
+import { prepareGroups } from './prepare-groups.ts';
+
+const DATA_FILE = /\.(json|ya?ml|template|cfn|txt)$/i;
+const NESTED = /AWS::(CloudFormation::Stack|Serverless::Application)\b/;
+const INCLUDE = 'AWS::Include';
+
+/** Gives each stack its own inputs, and those of all stacks that share an account with it. */
+export async function describeInputs(
+  version: LoadedProject,
+  { note, ...request }: CheckRequest,
+): Promise<ReadonlyMap<string, string>> {
+  const { project, files } = version;
+  const { scenario: file, ignore } = toDeployRequest(project, request);
+  const scenario = readScenario(file);
+  const opened = await openTemplates(project, request, scenario);
+  const { groups } = await prepareGroups(opened.groups, version, request, scenario);
+  const prefixes = [resolve(project.directory), relative('.', project.directory)].flatMap((path) =>
+    path === '' ? [] : `${path}${sep}`,
+  );
+  prefixes.sort((a, b) => b.length - a.length);
+  // The base never shares a directory with the work tree. File contents stay as they are.
+  const shorten = (key: string, value: unknown) =>
+    typeof value === 'string' && ['origin', 'file'].includes(key)
+      ? value.slice(prefixes.find((prefix) => value.startsWith(prefix))?.length)
+      : value;
+  const inputs = new Map<string, string>();
+  for (const { stacks, borrowed } of groups) {
+    const text = JSON.stringify([stacks.map(listInputs), scenario, ignore], shorten);
+    for (const { stackName } of stacks)
+      if (!borrowed?.includes(stackName)) inputs.set(stackName, text);
+  }
+  for (const { name, template, parametersFile, parameters, unread } of project.stacks) {
+    if (inputs.has(name)) continue;
+    const texts = [template, parametersFile, unread?.path].map((path) => path && files.read(path));
+    inputs.set(name, JSON.stringify([name, texts, parameters]));
+  }
+  return inputs;
+}
+
+function listInputs(stack: LinkedTarget): readonly unknown[] {
+  const { stackName, template, parameters, place, tags, profiles, origins = {} } = stack;
+  return [
+    [stackName, { file: template.file }, template.text, parameters, place, tags, profiles],
+    [stack.dependsOn, stack.parameterSources, stack.openParameters, stack.previousParameters],
+    Object.keys(origins).filter((key) => isGuess(origins[key])),
+    stack.annotations?.map(({ title }) => title),
+  ];
+}
+
+/**
+ * Only a deployment resolves nested templates, included files and the code that it runs. The
+ * returned function says whether stacks with some inputs could read a changed file in that way.
+ */
+export function createIndirectChangeTest(
+  base: ProjectFiles,
+  head: ProjectFiles,
+  { runtime, runFunctions }: CheckRequest,
+  isSubdirectory: boolean,
+): (inputs: string) => boolean {
+  const runsCode = runtime === 'docker' || runFunctions === true;
+  const isData = (path: string) => DATA_FILE.test(path);
+  const has = (path: string, text: string) =>
+    [head, base].some((files) => files.read(path)?.includes(text));
+  let changed: readonly string[] | undefined;
+  return (inputs) => {
+    if (!runsCode && !NESTED.test(inputs) && !inputs.includes(INCLUDE)) return false;
+    if (isSubdirectory && inputs.includes('../')) return true;
+    changed ??= listChangedFiles(base, head, (path) => runsCode || isData(path)).filter(
+      (path) => has(path, 'Resources') || !has(path, 'ParameterKey'),
+    );
+    if (runsCode || changed.length === 0) return changed.length > 0;
+    return (
+      changed.some((path) => has(path, 'Resources')) ||
+      head.paths.some((path) => isData(path) && has(path, INCLUDE))
+    );
+  };
+}

@@ -1,0 +1,194 @@
+// Decides which environments a command checks besides its first, and checks them.
+
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { UserError } from '../../base/common/index.ts';
+import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import { readScenario } from '../../deploy/targets/targets.ts';
+import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import type { Project } from '../../input/discovery/index.ts';
+import {
+  type DeploymentSummary,
+  getCombinedVerdict,
+  getWorstVerdict,
+  type ResultDocument,
+  type Verdict,
+} from '../../output/result/index.ts';
+import { lacksRuntime } from '../stacks/index.ts';
+import { type BaseRevision, toBaseDockerfiles } from './base-revision.ts';
+import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
+import { toDeployRequest } from './deploy-request.ts';
+import { createIndirectChangeTest, describeInputs } from './deployment-inputs.ts';
+import { type LoadedProject, loadDeployment } from './load-project.ts';
+import { mergeResults } from './merge-results.ts';
+import { reportUnusable } from './unchecked.ts';
+
+/** The most environments that one command simulates. */
+const MAX_ENVIRONMENTS = 20;
+
+/** What became of one environment. */
+export interface SelectedDeployment {
+  readonly summary: DeploymentSummary;
+  /** Absent for the first deployment, and if no stack had to be simulated. */
+  readonly result?: ResultDocument;
+  readonly checked?: CheckedDeployment;
+  /** Whether the base lacks the environment. */
+  readonly isNew?: boolean;
+}
+
+type Selection = Omit<SelectedDeployment, 'summary'> &
+  Pick<DeploymentSummary, 'state' | 'verdict' | 'reason'>;
+
+interface Command {
+  readonly workspace: Workspace;
+  readonly loaded: LoadedProject;
+  readonly base: BaseRevision | undefined;
+  readonly request: CheckRequest;
+  readonly outdir: string;
+}
+
+/** The inputs of a stack in the work tree and in the base. */
+interface StackInputs {
+  readonly name: string;
+  readonly next: string;
+  readonly old: string | undefined;
+}
+
+/** @throws UserError if `allEnvironments` meets an option that is meant for one environment */
+export function validateSelection(project: Project, request: CheckRequest): void {
+  const option = request.allEnvironments && findSelectingOption(project, request);
+  if (!option) return;
+  throw new UserError('InvalidOption', `Cannot use --all-environments with ${option}`, {
+    hint: `${option} applies to one environment. Remove one of the options.`,
+  });
+}
+
+function findSelectingOption({ deployments }: Project, request: CheckRequest): string | undefined {
+  if (request.environment !== undefined) return '--environment';
+  if (request.fromAws) return '--from-aws';
+  if (request.assembly !== undefined) return '--assembly';
+  const override = Object.entries(request.parameterOverrides ?? {}).find(
+    ([name, value]) =>
+      /env|stage/i.test(name) && deployments.some(({ environment }) => environment === value),
+  );
+  return override && `--parameter-overrides ${override.join('=')}`;
+}
+
+/** Lists every deployment of the project, and checks those that the command asks for. */
+export async function checkOtherDeployments(
+  command: Command,
+  first: CheckedDeployment,
+): Promise<readonly SelectedDeployment[]> {
+  const { loaded, base, request } = command;
+  const { project } = loaded;
+  const checksOthers = (request.allEnvironments || base) && !findSelectingOption(project, request);
+  const selected: SelectedDeployment[] = [];
+  let check: ReturnType<typeof createChecker> | undefined;
+  const select = async (environment: string): Promise<Selection> => {
+    if (environment === project.environment) {
+      const verdict = first.parts.length > 0 && mergeResults(first.parts, request).verdict;
+      return verdict ? { state: 'checked', verdict } : { state: 'not-checked' };
+    }
+    const done = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
+    if (!checksOthers || done.some(hasStopped)) return { state: 'not-checked' };
+    check ??= createChecker(command, first);
+    return (await check)(environment, done.length).catch((error: unknown) =>
+      reportUnloadable(error, environment, command),
+    );
+  };
+  for (const { environment, statedIn } of project.deployments) {
+    const { state, verdict, reason, ...rest } = await select(environment);
+    const details = { ...(verdict && { verdict }), ...(reason && { reason }) };
+    selected.push({ ...rest, summary: { environment, statedIn, state, ...details } });
+  }
+  return selected;
+}
+
+function hasStopped({ interrupted, parts }: CheckedDeployment): boolean {
+  return interrupted || parts.some(({ result }) => lacksRuntime(result));
+}
+
+/** A stack that several environments have with the same inputs is simulated once. */
+async function createChecker(command: Command, first: CheckedDeployment) {
+  const { workspace, loaded, base, outdir } = command;
+  const verdicts = new Map<string, Verdict>();
+  const toKey = ({ name, next, old }: StackInputs) => `${name} ${next} ${old}`;
+  const remember = (inputs: readonly StackInputs[], { parts }: CheckedDeployment) => {
+    for (const stack of parts.flatMap(({ result }) => result.stacks)) {
+      const own = inputs.find(({ name }) => name === stack.stackName);
+      if (own) verdicts.set(toKey(own), getCombinedVerdict(stack));
+    }
+  };
+  remember(await listStackInputs(loaded, base, command.request), first);
+  const readsChange =
+    base &&
+    createIndirectChangeTest(base.files, loaded.files, command.request, !!base.revision.prefix);
+
+  return async (environment: string, count: number): Promise<Selection> => {
+    const request = { ...command.request, environment };
+    const found = await loadDeployment(loaded, environment, request);
+    const skip = (reason: string): Selection => ({ state: 'not-checked', reason });
+    const { apps, stacks } = found.project;
+    const lacksApps =
+      apps.length > 0 && (stacks.length === 0 || !isDeepStrictEqual(apps, loaded.project.apps));
+    const reason = lacksApps && 'a CDK app needs --environment';
+    if (base && describesAccount(readScenario(toDeployRequest(found.project, request).scenario)))
+      return skip('its scenario has deployed stacks');
+    const version = { ...found, project: { ...found.project, apps: [], unused: [] } };
+    const before = base?.select(version, request);
+    const inputs = await listStackInputs(version, before, request);
+    if (inputs.length === 0) return skip(reason || 'it has no stack to check');
+    const wanted = inputs.filter(
+      ({ next, old }) => request.allEnvironments || next !== old || readsChange?.(next),
+    );
+    if (wanted.length === 0) return reason ? skip(reason) : { state: 'unaffected' };
+    const known = wanted.flatMap((one) => verdicts.get(toKey(one)) ?? []);
+    const names = wanted.filter((one) => !verdicts.has(toKey(one))).map(({ name }) => name);
+    const state = { state: 'checked', ...(reason && { reason }) } as const;
+    if (names.length === 0) return { ...state, verdict: getWorstVerdict(known) };
+    if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);
+    const directory = join(outdir, `deployment-${count}`);
+    const checked = await checkDeployment(workspace, version, before, request, directory, names);
+    remember(inputs, checked);
+    const result = checked.annotate(mergeResults(checked.parts, request));
+    const verdict = getWorstVerdict([result.verdict, ...known]);
+    const isNew = base !== undefined && !base.environments.includes(environment);
+    return { ...state, verdict, result, checked, isNew };
+  };
+}
+
+async function listStackInputs(
+  head: LoadedProject,
+  base: BaseRevision | undefined,
+  request: CheckRequest,
+): Promise<readonly StackInputs[]> {
+  const inputs = await describeInputs({ ...head, project: base?.head ?? head.project }, request);
+  const dockerfiles = base ? toBaseDockerfiles(request.dockerfiles, base) : {};
+  // A base that cannot be opened differs from the work tree, which can.
+  const before =
+    base && (await describeInputs(base, { ...request, dockerfiles }).catch(ignoreUserError));
+  return [...inputs].map(([name, next]) => ({ name, next, old: before?.get(name) }));
+}
+
+function ignoreUserError(error: unknown): undefined {
+  if (!(error instanceof UserError)) throw error;
+}
+
+/** Unusable settings concern only their environment, and a change only if it caused them. */
+async function reportUnloadable(
+  error: unknown,
+  environment: string,
+  { base, request }: Command,
+): Promise<Selection> {
+  if (!(error instanceof UserError)) throw error;
+  if (base?.environments.includes(environment) && (request.onlyNew || !request.allEnvironments)) {
+    const inputs = await loadDeployment(base, environment, request)
+      .then((version) => describeInputs(version, request))
+      .catch(ignoreUserError);
+    if (inputs === undefined)
+      return { state: 'not-checked', reason: 'its settings are unusable, as in the base' };
+  }
+  const result = reportUnusable(new UserError('InvalidTarget', error.message, error), environment);
+  return { state: 'checked', verdict: result.verdict, result };
+}
