@@ -72,6 +72,32 @@ function isTemplateVariable(token: string, { parameters }: Compiled['model']): b
   return token.startsWith('${') && /[a-z]/.test(name);
 }
 
+/** Finds the one stack that provides all other imports with the prefix, and exports under no other. */
+function findPrefixOwner(
+  name: string,
+  imports: readonly string[],
+  known: readonly KnownExport[],
+): string | undefined {
+  const deployed = known.filter(({ isDeployed }) => isDeployed);
+  const prefixes = [...name.matchAll(/[:-]/g)].map(({ index }) => name.slice(0, index + 1));
+  const prefix = prefixes.findLast((text) => deployed.some((one) => one.name.startsWith(text)));
+  if (prefix === undefined || removeTokens(name) !== name) return undefined;
+  const [owner, ...others] = new Set(
+    imports
+      .filter((other) => other !== name && other.startsWith(prefix))
+      .map((other) => deployed.find((one) => one.name === other)?.owner),
+  );
+  const rests = deployed
+    .filter((one) => one.name.startsWith(prefix))
+    .map((one) => one.name.slice(prefix.length));
+  // The exports `shop-network-*` say nothing about `shop-database-host`.
+  const isNarrower =
+    new Set(rests.map((rest) => rest.split(/[:-]/)[0])).size === 1 &&
+    rests.every((rest) => /[:-]/.test(rest));
+  const isOwn = deployed.every((one) => one.name.startsWith(prefix) === (one.owner === owner));
+  return others.length === 0 && isOwn && !isNarrower ? owner : undefined;
+}
+
 function findProblem(
   name: string,
   { model, inventions }: Compiled,
@@ -112,6 +138,14 @@ function findProblem(
     return {
       title: `No export can be named "${name}"`,
       hint: `Export names have only letters, digits, colons and hyphens, so AWS fails with "No export named … found". ${advice}`,
+    };
+  }
+  const owner =
+    written === name && !match ? findPrefixOwner(name, model.imports, known) : undefined;
+  if (owner !== undefined) {
+    return {
+      title: `No stack of the project exports ${name}`,
+      hint: `${owner} provides the other imports with this prefix. If the export was renamed or removed, correct the import. Otherwise, set the value under world.exports in a scenario.`,
     };
   }
   return (

@@ -11,7 +11,7 @@ import { type FindingResult, isUpdateCost } from '../../output/result/index.ts';
 const EXPLANATION =
   '"aws cloudformation deploy" keeps the previous value, but "update-stack" and a new stack use the default.';
 
-interface Change {
+export interface Change {
   readonly base: readonly StackTarget[];
   readonly head: readonly StackTarget[];
   readonly ignore: readonly string[];
@@ -29,13 +29,29 @@ export async function tryNewDefaults(
 ): Promise<Outcome> {
   const names = [...new Set(head.flatMap((stack) => listChangedDefaults(stack, base)))];
   if (names.length === 0 || kept.interrupted) return kept;
-  const { result: tried, interrupted } = await update(
+  const trial = await update(
     head.map((stack) => {
       const changed = listChangedDefaults(stack, base);
       const { previousParameters: all = Object.keys(getDeclarations(stack)) } = stack;
       return { ...stack, previousParameters: all.filter((name) => !changed.includes(name)) };
     }),
   );
+  const condition = `With the new default of ${names.join(', ')}`;
+  return addTrialWarnings(
+    kept,
+    trial,
+    { base, head, ignore },
+    { condition, explanation: EXPLANATION },
+  );
+}
+
+/** Adds the new faults that only a trial has, as warnings. */
+export function addTrialWarnings(
+  kept: Outcome,
+  { result: tried, interrupted }: Outcome,
+  { head, ignore }: Change,
+  { condition, explanation }: { readonly condition: string; readonly explanation: string },
+): Outcome {
   const { diagnosis, stacks } = kept.result;
   const known = diagnosis.filter(isNewFault).map((one) => identifySubject(one, stacks));
   const warnings = tried.diagnosis
@@ -45,8 +61,8 @@ export async function tryNewDefaults(
       ({ fix, suggestedFix, ...finding }): FindingResult => ({
         ...finding,
         severity: 'warning',
-        title: `With the new default of ${names.join(', ')}: ${finding.title}`,
-        hint: [EXPLANATION, finding.hint].filter(Boolean).join(' '),
+        title: `${condition}: ${finding.title}`,
+        hint: [explanation, finding.hint].filter(Boolean).join(' '),
       }),
     );
   return { interrupted, result: { ...kept.result, diagnosis: [...diagnosis, ...warnings] } };

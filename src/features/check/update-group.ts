@@ -20,6 +20,7 @@ import {
 } from './base-revision.ts';
 import { type EarlierBases, mixBases, updateEarlierBase } from './earlier-base.ts';
 import { tryNewDefaults } from './new-defaults.ts';
+import { tryNextDeployment } from './next-deployment.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import type { GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
@@ -75,11 +76,10 @@ export async function createGroupUpdater(
       target,
       assumptions,
       instruction: INSTRUCTION,
-      base: { stacks: old, scenario },
       unreadable: unreadable.filter((one) => one.stackNames.some((name) => names.includes(name))),
       directories: listDirectories(),
     };
-    const run = (next: readonly StackTarget[], options: ResolvedDeploy) =>
+    const run = (next: readonly StackTarget[], options: ResolvedDeploy, deployed = old) =>
       deployEphemeral(
         workspace,
         { ...options, stacks: names, stackName: names[0] ?? '' },
@@ -87,7 +87,7 @@ export async function createGroupUpdater(
           updateBase(
             account,
             resolved,
-            { ...versions, head: { ...head, stacks: next } },
+            { ...versions, base: { stacks: deployed, scenario }, head: { ...head, stacks: next } },
             deployOnce,
           ),
       );
@@ -96,7 +96,10 @@ export async function createGroupUpdater(
     const outcome = await tryNewDefaults(await run(stacks, shared), change, (next) =>
       run(next, { ...quiet, runtime: 'simulation' }),
     );
-    return locateRemovedResources(outcome, stacks);
+    const completed = await tryNextDeployment(outcome, change, (next) =>
+      run(next, { ...quiet, runtime: 'simulation' }, []),
+    );
+    return locateRemovedResources(completed, stacks);
   };
   return {
     async deploy(stacks) {

@@ -3,6 +3,7 @@
 import { assertDefined, type Origin } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
+import { linkNames } from './links/names.ts';
 import { createNestedOpener } from './links/nested.ts';
 import { linkOutputs, type OutputLink } from './links/outputs.ts';
 import { type Bindings, listVariables } from './links/patterns.ts';
@@ -144,7 +145,7 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
   let bindings: Bindings = new Map(named.map(({ name, parsed }) => [name, parsed.stack.name]));
   const dependencies = new Map<StackInterface, readonly StackInterface[]>();
   const dependents = new Map<StackInterface, readonly StackInterface[]>();
-  const found = new Map<StackInterface, readonly SelectedMatch[]>();
+  const found = new Map<StackInterface, readonly Pick<SelectedMatch, 'provider' | 'isGuess'>[]>();
   const certain = new Map<StackInterface, readonly StackInterface[]>();
   const passed = new Map<StackInterface, readonly OutputLink[]>();
   const choices: ProjectChoice[] = [];
@@ -160,14 +161,31 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
       consumer.parsed.stack.dependsOn?.includes(parsed.stack.name),
     );
     const outputs = linkOutputs(consumer, candidates);
-    const needed = [...selection.matches, ...outputs.filter(({ isGuess }) => !isGuess)];
+    const byName = linkNames(
+      consumer,
+      all.filter((stack) => isNearby(stack, consumer)),
+      (pattern) => resolvePattern(pattern, variables, selection.bindings),
+    );
+    const matches = selection.matches.map(({ provider, isGuess }) => ({ provider, isGuess }));
+    for (const { provider, noun } of byName) {
+      if (excluded.has(provider) || matches.some((one) => one.provider === provider)) continue;
+      matches.push({ provider, isGuess: false });
+      const reason = `creates the ${noun} that it names`;
+      choices.push({
+        kind: 'dependency',
+        subject: getPath(consumer),
+        chosen: getPath(provider),
+        reason,
+      });
+    }
+    const needed = [...matches, ...outputs.filter(({ isGuess }) => !isGuess)];
     const known = [...declared, ...needed.map(({ provider }) => provider)];
     const providers = [...new Set([...known, ...outputs.map(({ provider }) => provider)])];
     certain.set(consumer, known);
     passed.set(consumer, outputs);
     found.set(
       consumer,
-      selection.matches.filter(({ provider }) => !declared.includes(provider)),
+      matches.filter(({ provider }) => !declared.includes(provider)),
     );
     bindings = selection.bindings;
     choices.push(...selection.choices);

@@ -207,6 +207,8 @@ export interface ProjectFiles {
   readonly paths: readonly string[];
   /** Returns the decoded text, or undefined if the file is missing, too large or unreadable. */
   read(path: string): string | undefined;
+  /** Makes the directory of an installed package available, in a revision that has none. */
+  providePackage?(folder: string): void;
   /** What the readers have skipped so far, by path. Add to it with `markUnread`. */
   readonly unread: Map<string, UnreadFile>;
 }

@@ -4,6 +4,7 @@ import type { Steps } from '../../base/host/index.ts';
 import { type CommandSettings, listCommandSettings } from './deploy/command-settings.ts';
 import { type DeployCommand, listDeployCommands, skipMergedParts } from './deploy-commands.ts';
 import { type FoundTemplate, findTemplates } from './find-templates.ts';
+import { addInstalledTemplates } from './installed-templates.ts';
 import type { ProjectChoice, ProjectFiles } from './model.ts';
 import { listSiblingFiles, matchParameterFiles } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
@@ -25,7 +26,10 @@ export interface Survey {
 
 export function* surveyProject(files: ProjectFiles, hasCdkApp: boolean): Steps<Survey> {
   const scan = yield* scanFiles(files);
-  const found = yield* findTemplates(files, scan.paths, hasCdkApp);
+  const found = yield* addInstalledTemplates(
+    files,
+    yield* findTemplates(files, scan.paths, hasCdkApp),
+  );
   const isNeeded = found.some(
     (one) => !one.skipReason && (one.hasService || one.hasTaskDefinition),
   );

@@ -9,6 +9,7 @@ import {
   UserError,
 } from '../../../base/common/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
+import { isInstalled } from '../installed-templates.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { InterfaceContext } from './stack-interface.ts';
 
@@ -27,7 +28,11 @@ export function createNestedOpener(files: ProjectFiles): InterfaceContext['openN
     const relative = posix.join(posix.dirname(parent.file), location);
     const suffix = `/${location.split(/[/}]/).at(-1)}`;
     const named = files.paths.filter((path) => path !== parent.file && `/${path}`.endsWith(suffix));
-    const path = named.length === 1 ? named[0] : named.find((other) => other === relative);
+    const path = isInstalled(relative)
+      ? relative
+      : named.length === 1
+        ? named[0]
+        : named.find((other) => other === relative);
     if (path === undefined) return undefined;
     if (!templates.has(path)) templates.set(path, readTemplate(files, path));
     return templates.get(path);

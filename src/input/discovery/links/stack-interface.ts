@@ -11,6 +11,7 @@ import { parseIntrinsic, readParameters } from '../../language/index.ts';
 import type { Template } from '../../template/index.ts';
 import type { ParsedStack } from '../model.ts';
 import { createEvaluator, type Evaluator } from './evaluate.ts';
+import { listResourceNames } from './names.ts';
 import { type Pattern, toPattern } from './patterns.ts';
 import { addVariable, resolvePattern, type Variables } from './variables.ts';
 
@@ -28,6 +29,13 @@ export interface Claim {
   readonly pattern: Pattern | undefined;
 }
 
+/** The physical name of a resource. */
+export interface ResourceName {
+  readonly relation: 'creates' | 'extends' | 'uses';
+  readonly noun: 'task family' | 'cluster' | 'log group' | 'role';
+  readonly pattern: Pattern;
+}
+
 /** Includes nested stacks. */
 export interface StackInterface {
   readonly parsed: ParsedStack;
@@ -38,6 +46,7 @@ export interface StackInterface {
   readonly offers: SharedName[];
   readonly needs: SharedName[];
   readonly claims: Claim[];
+  readonly names: ResourceName[];
 }
 
 export interface InterfaceContext {
@@ -81,7 +90,15 @@ export function readInterface(parsed: ParsedStack, context: InterfaceContext): S
       if (symbol !== undefined) parameters.set(key, symbol);
     }
   }
-  const found: StackInterface = { parsed, name, parameters, offers: [], needs: [], claims: [] };
+  const found: StackInterface = {
+    parsed,
+    name,
+    parameters,
+    offers: [],
+    needs: [],
+    claims: [],
+    names: [],
+  };
   for (const output of Object.keys(toObject(parsed.template.body['Outputs'])))
     add(found.offers, 'output', toPattern(output) && `${name}.${output}`);
   const pending = [{ template: parsed.template, references }];
@@ -136,6 +153,7 @@ function readResource(resource: JsonValue, { toName }: Evaluator, found: StackIn
   const type = getMember(resource, 'Type');
   const properties = toObject(getMember(resource, 'Properties'));
   if (typeof type !== 'string') return;
+  found.names.push(...listResourceNames(type, properties, toName));
   if (type === 'AWS::SSM::Parameter') add(found.offers, 'ssm', toName(properties['Name']));
   for (const [key, value] of Object.entries(properties)) {
     const isNumber = NUMBER_PROPERTIES.get(type) === key;

@@ -126,6 +126,7 @@ export function createTokenPlaceholder(
   token: string,
   at: Path,
   context: PlaceholderContext,
+  isPartOfName = false,
 ): string {
   const { inventions, otherUses } = context.report;
   otherUses.push({ input: 'token', name: token, at: descend(undefined, ...at) });
@@ -135,7 +136,10 @@ export function createTokenPlaceholder(
   const value = chooseValue(
     { kind: 'token', name: token, isWritten: true },
     token,
-    () => [generateForUse(name, token, at, context), ...listAlternatives(name, [at], context)],
+    () =>
+      isPartOfName
+        ? [name]
+        : [generateForUse(name, token, at, context), ...listAlternatives(name, [at], context)],
     context.inputs,
   );
   if (value !== token) inventions.push({ kind: 'token', name: token, value });

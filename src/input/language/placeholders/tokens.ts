@@ -20,6 +20,10 @@ interface TokenOwner {
   readonly type: string;
 }
 
+const NAME_PROPERTY = /(Name|Identifier|^Family|^Cluster|^awslogs-group)$/;
+/** Inside a name, a bare word is just text, and `${Stage}` or `{Stage}` more likely lacks Fn::Sub. */
+const NAME_TOKEN = /^([<%@#_]|\$\(|\$?\{\{|[${][^a-z]*$)/;
+
 /** Replaces, in evaluated properties, the tokens that a pipeline would replace before it deploys. */
 export function replaceTokens(owner: TokenOwner, properties: JsonObject, scope: Scope): JsonObject {
   const { invent, substitutions, onChoice } = scope.inputs;
@@ -31,9 +35,13 @@ export function replaceTokens(owner: TokenOwner, properties: JsonObject, scope: 
     if (typeof value === 'string') {
       if (findToken(value) !== undefined || value.includes('{{resolve:')) return value;
       if (isImageProperty(owner.type, property)) return replaceImage(value, owner, property, scope);
-      if (!checksAll || !isWholeToken(value) || lacksSub(value, scope)) return value;
+      if (!checksAll || lacksSub(value, scope)) return value;
       const path = ['Resources', owner.logicalId, 'Properties', ...property];
-      return createTokenPlaceholder(value, path, scope);
+      if (isWholeToken(value)) return createTokenPlaceholder(value, path, scope);
+      if (!NAME_PROPERTY.test(String(property.at(-1)))) return value;
+      return replacePipelineTokens(value, (token) =>
+        NAME_TOKEN.test(token) ? createTokenPlaceholder(token, path, scope, true) : token,
+      );
     }
     if (Array.isArray(value))
       return keepDeferred(
