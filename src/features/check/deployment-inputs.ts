@@ -1,7 +1,7 @@
-// Reduces what a deployment reads to text that is equal in two copies of a project.
+// Reduces what a deployment reads to a digest that is equal in two copies of a project.
 
 import { sep } from 'node:path';
-import { isGuess } from '../../base/common/index.ts';
+import { computeDigest, isGuess } from '../../base/common/index.ts';
 import { relative, resolve } from '../../base/host/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
@@ -16,11 +16,27 @@ const DATA_FILE = /\.(json|ya?ml|template|cfn|txt)$/i;
 const NESTED = /AWS::(CloudFormation::Stack|Serverless::Application)\b/;
 const INCLUDE = 'AWS::Include';
 
+export interface Inputs {
+  readonly digest: string;
+  /** Whether a template has nested stacks or includes files. */
+  readonly readsFiles: boolean;
+  /** Whether it may name a file outside its directory. */
+  readonly leavesDirectory: boolean;
+}
+
+function summarizeInputs(text: string): Inputs {
+  return {
+    digest: computeDigest('sha256', text),
+    readsFiles: NESTED.test(text) || text.includes(INCLUDE),
+    leavesDirectory: text.includes('../'),
+  };
+}
+
 /** Gives each stack its own inputs, and those of all stacks that share an account with it. */
 export async function describeInputs(
   version: LoadedProject,
   { note, ...request }: CheckRequest,
-): Promise<ReadonlyMap<string, string>> {
+): Promise<ReadonlyMap<string, Inputs>> {
   const { project, files } = version;
   const { scenario: file, ignore } = toDeployRequest(project, request);
   const scenario = readScenario(file);
@@ -30,21 +46,21 @@ export async function describeInputs(
     path === '' ? [] : `${path}${sep}`,
   );
   prefixes.sort((a, b) => b.length - a.length);
-  // The base never shares a directory with the work tree. File contents stay as they are.
   const shorten = (key: string, value: unknown) =>
     typeof value === 'string' && ['origin', 'file'].includes(key)
       ? value.slice(prefixes.find((prefix) => value.startsWith(prefix))?.length)
       : value;
-  const inputs = new Map<string, string>();
+  const inputs = new Map<string, Inputs>();
   for (const { stacks, borrowed } of groups) {
     const text = JSON.stringify([stacks.map(listInputs), scenario, ignore], shorten);
+    const summary = summarizeInputs(text);
     for (const { stackName } of stacks)
-      if (!borrowed?.includes(stackName)) inputs.set(stackName, text);
+      if (!borrowed?.includes(stackName)) inputs.set(stackName, summary);
   }
   for (const { name, template, parametersFile, parameters, unread } of project.stacks) {
     if (inputs.has(name)) continue;
     const texts = [template, parametersFile, unread?.path].map((path) => path && files.read(path));
-    inputs.set(name, JSON.stringify([name, texts, parameters]));
+    inputs.set(name, summarizeInputs(JSON.stringify([name, texts, parameters])));
   }
   return inputs;
 }
@@ -68,15 +84,15 @@ export function createIndirectChangeTest(
   head: ProjectFiles,
   { runtime, runFunctions }: CheckRequest,
   isSubdirectory: boolean,
-): (inputs: string) => boolean {
+): (inputs: Inputs) => boolean {
   const runsCode = runtime === 'docker' || runFunctions === true;
   const isData = (path: string) => DATA_FILE.test(path);
   const has = (path: string, text: string) =>
     [head, base].some((files) => files.read(path)?.includes(text));
   let changed: readonly string[] | undefined;
   return (inputs) => {
-    if (!runsCode && !NESTED.test(inputs) && !inputs.includes(INCLUDE)) return false;
-    if (isSubdirectory && inputs.includes('../')) return true;
+    if (!runsCode && !inputs.readsFiles) return false;
+    if (isSubdirectory && inputs.leavesDirectory) return true;
     changed ??= listChangedFiles(base, head, (path) => runsCode || isData(path)).filter(
       (path) => has(path, 'Resources') || !has(path, 'ParameterKey'),
     );

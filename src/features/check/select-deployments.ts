@@ -8,18 +8,12 @@ import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Project } from '../../input/discovery/index.ts';
-import {
-  type DeploymentSummary,
-  getCombinedVerdict,
-  getWorstVerdict,
-  type ResultDocument,
-  type Verdict,
-} from '../../output/result/index.ts';
+import { type DeploymentSummary, type ResultDocument } from '../../output/result/index.ts';
 import { lacksRuntime } from '../stacks/index.ts';
 import { type BaseRevision, toBaseDockerfiles } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { toDeployRequest } from './deploy-request.ts';
-import { createIndirectChangeTest, describeInputs } from './deployment-inputs.ts';
+import { createIndirectChangeTest, describeInputs, type Inputs } from './deployment-inputs.ts';
 import { type LoadedProject, loadDeployment } from './load-project.ts';
 import { mergeResults } from './merge-results.ts';
 import { reportUnusable } from './unchecked.ts';
@@ -51,8 +45,8 @@ interface Command {
 /** The inputs of a stack in the work tree and in the base. */
 interface StackInputs {
   readonly name: string;
-  readonly next: string;
-  readonly old: string | undefined;
+  readonly next: Inputs;
+  readonly old: Inputs | undefined;
 }
 
 /** @throws UserError if `allEnvironments` meets an option that is meant for one environment */
@@ -109,16 +103,20 @@ function hasStopped({ interrupted, parts }: CheckedDeployment): boolean {
   return interrupted || parts.some(({ result }) => lacksRuntime(result));
 }
 
-/** A stack that several environments have with the same inputs is simulated once. */
+/** A sound stack that several environments have with the same inputs is simulated once. */
 async function createChecker(command: Command, first: CheckedDeployment) {
   const { workspace, loaded, base, outdir } = command;
-  const verdicts = new Map<string, Verdict>();
-  const toKey = ({ name, next, old }: StackInputs) => `${name} ${next} ${old}`;
+  const sound = new Set<string>();
+  const toKey = ({ name, next, old }: StackInputs) => `${name} ${next.digest} ${old?.digest}`;
   const remember = (inputs: readonly StackInputs[], { parts }: CheckedDeployment) => {
-    for (const stack of parts.flatMap(({ result }) => result.stacks)) {
-      const own = inputs.find(({ name }) => name === stack.stackName);
-      if (own) verdicts.set(toKey(own), getCombinedVerdict(stack));
-    }
+    const names = parts
+      .filter(
+        ({ result }) =>
+          result.verdict === 'stable' &&
+          result.diagnosis.every(({ severity }) => severity === 'note'),
+      )
+      .flatMap(({ result }) => result.stacks.map(({ stackName }) => stackName));
+    for (const one of inputs) if (names.includes(one.name)) sound.add(toKey(one));
   };
   remember(await listStackInputs(loaded, base, command.request), first);
   const readsChange =
@@ -140,21 +138,20 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     const inputs = await listStackInputs(version, before, request);
     if (inputs.length === 0) return skip(reason || 'it has no stack to check');
     const wanted = inputs.filter(
-      ({ next, old }) => request.allEnvironments || next !== old || readsChange?.(next),
+      ({ next, old }) =>
+        request.allEnvironments || next.digest !== old?.digest || readsChange?.(next),
     );
     if (wanted.length === 0) return reason ? skip(reason) : { state: 'unaffected' };
-    const known = wanted.flatMap((one) => verdicts.get(toKey(one)) ?? []);
-    const names = wanted.filter((one) => !verdicts.has(toKey(one))).map(({ name }) => name);
+    const names = wanted.filter((one) => !sound.has(toKey(one))).map(({ name }) => name);
     const state = { state: 'checked', ...(reason && { reason }) } as const;
-    if (names.length === 0) return { ...state, verdict: getWorstVerdict(known) };
+    if (names.length === 0) return { ...state, verdict: 'stable' };
     if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);
     const directory = join(outdir, `deployment-${count}`);
     const checked = await checkDeployment(workspace, version, before, request, directory, names);
     remember(inputs, checked);
     const result = checked.annotate(mergeResults(checked.parts, request));
-    const verdict = getWorstVerdict([result.verdict, ...known]);
     const isNew = base !== undefined && !base.environments.includes(environment);
-    return { ...state, verdict, result, checked, isNew };
+    return { ...state, verdict: result.verdict, result, checked, isNew };
   };
 }
 

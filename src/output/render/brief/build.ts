@@ -1,5 +1,6 @@
 import type { ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
+import { omitRepeatedFaults } from '../environment-text.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { createPaint } from '../paint.ts';
 import { describeChoice } from '../project-text.ts';
@@ -22,7 +23,11 @@ import { toBriefFindings } from './findings.ts';
 const LIMITS = { findings: 10, warnings: 5, items: 6, textLength: 700, changeLength: 6000 };
 
 /** Reduces a result document to the verdict, the findings, their fixes and what was assumed. */
-export function toBriefResult(result: ResultDocument, { verbose }: BriefOptions = {}): BriefResult {
+export function toBriefResult(
+  document: ResultDocument,
+  { verbose }: BriefOptions = {},
+): BriefResult {
+  const result = omitRepeatedFaults(document);
   const limit = (name: keyof typeof LIMITS) => (verbose ? Number.POSITIVE_INFINITY : LIMITS[name]);
   const shorten = (text: string) =>
     truncateText(abbreviateAssets(sanitizeText(text)), limit('textLength'));
