@@ -98,6 +98,21 @@ export async function runValidate(
   }
 }
 
+/** @internal Validates opened stacks in an empty account. */
+export function validateTargets(
+  targets: readonly StackTarget[],
+  options: PlanOptions,
+): Promise<Outcome> {
+  const world = findOrCreateSimulation([]);
+  for (const { place, lookedUp } of targets)
+    seedWorld(world, toEnvironmentKey(place), undefined, lookedUp);
+  return validateAll(
+    { ...options, world, registry: getRegistry(), described: undefined },
+    targets,
+    {},
+  );
+}
+
 interface ValidationContext extends PlanOptions {
   readonly world: World;
   readonly registry: Registry;

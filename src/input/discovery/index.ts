@@ -11,6 +11,7 @@ export { applyProjectConfig } from './apply-config.ts';
 export { type BaseInstallation, installBase } from './base-installation.ts';
 export { loadBaseProject } from './base-project.ts';
 export { listChangedFiles } from './changed-files.ts';
+export { type ChangedInput, listChangedInputs } from './changed-inputs.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
@@ -30,5 +31,6 @@ export { describeDockerfileBuild, findImages, listDeployableDockerfiles } from '
 export type * from './model.ts';
 export { findBaseApp, type ProjectVersion, pairStacks } from './pair-projects.ts';
 export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
+export { isForOtherEnvironment, listTemplateUses, type TemplateUse } from './template-uses.ts';
 export { listUnreadFiles, rejectMalformed } from './unread.ts';
 export { writeProjectConfig } from './write-config.ts';

@@ -2,7 +2,7 @@ import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import type { ProjectChoice, ProjectFiles } from './model.ts';
 import { readFileStart } from './read-file.ts';
 
-const DATA_FILE =
+export const DATA_FILE =
   /\.(ya?ml|json|template|cf[nt]?|cform|txt|te?mpl|tpl|j2|jinja2?|erb|param(eter)?s|example|sample)$|(^|\/)(template|cloudformation)$/i;
 const MARKER =
   /AWSTemplateFormatVersion|AWS::|(?:Resources|Parameters|Mappings)["']?\s*:|ParameterKey|template-file-path/;
@@ -16,7 +16,7 @@ export function* scanFiles(
   files: ProjectFiles,
 ): Steps<{ paths: string[]; choices: ProjectChoice[] }> {
   const all = files.paths.filter((path) => DATA_FILE.test(path));
-  const opened = all.length > OPENED_FILES_MAX ? listLikeliest(all) : all;
+  const opened = listLikeliest(all);
   const matches = yield* mapInSteps(opened, (path) => MARKER.test(readFileStart(files, path)));
   const paths = opened.filter((_, index) => matches[index]).sort();
   if (opened === all) return { paths, choices: [] };
@@ -26,7 +26,8 @@ export function* scanFiles(
 }
 
 /** Generated data fills large directory trees with files of one extension. */
-function listLikeliest(paths: readonly string[]): readonly string[] {
+export function listLikeliest(paths: readonly string[]): readonly string[] {
+  if (paths.length <= OPENED_FILES_MAX) return paths;
   const groups = new Map<string, string[]>();
   for (const path of paths) {
     const tree = path.slice(0, path.indexOf('/') + 1);

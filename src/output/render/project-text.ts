@@ -4,14 +4,36 @@ import { createPaint } from './paint.ts';
 import type { RenderContext, TextOptions } from './render-context.ts';
 import { joinToWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import { formatMinuteRange } from './time-text.ts';
+import {
+  describeUnchanged,
+  listUncheckedChanges,
+  SHOWN_CHANGES,
+  UNCHECKED_CHANGE,
+} from './unchecked-changes.ts';
 import { isCollateral } from './verdict-text.ts';
 
 const BRIEF_CHOICES = 5;
 const BRIEF_UNREAD = 10;
 const BRIEF_ALTERNATIVES = 3;
 
-/** Lists what `check` found. Unread files and choices between several candidates take precedence. */
-export function renderProject({ project, base }: ResultDocument, options: TextOptions): string[] {
+/** Lists what `check` found, and then the changed files that the verdict does not cover. */
+export function renderProject(result: ResultDocument, options: TextOptions): string[] {
+  const changes = listUncheckedChanges(result, options.verbose ? undefined : SHOWN_CHANGES);
+  const heading = createPaint(options.color).warn(UNCHECKED_CHANGE);
+  return [
+    ...renderChoices(result, options),
+    ...(changes.length === 0
+      ? []
+      : [heading, ...changes.flatMap((text) => renderItem(text, options)), '']),
+  ];
+}
+
+function renderItem(text: string, { width }: TextOptions): string[] {
+  return wrapText(text, 4, width).map((line, index) => (index === 0 ? line.slice(2) : line));
+}
+
+/** Unread files and choices between several candidates take precedence. */
+function renderChoices({ project, base }: ResultDocument, options: TextOptions): string[] {
   const choices = project?.choices ?? [];
   const unreproduced = (base?.unreproduced ?? []).map(sanitizeText);
   if (choices.length + unreproduced.length === 0) return [];
@@ -28,8 +50,7 @@ export function renderProject({ project, base }: ResultDocument, options: TextOp
   return [
     createPaint(options.color).faint('Project'),
     ...[...unreproduced, ...shown.map((choice) => describeChoice(choice, options))].flatMap(
-      (text) =>
-        wrapText(text, 4, options.width).map((line, index) => (index === 0 ? line.slice(2) : line)),
+      (text) => renderItem(text, options),
     ),
     ...(omitted > 0 ? [`  and ${pluralize(omitted, 'more choice')} (--verbose)`] : []),
     '',
@@ -61,10 +82,10 @@ export function isQuiet(stack: StackResult, { diagnosis }: ResultDocument): bool
 /** For example, `STABLE  web  infra/web.yml  2 to 6 min on AWS`. A CDK stack names no file. */
 export function renderQuietHeading(
   { stackName, resources, operation, changes, onAws }: StackResult,
-  { base }: ResultDocument,
+  result: ResultDocument,
   { paint, width }: RenderContext,
 ): string[] {
-  const unchanged = base?.unreproduced ? 'changes unknown' : 'no changes';
+  const unchanged = describeUnchanged(result).toLowerCase();
   const isSynthesized = resources.some(({ constructPath }) => constructPath);
   const file = isSynthesized ? undefined : resources.find(({ source }) => source)?.source?.file;
   const parts = [

@@ -4,6 +4,7 @@ import { findErrorEvidence } from '../error-evidence.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
+import { listChangeMessages } from '../unchecked-changes.ts';
 import { findRepositoryLocation, type ReportContext } from './context.ts';
 import { formatFindingTitle } from './summaries.ts';
 
@@ -21,6 +22,7 @@ export function renderGithubAnnotations(
     ...listSkipMessages(result).map(
       (text) => `::warning title=Stack skipped::${escapeCommandData(text)}`,
     ),
+    ...listChangeMessages(result).map((text) => `::notice::${escapeCommandData(text)}`),
   ];
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -4,6 +4,7 @@ import { outlineAssumptions } from '../assumption-text.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { describeChoice } from '../project-text.ts';
 import { describeCoverage } from '../proof-text.ts';
+import { listUncheckedChanges, SHOWN_CHANGES, UNCHECKED_CHANGE } from '../unchecked-changes.ts';
 
 export interface LabeledText {
   readonly label: string;
@@ -28,6 +29,10 @@ export function summarizeInputs(result: ResultDocument): readonly LabeledText[] 
     : [];
   return [
     { label: 'Environment', text: describeEnvironment(result) },
+    ...listUncheckedChanges(result, SHOWN_CHANGES).map((text) => ({
+      label: UNCHECKED_CHANGE,
+      text,
+    })),
     ...summarizeList('Placeholders', describePlaceholders(result)),
     ...summarizeList('Not read', files),
     ...(result.base?.unreproduced ?? []).map((text) => ({ label: 'Base incomplete', text })),
@@ -51,7 +56,9 @@ export function summarizeProof(result: ResultDocument): readonly LabeledText[] {
 export function listAppendices(result: ResultDocument) {
   const placeholders = describePlaceholders(result);
   const choices = result.project?.choices ?? [];
+  const changes = listUncheckedChanges(result);
   return [
+    { title: UNCHECKED_CHANGE, items: changes.length > SHOWN_CHANGES ? changes : [] },
     { title: 'Assumptions', items: listAssumptions(result, false) },
     { title: 'Placeholders', items: placeholders.length > SHOWN_ITEMS ? placeholders : [] },
     { title: 'Project', items: choices.map((choice) => describeChoice(choice, { verbose: true })) },

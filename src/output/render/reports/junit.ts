@@ -3,8 +3,9 @@ import type { FindingResult, ResultDocument, StackResult } from '../../result/in
 import { getCombinedVerdict, isExcusedByBase, mapCauses } from '../../result/index.ts';
 import { formatFix } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
-import { describeSkippedStacks, type SkippedStackText } from '../skipped-stacks.ts';
+import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
+import { UNCHECKED_CHANGE } from '../unchecked-changes.ts';
 import { describePrediction } from '../verdict-text.ts';
 import { escapeMarkup } from './markup.ts';
 import {
@@ -30,8 +31,15 @@ interface TestCase {
  */
 export function renderJunitReport(result: ResultDocument): string {
   const suites = result.stacks.map((stack) => renderSuite(stack, result));
-  const skipped = describeSkippedStacks(result);
-  const lines = [...suites.flatMap(({ text }) => text), ...skipped.flatMap(renderSkippedSuite)];
+  const skipped = [
+    ...describeSkippedStacks(result).map(({ stackName, why }) =>
+      renderSkippedSuite(stackName, 'Stack status', why),
+    ),
+    ...(result.project?.uncheckedChanges ?? []).map(({ file, reason }) =>
+      renderSkippedSuite(file, UNCHECKED_CHANGE, reason),
+    ),
+  ];
+  const lines = [...suites.flatMap(({ text }) => text), ...skipped.flat()];
   const tests = suites.reduce((sum, { cases }) => sum + cases.length, skipped.length);
   const failures = suites.reduce((sum, { cases }) => sum + countFailures(cases), 0);
   return `${[
@@ -54,11 +62,11 @@ function renderSuite(stack: StackResult, result: ResultDocument) {
   return { cases, text };
 }
 
-function renderSkippedSuite({ stackName, why }: SkippedStackText): readonly string[] {
-  const name = escapeMarkup(stackName);
+function renderSkippedSuite(suite: string, test: string, why: string): readonly string[] {
+  const name = escapeMarkup(suite);
   return [
     `  <testsuite name="${name}" tests="1" failures="0" skipped="1" time="0">`,
-    `    <testcase classname="${name}" name="Stack status">`,
+    `    <testcase classname="${name}" name="${test}">`,
     `      <skipped message="${escapeAttribute(why)}"/>`,
     '    </testcase>',
     '  </testsuite>',

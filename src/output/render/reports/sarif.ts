@@ -3,6 +3,7 @@ import type { FindingResult, ResultDocument } from '../../result/index.ts';
 import { formatFix } from '../fix-text.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { truncateText } from '../text.ts';
+import { listChangeMessages } from '../unchecked-changes.ts';
 import {
   findRepositoryLocation,
   isAbsolute,
@@ -28,7 +29,10 @@ export function renderSarifReport(result: ResultDocument, context: ReportContext
     partialFingerprints: { primaryLocationLineHash: computeFingerprint(finding, seen) },
   }));
   const driver = { name: 'overcast-cfn', semanticVersion: context.version, rules };
-  const skipped = listSkipMessages(result).map((text) => ({ level: 'warning', message: { text } }));
+  const skipped = [
+    ...listSkipMessages(result).map((text) => ({ level: 'warning', message: { text } })),
+    ...listChangeMessages(result).map((text) => ({ level: 'note', message: { text } })),
+  ];
   const invocations = [
     {
       executionSuccessful: true,

@@ -1,0 +1,102 @@
+// Lists every template of a project with each source of its values, whether or not it has a service.
+
+import { posix } from 'node:path';
+import type { JsonObject } from '../../base/common/index.ts';
+import { finishSteps } from '../../base/host/index.ts';
+import { chooseSettings } from './choose-settings.ts';
+import { type CommandSettings, listCommandSettings } from './deploy/command-settings.ts';
+import { listDeployCommands, skipMergedParts } from './deploy-commands.ts';
+import { findTemplates } from './find-templates.ts';
+import type { ProjectFiles, ProjectStack } from './model.ts';
+import { matchParameterFiles } from './parameter-files.ts';
+import type { StackSettings } from './parameter-values.ts';
+import { namesEnvironment, rankEnvironment, splitWords } from './path-words.ts';
+import { selectRoots } from './root-templates.ts';
+import { readSamConfigs } from './sam-config.ts';
+import { scanFiles } from './scan-files.ts';
+import { nameStacks } from './stack-names.ts';
+
+export interface TemplateUse {
+  readonly stack: ProjectStack;
+  /** Undefined if the template is malformed or skipped. */
+  readonly body: JsonObject | undefined;
+  readonly settings?: StackSettings;
+  /** The files that state its values. */
+  readonly sources: readonly string[];
+  /** Whether a parent stack or a command can replace defaults with values that are not known. */
+  readonly hasUnknownValues: boolean;
+  /** Why the project evidently does not deploy the file as it is. */
+  readonly skipReason: string | undefined;
+}
+
+const COPY_FOLDER =
+  /(^|\/)[._]?(docs?|examples?|samples?|deprecated|archived?|old|obsolete|vendor|third[-_]?party)\//i;
+const CACHE = new WeakMap<ProjectFiles, readonly TemplateUse[]>();
+
+export function listTemplateUses(files: ProjectFiles): readonly TemplateUse[] {
+  const uses = CACHE.get(files) ?? findUses(files);
+  CACHE.set(files, uses);
+  return uses;
+}
+
+/** Whether its template or the source of its values names only other environments. */
+export function isForOtherEnvironment({ stack, settings }: TemplateUse, name: string): boolean {
+  const label = `${stack.template} ${settings?.label ?? ''}`;
+  return (
+    !namesEnvironment(label, name) && splitWords(label).some((one) => rankEnvironment(one) >= 0)
+  );
+}
+
+function findUses(files: ProjectFiles): readonly TemplateUse[] {
+  const scanned = finishSteps(scanFiles(files)).paths;
+  const templates = skipMergedParts(files, finishSteps(findTemplates(files, scanned, true)));
+  const paths = templates.map(({ path }) => path);
+  const roots = new Set(selectRoots(templates, false).roots.map(({ path }) => path));
+  const stated = listCommandSettings(listDeployCommands(files, templates), files);
+  const found = [
+    ...readSamConfigs(files, paths),
+    ...matchParameterFiles(files, scanned, templates),
+  ];
+  const names = nameStacks(paths.map((path) => ({ path, stackName: undefined })));
+  const serverless = files.paths
+    .filter((path) => /(^|\/)serverless\.\w+$/.test(path))
+    .map((path) => files.read(path))
+    .join('\n');
+  return templates.flatMap(({ path, template, skipReason }, index) => {
+    const commands = stated.filter((one) => one.template === path);
+    // A file that a command passes belongs only to that command's template.
+    const others = found.filter(
+      (one) => one.template === path && stated.every(({ source }) => source !== one.source),
+    );
+    const plain: TemplateUse = {
+      stack: { name: names[index] ?? path, template: path },
+      body: template?.body,
+      sources: [],
+      hasUnknownValues: !roots.has(path) || commands.some(passesUnknownValues),
+      skipReason: skipReason ?? (commands.length > 0 ? undefined : explainUnused(path, serverless)),
+    };
+    const all: readonly (StackSettings & Partial<CommandSettings>)[] = [...commands, ...others];
+    if (template === undefined || all.length === 0) return plain;
+    return all.map((settings): TemplateUse => {
+      const chosen = chooseSettings(template, [settings], undefined);
+      return {
+        ...plain,
+        stack: { ...plain.stack, ...chosen.fields },
+        settings,
+        sources: [settings.source.replace(/ \[.*/, ''), settings.deployment?.file ?? []].flat(),
+        hasUnknownValues:
+          plain.hasUnknownValues || Object.keys(chosen.values).length < settings.entries.size,
+      };
+    });
+  });
+}
+
+function passesUnknownValues({ deployment }: CommandSettings): boolean {
+  const { hasUnreadValues, computed, outputs } = deployment;
+  return hasUnreadValues || computed.length + Object.keys(outputs).length > 0;
+}
+
+function explainUnused(path: string, serverless: string): string | undefined {
+  if (serverless.includes(posix.basename(path))) return 'a source for the Serverless Framework';
+  return COPY_FOLDER.test(path) ? 'an example or a copy that no command deploys' : undefined;
+}
