@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { createRepository } from '../integration/check/sample-repository.ts';
+import { overcast } from '../support/command.ts';
 import {
   checkPullRequest,
   createChooser,
@@ -131,11 +135,11 @@ const CASES: readonly (readonly [string, Expected, Files, Record<string, string 
 ];
 
 for (const [name, expected, base, edits] of CASES) {
-  test(`${name} ${expected}`, async (t) => {
+  test(`${name} ${expected}`, (t) => {
     const kept = Object.entries({ ...base, ...edits }).flatMap(([path, text]) =>
       text === null ? [] : [[path, text]],
     );
-    const { code, result } = await checkPullRequest(t, base, Object.fromEntries(kept));
+    const { code, result } = checkPullRequest(t, base, Object.fromEntries(kept));
     assert.equal(code !== 0, expected === 'fails');
     if (expected === 'fails')
       return assert.ok(result.diagnosis.some((one) => one.introduced && one.where));
@@ -145,7 +149,7 @@ for (const [name, expected, base, edits] of CASES) {
 }
 
 for (const seed of listSeeds(Math.ceil(SEEDS / 20))) {
-  test(`breaking a file that a deployment reads fails the check or names the file (seed ${seed})`, async (t) => {
+  test(`breaking a file that a deployment reads fails the check or names the file (seed ${seed})`, (t) => {
     const { one, layout } = createChooser(seed);
     const others = {
       ...JOBS,
@@ -155,10 +159,28 @@ for (const seed of listSeeds(Math.ceil(SEEDS / 20))) {
     const path = one(Object.keys(base).filter((file) => !/\.js$|^overcast/.test(file)));
     const text = base[path] ?? '';
     const broken = one(['', `"${text}`, `${text.slice(0, text.length / 2)}\n]"`]);
-    const { code, result } = await checkPullRequest(t, base, { ...base, [path]: broken });
+    const { code, result } = checkPullRequest(t, base, { ...base, [path]: broken });
     assert.ok(
       code !== 0 || result.project?.uncheckedChanges?.some(({ file }) => file === path),
       path,
     );
   });
 }
+
+test('every format names the file, and none says that nothing changed', (t) => {
+  const folder = createRepository(t, SERVICE, { 'ship.ps1': 'Publish-Site' });
+  const formats = ['json', 'junit', 'sarif', 'markdown', 'html'];
+  const run = (...args: string[]) => overcast(['check', '--base', 'HEAD', ...args], folder).stdout;
+  const printed = [
+    run('--output', 'brief'),
+    run('--report', ...formats.map((name) => `${name}=${name}.out`)),
+  ];
+  for (const text of [
+    ...printed,
+    ...formats.map((name) => readFileSync(join(folder, `${name}.out`), 'utf8')),
+  ]) {
+    assert.match(text, /ship\.ps1/);
+    assert.doesNotMatch(text, /no changes/i);
+  }
+  assert.match(run('--report', 'github'), /^::notice::Changed but not simulated: ship\.ps1/m);
+});

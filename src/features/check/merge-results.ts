@@ -99,17 +99,20 @@ export function markIncompleteBase(
   result: ResultDocument,
   unreproduced: readonly string[],
 ): ResultDocument {
-  const { base, proof } = result;
-  if (base === undefined || unreproduced.length === 0) return result;
-  const areas = (proof?.areas ?? []).map((area) => ({
+  const { base } = result;
+  return base && unreproduced.length > 0 ? { ...result, base: { ...base, unreproduced } } : result;
+}
+
+/** Keeps the coverage from saying "no changes" if the simulation can have missed some. */
+export function qualifyUnchanged(result: ResultDocument): ResultDocument {
+  const { base, proof, project } = result;
+  if (proof === undefined || !(base?.unreproduced || project?.uncheckedChanges)) return result;
+  const text = base?.unreproduced ? 'changes unknown' : 'not updated';
+  const areas = proof.areas.map((area) => ({
     ...area,
-    reasons: area.reasons.map((reason) => (reason === 'no changes' ? 'changes unknown' : reason)),
+    reasons: area.reasons.map((reason) => (reason === 'no changes' ? text : reason)),
   }));
-  return {
-    ...result,
-    base: { ...base, unreproduced },
-    ...(proof && { proof: { ...proof, areas } }),
-  };
+  return { ...result, proof: { ...proof, areas } };
 }
 
 /** Replaces the paths of temporary assemblies, which no longer exist when the result is read. */

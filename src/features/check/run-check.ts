@@ -12,7 +12,13 @@ import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
 import { mergeChoices, mergeDeployments } from './merge-deployments.ts';
-import { markIncompleteBase, mergeResults, relocateAssemblies } from './merge-results.ts';
+import {
+  markIncompleteBase,
+  mergeResults,
+  qualifyUnchanged,
+  relocateAssemblies,
+} from './merge-results.ts';
+import { reviewChanges } from './review-changes.ts';
 import { checkOtherDeployments, validateSelection } from './select-deployments.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 
@@ -48,7 +54,10 @@ async function checkProject(
   const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
   const interrupted = all.some((one) => one.interrupted);
   const { project } = first;
-  const parts = [...first.parts];
+  const unread = listUnreadFiles(project, loaded.files);
+  const review =
+    base && !interrupted ? await reviewChanges(all, base, loaded.files, request) : undefined;
+  const parts = [...first.parts, ...(review?.parts ?? [])];
   const own = first.annotate(
     mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
   );
@@ -59,7 +68,8 @@ async function checkProject(
     project: {
       directory: project.directory,
       ...(request.environment !== undefined && { environment: request.environment }),
-      choices: [...listUnreadFiles(project, loaded.files), ...mergeChoices(all)],
+      choices: [...unread, ...mergeChoices(all)],
+      ...review?.summary,
       ...(selected.length > 0 && { deployments: selected.map(({ summary }) => summary) }),
     },
   };
@@ -82,7 +92,10 @@ async function checkProject(
   const copies = new Map(
     all.flatMap(({ assemblies }) => assemblies.map((one) => [one.actual, one])),
   );
-  return { result: relocateAssemblies(verified, [...copies.values()]), interrupted };
+  return {
+    result: relocateAssemblies(qualifyUnchanged(verified), [...copies.values()]),
+    interrupted,
+  };
 }
 
 function reportEmptyProject(project: Project): PartialResult {

@@ -19,6 +19,12 @@ export function listChangeMessages(result: ResultDocument): string[] {
   return listUncheckedChanges(result).map((text) => `${UNCHECKED_CHANGE}: ${text}`);
 }
 
+/** Returns the remark for a headline, if one is needed. */
+export function countUncheckedChanges({ project }: ResultDocument): string[] {
+  const count = project?.uncheckedChanges?.length ?? 0;
+  return count === 0 ? [] : [`${pluralize(count, 'changed file')} not simulated`];
+}
+
 /** Describes a stack that the update left as it was. */
 export function describeUnchanged({ base, project }: ResultDocument): string {
   if (base?.unreproduced) return 'Changes unknown';

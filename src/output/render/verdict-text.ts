@@ -15,6 +15,7 @@ import type { Paint } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
 import { fitsWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import { formatIsoDuration, formatMinuteRange, formatShortDuration } from './time-text.ts';
+import { countUncheckedChanges, describeUnchanged } from './unchecked-changes.ts';
 import { explainUndetermined } from './undetermined-text.ts';
 
 /** Whether the result needs a headline of its own. Otherwise, its only stack has the headline. */
@@ -59,7 +60,11 @@ export function describeTotals(result: ResultDocument): string {
   const skipped = result.skippedStacks?.length ?? 0;
   if (result.interrupted && result.stacks.length === 0)
     return 'Interrupted before any stack was deployed';
-  if (result.stacks.length + skipped === 0) return 'No stack was changed';
+  if (result.stacks.length + skipped === 0)
+    return [
+      result.project ? 'No container service to check' : 'No stack was changed',
+      ...countUncheckedChanges(result),
+    ].join('; ');
   if (coversEnvironments(result))
     return [describeEnvironments(result), ...listCaveats(result.stacks, result)].join('; ');
   if (isBaseFailure(result)) return pluralize(result.stacks.length, 'stack');
@@ -107,6 +112,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
     ...(result.interrupted ? ['interrupted'] : []),
     ...(result.base?.unreproduced ? ['base incomplete'] : []),
     ...(result.base?.createdInstead && !isUpdated ? ['update not checked'] : []),
+    ...(stacks.length === result.stacks.length ? countUncheckedChanges(result) : []),
     ...(result.failsLikeBase ? ['no new failure (--only-new)'] : []),
     ...(isWithoutService && result.proof ? ['no service checked'] : []),
     ...summarizeWarnings(
@@ -326,7 +332,8 @@ export function toLabel(verdict: Verdict): string {
   return verdict.replace('-', ' ').toUpperCase();
 }
 
-function summarizeStack(stack: StackResult, { runtime, diagnosis, base }: ResultDocument): string {
+function summarizeStack(stack: StackResult, result: ResultDocument): string {
+  const { runtime, diagnosis } = result;
   const { status, operation, verdict } = stack;
   if (stack.serviceDeployment) return sanitizeText(stack.serviceDeployment.summary);
   if (stack.failure?.code === 'AppNotSynthesized') return 'Not checked';
@@ -342,7 +349,7 @@ function summarizeStack(stack: StackResult, { runtime, diagnosis, base }: Result
     return `${found} (static checks only)`;
   }
   if (stack.duration === null && operation === 'UPDATE')
-    return `${base?.unreproduced ? 'Changes unknown' : 'No changes'} (${status})`;
+    return `${describeUnchanged(result)} (${status})`;
   const after = stack.duration === null ? '' : ` after ${formatIsoDuration(stack.duration)}`;
   return `${sanitizeText(status)}${after} (${describeRuntime(runtime)})`;
 }

@@ -7,6 +7,8 @@ export interface ProjectSummary {
   /** The name that `--environment` selected, if any. */
   readonly environment?: string;
   readonly choices: readonly ProjectChoiceResult[];
+  /** With a base: the changed files that no simulation covers, relative to `directory`. */
+  readonly uncheckedChanges?: readonly { readonly file: string; readonly reason: string }[];
   /** Every environment of the project. Absent if it has none. */
   readonly deployments?: readonly DeploymentSummary[];
 }
