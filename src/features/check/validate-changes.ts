@@ -58,6 +58,12 @@ function listEarlierUses(
 /** The repair of a rejected template reveals the errors of lines that it leaves alone. */
 function wasHidden({ where }: FindingResult, before: ResultDocument, text: string): boolean {
   const line = where?.lineText.trim();
+  if (
+    before.diagnosis.some(
+      (one) => one.severity === 'error' && one.where?.path && one.where.path === where?.path,
+    )
+  )
+    return false;
   return before.verdict === 'invalid' && text.split('\n').some((one) => one.trim() === line);
 }
 

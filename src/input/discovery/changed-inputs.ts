@@ -57,8 +57,9 @@ export function listChangedInputs(
     const own = uses.filter(({ stack }) => stack.template === path);
     const earlier = old.find(({ stack }) => stack.template === path);
     if (earlier?.body && isDeepStrictEqual(earlier.body, own[0]?.body)) return [];
-    if (own.length > 0) return { path, kind: 'template', status, uses: own };
     // The edit can have removed what identifies a template.
+    const isDamaged = earlier && !/\bResources["']?\s*:/.test(head.read(path) ?? '');
+    if (own.length > 0 && !isDamaged) return { path, kind: 'template', status, uses: own };
     if (earlier)
       return { path, kind: 'template', status, uses: status === 'deleted' ? [] : [earlier] };
     if (!known.has(path) && isTestData(path, head)) return [];

@@ -10,6 +10,7 @@ import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { describeSuppression } from '../suppression-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, truncateText } from '../text.ts';
+import { listChangeMessages } from '../unchecked-changes.ts';
 import {
   describeTotals,
   explainVerdict,
@@ -60,6 +61,7 @@ export function toBriefResult(
     ...(apply !== undefined && { apply }),
     ...(suppression && { suppression: `${shorten(suppression.lead)} ${suppression.code}` }),
     notChecked: [
+      ...take(listChangeMessages(result), 'changed file'),
       ...take(listUnchecked(result), 'unchecked input'),
       ...listUnknowns(result).map(shorten),
     ],
