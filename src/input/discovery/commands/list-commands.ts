@@ -1,6 +1,13 @@
 import { posix } from 'node:path';
 import type { ProjectFiles } from '../model.ts';
 import { markUnread } from '../unread.ts';
+import { listCircleJobs } from './adapters/circleci.ts';
+import { listPipelineStages } from './adapters/code-pipeline.ts';
+import type { Entry } from './adapters/entries.ts';
+import { listGitLabJobs } from './adapters/gitlab.ts';
+import { markOtherDeployments } from './adapters/other-tools.ts';
+import { isSceptreProject, listStackGroups } from './adapters/sceptre.ts';
+import { runWindowsScript } from './adapters/windows-scripts.ts';
 import { listInlineBuildSpecs, runBuildSpec } from './build-specs.ts';
 import { followCall, readPackageScripts, runPackageScript } from './follow-calls.ts';
 import { loadMakefile } from './makefile.ts';
@@ -43,18 +50,21 @@ export function listProjectCommands(files: ProjectFiles): ProjectCommands {
 function readProject(files: ProjectFiles): ProjectCommands {
   const paths = listCommandFiles(files);
   const reader = createReader(files);
-  const direct = paths.filter((path) => MENTIONS_TOOL.test(reader.read(path)));
+  const direct = paths.filter(
+    (path) => MENTIONS_TOOL.test(reader.read(path)) || isSceptreProject(path, reader.read(path)),
+  );
   const callers = paths.filter(
     (path) => direct.length > 0 && MENTIONS_CALL.test(reader.read(path)),
   );
   const runs = [...new Set([...direct, ...callers])].flatMap((file) =>
-    readEntryPoints(file, reader),
+    readEntryPoints(file, paths, reader),
   );
   const order = new Map(paths.map((path, index) => [path, index]));
   const rank = ({ entry }: Run) => order.get(entry.file) ?? 0;
   const commands = selectRuns(runs, reader)
     .sort((a, b) => rank(a) - rank(b))
     .flatMap((run) => run.commands);
+  markOtherDeployments(paths, commands, reader);
   return { commands, unread: [...files.unread.values()] };
 }
 
@@ -105,7 +115,11 @@ function selectRuns(runs: readonly Run[], { called }: ProjectReader): Run[] {
   return runs.filter((run) => locate(run).some((place) => !isCalled(run) || !reached.has(place)));
 }
 
-function readEntryPoints(file: string, reader: ProjectReader): readonly Run[] {
+function readEntryPoints(
+  file: string,
+  paths: readonly string[],
+  reader: ProjectReader,
+): readonly Run[] {
   const text = reader.read(file);
   const directory = posix.dirname(file);
   const own: Place = { directories: [directory], isCertain: true };
@@ -137,7 +151,22 @@ function readEntryPoints(file: string, reader: ProjectReader): readonly Run[] {
   };
   const name = posix.basename(file);
   const runs: Run[] = [];
-  if (MAKEFILE.test(file)) {
+  const startEach = (kind: EntryPoint['kind'], list: (shell: Shell) => readonly Entry[]) =>
+    start(kind, name, AT_ROOT, (shell) => {
+      for (const [id, read] of list(shell)) runs.push(start(kind, id, AT_ROOT, read));
+    });
+  if (text.includes('AWS::CodePipeline::Pipeline') && text.includes('TemplatePath'))
+    startEach('declared', () => listPipelineStages(file, text));
+  if (isSceptreProject(file, text)) {
+    startEach('declared', () => listStackGroups(file, reader));
+  } else if (file === '.gitlab-ci.yml') {
+    startEach('job', (shell) => listGitLabJobs(file, shell));
+  } else if (/^(\.circleci\/config|circle)\.yml$/.test(file)) {
+    startEach('job', (shell) => listCircleJobs(file, shell));
+  } else if (/\.(ps1|bat|cmd)$/.test(file)) {
+    const isCalled = paths.some((path) => path !== file && reader.read(path).includes(name));
+    runs.push(start('script', name, anywhere, (shell) => runWindowsScript(file, !isCalled, shell)));
+  } else if (MAKEFILE.test(file)) {
     start('make', name, own, (first) => {
       for (const target of listTargets(loadMakefile(file, first, new Map())))
         runs.push(
@@ -174,8 +203,7 @@ function readEntryPoints(file: string, reader: ProjectReader): readonly Run[] {
     });
     runs.push(recovered);
   } else if (text.includes('AWS::CodeBuild::Project')) {
-    for (const [id, read] of listInlineBuildSpecs(file, text))
-      runs.push(start('buildspec', id, AT_ROOT, read));
+    startEach('buildspec', () => listInlineBuildSpecs(file, text));
   } else if (/^["']?phases\b/m.test(text)) {
     runs.push(
       start('buildspec', name, anywhere, (shell) =>

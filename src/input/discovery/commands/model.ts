@@ -43,7 +43,8 @@ export interface ProjectCommand {
 
 /** What a user or a CI service starts. A script or target that another one calls is not listed again. */
 export interface EntryPoint {
-  readonly kind: 'script' | 'make' | 'package' | 'workflow' | 'buildspec';
+  /** The commands of a `declared` entry point stand for the stacks of CodePipeline or Sceptre. */
+  readonly kind: 'script' | 'make' | 'package' | 'workflow' | 'buildspec' | 'job' | 'declared';
   readonly file: string;
   /** The file name of a script or build spec, or the name of a target, package script or job. */
   readonly name: string;

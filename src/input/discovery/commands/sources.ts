@@ -1,6 +1,6 @@
 // Finds and opens the files that can hold commands.
 
-import { parseDocument } from 'yaml';
+import { type Document, parseDocument } from 'yaml';
 import { type JsonObject, type JsonValue, toObject } from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import type { ProjectFiles, UnreadFile } from '../model.ts';
@@ -8,7 +8,7 @@ import { markUnread, parseSettingsFile, readOrMark } from '../unread.ts';
 
 export const MENTIONS_TOOL = /cloudformation|docker|podman|finch|cdk|\b(sam|rain)\b/i;
 const COMMAND_FILE =
-  /\.(ya?ml|template|sh|bash|mk)$|[Mm]akefile$|(^|\/)((bin|scripts?)\/[^./]+|package\.json|deploy)$/;
+  /\.(ya?ml|template|sh|bash|mk|ps1|bat|cmd)$|[Pp]ipeline[^/]*\.json$|[Mm]akefile$|(^|\/)((bin|scripts?)\/[^./]+|package\.json|deploy)$/;
 const DOTENV_FILE = /(^|\/)\.env(rc|[._-][^/]*)?$|\.env$/;
 const DEPLOYS = /\bcloudformation\s+(deploy|(create|update)-stack|create-change-set)(\s|$)/;
 const FILES_MAX = 2000;
@@ -70,7 +70,10 @@ export function parseBuildFile(
 }
 
 export function parseYaml(text: string): JsonObject | undefined {
-  const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'silent' });
+  return toBody(parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));
+}
+
+export function toBody(document: Document): JsonObject | undefined {
   try {
     return document.errors.length > 0 ? undefined : toObject(document.toJS());
   } catch (error) {
