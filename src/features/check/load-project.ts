@@ -55,7 +55,6 @@ function configureProject(
 ): LoadedProject {
   const config = readProjectConfig(files.directory, { file, environment });
   const configured = applyProjectConfig(discovered, config, files);
-  const unselected = config?.environment ? [] : checkEnvironment(discovered, environment, files);
   const listed = config?.environments.length && {
     environment: config.environment,
     deployments: config.environments.map((name) => ({
@@ -66,11 +65,9 @@ function configureProject(
       },
     })),
   };
-  const project = {
-    ...configured,
-    ...(listed || {}),
-    choices: [...unselected, ...configured.choices],
-  };
+  const project = listed
+    ? { ...configured, ...listed }
+    : checkEnvironment(configured, config?.settings ?? {}, environment, files);
   return { project, files, listsImages: config?.settings.images !== undefined };
 }
 

@@ -10,12 +10,13 @@ import {
   selectValues,
 } from './parameter-values.ts';
 import {
+  findEnvironmentName,
   findEnvironmentWord,
   getStem,
+  isSameName,
   keepBest,
-  listOwnWords,
   namesEnvironment,
-  rankEnvironment,
+  orderEnvironment,
 } from './path-words.ts';
 import { inferPlace } from './stack-places.ts';
 
@@ -46,7 +47,10 @@ export function chooseSettings(
 ): ChosenSettings {
   if (candidates.length === 0) return { fields: {}, values: {} };
   // A template such as `service-dev.yml` is for one environment.
-  const own = listOwnWords(getStem(template.file)).find((word) => rankEnvironment(word) >= 0);
+  const isStated =
+    environment !== undefined &&
+    listSpecificSettings(candidates, environment).some((one) => one.match !== 'place');
+  const own = isStated ? undefined : findEnvironmentWord(getStem(template.file));
   const real = candidates.filter(
     ({ label, source, match, unread }) =>
       (match === 'taskcat' || !isExample(match === 'command' ? posix.basename(source) : label)) &&
@@ -114,7 +118,7 @@ export function narrowSettings<Settings extends StackSettings>(
   environment: string | undefined,
 ): { best: readonly Settings[]; rule: string } {
   if (environment !== undefined) {
-    const best = candidates.filter(({ label }) => namesEnvironment(label, environment));
+    const best = listSpecificSettings(candidates, environment);
     if (best.length > 0) return { best, rule: `it is for ${environment}` };
   }
   const general = candidates.filter((item) => rank(item) < 0);
@@ -136,8 +140,25 @@ export function narrowSettings<Settings extends StackSettings>(
   };
 }
 
-function rank({ label }: StackSettings): number {
-  return rankEnvironment(findEnvironmentWord(label) ?? '');
+/** Prefers the sources with exactly that name. One for `prod` also serves `prod-eu`. */
+export function listSpecificSettings<Settings extends StackSettings>(
+  candidates: readonly Settings[],
+  name: string,
+): readonly Settings[] {
+  const score = ({ environment, label }: Settings): number => {
+    if (isSameName(environment, name)) return 3;
+    const isPart = environment !== undefined && namesEnvironment(name, environment);
+    const isRival = environment !== undefined && findEnvironmentName(name) === name;
+    return Number(isPart) + Number(namesEnvironment(isRival ? environment : label, name));
+  };
+  return keepBest(
+    candidates.filter((one) => score(one) > 0),
+    score,
+  );
+}
+
+function rank({ environment }: StackSettings): number {
+  return environment === undefined ? -1 : orderEnvironment(environment);
 }
 
 function listNames(title: string, names: readonly string[]): readonly string[] {

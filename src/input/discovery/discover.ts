@@ -1,23 +1,26 @@
 import { finishSteps, type Steps } from '../../base/host/index.ts';
 import { type ChosenStack, chooseStacks, describeUnreadValues } from './deploy/choose-stacks.ts';
 import { findOmittedParameters } from './deploy-commands.ts';
-import { listEnvironments } from './environments.ts';
+import { listDeployments } from './environments/list-deployments.ts';
+import {
+  findDefaultEnvironment,
+  omitOtherEnvironments,
+  resolveEnvironment,
+  setSelectors,
+} from './environments/select.ts';
+import { findSurvey, surveyEnvironments } from './environments/survey.ts';
 import { findApps } from './find-apps.ts';
 import { type LinkedStacks, linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
 import type { StackSettings } from './parameter-values.ts';
-import { findEnvironmentWord, namesEnvironment } from './path-words.ts';
 import { recoverExports } from './recover-exports.ts';
-import { omitOtherEnvironments, type RootTemplate } from './root-templates.ts';
+import type { RootTemplate } from './root-templates.ts';
 import { nameStacks } from './stack-names.ts';
 import { sharePlaces } from './stack-places.ts';
 import { addWorkflowVariables } from './supplied-variables.ts';
-import { type Survey, surveyProject } from './survey.ts';
 import { listUnusedTemplates } from './unused-templates.ts';
 
 type ConfiguredRoot = RootTemplate & ChosenStack & { readonly isUnused: boolean };
-
-const surveys = new WeakMap<ProjectFiles, Survey>();
 
 export interface DiscoveryOptions {
   readonly environment?: string | undefined;
@@ -35,14 +38,12 @@ export function discoverProject(files: ProjectFiles, options: DiscoveryOptions =
 
 export function* discoverInSteps(
   files: ProjectFiles,
-  { environment, guessesOutputs = false }: DiscoveryOptions,
+  { environment: requested, guessesOutputs = false }: DiscoveryOptions,
 ): Steps<Project> {
-  const { apps, choices: appChoices } = findApps(files, environment);
-  const survey = surveys.get(files) ?? (yield* surveyProject(files, apps.length > 0));
-  surveys.set(files, survey);
+  const { apps, choices: appChoices } = findApps(files, requested);
+  const survey = findSurvey(files) ?? (yield* surveyEnvironments(files, apps.length > 0));
   const { commands, settings, stated } = survey;
-  const { roots, choices: omitted } = omitOtherEnvironments(survey.roots, environment);
-  const choices = [...appChoices, ...survey.choices, ...omitted];
+  const choices = [...appChoices, ...survey.choices];
   const project = {
     directory: files.directory,
     apps: addWorkflowVariables(apps, files),
@@ -50,29 +51,36 @@ export function* discoverInSteps(
     ignore: [],
     deployments: [],
   };
-  if (!roots.some(({ isChecked }) => isChecked))
-    return { ...project, stacks: [], choices, environments: listEnvironments(new Map(), apps) };
+  if (!survey.roots.some(({ isChecked }) => isChecked)) return { ...project, stacks: [], choices };
 
   const listOwn = <Settings extends StackSettings>(list: readonly Settings[], path: string) =>
     list.filter(({ template }) => template === path);
-  const listSources = (path: string) => listOwn([...settings, ...stated], path);
-  const unused = listUnusedTemplates(roots, commands, files).filter((path) =>
+  const unused = listUnusedTemplates(survey.roots, commands, files).filter((path) =>
     listOwn(settings, path).every(({ match }) => match === 'place' || match === 'keys'),
   );
-  const configured = roots
+  const isUsed = ({ isChecked, path }: RootTemplate) => isChecked && !unused.includes(path);
+  const deployments = listDeployments(survey, survey.roots.filter(isUsed));
+  const names = deployments.map((one) => one.environment);
+  const resolved = requested && resolveEnvironment(requested, names, survey);
+  const named = resolved ?? requested;
+  const roots = omitOtherEnvironments(survey, named);
+  const chosen = roots
     .toSorted((a, b) => Number(b.isChecked) - Number(a.isChecked))
     .flatMap((root): readonly ConfiguredRoot[] => {
       const { path, template } = root;
       const base = { ...root, isUnused: unused.includes(path) };
       if (template === undefined) return [{ ...base, fields: {}, values: {} }];
       const omitted = findOmittedParameters(root, commands);
-      return chooseStacks(
-        template,
-        listOwn(settings, path),
-        listOwn(stated, path),
-        environment,
-      ).map((one) => ({ ...base, ...one, fields: { ...one.fields, ...(omitted && { omitted }) } }));
+      return chooseStacks(template, listOwn(settings, path), listOwn(stated, path), named).map(
+        (one) => ({ ...base, ...one, fields: { ...one.fields, ...(omitted && { omitted }) } }),
+      );
     });
+  const isNamed = named !== undefined;
+  const environment = named ?? findDefaultEnvironment(chosen.filter(isUsed), names, survey);
+  const configured =
+    environment && (isNamed || names.length > 1)
+      ? setSelectors(chosen, { environment, names, isNamed, survey })
+      : chosen;
   const linked = yield* createStacks(configured, files, guessesOutputs);
   const used = new Set(linked.stacks.map(({ template }) => template));
   const parameterChoices = configured
@@ -81,19 +89,22 @@ export function* discoverInSteps(
       ...(root.choice ? [root.choice] : []),
       ...(root.template ? describeUnreadValues(root.template, root) : []),
     ]);
-  const sources = new Map([...used].map((path) => [path, listSources(path)]));
-  const deployments = listEnvironments(sources, []).names.map((name) => {
-    const source = [...sources.values()].flat().find(({ label }) => namesEnvironment(label, name));
-    const file = source?.source.replace(/ \[.*/, '') ?? [...used][0] ?? '';
-    return { environment: name, statedIn: { file } };
-  });
+  const others = survey.roots
+    .filter((root) => root.isChecked && !roots.includes(root) && !used.has(root.path))
+    .map(
+      ({ path }): ProjectChoice => ({
+        kind: 'template',
+        subject: path,
+        chosen: null,
+        reason: `it is not for ${named}`,
+      }),
+    );
   return {
     ...project,
     ...linked,
     deployments,
-    environment: environment ?? findEnvironmentWord(configured[0]?.settings?.label ?? ''),
-    environments: listEnvironments(sources, apps),
-    choices: [...choices, ...parameterChoices, ...linked.choices],
+    environment: isNamed ? resolved : environment,
+    choices: [...choices, ...others, ...parameterChoices, ...linked.choices],
   };
 }
 

@@ -1,98 +1,137 @@
 // Decides whether `--environment` names something in the project.
 
 import { isMisspelling, suggestName, UserError } from '../../base/common/index.ts';
-import type { Project, ProjectChoice, ProjectEnvironments, ProjectFiles } from './model.ts';
-import { isExample } from './parameter-files.ts';
-import type { StackSettings } from './parameter-values.ts';
+import type { ProjectSettings } from './config-format.ts';
+import { findValue, listSelectors, nameValue } from './environments/selectors.ts';
+import type { Project, ProjectChoice, ProjectFiles } from './model.ts';
 import {
-  findEnvironmentWord,
+  findEnvironmentName,
   getStem,
+  isSameName,
   listOwnWords,
   listSpellings,
   namesEnvironment,
-  rankEnvironment,
 } from './path-words.ts';
 import { SAM_CONFIG } from './sam-config.ts';
 import { isTestData } from './test-data.ts';
 
-const SETTINGS_FILE = /\.(json|ya?ml|toml|properties|param(eter)?s|sh)$/i;
-
-/** @param templates - The sources of each checked template, by its path */
-export function listEnvironments(
-  templates: ReadonlyMap<string, readonly StackSettings[]>,
-  apps: Project['apps'],
-): ProjectEnvironments {
-  const paths = [...templates.keys()];
-  const ofPaths = paths.map(findEnvironmentWord);
-  const ofSources = [...templates].flatMap(([path, sources]) => nameSources(path, sources));
-  // One directory named `demo` does not make a project specific to an environment.
-  const hasSpecificTemplates = new Set(ofPaths).size > 1 && !ofPaths.includes(undefined);
-  const hasSpecificSources = ofSources.length > 0 && !ofSources.includes(undefined);
-  const directories = apps.map(({ directory }) => directory);
-  const names = [...ofSources, ...ofPaths, ...directories.map(findEnvironmentWord)];
-  return {
-    labels: [...paths, ...directories, ...[...templates.values()].flat().map(({ label }) => label)],
-    names: [...new Set(names.flatMap((name) => name ?? []))].sort(),
-    acceptsOthers: apps.length > 0 || !(hasSpecificTemplates || hasSpecificSources),
-  };
-}
+const PARAMETER_FILE = /param.*\.(json|ya?ml|properties)$|\.param(eter)?s$/i;
 
 /**
- * Returns the environment of each source, or undefined for a general one. An unusual name, such as
- * `blue`, is what distinguishes a source from the others.
+ * Settles the environment of a project whose configuration lists none.
+ *
+ * @throws UserError `InvalidOption` if the name would check another environment
  */
-function nameSources(template: string, all: readonly StackSettings[]) {
-  const sources = all.filter(({ match, label }) => match !== 'taskcat' && !isExample(label));
-  const others = sources.filter(({ label }) => findEnvironmentWord(label) === undefined);
-  const isShared = (word: string) =>
-    word === 'default' ||
-    listOwnWords(getStem(template)).includes(word) ||
-    others.every(({ label }) => listOwnWords(label).includes(word));
-  return sources.map(({ label, match }) => {
-    const words = listOwnWords(label.replace(/\.\w+$/, '')).filter((word) =>
-      match === 'samconfig' ? word !== 'default' : match !== 'command' && !isShared(word),
+export function checkEnvironment(
+  configured: Project,
+  settings: ProjectSettings,
+  name: string | undefined,
+  files: ProjectFiles,
+): Project {
+  const fixed = findFixedEnvironment(configured, settings);
+  if (fixed && name !== undefined && !namesEnvironment(name, fixed)) {
+    throw new UserError(
+      'InvalidOption',
+      `The configuration has the values of "${fixed}", not of "${name}"`,
+      {
+        hint: 'Move the values of each environment under "environments" in overcast-cfn.yml.',
+      },
     );
-    return findEnvironmentWord(label) ?? (words.join('-') || undefined);
+  }
+  const { environment, deployments, apps } = configured;
+  if (fixed) {
+    const own = deployments.filter((one) => namesEnvironment(one.environment, fixed));
+    const isOwn = own.some((one) => one.environment === environment);
+    return { ...configured, environment: isOwn ? environment : fixed, deployments: own };
+  }
+  if (
+    name === undefined ||
+    environment !== undefined ||
+    apps.some(({ directory }) => namesEnvironment(directory, name))
+  )
+    return configured;
+  const names = [
+    ...new Set([
+      ...deployments.map((one) => one.environment),
+      ...apps.flatMap(({ directory }) => findEnvironmentName(directory) ?? []),
+    ]),
+  ].sort();
+  const isUsual = findEnvironmentName(name) === name.toLowerCase();
+  const intended = names.find(
+    (own) => !isUsual && listSpellings(own).some((one) => isMisspelling(name, one)),
+  );
+  if (
+    (apps.length > 0 && intended === undefined) ||
+    (allowsName(configured, name) && isMentioned(name, files))
+  ) {
+    const reason = 'no template or parameter value is specific to it';
+    const choice: ProjectChoice = {
+      kind: 'configuration',
+      subject: `--environment ${name}`,
+      chosen: null,
+      reason,
+    };
+    return { ...configured, choices: [choice, ...configured.choices] };
+  }
+  const suggestion = intended ?? (isUsual ? undefined : suggestName(name, names));
+  const remedy =
+    names.length > 0
+      ? `Use one of: ${names.join(', ')}`
+      : 'It has no named environments, so omit --environment';
+  throw new UserError('InvalidOption', `The project has no environment "${name}"`, {
+    hint: suggestion
+      ? `Did you mean "${suggestion}"?`
+      : `${remedy}. To add one, list it under "environments" in overcast-cfn.yml.`,
   });
+}
+
+function allowsName({ candidates = [] }: Project, name: string): boolean {
+  return candidates
+    .flatMap(({ template, hasService }) => (hasService ? listSelectors(template) : []))
+    .every(({ isClosed, values }) => !isClosed || findValue(values, name) !== undefined);
 }
 
 /** An environment can exist without setting a parameter, as with an empty file. */
-function isMentioned(environment: string, files: ProjectFiles): boolean {
-  const listSections = (path: string) =>
-    (SAM_CONFIG.test(path) && files.read(path)?.match(/^(\[[\w-]+|[\w-]+:)/gm)) || [];
+function isMentioned(name: string, files: ProjectFiles): boolean {
+  const listNames = (path: string): readonly string[] =>
+    SAM_CONFIG.test(path)
+      ? (files.read(path)?.match(/^(\[[\w-]+|[\w-]+:)/gm) ?? [])
+      : PARAMETER_FILE.test(path)
+        ? [findEnvironmentName(path) ?? listOwnWords(getStem(path)).join('-')]
+        : [];
   return files.paths.some(
-    (path) =>
-      SETTINGS_FILE.test(path) &&
-      [path, ...listSections(path)].some((text) => namesEnvironment(text, environment)) &&
-      !isTestData(path, files),
+    (path) => listNames(path).some((one) => isSameName(one, name)) && !isTestData(path, files),
   );
 }
 
-/**
- * @returns a choice if the name is accepted although it selects nothing
- * @throws UserError `InvalidOption` if it is misspelled, or if all files are for other environments
- */
-export function checkEnvironment(
-  { environments }: Project,
-  environment: string | undefined,
-  files: ProjectFiles,
-): readonly ProjectChoice[] {
-  if (environment === undefined || environments === undefined) return [];
-  const { labels, names, acceptsOthers } = environments;
-  if (labels.some((label) => namesEnvironment(label, environment))) return [];
-  const isUsual = rankEnvironment(environment.toLowerCase()) >= 0;
-  const intended = names.find(
-    (name) => !isUsual && listSpellings(name).some((one) => isMisspelling(environment, one)),
-  );
-  if ((acceptsOthers && intended === undefined) || isMentioned(environment, files)) {
-    const subject = `--environment ${environment}`;
-    const reason = 'no template or parameter value is specific to it';
-    return [{ kind: 'configuration', subject, chosen: null, reason }];
-  }
-  const suggestion = intended ?? (isUsual ? undefined : suggestName(environment, names));
-  throw new UserError('InvalidOption', `The project has no environment "${environment}"`, {
-    hint: suggestion
-      ? `Did you mean "${suggestion}"?`
-      : `Use one of: ${names.join(', ')}. To add one, list it under "environments" in overcast-cfn.yml.`,
-  });
+/** Finds the environment whose parameter file or selecting value the configuration sets. */
+function findFixedEnvironment(
+  { candidates = [], deployments }: Project,
+  { parameters: shared, stacks: entries = {} }: ProjectSettings,
+): string | undefined {
+  const names = deployments.map(({ environment }) => environment);
+  const fixed = candidates
+    .filter(({ hasService }) => hasService)
+    .flatMap(({ stack, alias, template }) => {
+      const own = Object.entries(entries)
+        .filter(([key, entry]) =>
+          entry.template ? entry.template === stack.template : key === stack.name || key === alias,
+        )
+        .map(([, entry]) => entry);
+      return (own.length > 0 ? own : [{}]).flatMap(({ parameters, parametersFile = '' }) => {
+        const values = listSelectors(template).map(
+          ({ name }) => parameters?.[name] ?? shared?.[name],
+        );
+        const [passed] = values.flatMap(
+          (value) => (typeof value === 'string' && nameValue(value)) || [],
+        );
+        return (
+          names.find((one) => isSameName(one, passed)) ??
+          findEnvironmentName(passed ?? '') ??
+          names.find((one) => namesEnvironment(parametersFile, one)) ??
+          []
+        );
+      });
+    });
+  return fixed.every((one) => one === fixed[0]) ? fixed[0] : undefined;
 }

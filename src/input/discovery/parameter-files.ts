@@ -8,11 +8,11 @@ import type { ProjectFiles } from './model.ts';
 import { parseParameterFile, type StackSettings } from './parameter-values.ts';
 import {
   countSharedFolders,
+  findEnvironmentName,
   getStem,
   keepBest,
   listFolders,
   listOwnWords,
-  rankEnvironment,
 } from './path-words.ts';
 import { SAM_CONFIG } from './sam-config.ts';
 import { isTestData } from './test-data.ts';
@@ -87,7 +87,10 @@ export function listSiblingFiles(
 ): readonly StackSettings[] {
   const files = new Map(
     matched
-      .filter(({ match, source }) => match === 'place' && rankEnvironment(getStem(source)) >= 0)
+      .filter(
+        ({ match, source }) =>
+          match === 'place' && findEnvironmentName(getStem(source)) === getStem(source),
+      )
       .map((one) => [one.source, one]),
   );
   const uses = passed.filter(({ source }) => files.has(source));
@@ -162,7 +165,7 @@ function matchByContent(
     closeness,
   );
   const hasOwnName = listOwnWords(getStem(file)).some(
-    (word) => rankEnvironment(word) < 0 && !EXAMPLE_WORD.test(word),
+    (word) => !findEnvironmentName(word) && !EXAMPLE_WORD.test(word),
   );
   if (hasOwnName) {
     const isCertain = complete.length === 1 && keys.length > 1;

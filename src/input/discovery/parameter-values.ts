@@ -24,6 +24,8 @@ export interface StackSettings {
   readonly source: string;
   /** The part of the source that may name an environment. */
   readonly label: string;
+  /** Undefined if the source is for no particular environment. */
+  readonly environment?: string | undefined;
   readonly entries: ParameterEntries;
   /** Set if `--parameters-file` would read the same entries. */
   readonly file?: string;

@@ -15,6 +15,9 @@ const ENVIRONMENTS = [
   ['demo'],
   ['local'],
 ];
+/** These name an environment less often, and have no order. */
+const RARE_ENVIRONMENT =
+  /^(alpha|beta|gamma|blue|green|canary|preview|integration|acceptance|sit|perf|nonprod|(dev|test|qa|uat|staging|stage|stg|prod)\d+)$/;
 const GENERIC_WORD =
   /^(templates?|cloudformation|cloud|formation|cfn?|cft|sam|stacks?|param(eter)?s?|overrides|config(uration)?s?|envs?|environments?|vars|values|deploy(ment)?s?|ya?ml|json|\d+)$/;
 
@@ -50,7 +53,40 @@ export function rankEnvironment(word: string): number {
 
 /** Returns the usual name of an environment that is nearest to the end of a path. */
 export function findEnvironmentWord(path: string): string | undefined {
-  return splitWords(path).findLast((word) => rankEnvironment(word) >= 0);
+  return splitNames(path).findLast((word) => rankEnvironment(word) >= 0);
+}
+
+/** Also finds a rarer name, such as `beta` or `dev2`. */
+export function findEnvironmentName(path: string): string | undefined {
+  return (
+    findEnvironmentWord(path) ?? splitNames(path).findLast((word) => RARE_ENVIRONMENT.test(word))
+  );
+}
+
+/** Returns the position of any environment in the order of preference. */
+export function orderEnvironment(name: string): number {
+  const rank = rankEnvironment(findEnvironmentWord(name) ?? '');
+  return rank < 0 ? ENVIRONMENTS.length : rank;
+}
+
+/** Whether two names are spellings of one environment, or both are missing. */
+export function isSameName(a: string | undefined, b: string | undefined): boolean {
+  return (
+    a === b ||
+    (!!a &&
+      !!b &&
+      (a.toLowerCase() === b.toLowerCase() || (namesEnvironment(a, b) && namesEnvironment(b, a))))
+  );
+}
+
+/** Keeps `pre-prod` and `non-prod` from naming production. */
+function splitNames(text: string): readonly string[] {
+  return splitWords(
+    text.replace(
+      /(?<![a-z])(pre|non)[-_]?prod(uction)?/gi,
+      (_, start: string) => `${start.toLowerCase()}prod`,
+    ),
+  );
 }
 
 export function listSpellings(environment: string): readonly string[] {
@@ -60,8 +96,9 @@ export function listSpellings(environment: string): readonly string[] {
 /** Whether a path or name has all words of an environment's name, in any usual spelling. */
 export function namesEnvironment(text: string, environment: string): boolean {
   const normalize = (word: string) => ENVIRONMENTS[rankEnvironment(word)]?.[0] ?? word;
-  const words = splitWords(text).map(normalize);
-  return splitWords(environment).every((word) => words.includes(normalize(word)));
+  const words = splitNames(text).map(normalize);
+  const wanted = splitNames(environment);
+  return wanted.length > 0 && wanted.every((word) => words.includes(normalize(word)));
 }
 
 /** Returns the items with the highest score. */

@@ -1,13 +1,18 @@
 import type { FoundTemplate } from './find-templates.ts';
 import type { ProjectChoice } from './model.ts';
 import { findChildren } from './nested-children.ts';
-import { namesEnvironment, rankEnvironment, splitWords } from './path-words.ts';
+import { findEnvironmentName, findEnvironmentWord, listFolders } from './path-words.ts';
 
 export interface RootTemplate extends Pick<FoundTemplate, 'path' | 'template'> {
   /** Whether it is checked for its own sake, and not only as a dependency. */
   readonly isChecked: boolean;
+  /** The environment that its path names. */
+  readonly environment?: string;
 }
 
+const ENVIRONMENT_FOLDER =
+  /(?:^|\/)(?:envs?|environments|stages)\/(?!common|shared|base|global)([\w-]+)\//;
+const CERTAIN_NAME = /^(prod(uction)?|prd|preprod|staging|stg|dev(elopment)?|qa|uat)$/;
 const SECONDARY_PATH =
   /(^|\/)[._]?(deprecated|archived?|old|obsolete|vendor|third[-_]?party|submodules)\/|(^|[/._-])(packaged|old|bak)\.[^/]+$|(^|\/)packaged[-_.][^/]+$/i;
 
@@ -50,28 +55,25 @@ export function selectRoots(
     }
     return { path: item.path, template: item.template, isChecked };
   });
-  return { roots, choices };
+  return { roots: namePaths(roots), choices };
 }
 
-/** If some templates are for the environment, omits those whose path names only another one. */
-export function omitOtherEnvironments(
-  roots: readonly RootTemplate[],
-  environment: string | undefined,
-): { roots: readonly RootTemplate[]; choices: readonly ProjectChoice[] } {
-  const isSelected = ({ path }: RootTemplate) => namesEnvironment(path, environment ?? '');
-  if (environment === undefined || !roots.some((root) => root.isChecked && isSelected(root))) {
-    return { roots, choices: [] };
-  }
-  const others = roots.filter(
-    (root) => !isSelected(root) && splitWords(root.path).some((word) => rankEnvironment(word) >= 0),
+/** A word such as `demo` or `test` names an environment only if another path has a different one. */
+function namePaths(roots: readonly RootTemplate[]): RootTemplate[] {
+  const names = roots.map(
+    ({ path }) => ENVIRONMENT_FOLDER.exec(path)?.[1] ?? findEnvironmentName(path),
   );
-  const reason = `it is not for ${environment}`;
-  return {
-    roots: roots.filter((root) => !others.includes(root)),
-    choices: others
-      .filter(({ isChecked }) => isChecked)
-      .map(({ path }) => ({ kind: 'template', subject: path, chosen: null, reason })),
-  };
+  const differ = new Set(names.filter(Boolean)).size > 1;
+  return roots.map((root, index) => {
+    const name = names[index] ?? '';
+    const isWhole =
+      listFolders(root.path).includes(name) ||
+      findEnvironmentWord(name) !== undefined ||
+      roots.some(
+        ({ path }, at) => at !== index && path === root.path.replace(name, names[at] ?? name),
+      );
+    return (differ && isWhole) || CERTAIN_NAME.test(name) ? { ...root, environment: name } : root;
+  });
 }
 
 function mapDescendants(

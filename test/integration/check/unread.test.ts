@@ -179,6 +179,10 @@ describe('--environment', () => {
     [specific, 'prdo', /Did you mean "prod"/],
     [specific, 'staging', /Use one of: dev, prod\./],
     [general, 'producton', /Did you mean "prod"/],
+    [general, 'staging', /Use one of: default, dev, prod\./],
+    [general, 'dev2', /Use one of: default, dev, prod\./],
+    [{}, 'prod', /omit --environment/],
+    [{ 'web.json': '', 'demo/web.json': WEB }, 'prod', /omit --environment/],
     [templates, 'dve', /Did you mean "dev"/],
     [templates, 'qa', /Use one of: dev, prod\./],
     [colors, 'gren', /Did you mean "green"/],
@@ -191,14 +195,11 @@ describe('--environment', () => {
 
   const known: readonly [Files, name: string][] = [
     [specific, 'production'],
-    [general, 'staging'],
-    [general, 'dev2'],
+    [general, 'default'],
     [templates, 'prod'],
     [colors, 'blue'],
-    [{}, 'prod'],
     [{ ...specific, 'params/qa/web.json': '{}' }, 'qa'],
     [{ ...specific, 'samconfig.toml': '[qa.deploy.parameters]\ns3_prefix = "a"' }, 'qa'],
-    [{ 'web.json': '', 'demo/web.json': WEB }, 'prod'],
     [{ ...specific, 'overcast-cfn.yml': 'environments: { edge: {} }' }, 'edge'],
     [{ ...specific, 'params/prod/web.json': '{"Size": "512",}' }, 'dev'],
   ];

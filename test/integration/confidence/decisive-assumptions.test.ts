@@ -147,8 +147,8 @@ test('check keeps the order across stacks, and its next command has only its own
 test('a report of several stacks has one headline, the environment and the placeholders', async (t) => {
   const { folder, write } = createStackFolder(t);
   write('a.yml', {
-    Parameters: { Stage: { Type: 'String' } },
-    Resources: withValue({ Ref: 'Stage' }),
+    Parameters: { Owner: { Type: 'String' } },
+    Resources: withValue({ Ref: 'Owner' }),
   });
   write('b.yml', { Resources: withSecret('/key') });
   write('overcast-cfn.yml', { environments: { staging: {} } });
@@ -162,7 +162,7 @@ test('a report of several stacks has one headline, the environment and the place
   assert.equal(html.match(/<h1>/g)?.length, 1);
   for (const [top = ''] of [markdown.split('\n## '), html.split('<h2>')]) {
     assert.match(top, /staging; account 000000000000 in eu-west-1; simulated/);
-    assert.match(top, /Placeholders.*parameter Stage = /);
+    assert.match(top, /Placeholders.*parameter Owner = /);
     assert.match(top, /Assumed.*SSM parameter \/key exists.*check --from-aws/);
   }
 });

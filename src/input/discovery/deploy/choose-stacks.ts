@@ -5,7 +5,7 @@ import type { Template } from '../../template/index.ts';
 import { type ChosenSettings, chooseSettings, narrowSettings } from '../choose-settings.ts';
 import type { ProjectChoice, StackDeployment } from '../model.ts';
 import { isUnfilled, type StackSettings } from '../parameter-values.ts';
-import { findEnvironmentWord, keepBest, rankEnvironment } from '../path-words.ts';
+import { isSameName, keepBest } from '../path-words.ts';
 import { inferPlace } from '../stack-places.ts';
 import type { CommandSettings } from './command-settings.ts';
 
@@ -38,7 +38,8 @@ export function chooseStacks(
   if (own === undefined) return [addCommand(template, first, commands, candidates, environment)];
   const siblings = rivals.filter(
     (one) =>
-      one.deployment.file === own.deployment.file &&
+      (one.deployment.file === own.deployment.file ||
+        one.deployment.entry === own.deployment.entry) &&
       isSameEnvironment(one, own) &&
       one.stackName !== undefined &&
       one.stackName !== own.stackName &&
@@ -81,7 +82,7 @@ function addCommand(
   environment: string | undefined,
 ): ChosenStack {
   const { settings } = chosen;
-  const wanted = environment ?? findEnvironmentWord(settings?.label ?? '');
+  const wanted = environment ?? settings?.environment;
   const [fitting] = keepBest(narrowSettings(commands, wanted).best, ({ score }) => score);
   const isRival = fitting !== undefined && candidates.includes(fitting) && settings !== undefined;
   const command = fitting ?? commands[0];
@@ -168,6 +169,5 @@ export function describeUnreadValues(
 }
 
 function isSameEnvironment(a: StackSettings, b: StackSettings): boolean {
-  const rank = ({ label }: StackSettings) => rankEnvironment(findEnvironmentWord(label) ?? '');
-  return rank(a) === rank(b);
+  return isSameName(a.environment, b.environment);
 }
