@@ -19,7 +19,7 @@ export function readBranches(shell: Shell, branches: readonly Branch[]): void {
     (one) => one !== first && !others.includes(one),
   );
   shell.departed.push(...departed);
-  const printing = departed.filter(({ output }) => output.join('') !== '');
+  const printing = results.filter(({ output }) => output.join('') !== '');
   const outputs = new Set([first, ...others, ...printing].map(({ output }) => output.join('')));
   for (const other of others) mergeShell(first, other);
   const { output, isConditional, isBranch } = shell;
@@ -51,8 +51,8 @@ export function readBlock(shell: Shell, jumps: readonly Shell['jump'][], read: (
   shell.departed = [];
   read();
   for (const one of shell.departed) {
-    if (jumps.includes(one.jump)) mergeShell(shell, one);
-    else outer.push(one);
+    if (jumps.includes(one.jump) || one.jump === 'outer') mergeShell(shell, one);
+    if (!jumps.includes(one.jump)) outer.push(one);
   }
   shell.departed = outer;
 }

@@ -1,6 +1,13 @@
 import { posix } from 'node:path';
 import { forgetArithmetic } from './expand-words.ts';
-import { findDirectory, findFile, type Shell, spendText, toAbsolutePath } from './shell-state.ts';
+import {
+  copyShell,
+  findDirectory,
+  findFile,
+  type Shell,
+  spendText,
+  toAbsolutePath,
+} from './shell-state.ts';
 import { doubtVariables } from './unread-effects.ts';
 import { isKnown, matchPattern, OTHER, ROOT, removeUnknown, USER_ARGUMENTS } from './values.ts';
 
@@ -35,6 +42,11 @@ export function runBuiltin(
     case 'break':
     case 'continue':
       shell.jump = program;
+      // What a failing branch prints is a message, and not a value.
+      if (shell.isBranch && /^(exit|return) [1-9]/.test(`${program} ${first}`))
+        shell.output.length = 0;
+      if (/^[bc]/.test(program) && (first ?? '1') !== '1')
+        shell.departed.push({ ...copyShell(shell), jump: 'outer' });
       return { status: first === undefined || !isKnown(first) ? undefined : first === '0' };
     case 'let':
       forgetArithmetic(args.join(' '), shell);
@@ -80,10 +92,18 @@ export function runBuiltin(
       return {
         status: evaluateTest(program === '[' ? args.slice(0, -1) : args, program === '[[', shell),
       };
+    case 'trap':
+      shell.run.untracked = [
+        ...new Set([...(shell.run.untracked ?? []), ...(first?.match(/\b\w+(?=\+?=)/g) ?? [])]),
+      ];
+      break;
+    case 'shopt':
+      shell.run.hasLastPipe ||= args.includes('lastpipe');
+      break;
     case 'false':
       return { status: false };
     default:
-      if (!/^(true|:|trap|shopt|wait)$/.test(program)) return undefined;
+      if (!/^(true|:|wait)$/.test(program)) return undefined;
   }
   return { status: true };
 }

@@ -47,13 +47,14 @@ export function expandFields(word: Word, context: Expansion): readonly string[] 
 
 /** Only separators that are white space are followed. */
 function splitFields(text: string, { variables }: Shell): readonly string[] {
-  const separators = String(variables.get('IFS') ?? ' \t\n');
+  const separators = variables.get('IFS');
+  if (typeof separators !== 'string') return text.split(/[ \t\n]+/);
   if (!isKnown(separators) || [...separators].some((one) => /\S/.test(one) && text.includes(one)))
     return [OTHER];
   return text.split(new RegExp(`[${separators.replace(/\S/g, '')}]+`));
 }
 
-/** Expands a pattern, or the text that it is matched with. Quoted wildcards are not followed. */
+/** Expands a pattern. Quoted wildcards are not followed. */
 export function expandPattern(word: Word, context: Expansion): string {
   return word
     .map((part) => {
@@ -137,6 +138,14 @@ function expandParameter(part: ParameterPart, context: Expansion): Value {
   const text = [value].flat().join(' ');
   if (prefix !== undefined) return prefix === '#' && isKnown(text) ? String(value.length) : OTHER;
   if (operator === '' || operator.endsWith('?')) return value;
+  const { origins } = shell.run.reader;
+  const plain = origins.reveal(text, 'sourced');
+  if (plain !== text && typeof value === 'string' && !/[-=+]$/.test(operator))
+    return origins.withhold(
+      name,
+      editText(plain, operator, expandPattern(operand, context), shell),
+      'sourced',
+    );
   if (!/[-=+]$/.test(operator))
     return typeof value === 'string'
       ? editText(value, operator, expandPattern(operand, context), shell)
@@ -145,6 +154,7 @@ function expandParameter(part: ParameterPart, context: Expansion): Value {
   // Whether a user adds an option is unknown.
   if (operator.endsWith('+'))
     return missing === false ? expandText(operand, context) : text && OTHER;
+  if (missing === undefined && origins.reveal(text) === '') return OTHER;
   if (missing !== true) return value;
   const fallback = expandText(operand, context);
   // An empty default only keeps `set -u` from failing.
@@ -152,7 +162,7 @@ function expandParameter(part: ParameterPart, context: Expansion): Value {
   if (text !== '') shell.run.defaults.add(fallback);
   const result =
     text !== '' && shell.doubtsDefaults && !/^\d/.test(name)
-      ? shell.run.reader.origins.withhold(name, fallback, 'doubtful')
+      ? origins.withhold(name, fallback, 'doubtful')
       : fallback;
   if (operator.endsWith('=')) shell.variables.set(name, result);
   return result;

@@ -199,7 +199,7 @@ function readEntryPoints(
         runs.push(start('workflow', id, root, (job) => runJob(id, workflow, inherit(job))));
       if (workflow.unread === undefined) return;
       shell.source = { file, line: 1, unread: workflow.unread };
-      runScript(text.replace(/(- )?\brun:|["']/g, '').replace(/\n[ \t]*--/g, ' --'), shell);
+      runScript(text.replace(/(- )?\brun:|["']/g, '').replace(/\\?\n[ \t]*--/g, ' --'), shell);
     });
     runs.push(recovered);
   } else if (text.includes('AWS::CodeBuild::Project')) {

@@ -23,6 +23,8 @@ const ASSIGNMENT =
 interface Variable {
   readonly text: string;
   readonly isExpanded: boolean;
+  /** Whether it hides the global variable, which `$(eval)` assigns. */
+  readonly isScoped?: boolean;
   readonly isOverride?: boolean;
   /** Whether something unread may have replaced it. */
   readonly isDoubtful?: boolean;
@@ -227,10 +229,20 @@ export function assign(line: string, make: Makefile, isUncertain = false): void 
     text: operator === '+=' && before?.text ? `${before.text} ${added}` : added,
     isExpanded,
     isOverride,
+    isScoped: own?.isScoped === true,
     isDoubtful:
       modifiers.includes('private') ||
       (/^[?+]/.test(operator) && (before?.isDoubtful ?? shell.doubtsDefaults)),
   });
+}
+
+/** How a target's own value combines with `override` is not followed. */
+export function assignForTarget(line: string, make: Makefile): void {
+  const name = ASSIGNMENT.exec(line)?.[2] ?? '';
+  const isOverride = make.variables.get(name)?.isOverride;
+  assign(isOverride ? `override ${line}` : line, make, isOverride);
+  const variable = make.variables.get(name);
+  if (variable !== undefined) make.variables.set(name, { ...variable, isScoped: true });
 }
 
 export function lookUp(name: string, make: Makefile): string {
@@ -256,6 +268,19 @@ export function lookUp(name: string, make: Makefile): string {
   if (name === 'CURDIR' || name === 'PWD') return toAbsolutePath(shell.place);
   const inherited = shell.variables.get(name);
   return typeof inherited === 'string' ? inherited : shell.run.reader.origins.markVariable(name);
+}
+
+/** Expands with temporary variables. What `$(eval)` assigns meanwhile stays. */
+function expandWith(
+  text: string,
+  make: Makefile,
+  entries: readonly (readonly [string, string])[],
+): string {
+  const inner = withVariables(make, entries);
+  const result = expandMake(text, inner);
+  for (const [name, variable] of inner.variables)
+    if (entries.every(([own]) => own !== name)) make.variables.set(name, variable);
+  return result;
 }
 
 export function withVariables(
@@ -318,18 +343,14 @@ function expandReference(reference: string, make: Makefile): string {
       return child.output.join('').trimEnd().replaceAll('\n', ' ');
     }
     case 'call':
-      return lookUp(
-        expand(0).trim(),
-        withVariables(
-          make,
-          args.map((_, index) => [String(index), expand(index)]),
-        ),
+      return expandWith(
+        '$($(strip $0))',
+        make,
+        args.map((_, index) => [String(index), expand(index)]),
       );
     case 'foreach':
       return splitWords(expand(1))
-        .map((word) =>
-          expandMake(args.slice(2).join(), withVariables(make, [[expand(0).trim(), word]])),
-        )
+        .map((word) => expandWith(args.slice(2).join(), make, [[expand(0).trim(), word]]))
         .join(' ');
     case 'eval':
       for (const line of expandMake(rest, make).split('\n'))
@@ -337,7 +358,12 @@ function expandReference(reference: string, make: Makefile): string {
           !line.startsWith('\t') &&
           (/=|include\s/.test(line) || (!isKnown(line) && !line.includes(':')))
         )
-          assign(line.trim(), make, !ASSIGNMENT.test(rest));
+          assign(
+            line.trim(),
+            make,
+            !ASSIGNMENT.test(rest) ||
+              make.variables.get(ASSIGNMENT.exec(line.trim())?.[2] ?? '')?.isScoped,
+          );
       return '';
     case 'if':
     case 'or': {

@@ -356,6 +356,9 @@ class ShellParser {
       const parser = new ShellParser(quoted.replace(/\\([`$\\])/g, '$1'), line, this.#depth);
       return { kind: 'substitution', body: parser.parseAll(), isQuoted };
     }
+    const arithmetic = this.#take(/\$\[[^\]\n]{0,200}\]/y);
+    if (arithmetic !== undefined) return { kind: 'opaque', isQuoted, arithmetic };
+    if (!isQuoted && this.#take(/\$(?=")/y)) return OPAQUE;
     const [, opener, name] = this.#match(/\$(?:(\(\(?|\{)|([A-Za-z_]\w*|[\d@*#?$!]))?/y) ?? [];
     if (name !== undefined) return { kind: 'parameter', name, isQuoted };
     if (opener === undefined) return { kind: 'text', text: '$', isQuoted };

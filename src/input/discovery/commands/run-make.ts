@@ -1,5 +1,5 @@
 import {
-  assign,
+  assignForTarget,
   expandMake,
   loadMakefile,
   lookUp,
@@ -115,7 +115,7 @@ export function runTarget(target: string, file: string, outer: Makefile, done: S
     ...listPatternRules(target, outer).map((found) => found.rule),
     outer.rules.get(target),
   ])
-    for (const line of one?.assignments ?? []) assign(line, make);
+    for (const line of one?.assignments ?? []) assignForTarget(line, make);
   const inherited = new Map(make.variables);
   callOnce(run, rule, () => {
     for (const name of needed) runTarget(name, file, make, done);

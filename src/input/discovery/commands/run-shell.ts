@@ -24,6 +24,7 @@ import {
   isEdited,
   recordEdit,
   recordProgramEdits,
+  withholdOutput,
   withholdVariables,
 } from './unread-effects.ts';
 import { isKnown, matchPattern, OTHER, removeUnknown, USER_ARGUMENTS } from './values.ts';
@@ -89,9 +90,12 @@ export function callFunction(name: string, args: readonly string[], shell: Shell
 /** Reads a file or a function. A recursive call is not followed. */
 function runBody(key: unknown, shell: Shell, read: () => void): void {
   const before = shell.source.isSourced ? new Map(shell.variables) : undefined;
+  const printed = shell.output.length;
   if (shell.run.active.has(key)) doubtVariables(shell);
   readBlock(shell, ['return'], () => callOnce(shell.run, key, read));
-  if (before !== undefined) withholdVariables(shell, 'sourced', before);
+  if (before === undefined) return;
+  withholdVariables(shell, 'sourced', before);
+  withholdOutput(shell, 'sourced', printed);
 }
 
 function restoreVariables({ variables }: Shell, saved: Shell['hidden']): void {
@@ -103,7 +107,7 @@ function restoreVariables({ variables }: Shell, saved: Shell['hidden']): void {
 
 function toExpansion(shell: Shell): Expansion {
   const substitute = (body: Statement) => {
-    const child = { ...copyShell(shell), output: [] };
+    const child = { ...copyShell(shell), output: [], departed: [] };
     runStatement(body, child);
     return child.output.join('').replace(/(?<!\n)\n+$/, '');
   };
@@ -134,6 +138,7 @@ function runNode(node: Statement, shell: Shell): Outcome {
       const { commands, reader } = shell.run;
       const start = commands.length;
       for (const item of node.items) runStatement(item, { ...copyShell(shell), output: [] });
+      if (shell.run.hasLastPipe) doubtVariables(shell);
       shell.output.push(reader.origins.mark({ kind: 'output', commands: commands.slice(start) }));
       return UNDECIDED;
     }
@@ -177,6 +182,7 @@ function choose(
 function runChain({ items }: Node<'chain'>, shell: Shell): Outcome {
   let outcome = SUCCESS;
   let isAssumed = false;
+  const printed = shell.output.length;
   let certain: Shell['variables'] | undefined;
   for (const { operator, body } of items) {
     const isAnd = operator === '&&';
@@ -186,6 +192,8 @@ function runChain({ items }: Node<'chain'>, shell: Shell): Outcome {
     const branch: Branch = (copy) => {
       next = runStatement(body, copy);
     };
+    // The commands after the chain run if the program fails.
+    isAssumed &&= !isJump(body);
     if (isAnd && isAssumed && status === undefined) certain ??= copyShell(shell).variables;
     choose(isAnd && isAssumed ? SUCCESS : { ...outcome, status }, branch, () => {}, shell);
     if (status === false) continue;
@@ -195,8 +203,16 @@ function runChain({ items }: Node<'chain'>, shell: Shell): Outcome {
       (shell.run.commands.length > count || next.status === true);
     outcome = status ? { ...next, byDefault: next.byDefault ?? outcome.byDefault } : UNDECIDED;
   }
-  if (certain !== undefined) withholdVariables(shell, 'doubtful', certain);
+  if (certain === undefined) return outcome;
+  withholdVariables(shell, 'doubtful', certain);
+  withholdOutput(shell, 'doubtful', printed);
   return outcome;
+}
+
+function isJump(node: Statement): boolean {
+  if (node.kind === 'list') return node.items.some(isJump);
+  const part = node.kind === 'command' ? node.words[0]?.[0] : undefined;
+  return part?.kind === 'text' && /^(exit|return|break|continue)$/.test(part.text);
 }
 
 function runRedirected({ body, redirections }: Node<'redirect'>, shell: Shell): Outcome {
@@ -294,10 +310,11 @@ function parseAssignment(
       : expandText([{ ...first, text: first.text.slice(start.length) }, ...rest], context);
   if (typeof value !== 'string' && value.some((item) => /^\[\S*\]=|^\{\w+(,|\.\.)/.test(item)))
     return [name, OTHER];
+  if (Array.isArray(context.shell.variables.get(name)) && typeof value === 'string')
+    return [name, OTHER];
   if (operator !== '+') return [name, operator === undefined ? value : OTHER];
   const { variables, doubtsDefaults } = context.shell;
   const before = variables.has(name) || !doubtsDefaults ? variables.get(name) : OTHER;
-  if (Array.isArray(before) && typeof value === 'string') return [name, OTHER];
   spend(context.shell.run, (before?.length ?? 0) / 20);
   return [
     name,

@@ -36,8 +36,10 @@ export interface Run {
   depth: number;
   /** Whether the name of a command was unknown, so that any function may be called. */
   hasComputedCall?: boolean;
-  /** The variables whose attributes change what an assignment does, as `declare -n` does. */
+  /** The variables that can change without a plain assignment, as with `declare -n` or `trap`. */
   untracked?: readonly string[];
+  /** Whether the last command of a pipeline can assign variables. */
+  hasLastPipe?: boolean;
   edits?: ProjectCommand['edits'];
 }
 
@@ -90,7 +92,8 @@ export interface Shell {
   doubtsDefaults: boolean;
   /** Receives the states of the branches that leave a loop, function or file early. */
   departed: Shell[];
-  jump: 'exit' | 'return' | 'break' | 'continue' | undefined;
+  /** `outer` marks a departed state that can continue at any enclosing loop. */
+  jump: 'outer' | 'exit' | 'return' | 'break' | 'continue' | undefined;
 }
 
 export const AT_ROOT: Place = { directories: ['.'], isCertain: true };
@@ -239,12 +242,12 @@ export function addCommand(
 }
 
 /** Withheld text can name a program, an option or an existing file, but it never becomes a value. */
-function revealArgument(word: string, previous: string, shell: Shell): string {
+export function revealArgument(word: string, previous: string, shell: Shell): string {
   const { origins } = shell.run.reader;
   const plain = origins.reveal(word);
   const [, option = previous, text = ''] = /^(?:(--[\w-]+)=)?(.*)$/s.exec(plain) ?? [];
   if (/=|^\s*[[{]/.test(text)) return word;
-  if (/^--(stack-name|region|target)$/.test(option)) return origins.reveal(word, 'doubtful');
+  if (/^--(stack-name|name|region|target)$/.test(option)) return origins.reveal(word, 'doubtful');
   const isPath = /template(-file)?$/.test(option) || text.startsWith('file://');
   return isPath && findFile(shell, text.replace('file://', '')) === undefined ? word : plain;
 }

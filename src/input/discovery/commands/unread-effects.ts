@@ -1,6 +1,6 @@
 // What the reader stops knowing after something that it does not follow.
 
-import { findFile, type Shell, spend } from './shell-state.ts';
+import { findFile, type Shell, spend, spendText } from './shell-state.ts';
 import type { Reservation } from './values.ts';
 
 /** Withholds the text of each variable that differs from `before`. */
@@ -19,6 +19,12 @@ export function withholdVariables(
       typeof value === 'string' || value === null ? withhold(value ?? '') : value.map(withhold),
     );
   }
+}
+
+/** Withholds what was printed from the position `start` on. */
+export function withholdOutput({ run, output }: Shell, reason: Reservation, start: number): void {
+  const text = spendText(run, output.splice(start).join(''));
+  if (text !== '') output.push(run.reader.origins.withhold('', text, reason));
 }
 
 /** Records that something unread may have assigned any variable. */

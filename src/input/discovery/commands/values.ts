@@ -42,7 +42,10 @@ export class OriginTable {
       // Nested markers could otherwise hide a text of any length from the limit on work.
       if (this.reveal(text).length > 500) return key + OTHER;
       const id = `${reason} ${name} ${text}`;
-      const marker = this.#variables.get(id) ?? this.mark({ kind: 'variable', name });
+      // The number tells the texts of one variable apart.
+      const marker =
+        this.#variables.get(id) ??
+        this.mark({ kind: 'variable', name: `${name} ${this.#withheld.size}` });
       this.#variables.set(id, marker);
       this.#withheld.set(marker, { text, reason });
       return key + marker;

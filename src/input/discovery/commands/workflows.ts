@@ -16,6 +16,7 @@ import {
   findDirectory,
   findFile,
   resolveTexts,
+  revealArgument,
   type Shell,
   spawnShell,
   spend,
@@ -148,7 +149,13 @@ function runStep(
   if (isSkipped(step['if'], scope)) return;
   if (step['run'] === undefined) {
     const inputs = interpolateAll(step['with'], scope);
-    addCommand(shell, [], 0, { name: text.split('@')[0] ?? '', inputs: resolveTexts(run, inputs) });
+    addCommand(shell, [], 0, {
+      name: text.split('@')[0] ?? '',
+      inputs: resolveTexts(
+        run,
+        inputs.map(([name, value]) => [name, revealArgument(value, `--${name}`, shell)]),
+      ),
+    });
     const { path = '', repository } = Object.fromEntries(inputs);
     const folder = /^(?:\.\/)?([\w-]+(?:\/[\w-]+)*)\/?$/.exec(path)?.[1];
     if (

@@ -124,7 +124,8 @@ function toSettings(
     configEnv,
     score,
     switches,
-    hasValues: !isOpenEnded && (usable.length > 0 || named.unread !== undefined),
+    hasValues:
+      named.isEdited || (!isOpenEnded && (usable.length > 0 || named.unread !== undefined)),
   };
 }
 
@@ -191,6 +192,7 @@ function readNamedFiles(step: DeployCommand, files: ProjectFiles) {
     values,
     unread: unread.find(({ errorAt }) => errorAt),
     isStandard: parsed.every(({ isStandard }) => isStandard),
+    isEdited: edits.length > 0,
     isIncomplete:
       edits.includes('') ||
       paths.length < step.paths.length ||
