@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { toObject } from '../../base/common/index.ts';
 import { listClosestFiles } from '../template/index.ts';
+import { listProjectCommands } from './commands/index.ts';
 import type { FoundTemplate } from './find-templates.ts';
 import type { ProjectFiles } from './model.ts';
 import { parseParameterFile, type StackSettings } from './parameter-values.ts';
@@ -46,6 +47,7 @@ export function matchParameterFiles(
   );
   const isMarked = new Set(marked);
   return candidates.sort().flatMap((path) => {
+    if (listProjectCommands(files).sourced.has(path)) return [];
     // Other files are candidates only because of their place, such as a lock file.
     const isLikely = LIKELY_PATH.test(path) || isMarked.has(path);
     const text = isLikely ? readOrMark(files, path) : (files.read(path) ?? '');

@@ -65,7 +65,7 @@ function readProject(files: ProjectFiles): ProjectCommands {
     .sort((a, b) => rank(a) - rank(b))
     .flatMap((run) => run.commands);
   markOtherDeployments(paths, commands, reader);
-  return { commands, unread: [...files.unread.values()] };
+  return { commands, sourced: reader.sourced, unread: [...files.unread.values()] };
 }
 
 function createReader(files: ProjectFiles): ProjectReader {
@@ -81,6 +81,7 @@ function createReader(files: ProjectFiles): ProjectReader {
     origins: new OriginTable(),
     scripts: new Map(),
     called: new Set(),
+    sourced: new Set(),
     stepsLeft: STEPS_MAX,
     follow: followCall,
     isDirectory(path) {

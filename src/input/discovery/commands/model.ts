@@ -5,6 +5,8 @@ import type { UnreadFile } from '../model.ts';
 export interface ProjectCommands {
   /** The commands of one entry point are adjacent and in execution order. */
   readonly commands: readonly ProjectCommand[];
+  /** The files that a script loads with `source`. */
+  readonly sourced: ReadonlySet<string>;
   /** The files that were skipped, in whole or in part. */
   readonly unread: readonly UnreadFile[];
 }

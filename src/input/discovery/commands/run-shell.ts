@@ -63,6 +63,7 @@ export function runScript(text: string, shell: Shell): void {
 export function runFile(file: string, shell: Shell, isSourced = false): void {
   const { run, source } = shell;
   if (file !== run.entry.file) run.reader.called.add(file);
+  if (isSourced) run.reader.sourced.add(file);
   const text = run.reader.read(file);
   spend(run, text.length / 100);
   shell.hasUnreadVariables ||= text === '';

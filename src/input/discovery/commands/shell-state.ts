@@ -15,6 +15,7 @@ export interface ProjectReader {
   readonly scripts: Map<string, ParsedScript>;
   /** The scripts, targets and workflows that an entry point has called, as `file` or `file name`. */
   readonly called: Set<string>;
+  readonly sourced: Set<string>;
   stepsLeft: number;
   isDirectory(path: string): boolean;
   /** Returns an empty string for a file that must not or cannot be read. */
