@@ -32,6 +32,11 @@ export function listOwnWords(name: string): readonly string[] {
   return splitWords(name).filter((word) => !GENERIC_WORD.test(word));
 }
 
+/** Whether a word marks what all environments have. */
+export function isGeneralWord(word: string): boolean {
+  return /^(defaults?|common|shared|base|global|main)$/.test(word);
+}
+
 export function getStem(path: string): string {
   return posix.parse(path).name;
 }
@@ -71,11 +76,15 @@ export function orderEnvironment(name: string): number {
 
 /** Whether two names are spellings of one environment, or both are missing. */
 export function isSameName(a: string | undefined, b: string | undefined): boolean {
+  return a === b || (!!a && !!b && toNameKey(a) === toNameKey(b));
+}
+
+/** Returns the same text for all spellings of an environment. */
+export function toNameKey(name: string): string {
   return (
-    a === b ||
-    (!!a &&
-      !!b &&
-      (a.toLowerCase() === b.toLowerCase() || (namesEnvironment(a, b) && namesEnvironment(b, a))))
+    splitNames(name)
+      .map((word) => listSpellings(word)[0])
+      .join('') || name
   );
 }
 

@@ -1,7 +1,12 @@
 import type { FoundTemplate } from './find-templates.ts';
 import type { ProjectChoice } from './model.ts';
 import { findChildren } from './nested-children.ts';
-import { findEnvironmentName, findEnvironmentWord, listFolders } from './path-words.ts';
+import {
+  findEnvironmentName,
+  findEnvironmentWord,
+  isGeneralWord,
+  listFolders,
+} from './path-words.ts';
 
 export interface RootTemplate extends Pick<FoundTemplate, 'path' | 'template'> {
   /** Whether it is checked for its own sake, and not only as a dependency. */
@@ -60,8 +65,20 @@ export function selectRoots(
 
 /** A word such as `demo` or `test` names an environment only if another path has a different one. */
 function namePaths(roots: readonly RootTemplate[]): RootTemplate[] {
-  const names = roots.map(
+  const usual = roots.map(
     ({ path }) => ENVIRONMENT_FOLDER.exec(path)?.[1] ?? findEnvironmentName(path),
+  );
+  // A folder that has the place and the files of `prod` is an environment too.
+  const models = roots.flatMap(({ path }, index) =>
+    CERTAIN_NAME.test(usual[index] ?? '') ? [`/${path}`.replace(`/${usual[index]}/`, '//')] : [],
+  );
+  const names = roots.map(
+    ({ path }, index) =>
+      usual[index] ??
+      listFolders(path).find(
+        (folder) =>
+          !isGeneralWord(folder) && models.includes(`/${path}`.replace(`/${folder}/`, '//')),
+      ),
   );
   const differ = new Set(names.filter(Boolean)).size > 1;
   return roots.map((root, index) => {

@@ -7,6 +7,7 @@ import {
   isSameName,
   namesEnvironment,
   orderEnvironment,
+  toNameKey,
 } from '../path-words.ts';
 import type { RootTemplate } from '../root-templates.ts';
 import { findPassedName, isDeployable } from './name-sources.ts';
@@ -34,10 +35,10 @@ export function listDeployments(
   survey: NamedSurvey,
   roots: readonly RootTemplate[],
 ): readonly ProjectDeployment[] {
-  const found: ProjectDeployment[] = [];
-  const has = (name: string) => found.some(({ environment }) => isSameName(environment, name));
+  const found = new Map<string, ProjectDeployment>();
   const add = (environment: string | undefined, statedIn: ProjectDeployment['statedIn']) => {
-    if (environment !== undefined && !has(environment)) found.push({ environment, statedIn });
+    if (environment !== undefined && !found.has(toNameKey(environment)))
+      found.set(toNameKey(environment), { environment, statedIn });
   };
   const findCommand = (source: StackSettings) => survey.stated.find((one) => one === source);
   const locate = (source: StackSettings) => {
@@ -52,7 +53,7 @@ export function listDeployments(
   roots.forEach(addSources);
   for (const { environment, path } of roots) add(environment, { file: path });
   // A service that is the same everywhere has the environments of the stacks that it can import from.
-  if (found.length === 0 && roots.length > 0)
+  if (found.size === 0 && roots.length > 0)
     survey.roots
       .filter(({ template }) =>
         JSON.stringify(template?.body['Outputs'] ?? {}).includes('"Export"'),
@@ -83,7 +84,7 @@ export function listDeployments(
       )
         add(name, { file: command.entry.file });
 
-  const isStated = found.length > 1;
+  const isStated = found.size > 1;
   const allSources = roots.flatMap(({ path }) => listSources(survey, path));
   for (const own of selectors) {
     // A nested or linked stack can hold the mapping.
@@ -114,7 +115,7 @@ export function listDeployments(
         !isSameName(environment, name) && namesEnvironment(environment, name),
     ) &&
     !allSources.some(({ environment }) => isSameName(environment, name));
-  return found
+  return [...found.values()]
     .filter(({ environment }) => !isPart(environment))
     .sort((a, b) => orderEnvironment(a.environment) - orderEnvironment(b.environment));
 }

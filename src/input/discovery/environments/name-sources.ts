@@ -7,6 +7,7 @@ import {
   findEnvironmentName,
   findEnvironmentWord,
   getStem,
+  isGeneralWord,
   isSameName,
   keepBest,
   listOwnWords,
@@ -16,7 +17,7 @@ import {
 import type { JobEnvironments } from './jobs.ts';
 import { isEnvironmentKey, nameValue } from './selectors.ts';
 
-const GENERAL_WORD = /^(defaults?|common|shared|base|global|main)$/;
+const COMPARED_MAX = 20;
 const NAME_WORDS_MAX = 3;
 
 /** Whether a source is neither an example nor a test. */
@@ -52,7 +53,7 @@ export function nameFiles(all: readonly StackSettings[]): readonly StackSettings
     }
     const stem = splitWords(getStem(one.template));
     const own = splitWords(getText(one))
-      .filter((word) => !stem.includes(word) && !GENERAL_WORD.test(word))
+      .filter((word) => !stem.includes(word) && !isGeneralWord(word))
       .join('-');
     if (one.match === 'samconfig') return { ...one, environment: own || undefined };
     const passed = findPassedName(one);
@@ -99,7 +100,7 @@ export function nameCommands(
         : undefined) ??
       (isAlone ? findEnvironmentName : findEnvironmentWord)(one.stackName ?? '') ??
       findEnvironmentWord(label) ??
-      (configEnv && !GENERAL_WORD.test(configEnv) && !namesEnvironment(one.template, configEnv)
+      (configEnv && !isGeneralWord(configEnv) && !namesEnvironment(one.template, configEnv)
         ? nameValue(configEnv)
         : undefined) ??
       passed ??
@@ -121,8 +122,8 @@ function findVariant(
   const words = splitWords(text);
   const isName = (part: readonly string[]) =>
     part.length <= NAME_WORDS_MAX &&
-    listOwnWords(part.join(' ')).some((word) => !GENERAL_WORD.test(word));
-  const variants = others.flatMap((other) => {
+    listOwnWords(part.join(' ')).some((word) => !isGeneralWord(word));
+  const variants = others.slice(0, COMPARED_MAX).flatMap((other) => {
     const [a, b] = [[...words], [...splitWords(other)]];
     for (const end of [0, -1])
       while (a.length > 0 && a.at(end) === b.at(end))

@@ -64,7 +64,8 @@ export function resolveEnvironment(
   names: readonly string[],
   survey: NamedSurvey,
 ): string | undefined {
-  const listed = names.find((one) => isSameName(one, name));
+  const listed =
+    names.find((one) => isSameName(one, name)) ?? names.find((one) => namesEnvironment(one, name));
   if (listed !== undefined) return listed;
   const checked = survey.roots.filter(({ isChecked }) => isChecked);
   const isUsual = findEnvironmentName(name) === name.toLowerCase();
@@ -75,8 +76,7 @@ export function resolveEnvironment(
     );
     if (fitting.length > 0)
       return isUsual || fitting.length < sources.length || findEnvironmentName(name) !== undefined;
-    if (namesEnvironment(path, name))
-      return isUsual || checked.some((one) => !namesEnvironment(one.path, name));
+    if (findEnvironmentName(name) !== undefined && namesEnvironment(path, name)) return true;
     const isGeneral =
       !environment && (sources.length === 0 || sources.some((one) => !one.environment));
     return (
@@ -141,10 +141,15 @@ export function setSelectors<One extends Stack>(
     const { fields, deployment } = stack;
     const isOther = (name: string) => !names.includes(name);
     const source = `environment ${selection.environment}`;
+    // The other values of a general source were written for the environment that it passes.
+    const isBorrowed = names.some(
+      (name) => !isSameName(stack.values[name] ?? values[name], values[name]),
+    );
+    const own = (fields.origins ?? []).map(
+      (one): Origin => (isBorrowed ? { ...one, kind: 'assumed' } : one),
+    );
     const origins = [
-      ...[...(fields.origins ?? []), ...listGuesses(stack, selection.survey)].filter(({ name }) =>
-        isOther(name),
-      ),
+      ...[...own, ...listGuesses(stack, selection.survey)].filter(({ name }) => isOther(name)),
       ...names.map((name): Origin => ({ kind: 'discovered', input: 'parameter', name, source })),
     ];
     return {
@@ -198,6 +203,7 @@ function chooseValue(
   const current = stack.values[name] ?? defaultValue;
   const isDecided =
     !isNamed ||
+    environment === DEFAULT_ENVIRONMENT ||
     stack.environment !== undefined ||
     getStated(stack) !== undefined ||
     (stack.settings?.environment !== undefined &&

@@ -113,6 +113,11 @@ describe('the environments of a project', () => {
       'default',
     ],
     ['paths', { 'envs/acme/api.yml': PLAIN, 'envs/prod/api.yml': PLAIN }, 'prod acme'],
+    [
+      'a folder beside prod',
+      { 'acme/api.yml': PLAIN, 'prod/api.yml': PLAIN, 'shared/api.yml': PLAIN },
+      'prod acme',
+    ],
     ['one demo', { 'demo/api.yml': PLAIN }, ''],
     [
       'jobs',
