@@ -5,6 +5,7 @@ import { getAtPath, isDotenvFile, type JsonObject, toObject } from '../../../bas
 import { UNKNOWN } from '../../images/index.ts';
 import { type CommandText, listCommandPaths } from '../commands/index.ts';
 import type { DeployCommand } from '../deploy-commands.ts';
+import { isEnvironmentKey } from '../environments/selectors.ts';
 import type { NamedValues, PassedOutputs, ProjectFiles, StackDeployment } from '../model.ts';
 import {
   isReadByCondition,
@@ -12,7 +13,7 @@ import {
   parseParameterFile,
   type StackSettings,
 } from '../parameter-values.ts';
-import { keepBest, rankEnvironment } from '../path-words.ts';
+import { findEnvironmentName, keepBest, rankEnvironment } from '../path-words.ts';
 import { markUnread, readOrMark } from '../unread.ts';
 import { hasUnknownOptions, listArguments } from './arguments.ts';
 import { findPassedOutputs, toStackKey } from './passed-outputs.ts';
@@ -42,10 +43,33 @@ export function listCommandSettings(
   const stacks = new Map<string, DeployCommand[]>();
   for (const one of commands) {
     const { file, name } = one.command.entry;
-    const key = JSON.stringify([file, name, one.template?.path, toStackKey(one.stackName)]);
+    const key = JSON.stringify([
+      file,
+      name,
+      listMatrixNames(one, commands),
+      one.template?.path,
+      toStackKey(one.stackName),
+    ]);
     stacks.set(key, [...(stacks.get(key) ?? []), one]);
   }
   return [...stacks.values()].flatMap((steps) => toSettings(steps, commands, files) ?? []);
+}
+
+/** The jobs of a matrix repeat a command, and can use one stack name in several environments. */
+function listMatrixNames(
+  { command: own, configEnv, paths, values }: DeployCommand,
+  all: readonly DeployCommand[],
+): readonly (string | undefined)[] {
+  const repeats = ({ command }: DeployCommand) =>
+    command !== own &&
+    command.entry === own.entry &&
+    command.file === own.file &&
+    command.line === own.line;
+  if (!/^(workflow|job)$/.test(own.entry.kind) || !all.some(repeats)) return [];
+  const passed = [...values].flatMap(
+    ([key, value]) => (isEnvironmentKey(key) && value?.text) || [],
+  );
+  return [configEnv, ...paths.map(findEnvironmentName), ...passed];
 }
 
 /** A later step keeps the values that it omits. The last step that runs the most services counts. */

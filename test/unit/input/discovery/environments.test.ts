@@ -180,6 +180,18 @@ describe('the environments of a project', () => {
     );
   });
 
+  it('keeps the values of matrix jobs that share a stack name', async (t) => {
+    const include = [
+      { env: 'lab', size: 'a' },
+      { env: 'prod', size: 'b' },
+    ];
+    const job = createJob(`Env=\${{ matrix.env }} Size=\${{ matrix.size }}`, {
+      strategy: { matrix: { include } },
+    });
+    const project = await load(t, { 'web.yml': OPEN, ...createWorkflow({ job }) }, 'lab');
+    assert.deepEqual(project.stacks[0]?.parameters, { Env: 'lab', Size: 'a' });
+  });
+
   it('omits the stacks of other environments', async (t) => {
     const files = {
       ...createFiles(['dev', 'prod']),
