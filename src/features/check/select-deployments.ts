@@ -8,7 +8,11 @@ import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Project } from '../../input/discovery/index.ts';
-import { type DeploymentSummary, type ResultDocument } from '../../output/result/index.ts';
+import {
+  type DeploymentSummary,
+  judgeEnvironment,
+  type ResultDocument,
+} from '../../output/result/index.ts';
 import { lacksRuntime } from '../stacks/index.ts';
 import { type BaseRevision, toBaseDockerfiles } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
@@ -25,10 +29,10 @@ const MAX_ENVIRONMENTS = 20;
 export interface SelectedDeployment {
   readonly summary: DeploymentSummary;
   /** Absent for the first deployment, and if no stack had to be simulated. */
-  readonly result?: ResultDocument;
-  readonly checked?: CheckedDeployment;
+  readonly result?: ResultDocument | undefined;
+  readonly checked?: CheckedDeployment | undefined;
   /** Whether the base lacks the environment. */
-  readonly isNew?: boolean;
+  readonly isNew?: boolean | undefined;
 }
 
 type Selection = Omit<SelectedDeployment, 'summary'> &
@@ -58,15 +62,26 @@ export function validateSelection(project: Project, request: CheckRequest): void
   });
 }
 
-function findSelectingOption({ deployments }: Project, request: CheckRequest): string | undefined {
+function findSelectingOption(project: Project, request: CheckRequest): string | undefined {
   if (request.environment !== undefined) return '--environment';
   if (request.fromAws) return '--from-aws';
   if (request.assembly !== undefined) return '--assembly';
-  const override = Object.entries(request.parameterOverrides ?? {}).find(
+  const override = findSelectingOverride(project, request);
+  return override && `--parameter-overrides ${override.join('=')}`;
+}
+
+function findSelectingOverride({ deployments }: Project, request: CheckRequest) {
+  return Object.entries(request.parameterOverrides ?? {}).find(
     ([name, value]) =>
       /env|stage/i.test(name) && deployments.some(({ environment }) => environment === value),
   );
-  return override && `--parameter-overrides ${override.join('=')}`;
+}
+
+/** An override selects an environment only if a template states it, as with Mappings. */
+function findFirstEnvironment(project: Project, request: CheckRequest): string | undefined {
+  const [, name] = findSelectingOverride(project, request) ?? [];
+  const file = project.deployments.find((one) => one.environment === name)?.statedIn.file;
+  return project.stacks.some(({ template }) => template === file) ? name : project.environment;
 }
 
 /** Lists every deployment of the project, and checks those that the command asks for. */
@@ -80,9 +95,9 @@ export async function checkOtherDeployments(
   const selected: SelectedDeployment[] = [];
   let check: ReturnType<typeof createChecker> | undefined;
   const select = async (environment: string): Promise<Selection> => {
-    if (environment === project.environment) {
-      const verdict = first.parts.length > 0 && mergeResults(first.parts, request).verdict;
-      return verdict ? { state: 'checked', verdict } : { state: 'not-checked' };
+    if (environment === findFirstEnvironment(project, request)) {
+      if (first.parts.length === 0) return { state: 'not-checked' };
+      return { state: 'checked', ...judgeEnvironment([mergeResults(first.parts, request)]) };
     }
     const done = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
     if (!checksOthers || done.some(hasStopped)) return { state: 'not-checked' };
@@ -92,9 +107,8 @@ export async function checkOtherDeployments(
     );
   };
   for (const { environment, statedIn } of project.deployments) {
-    const { state, verdict, reason, ...rest } = await select(environment);
-    const details = { ...(verdict && { verdict }), ...(reason && { reason }) };
-    selected.push({ ...rest, summary: { environment, statedIn, state, ...details } });
+    const { result, checked, isNew, ...state } = await select(environment);
+    selected.push({ result, checked, isNew, summary: { environment, statedIn, ...state } });
   }
   return selected;
 }
@@ -144,14 +158,14 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     if (wanted.length === 0) return reason ? skip(reason) : { state: 'unaffected' };
     const names = wanted.filter((one) => !sound.has(toKey(one))).map(({ name }) => name);
     const state = { state: 'checked', ...(reason && { reason }) } as const;
-    if (names.length === 0) return { ...state, verdict: 'stable' };
+    if (names.length === 0) return { ...state, ...judgeEnvironment([]) };
     if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);
     const directory = join(outdir, `deployment-${count}`);
     const checked = await checkDeployment(workspace, version, before, request, directory, names);
     remember(inputs, checked);
     const result = checked.annotate(mergeResults(checked.parts, request));
     const isNew = base !== undefined && !base.environments.includes(environment);
-    return { ...state, verdict: result.verdict, result, checked, isNew };
+    return { ...state, ...judgeEnvironment([result]), result, checked, isNew };
   };
 }
 
@@ -187,5 +201,5 @@ async function reportUnloadable(
       return { state: 'not-checked', reason: 'its settings are unusable, as in the base' };
   }
   const result = reportUnusable(new UserError('InvalidTarget', error.message, error), environment);
-  return { state: 'checked', verdict: result.verdict, result };
+  return { state: 'checked', ...judgeEnvironment([result]), result };
 }

@@ -69,6 +69,13 @@ export function judgeResult({
   return Object.assign({ schemaVersion }, verdicts, fields, verdicts, { stacks });
 }
 
+/** Returns the verdict of an environment from the results of its stacks. */
+export function judgeEnvironment(
+  results: readonly ResultDocument[],
+): Pick<ResultDocument, 'verdict'> {
+  return { verdict: getWorstVerdict(['stable', ...results.map((one) => one.verdict)]) };
+}
+
 function judgeStacks(result: Facts): readonly StackResult[] {
   return [...mapCauses(result)].map(([stack, causes]): StackResult => {
     const { verdict, onAws, baseVerdict } = stack;

@@ -1,5 +1,6 @@
 import { escapeLogCommands } from '../../../base/common/index.ts';
 import type { FindingResult, Position, ResultDocument } from '../../result/index.ts';
+import { describeEnvironments, omitRepeatedFaults } from '../environment-text.ts';
 import { findErrorEvidence } from '../error-evidence.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
@@ -12,10 +13,13 @@ const COMMANDS = { error: 'error', warning: 'warning', note: 'notice' } as const
 
 /** Renders findings as GitHub Actions workflow commands, which annotate the source lines. */
 export function renderGithubAnnotations(
-  result: ResultDocument,
+  document: ResultDocument,
   context: Pick<ReportContext, 'folder'>,
 ): string {
+  const result = omitRepeatedFaults(document);
+  const environments = describeEnvironments(result);
   const lines = [
+    ...(environments ? [`::notice title=Environments::${escapeCommandData(environments)}`] : []),
     ...result.diagnosis.map((finding) =>
       formatAnnotation(finding, findRepositoryLocation(finding, result, context)),
     ),
