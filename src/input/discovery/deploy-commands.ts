@@ -16,6 +16,7 @@ import {
   type PassedParameters,
   readPassedParameters,
 } from './deploy/arguments.ts';
+import { isWritten, listNamedPaths, matchesPath } from './deploy/named-files.ts';
 import type { FoundTemplate } from './find-templates.ts';
 import type { ProjectFiles, ProjectStack } from './model.ts';
 import { DEFAULT_TEMPLATES, SAM_CONFIG } from './sam-config.ts';
@@ -56,7 +57,7 @@ export function listDeployCommands(
   const steps = listSteps(files);
   const consumed = new Set<Step>();
   const resolve = (step: Step): FoundTemplate | undefined => {
-    const own = findTemplate(step, templates);
+    const own = findTemplate(step, templates, files);
     const source = findSource(step, steps, own);
     if (source === undefined) return own;
     consumed.add(source);
@@ -87,12 +88,12 @@ export function isComputedByDeployment(
   );
 }
 
-/** Whether the file name of a path with unknown parts or wildcards can be that of `path`. */
-function matchesPath(written: string, path: string): boolean {
-  const name = posix.basename(path);
-  const [first = '', ...parts] = posix.basename(written).split(new RegExp(`[*${UNKNOWN}]`));
-  if (parts.length === 0) return name === first;
-  return name.startsWith(first) && name.endsWith(parts.at(-1) ?? '');
+/** Lists the files of the project that a command deploys as they are. */
+export function listDeployedFiles(files: ProjectFiles): readonly string[] {
+  return listSteps(files).flatMap(({ command, written }) => {
+    const path = listNamedPaths(command, written, files).find((one) => files.paths.includes(one));
+    return path === undefined || isWritten(path, command, files) ? [] : path;
+  });
 }
 
 /** Marks the parts from which `rain merge` builds a template. They are not valid on their own. */
@@ -118,7 +119,7 @@ export function skipMergedParts(
   });
 }
 
-function listSteps(files: ProjectFiles): readonly Step[] {
+export function listSteps(files: ProjectFiles): readonly Step[] {
   return listProjectCommands(files)
     .commands.flatMap((command) => readAction(command) ?? readCommand(command, files) ?? [])
     .filter(({ command }) => !isTestData(command.entry.file, files));
@@ -212,12 +213,13 @@ function findSource(
 function findTemplate(
   { command, written }: Step,
   templates: readonly FoundTemplate[],
+  files: ProjectFiles,
 ): FoundTemplate | undefined {
   const path = written.replace(/^fileb?:\/\//, '');
   const isDefault = path === '' || path.includes('.aws-sam/');
   const paths = isDefault
     ? command.directories.flatMap((one) => DEFAULT_TEMPLATES.map((name) => posix.join(one, name)))
-    : listCommandPaths(command, path);
+    : listNamedPaths(command, path, files);
   const [exact] = paths.flatMap((one) => templates.find((item) => item.path === one) ?? []);
   if (exact !== undefined || isDefault) return exact;
   // The start is unknown, or the template was uploaded first. The end has to identify it.

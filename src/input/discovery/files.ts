@@ -69,6 +69,29 @@ export function listProjectFiles(directory: string): ProjectFiles {
   };
 }
 
+/** Whether a checkout can lack a file: it is ignored, the output of a tool, or in a submodule. */
+export function isLeftOut(directory: string, path: string): boolean {
+  if (SKIPPED_FOLDER.test(path)) return true;
+  const absolute = realpathSync(directory);
+  const repository = findRepository(absolute);
+  const root = repository?.root ?? absolute;
+  const read = (file: string) => readUnconfined(() => readSmallFile(join(root, file))) ?? '';
+  const submodules = read('.gitmodules').split(/\s+/);
+  const segments = relative(root, join(absolute, path)).split(sep);
+  const rules: IgnoreRules[] = [];
+  let folder = '';
+  for (const [index, name] of segments.entries()) {
+    rules.push(parseIgnoreRules(read(`${folder}.gitignore`), folder, repository?.ignoresCase));
+    const isIgnored = createIgnoreTest(rules, folder)(name, index < segments.length - 1);
+    if (isIgnored || submodules.includes(folder + name)) return true;
+    folder += `${name}/`;
+  }
+  // A sparse checkout lacks files that Git tracks.
+  const patterns = repository && join(repository.gitDirectory, 'info', 'sparse-checkout');
+  const isSparse = patterns !== undefined && readUnconfined(() => existsSync(patterns));
+  return isSparse && !existsSync(dirname(join(absolute, path)));
+}
+
 function visitRepository(walk: Walk, folder: string): void {
   visitFolder(walk, folder, readInheritedRules(walk, folder));
   if (walk.ignored.size > 0) addTrackedFiles(walk);

@@ -8,7 +8,9 @@ import {
 } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { SAVED_HEADER } from '../scenario/index.ts';
-import { parseTemplate, type Template } from '../template/index.ts';
+import { listNestedReferences, parseTemplate, type Template } from '../template/index.ts';
+import { isAbsent } from './deploy/named-files.ts';
+import { listDeployedFiles } from './deploy-commands.ts';
 import type { ProjectFiles } from './model.ts';
 import { isTestData } from './test-data.ts';
 import { markUnread, readOrMark } from './unread.ts';
@@ -17,7 +19,7 @@ export interface FoundTemplate {
   readonly path: string;
   /** Undefined if the file is malformed. */
   readonly template: Template | undefined;
-  /** Does not consider nested stacks. */
+  /** Does not consider nested stacks. Also set if a fault hides what the template deploys. */
   readonly hasService: boolean;
   readonly hasTaskDefinition: boolean;
   /** Why the file is not something that the project deploys as it is. */
@@ -45,9 +47,12 @@ export function* findTemplates(
   paths: readonly string[],
   hasCdkApp: boolean,
 ): Steps<readonly FoundTemplate[]> {
-  const read = yield* mapInSteps(paths, (path): FoundTemplate[] => {
+  const deployed = new Set(listDeployedFiles(files));
+  const all = [...new Set([...paths, ...deployed])].sort();
+  const read = yield* mapInSteps(all, (path): FoundTemplate[] => {
     const text = readOrMark(files, path);
-    if (!RESOURCE_TYPE.test(text) || isAppSpec(text, path)) return [];
+    const isDeployed = deployed.has(path) && !files.unread.has(path);
+    if (!isDeployed && (!RESOURCE_TYPE.test(text) || isAppSpec(text, path))) return [];
     if (text.startsWith(SAVED_HEADER)) return []; // It quotes the deployed templates.
     const mentionsService =
       /::(ECS|AppRunner)::/.test(text) && SERVICE_TYPE.test(text.replace(APP_SPEC_TYPE, ''));
@@ -69,7 +74,7 @@ export function* findTemplates(
     const isTemplate = template
       ? isObject(template.body['Resources'])
       : TOP_LEVEL_RESOURCES.test(text) || /^\s*\{[\s\S]*"Resources"\s*:/.test(text);
-    if (!isTemplate) return skip('it has no top-level Resources section');
+    if (!isTemplate && !deployed.has(path)) return skip('it has no top-level Resources section');
     if (error) {
       const reason = error.span ? `malformed at line ${error.span.line}` : 'it is malformed';
       markUnread(files, { path, reason });
@@ -78,7 +83,11 @@ export function* findTemplates(
       String(getMember(resource, 'Type')),
     );
     // The text also reveals a service inside Fn::ForEach, or one that is indented wrongly.
-    const hasService = mentionsService || types.some(isContainerServiceType);
+    const hasService =
+      mentionsService ||
+      types.some(isContainerServiceType) ||
+      !isTemplate ||
+      lacksChild(path, template, files);
     const hasTaskDefinition = types.includes('AWS::ECS::TaskDefinition');
     return [{ path, template, hasService, hasTaskDefinition, skipReason: undefined }];
   });
@@ -89,6 +98,15 @@ export function* findTemplates(
   return found.map((item) =>
     isMalformed(item) && nestsService(files.read(item.path)) ? { ...item, hasService: true } : item,
   );
+}
+
+/** Whether the relative path of a nested template leads nowhere. */
+function lacksChild(path: string, template: Template | undefined, files: ProjectFiles): boolean {
+  return listNestedReferences(template?.body ?? {}).some(({ location }) => {
+    if (typeof location !== 'string' || !/^[\w.][\w./\\-]*\.\w+$/.test(location)) return false;
+    const child = posix.join(posix.dirname(path), location);
+    return !child.startsWith('../') && isAbsent(child, files);
+  });
 }
 
 function isMalformed({ template, skipReason }: FoundTemplate): boolean {

@@ -39,7 +39,10 @@ function findChild(
   templates: ReadonlyMap<string, FoundTemplate>,
 ): FoundTemplate | undefined {
   if (!location.includes('://') && !location.startsWith(UNKNOWN)) {
-    return templates.get(posix.join(posix.dirname(parent), location));
+    // The deployment of the parent shows whether this file system accepts another spelling.
+    const path = posix.join(posix.dirname(parent), location.replaceAll('\\', '/'));
+    const isSame = (one: FoundTemplate) => one.path.toLowerCase() === path.toLowerCase();
+    return templates.get(path) ?? [...templates.values()].find(isSame);
   }
   const others = [...templates.keys()].filter((path) => path !== parent);
   const url = location.replace(/[?#].*/, '');

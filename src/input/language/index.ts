@@ -3,7 +3,7 @@
  * and intrinsic functions. `resolve` evaluates the remaining references once resources exist.
  */
 
-export { describeMissingCapabilities } from './capabilities.ts';
+export { describeMissingCapabilities, getRequiredCapabilities } from './capabilities.ts';
 export { compile } from './compile.ts';
 export type {
   CompiledTemplate,

@@ -1,0 +1,88 @@
+// Reports the deploy commands that cannot work.
+
+import type { Finding } from '../../base/findings/index.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import {
+  type CommandFault,
+  findCommandFaults,
+  type Project,
+  type ProjectVersion,
+} from '../../input/discovery/index.ts';
+import {
+  applyFailurePolicy,
+  buildUndeployedResult,
+  judgeResult,
+  type ResultDocument,
+  toFindingResult,
+} from '../../output/result/index.ts';
+import { toDeployRequest } from './deploy-request.ts';
+import { resolveProjectPath } from './open-project.ts';
+
+/**
+ * A fault is an error only if the change causes it, because a project can keep a script that nobody
+ * runs. The file of the command then appears as an invalid stack.
+ */
+export function addCommandFindings(
+  result: ResultDocument,
+  head: ProjectVersion,
+  base: ProjectVersion | undefined,
+  request: CheckRequest,
+): ResultDocument {
+  const groups = new Map<string, [CommandFault, ...CommandFault[]]>();
+  for (const fault of findCommandFaults(head, base)) {
+    const { file, line, parameter, text, isNew, mayRun } = fault;
+    const key = JSON.stringify([file, line, parameter ? '' : text, isNew, mayRun]);
+    groups.set(key, [fault, ...(groups.get(key) ?? [])]);
+  }
+  if (groups.size === 0) return result;
+  const { ignore = [] } = toDeployRequest(head.project, request);
+  const all = [...groups.values()].map((group) => ({
+    ...toFinding(group, head.project),
+    isNew: group[0].isNew,
+  }));
+  const findings = all.filter(({ code }) => !ignore.includes(code));
+  const suppressed = all
+    .filter(({ code }) => ignore.includes(code))
+    .map(({ code, stackName, logicalId }) => ({ code, stackName, logicalId }));
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  const stacks = [...new Map(errors.map((one) => [one.stackName, one.title]))].map(
+    ([name, reason]) =>
+      buildUndeployedResult(name, {
+        logicalId: '<stack>',
+        reason,
+        source: 'engine',
+        code: 'InvalidTarget',
+        then: null,
+      }),
+  );
+  const diagnosis = findings.map(({ isNew, ...one }) => ({
+    ...toFindingResult(one),
+    ...(base && { introduced: isNew }),
+  }));
+  const judged = judgeResult({
+    ...result,
+    stacks: [...result.stacks, ...stacks],
+    diagnosis: [...result.diagnosis, ...diagnosis],
+    ...(suppressed.length > 0 && { suppressed: [...(result.suppressed ?? []), ...suppressed] }),
+  });
+  return applyFailurePolicy(judged, request);
+}
+
+/** The omitted parameters of one command share a finding. */
+function toFinding(group: readonly [CommandFault, ...CommandFault[]], project: Project): Finding {
+  const [{ file, line, text, hint, parameter, template, stackName, isNew, mayRun }] = group;
+  const isError = isNew && !mayRun;
+  const names = [...new Set(group.map((one) => one.parameter))].reverse().join(', ');
+  const own = project.stacks.filter((one) => !isError && one.template === template);
+  return {
+    code: parameter ? 'PARAMETER-NOT-PASSED' : 'DEPLOY-COMMAND-INVALID',
+    severity: isError ? 'error' : 'warning',
+    stackName: (own.find(({ name }) => name === stackName) ?? own[0])?.name ?? file,
+    logicalId: null,
+    title: `The deploy command in ${file} ${parameter ? `passes no value for ${names}` : text}`,
+    // The line can contain a secret.
+    where: { file: resolveProjectPath(project, file), line, column: 1, path: [], lineText: '****' },
+    evidence: [],
+    hint,
+  };
+}

@@ -1,0 +1,236 @@
+// Finds the deploy commands that cannot work.
+
+import { posix } from 'node:path';
+import { getMember, isDotenvFile, type JsonObject, toObject } from '../../../base/common/index.ts';
+import { UNKNOWN } from '../../images/index.ts';
+import { describeMissingCapabilities, getRequiredCapabilities } from '../../language/index.ts';
+import { readCommandFile } from '../commands/index.ts';
+import { type DeployCommand, listDeployCommands, listSteps } from '../deploy-commands.ts';
+import { tryParse } from '../find-templates.ts';
+import type { ProjectFiles } from '../model.ts';
+import type { ProjectVersion } from '../pair-projects.ts';
+import { parseParameterFile } from '../parameter-values.ts';
+import { parseSettingsFile } from '../unread.ts';
+import {
+  type CliCall,
+  type CommandProblem,
+  checkArguments,
+  checkParameterFile,
+  readCliCall,
+} from './cli-rules.ts';
+import { findMissingFile, isWritten, listNamedPaths, type MissingFile } from './named-files.ts';
+
+export interface CommandFault extends CommandProblem {
+  readonly file: string;
+  readonly line: number;
+  readonly template?: string | undefined;
+  readonly stackName?: string | undefined;
+  /** The required parameter that is not passed. */
+  readonly parameter?: string;
+  /** Whether the base lacks the fault. False without a base. */
+  readonly isNew: boolean;
+}
+
+interface Fault extends Omit<CommandFault, 'isNew'> {
+  readonly missing?: MissingFile;
+  /** Whether an existing stack keeps the value of `parameter`. */
+  readonly keepsValue?: boolean;
+}
+
+interface ReadCommand extends DeployCommand {
+  readonly call: CliCall | undefined;
+  /** The parameters that it certainly passes, also through files. */
+  readonly names: readonly string[];
+  readonly problems: readonly CommandProblem[];
+}
+
+/** Lists the faults of the commands of all environments. The base is read only if there is one. */
+export function findCommandFaults(
+  head: ProjectVersion,
+  base?: ProjectVersion,
+): readonly CommandFault[] {
+  // A file that the base has is not one that a program creates.
+  const faults = listFaults(head).filter(
+    ({ missing }) =>
+      !missing?.isDoubtful || missing.paths.some((path) => base?.files.paths.includes(path)),
+  );
+  const old = base && faults.length > 0 ? listFaults(base) : [];
+  return faults.map((fault) => {
+    const isNew = base !== undefined && !old.some((one) => isSameFault(one, fault));
+    const isKept = isNew && fault.keepsValue && declaresParameter(base, fault);
+    return { ...fault, isNew, ...(isKept && { mayRun: true }) };
+  });
+}
+
+/** A change can move the command, or rename its stack or its template. */
+function isSameFault(a: Fault, b: Fault): boolean {
+  if (a.missing && b.missing)
+    return a.missing.paths.some((path) => b.missing?.paths.includes(path));
+  return (
+    a.text === b.text &&
+    (a.stackName === b.stackName || (a.file === b.file && a.template === b.template))
+  );
+}
+
+function declaresParameter(
+  { project, files }: ProjectVersion,
+  { template = '', parameter = '' }: Fault,
+): boolean {
+  const text = files.read(template);
+  const versions = text === undefined ? (project.candidates ?? []) : [tryParse(text, template)];
+  return versions.some(
+    (one) => !one.template || getMember(one.template.body['Parameters'], parameter) !== undefined,
+  );
+}
+
+function listFaults({ project, files }: ProjectVersion): readonly Fault[] {
+  const parsed = new Map(
+    project.candidates?.map(({ stack, template }) => [stack.template, template]),
+  );
+  const facts = { hasService: false, hasTaskDefinition: false, skipReason: undefined };
+  const templates = [...parsed].map(([path, template]) => ({ path, template, ...facts }));
+  const commands = listDeployCommands(files, templates).map((one) => readValues(one, files));
+  const rejected = commands.flatMap((one) => {
+    const {
+      command: { file, line, unread },
+      call,
+      template,
+      stackName,
+    } = one;
+    if (unread) return [];
+    const own = [...(call ? checkArguments(call) : []), ...one.problems];
+    const place = { file, line, template: template?.path, stackName: stackName?.text };
+    return [...own, ...checkTemplate(one, commands, files)].map((problem) => ({
+      ...problem,
+      ...place,
+    }));
+  });
+  return [...listMissingFiles(files), ...rejected];
+}
+
+function listMissingFiles(files: ProjectFiles): readonly Fault[] {
+  return listSteps(files).flatMap(({ command, written, paths, stackName }) =>
+    [written, ...paths].flatMap((path, index) => {
+      const { file, line, unread } = command;
+      const missing = unread ? undefined : findMissingFile(command, path, files);
+      if (missing === undefined) return [];
+      const shown = path.replace(/^fileb?:\/\//, '');
+      // Any other name can come from a file with secrets.
+      const script = readCommandFile(files, file);
+      const name = [shown, posix.basename(shown)].find((one) => script.includes(one));
+      const kind = index === 0 ? 'template' : 'parameter file';
+      const text = `names ${name ? `the ${kind} ${name}, which` : `a ${kind} that`} does not exist`;
+      const hint =
+        'Correct the path, or commit the file. If a build creates it, add it to .gitignore.';
+      return { file, line, text, hint, missing, stackName: stackName?.text };
+    }),
+  );
+}
+
+function readValues(step: DeployCommand, files: ProjectFiles): ReadCommand {
+  const { command } = step;
+  const call = readCliCall(command);
+  const given = call?.options.get('parameters') ?? call?.options.get('parameter-overrides') ?? [];
+  const names = [...step.values.keys()];
+  const problems: CommandProblem[] = [];
+  const isUnread = given.length > 0 && names.length + step.paths.length === 0;
+  let isOpenEnded = step.isOpenEnded || isUnread || command.unread !== undefined;
+  for (const written of step.paths) {
+    const [path = '', other] = listNamedPaths(command, written, files).filter((one) =>
+      files.paths.includes(one),
+    );
+    const isFinal = path && !other && !isDotenvFile(path) && !isWritten(path, command, files);
+    const text = isFinal ? files.read(path) : undefined;
+    const { entries, unread } = parseParameterFile(path, text ?? '');
+    if (text === undefined || unread) isOpenEnded = true;
+    else names.push(...entries.keys());
+    if (call && text && given.join() === `file://${written}`)
+      problems.push(...checkParameterFile(call, parseSettingsFile(path, text).body ?? null));
+  }
+  return { ...step, call, names, problems, isOpenEnded };
+}
+
+/** Compares a command with the template that it deploys. */
+function* checkTemplate(
+  step: ReadCommand,
+  all: readonly ReadCommand[],
+  files: ProjectFiles,
+): Iterable<Omit<Fault, 'file' | 'line'>> {
+  const { call, command, template: { path = '', template } = {} } = step;
+  if (template === undefined) return;
+  const named = listNamedPaths(command, step.written, files).filter((one) =>
+    files.paths.includes(one),
+  );
+  if (named.some((one) => one !== path)) return;
+  const declared = toObject(template.body['Parameters']);
+  const keepsValue = call === undefined || call.operation === 'deploy';
+  const peers = keepsValue ? all.filter((one) => mayShareStack(one, step)) : [step];
+  // An uploaded template is recognized only by its name.
+  const isUpload =
+    /^(?!file)\w+:\/\//.test(step.written) || call?.options.has('template-url') === true;
+  for (const [parameter, one] of Object.entries(declared)) {
+    if (getMember(one, 'Default') !== undefined || peers.some((peer) => mayPass(peer, parameter)))
+      continue;
+    if (parameter.startsWith('Fn::')) continue;
+    const hint =
+      'CloudFormation cannot create the stack or add the parameter without a value. Pass one, or give the parameter a default.';
+    yield {
+      text: `passes no value for ${parameter}`,
+      hint,
+      parameter,
+      keepsValue,
+      mayRun: isUpload,
+    };
+  }
+  if (call === undefined || isUpload) return;
+  const isFixed = !keepsValue && template.body['Transform'] === undefined;
+  const problems = step.names
+    .filter((name) => isFixed && /^\w+$/.test(name) && !Object.hasOwn(declared, name))
+    .map(
+      (name): CommandProblem => ({
+        text: `passes ${name}, which the template does not declare`,
+        hint: `CloudFormation rejects the request. Remove the value, or declare the parameter in ${path}.`,
+      }),
+    )
+    .concat(checkCapabilities(call, template.body));
+  if (problems.length > 0 && !isWritten(path, command, files)) yield* problems;
+}
+
+function mayShareStack(a: DeployCommand, b: DeployCommand): boolean {
+  const [first = UNKNOWN, second = UNKNOWN] = [a.stackName?.text, b.stackName?.text];
+  if (!`${first}${second}`.includes(UNKNOWN)) return first === second;
+  return a.template === undefined || a.template === b.template;
+}
+
+/** A script can keep several pairs in one variable, so a name within a value counts too. */
+function mayPass({ isOpenEnded, names, values }: ReadCommand, name: string): boolean {
+  const isInValue = [...values.values()].some(
+    (one) => one?.text.includes(`${name}=`) || one?.text.includes(`Key=${name}`),
+  );
+  return isOpenEnded || isInValue || names.some((one) => one === name || one.includes(UNKNOWN));
+}
+
+/** Counts only the resources and names that no condition or macro can remove. */
+function checkCapabilities(
+  { operation, options, isOpenEnded }: CliCall,
+  body: JsonObject,
+): CommandProblem[] {
+  const given = options.get('capabilities') ?? [];
+  const transforms = [body['Transform'] ?? []].flat();
+  const hasMacro = transforms.some((one) => !String(one).startsWith('AWS::'));
+  if (isOpenEnded || hasMacro || given.some((word) => !/^\w+$/.test(word))) return [];
+  const isSet = ([, value]: [string, unknown]) => !JSON.stringify(value).includes('AWS::NoValue');
+  const resources = Object.values(toObject(body['Resources']))
+    .map((one) => toObject(one))
+    .filter((one) => String(one['Type']).startsWith('AWS::IAM::') && !('Condition' in one))
+    .map((one) => ({
+      type: String(one['Type']),
+      properties: Object.fromEntries(Object.entries(toObject(one['Properties'])).filter(isSet)),
+    }));
+  return getRequiredCapabilities(resources, transforms.length > 0 && operation.endsWith('-stack'))
+    .filter((one) => describeMissingCapabilities([one], given) !== undefined)
+    .map((one) => ({
+      text: `does not acknowledge ${one}, which the template requires`,
+      hint: `Pass ${one} with --capabilities.`,
+    }));
+}

@@ -1,0 +1,129 @@
+// Finds the files that a command names, and decides whether one is missing.
+
+import { posix } from 'node:path';
+import { existsSync, isOutside, resolve } from '../../../base/host/index.ts';
+import { UNKNOWN } from '../../images/index.ts';
+import {
+  listCommandPaths,
+  listProjectCommands,
+  type ProjectCommand,
+  readCommandFile,
+} from '../commands/index.ts';
+import { isLeftOut } from '../files.ts';
+import type { ProjectFiles } from '../model.ts';
+
+export interface MissingFile {
+  readonly paths: readonly string[];
+  /** Whether an unread program may create it, or the command may mean another path. */
+  readonly isDoubtful: boolean;
+}
+
+/** Commands and actions that create no template or parameter file, except through a redirection. */
+const WRITES_NOTHING =
+  /^((echo|printf|cat|jq|grep|cut|tr|head|tail|xargs|date|sleep|ls|pwd|dirname|basename|which|set|cfn-lint|yamllint|git (rev-parse|describe|log|diff)|docker (build|push|pull|tag|login)|sam (deploy|validate))( |$)|aws (?!.*(\bs3(api)? |--output-template))|aws-actions\/|docker\/|actions\/(checkout$|setup-))/;
+const REDIRECTION = /(?<![-=>2])>>?[ \t]*((?:\$\{\{.*?\}\}|[^\s;&|<>])+)/g;
+const VARIABLE = /\$(\{\{.*?\}\}|\{.*?\}|\(.*?\)|\w+|@)|%\w+%/g;
+const TESTS_FILE = /(\[|\btest) +(! +)?-[defrs] |hashFiles|wildcard|Test-Path|\bexists?\b/i;
+const PROGRAM = /\.([cm]?[jt]s|py|rb|go|(ba)?sh|ps1|bat|cmd|gradle|mk)$|(make|jenkins|just)file$/i;
+const PROGRAMS_MAX = 2000;
+
+/** Lists the paths that a word can mean. Like `deploy`, it lets the file system decide about case. */
+export function listNamedPaths(
+  command: ProjectCommand,
+  written: string,
+  files: ProjectFiles,
+): readonly string[] {
+  const path = written.replace(/^fileb?:\/\//, '');
+  if (path === '' || path.includes('://')) return [];
+  // On Windows, npm runs scripts with cmd.exe, which keeps backslashes.
+  const text = command.file.endsWith('package.json') ? readCommandFile(files, command.file) : '';
+  const original = text.split(/file:\/\/|[\s"=]/).find((one) => one.replaceAll('\\', '') === path);
+  return listCommandPaths(command, (original ?? path).replace(/\\+/g, '/')).map((one) =>
+    files.paths.includes(one) || !mayExist(one, files)
+      ? one
+      : (files.paths.find((other) => other.toLowerCase() === one.toLowerCase()) ?? one),
+  );
+}
+
+function mayExist(path: string, { directory }: ProjectFiles): boolean {
+  const file = resolve(directory, path);
+  return isOutside(file) || existsSync(file);
+}
+
+/** Whether a path leads nowhere, although a checkout would have such a file. */
+export function isAbsent(path: string, files: ProjectFiles): boolean {
+  return !mayExist(path, files) && !isLeftOut(files.directory, path);
+}
+
+/** Whether the file name of a path with unknown parts or wildcards can be that of `path`. */
+export function matchesPath(written: string, path: string): boolean {
+  const name = posix.basename(path);
+  const [first = '', ...parts] = posix.basename(written).split(new RegExp(`[*${UNKNOWN}]`));
+  if (parts.length === 0) return name === first;
+  return name.startsWith(first) && name.endsWith(parts.at(-1) ?? '');
+}
+
+/** Whether a command that can write files names this one, or output is redirected to it. */
+export function isWritten(path: string, user: ProjectCommand, files: ProjectFiles): boolean {
+  const { commands } = listProjectCommands(files);
+  const name = posix.basename(path);
+  const namesIt = ({ words, action }: ProjectCommand) =>
+    [...words, ...Object.values(action?.inputs ?? {}).map(({ text }) => text)].some(
+      (word, index) => word.includes(name) && !/^(-t$|--template)/.test(words[index - 1] ?? ''),
+    );
+  if (commands.some((one) => one !== user && namesIt(one) && mayWrite(one))) return true;
+  const scripts = commands.filter(({ entry }) => entry === user.entry).map(({ file }) => file);
+  return [...new Set([user.entry.file, ...scripts])].some((file) =>
+    [...readCommandFile(files, file).matchAll(REDIRECTION)].some(
+      ([, target = '']) =>
+        !/GITHUB_|BASH_ENV/.test(target) &&
+        matchesPath(target.replace(VARIABLE, '*').replace(/["',)]/g, ''), path),
+    ),
+  );
+}
+
+function mayWrite({ words, action }: ProjectCommand): boolean {
+  const isOtherCheckout = action?.inputs['path'] ?? action?.inputs['repository'];
+  return isOtherCheckout !== undefined || !WRITES_NOTHING.test(action?.name ?? words.join(' '));
+}
+
+/** Returns undefined if the file exists, is ignored or generated, or has an unknown path. */
+export function findMissingFile(
+  command: ProjectCommand,
+  written: string,
+  files: ProjectFiles,
+): MissingFile | undefined {
+  const paths = listNamedPaths(command, written, files);
+  const [path] = paths;
+  if (path === undefined || /[*?~$%{<:]/.test(path)) return undefined;
+  if (!paths.every((one) => isAbsent(one, files)) || isWritten(path, command, files))
+    return undefined;
+  const text = readCommandFile(files, command.file);
+  if (command.isConditional && TESTS_FILE.test(text)) return undefined;
+  const { commands } = listProjectCommands(files);
+  const earlier = commands.slice(0, commands.indexOf(command));
+  const isDoubtful =
+    written.includes(UNKNOWN) ||
+    earlier.some((one) => one.entry === command.entry && mayWrite(one)) ||
+    (!(command.entry.file.startsWith('.github/') && command.directory) &&
+      dependsOnCaller(command, written.replace(/^(fileb?:\/\/)?(\.+\/)*/, ''), files));
+  return { paths, isDoubtful };
+}
+
+/** A user chooses the directory and the variables of a script, and can run a generator first. */
+function dependsOnCaller(command: ProjectCommand, path: string, files: ProjectFiles): boolean {
+  const name = posix.basename(path);
+  const lines = readCommandFile(files, command.file).split('\n');
+  if (!lines.some((line) => line.includes(name) && !/:-|\?=/.test(line.split(name)[0] ?? '')))
+    return true;
+  const isElsewhere = (one: string) => `/${one}`.endsWith(`/${path}`) || path.endsWith(`/${one}`);
+  const isSample = (one: string) =>
+    one.includes(posix.parse(name).name) && /[._-](example|sample|dist|te?mpl|j2)\b/.test(one);
+  if (files.paths.some((one) => isElsewhere(one) || isSample(one))) return true;
+  const programs = files.paths.filter((one) => PROGRAM.test(one) && one !== command.file);
+  const mentions = (line: string) => line.includes(name) && !/--template|file:\/\//.test(line);
+  return (
+    programs.length > PROGRAMS_MAX ||
+    programs.some((one) => files.read(one)?.split('\n').some(mentions))
+  );
+}
