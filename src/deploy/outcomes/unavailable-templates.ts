@@ -50,7 +50,9 @@ export function describeUnavailableTemplate(
     const what = `${UNAVAILABLE}; judging by its name it has no container service, and it is assumed to deploy`;
     return { what, isTrusted: true };
   }
-  return { what: UNAVAILABLE, isTrusted: false, instruction: toInstruction(match) };
+  const isPath = match.kind === 'none' && !reference.url.includes(':');
+  const missing = isPath ? `The file ${reference.url} does not exist. ` : '';
+  return { what: UNAVAILABLE, isTrusted: false, instruction: missing + toInstruction(match) };
 }
 
 function toInstruction(match: TemplateMatch): string {

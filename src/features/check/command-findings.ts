@@ -9,10 +9,12 @@ import {
   type ProjectVersion,
 } from '../../input/discovery/index.ts';
 import {
+  addRisks,
   applyFailurePolicy,
   buildUndeployedResult,
   judgeResult,
   type ResultDocument,
+  type StackResult,
   toFindingResult,
 } from '../../output/result/index.ts';
 import { toDeployRequest } from './deploy-request.ts';
@@ -61,11 +63,20 @@ export function addCommandFindings(
   }));
   const judged = judgeResult({
     ...result,
-    stacks: [...result.stacks, ...stacks],
+    stacks: [
+      ...result.stacks.map((one) => (base ? one : addCommandRisks(one, findings))),
+      ...stacks,
+    ],
     diagnosis: [...result.diagnosis, ...diagnosis],
     ...(suppressed.length > 0 && { suppressed: [...(result.suppressed ?? []), ...suppressed] }),
   });
   return applyFailurePolicy(judged, request);
+}
+
+function addCommandRisks(stack: StackResult, findings: readonly Finding[]): StackResult {
+  const onAws = addRisks([stack], findings)[0]?.onAws;
+  if (onAws?.verdict !== 'stable' || onAws.risks === undefined) return stack;
+  return { ...stack, onAws: { ...onAws, risks: [...(stack.onAws?.risks ?? []), ...onAws.risks] } };
 }
 
 /** The omitted parameters of one command share a finding. */

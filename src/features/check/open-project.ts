@@ -1,6 +1,5 @@
 import { isAbsolute, join } from 'node:path';
 import { formatChoices, suggestName, UserError } from '../../base/common/index.ts';
-import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
 import { receiveAbort } from '../../base/host/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
@@ -114,7 +113,6 @@ function openTemplate(
     );
     return {
       ...addOrigins(opened, origins),
-      annotations: describeOmissions(stack, opened),
       openParameters: Object.keys(getDeclarations(opened)).filter(
         (key) => !stack.keptParameters?.includes(key),
       ),
@@ -123,25 +121,6 @@ function openTemplate(
       ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
     };
   });
-}
-
-function describeOmissions(
-  { omitted }: ProjectStack,
-  { stackName, template }: LinkedTarget,
-): readonly Finding[] {
-  if (omitted === undefined) return [];
-  const { file, parameters } = omitted;
-  const path = ['Parameters', parameters[0] ?? '', 'Type'];
-  const finding: Finding = {
-    code: 'PARAMETER-NOT-PASSED',
-    severity: 'warning',
-    stackName,
-    ...toFindingTarget(template.locate(path), path),
-    title: `The deploy command in ${file} passes no value for ${parameters.join(', ')}`,
-    evidence: [],
-    hint: 'CloudFormation cannot create the stack unless each parameter has a value. Add it to the command, or give the parameter a default.',
-  };
-  return [finding];
 }
 
 /** Like `aws cloudformation deploy`, a stack ignores the values that it does not declare. */

@@ -1,7 +1,6 @@
 // Lists the commands with which a project deploys its templates.
 
 import { posix } from 'node:path';
-import { getMember, toObject } from '../../base/common/index.ts';
 import { UNKNOWN } from '../images/index.ts';
 import {
   type CommandText,
@@ -18,7 +17,7 @@ import {
 } from './deploy/arguments.ts';
 import { isWritten, listNamedPaths, matchesPath } from './deploy/named-files.ts';
 import type { FoundTemplate } from './find-templates.ts';
-import type { ProjectFiles, ProjectStack } from './model.ts';
+import type { ProjectFiles } from './model.ts';
 import { DEFAULT_TEMPLATES, SAM_CONFIG } from './sam-config.ts';
 import { isTestData } from './test-data.ts';
 
@@ -206,6 +205,9 @@ function findSource(
     new Set(all.map((one) => one.written)).size === 1 ? all[0] : undefined;
   const named = earlier.findLast(writesIt) ?? getOnly(nearby.filter(writesIt));
   if (named !== undefined || own !== undefined) return named;
+  // A pipeline's action deploys what a build spec packages.
+  if (command.words[0] === 'cloudformation')
+    return getOnly(steps.filter(isSource).filter(writesIt));
   const prints = ({ role, output }: Step) => role === 'package' && output === undefined;
   return earlier.findLast(prints) ?? getOnly(nearby.filter(prints));
 }
@@ -228,26 +230,4 @@ function findTemplate(
   const end = posix.join('/', known.slice(known === path ? 0 : known.indexOf('/')));
   const fitting = templates.filter((item) => `/${item.path}`.endsWith(end));
   return fitting.length === 1 ? fitting[0] : undefined;
-}
-
-/** Finds the parameters without a default that no command passes, if all commands are known. */
-export function findOmittedParameters(
-  { path, template }: Pick<FoundTemplate, 'path' | 'template'>,
-  commands: readonly DeployCommand[],
-): ProjectStack['omitted'] {
-  // A command with a computed path may deploy any template.
-  const possible = commands.filter((command) => (command.template?.path ?? path) === path);
-  const [first] = possible;
-  const isUncertain = possible.some(
-    (one) => !one.template || one.isOpenEnded || one.paths.length > 0 || one.command.unread,
-  );
-  if (first === undefined || isUncertain) return undefined;
-  // A script can keep several pairs in one variable, so a name within a value counts too.
-  const words = possible.flatMap(({ values }) =>
-    [...values].flatMap(([name, value]) => [name, ...(value?.text.match(/\w+(?==)/g) ?? [])]),
-  );
-  const parameters = Object.entries(toObject(template?.body['Parameters']))
-    .filter(([name, one]) => getMember(one, 'Default') === undefined && !words.includes(name))
-    .map(([name]) => name);
-  return parameters.length === 0 ? undefined : { file: first.command.file, parameters };
 }

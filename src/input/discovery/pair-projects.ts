@@ -104,7 +104,7 @@ function rename(stack: ProjectStack, names: ReadonlyMap<string, string>): Projec
 }
 
 function keepExistingFiles(stack: ProjectStack, paths: ReadonlySet<string>): ProjectStack {
-  const { parametersFile = '', unread, omitted, ...rest } = stack;
+  const { parametersFile = '', unread, ...rest } = stack;
   return paths.has(parametersFile) ? { ...rest, parametersFile } : rest;
 }
 

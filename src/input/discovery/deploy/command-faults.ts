@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { getMember, isDotenvFile, type JsonObject, toObject } from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import { describeMissingCapabilities, getRequiredCapabilities } from '../../language/index.ts';
-import { readCommandFile } from '../commands/index.ts';
+import { type ProjectCommand, readCommandFile } from '../commands/index.ts';
 import { type DeployCommand, listDeployCommands, listSteps } from '../deploy-commands.ts';
 import { tryParse } from '../find-templates.ts';
 import type { ProjectFiles } from '../model.ts';
@@ -92,12 +92,12 @@ function listFaults({ project, files }: ProjectVersion): readonly Fault[] {
   const commands = listDeployCommands(files, templates).map((one) => readValues(one, files));
   const rejected = commands.flatMap((one) => {
     const {
-      command: { file, line, unread },
+      command: { file, line },
       call,
       template,
       stackName,
     } = one;
-    if (unread) return [];
+    if (!isJudged(one.command)) return [];
     const own = [...(call ? checkArguments(call) : []), ...one.problems];
     const place = { file, line, template: template?.path, stackName: stackName?.text };
     return [...own, ...checkTemplate(one, commands, files)].map((problem) => ({
@@ -108,11 +108,16 @@ function listFaults({ project, files }: ProjectVersion): readonly Fault[] {
   return [...listMissingFiles(files), ...rejected];
 }
 
+/** A command that was recovered from a malformed file, or derived from settings, is not exact. */
+function isJudged({ unread, words }: ProjectCommand): boolean {
+  return unread === undefined && words[0] !== 'cloudformation';
+}
+
 function listMissingFiles(files: ProjectFiles): readonly Fault[] {
   return listSteps(files).flatMap(({ command, written, paths, stackName }) =>
     [written, ...paths].flatMap((path, index) => {
-      const { file, line, unread } = command;
-      const missing = unread ? undefined : findMissingFile(command, path, files);
+      const { file, line } = command;
+      const missing = isJudged(command) ? findMissingFile(command, path, files) : undefined;
       if (missing === undefined) return [];
       const shown = path.replace(/^fileb?:\/\//, '');
       // Any other name can come from a file with secrets.
@@ -183,7 +188,7 @@ function* checkTemplate(
     };
   }
   if (call === undefined || isUpload) return;
-  const isFixed = !keepsValue && template.body['Transform'] === undefined;
+  const isFixed = !keepsValue && !hasMacro(template.body);
   const problems = step.names
     .filter((name) => isFixed && /^\w+$/.test(name) && !Object.hasOwn(declared, name))
     .map(
@@ -210,15 +215,18 @@ function mayPass({ isOpenEnded, names, values }: ReadCommand, name: string): boo
   return isOpenEnded || isInValue || names.some((one) => one === name || one.includes(UNKNOWN));
 }
 
+function hasMacro({ Transform = [], Parameters }: JsonObject): boolean {
+  const isCustom = [Transform].flat().some((one) => !String(one).startsWith('AWS::'));
+  return isCustom || 'Fn::Transform' in toObject(Parameters);
+}
+
 /** Counts only the resources and names that no condition or macro can remove. */
 function checkCapabilities(
   { operation, options, isOpenEnded }: CliCall,
   body: JsonObject,
 ): CommandProblem[] {
   const given = options.get('capabilities') ?? [];
-  const transforms = [body['Transform'] ?? []].flat();
-  const hasMacro = transforms.some((one) => !String(one).startsWith('AWS::'));
-  if (isOpenEnded || hasMacro || given.some((word) => !/^\w+$/.test(word))) return [];
+  if (isOpenEnded || hasMacro(body) || given.some((word) => !/^\w+$/.test(word))) return [];
   const isSet = ([, value]: [string, unknown]) => !JSON.stringify(value).includes('AWS::NoValue');
   const resources = Object.values(toObject(body['Resources']))
     .map((one) => toObject(one))
@@ -227,7 +235,7 @@ function checkCapabilities(
       type: String(one['Type']),
       properties: Object.fromEntries(Object.entries(toObject(one['Properties'])).filter(isSet)),
     }));
-  return getRequiredCapabilities(resources, transforms.length > 0 && operation.endsWith('-stack'))
+  return getRequiredCapabilities(resources, 'Transform' in body && operation.endsWith('-stack'))
     .filter((one) => describeMissingCapabilities([one], given) !== undefined)
     .map((one) => ({
       text: `does not acknowledge ${one}, which the template requires`,
