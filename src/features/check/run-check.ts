@@ -9,6 +9,7 @@ import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
 import { readBaseRevision } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
+import { addCommandFindings } from './command-findings.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
 import { mergeChoices, mergeDeployments } from './merge-deployments.ts';
@@ -61,7 +62,12 @@ async function checkProject(
   const own = first.annotate(
     mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
   );
-  const merged = mergeDeployments(own, project.environment, selected, request);
+  const merged = addCommandFindings(
+    mergeDeployments(own, project.environment, selected, request),
+    loaded,
+    base,
+    request,
+  );
   const unreproduced = (await base?.listUnreproduced()) ?? [];
   const result = {
     ...markIncompleteBase(interrupted ? markInterrupted(merged) : merged, unreproduced),

@@ -10,7 +10,6 @@ import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { SAVED_HEADER } from '../scenario/index.ts';
 import { listNestedReferences, parseTemplate, type Template } from '../template/index.ts';
 import { isAbsent } from './deploy/named-files.ts';
-import { listDeployedFiles } from './deploy-commands.ts';
 import type { ProjectFiles } from './model.ts';
 import { isTestData } from './test-data.ts';
 import { markUnread, readOrMark } from './unread.ts';
@@ -41,15 +40,18 @@ const RAIN_DIRECTIVE = /^[^#\n]*!Rain::/m;
 const ENGINE_SYNTAX = /(?:^|^[^#\n]*?[:-] )[ \t]*(\{%|\{#|<%|\{\{(?!resolve:))([^\n"'\\]*)/gm;
 const ENGINE_EXTENSION = /\.(j2|jinja2?|erb)(\.|$)/i;
 
-/** Reads those of `paths` that are templates, or that define a container service in another way. */
+/**
+ * Reads those of `paths` that are templates, or that define a container service in another way.
+ *
+ * @param deployed - those that count as templates, whatever they look like
+ */
 export function* findTemplates(
   files: ProjectFiles,
   paths: readonly string[],
   hasCdkApp: boolean,
+  deployed: ReadonlySet<string> = new Set(),
 ): Steps<readonly FoundTemplate[]> {
-  const deployed = new Set(listDeployedFiles(files));
-  const all = [...new Set([...paths, ...deployed])].sort();
-  const read = yield* mapInSteps(all, (path): FoundTemplate[] => {
+  const read = yield* mapInSteps(paths, (path): FoundTemplate[] => {
     const text = readOrMark(files, path);
     const isDeployed = deployed.has(path) && !files.unread.has(path);
     if (!isDeployed && (!RESOURCE_TYPE.test(text) || isAppSpec(text, path))) return [];

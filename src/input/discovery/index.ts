@@ -14,6 +14,7 @@ export { listChangedFiles } from './changed-files.ts';
 export { type ChangedInput, listChangedInputs } from './changed-inputs.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
+export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
 export { checkEnvironment } from './environments.ts';
 export { listProjectFiles } from './files.ts';

@@ -2,7 +2,12 @@
 
 import type { Steps } from '../../base/host/index.ts';
 import { type CommandSettings, listCommandSettings } from './deploy/command-settings.ts';
-import { type DeployCommand, listDeployCommands, skipMergedParts } from './deploy-commands.ts';
+import {
+  type DeployCommand,
+  listDeployCommands,
+  listDeployedFiles,
+  skipMergedParts,
+} from './deploy-commands.ts';
 import { type FoundTemplate, findTemplates } from './find-templates.ts';
 import { addInstalledTemplates } from './installed-templates.ts';
 import type { ProjectChoice, ProjectFiles } from './model.ts';
@@ -26,9 +31,11 @@ export interface Survey {
 
 export function* surveyProject(files: ProjectFiles, hasCdkApp: boolean): Steps<Survey> {
   const scan = yield* scanFiles(files);
+  const deployed = new Set(listDeployedFiles(files));
+  const candidates = [...new Set([...scan.paths, ...deployed])].sort();
   const found = yield* addInstalledTemplates(
     files,
-    yield* findTemplates(files, scan.paths, hasCdkApp),
+    yield* findTemplates(files, candidates, hasCdkApp, deployed),
   );
   const isNeeded = found.some(
     (one) => !one.skipReason && (one.hasService || one.hasTaskDefinition),
