@@ -231,27 +231,3 @@ function findTemplate(
   const fitting = templates.filter((item) => `/${item.path}`.endsWith(end));
   return fitting.length === 1 ? fitting[0] : undefined;
 }
-
-import { getMember, toObject } from '../../base/common/index.ts';
-import type { ProjectStack } from './model.ts';
-/** Finds the parameters without a default that no command passes, if all commands are known. */
-export function findOmittedParameters(
-  { path, template }: Pick<FoundTemplate, 'path' | 'template'>,
-  commands: readonly DeployCommand[],
-): ProjectStack['omitted'] {
-  // A command with a computed path may deploy any template.
-  const possible = commands.filter((command) => (command.template?.path ?? path) === path);
-  const [first] = possible;
-  const isUncertain = possible.some(
-    (one) => !one.template || one.isOpenEnded || one.paths.length > 0 || one.command.unread,
-  );
-  if (first === undefined || isUncertain) return undefined;
-  // A script can keep several pairs in one variable, so a name within a value counts too.
-  const words = possible.flatMap(({ values }) =>
-    [...values].flatMap(([name, value]) => [name, ...(value?.text.match(/\w+(?==)/g) ?? [])]),
-  );
-  const parameters = Object.entries(toObject(template?.body['Parameters']))
-    .filter(([name, one]) => getMember(one, 'Default') === undefined && !words.includes(name))
-    .map(([name]) => name);
-  return parameters.length === 0 ? undefined : { file: first.command.file, parameters };
-}

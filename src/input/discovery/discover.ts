@@ -1,6 +1,5 @@
 import { finishSteps, type Steps } from '../../base/host/index.ts';
 import { type ChosenStack, chooseStacks, describeUnreadValues } from './deploy/choose-stacks.ts';
-import { findOmittedParameters } from './deploy-commands.ts';
 import { listDeployments } from './environments/list-deployments.ts';
 import {
   findDefaultEnvironment,
@@ -70,9 +69,8 @@ export function* discoverInSteps(
       const { path, template } = root;
       const base = { ...root, isUnused: unused.includes(path) };
       if (template === undefined) return [{ ...base, fields: {}, values: {} }];
-      const omitted = findOmittedParameters(root, commands);
       return chooseStacks(template, listOwn(settings, path), listOwn(stated, path), named).map(
-        (one) => ({ ...base, ...one, fields: { ...one.fields, ...(omitted && { omitted }) } }),
+        (one) => ({ ...base, ...one }),
       );
     });
   const isNamed = named !== undefined;

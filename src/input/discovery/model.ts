@@ -101,8 +101,6 @@ export interface ProjectStack {
   readonly parametersFile?: string;
   /** The chosen source of its parameters, if that cannot be read. */
   readonly unread?: UnreadFile;
-  /** The required parameters that no deploy command passes, and the file of the first command. */
-  readonly omitted?: { readonly file: string; readonly parameters: readonly string[] };
   /** The parameters whose unknown values, which a command passes, switch a service on. */
   readonly enabling?: readonly string[];
   /** The parameters that its deploy command certainly leaves as they are. */

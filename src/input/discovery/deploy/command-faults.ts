@@ -6,6 +6,7 @@ import { UNKNOWN } from '../../images/index.ts';
 import { describeMissingCapabilities, getRequiredCapabilities } from '../../language/index.ts';
 import { type ProjectCommand, readCommandFile } from '../commands/index.ts';
 import { type DeployCommand, listDeployCommands, listSteps } from '../deploy-commands.ts';
+import { findSurvey } from '../environments/survey.ts';
 import { tryParse } from '../find-templates.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { ProjectVersion } from '../pair-projects.ts';
@@ -83,13 +84,10 @@ function declaresParameter(
   );
 }
 
-function listFaults({ project, files }: ProjectVersion): readonly Fault[] {
-  const parsed = new Map(
-    project.candidates?.map(({ stack, template }) => [stack.template, template]),
+function listFaults({ files }: ProjectVersion): readonly Fault[] {
+  const commands = listDeployCommands(files, findSurvey(files)?.templates ?? []).map((one) =>
+    readValues(one, files),
   );
-  const facts = { hasService: false, hasTaskDefinition: false, skipReason: undefined };
-  const templates = [...parsed].map(([path, template]) => ({ path, template, ...facts }));
-  const commands = listDeployCommands(files, templates).map((one) => readValues(one, files));
   const rejected = commands.flatMap((one) => {
     const {
       command: { file, line },
