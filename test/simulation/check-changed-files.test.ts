@@ -182,5 +182,8 @@ test('every format names the file, and none says that nothing changed', (t) => {
     assert.match(text, /ship\.ps1/);
     assert.doesNotMatch(text, /no changes/i);
   }
-  assert.match(run('--report', 'github'), /^::notice::Changed but not simulated: ship\.ps1/m);
+  assert.match(
+    overcast(['check', '--base', 'HEAD', '--report', 'github'], folder).stderr,
+    /^::notice::Changed but not simulated: ship\.ps1/m,
+  );
 });

@@ -6,15 +6,15 @@ import { finishSteps } from '../../base/host/index.ts';
 import { chooseSettings } from './choose-settings.ts';
 import { type CommandSettings, listCommandSettings } from './deploy/command-settings.ts';
 import { listDeployCommands, skipMergedParts } from './deploy-commands.ts';
-import { findTemplates } from './find-templates.ts';
+import { findSurvey } from './environments/survey.ts';
 import type { ProjectFiles, ProjectStack } from './model.ts';
 import { matchParameterFiles } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
 import { namesEnvironment, rankEnvironment, splitWords } from './path-words.ts';
-import { selectRoots } from './root-templates.ts';
 import { readSamConfigs } from './sam-config.ts';
 import { scanFiles } from './scan-files.ts';
 import { nameStacks } from './stack-names.ts';
+import { type Survey, surveyProject } from './survey.ts';
 
 export interface TemplateUse {
   readonly stack: ProjectStack;
@@ -48,15 +48,15 @@ export function isForOtherEnvironment({ stack, settings }: TemplateUse, name: st
 }
 
 function findUses(files: ProjectFiles): readonly TemplateUse[] {
-  const scanned = finishSteps(scanFiles(files)).paths;
-  const templates = skipMergedParts(files, finishSteps(findTemplates(files, scanned, true)));
+  const survey = findSurvey(files) ?? finishSteps(surveyProject(files, false));
+  const isComplete = survey.roots.some(({ isChecked }) => isChecked);
+  const {
+    templates,
+    stated,
+    settings: found,
+  } = isComplete ? survey : completeSurvey(survey, files);
   const paths = templates.map(({ path }) => path);
-  const roots = new Set(selectRoots(templates, false).roots.map(({ path }) => path));
-  const stated = listCommandSettings(listDeployCommands(files, templates), files);
-  const found = [
-    ...readSamConfigs(files, paths),
-    ...matchParameterFiles(files, scanned, templates),
-  ];
+  const roots = new Set(survey.roots.map(({ path }) => path));
   const names = nameStacks(paths.map((path) => ({ path, stackName: undefined })));
   const serverless = files.paths
     .filter((path) => /(^|\/)serverless\.\w+$/.test(path))
@@ -66,7 +66,10 @@ function findUses(files: ProjectFiles): readonly TemplateUse[] {
     const commands = stated.filter((one) => one.template === path);
     // A file that a command passes belongs only to that command's template.
     const others = found.filter(
-      (one) => one.template === path && stated.every(({ source }) => source !== one.source),
+      (one) =>
+        one.template === path &&
+        one.match !== 'taskcat' &&
+        stated.every(({ source }) => source !== one.source),
     );
     const plain: TemplateUse = {
       stack: { name: names[index] ?? path, template: path },
@@ -89,6 +92,15 @@ function findUses(files: ProjectFiles): readonly TemplateUse[] {
       };
     });
   });
+}
+
+/** Discovery reads no values for a project without a service. */
+function completeSurvey(survey: Survey, files: ProjectFiles): Survey {
+  const templates = skipMergedParts(files, survey.templates);
+  const paths = templates.map(({ path }) => path);
+  const matched = matchParameterFiles(files, finishSteps(scanFiles(files)).paths, templates);
+  const stated = listCommandSettings(listDeployCommands(files, templates), files);
+  return { ...survey, templates, stated, settings: [...readSamConfigs(files, paths), ...matched] };
 }
 
 function passesUnknownValues({ deployment }: CommandSettings): boolean {
