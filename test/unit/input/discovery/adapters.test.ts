@@ -181,6 +181,22 @@ const CASES: Record<string, readonly [Texts, ...string[]]> = {
     },
     'A=1 B=x y C=? D=?',
   ],
+  'a PowerShell parameter that hides a variable': [
+    { 'up.ps1': `$a = 1; $b = 2\nfunction Send-App([string]$a) {\n${UP} A=$a B=$b > log.txt\n}` },
+    'A=? B=2',
+  ],
+  'a CircleCI context': [
+    {
+      [CIRCLE]: `jobs:\n  up:\n    docker: [{environment: {A: 1}}]\n    environment: {B: 2}\n    steps:\n      - run: ${UP} A=$A B=$B\nworkflows: {all: {jobs: [{up: {context: live}}]}}`,
+    },
+    'A=? B=2',
+  ],
+  'a computed GitLab dotenv report': [
+    {
+      [GITLAB]: `variables: {A: 1}\nplan:\n  script: plan > out\n  artifacts: {reports: {dotenv: out}}\nup:\n  script: ${UP} A=$A`,
+    },
+    'A=?',
+  ],
   'cmd labels': [{ 'up.cmd': `set A=1\nif defined X goto go\nset A=2\n:go\n${UP} A=%A%` }, 'A=?'],
 };
 

@@ -20,6 +20,7 @@ import {
   spendText,
 } from '../shell-state.ts';
 import { createLineFinder, toText } from '../sources.ts';
+import { doubtVariables } from '../unread-effects.ts';
 import { OTHER, ROOT } from '../values.ts';
 import { type Entry, expandMatrix, parseTaggedYaml, UNREAD_SCRIPT } from './entries.ts';
 
@@ -68,8 +69,10 @@ export function listCircleJobs(file: string, { run: { reader } }: Shell): readon
         shell,
       );
       const { docker, steps, working_directory: home = '~/project' } = { ...shared, ...own };
-      for (const one of [[docker].flat()[0], shared, own]) exportEnvironment(one, shell);
-      shell.hasUnreadVariables = args['context'] !== undefined;
+      exportEnvironment([docker].flat()[0], shell);
+      // A context can replace the variables of the container, but not those of the job.
+      if (args['context'] !== undefined) doubtVariables(shell);
+      for (const one of [shared, own]) exportEnvironment(one, shell);
       const job = { body, home: toText(home), findLine: createLineFinder(text), startup: [] };
       job.findLine(`${id}:`);
       for (const list of [args['pre-steps'], steps, args['post-steps']]) runSteps(list, job, shell);
@@ -155,7 +158,7 @@ function runSteps(list: JsonValue | undefined, job: Job, shell: Shell): void {
     else if (name === 'run' || name === 'deploy') runStep({ command: given, ...args }, job, shell);
     else if (name === 'steps') runSteps(given, job, shell);
     // The command of an orb can export variables.
-    else if (name !== 'when' && name !== 'unless') shell.hasUnreadVariables ||= name.includes('/');
+    else if (name !== 'when' && name !== 'unless') shell.doubtsDefaults ||= name.includes('/');
     else if (typeof condition !== 'boolean')
       runSteps(steps, job, { ...shell, isConditional: true });
     else if (condition === (name === 'when')) runSteps(steps, job, shell);

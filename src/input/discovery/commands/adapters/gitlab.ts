@@ -20,6 +20,7 @@ import {
   spendText,
 } from '../shell-state.ts';
 import { createLineFinder, toText } from '../sources.ts';
+import { doubtVariables } from '../unread-effects.ts';
 import { isKnown, OTHER, ROOT } from '../values.ts';
 import { type Entry, expandMatrix, type Pairs, parseTaggedYaml, UNREAD_SCRIPT } from './entries.ts';
 
@@ -171,7 +172,9 @@ function runJob(
     caller,
     variables.map(([key, value]) => [key, reported.includes(`${key}=`) ? OTHER : value]),
   );
-  caller.hasUnreadVariables = isPartial || reporters.length > 0;
+  caller.doubtsDefaults = isPartial || reporters.length > 0;
+  if (reporters.some((one) => !/echo [\\"']*\w+=/.test(JSON.stringify(one))))
+    doubtVariables(caller);
   const sources = files.map((file) => {
     const text = run.reader.read(file);
     const findLine = createLineFinder(text);

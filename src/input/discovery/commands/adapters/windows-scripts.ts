@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { addCommand, findDirectory, type Shell, spend, spendText } from '../shell-state.ts';
+import { recordEdit } from '../unread-effects.ts';
 import { OTHER, ROOT } from '../values.ts';
 
 type LookUp = (name: string) => string;
@@ -18,6 +19,8 @@ interface Dialect {
   expand(word: string, lookUp: LookUp): string;
 }
 
+const REDIRECTION = /^[\d*]?>+/;
+const WRITES_FILE = /^((set|add)-content|out-file|(copy|move)(-item)?|cp|mv|xcopy)$/;
 const QUOTED = /"(?:`.|[^"`])*"|'[^']*'/.source;
 const GROUP = String.raw`\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)`;
 const LITERAL = String.raw`${QUOTED}|[1-9]\d*|0|\$[\w:]+`;
@@ -33,7 +36,7 @@ const POWERSHELL: Dialect = {
     'gs',
   ),
   write:
-    /(?<=\$\{?)[\w:]+(?=\}?(?:\s*,\s*\$\w+)*\s*(?:[-+*/%?]*=|\+\+|--|\bin\b))|(?<=(?:\[ref\] ?|\+\+|--)\$|Variable )\w+/gi,
+    /(?<=\$)(?<=(?:\bparam|\bfunction [\w-]+)\s{0,9}\((?:[^()]|\([^()]{0,200}\)){0,2000})\w+|(?<=\$\{?)[\w:]+(?=\}?(?:\s*,\s*\$\w+)*\s*(?:[-+*/%?]*=|\+\+|--|\bin\b))|(?<=(?:\[ref\] ?|\+\+|--)\$|Variable )\w+/gi,
   opaque:
     /^\. |^&? ?\S+\.ps1\b|\b(iex|Invoke-Expression|\w+-Variable|Set-Item|SetEnvironmentVariable)\b/i,
   assign(statement, lookUp) {
@@ -45,8 +48,8 @@ const POWERSHELL: Dialect = {
       text.replace(/\$\{([\w:]+)\}|\$(\w+(?::\w+)?)/g, (_, a?: string, b?: string) =>
         lookUp(a ?? b ?? ''),
       );
-    // Escapes, subexpressions, members, splatting and nested quotes.
-    if (/[`(]|^@|^\$[\w:]+[.[]|.""[^"]|.''[^']|'.*".*'/s.test(word))
+    // Escapes, subexpressions, arrays, members, splatting and nested quotes.
+    if (/[`(]|["'],["'$]|,$|^@|^\$[\w:]+[.[]|.""[^"]|.''[^']|'.*".*'/s.test(word))
       return `${/^"?((ParameterKey=\w+,)?\w+=)/.exec(word)?.[1] ?? ''}${OTHER}`;
     return word.replace(
       /'([^']*)'|"([^"]*)"|[^"']+/g,
@@ -103,6 +106,10 @@ export function runWindowsScript(file: string, usesDefaults: boolean, shell: She
       .flatMap((word) => toArguments(dialect.expand(word, lookUp), dialect));
     const name = program.toLowerCase().replace(/^@|\.(exe|cmd)$/g, '');
     shell.isConditional = depth > 0;
+    const redirected = args.findIndex((word) => REDIRECTION.test(word));
+    const targets = redirected < 0 ? [] : args.splice(redirected);
+    for (const path of WRITES_FILE.test(name) ? args : targets)
+      recordEdit(shell, path.replace(REDIRECTION, ''));
     if (/^(aws|sam)$/.test(name)) addCommand(shell, [name, ...args], line);
     if (/^(cd|chdir|pushd|popd|(set|push|pop)-location)$/.test(name))
       shell.place = findDirectory(shell, (depth === 0 && args.at(-1)) || OTHER);
@@ -137,7 +144,7 @@ function* splitStatements(
     if (/^([\n;{}()|]|&&?)$/.test(word)) {
       yield { words, line, end: word };
       words = [];
-    } else if (skipped === undefined && !/^[\d*]?>/.test(word)) words.push(word);
+    } else if (skipped === undefined) words.push(word);
   }
 }
 
