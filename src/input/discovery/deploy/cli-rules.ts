@@ -103,7 +103,7 @@ export function* checkArguments({
       'Use CAPABILITY_IAM, CAPABILITY_NAMED_IAM or CAPABILITY_AUTO_EXPAND, each as an argument of its own.';
     yield { text: 'has an invalid value for --capabilities', hint };
   }
-  if (has('template-body', (word) => /^[\w./-]+$/.test(word)))
+  if (operation !== 'deploy' && /^[\w./-]+$/.test(options.get('template-body')?.[0] ?? ''))
     yield {
       text: 'passes a path as the text of the template',
       hint: 'Put file:// before the path.',
