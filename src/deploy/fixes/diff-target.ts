@@ -5,11 +5,13 @@ import { readBytes } from '../targets/read-text.ts';
 
 /**
  * Finds the file that `git apply` would change. There is none if the template came from elsewhere,
- * is part of a cloud assembly, or is not the whole of a UTF-8 file.
+ * is part of a cloud assembly or an installed package, or is not the whole of a UTF-8 file.
  */
 export function findDiffTarget({ file, text }: Template): DiffTarget | undefined {
   if (!existsSync(file) || isOutside(file) || !statSync(file).isFile()) return undefined;
   if (file.endsWith('.template.json') && existsSync(join(dirname(file), 'manifest.json')))
+    return undefined;
+  if (relative(realpathSync('.'), realpathSync(file)).split(sep).includes('node_modules'))
     return undefined;
   const bytes = readBytes(file, 'Do not move it while the command runs.');
   const mark = ['', '\uFEFF'].find((candidate) => bytes.equals(Buffer.from(candidate + text)));

@@ -1,9 +1,10 @@
 import type { CheckRequest } from '../../deploy/requests/index.ts';
-import { writeProjectConfig } from '../../input/discovery/index.ts';
+import { type Project, writeProjectConfig } from '../../input/discovery/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
 import { listProjectImages } from './group-images.ts';
-import { discoverWithoutConfig } from './load-project.ts';
+import { discoverFiles, discoverWithoutConfig, type LoadedProject } from './load-project.ts';
 import { openProject } from './open-project.ts';
+import { replaceStandInDefaults } from './stand-in-defaults.ts';
 import { createEmptyProjectError } from './unchecked.ts';
 
 /** Implements `check --init`. It runs no app, because an assembly names its own Dockerfiles. */
@@ -11,17 +12,28 @@ export async function runInit(request: CheckRequest): Promise<string> {
   const loaded = await discoverWithoutConfig(request);
   const { project } = loaded;
   if (project.apps.length + project.stacks.length === 0) throw createEmptyProjectError(project);
+  const environments = new Map<string, Project>();
+  for (const { environment } of project.stacks.length > 0 ? project.deployments : []) {
+    const one = await discoverFiles(loaded.files, { ...request, environment });
+    environments.set(environment, await addImages(one, request));
+  }
+  const { account, region } = request;
+  const found = {
+    ...(await addImages(loaded, request)),
+    ...(account !== undefined && { account }),
+    ...(region !== undefined && { region }),
+  };
+  if (request.environment !== undefined && project.stacks.length > 0)
+    environments.set(project.environment ?? request.environment, found);
+  return writeProjectConfig({ project: found, environments, files: loaded.files }, request.config);
+}
+
+async function addImages(loaded: LoadedProject, request: CheckRequest): Promise<Project> {
+  const { project } = loaded;
   const { groups } = await withTemporaryDirectory((outdir) =>
     openProject({ ...project, apps: [] }, request, undefined, outdir),
   );
-  const { images, choices } = await listProjectImages(groups, loaded);
-  const { account, region } = request;
-  const found = {
-    ...project,
-    ...(account !== undefined && { account }),
-    ...(region !== undefined && { region }),
-    images,
-    choices: [...project.choices, ...choices],
-  };
-  return writeProjectConfig(found, request.config);
+  const replaced = await replaceStandInDefaults(groups, loaded.files);
+  const { images, choices } = await listProjectImages(replaced.groups, loaded);
+  return { ...project, images, choices: [...project.choices, ...choices] };
 }

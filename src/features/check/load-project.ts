@@ -77,7 +77,7 @@ export async function discoverWithoutConfig(request: CheckRequest): Promise<Load
   return discoverFiles(listProjectFiles(directory), request);
 }
 
-async function discoverFiles(
+export async function discoverFiles(
   files: ProjectFiles,
   { environment, base, fromAws }: CheckRequest,
 ): Promise<LoadedProject> {

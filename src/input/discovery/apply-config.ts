@@ -3,8 +3,11 @@
 import { join, posix } from 'node:path';
 import { type Path, UserError } from '../../base/common/index.ts';
 import { existsSync, relative } from '../../base/host/index.ts';
+import { toSourceFile } from './chosen-sources.ts';
 import type { ProjectConfig } from './config.ts';
+import { restrictSources } from './config-sources.ts';
 import { configureStacks } from './config-stacks.ts';
+import { completeImage } from './images.ts';
 import type { Project, ProjectApp, ProjectChoice, ProjectFiles } from './model.ts';
 
 /**
@@ -20,14 +23,15 @@ export function applyProjectConfig(
   if (config === undefined) return discovered;
   validatePaths(config, files.directory);
   const { account, region, scenario, ignore, images, apps } = config.settings;
-  const { stacks, unused, choices } = configureStacks(discovered, config, files);
+  const discover = restrictSources(discovered, config, files);
+  const { stacks, unused, choices } = configureStacks(discover, config, files);
   return {
-    ...discovered,
+    ...discover(),
     ...(account !== undefined && { account }),
     ...(region !== undefined && { region }),
     ...(scenario !== undefined && { scenario }),
     ...(ignore !== undefined && { ignore }),
-    ...(images !== undefined && { images }),
+    ...(images !== undefined && { images: images.map((image) => completeImage(files, image)) }),
     apps: configureApps(discovered, config),
     stacks,
     unused,
@@ -43,7 +47,8 @@ function describeConfig(config: ProjectConfig, directory: string): ProjectChoice
   const subject = relative(directory, config.file).replaceAll('\\', '/');
   const alternatives = environments.filter((name) => name !== environment);
   if (environment !== undefined) {
-    const reason = 'selected with --environment';
+    const reason =
+      config.requested === undefined ? 'it is the default' : 'selected with --environment';
     return { kind: 'configuration', subject, chosen: environment, alternatives, reason };
   }
   return alternatives.length === 0
@@ -82,9 +87,12 @@ export function listConfiguredPaths({ settings }: ProjectConfig): readonly Confi
   const { scenario, stacks = {}, apps = {}, images = [] } = settings;
   const at = (setting: Path, path: string | undefined) =>
     path === undefined ? [] : [{ setting, candidates: [path] }];
+  const atSources = (entry: Path, sources: readonly string[] = []) =>
+    sources.flatMap((source, index) => at([...entry, 'valuesFrom', index], toSourceFile(source)));
   return [
     ...at(['scenario'], scenario),
-    ...Object.entries(stacks).flatMap(([name, { template, parametersFile }]) => [
+    ...Object.entries(stacks).flatMap(([name, { template, parametersFile, valuesFrom }]) => [
+      ...atSources(['stacks', name], valuesFrom),
       ...at(['stacks', name, 'template'], template),
       ...at(['stacks', name, 'parametersFile'], parametersFile),
     ]),
@@ -92,7 +100,8 @@ export function listConfiguredPaths({ settings }: ProjectConfig): readonly Confi
       setting: ['apps', directory],
       candidates: ['cdk.json', 'manifest.json'].map((name) => posix.join(directory, name)),
     })),
-    ...images.flatMap(({ dockerfile, context }, index) => [
+    ...images.flatMap(({ dockerfile, context, valuesFrom }, index) => [
+      ...atSources(['images', index], valuesFrom),
       ...at(['images', index, 'dockerfile'], dockerfile),
       ...at(['images', index, 'context'], context),
     ]),

@@ -11,6 +11,7 @@ import { listProjectFiles } from './files.ts';
 import { type ExportedRevision, exportRevision, type Revision } from './git-revision.ts';
 import type { Project, ProjectChoice, ProjectFiles } from './model.ts';
 import type { ProjectVersion } from './pair-projects.ts';
+import { copyPackage } from './work-tree-copy.ts';
 
 export interface BaseProject extends ProjectVersion, Pick<Project, 'choices'> {
   readonly exported: ExportedRevision;
@@ -36,10 +37,17 @@ export function loadBaseProject(
   const directory = join(root, revision.prefix, '.');
   // The project may be new.
   mkdirSync(directory, { recursive: true });
-  const files = copy?.files ?? listProjectFiles(directory);
+  const choices: ProjectChoice[] = [];
+  const files: ProjectFiles = copy?.files ?? {
+    ...listProjectFiles(directory),
+    providePackage(folder) {
+      copyPackage(revision.root, root, join(revision.prefix, folder));
+      const reason = `${revision.name} uses the installed versions, so a change of version is not checked`;
+      choices[0] ??= { kind: 'template', subject: 'packages', chosen: 'node_modules', reason };
+    },
+  };
   const discovered = discoverProject(files, environment === undefined ? {} : { environment });
   const environments = discovered.deployments.map((one) => one.environment);
-  const choices: ProjectChoice[] = [];
   // The change may be the one that repairs the configuration, or that adds the environment.
   const attempt = (read: () => ProjectConfig | undefined) => {
     try {

@@ -91,6 +91,14 @@ const valueOrOutput = defineParser(
 const stack = shape({
   template: documented('The CloudFormation or SAM template.', path),
   parametersFile: documented('A file in a format of --parameters-file.', path),
+  valuesFrom: documented(
+    'The only scripts, pipelines and parameter files in which values are discovered.',
+    orNone(listOf(path)),
+  ),
+  match: documented(
+    'Set to guessed if the stack is checked only while a guessed link needs it.',
+    oneOf('guessed'),
+  ),
   parameters: documented(
     'Values, or outputs of other stacks. They override the file.',
     orNone(mapOf(valueOrOutput)),
@@ -118,6 +126,10 @@ const imageShape = shape(
     context: documented('The build context. By default, the directory of the Dockerfile.', path),
     target: documented('The build stage.', text),
     buildArgs: values,
+    valuesFrom: documented(
+      'The files whose builds of the Dockerfile give its context, stage and arguments.',
+      orNone(listOf(path)),
+    ),
     unknownArgs: documented(
       'Build arguments whose values only the pipeline knows.',
       orNone(listOf(text)),
@@ -155,6 +167,7 @@ const settings = shape(SETTINGS);
 const document = orEmpty(
   shape({
     ...SETTINGS,
+    defaultEnvironment: documented('The environment to check without --environment.', text),
     environments: documented(
       'Settings that override the top level when --environment names them.',
       orNone(mapOf(orEmpty(settings))),

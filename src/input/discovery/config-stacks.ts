@@ -5,6 +5,7 @@ import { finishSteps } from '../../base/host/index.ts';
 import type { Template } from '../template/index.ts';
 import { getEntry, type ProjectConfig } from './config.ts';
 import type { StackSettings } from './config-format.ts';
+import { discoverProject } from './discover.ts';
 import { tryParse } from './find-templates.ts';
 import { linkStacks } from './links.ts';
 import type {
@@ -30,11 +31,12 @@ export function listsStacks({ settings: { stacks } }: ProjectConfig): boolean {
 
 /** @throws UserError `InvalidOption` for an unknown stack or a circular dependency */
 export function configureStacks(
-  discovered: Project,
+  discover: (stackName?: string) => Project,
   config: ProjectConfig,
   files: ProjectFiles,
 ): Required<Pick<Project, 'stacks' | 'unused' | 'choices'>> {
   const { stacks: entries, parameters, account, region } = config.settings;
+  const discovered = discover();
   const { unused = [] } = discovered;
   if ([entries, parameters, account, region].every((value) => value === undefined)) {
     return { stacks: discovered.stacks, unused, choices: discovered.choices };
@@ -50,16 +52,23 @@ export function configureStacks(
     const usesAlias = !isTaken && !names.includes(stack.name) && isReferenced(alias, config);
     return usesAlias ? { ...stack, name: alias } : stack;
   });
-  const listed = Object.entries(entries ?? {}).map(([name, entry]): NamedTemplate => {
+  const listed = Object.entries(entries ?? {}).flatMap(([name, entry]): NamedTemplate | [] => {
     const template = entry.template ?? known.find((one) => one.name === name)?.template;
     if (template !== undefined) return { name, template };
+    // The entry can amend a stack of another environment.
+    if (discoverProject(files).stacks.some((one) => one.name === name)) return [];
     throw createUnknownStackError(config, ['stacks', name], name, discovered.stacks);
   });
   const selected = listsStacks(config) ? listed : known;
-  const configured = selected.map((stack) => configureStack(stack, discovered, config, files));
+  const configured = selected.map((stack) =>
+    configureStack(stack, discover(stack.name), config, files),
+  );
   const given = configured.map(({ stack }) => stack);
   const isChosen = (name: string) => listsStacks(config) || isReferenced(name, config);
-  const optional = known.filter(({ name, isOptional }) => isOptional && !isChosen(name));
+  const optional = [
+    ...known.filter(({ name, isOptional }) => isOptional && !isChosen(name)),
+    ...listed.filter(({ name }) => getEntry(entries, name)?.match),
+  ];
   const linked = linkAll(sortByDependencies(configured, config), optional, files);
   const isChecked = (path: string) => linked.stacks.some(({ template }) => template === path);
   const isCurrent = ({ kind, subject }: ProjectChoice) => {
@@ -120,7 +129,12 @@ function configureStack(
   { settings }: ProjectConfig,
   files: ProjectFiles,
 ): ConfiguredStack {
-  const { parameters: own = {}, ...entry }: StackSettings = getEntry(settings.stacks, name) ?? {};
+  const {
+    parameters: own = {},
+    valuesFrom,
+    match,
+    ...entry
+  }: StackSettings = getEntry(settings.stacks, name) ?? {};
   const found = findCandidate({ name, template: path }, candidates);
   const template = found?.template ?? readTemplate(files, path);
   const declared = toObject(getMember(template?.body, 'Parameters'));

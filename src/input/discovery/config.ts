@@ -12,6 +12,7 @@ import {
 } from '../../base/common/index.ts';
 import { existsSync, readFileSync, requireInside, statSync } from '../../base/host/index.ts';
 import { type ProjectSettings, parseConfig } from './config-format.ts';
+import { isSameName } from './path-words.ts';
 
 const MAX_CONFIG_BYTES = 1_000_000;
 
@@ -26,6 +27,8 @@ export interface ProjectConfig {
   readonly file: string;
   /** The environment whose settings are included. */
   readonly environment?: string;
+  /** The value of `--environment`. */
+  readonly requested?: string | undefined;
   readonly environments: readonly string[];
   readonly settings: ProjectSettings;
   /** Finds a setting in the environment, or else at the top level. */
@@ -42,12 +45,21 @@ export function readProjectConfig(
 ): ProjectConfig | undefined {
   const file = options.file ?? findConfigFile(directory);
   if (file === undefined) return undefined;
-  const { environments = {}, locate, ...top } = parseConfig(readSource(file), file);
+  const {
+    environments = {},
+    defaultEnvironment,
+    locate,
+    ...top
+  } = parseConfig(readSource(file), file);
   const names = Object.keys(environments);
-  const { environment } = options;
+  const { environment: name = defaultEnvironment } = options;
+  const environment =
+    name === undefined || names.includes(name)
+      ? name
+      : (names.find((one) => isSameName(one, name)) ?? name);
   // Without environments in the file, the name only selects parameter files.
   if (environment === undefined || names.length === 0) {
-    return { file, environments: names, settings: top, locate };
+    return { file, requested: environment, environments: names, settings: top, locate };
   }
   const overrides = getEntry(environments, environment);
   if (overrides === undefined) {
@@ -60,6 +72,7 @@ export function readProjectConfig(
   return {
     file,
     environment,
+    requested: options.environment,
     environments: names,
     settings: mergeSettings(top, overrides),
     locate: (path) =>

@@ -1,4 +1,5 @@
 import { finishSteps, type Steps } from '../../base/host/index.ts';
+import { listChosenSources } from './chosen-sources.ts';
 import { type ChosenStack, chooseStacks, describeUnreadValues } from './deploy/choose-stacks.ts';
 import { listDeployments } from './environments/list-deployments.ts';
 import {
@@ -7,7 +8,7 @@ import {
   resolveEnvironment,
   setSelectors,
 } from './environments/select.ts';
-import { findSurvey, surveyEnvironments } from './environments/survey.ts';
+import { findSurvey, type NamedSurvey, surveyEnvironments } from './environments/survey.ts';
 import { findApps } from './find-apps.ts';
 import { type LinkedStacks, linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
@@ -25,6 +26,8 @@ export interface DiscoveryOptions {
   readonly environment?: string | undefined;
   /** Lets a parameter without a value take an output of the same name. */
   readonly guessesOutputs?: boolean;
+  /** Removes the sources of values that a configuration excludes. */
+  readonly narrow?: (survey: NamedSurvey) => NamedSurvey;
 }
 
 /**
@@ -37,10 +40,11 @@ export function discoverProject(files: ProjectFiles, options: DiscoveryOptions =
 
 export function* discoverInSteps(
   files: ProjectFiles,
-  { environment: requested, guessesOutputs = false }: DiscoveryOptions,
+  { environment: requested, guessesOutputs = false, narrow }: DiscoveryOptions,
 ): Steps<Project> {
   const { apps, choices: appChoices } = findApps(files, requested);
-  const survey = findSurvey(files) ?? (yield* surveyEnvironments(files, apps.length > 0));
+  const whole = findSurvey(files) ?? (yield* surveyEnvironments(files, apps.length > 0));
+  const survey = narrow?.(whole) ?? whole;
   const { commands, settings, stated } = survey;
   const choices = [...appChoices, ...survey.choices];
   const project = {
@@ -79,7 +83,7 @@ export function* discoverInSteps(
     environment && (isNamed || names.length > 1)
       ? setSelectors(chosen, { environment, names, isNamed, survey })
       : chosen;
-  const linked = yield* createStacks(configured, files, guessesOutputs);
+  const linked = yield* createStacks(configured, survey, files, guessesOutputs);
   const used = new Set(linked.stacks.map(({ template }) => template));
   const parameterChoices = configured
     .filter(({ path }) => used.has(path))
@@ -108,6 +112,7 @@ export function* discoverInSteps(
 
 function* createStacks(
   roots: readonly ConfiguredRoot[],
+  survey: NamedSurvey,
   files: ProjectFiles,
   guessesOutputs: boolean,
 ): Steps<Required<Pick<Project, 'stacks' | 'unused' | 'choices' | 'candidates' | 'exports'>>> {
@@ -137,7 +142,15 @@ function* createStacks(
     const isNameDerived = stack.name !== stackName;
     // A failure of any stack in a script stops the deployment of its service.
     const isDeployed = !isNameDerived && entries.includes(deployment?.entry ?? '');
-    const facts = { isNameDerived, alias: aliases[index], deployment, isDeployed, isUnused };
+    const sources = listChosenSources(survey, path, root);
+    const facts = {
+      sources,
+      isNameDerived,
+      alias: aliases[index],
+      deployment,
+      isDeployed,
+      isUnused,
+    };
     const hasService = isChecked && !isUnused;
     if (template)
       parsed.push({ stack, template, parameters: values, hasService, guessesOutputs, ...facts });

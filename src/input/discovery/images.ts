@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { UserError } from '../../base/common/index.ts';
 import { findProfileKey, UNKNOWN } from '../images/index.ts';
 import { isImageToken } from '../language/index.ts';
 import { listDescribedBuilds } from './images/build-files.ts';
@@ -75,6 +76,45 @@ export function describeDockerfileBuild(
     new Set([...files.paths.filter(isDockerfile), dockerfile]),
   );
   return describeBuild(files, findCandidate(dockerfile, { files, builds }));
+}
+
+/** Adds to a configured image what the files under its `valuesFrom` say about the build. */
+export function completeImage(files: ProjectFiles, image: ProjectImage): ProjectImage {
+  const { dockerfile, valuesFrom, target } = image;
+  if (!valuesFrom?.length) return image;
+  const builds = listDescribedBuilds(
+    files,
+    new Set([...files.paths.filter(isDockerfile), dockerfile]),
+  ).filter((one) => one.dockerfile === dockerfile && valuesFrom.includes(one.file));
+  const candidate =
+    target === undefined
+      ? findCandidate(dockerfile, { files, builds })
+      : { dockerfile, target, builds: builds.filter((one) => one.target === target) };
+  if (candidate.builds.length === 0) {
+    throw new UserError(
+      'InvalidOption',
+      `Found no build of ${formatCandidate(candidate)} in ${valuesFrom.join(', ')}`,
+      {
+        hint: 'Correct that file, or the entry under "images" in the configuration.',
+      },
+    );
+  }
+  const found = describeBuild(files, candidate);
+  return { ...found, ...image, buildArgs: { ...found.buildArgs, ...image.buildArgs } };
+}
+
+/** Lists the files that describe the builds of a discovered image. */
+export function listBuildSources(
+  files: ProjectFiles,
+  { dockerfile, target, buildArgs = {} }: ProjectImage,
+): readonly string[] {
+  const builds = listDescribedBuilds(files, new Set(files.paths.filter(isDockerfile)))
+    .filter((one) => one.dockerfile === dockerfile && one.target === target)
+    .filter((one) =>
+      Object.entries(buildArgs).every(([name, text]) => one.buildArgs[name] === text),
+    );
+  const commands = builds.filter(({ service }) => service === undefined);
+  return [...new Set((commands.length > 0 ? commands : builds).map(({ file }) => file))];
 }
 
 /** Lists the Dockerfiles that could build the images of a template. */

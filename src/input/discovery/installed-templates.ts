@@ -1,13 +1,9 @@
-// Follows nested stacks into installed packages, which are not among the files of a project.
-
-import { cpSync, lstatSync } from 'node:fs';
-import { basename, dirname, join, posix } from 'node:path';
-import { existsSync, relative, type Steps } from '../../base/host/index.ts';
+import { join, posix } from 'node:path';
+import { existsSync, type Steps } from '../../base/host/index.ts';
 import { listNestedReferences } from '../template/index.ts';
 import { type FoundTemplate, findTemplates } from './find-templates.ts';
 import type { ProjectFiles } from './model.ts';
 import { markUnread } from './unread.ts';
-import { findRealPath, isFree, isInside } from './work-tree-copy.ts';
 
 const PACKAGE = /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/;
 /** Packages can link to each other in a cycle. */
@@ -38,26 +34,4 @@ export function* addInstalledTemplates(
     }
   }
   return all;
-}
-
-/**
- * Gives the base a copy of a package of the work tree. A workspace package is taken from the base.
- *
- * @param folder - Relative to both roots
- */
-export function copyPackage(workTree: string, baseRoot: string, folder: string): void {
-  const [top, root, real] = [workTree, baseRoot, join(workTree, folder)].map(findRealPath);
-  if (!top || !root || !real) return;
-  const target = join(root, folder);
-  let parent = target;
-  while (isFree(parent)) parent = dirname(parent);
-  if (parent === target || !isInside(root, findRealPath(parent) ?? '')) return;
-  const inner = relative(top, real);
-  const source = isInside(top, real) && !inner.includes('node_modules') ? join(root, inner) : real;
-  if (isFree(source) || isInside(source, target)) return;
-  cpSync(source, target, {
-    recursive: true,
-    // A link would lead back to the original.
-    filter: (path) => basename(path) !== 'node_modules' && !lstatSync(path).isSymbolicLink(),
-  });
 }

@@ -172,6 +172,8 @@ export interface ProjectImage {
   readonly context?: string;
   readonly target?: string;
   readonly buildArgs?: NamedValues;
+  /** The files that describe the build. */
+  readonly valuesFrom?: readonly string[];
   /** Further build arguments, whose values are unknown. */
   readonly unknownArgs?: readonly string[];
   /** Set by discovery: whether a file of the project states that this build produces the image. */
@@ -225,6 +227,8 @@ export interface ParsedStack {
   readonly isRenamed?: boolean;
   /** The name that it would have without a deploy command. A configuration can use either. */
   readonly alias?: string | undefined;
+  /** The sources of its values, as in `valuesFrom`. */
+  readonly sources?: readonly string[];
   readonly deployment?: StackDeployment | undefined;
   /** Whether it is checked even if no service needs it. */
   readonly isDeployed?: boolean;

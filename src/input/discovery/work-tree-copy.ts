@@ -4,6 +4,7 @@
 import {
   constants,
   copyFileSync,
+  cpSync,
   type Dirent,
   lstatSync,
   mkdirSync,
@@ -160,5 +161,27 @@ export function relocatePaths(copy: WorkTreeCopy, text: string, found?: Set<stri
     if (original === undefined) return match;
     found?.add(original);
     return `${scheme ?? ''}${toBasePath(copy, original)}${path.endsWith('/') ? '/' : ''}`;
+  });
+}
+
+/**
+ * Gives the base a copy of a package of the work tree. A workspace package is taken from the base.
+ *
+ * @param folder - Relative to both roots
+ */
+export function copyPackage(workTree: string, baseRoot: string, folder: string): void {
+  const [top, root, real] = [workTree, baseRoot, join(workTree, folder)].map(findRealPath);
+  if (!top || !root || !real) return;
+  const target = join(root, folder);
+  let parent = target;
+  while (isFree(parent)) parent = dirname(parent);
+  if (parent === target || !isInside(root, findRealPath(parent) ?? '')) return;
+  const inner = relative(top, real);
+  const source = isInside(top, real) && !inner.includes('node_modules') ? join(root, inner) : real;
+  if (isFree(source) || isInside(source, target)) return;
+  cpSync(source, target, {
+    recursive: true,
+    // A link would lead back to the original.
+    filter: (path) => basename(path) !== 'node_modules' && !lstatSync(path).isSymbolicLink(),
   });
 }

@@ -2,20 +2,29 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Document } from 'yaml';
-import { CONFIG_FILES, UserError } from '../../base/common/index.ts';
+import { Document, type Node } from 'yaml';
+import { CONFIG_FILES, getAtPath, UserError } from '../../base/common/index.ts';
 import { findConfigFile } from './config.ts';
-import type { Project, ProjectChoice, ProjectStack } from './model.ts';
+import { DEFAULT_ENVIRONMENT } from './environments/selectors.ts';
+import { listBuildSources } from './images.ts';
+import type { Project, ProjectChoice, ProjectFiles, ProjectImage, ProjectStack } from './model.ts';
+
+interface DiscoveredDeployments {
+  /** What `check` selects by default. */
+  readonly project: Project;
+  readonly environments: ReadonlyMap<string, Project>;
+  readonly files: ProjectFiles;
+}
 
 const HEADER = `# yaml-language-server: $schema=./node_modules/overcast-cfn/data/configuration.schema.json
-# Read by "overcast-cfn check". What this file omits is still discovered.
+# Read by "overcast-cfn check". Values stay in the files under "valuesFrom".
 `;
 
 /** How to settle each kind of open choice. */
 const INSTRUCTIONS: { readonly [Kind in ProjectChoice['kind']]?: string } = {
   app: 'List the directory under "apps".',
   template: 'List the template under "stacks".',
-  parameters: 'Set "parametersFile" in the stack, or in one of the "environments".',
+  parameters: 'Add the file to "valuesFrom" in the stack.',
   dependency: 'Set "dependsOn" in the stack.',
   dockerfile: 'Add an entry with "image" and "dockerfile" to "images".',
 };
@@ -26,10 +35,11 @@ const INSTRUCTIONS: { readonly [Kind in ProjectChoice['kind']]?: string } = {
  * @returns the path of the file
  * @throws UserError `InvalidOption` if the file exists or cannot be written
  */
-export function writeProjectConfig(project: Project, file?: string): string {
+export function writeProjectConfig(found: DiscoveredDeployments, file?: string): string {
+  const { project } = found;
   const target =
     file ?? findConfigFile(project.directory) ?? join(project.directory, CONFIG_FILES[0]);
-  const content = formatProjectConfig(project);
+  const content = formatProjectConfig(found);
   try {
     writeFileSync(target, content, { flag: 'wx' });
   } catch (cause) {
@@ -47,58 +57,116 @@ export function writeProjectConfig(project: Project, file?: string): string {
 }
 
 /**
- * Parameter values are never copied: they may be secrets, and a copy would hide later changes to
- * the file that has them. Discovery finds them again.
+ * Values are never copied: they may be secrets, and a copy would hide later changes to the file that
+ * has them. The configuration names that file instead.
  */
-function formatProjectConfig(project: Project): string {
-  const { account, region, scenario, ignore, stacks, apps, images, choices } = project;
+function formatProjectConfig({ project, environments, files }: DiscoveredDeployments): string {
+  const { account, region, apps } = project;
+  const own = describeDeployment(project, files);
+  const named = new Map(
+    [...environments].map(([name, one]) => [name, describeDeployment(one, files)]),
+  );
+  const listNames = (one: typeof own | undefined) =>
+    Object.keys(one?.stacks ?? {})
+      .sort()
+      .join();
+  const isNamed = listNames(named.get(project.environment ?? '')) === listNames(own);
   const sections = {
     account,
     region,
-    scenario,
-    ignore: orOmit(ignore),
     apps: orOmit(Object.fromEntries(apps.map((app) => [app.directory, { stacks: app.stacks }]))),
-    stacks: orOmit(
-      Object.fromEntries(stacks.map((stack) => [stack.name, describeStack(stack, choices)])),
-    ),
-    images: orOmit(
-      images.map(
-        ({ image, stack, dockerfile, context, target, buildArgs, unknownArgs, match }) => ({
-          image,
-          stack,
-          dockerfile,
-          context,
-          target,
-          buildArgs: orOmit(buildArgs),
-          unknownArgs: orOmit(unknownArgs),
-          match: match === 'guessed' ? match : undefined,
+    ...(named.size === 0
+      ? own
+      : {
+          defaultEnvironment: isNamed ? project.environment : DEFAULT_ENVIRONMENT,
+          environments:
+            isNamed || named.has(DEFAULT_ENVIRONMENT) ? named : named.set(DEFAULT_ENVIRONMENT, own),
         }),
-      ),
-    ),
   };
   const blocks = Object.entries(sections).flatMap(([key, value]) =>
     value === undefined
       ? []
       : new Document({ [key]: value }, { aliasDuplicateObjects: false }).toString({ lineWidth: 0 }),
   );
-  return [HEADER, ...blocks, ...choices.flatMap(formatOpenChoice)].join('\n');
+  const open = [project, ...environments.values()].flatMap(({ choices }) =>
+    choices.flatMap(formatOpenChoice),
+  );
+  return [HEADER, ...blocks, ...new Set(open)].join('\n');
 }
 
-function describeStack(stack: ProjectStack, choices: readonly ProjectChoice[]) {
-  const { template, parameterSources = {}, dependsOn = [] } = stack;
-  // Discovery finds the outputs again. Listing a stack here would confirm a guess.
-  const guessed = Object.values(parameterSources).flatMap((one) => (one.isGuess ? one.stack : []));
-  // Naming one of several files would keep --environment from selecting another.
-  const isOpen = choices.some(
-    ({ kind, subject, alternatives }) =>
-      kind === 'parameters' && subject === template && alternatives?.length,
+function describeDeployment(project: Project, files: ProjectFiles) {
+  const stacks = Object.fromEntries(
+    project.stacks.map((one) => [one.name, describeStack(one, project)]),
   );
-  const parametersFile = isOpen ? undefined : stack.parametersFile;
-  return {
+  const images = project.images.map((one) => describeImage(one, files));
+  // The images of an app are known only after it has run.
+  return project.apps.length > 0
+    ? { stacks: orOmit(stacks), images: orOmit(images) }
+    : { stacks, images };
+}
+
+function describeStack(stack: ProjectStack, { candidates = [], environment }: Project) {
+  const { name, template, parameterSources = {}, dependsOn = [], origins = [] } = stack;
+  const own = candidates.filter((one) => one.stack.template === template);
+  const found = own.find((one) => one.stack.name === name) ?? own[0];
+  const listAssumed = (input: string) =>
+    origins.flatMap((one) => (one.kind === 'assumed' && one.input === input ? one.name : []));
+  // Listing one of these under `dependsOn` would confirm it.
+  const guessed = new Set([
+    ...listAssumed('link'),
+    ...Object.values(parameterSources).flatMap((one) => (one.isGuess ? one.stack : [])),
+  ]);
+  const assumed = listAssumed('parameter');
+  const doubts = [
+    found?.isNameDerived && 'no file states the name of the stack.',
+    !found?.deployment && 'no deploy command was found, so check "valuesFrom".',
+    guessed.size > 0 && `if it uses ${[...guessed].join(', ')}, add that to "dependsOn".`,
+    assumed.length > 0 && `set the guessed ${assumed.join(', ')} under "parameters".`,
+    stack.isOptional && 'if the stack is deployed, remove "match".',
+  ];
+  const selecting = Object.entries(stack.parameters ?? {}).filter(
+    ([key]) =>
+      origins.some(
+        (one) =>
+          one.name === key &&
+          one.kind === 'discovered' &&
+          one.source === `environment ${environment}`,
+      ) && getAtPath(found?.template.body, ['Parameters', key, 'NoEcho']) === undefined,
+  );
+  return markDoubts(doubts, {
     template,
-    parametersFile,
-    dependsOn: orOmit(dependsOn.filter((name) => !guessed.includes(name))),
-  };
+    valuesFrom: found?.sources,
+    parameters: orOmit(Object.fromEntries(selecting)),
+    dependsOn: orOmit(dependsOn.filter((other) => !guessed.has(other))),
+    match: stack.isOptional && 'guessed',
+  });
+}
+
+function describeImage(found: ProjectImage, files: ProjectFiles) {
+  const { image, stack, dockerfile, context, target, match } = found;
+  const valuesFrom = orOmit(listBuildSources(files, found));
+  const isGuess = match === 'guessed';
+  return markDoubts([isGuess && 'if this is the right Dockerfile, remove "match".'], {
+    image,
+    stack,
+    dockerfile,
+    target,
+    ...(valuesFrom ? { valuesFrom } : { context }),
+    ...(isGuess && { match }),
+  });
+}
+
+function markDoubts(doubts: readonly (string | false | undefined)[], entry: object): Node {
+  const node = new Document().createNode(entry);
+  node.commentBefore = doubts
+    .flatMap((text) => (text ? ` Confirm: ${toOneLine(text)}` : []))
+    .join('\n');
+  return node;
+}
+
+/** A line break in a name would end a comment. */
+function toOneLine(text: string): string {
+  return text.replace(/[\p{Cc}\u2028\u2029]/gu, ' ');
 }
 
 function orOmit<T extends object>(value: T | undefined): T | undefined {
@@ -107,14 +175,11 @@ function orOmit<T extends object>(value: T | undefined): T | undefined {
 
 function formatOpenChoice({ kind, subject, chosen, alternatives = [], reason }: ProjectChoice) {
   const instruction = INSTRUCTIONS[kind];
-  const isOpen = chosen === null || kind === 'parameters';
-  if (!isOpen || alternatives.length === 0 || instruction === undefined) return [];
+  if (chosen !== null || alternatives.length === 0 || instruction === undefined) return [];
   const lines = [
     `Open: ${subject}: ${reason}`,
-    ...(chosen === null ? [] : [`  ${chosen} (used)`]),
     ...alternatives.map((name) => `  ${name}`),
     instruction,
   ];
-  // A line break in a file name would end the comment.
-  return lines.map((line) => `# ${line.replace(/[\p{Cc}\u2028\u2029]/gu, ' ')}\n`).join('');
+  return lines.map((line) => `# ${toOneLine(line)}\n`).join('');
 }

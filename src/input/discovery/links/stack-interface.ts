@@ -11,8 +11,8 @@ import { parseIntrinsic, readParameters } from '../../language/index.ts';
 import type { Template } from '../../template/index.ts';
 import type { ParsedStack } from '../model.ts';
 import { createEvaluator, type Evaluator } from './evaluate.ts';
-import { listResourceNames } from './names.ts';
 import { type Pattern, toPattern } from './patterns.ts';
+import { listResourceNames, type ResourceName } from './resource-names.ts';
 import { addVariable, resolvePattern, type Variables } from './variables.ts';
 
 /** An export, an SSM parameter, or `<stack>.<output>`. */
@@ -27,13 +27,6 @@ export interface Claim {
   /** False for a number that is unique only within a listener or a load balancer. */
   readonly isName: boolean;
   readonly pattern: Pattern | undefined;
-}
-
-/** The physical name of a resource. */
-export interface ResourceName {
-  readonly relation: 'creates' | 'extends' | 'uses';
-  readonly noun: 'task family' | 'cluster' | 'log group' | 'role';
-  readonly pattern: Pattern;
 }
 
 /** Includes nested stacks. */

@@ -157,7 +157,7 @@ environments: { prod: { region: eu-west-1, parameters: { A: 2 } } }`;
   }
 
   test('rejects an unknown environment, unless the file has none', (t) => {
-    assert.equal(getError(() => read(t, SAMPLE, 'prd'))?.hint, 'Did you mean "prod"?');
+    assert.equal(getError(() => read(t, SAMPLE, 'prodd'))?.hint, 'Did you mean "prod"?');
     assert.match(getError(() => read(t, SAMPLE, 'constructor'))?.hint ?? '', /Use one of: prod/);
     assert.deepEqual(read(t, '# Empty', 'prod')?.settings, {});
   });
