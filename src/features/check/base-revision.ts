@@ -26,6 +26,7 @@ import {
   type BaseInstallation,
   countCommitsBehind,
   findBaseApp,
+  findRenamedEnvironment,
   formatDownloadCommand,
   installBase,
   listsStacks,
@@ -101,9 +102,9 @@ export function readBaseRevision(
   for (const { subject, reason } of behind) note?.(`${subject}: ${reason}`);
   const root = join(outdir, 'base');
   mkdirSync(root);
-  const load = (environment: string | undefined, copy?: BaseProject) => {
+  const load = (environment: string | undefined, copy?: BaseProject, oldName = environment) => {
     const config = readProjectConfig(project.directory, { file, environment });
-    const version = loadBaseProject(revision, root, config, { file, environment }, copy);
+    const version = loadBaseProject(revision, root, config, { file, environment: oldName }, copy);
     return { ...version, listsStacks: config !== undefined && listsStacks(config) };
   };
   const base = load(request.environment);
@@ -122,6 +123,15 @@ export function readBaseRevision(
       },
     };
   };
+  const isListed = (name: string) => project.deployments.some((one) => one.environment === name);
+  const removed = environments.filter((name) => !isListed(name));
+  const pairAdded = (next: LoadedProject, isNew: boolean): BaseRevision => {
+    const versions = removed.map(
+      (name) => [name, load(next.project.environment, base, name)] as const,
+    );
+    const renamed = findRenamedEnvironment(next, new Map(versions));
+    return renamed ? pair(next, renamed, false) : pair(next, base, isNew);
+  };
   const shared: Omit<BaseRevision, 'project' | 'head' | 'listsImages'> = {
     revision,
     root,
@@ -129,7 +139,7 @@ export function readBaseRevision(
     select: (next, { environment = '' }) =>
       environments.includes(environment)
         ? pair(next, load(environment, base), false)
-        : pair(next, base, true),
+        : pairAdded(next, true),
     install() {
       if (synthesize === false) return Promise.resolve(NO_INSTALLATION);
       if (installation === undefined) note?.('base: Copying the installed packages');
@@ -151,14 +161,12 @@ export function readBaseRevision(
     ],
     files: base.files,
   };
-  const { environment, deployments } = project;
-  const isListed = (name: string | undefined) =>
-    deployments.some((one) => one.environment === name);
+  const { environment } = project;
   if (environment === undefined || !isListed(environment)) return pair(head, base, false);
   // If an environment is gone, this one can be its new name.
   if (!environments.includes(environment))
-    return pair(head, base, environments.length > 0 && environments.every(isListed));
-  const isSame = request.environment !== undefined || base.project.environment === environment;
+    return pairAdded(head, environments.length > 0 && removed.length === 0);
+  const isSame = request.environment === environment || base.project.environment === environment;
   return pair(head, isSame ? base : load(environment, base), false);
 }
 
@@ -194,7 +202,7 @@ function sortStacks(stacks: Project['stacks']): Project['stacks'] {
 }
 
 /** Lists the named stacks, each after those that it depends on. */
-function listNeeded<Stack extends { readonly dependsOn?: readonly string[] }>(
+export function listNeeded<Stack extends { readonly dependsOn?: readonly string[] }>(
   names: readonly string[],
   byName: ReadonlyMap<string, Stack>,
 ): readonly Stack[] {

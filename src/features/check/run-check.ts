@@ -3,7 +3,9 @@ import { basename } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
 import { resolve } from '../../base/host/index.ts';
 import { markInterrupted } from '../../deploy/documents/result-document.ts';
+import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
+import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
@@ -11,6 +13,7 @@ import { readBaseRevision } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { addCommandFindings } from './command-findings.ts';
 import { toDeployRequest } from './deploy-request.ts';
+import { labelStacks } from './label-stacks.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
 import { mergeChoices, mergeDeployments } from './merge-deployments.ts';
 import {
@@ -95,11 +98,14 @@ async function checkProject(
     : undefined;
   const verified =
     (await fixes?.verifyInOtherEnvironments(workspace, result, describe(first), others)) ?? result;
+  // Deployed stacks keep the names that they have in the account.
+  const hasAccount = request.fromAws || describesAccount(readScenario(describe(first).scenario));
+  const labeled = hasAccount ? verified : labelStacks(verified, loaded, request);
   const copies = new Map(
     all.flatMap(({ assemblies }) => assemblies.map((one) => [one.actual, one])),
   );
   return {
-    result: relocateAssemblies(qualifyUnchanged(verified), [...copies.values()]),
+    result: relocateAssemblies(qualifyUnchanged(labeled), [...copies.values()]),
     interrupted,
   };
 }

@@ -7,7 +7,7 @@ import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import type { Project } from '../../input/discovery/index.ts';
+import { isSameName, namesEnvironment, type Project } from '../../input/discovery/index.ts';
 import {
   type DeploymentSummary,
   judgeEnvironment,
@@ -84,14 +84,24 @@ function findFirstEnvironment(project: Project, request: CheckRequest): string |
   return project.stacks.some(({ template }) => template === file) ? name : project.environment;
 }
 
+/** `--environment prod` selects both `prod-eu` and `prod-us`, unless the project has a `prod`. */
+function isRequested(
+  name: string,
+  project: Project,
+  { environment, ...rest }: CheckRequest,
+): boolean {
+  if (findSelectingOption(project, rest)) return false;
+  if (environment === undefined) return rest.allEnvironments || rest.base !== undefined;
+  return !isSameName(project.environment, environment) && namesEnvironment(name, environment);
+}
+
 /** Lists every deployment of the project, and checks those that the command asks for. */
 export async function checkOtherDeployments(
   command: Command,
   first: CheckedDeployment,
 ): Promise<readonly SelectedDeployment[]> {
-  const { loaded, base, request } = command;
+  const { loaded, request } = command;
   const { project } = loaded;
-  const checksOthers = (request.allEnvironments || base) && !findSelectingOption(project, request);
   const selected: SelectedDeployment[] = [];
   let check: ReturnType<typeof createChecker> | undefined;
   const select = async (environment: string): Promise<Selection> => {
@@ -100,7 +110,8 @@ export async function checkOtherDeployments(
       return { state: 'checked', ...judgeEnvironment([mergeResults(first.parts, request)]) };
     }
     const done = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
-    if (!checksOthers || done.some(hasStopped)) return { state: 'not-checked' };
+    if (!isRequested(environment, project, request) || done.some(hasStopped))
+      return { state: 'not-checked' };
     check ??= createChecker(command, first);
     return (await check)(environment, done.length).catch((error: unknown) =>
       reportUnloadable(error, environment, command),

@@ -30,7 +30,14 @@ export { mayProvideImage, mayProvidePath } from './images/build-inputs.ts';
 export { listStandInImages } from './images/stand-ins.ts';
 export { describeDockerfileBuild, findImages, listDeployableDockerfiles } from './images.ts';
 export type * from './model.ts';
-export { findBaseApp, type ProjectVersion, pairStacks } from './pair-projects.ts';
+export {
+  findBaseApp,
+  findRenamedEnvironment,
+  type ProjectVersion,
+  pairStacks,
+} from './pair-projects.ts';
+export { isSameName, namesEnvironment } from './path-words.ts';
+export { mapReportedNames } from './reported-stacks.ts';
 export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
 export { isForOtherEnvironment, listTemplateUses, type TemplateUse } from './template-uses.ts';
 export { listUnreadFiles, rejectMalformed } from './unread.ts';

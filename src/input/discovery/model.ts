@@ -25,7 +25,6 @@ export interface Project {
   readonly candidates?: readonly ParsedStack[];
   /** The export names of all templates, as far as they are known before a deployment. */
   readonly exports?: readonly ProjectExport[];
-  readonly environments?: ProjectEnvironments;
   /** All environments. Empty if the project has one unnamed deployment. */
   readonly deployments: readonly ProjectDeployment[];
   /** The environment that the stacks are for, also by default. Undefined if they are for no single one. */
@@ -41,15 +40,6 @@ export interface ProjectDeployment {
 export interface ProjectExport {
   readonly name: string;
   readonly template: string;
-}
-
-/** What `--environment` can select among the discovered files. */
-export interface ProjectEnvironments {
-  /** The paths and labels in which it looks for the name. */
-  readonly labels: readonly string[];
-  readonly names: readonly string[];
-  /** Whether a name that no file has still selects something. */
-  readonly acceptsOthers: boolean;
 }
 
 /** A file that a reader had to skip, in whole or in part. */

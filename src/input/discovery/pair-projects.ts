@@ -3,6 +3,8 @@
 import { isObject } from '../../base/common/index.ts';
 import { readTemplate } from './config-stacks.ts';
 import type { Project, ProjectApp, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
+import { parseParameterFile } from './parameter-values.ts';
+import { isSameName, keepBest, namesEnvironment } from './path-words.ts';
 
 export interface ProjectVersion {
   readonly project: Project;
@@ -61,6 +63,35 @@ export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPai
     ...unmatched.filter(({ template }) => !headPaths.has(template)).map(describeRemoval),
   ];
   return { base: [...renamed, ...undiscovered], emptied, choices };
+}
+
+/** Finds the removed environment that has another spelling of the name, or most of the same values. */
+export function findRenamedEnvironment<Version extends ProjectVersion>(
+  head: ProjectVersion,
+  removed: ReadonlyMap<string, Version>,
+): Version | undefined {
+  const { environment = '' } = head.project;
+  const score = ([name, old]: readonly [string, Version]): number => {
+    if (isSameName(name, environment)) return Number.POSITIVE_INFINITY;
+    const [before, after] = [listValues(old, name), listValues(head, environment)];
+    return before.size + after.size === 0 ? 1 : compare(before, after);
+  };
+  return keepBest([...removed], score).find((one) => score(one) >= MIN_SIMILARITY)?.[1];
+}
+
+/** Lists the settings of all stacks, except those that contain the name of the environment. */
+function listValues({ project, files }: ProjectVersion, environment: string): ReadonlySet<string> {
+  const entries = project.stacks.flatMap(
+    ({ parametersFile: path, parameters, account, region }) => [
+      ...(path ? parseParameterFile(path, files.read(path) ?? '').entries : []),
+      ...Object.entries({ account, region, ...parameters }),
+    ],
+  );
+  return new Set(
+    entries.flatMap(([key, value]) =>
+      value && !namesEnvironment(value, environment) ? `${key}=${value}` : [],
+    ),
+  );
 }
 
 /** A moved app is recognized only if no other app was added or removed. */

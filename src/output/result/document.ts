@@ -122,6 +122,8 @@ export interface InventionSummary {
 
 export interface StackResult {
   readonly stackName: string;
+  /** The name under which `check` simulated the stack, if it is not `stackName`. */
+  readonly deployedName?: string;
   /** Set if `check` simulated several environments. `(default)` stands for the settings without one. */
   readonly environment?: string;
   readonly stackId: string | null;

@@ -122,6 +122,20 @@ describe('check --base with several environments', () => {
     });
   }
 
+  for (const write of LAYOUTS) {
+    test(`${write.name}: a renamed environment keeps its old fault`, (t) => {
+      const base = write({ ...SIZES, qa: BAD });
+      assert.equal(checkPullRequest(t, base, write({ ...SIZES, uat: BAD })).code, 0);
+    });
+  }
+
+  test('a rename hides no new fault, and an unrelated environment is a creation', (t) => {
+    const base = withFiles({ ...SIZES, qa: 512 });
+    const { code, result } = checkPullRequest(t, base, withFiles({ ...SIZES, uat: BAD }));
+    assert.notEqual(code, 0);
+    assert.equal(result.stacks.at(-1)?.operation, 'CREATE');
+  });
+
   test('simulates no unaffected environment', async (t) => {
     const count = async (sizes: Sizes) => {
       const cwd = createRepository(t, withFiles(sizes), withFiles({ staging: 512 }));
@@ -178,6 +192,71 @@ describe('check --base with several environments', () => {
       assert.equal(checkPullRequest(t, head, { ...head, 'web.yml': `${SERVICE}# Note\n` }).code, 0);
     });
   }
+});
+
+describe('check --environment', () => {
+  const sizes = { 'prod-eu': 512, 'prod-us': BAD, 'pre-prod': BAD, 'non-prod': BAD, dev: BAD };
+  for (const [name, extra, expected] of [
+    ['prod', {}, ['prod-eu stable', 'prod-us failed']],
+    ['prod-eu', {}, ['prod-eu stable']],
+    ['production', { prod: 512 }, ['prod stable']],
+  ] as const) {
+    test(`${name} gives ${expected.join(', ')}`, (t) => {
+      const { result } = checkProject(t, withFiles({ ...sizes, ...extra }), '--environment', name);
+      const checked = Object.entries(mapStates(result)).filter(([, one]) => one !== 'not-checked');
+      assert.deepEqual(
+        checked.map((one) => one.join(' ')),
+        expected,
+      );
+    });
+  }
+});
+
+describe('the stacks that another tool deploys', () => {
+  const deploy = (file: string, name = `shop-${file}`) =>
+    `aws cloudformation deploy --template-file ${file}.yml --stack-name ${name}`;
+  const service = SERVICE.replace('Type: String', 'Type: String, Default: 512');
+  const templates = {
+    'api.yml': service,
+    'web.yml': service,
+    'alerts.yml': 'Resources: { Topic: { Type: AWS::SNS::Topic } }',
+  };
+  const names = ['alerts', 'web', 'api'];
+  const script = names.map((name) => deploy(name));
+  for (const [tool, files] of Object.entries<Files>({
+    GitLab: { '.gitlab-ci.yml': JSON.stringify({ release: { script } }) },
+    PowerShell: { 'deploy.ps1': script.join('\n') },
+    Sceptre: {
+      'config/config.yaml': 'project_code: shop',
+      ...Object.fromEntries(
+        names.map((one) => [`config/${one}.yaml`, `template_path: ${one}.yml`]),
+      ),
+    },
+  })) {
+    test(`${tool} changes neither their names nor their order`, (t) => {
+      const { result } = checkProject(t, { ...templates, ...files });
+      assert.deepEqual(
+        result.stacks.map(({ stackName, deployedName }) => [stackName, deployedName]),
+        [
+          ['api', 'shop-api'],
+          ['web', 'shop-web'],
+          ['shop-alerts', undefined],
+        ],
+      );
+    });
+  }
+
+  test('keep the names that a called script states on its own', (t) => {
+    const { result } = checkProject(t, {
+      ...templates,
+      '.gitlab-ci.yml': 'release: { script: [./deploy.sh shop] }',
+      'deploy.sh': `${deploy('web')}\n${deploy('api', '$1-api')}\n`,
+    });
+    assert.deepEqual(
+      result.stacks.map(({ stackName }) => stackName),
+      ['shop-web', 'api'],
+    );
+  });
 });
 
 describe('check --all-environments', () => {
