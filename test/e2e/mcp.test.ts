@@ -269,6 +269,7 @@ test('other commands load neither protocol library', (t) => {
     const found = new Set();
     fs.readFileSync = (...args) => {
       const content = readFileSync(...args);
+      if (String(args[0]).endsWith('start.cjs')) return content; // Discovery reads this program.
       for (const mark of ${JSON.stringify(marks)}) if (content.includes(mark)) found.add(mark);
       return content;
     };

@@ -1,4 +1,3 @@
-import { lintLinkedStack } from '../checks/account-view.ts';
 import { diagnoseReplacementConflict } from '../../analysis/diagnosis/index.ts';
 import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
 import type { LogicalId } from '../../base/common/index.ts';
@@ -10,6 +9,7 @@ import {
   isErrorFinding,
 } from '../../base/findings/index.ts';
 import type { StackModel } from '../../input/language/index.ts';
+import { lintLinkedStack } from '../checks/account-view.ts';
 import { deduplicateFindings } from '../outcomes/deduplicate.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { lintPlannedStack } from '../planning/check-request.ts';

@@ -267,7 +267,7 @@ describeWithServer('the language server', (open) => {
     client.type(at('web.yml'), WEB);
     assert.match(await select('prod'), /^INVALID/);
     assert.match(await select('absent'), /^NOT CHECKED: .*absent/);
-    assert.match(await select(''), STABLE);
+    assert.match(await select(''), /^STABLE .*default settings, 1 environment not checked/);
     client.type(at('overcast-cfn.yml'), 'regoin: eu-west-1');
     assert.deepEqual(listCodes(await client.readDiagnostics(at('overcast-cfn.yml'))), [
       'INPUT-UNUSABLE',
