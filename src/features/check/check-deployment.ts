@@ -5,7 +5,7 @@ import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts'
 import { readSecrets } from '../../deploy/targets/secret-values.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import { type Project, type ProjectApp, type ProjectChoice } from '../../input/discovery/index.ts';
+import type { Project, ProjectApp, ProjectChoice } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { lacksRuntime, receiveSignals, validateOptions } from '../stacks/index.ts';
