@@ -102,9 +102,9 @@ export function readBaseRevision(
   for (const { subject, reason } of behind) note?.(`${subject}: ${reason}`);
   const root = join(outdir, 'base');
   mkdirSync(root);
-  const load = (environment: string | undefined, copy?: BaseProject, oldName = environment) => {
+  const load = (environment: string | undefined, copy?: BaseProject) => {
     const config = readProjectConfig(project.directory, { file, environment });
-    const version = loadBaseProject(revision, root, config, { file, environment: oldName }, copy);
+    const version = loadBaseProject(revision, root, config, { file, environment }, copy);
     return { ...version, listsStacks: config !== undefined && listsStacks(config) };
   };
   const base = load(request.environment);
@@ -126,9 +126,12 @@ export function readBaseRevision(
   const isListed = (name: string) => project.deployments.some((one) => one.environment === name);
   const removed = environments.filter((name) => !isListed(name));
   const pairAdded = (next: LoadedProject, isNew: boolean): BaseRevision => {
-    const versions = removed.map(
-      (name) => [name, load(next.project.environment, base, name)] as const,
-    );
+    const versions = removed.flatMap((environment) => {
+      // The work tree's configuration would give the base the new values.
+      const old = loadBaseProject(revision, root, undefined, { file, environment }, base);
+      const isRejected = old.choices.some(({ kind }) => kind === 'configuration');
+      return isRejected ? [] : [[environment, { ...old, listsStacks: base.listsStacks }] as const];
+    });
     const renamed = findRenamedEnvironment(next, new Map(versions));
     return renamed ? pair(next, renamed, false) : pair(next, base, isNew);
   };

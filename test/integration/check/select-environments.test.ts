@@ -136,6 +136,12 @@ describe('check --base with several environments', () => {
     assert.equal(result.stacks.at(-1)?.operation, 'CREATE');
   });
 
+  test('an environment that the configuration omits was not renamed', (t) => {
+    const write = (sizes: Sizes) => ({ ...withFiles(SIZES), ...withConfig(sizes) });
+    const base = write({ prod: 512 });
+    assert.notEqual(checkPullRequest(t, base, write({ prod: 512, uat: BAD })).code, 0);
+  });
+
   test('simulates no unaffected environment', async (t) => {
     const count = async (sizes: Sizes) => {
       const cwd = createRepository(t, withFiles(sizes), withFiles({ staging: 512 }));
