@@ -51,8 +51,10 @@ export function describeUnavailableTemplate(
     return { what, isTrusted: true };
   }
   const isPath = match.kind === 'none' && !reference.url.includes(':');
-  const missing = isPath ? `The file ${reference.url} does not exist. ` : '';
-  return { what: UNAVAILABLE, isTrusted: false, instruction: missing + toInstruction(match) };
+  const instruction = isPath
+    ? `The file ${reference.url} does not exist. Correct the path, with forward slashes and the exact case, or map ${MAP_URL}.`
+    : toInstruction(match);
+  return { what: UNAVAILABLE, isTrusted: false, instruction };
 }
 
 function toInstruction(match: TemplateMatch): string {

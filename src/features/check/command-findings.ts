@@ -31,7 +31,8 @@ export function addCommandFindings(
   request: CheckRequest,
 ): ResultDocument {
   const groups = new Map<string, [CommandFault, ...CommandFault[]]>();
-  for (const fault of findCommandFaults(head, base)) {
+  const environment = request.environment && head.project.environment;
+  for (const fault of findCommandFaults(head, base, environment)) {
     const { file, line, parameter, text, isNew, mayRun } = fault;
     const key = JSON.stringify([file, line, parameter ? '' : text, isNew, mayRun]);
     groups.set(key, [fault, ...(groups.get(key) ?? [])]);
@@ -81,18 +82,20 @@ function addCommandRisks(stack: StackResult, findings: readonly Finding[]): Stac
 
 /** The omitted parameters of one command share a finding. */
 function toFinding(group: readonly [CommandFault, ...CommandFault[]], project: Project): Finding {
-  const [{ file, line, text, hint, parameter, template, stackName, isNew, mayRun }] = group;
+  const [{ file, line, lineText, text, hint, parameter, template, stackName, isNew, mayRun }] =
+    group;
   const isError = isNew && !mayRun;
   const names = [...new Set(group.map((one) => one.parameter))].reverse().join(', ');
-  const own = project.stacks.filter((one) => !isError && one.template === template);
+  const own = project.stacks.filter(
+    (one) => !isError && (template ? one.template === template : one.name === stackName),
+  );
   return {
     code: parameter ? 'PARAMETER-NOT-PASSED' : 'DEPLOY-COMMAND-INVALID',
     severity: isError ? 'error' : 'warning',
     stackName: (own.find(({ name }) => name === stackName) ?? own[0])?.name ?? file,
     logicalId: null,
     title: `The deploy command in ${file} ${parameter ? `passes no value for ${names}` : text}`,
-    // The line can contain a secret.
-    where: { file: resolveProjectPath(project, file), line, column: 1, path: [], lineText: '****' },
+    where: { file: resolveProjectPath(project, file), line, column: 1, path: [], lineText },
     evidence: [],
     hint,
   };

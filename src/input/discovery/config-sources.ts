@@ -1,7 +1,7 @@
 // Applies `valuesFrom`: a stack takes its values only from the files that the configuration names.
 
 import { getAtPath, memoize, UserError } from '../../base/common/index.ts';
-import { toSourceFile } from './chosen-sources.ts';
+import { listNamedCommands, toSourceFile } from './chosen-sources.ts';
 import type { ProjectConfig } from './config.ts';
 import { discoverProject } from './discover.ts';
 import { DEFAULT_ENVIRONMENT } from './environments/selectors.ts';
@@ -65,6 +65,7 @@ function narrowSurvey(
   // A malformed template has no settings, and checking it reports its error.
   if (!survey.roots.some((root) => root.path === template && root.template)) return survey;
   const own = survey.commands.filter((one) => one.template?.path === template);
+  const stated = survey.stated.filter((one) => one.template === template);
   const listCommands = (source: string) => {
     const started = own.filter(({ command }) => command.entry.file === source);
     return started.length > 0 ? started : own.filter(({ command }) => command.file === source);
@@ -73,7 +74,12 @@ function narrowSurvey(
     const known = survey.settings.filter(
       (one) => one.template === template && [one.source, toSourceFile(one.source)].includes(source),
     );
-    if (known.length > 0 || listCommands(source).length > 0) return known;
+    if (
+      known.length > 0 ||
+      listNamedCommands(stated, source).length > 0 ||
+      listCommands(source).length > 0
+    )
+      return known;
     const { entries, unread } = parseParameterFile(source, readOrMark(files, source));
     if (
       /\.json$/.test(source) ||
@@ -104,12 +110,21 @@ function narrowSurvey(
     );
   const commands = valuesFrom.flatMap(listCommands);
   const entries = commands.map(({ command: { entry } }) => `${entry.file} ${entry.name}`);
+  const named = valuesFrom.flatMap((source) => {
+    const found = listNamedCommands(stated, source);
+    return found.map((one) =>
+      environment && one.environment && found.length === 1
+        ? { ...one, label: environment, environment }
+        : one,
+    );
+  });
+  const used = valuesFrom.map(toSourceFile).flatMap(listCommands);
   return {
     ...survey,
-    commands: survey.commands.filter((one) => !own.includes(one) || commands.includes(one)),
+    commands: survey.commands.filter((one) => !own.includes(one) || used.includes(one)),
     settings: [...survey.settings.filter((one) => one.template !== template), ...settings],
-    stated: survey.stated.filter(
-      (one) => one.template !== template || entries.includes(one.deployment.entry),
-    ),
+    stated: survey.stated
+      .filter((one) => one.template !== template || entries.includes(one.deployment.entry))
+      .concat(named),
   };
 }

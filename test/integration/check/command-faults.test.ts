@@ -117,6 +117,31 @@ describe('a deploy command', () => {
     assert.equal(run('--ignore', 'DEPLOY-COMMAND-INVALID').result.verdict, 'stable');
   });
 
+  for (const [values, shown] of [
+    ['Pin=hunter2 "Key=two --words" $MORE', 'Pin=**** **** $MORE'],
+    ["Pin='a b=c' # aHVudGVyMg==", 'Pin=**** **** ****'],
+  ]) {
+    test(`is shown without its values: ${values}`, (t) => {
+      const start = `${ABSENT} --parameter-overrides`;
+      const { result } = checkProject(t, { ...WEB, 'ship.sh': `KEY=abc ${start} ${values}` });
+      assert.equal(listFaults(result)[0]?.where?.lineText, `KEY=**** ${start} ${shown}`);
+    });
+  }
+
+  test('is reported only for its own environment, with the misspelled name', (t) => {
+    const files = {
+      ...OWNED,
+      'ship.sh': ['dev --parameter-overrides Ownner=me', 'prod --parameter-overrides Owner=me']
+        .map(
+          (rest) => `aws cloudformation deploy --template-file web.json --stack-name web-${rest}`,
+        )
+        .join('\n'),
+    };
+    const run = (name: string) => listFaults(checkProject(t, files, '--environment', name).result);
+    assert.deepEqual(run('production'), []);
+    assert.match(run('dev')[0]?.hint ?? '', /passes Ownner. Did you mean Owner/);
+  });
+
   test('may omit a parameter whose value the stack keeps', (t) => {
     const base = { ...OWNED, 'ship.sh': `${DEPLOY} --parameter-overrides Owner=me` };
     const { result } = checkPullRequest(t, base, { ...OWNED, 'ship.sh': DEPLOY });

@@ -127,6 +127,21 @@ describe('the configuration that --init writes', () => {
     );
   });
 
+  for (const [file, text] of Object.entries({
+    Makefile: `one:\n\t${deploy('dev', 'Memory=1024')}two:\n\t${deploy('prod', 'Memory=2048')}`,
+    'ship.sh': deploy('dev', 'Memory=1024') + deploy('prod', 'Memory=2048'),
+  })) {
+    test(`selects a command of ${file} whatever the environment is called`, (t) => {
+      const directory = create(t, { [file]: text });
+      writeFiles(directory, {
+        'overcast-cfn.yml': initialize(directory).replace(/ dev\b/g, ' blue'),
+      });
+      assert.deepEqual(summarize(directory, '--environment', 'blue').stacks[0]?.[1], {
+        Memory: '1024',
+      });
+    });
+  }
+
   test('can be edited to use any file in any environment', (t) => {
     const directory = create(t, {
       'web.dev.json': toFile('1024'),

@@ -1,7 +1,13 @@
 // Finds the deploy commands that cannot work.
 
 import { posix } from 'node:path';
-import { getMember, isDotenvFile, type JsonObject, toObject } from '../../../base/common/index.ts';
+import {
+  getMember,
+  isDotenvFile,
+  isMisspelling,
+  type JsonObject,
+  toObject,
+} from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import { describeMissingCapabilities, getRequiredCapabilities } from '../../language/index.ts';
 import { type ProjectCommand, readCommandFile } from '../commands/index.ts';
@@ -11,6 +17,7 @@ import { tryParse } from '../find-templates.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { ProjectVersion } from '../pair-projects.ts';
 import { parseParameterFile } from '../parameter-values.ts';
+import { findEnvironmentWord, isSameName, namesEnvironment } from '../path-words.ts';
 import { parseSettingsFile } from '../unread.ts';
 import {
   type CliCall,
@@ -20,10 +27,13 @@ import {
   readCliCall,
 } from './cli-rules.ts';
 import { findMissingFile, isWritten, listNamedPaths, type MissingFile } from './named-files.ts';
+import { redactCommand } from './redact-command.ts';
 
 export interface CommandFault extends CommandProblem {
   readonly file: string;
   readonly line: number;
+  /** The source line, without the values that can be secret. */
+  readonly lineText: string;
   readonly template?: string | undefined;
   readonly stackName?: string | undefined;
   /** The required parameter that is not passed. */
@@ -32,7 +42,8 @@ export interface CommandFault extends CommandProblem {
   readonly isNew: boolean;
 }
 
-interface Fault extends Omit<CommandFault, 'isNew'> {
+interface Fault extends Omit<CommandFault, 'isNew' | 'lineText'> {
+  readonly entry: ProjectCommand['entry'];
   readonly missing?: MissingFile;
   /** Whether an existing stack keeps the value of `parameter`. */
   readonly keepsValue?: boolean;
@@ -45,22 +56,56 @@ interface ReadCommand extends DeployCommand {
   readonly problems: readonly CommandProblem[];
 }
 
-/** Lists the faults of the commands of all environments. The base is read only if there is one. */
+/** Lists the faults of the commands of one environment, or else of all. */
 export function findCommandFaults(
   head: ProjectVersion,
   base?: ProjectVersion,
+  environment?: string,
 ): readonly CommandFault[] {
   // A file that the base has is not one that a program creates.
-  const faults = listFaults(head).filter(
-    ({ missing }) =>
-      !missing?.isDoubtful || missing.paths.some((path) => base?.files.paths.includes(path)),
-  );
+  const faults = listFaults(head)
+    .filter(
+      ({ missing }) =>
+        !missing?.isDoubtful || missing.paths.some((path) => base?.files.paths.includes(path)),
+    )
+    .filter((fault) => environment === undefined || !isForOther(fault, head, environment));
   const old = base && faults.length > 0 ? listFaults(base) : [];
   return faults.map((fault) => {
     const isNew = base !== undefined && !old.some((one) => isSameFault(one, fault));
     const isKept = isNew && fault.keepsValue && declaresParameter(base, fault);
-    return { ...fault, isNew, ...(isKept && { mayRun: true }) };
+    const source = readCommandFile(head.files, fault.file).split('\n')[fault.line - 1];
+    return {
+      ...fault,
+      lineText: redactCommand(source ?? ''),
+      isNew,
+      ...(isKept && { mayRun: true }),
+    };
   });
+}
+
+/** Whether only the check of another environment covers the command. */
+function isForOther(
+  { entry, template, stackName }: Fault,
+  { project, files }: ProjectVersion,
+  selected: string,
+): boolean {
+  const stated = (findSurvey(files)?.stated ?? []).filter(
+    (one) =>
+      one.deployment.entry === `${entry.file} ${entry.name}` &&
+      one.template === (template ?? one.template) &&
+      (one.stackName === undefined || one.stackName === stackName),
+  );
+  const names =
+    stated.length > 0
+      ? stated.map((one) => one.environment)
+      : [findEnvironmentWord(stackName ?? '')];
+  return names.every(
+    (name) =>
+      name !== undefined &&
+      !namesEnvironment(name, selected) &&
+      !namesEnvironment(selected, name) &&
+      project.deployments.some((one) => isSameName(one.environment, name)),
+  );
 }
 
 /** A change can move the command, or rename its stack or its template. */
@@ -90,14 +135,14 @@ function listFaults({ files }: ProjectVersion): readonly Fault[] {
   );
   const rejected = commands.flatMap((one) => {
     const {
-      command: { file, line },
+      command: { file, line, entry },
       call,
       template,
       stackName,
     } = one;
     if (!isJudged(one.command)) return [];
     const own = [...(call ? checkArguments(call) : []), ...one.problems];
-    const place = { file, line, template: template?.path, stackName: stackName?.text };
+    const place = { file, line, entry, template: template?.path, stackName: stackName?.text };
     return [...own, ...checkTemplate(one, commands, files)].map((problem) => ({
       ...problem,
       ...place,
@@ -114,7 +159,7 @@ function isJudged({ unread, words }: ProjectCommand): boolean {
 function listMissingFiles(files: ProjectFiles): readonly Fault[] {
   return listSteps(files).flatMap(({ command, written, paths, stackName }) =>
     [written, ...paths].flatMap((path, index) => {
-      const { file, line } = command;
+      const { file, line, entry } = command;
       const missing = isJudged(command) ? findMissingFile(command, path, files) : undefined;
       if (missing === undefined) return [];
       const shown = path.replace(/^fileb?:\/\//, '');
@@ -123,9 +168,15 @@ function listMissingFiles(files: ProjectFiles): readonly Fault[] {
       const name = [shown, posix.basename(shown)].find((one) => script.includes(one));
       const kind = index === 0 ? 'template' : 'parameter file';
       const text = `names ${name ? `the ${kind} ${name}, which` : `a ${kind} that`} does not exist`;
-      const hint =
-        'Correct the path, or commit the file. If a build creates it, add it to .gitignore.';
-      return { file, line, text, hint, missing, stackName: stackName?.text };
+      const spelled =
+        name &&
+        files.paths.find((one) =>
+          missing.paths.some((other) => other.toLowerCase() === one.toLowerCase()),
+        );
+      const hint = spelled
+        ? `Did you mean ${spelled}? This file system is case-sensitive.`
+        : 'Correct the path, or commit the file. If a build creates it, add it to .gitignore.';
+      return { file, line, entry, text, hint, missing, stackName: stackName?.text };
     }),
   );
 }
@@ -158,7 +209,7 @@ function* checkTemplate(
   step: ReadCommand,
   all: readonly ReadCommand[],
   files: ProjectFiles,
-): Iterable<Omit<Fault, 'file' | 'line'>> {
+): Iterable<Omit<Fault, 'file' | 'line' | 'entry'>> {
   const { call, command, template: { path = '', template } = {} } = step;
   if (template === undefined) return;
   const named = listNamedPaths(command, step.written, files).filter((one) =>
@@ -175,8 +226,13 @@ function* checkTemplate(
     if (getMember(one, 'Default') !== undefined || peers.some((peer) => mayPass(peer, parameter)))
       continue;
     if (parameter.startsWith('Fn::')) continue;
-    const hint =
-      'CloudFormation cannot create the stack or add the parameter without a value. Pass one, or give the parameter a default.';
+    const similar = step.names.find(
+      (name) => !Object.hasOwn(declared, name) && isMisspelling(name, parameter),
+    );
+    const remedy = similar
+      ? `The command passes ${similar}. Did you mean ${parameter}?`
+      : 'Pass one, or give the parameter a default.';
+    const hint = `CloudFormation cannot create the stack or add the parameter without a value. ${remedy}`;
     yield {
       text: `passes no value for ${parameter}`,
       hint,

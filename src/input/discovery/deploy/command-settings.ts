@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { getAtPath, isDotenvFile, type JsonObject, toObject } from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
-import { type CommandText, listCommandPaths } from '../commands/index.ts';
+import type { CommandText } from '../commands/index.ts';
 import type { DeployCommand } from '../deploy-commands.ts';
 import { isEnvironmentKey } from '../environments/selectors.ts';
 import type { NamedValues, PassedOutputs, ProjectFiles, StackDeployment } from '../model.ts';
@@ -16,6 +16,7 @@ import {
 import { findEnvironmentName, keepBest, rankEnvironment } from '../path-words.ts';
 import { markUnread, readOrMark } from '../unread.ts';
 import { hasUnknownOptions, listArguments } from './arguments.ts';
+import { listNamedPaths } from './named-files.ts';
 import { findPassedOutputs, toStackKey } from './passed-outputs.ts';
 import { listSwitches, scoreServices } from './switches.ts';
 
@@ -180,7 +181,7 @@ function selectLiterals(
 function readNamedFiles(step: DeployCommand, files: ProjectFiles) {
   const paths = step.paths.flatMap(
     (written) =>
-      listCommandPaths(step.command, written).find(
+      listNamedPaths(step.command, written, files).find(
         (path) => files.paths.includes(path) && !isDotenvFile(path),
       ) ?? [],
   );

@@ -39,10 +39,15 @@ export function listNamedPaths(
   const text = command.file.endsWith('package.json') ? readCommandFile(files, command.file) : '';
   const original = text.split(/file:\/\/|[\s"=]/).find((one) => one.replaceAll('\\', '') === path);
   return listCommandPaths(command, (original ?? path).replace(/\\+/g, '/')).map((one) =>
-    files.paths.includes(one) || !mayExist(one, files)
-      ? one
-      : (files.paths.find((other) => other.toLowerCase() === one.toLowerCase()) ?? one),
+    toListedPath(one, files),
   );
+}
+
+/** Returns the project's spelling of a path that this file system accepts. */
+export function toListedPath(path: string, files: ProjectFiles): string {
+  if (files.paths.includes(path) || !mayExist(path, files)) return path;
+  const key = posix.normalize(path.replaceAll('\\', '/')).toLowerCase();
+  return files.paths.find((other) => other.toLowerCase() === key) ?? path;
 }
 
 function mayExist(path: string, { directory }: ProjectFiles): boolean {

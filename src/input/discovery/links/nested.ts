@@ -8,7 +8,8 @@ import {
   type JsonValue,
   UserError,
 } from '../../../base/common/index.ts';
-import { parseTemplate, type Template } from '../../template/index.ts';
+import { listNestedCandidates, parseTemplate, type Template } from '../../template/index.ts';
+import { toListedPath } from '../deploy/named-files.ts';
 import { isInstalled } from '../installed-templates.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { InterfaceContext } from './stack-interface.ts';
@@ -18,22 +19,24 @@ const LOCATIONS: ReadonlyMap<JsonValue | undefined, string> = new Map([
   ['AWS::Serverless::Application', 'Location'],
 ]);
 
-/** A location means the file at that relative path, or else the only file with its name. */
+/** A location means the file at that relative path, or else the only one that `deploy` would match. */
 export function createNestedOpener(files: ProjectFiles): InterfaceContext['openNested'] {
   const templates = new Map<string, Template | undefined>();
   return (parent, resource) => {
     const key = LOCATIONS.get(getMember(resource, 'Type'));
     const location = key && getEnding(getAtPath(resource, ['Properties', key]));
     if (!location) return undefined;
-    const relative = posix.join(posix.dirname(parent.file), location);
-    const suffix = `/${location.split(/[/}]/).at(-1)}`;
-    const named = files.paths.filter((path) => path !== parent.file && `/${path}`.endsWith(suffix));
-    const path = isInstalled(relative)
-      ? relative
-      : named.length === 1
-        ? named[0]
-        : named.find((other) => other === relative);
-    if (path === undefined) return undefined;
+    const relative = toListedPath(posix.join(posix.dirname(parent.file), location), files);
+    const others = files.paths.filter(
+      (path) =>
+        path !== parent.file &&
+        (/\.(ya?ml|json|template)$/.test(path) || location.endsWith(posix.basename(path))),
+    );
+    const [path, rival] =
+      isInstalled(relative) || others.includes(relative)
+        ? [relative]
+        : listNestedCandidates([location.replaceAll('}', '}/')], others, parent.file);
+    if (path === undefined || rival !== undefined) return undefined;
     if (!templates.has(path)) templates.set(path, readTemplate(files, path));
     return templates.get(path);
   };
