@@ -52,10 +52,21 @@ export async function reviewChanges(
   const compared = { base: { target: base.revision.name, deployed: true } };
   const parts: PartialResult[] = [];
   const explainSkip = (use: TemplateUse) => findSkipReason(use, base, request);
+  // A simulation reports no error that rests on the values of these files.
+  const guessed = checks
+    .flatMap(({ project }) => project.stacks.flatMap(({ origins = [] }) => origins))
+    .flatMap(({ kind, source }) => (kind === 'assumed' ? source : []));
   const validated = new Set(
-    changes.flatMap(({ kind, uses, coverage }) =>
+    changes.flatMap(({ path, kind, uses, coverage }) =>
       coverage === 'unused' || kind !== 'template'
-        ? uses.filter((use) => !explainSkip(use) && !isSimulated(use.stack.template, checks))
+        ? uses.filter(
+            (use) =>
+              !explainSkip(use) &&
+              (!isSimulated(use.stack.template, checks) ||
+                (kind === 'settings' &&
+                  use.isOwnFile &&
+                  (coverage === 'unused' || guessed.includes(path)))),
+          )
         : [],
     ),
   );

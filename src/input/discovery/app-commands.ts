@@ -6,6 +6,7 @@ import { isFiller, isSecretName, readAppSource } from './app-hints.ts';
 import { listProjectCommands, type ProjectCommand } from './commands/index.ts';
 import type { AppCommand, NamedValues, ProjectFiles } from './model.ts';
 import { findEnvironmentWord, namesEnvironment, rankEnvironment } from './path-words.ts';
+import { selectSourced } from './sourced-values.ts';
 
 const PROGRAM = /(^|\/)(aws-)?cdk(@[^/]*)?$/;
 const ACTION = /^(deploy|synth|synthesize|diff|ls|list)$/;
@@ -61,6 +62,7 @@ export function listAppCommands(
       context,
       variables,
       computed,
+      sourced: selectSourced([context, variables].flatMap(Object.values), files),
       rank: rankLabels(labels, environment),
     };
     if (own.rank !== Number.POSITIVE_INFINITY)
@@ -77,7 +79,7 @@ export function orderAppCommands(
   written: string | undefined,
 ): readonly AppCommand[] {
   const sorted = commands
-    .map(({ file, deploys, app, context, variables, computed }): AppCommand => {
+    .map(({ file, deploys, app, context, variables, computed, sourced = [] }): AppCommand => {
       return {
         file,
         deploys,
@@ -85,6 +87,7 @@ export function orderAppCommands(
         context,
         variables,
         computed,
+        ...(sourced.length > 0 && { sourced }),
       };
     })
     .filter(({ app }) => (app ?? written) !== undefined)

@@ -19,6 +19,8 @@ export interface Suggestion {
   readonly origin: string;
   /** Set unless the project is known to deploy with the value. */
   readonly isStandIn: boolean;
+  /** Whether it comes from a sourced file, so that it is not printed. */
+  readonly isSourced?: boolean;
 }
 
 export interface AppHints {
@@ -99,10 +101,17 @@ export function createAppHints(
     source,
     suggest(kind, name) {
       if (isSecretName(name)) return [];
-      const passed = commands.flatMap(({ file, deploys, context, variables }) => {
+      const passed = commands.flatMap(({ file, deploys, context, variables, sourced }) => {
         const values = kind === 'context' ? context : variables;
         const value = Object.hasOwn(values, name) ? values[name] : undefined;
-        return value === undefined ? [] : { value, origin: `from ${file}`, isStandIn: !deploys };
+        return value === undefined
+          ? []
+          : {
+              value,
+              origin: `from ${file}`,
+              isStandIn: !deploys,
+              ...(sourced?.some((part) => value.includes(part)) && { isSourced: true }),
+            };
       });
       const isSelector = isSelectorName(name);
       const examples = near.flatMap((path) =>

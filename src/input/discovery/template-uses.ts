@@ -5,10 +5,11 @@ import type { JsonObject } from '../../base/common/index.ts';
 import { finishSteps } from '../../base/host/index.ts';
 import { chooseSettings } from './choose-settings.ts';
 import { type CommandSettings, listCommandSettings } from './deploy/command-settings.ts';
+import { findUnreadDeployer } from './deploy/unread-deployments.ts';
 import { listDeployCommands, skipMergedParts } from './deploy-commands.ts';
 import { findSurvey } from './environments/survey.ts';
 import type { ProjectFiles, ProjectStack } from './model.ts';
-import { matchParameterFiles } from './parameter-files.ts';
+import { isExample, matchParameterFiles } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
 import { namesEnvironment, rankEnvironment, splitWords } from './path-words.ts';
 import { readSamConfigs } from './sam-config.ts';
@@ -25,6 +26,8 @@ export interface TemplateUse {
   readonly sources: readonly string[];
   /** Whether a parent stack or a command can replace defaults with values that are not known. */
   readonly hasUnknownValues: boolean;
+  /** Whether the values are in a file that evidently belongs to the template. */
+  readonly isOwnFile?: boolean;
   /** Why the project evidently does not deploy the file as it is. */
   readonly skipReason: string | undefined;
 }
@@ -75,20 +78,33 @@ function findUses(files: ProjectFiles): readonly TemplateUse[] {
       stack: { name: names[index] ?? path, template: path },
       body: template?.body,
       sources: [],
-      hasUnknownValues: !roots.has(path) || commands.some(passesUnknownValues),
+      hasUnknownValues:
+        !roots.has(path) ||
+        commands.some(passesUnknownValues) ||
+        findUnreadDeployer(path, survey, files) !== undefined,
       skipReason: skipReason ?? (commands.length > 0 ? undefined : explainUnused(path, serverless)),
     };
     const all: readonly (StackSettings & Partial<CommandSettings>)[] = [...commands, ...others];
     if (template === undefined || all.length === 0) return plain;
     return all.map((settings): TemplateUse => {
       const chosen = chooseSettings(template, [settings], undefined);
+      const { match, source, label } = settings;
+      const isShared = found.some((one) => one.source === source && one.template !== path);
+      // A command can add its own values to those of a file.
+      const isPartial =
+        match !== 'command' && commands.some((one) => !one.file && one.entries.size > 0);
       return {
         ...plain,
+        isOwnFile:
+          match === 'command' ||
+          !(isExample(label) || COPY_FOLDER.test(label) || (isShared && match !== 'samconfig')),
         stack: { ...plain.stack, ...chosen.fields },
         settings,
         sources: [settings.source.replace(/ \[.*/, ''), settings.deployment?.file ?? []].flat(),
         hasUnknownValues:
-          plain.hasUnknownValues || Object.keys(chosen.values).length < settings.entries.size,
+          plain.hasUnknownValues ||
+          isPartial ||
+          Object.keys(chosen.values).length < settings.entries.size,
       };
     });
   });

@@ -43,8 +43,9 @@ export function formatNextCommand(
       formatAssignment({ kind: 'context', name }, show(name, value, '<value>')),
     ),
   ];
+  // The next run reads a sourced file again.
   const kept = values
-    .filter((one) => !blamed.some((input) => isSameInput(input, one)))
+    .filter((one) => !one.isSourced && !blamed.some((input) => isSameInput(input, one)))
     .filter(
       ({ isStandIn, origin, value }) =>
         !isStandIn || (origin === 'a stand-in' && value.length >= DISTINCT_LENGTH_MIN),

@@ -37,10 +37,13 @@ export function formatAssignment({ kind, name }: AppInput, shown: string): strin
   return `${kind === 'context' ? '-c ' : ''}${quoteShellWord(name)}=${shown}`;
 }
 
-/** Hides a value that can be a secret, by its name or because it holds a password. */
+/** Hides a value that can be a secret, by its name, its source or because it holds a password. */
 export function formatValue(input: SuppliedValue): string {
   const isSecret = !input.isStandIn && (isSecretName(input.name) || /:\/\/.*@/.test(input.value));
-  return formatAssignment(input, isSecret ? '<value>' : quoteShellWord(input.value));
+  return formatAssignment(
+    input,
+    isSecret || input.isSourced ? '<value>' : quoteShellWord(input.value),
+  );
 }
 
 /** Adapts the paths to a copy of the app in another directory. */

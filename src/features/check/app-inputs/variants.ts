@@ -47,6 +47,7 @@ export function listVariants(
           value,
           origin: `from ${file}`,
           isStandIn: !deploys,
+          ...(command.sourced?.some((part) => value.includes(part)) && { isSourced: true }),
         }));
     const values = [
       ...list('context', command.context, context),

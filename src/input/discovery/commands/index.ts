@@ -4,3 +4,4 @@ export { listProjectCommands } from './list-commands.ts';
 export type * from './model.ts';
 export { listCommandPaths } from './paths.ts';
 export { listCommandFiles, parseBuildFile, readCommandFile, toText } from './sources.ts';
+export { matchPattern } from './values.ts';

@@ -64,8 +64,8 @@ function readProject(files: ProjectFiles): ProjectCommands {
   const commands = selectRuns(runs, reader)
     .sort((a, b) => rank(a) - rank(b))
     .flatMap((run) => run.commands);
-  markOtherDeployments(paths, commands, reader);
-  return { commands, sourced: reader.sourced, unread: [...files.unread.values()] };
+  const unreadDeployers = markOtherDeployments(paths, commands, reader);
+  return { commands, sourced: reader.sourced, unreadDeployers, unread: [...files.unread.values()] };
 }
 
 function createReader(files: ProjectFiles): ProjectReader {

@@ -7,6 +7,8 @@ export interface ProjectCommands {
   readonly commands: readonly ProjectCommand[];
   /** The files that a script loads with `source`. */
   readonly sourced: ReadonlySet<string>;
+  /** The files that deploy a stack in a way that no reader follows. */
+  readonly unreadDeployers: readonly string[];
   /** The files that were skipped, in whole or in part. */
   readonly unread: readonly UnreadFile[];
 }
