@@ -110,6 +110,7 @@ export {
   nextUuid,
   seedRandom,
 } from './random.ts';
+export { type Redaction, redactValues } from './redact.ts';
 export { enableRegExpFallback } from './regexp-fallback.ts';
 export { EXTENDED_TIMEOUT_MS, getServiceTimeoutMs } from './service-timeout.ts';
 export {

@@ -1,8 +1,8 @@
 // Keeps the values of sourced files out of the notes and the result of a check.
 
+import { redactValues } from '../../base/common/index.ts';
 import { listSourcedValues, type Project, type ProjectFiles } from '../../input/discovery/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
-import { redactValues } from '../../runtime/containers/redact.ts';
 
 /** Unrelated text has these too: short words and numbers, switches, stages and Regions. */
 const COMMON =

@@ -3,7 +3,7 @@ import {
   findBuiltImage,
   type WorkloadOwner,
 } from '../../aws/task-runtime/index.ts';
-import type { Redaction } from './redact.ts';
+import type { Redaction } from '../../base/common/index.ts';
 import type { ContainerTask } from './state.ts';
 
 /** Resolves secrets and placeholders, whose values are never persisted. */

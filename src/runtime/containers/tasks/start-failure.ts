@@ -1,6 +1,6 @@
 import type { ContainerDefinition, LocalProblem } from '../../../aws/task-runtime/index.ts';
+import { type Redaction, redactValues } from '../../../base/common/index.ts';
 import type { DriverContext, TrackedTask } from '../context.ts';
-import { type Redaction, redactValues } from '../redact.ts';
 import type { ContainerStartFailure } from '../state.ts';
 import {
   type ResolvedContainerValues,

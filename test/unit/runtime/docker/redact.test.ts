@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Redaction, redactValues } from '../../../../src/runtime/containers/redact.ts';
+import { type Redaction, redactValues } from '../../../../src/base/common/index.ts';
 
 const hide = (value: string, shown: string): Redaction => ({ value, shown });
 

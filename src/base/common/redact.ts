@@ -1,4 +1,4 @@
-/** A secret value and the reference to it in the task definition. */
+/** A secret value and the text that replaces it. */
 export interface Redaction {
   readonly value: string;
   readonly shown: string;
@@ -8,7 +8,7 @@ export interface Redaction {
 const MIN_SUBSTRING_LENGTH = 4;
 
 /**
- * Replaces secret values in a daemon message with their references. Also matches Go-quoted values,
+ * Replaces secret values in a message. Also matches Go-quoted values,
  * which are escaped like JSON for all common characters.
  */
 export function redactValues(text: string, redactions: readonly Redaction[]): string {
