@@ -13,6 +13,7 @@ import { readBaseRevision } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { addCommandFindings } from './command-findings.ts';
 import { toDeployRequest } from './deploy-request.ts';
+import { hideInResult, hideInText, listHiddenValues } from './hide-sourced.ts';
 import { labelStacks } from './label-stacks.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
 import { mergeChoices, mergeDeployments } from './merge-deployments.ts';
@@ -28,7 +29,8 @@ import { createEmptyProjectError, type PartialResult, reportUnusable } from './u
 
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
-  const request = { ...input, note: createUniqueNotes(input) };
+  const hidden: string[] = [];
+  const request = { ...input, note: createUniqueNotes(input, hidden) };
   if (request.fromAws && request.base !== undefined) {
     throw new UserError('InvalidOption', 'Cannot use --base with --from-aws', {
       hint: 'The deployed stacks are the base. Remove one of the options.',
@@ -36,23 +38,26 @@ export async function runCheck(workspace: Workspace, input: CheckRequest): Promi
   }
   const loaded = await loadProject(request);
   validateSelection(loaded.project, request);
-  const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
+  const check = (outdir: string) => checkProject(workspace, loaded, request, outdir, hidden);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.
   const needsDirectory =
     request.base !== undefined || loaded.project.apps.some((app) => !app.isAssembly);
   return needsDirectory ? withTemporaryDirectory(check) : check(devNull);
 }
 
+/** @param hidden - Receives the values that no output may show */
 async function checkProject(
   workspace: Workspace,
   loaded: LoadedProject,
   request: CheckRequest,
   outdir: string,
+  hidden: string[],
 ): Promise<Outcome> {
   const base =
     request.base === undefined
       ? undefined
       : readBaseRevision(request.base, loaded, request, outdir);
+  hidden.push(...listHiddenValues(loaded), ...(base ? listHiddenValues(base) : []));
   const first = await checkDeployment(workspace, loaded, base, request, outdir);
   const selected = await checkOtherDeployments({ workspace, loaded, base, request, outdir }, first);
   const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
@@ -105,7 +110,10 @@ async function checkProject(
     all.flatMap(({ assemblies }) => assemblies.map((one) => [one.actual, one])),
   );
   return {
-    result: relocateAssemblies(qualifyUnchanged(labeled), [...copies.values()]),
+    result: hideInResult(
+      relocateAssemblies(qualifyUnchanged(labeled), [...copies.values()]),
+      hidden,
+    ),
     interrupted,
   };
 }
@@ -116,10 +124,13 @@ function reportEmptyProject(project: Project): PartialResult {
 }
 
 /** Every account would repeat the notes about the command's options. */
-function createUniqueNotes({ note }: CheckRequest): (text: string) => void {
+function createUniqueNotes(
+  { note }: CheckRequest,
+  hidden: readonly string[],
+): (text: string) => void {
   const seen = new Set<string>();
   return (text) => {
-    if (!seen.has(text)) note?.(text);
+    if (!seen.has(text)) note?.(hideInText(text, hidden));
     seen.add(text);
   };
 }

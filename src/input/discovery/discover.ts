@@ -1,6 +1,7 @@
 import { finishSteps, type Steps } from '../../base/host/index.ts';
 import { listChosenSources } from './chosen-sources.ts';
 import { type ChosenStack, chooseStacks, describeUnreadValues } from './deploy/choose-stacks.ts';
+import { doubtUnreadValues } from './deploy/unread-deployments.ts';
 import { listDeployments } from './environments/list-deployments.ts';
 import {
   findDefaultEnvironment,
@@ -20,7 +21,8 @@ import { sharePlaces } from './stack-places.ts';
 import { addWorkflowVariables } from './supplied-variables.ts';
 import { listUnusedTemplates } from './unused-templates.ts';
 
-type ConfiguredRoot = RootTemplate & ChosenStack & { readonly isUnused: boolean };
+type ConfiguredRoot = RootTemplate &
+  ChosenStack & { readonly isUnused: boolean; readonly doubt?: ProjectChoice };
 
 export interface DiscoveryOptions {
   readonly environment?: string | undefined;
@@ -67,6 +69,7 @@ export function* discoverInSteps(
   const resolved = requested && resolveEnvironment(requested, names, survey);
   const named = resolved ?? requested;
   const roots = omitOtherEnvironments(survey, named);
+  const context = { survey, files, isConfigured: narrow !== undefined };
   const chosen = roots
     .toSorted((a, b) => Number(b.isChecked) - Number(a.isChecked))
     .flatMap((root): readonly ConfiguredRoot[] => {
@@ -74,7 +77,7 @@ export function* discoverInSteps(
       const base = { ...root, isUnused: unused.includes(path) };
       if (template === undefined) return [{ ...base, fields: {}, values: {} }];
       return chooseStacks(template, listOwn(settings, path), listOwn(stated, path), named).map(
-        (one) => ({ ...base, ...one }),
+        (one) => ({ ...base, ...doubtUnreadValues(template, one, context) }),
       );
     });
   const isNamed = named !== undefined;
@@ -89,6 +92,7 @@ export function* discoverInSteps(
     .filter(({ path }) => used.has(path))
     .flatMap((root) => [
       ...(root.choice ? [root.choice] : []),
+      ...(root.doubt ? [root.doubt] : []),
       ...(root.template ? describeUnreadValues(root.template, root) : []),
     ]);
   const others = survey.roots

@@ -39,6 +39,7 @@ export {
 export { isSameName, namesEnvironment } from './path-words.ts';
 export { mapReportedNames } from './reported-stacks.ts';
 export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
+export { listSourcedValues } from './sourced-values.ts';
 export { isForOtherEnvironment, listTemplateUses, type TemplateUse } from './template-uses.ts';
 export { listUnreadFiles, rejectMalformed } from './unread.ts';
 export { writeProjectConfig } from './write-config.ts';

@@ -79,6 +79,8 @@ export interface AppCommand {
   readonly app?: string;
   readonly context: NamedValues;
   readonly variables: NamedValues;
+  /** The parts of its values that come from a sourced file. */
+  readonly sourced?: readonly string[];
   /** The context keys and variables whose values are only known at deployment. */
   readonly computed: readonly string[];
 }
