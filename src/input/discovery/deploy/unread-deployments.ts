@@ -63,7 +63,8 @@ export function doubtUnreadValues(
       mentionsFile(text, settings.source, file));
   const { origins = [] } = fields;
   const names = Object.keys(toObject(body['Parameters'])).filter((name) => {
-    const isFromFile = origins.some((one) => one.name === name && one.source === settings?.source);
+    const isFromFile =
+      settings && origins.findLast((one) => one.name === name)?.source === settings.source;
     if (deployment)
       return (
         isFromFile &&
