@@ -66,11 +66,11 @@ const CHANGES: readonly (readonly [string, boolean, Files, (size: string) => Fil
 for (const [title, fails, files, edit] of CHANGES) {
   test(`breaking ${title} ${fails ? 'fails' : 'is named'}, and a sound edit passes`, (t) => {
     const base = { ...toTemplate('512'), ...files, ...edit('512') };
-    const { code, result } = checkPullRequest(t, base, { ...base, ...edit('8192') });
-    assert.equal(code !== 0, fails);
+    const { result } = checkPullRequest(t, base, { ...base, ...edit('8192') });
+    assert.equal(result.diagnosis.some(({ severity }) => severity === 'error'), fails);
     const isNamed =
       result.project?.uncheckedChanges || result.diagnosis.some((one) => one.introduced);
-    assert.ok(fails ? result.diagnosis.some(({ severity }) => severity === 'error') : isNamed);
+    assert.ok(isNamed);
     assert.equal(checkPullRequest(t, base, { ...base, ...edit('2048') }).code, 0);
   });
 }
