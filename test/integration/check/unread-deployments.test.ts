@@ -67,7 +67,10 @@ for (const [title, fails, files, edit] of CHANGES) {
   test(`breaking ${title} ${fails ? 'fails' : 'is named'}, and a sound edit passes`, (t) => {
     const base = { ...toTemplate('512'), ...files, ...edit('512') };
     const { result } = checkPullRequest(t, base, { ...base, ...edit('8192') });
-    assert.equal(result.diagnosis.some(({ severity }) => severity === 'error'), fails);
+    assert.equal(
+      result.diagnosis.some(({ severity }) => severity === 'error'),
+      fails,
+    );
     const isNamed =
       result.project?.uncheckedChanges || result.diagnosis.some((one) => one.introduced);
     assert.ok(isNamed);

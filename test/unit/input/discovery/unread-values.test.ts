@@ -157,6 +157,6 @@ test('no output has a value of a sourced file, and brief output names the guess'
   );
   const config = readFileSync(join(directory, 'overcast-cfn.yml'), 'utf8');
   assert.match(outputs[0]?.stdout ?? '', /a guess: the defaults of Size, Key/);
-  assert.match(config, /unknownArgs/);
+  assert.match(config, /Dockerfile\s+valuesFrom/);
   assert.doesNotMatch(JSON.stringify([outputs, config]), /hush/);
 });
