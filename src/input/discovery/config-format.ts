@@ -78,13 +78,16 @@ const findingCode = defineParser({ type: 'string', pattern: '^[A-Z][A-Z0-9-]*$' 
 
 const values = orNone(mapOf(parameterValue));
 
-const outputShape = shape({ stack: stackName, output: text }, ['stack', 'output']);
+const outputShape = shape({ stack: stackName, output: text, match: oneOf('guessed') }, [
+  'stack',
+  'output',
+]);
 const valueOrOutput = defineParser(
   { anyOf: [parameterValue.schema, outputShape.schema] },
-  (node): string | StackOutputName => {
+  (node): string | (StackOutputName & { readonly match?: 'guessed' }) => {
     if (!isObject(node.value)) return parameterValue(node);
-    const { stack = '', output = '' } = outputShape(node);
-    return { stack, output };
+    const { stack = '', output = '', match } = outputShape(node);
+    return { stack, output, ...(match && { match }) };
   },
 );
 

@@ -149,7 +149,15 @@ function configureStack(
   );
   const values = { ...inherited.parameters };
   const sources = { ...inherited.parameterSources };
-  const configured = [...shared, ...Object.entries(own)];
+  const guessedOutputs = new Map(
+    Object.entries(own).flatMap(([key, value]) =>
+      typeof value !== 'string' && value.match ? [[key, value] as const] : [],
+    ),
+  );
+  const configured = [
+    ...shared,
+    ...Object.entries(own).filter(([key]) => !guessedOutputs.has(key)),
+  ];
   const origins = inherited.origins?.filter(({ name }) =>
     configured.every(([key]) => key !== name),
   );
@@ -178,7 +186,15 @@ function configureStack(
   };
   const hasService = found?.hasService ?? true;
   const all = { ...known, ...values };
-  return { ...found, stack, template, parameters: all, hasService, isNameDerived: false };
+  return {
+    ...found,
+    ...((valuesFrom || guessedOutputs.size > 0) && { guessedOutputs }),
+    stack,
+    template,
+    parameters: all,
+    hasService,
+    isNameDerived: false,
+  };
 }
 
 /** Returns undefined if the file is missing or malformed. */

@@ -133,10 +133,13 @@ function describeStack(stack: ProjectStack, { candidates = [], environment }: Pr
           one.source === `environment ${environment}`,
       ) && getAtPath(found?.template.body, ['Parameters', key, 'NoEcho']) === undefined,
   );
+  const outputs = Object.entries(parameterSources)
+    .filter(([, { isGuess }]) => isGuess)
+    .map(([key, one]) => [key, { stack: one.stack, output: one.output, match: 'guessed' }]);
   return markDoubts(doubts, {
     template,
     valuesFrom: found?.sources,
-    parameters: orOmit(Object.fromEntries(selecting)),
+    parameters: orOmit(Object.fromEntries([...selecting, ...outputs])),
     dependsOn: orOmit(dependsOn.filter((other) => !guessed.has(other))),
     match: stack.isOptional && 'guessed',
   });

@@ -110,6 +110,13 @@ describe('an output with the name of a parameter', () => {
     assert.equal((await check({ directory, predict: false })).result.verdict, 'undetermined');
   });
 
+  test('is not guessed again after --init', async (t) => {
+    const directory = writeFiles(createTempDir(t), files);
+    await overcast(['check', directory, '--init']);
+    writeFiles(directory, { 'vpc.json': createNetwork({ Subnets: 'A', SubnetIds: 'A' }) });
+    assert.equal((await check({ directory, predict: false })).result.verdict, 'undetermined');
+  });
+
   test('is not used for a security group if the target group stays invented', async (t) => {
     const Group = { Type: 'AWS::EC2::SecurityGroup', Properties: { GroupDescription: 'a' } };
     const Parameters = {

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { getAtPath, getMember, type JsonValue, toObject } from '../../../base/common/index.ts';
+import type { ParsedStack, StackOutputName } from '../model.ts';
 import { countSharedFolders, keepBest } from '../path-words.ts';
 import { getPath, INBOUND_PATH, splitWords } from './providers.ts';
 import type { StackInterface } from './stack-interface.ts';
@@ -13,6 +14,11 @@ export interface OutputLink {
   readonly outputs: readonly string[];
   /** Whether only the names suggest it. */
   readonly isGuess: boolean;
+}
+
+interface OutputConsumer extends ParsedStack {
+  /** The unconfirmed outputs in the configuration, by parameter. If set, no others are guessed. */
+  readonly guessedOutputs?: ReadonlyMap<string, StackOutputName>;
 }
 
 /** What decides whether a task starts and is reachable. Scripts often fill other resources later. */
@@ -74,7 +80,7 @@ function guess(
   consumer: StackInterface,
   candidates: readonly StackInterface[],
 ): OutputLink | undefined {
-  const { stack, deployment, guessesOutputs } = consumer.parsed;
+  const { stack, deployment, guessesOutputs, guessedOutputs }: OutputConsumer = consumer.parsed;
   const symbol = consumer.parameters.get(parameter);
   const names = [...consumer.needs, ...consumer.offers];
   if (symbol !== undefined && names.some(({ pattern }) => pattern.includes(symbol)))
@@ -88,11 +94,16 @@ function guess(
   // A template with a service of its own is more often an alternative than a foundation.
   const isFoundation = ({ parsed }: StackInterface) => !parsed.hasService && !parsed.isUnused;
   const key = toKey(parameter);
+  const listed = guessedOutputs?.get(parameter);
+  const isLikely = (one: StackInterface) =>
+    guessedOutputs ? one.parsed.stack.name === listed?.stack : isEarlier(one) || isFoundation(one);
   const found = candidates
-    .filter((one) => isDeclared(one) || (guessesOutputs && (isEarlier(one) || isFoundation(one))))
+    .filter((one) => isDeclared(one) || (guessesOutputs && isLikely(one)))
     .flatMap((provider) =>
       Object.entries(toObject(provider.parsed.template.body['Outputs']))
-        .filter(([name, output]) => toKey(name) === key && isSurrounding(output, provider))
+        .filter(([name, output]) =>
+          listed ? name === listed.output : toKey(name) === key && isSurrounding(output, provider),
+        )
         .map(([name]) => ({
           parameter,
           provider,
