@@ -19,10 +19,11 @@ import {
   listInventedValues,
   type ResourceModel,
 } from '../../input/language/index.ts';
-import { listNestedCandidates, parseTemplate, type Template } from '../../input/template/index.ts';
+import { listNestedCandidates, type Template } from '../../input/template/index.ts';
 import { readObjectText } from '../../runtime/loop/objects.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import type { TemplateFiles } from './included-files.ts';
+import { parseNestedTemplate } from './parse-nested.ts';
 import { readText } from './read-text.ts';
 import { type StackTarget, toDisplayPath } from './targets.ts';
 import { matchTemplate, type TemplateMatch, type TemplateReference } from './template-match.ts';
@@ -208,7 +209,7 @@ export function openNestedTarget(
   const file = named ?? assumeNestedTemplate(reference, files);
   if (file === undefined) return undefined;
   const source = files.readObject ? readS3Url(templateUrl, files) : readNestedFile(file, files);
-  const template = parseTemplate(files.changed?.[source.file] ?? source.text, source.file);
+  const template = parseNestedTemplate(files.changed?.[source.file] ?? source.text, source.file);
   const projectTemplates = omitTemplates(files.projectTemplates, [{ model }]);
   return {
     stackName,
@@ -232,7 +233,7 @@ export function findTemplateOf({ stackName, where }: Finding, target: StackTarge
   if (stackName === target.stackName || where === null || where.file === template.file) {
     return template;
   }
-  return parseTemplate(rereadNestedTemplate(where.file, target.files), where.file);
+  return parseNestedTemplate(rereadNestedTemplate(where.file, target.files), where.file);
 }
 
 /** Reads a nested template by the name that it has in findings. */

@@ -2,11 +2,8 @@ import { unescape as unescapeUrl } from 'node:querystring';
 import { UserError } from '../../base/common/index.ts';
 import { resolve } from '../../base/host/index.ts';
 import { listInventedValues, type StackModel } from '../../input/language/index.ts';
-import {
-  describeNestedMismatch,
-  listNestedCandidates,
-  parseTemplate,
-} from '../../input/template/index.ts';
+import { describeNestedMismatch, listNestedCandidates } from '../../input/template/index.ts';
+import { parseNestedTemplate } from './parse-nested.ts';
 import { readText } from './read-text.ts';
 
 export type TemplateMatch =
@@ -55,7 +52,7 @@ export function matchTemplate(
 
 function findProblem(file: string, parameters: readonly string[]): string | undefined {
   try {
-    const { body } = parseTemplate(readText(file, 'Restore the file.'), file);
+    const { body } = parseNestedTemplate(readText(file, 'Restore the file.'), file);
     return describeNestedMismatch(body, parameters);
   } catch (error) {
     if (error instanceof UserError) return 'cannot be read as a template';
