@@ -83,10 +83,12 @@ function listPatternRules(
   { rules, shell }: Makefile,
 ): readonly { rule: Rule; stem: string }[] {
   spend(shell.run, rules.size / 20);
-  return [...rules]
-    .flatMap(([pattern, rule]) => {
-      const [start = '', end] = pattern.split('%');
-      return end !== undefined &&
+  return [...rules.keys()]
+    .filter((name) => name.includes('%'))
+    .flatMap((pattern) => {
+      const [start = '', end = ''] = pattern.split('%');
+      const rule = rules.get(pattern);
+      return rule !== undefined &&
         pattern !== target &&
         target.startsWith(start) &&
         target.endsWith(end)
