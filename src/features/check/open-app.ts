@@ -173,7 +173,7 @@ function createAppRun(
     runFunctions: request.runFunctions,
     note: (text: string) => request.note?.(text),
   };
-  return { options, request, root, getHints };
+  return { options, request, project, getHints };
 }
 
 /**

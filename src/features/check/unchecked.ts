@@ -6,6 +6,9 @@ import type { Project } from '../../input/discovery/index.ts';
 import { buildUndeployedResult, type ResultDocument } from '../../output/result/index.ts';
 import type { StackGroup } from './stack-groups.ts';
 
+const ASSEMBLY_ROUTE =
+  'To check without guesses, synthesize the app as your pipeline does, and run `overcast-cfn check --assembly <directory>`.';
+
 /** The result for one part of a project. */
 export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly result: ResultDocument;
@@ -40,7 +43,7 @@ export function reportUnsynthesized({ message, hint }: UserError, name: string):
       title: message,
       where: null,
       evidence: [],
-      hint,
+      hint: `${hint}\n${ASSEMBLY_ROUTE}`,
     },
     name,
   );

@@ -2,7 +2,7 @@
 
 import { join, posix } from 'node:path';
 import { getMember, isObject, parseObject, toObject } from '../../base/common/index.ts';
-import { lstatSync, readFileSync } from '../../base/host/index.ts';
+import { existsSync, lstatSync, readFileSync } from '../../base/host/index.ts';
 import { createIgnoreTest, parseIgnoreRules } from './ignore-rules.ts';
 import type { ProjectApp, ProjectFiles } from './model.ts';
 import {
@@ -26,6 +26,10 @@ export interface Suggestion {
 export interface AppHints {
   /** The app's source files, joined. */
   readonly source: string;
+  readonly sources: readonly string[];
+  /** Lists the missing files that Git ignores and that have an example, those of the app first. */
+  listExamples(): readonly { readonly path: string; readonly example: string }[];
+  readExample(path: string): string;
   /** Lists values for a context key or variable, the most likely one first. */
   suggest(kind: 'context' | 'variable', name: string): readonly Suggestion[];
   /** Whether a build or a pipeline can be expected to create a path, relative to the project. */
@@ -39,9 +43,11 @@ const SOURCE_FILES_MAX = 300;
 const APP_FOLDER = /^((bin|lib|cdk|infra\w*|stacks?|config|constructs)\/|[^/]+$)/;
 const EXAMPLE_FILE =
   /(^|\/)(\.?env([.-][\w.-]+)?[.-](example|sample|template|dist|defaults)|(example|sample)\.env)$/;
+const EXAMPLE_MARK =
+  /[._-](example|sample|template|tmpl|dist|defaults?)(?=(\.\w+)?$)|(?<=^|\/)(example|sample)([._-](?=[^/]+\.\w+$)|(?=\.env$))/;
 const BUILD_OUTPUT =
   /(^|\/)(\.?(dist|build|out|output|target|publish|next|open-next|bundle|artifacts?)([-_.][^/]*)?|node_modules)(\/|$)|\.(zip|jar|war|tar|t?gz)$/i;
-const SOURCES = new WeakMap<ProjectFiles, Map<string, string>>();
+const SOURCES = new WeakMap<ProjectFiles, Map<string, readonly string[]>>();
 
 export function isSecretName(name: string): boolean {
   const words = splitWords(name);
@@ -56,7 +62,7 @@ export function isSecretName(name: string): boolean {
 
 /** Whether the input selects one of several configurations, as `stage` and `DEPLOY_ENV` do. */
 export function isSelectorName(name: string): boolean {
-  return /(^| )(env|environment|stage|tier|target|config|profile|workspace|deployment)( (name|type|key|id))?$/.test(
+  return /(^| )(env|environment|stage|tier|(?<!(cpu|mem|memory|utilization|scaling|requests?) )target|config|profile|workspace|deployment)( (name|type|key|id))?$/.test(
     splitWords(name).join(' '),
   );
 }
@@ -67,7 +73,11 @@ export function isFiller(value: string): boolean {
 }
 
 export function readAppSource(files: ProjectFiles, directory: string): string {
-  const known = SOURCES.get(files) ?? new Map<string, string>();
+  return readAppSources(files, directory).join('\n');
+}
+
+function readAppSources(files: ProjectFiles, directory: string): readonly string[] {
+  const known = SOURCES.get(files) ?? new Map<string, readonly string[]>();
   SOURCES.set(files, known);
   const isUsual = (path: string) => Number(APP_FOLDER.test(posix.relative(directory, path)));
   const read = () =>
@@ -76,8 +86,7 @@ export function readAppSource(files: ProjectFiles, directory: string): string {
       .map((path) => ({ path, rank: isUsual(path) }))
       .sort((a, b) => b.rank - a.rank)
       .slice(0, SOURCE_FILES_MAX)
-      .map(({ path }) => files.read(path) ?? '')
-      .join('\n');
+      .map(({ path }) => files.read(path) ?? '');
   const source = known.get(directory) ?? read();
   known.set(directory, source);
   return source;
@@ -99,6 +108,13 @@ export function createAppHints(
     );
   return {
     source,
+    sources: readAppSources(files, directory),
+    listExamples: () =>
+      [...new Set([...listInside(files, directory), ...files.paths])]
+        .filter((example) => EXAMPLE_MARK.test(example))
+        .map((example) => ({ example, path: example.replace(EXAMPLE_MARK, '') }))
+        .filter(({ path }) => !existsSync(join(files.directory, path)) && isIgnored(files, path)),
+    readExample: (path) => readExample(files, path),
     suggest(kind, name) {
       if (isSecretName(name)) return [];
       const passed = commands.flatMap(({ file, deploys, context, variables, sourced }) => {

@@ -7,6 +7,7 @@ export {
   isSelectorName,
   type Suggestion,
 } from './app-hints.ts';
+export { formatAppSettings } from './app-settings.ts';
 export { applyProjectConfig } from './apply-config.ts';
 export { type BaseInstallation, installBase } from './base-installation.ts';
 export { loadBaseProject } from './base-project.ts';

@@ -111,6 +111,8 @@ export function wrapText(
 }
 
 function wrapLine(line: string, maxWidth: number): string[] {
+  // A break would make an indented setting invalid when it is pasted.
+  if (/^( {4,}\S+:( |$)| {2}\w+: \S+$)/.test(line)) return [line];
   const lines: string[] = [];
   let rest = line;
   while (rest.length > maxWidth) {

@@ -161,19 +161,22 @@ test('a failure is certain only if no stand-in can have caused it', async (t) =>
   assert.equal((await failing('{ DelaySeconds: owner.length * 1000 }')).verdict, 'undetermined');
 });
 
-test('the next command keeps what was supplied, and hides secrets', async (t) => {
+test('the next command keeps the user inputs, and hides secrets', async (t) => {
   setEnvironment(t, { SHOP_RELEASE: '7', SHOP_TOKEN: 'abc', SHOP_DB: 'pg://me:hunter2@db' });
   const code = `const { SHOP_RELEASE, SHOP_TOKEN, SHOP_DB } = process.env;
-    if (!process.env.SHOP_OWNER) throw new Error('SHOP_OWNER is required');
-    if (process.env.SHOP_CODE !== 'k9') throw new Error('Bad SHOP_CODE\\n' + 'detail\\n'.repeat(30) + 'the end')`;
+    if (!process.env.SHOP_OWNER) throw new Error('SHOP_OWNER is required\\n' + 'detail\\n'.repeat(30) + 'the end');
+    if (process.env.SHOP_CODE !== 'k9') throw new Error('Bad SHOP_CODE')`;
   const directory = createProject(t, code);
   const { verdict, hint } = await run(directory, { context: { size: '2' }, region: 'eu-west-1' });
   assert.equal(verdict, 'undetermined');
   assert.equal(
     /run `(.*?)`/.exec(hint)?.[1],
-    `SHOP_RELEASE=7 SHOP_TOKEN="\${SHOP_TOKEN:?}" SHOP_DB="\${SHOP_DB:?}" SHOP_OWNER=placeholder-shop-owner SHOP_CODE=<value> overcast-cfn check ${directory} --region eu-west-1 -c size=2`,
+    `SHOP_RELEASE=7 SHOP_TOKEN="\${SHOP_TOKEN:?}" SHOP_DB="\${SHOP_DB:?}" overcast-cfn check ${directory} --region eu-west-1 -c size=2`,
   );
-  assert.match(hint, /Error: Bad SHOP_CODE\n( {2}detail\n){30} {2}the end/);
+  assert.match(
+    hint,
+    /Error: SHOP_OWNER is required\n( {2}detail\n){30} {2}the end\nIt rejected .* SHOP_CODE/,
+  );
 });
 
 test('an empty asset stands in only for what a build creates', async (t) => {
@@ -235,7 +238,10 @@ test('a withdrawn version fails although the app ran with a stand-in', async (t)
 test('an unset input is not stated as the cause of an error that does not name it', async (t) => {
   const code = `process.env.SHOP_QUEUE; throw new Error('Unsupported feature flag')`;
   const { hint } = await run(createProject(t, code));
-  assert.match(hint, /^Correct the error\. If it results from a missing value, set SHOP_QUEUE:/);
+  assert.match(
+    hint,
+    /^Correct the error\. It can result from a missing value.*SHOP_QUEUE: <value>/s,
+  );
 });
 
 test("the project's compiler transpiles the app if npx does not download its runner", async (t) => {

@@ -1,7 +1,8 @@
-// Records what a CDK app looks for and does not find, and lets empty assets stand in for missing ones.
+// Records what a CDK app looks for and does not find, and lets stand-ins take its place.
 
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join, sep } from 'node:path';
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, delimiter, dirname, join, sep } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { parseObject } from '../../../base/common/index.ts';
 import { existsSync, readFileSync, realpathSync, resolve } from '../../../base/host/index.ts';
 import { listProjectDirectories } from './toolchain.ts';
@@ -24,20 +25,27 @@ export interface ObserverOptions {
   readonly paths: readonly string[];
   /** The kinds of asset that get a stand-in as soon as the CDK misses them. */
   readonly kinds: readonly ('asset' | 'image')[];
+  /** The contents of missing files, by absolute path. */
+  readonly files?: { readonly [path: string]: string };
+  /** Makes the app's own code wait for `answerReads` when it reads an unset input. */
+  readonly asks?: boolean;
 }
+
+/** Returns the value of an unset input, or undefined to leave it unset. */
+export type Answerer = (kind: 'context' | 'variable', name: string) => string | undefined;
 
 /**
  * Node.js loads this before the app, and before the jsii kernel of an app in another language. A
- * prototype of `process.env` sees only the reads of unset variables, and changes no result.
+ * prototype of `process.env` sees only the reads of unset variables.
  */
 const NODE_SOURCE = String.raw`'use strict';
 const fs = require('node:fs');
 const Module = require('node:module');
 const path = require('node:path');
-const { appendFileSync, existsSync, mkdirSync, writeFileSync } = fs;
-const { root, log, paths, kinds } = require('./settings.json');
+const { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } = fs;
+const { root, log, paths, kinds, copies, questions, answers } = require('./settings.json');
 const seen = new Set();
-const standIns = new Map();
+const standIns = new Map(Object.entries(copies));
 let isBusy = false;
 
 function findCaller(callee) {
@@ -66,11 +74,28 @@ function record(kind, name, isOwn) {
   isBusy = false;
 }
 
+function ask(kind, name) {
+  if (!questions || !/^[\w:./-]+$/.test(name)) return undefined;
+  const key = kind + ' ' + name + ' ';
+  for (let tries = 0; tries < 60000 && existsSync(answers); tries++) {
+    const line = readFileSync(answers, 'utf8').split('\n').slice(0, -1).find((one) => one.startsWith(key));
+    if (line) return JSON.parse(line.slice(key.length)) ?? undefined;
+    if (tries === 0) appendFileSync(questions, key + '\n');
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+  }
+}
+
+function miss(kind, name, isOwn) {
+  const value = isOwn ? ask(kind, name) : undefined;
+  if (value === undefined) record(kind, name, isOwn);
+  return value;
+}
+
 function watch(operation) {
   return function trap(target, name, receiver) {
-    if (typeof name === 'string' && !(name in target))
-      record('variable', name, isOwnFile(findCaller(trap)));
-    return Reflect[operation](target, name, receiver);
+    const isUnset = typeof name === 'string' && !(name in target);
+    const value = isUnset ? miss('variable', name, isOwnFile(findCaller(trap))) : undefined;
+    return value === undefined ? Reflect[operation](target, name, receiver) : (process.env[name] = value);
   };
 }
 const traps = { get: watch('get'), has: watch('has') };
@@ -88,7 +113,8 @@ function watchContext(prototype, method) {
         const file = findCaller(readContext);
         const isKernel = /[\\/]program\.js$/.test(file);
         if (file !== __filename && !/construct\.js$/.test(file))
-          record('context', key, isKernel || isOwnFile(file));
+          value = miss('context', key, isKernel || isOwnFile(file));
+        if (value !== undefined) return value;
       }
     }
   };
@@ -111,8 +137,8 @@ function addStandIn(missing, kind) {
 }
 
 function redirect(file) {
-  if (standIns.size === 0 || typeof file !== 'string') return file;
-  const absolute = path.resolve(file);
+  if (standIns.size === 0 || (typeof file !== 'string' && file?.protocol !== 'file:')) return file;
+  const absolute = typeof file === 'string' ? path.resolve(file) : require('node:url').fileURLToPath(file);
   const missing = [...standIns.keys()].findLast((one) => (absolute + path.sep).startsWith(one + path.sep));
   return missing === undefined ? file : standIns.get(missing) + absolute.slice(missing.length);
 }
@@ -122,6 +148,19 @@ for (const missing of paths) addStandIn(missing);
 for (const name of ['accessSync', 'copyFileSync', 'lstatSync', 'openSync', 'opendirSync', 'readFileSync', 'readdirSync', 'realpathSync', 'statSync']) {
   const read = fs[name];
   fs[name] = Object.assign((file, ...rest) => read(redirect(file), ...rest), read);
+}
+if (Object.keys(copies).length > 0) {
+  for (const owner of [fs, fs.promises]) for (const name of ['access', 'readFile', 'stat']) {
+    const read = owner[name];
+    owner[name] = (file, ...rest) => read(redirect(file), ...rest);
+  }
+  const resolveFilename = Module._resolveFilename;
+  Module._resolveFilename = function (request, parent, ...rest) {
+    const isPath = request.startsWith('.') || path.isAbsolute(request);
+    const start = path.resolve(parent?.path ?? '.', request);
+    const file = isPath && ['', '.ts', '.js', '.json'].map((end) => start + end).find((one) => copies[one]);
+    return file || resolveFilename.call(this, request, parent, ...rest);
+  };
 }
 fs.existsSync = function exists(file) {
   if (existsSync(redirect(file))) return true;
@@ -141,12 +180,46 @@ fs.existsSync = function exists(file) {
 `;
 
 /** Python imports `sitecustomize` at startup. This one then runs the one that it hides. */
-const PYTHON_SOURCE = String.raw`import importlib.machinery, importlib.util, json, os, sys
+const PYTHON_SOURCE = String.raw`import builtins, importlib.machinery, importlib.util, io, json, os, sys, time
 
 here = os.path.dirname(__file__)
 with open(os.path.join(here, "settings.json"), encoding="utf-8") as file:
     settings = json.load(file)
 read = type(os.environ).__getitem__
+
+
+def ask(name):
+    key = "variable " + name + " "
+    for tries in range(60000):
+        if not os.path.exists(settings["answers"]):
+            break
+        with open(settings["answers"], encoding="utf-8") as answers:
+            for line in answers:
+                if line.startswith(key) and line.endswith("\n"):
+                    return json.loads(line[len(key):])
+        if tries == 0:
+            with open(settings["questions"], "a", encoding="utf-8") as questions:
+                questions.write(key + "\n")
+        time.sleep(0.002)
+
+
+class Redirect:
+    def __init__(self, function):
+        self.function = function
+
+    def __call__(self, *args, **options):
+        if args and isinstance(args[0], (str, os.PathLike)):
+            args = (settings["copies"].get(os.path.abspath(args[0]), args[0]), *args[1:])
+        return self.function(*args, **options)
+
+
+class CopyFinder:
+    @staticmethod
+    def find_spec(name, path=None, target=None):
+        for folder in path or sys.path:
+            copy = settings["copies"].get(os.path.abspath(os.path.join(folder, name.split(".")[-1] + ".py")))
+            if copy:
+                return importlib.util.spec_from_file_location(name, copy)
 
 
 def read_variable(self, name):
@@ -158,6 +231,10 @@ def read_variable(self, name):
             frame = frame.f_back
         caller = frame.f_code.co_filename
         is_own = os.path.realpath(caller).startswith(settings["root"]) and "site-packages" not in caller and caller[0] != "<"
+        value = ask(name) if is_own and "questions" in settings and str(name).isidentifier() else None
+        if value is not None:
+            self[name] = value
+            return value
         if isinstance(name, str) and os.path.exists(settings["log"]):
             with open(settings["log"], "a", encoding="utf-8") as log:
                 log.write(json.dumps({"kind": "variable", "name": name, "isOwn": is_own}) + "\n")
@@ -165,16 +242,27 @@ def read_variable(self, name):
 
 
 type(os.environ).__getitem__ = read_variable
+if settings["copies"]:
+    builtins.open = io.open = Redirect(io.open)
+    stat = Redirect(os.stat)
+    for functions in (os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks):
+        if os.stat in functions:
+            functions.add(stat)
+    os.stat, os.path.exists, os.path.isfile = stat, Redirect(os.path.exists), Redirect(os.path.isfile)
+    sys.meta_path.append(CopyFinder)
 hidden = importlib.machinery.PathFinder.find_spec("sitecustomize", [one for one in sys.path if one != here])
 if hidden:
     hidden.loader.exec_module(importlib.util.module_from_spec(hidden))
 `;
 
 const LOG = 'misses.jsonl';
+const QUESTIONS = 'questions.txt';
+const ANSWERS = 'answers.txt';
+const POLL_MS = { busy: 1, idle: 20 };
 
 /** Starts a new record, and returns the variables that load the observer. */
 export function installObserver(
-  { directory, paths, kinds }: ObserverOptions,
+  { directory, paths, kinds, files: contents = {}, asks }: ObserverOptions,
   appDirectory: string,
   { NODE_OPTIONS = '', PYTHONPATH }: NodeJS.ProcessEnv,
 ): { readonly [name: string]: string } {
@@ -182,8 +270,22 @@ export function installObserver(
   const directories = listProjectDirectories(realpathSync(appDirectory));
   // The root of the repository. Without one, any parent can hold code of the project.
   const root = directories.findLast((path) => dirname(path) !== path) ?? appDirectory;
-  const settings = { root: root + sep, log: join(folder, LOG), paths, kinds };
+  const copies = Object.entries(contents).map(([path, text], index) => ({
+    path,
+    text,
+    name: `${index}-${basename(path)}`,
+  }));
+  const settings = {
+    root: root + sep,
+    log: join(folder, LOG),
+    paths,
+    kinds,
+    copies: Object.fromEntries(copies.map(({ path, name }) => [path, join(folder, name)])),
+    ...(asks && { questions: join(folder, QUESTIONS), answers: join(folder, ANSWERS) }),
+  };
   const files = {
+    ...Object.fromEntries(copies.map(({ name, text }) => [name, text])),
+    [ANSWERS]: '',
     'observer.cjs': NODE_SOURCE,
     'sitecustomize.py': PYTHON_SOURCE,
     'settings.json': JSON.stringify(settings),
@@ -200,11 +302,42 @@ export function installObserver(
   };
 }
 
+/** Answers the app until `run` ends. Files carry the exchange, because they pass through any launcher. */
+export async function answerReads<T>(
+  directory: string,
+  answer: Answerer,
+  run: Promise<T>,
+): Promise<T> {
+  const ended = Promise.allSettled([run]);
+  const answers = resolve(directory, ANSWERS);
+  let quietPolls = 0;
+  try {
+    while (
+      !(await Promise.race([ended, setTimeout(POLL_MS[quietPolls++ < 10 ? 'busy' : 'idle'])]))
+    ) {
+      for (const line of readLines(join(directory, QUESTIONS)).slice(readLines(answers).length)) {
+        const [kind, name = ''] = line.split(' ');
+        const value = answer(kind === 'context' ? kind : 'variable', name) ?? null;
+        appendFileSync(answers, `${kind} ${name} ${JSON.stringify(value)}\n`);
+        quietPolls = 0;
+      }
+    }
+  } finally {
+    // Without the file, no process waits.
+    rmSync(answers, { force: true });
+    await ended;
+  }
+  return run;
+}
+
+/** Omits a line that is still being written. */
+function readLines(file: string): readonly string[] {
+  return existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+}
+
 /** Lists what the last run missed, in the order of the first reads. */
 export function readMisses(directory: string): readonly Miss[] {
-  const file = join(directory, LOG);
-  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
-  return [...new Set(lines)].flatMap((line) => {
+  return [...new Set(readLines(join(directory, LOG)))].flatMap((line) => {
     const { kind, name, isOwn } = parseObject(line) ?? {};
     const known = KINDS.find((one) => one === kind);
     return known && typeof name === 'string' ? { kind: known, name, isOwn: isOwn === true } : [];

@@ -3,6 +3,7 @@
 import { listRequestedNames } from '../../../deploy/targets/cdk/missing-input.ts';
 import type { Miss } from '../../../deploy/targets/cdk/observer.ts';
 import { isSelectorName } from '../../../input/discovery/index.ts';
+import { escapePattern, judgeNeed } from './source-reads.ts';
 import { findEnvironmentField, isSwitchName } from './suggest-values.ts';
 import { type AppInput, isSameInput } from './supplied.ts';
 
@@ -77,6 +78,7 @@ export function listNamed(
 /** Lists the unset inputs that the app's own code reads without a default. */
 export function listRequired(misses: readonly Miss[], source: string): readonly AppInput[] {
   const required = listUnset(misses, source).filter(({ name, isOwn }) => {
+    if (isOwn && judgeNeed(name, source) === 'required') return true;
     if (!isOwn || isSwitchName(name)) return false;
     const listEnds = (start: string) =>
       [...source.matchAll(new RegExp(`${start}${escapePattern(name)}(?=(\\W[^]{0,80}))`, 'g'))].map(
@@ -96,26 +98,11 @@ export function isEssential({ name }: AppInput, source: string): boolean {
   const isAsserted = new RegExp(
     `\\b${escapePattern(name)}(["'][\\])])?(!(?!=)| as string\\b(?! *\\|))`,
   ).test(source);
-  return isAsserted || isSelectorName(name) || findEnvironmentField(name) !== undefined;
-}
-
-/**
- * An app that stops at its first missing input would need a run for each. Lists the others that the
- * source reads in the same way, as `requireEnv('B')` beside `requireEnv('A')`.
- */
-export function listSiblings({ kind, name }: AppInput, source: string): readonly AppInput[] {
-  const call = `(\\w+[([])\\s*((?:[\\w.]+,\\s*)?)["']${escapePattern(name)}["']\\s*[)\\]]`;
-  const [, reader] = new RegExp(`\\b${call}`).exec(source) ?? [];
-  if (reader === undefined || /^(try\w+|get|getenv|env|LookupEnv)\W$/i.test(reader)) return [];
-  const others = new RegExp(
-    `\\b${escapePattern(reader)}\\s*(?:[\\w.]+,\\s*)?["']([\\w:.-]+)["']\\s*[)\\]](?!\\s*(?:=[^=]|\\?\\?|\\|\\|))`,
-    'g',
-  );
-  const isAlike = (other: string) =>
-    (other === other.toUpperCase()) === (name === name.toUpperCase());
-  const isStrict = /require|must|need|throw|assert|ensure|environ\[|get_?context/i.test(reader);
-  return [...source.matchAll(others)].flatMap(([, other = '']) =>
-    isStrict && isAlike(other) ? { kind, name: other } : [],
+  return (
+    isAsserted ||
+    judgeNeed(name, source) === 'required' ||
+    isSelectorName(name) ||
+    findEnvironmentField(name) !== undefined
   );
 }
 
@@ -123,8 +110,4 @@ export function removeRepeats(inputs: readonly AppInput[]): readonly AppInput[] 
   return inputs
     .filter((input, index) => inputs.findIndex((other) => isSameInput(input, other)) === index)
     .map(({ kind, name }) => ({ kind, name }));
-}
-
-function escapePattern(text: string): string {
-  return text.replace(/[^\w]/g, '\\$&');
 }

@@ -8,12 +8,12 @@ import {
   isEssential,
   listNamed,
   listRequired,
-  listSiblings,
   listUnset,
   mentions,
   removeRepeats,
 } from './find-suspects.ts';
-import { suggestValues } from './suggest-values.ts';
+import { judgeNeed, listDemanded } from './source-reads.ts';
+import { isSwitchName, suggestValues, toCamelCase } from './suggest-values.ts';
 import { type AppInput, isSameInput, type SuppliedValue } from './supplied.ts';
 
 const SERVICE_CODE = /(Fargate|Ec2|Cfn)Service\b|apprunner/i;
@@ -86,7 +86,9 @@ export function chooseNextValues(
   // A message can offer several ways to pass one value, and mention inputs that have defaults.
   const needed = all.filter((input) => required.some((one) => isSameInput(one, input)));
   const named = needed.length > 0 ? needed : all;
-  const siblings = named.flatMap((input) => listSiblings(input, source));
+  // Where reads cannot be observed, they cannot be answered either.
+  const isObserved = misses.some((one) => one.isOwn && named.some(({ name }) => name === one.name));
+  const siblings = isObserved || named.length === 0 ? [] : listDemanded(source, named);
   const suggested = required.filter(({ kind, name }) =>
     hints.suggest(kind, name).some(({ isStandIn }) => !isStandIn),
   );
@@ -102,6 +104,36 @@ export function chooseNextValues(
     add(required, required.slice(-1)) ??
     replace(selectors.slice(-1))
   );
+}
+
+/**
+ * Chooses a value while the app reads an unset input, so that it need not fail for each.
+ *
+ * @param proven - The inputs that errors have asked for
+ * @param isGenerous - Also supplies an input unless the source shows that it is optional
+ */
+export function chooseAnswer(
+  input: AppInput,
+  { hints, environment, isGiven }: Evidence,
+  proven: readonly AppInput[],
+  isGenerous: boolean,
+): SuppliedValue | undefined {
+  const { name } = input;
+  // A function can look for `vpcId` in the context, and then for the variable `VPC_ID`.
+  const spellings = [
+    name,
+    name.replace(/(?<=[a-z\d])(?=[A-Z])|\W/g, '_').toUpperCase(),
+    toCamelCase(name),
+  ];
+  const kind = input.kind === 'context' ? 'variable' : 'context';
+  if (!canSupply(input) || spellings.some((one) => isGiven({ kind, name: one }))) return undefined;
+  const need = judgeNeed(name, hints.source, proven);
+  // A computed context key usually names an object, for which no text can stand in.
+  const isText = input.kind === 'variable' || mentions(hints.source, name);
+  const isGuessed = need === 'unknown' && isGenerous && isText && !isSwitchName(name);
+  const [first] =
+    need === 'required' || isGuessed ? suggestValues(input, hints, '', environment) : [];
+  return first && { ...input, ...first };
 }
 
 /**
@@ -131,7 +163,10 @@ export function chooseServiceValues(
 }
 
 /** Lists the supplied values that the error names or quotes. */
-function listRejected(values: readonly SuppliedValue[], error: string): readonly SuppliedValue[] {
+export function listRejected(
+  values: readonly SuppliedValue[],
+  error: string,
+): readonly SuppliedValue[] {
   const isQuoted = ({ name, value }: SuppliedValue) =>
     isSelectorName(name)
       ? /\b(unknown|invalid|unsupported|no|not)\b/i.test(error) && mentions(error, value)

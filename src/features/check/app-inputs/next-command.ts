@@ -1,23 +1,15 @@
-// The command that runs `check` again with everything that a CDK app has received so far.
+// The command that runs `check` again with the user's own inputs for a CDK app.
 
 import { quoteShellWord } from '../../../base/common/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { isSecretName } from '../../../input/discovery/index.ts';
 import { canSupply } from './find-suspects.ts';
-import {
-  type AppInput,
-  formatAssignment,
-  formatValue,
-  isSameInput,
-  type SuppliedValue,
-} from './supplied.ts';
+import { type AppInput, formatAssignment } from './supplied.ts';
 
 /** Values that are too plain to be a secret: short words and numbers, host names and ARNs. */
 const PLAIN_VALUE =
   /^([a-z\d][a-z\d._-]{0,15}|[a-z][a-z.-]{0,62}|[A-Z]{1,12}|arn:[\w:/.-]+|vpc-\w+|[\w.-]+@[a-z.-]+)$/;
 const SHELL_VARIABLE = /^(USER|LANG|SHELL|TERM|PWD|TMPDIR|HOSTNAME|LOGNAME|TZ)$/;
-/** A shorter stand-in would pass for a value of the user in the next run, which supplies it anyway. */
-export const DISTINCT_LENGTH_MIN = 12;
 
 /**
  * @param blamed - The inputs for which the user must write a value
@@ -25,7 +17,6 @@ export const DISTINCT_LENGTH_MIN = 12;
  */
 export function formatNextCommand(
   request: CheckRequest,
-  values: readonly SuppliedValue[],
   blamed: readonly AppInput[],
   source: string,
 ): string {
@@ -43,18 +34,7 @@ export function formatNextCommand(
       formatAssignment({ kind: 'context', name }, show(name, value, '<value>')),
     ),
   ];
-  // The next run reads a sourced file again.
-  const kept = values
-    .filter((one) => !one.isSourced && !blamed.some((input) => isSameInput(input, one)))
-    .filter(
-      ({ isStandIn, origin, value }) =>
-        !isStandIn || (origin === 'a stand-in' && value.length >= DISTINCT_LENGTH_MIN),
-    );
-  const all = [
-    ...own,
-    ...kept.map(formatValue),
-    ...blamed.map((input) => formatAssignment(input, '<value>')),
-  ];
+  const all = [...own, ...blamed.map((input) => formatAssignment(input, '<value>'))];
   const isOption = (text: string) => text.startsWith('-c ');
   const variables = all.filter((text) => !isOption(text));
   return [

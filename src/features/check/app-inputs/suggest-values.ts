@@ -3,8 +3,11 @@
 import type { Environment } from '../../../base/common/index.ts';
 import { type AppHints, isSelectorName, type Suggestion } from '../../../input/discovery/index.ts';
 import { generateCandidates } from '../../../input/language/index.ts';
+import { findConversion } from './source-reads.ts';
 import type { AppInput } from './supplied.ts';
 
+/** The stand-in for the name of a file. The app finds it empty. */
+export const EMPTY_FILE = 'dist/placeholder.txt';
 const ACCOUNT_NAME = /account_?(id|number|no)?$/i;
 const REGION_NAME = /region(_?name)?$/i;
 const SWITCH_NAME =
@@ -38,7 +41,14 @@ export function suggestValues(
   const known = hints.suggest(kind, name);
   const choices = listChoices(name, error);
   const isSelector = isSelectorName(name);
-  const generated = isSelector ? ['dev', 'prod'] : listStandIns(name, environment);
+  const byName = isSelector ? ['dev', 'prod'] : listStandIns(name, environment);
+  const byType = {
+    number: byName.find((value) => /^\d+$/.test(value)) ?? '1',
+    boolean: 'false',
+    json: '{}',
+  };
+  const type = findConversion(name, hints.source);
+  const generated = type ? [byType[type], ...byName] : byName;
   return [
     ...known.filter(({ value }) => choices.includes(value)),
     ...known.filter(({ isStandIn }) => !isStandIn && choices.length < 2),
@@ -52,13 +62,19 @@ export function suggestValues(
 export function listStandIns(name: string, env: Environment): readonly string[] {
   const camel = toCamelCase(name);
   if (isSwitchName(name)) return ['false', 'true'];
+  if (/(?<!pro)file(path)?$/i.test(camel)) return [EMPTY_FILE];
   // The app can use a path as an asset, which must then be a missing one.
-  if (/(dir|directory|folder|file|(?<!health\w*|base|url)path)$/i.test(camel))
+  if (/(dir|directory|folder|(?<!health\w*|base|url)path)$/i.test(camel))
     return ['dist/placeholder'];
   // Apps often require a minimum length.
   if (/(password|secret|token|apikey|secretkey)$/i.test(camel))
     return [`Placeholder1${'0'.repeat(28)}`, '{}'];
-  const usage = { name: camel, selections: [], items: 0, keys: [] };
+  const usage = {
+    name: camel.replace(/efsId$/i, 'FileSystemId'),
+    selections: [],
+    items: 0,
+    keys: [],
+  };
   const context = { usage, seed: camel, ordinal: 0, item: 0, env, zones: [] };
   const [typed = '', second] = generateCandidates('String', context);
   const slug = camel.replace(/[A-Z]/g, '-$&').toLowerCase();
@@ -83,7 +99,7 @@ function listChoices(name: string, error: string): readonly string[] {
   );
 }
 
-function toCamelCase(name: string): string {
+export function toCamelCase(name: string): string {
   const text = name === name.toUpperCase() ? name.toLowerCase() : name;
   return text.replace(/[^a-zA-Z\d]+(.?)/g, (_, letter: string) => letter.toUpperCase());
 }

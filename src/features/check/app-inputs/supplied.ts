@@ -14,13 +14,23 @@ export interface SuppliedValue extends AppInput, Suggestion {
   readonly rejected?: readonly string[];
 }
 
+/** A missing file and its example, relative to the project. */
+export interface ExampleFile {
+  readonly path: string;
+  readonly example: string;
+}
+
 export interface Supplied {
   /** Replaces `app` of `cdk.json`. */
   readonly app?: string | undefined;
   readonly values: readonly SuppliedValue[];
   /** The absolute paths of missing assets, for which empty ones stand in. */
   readonly paths: readonly string[];
+  readonly examples?: readonly ExampleFile[];
 }
+
+/** Marks the place for a value that the user must write. */
+export const BLANK = '<value>';
 
 export function isSameInput(a: AppInput, b: AppInput): boolean {
   return a.kind === b.kind && a.name === b.name;
@@ -37,13 +47,13 @@ export function formatAssignment({ kind, name }: AppInput, shown: string): strin
   return `${kind === 'context' ? '-c ' : ''}${quoteShellWord(name)}=${shown}`;
 }
 
-/** Hides a value that can be a secret, by its name, its source or because it holds a password. */
+/** Whether a value can be a secret, by its name, its source or because it holds a password. */
+export function isHidden({ name, value, isStandIn, isSourced = false }: SuppliedValue): boolean {
+  return isSourced || (!isStandIn && (isSecretName(name) || /:\/\/.*@/.test(value)));
+}
+
 export function formatValue(input: SuppliedValue): string {
-  const isSecret = !input.isStandIn && (isSecretName(input.name) || /:\/\/.*@/.test(input.value));
-  return formatAssignment(
-    input,
-    isSecret || input.isSourced ? '<value>' : quoteShellWord(input.value),
-  );
+  return formatAssignment(input, isHidden(input) ? BLANK : quoteShellWord(input.value));
 }
 
 /** Adapts the paths to a copy of the app in another directory. */
@@ -58,12 +68,13 @@ function describeRejected({ rejected }: SuppliedValue): string {
   return rejected ? `; it failed with ${rejected.join(', ')}` : '';
 }
 
-export function describeSupplied({ values, paths }: Supplied): readonly string[] {
+export function describeSupplied({ values, paths, examples = [] }: Supplied): readonly string[] {
   return [
     ...values.map(
       (one) =>
         `The app is deployed with ${formatValue(one)} (${one.origin}${describeRejected(one)})`,
     ),
+    ...examples.map(({ path, example }) => `The app is deployed with a ${path} like ${example}`),
     ...paths.map(
       (path) =>
         `The asset ${relative('.', path)} is built before the deployment (an empty one stood in for it)`,

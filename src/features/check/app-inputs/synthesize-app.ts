@@ -8,28 +8,35 @@ import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { chooseEnvironment, readProfileRegion } from '../../../deploy/targets/cdk/environment.ts';
 import {
   AppError,
-  appendOutput,
   describeMissingAsset,
   findMissingAsset,
 } from '../../../deploy/targets/cdk/failure.ts';
-import { suggestCredentials } from '../../../deploy/targets/cdk/missing-input.ts';
-import { type Miss, readMisses } from '../../../deploy/targets/cdk/observer.ts';
+import {
+  type Answerer,
+  answerReads,
+  type Miss,
+  readMisses,
+} from '../../../deploy/targets/cdk/observer.ts';
 import { readCdkSettings } from '../../../deploy/targets/cdk/settings.ts';
 import type { CdkSynthesis } from '../../../deploy/targets/cdk/synthesize.ts';
 import { type CdkProjectOptions, synthesizeCdkProject } from '../../../deploy/targets/cdk-app.ts';
-import type { AppHints } from '../../../input/discovery/index.ts';
-import { canSupply, listRequired, mentions } from './find-suspects.ts';
+import type { AppHints, Project } from '../../../input/discovery/index.ts';
+import { chooseExample, readExamples } from './example-files.ts';
+import { explainFailure, type Failure, isBeyondInput, listProven } from './explain-failure.ts';
+import { canSupply, listRequired } from './find-suspects.ts';
 import {
+  chooseAnswer,
   chooseNextValues,
   chooseServiceValues,
   type Evidence,
-  listBlamed,
 } from './next-attempt.ts';
-import { DISTINCT_LENGTH_MIN, formatNextCommand } from './next-command.ts';
-import { findEnvironmentField, listStandIns } from './suggest-values.ts';
+import { formatNextCommand } from './next-command.ts';
+import { EMPTY_FILE, findEnvironmentField, listStandIns } from './suggest-values.ts';
 import {
   type AppInput,
+  BLANK,
   formatValue,
+  isSameInput,
   type Supplied,
   type SuppliedValue,
   toNamedValues,
@@ -38,8 +45,7 @@ import {
 export interface AppRun {
   readonly options: CdkProjectOptions;
   readonly request: CheckRequest;
-  /** The directory of the project. */
-  readonly root: string;
+  readonly project: Project;
   /** Reads the project on the first call. */
   readonly getHints: () => AppHints;
   /** What the runs of one app may still use. Without it, the app runs once and gets nothing more. */
@@ -55,12 +61,11 @@ export interface SuppliedSynthesis extends CdkSynthesis {
   readonly supplied: Supplied;
 }
 
-interface Failure {
-  readonly error: AppError;
-  readonly supplied: Supplied;
-  readonly evidence: Evidence;
-}
-
+/** After this many errors that ask for another input, the source evidently hides what is required. */
+const CAUTIOUS_RUNS = 3;
+const ANSWERS_MAX = 300;
+/** A shorter stand-in cannot be told from a value of the user. */
+const DISTINCT_LENGTH_MIN = 12;
 const RETRIES_MAX = 12;
 const RETRY_TIME_MS = 5 * MINUTE_MS;
 /** A short text into which a language wrote a missing value. */
@@ -77,14 +82,16 @@ export function spendRetry(budget: RetryBudget | undefined): boolean {
 /** @throws UserError with the app's error and the next command, if no attempt succeeds */
 export async function synthesizeApp(run: AppRun, start: Supplied): Promise<SuppliedSynthesis> {
   let supplied = start;
-  let furthest: Failure | undefined;
+  let failures: readonly [Failure, ...Failure[]] | undefined;
   for (;;) {
-    const outcome = await attempt(run, supplied);
+    const outcome = await attempt(run, supplied, failures);
     if (!('error' in outcome)) return acceptSynthesis(run, await fillGaps(run, outcome));
-    if (furthest === undefined || isFurther(outcome, furthest)) furthest = outcome;
+    failures = failures ? [...failures, outcome] : [outcome];
     const next = run.budget && chooseNext(run, outcome);
-    if (!next || !spendRetry(run.budget)) throw explainFailure(run, furthest);
-    run.request.note?.(`It failed. Running it again with ${describeChanges(supplied, next)}`);
+    if (!next || !spendRetry(run.budget)) throw explainFailure(run, failures);
+    run.request.note?.(
+      `It failed. Running it again with ${describeChanges(outcome.supplied, next)}`,
+    );
     supplied = next;
   }
 }
@@ -105,39 +112,101 @@ function hasOwnMisses({ options }: AppRun): boolean {
   return readMisses(`${options.outdir}.observer`).some(({ isOwn }) => isOwn);
 }
 
-async function attempt(run: AppRun, supplied: Supplied): Promise<SuppliedSynthesis | Failure> {
+/** Returns a function that adds its answers to `values`. An app that has not failed gets none. */
+function createAnswerer(
+  values: SuppliedValue[],
+  failures: readonly Failure[],
+): Answerer | undefined {
+  const last = failures.at(-1)?.evidence;
+  if (last === undefined) return undefined;
+  const find = (input: AppInput) => values.find((one) => isSameInput(one, input));
+  const isGiven = (input: AppInput) => last.isGiven(input) || find(input) !== undefined;
+  const proven = listProven(failures);
+  const stops = failures.filter(({ evidence }) =>
+    evidence.misses.some((miss) => miss.isOwn && values.some(({ name }) => name === miss.name)),
+  );
+  return (kind, name) => {
+    const input = { kind, name };
+    const isOpen = !find(input) && values.length < ANSWERS_MAX;
+    const added =
+      isOpen && chooseAnswer(input, { ...last, isGiven }, proven, stops.length >= CAUTIOUS_RUNS);
+    if (added) values.push(added);
+    return find(input)?.value;
+  };
+}
+
+/** A setting that was pasted and not filled in is unset. */
+function omitBlanks(values: { readonly [name: string]: string } = {}) {
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== BLANK));
+}
+
+function findAliasField({ kind, origin, name }: SuppliedValue): keyof Environment | undefined {
+  return kind === 'variable' && origin.endsWith('of the check')
+    ? findEnvironmentField(name)
+    : undefined;
+}
+
+async function attempt(
+  run: AppRun,
+  supplied: Supplied,
+  failures: readonly Failure[] = [],
+): Promise<SuppliedSynthesis | Failure> {
   const { options, budget } = run;
-  const { app, values, paths } = supplied;
+  const { app, paths, examples } = supplied;
+  const values = [...supplied.values];
+  const answer = createAnswerer(values, failures);
   const directory = `${options.outdir}.observer`;
   // Docker would build an image from the stand-in.
   const kinds = options.stagesAssets ? (['asset'] as const) : (['asset', 'image'] as const);
   // These follow the environment, which can change with the cached lookups.
-  const aliases = values.flatMap(({ kind, name, origin }) => {
-    const field =
-      kind === 'variable' && origin.endsWith('of the check') && findEnvironmentField(name);
-    return field ? [[name, field] as const] : [];
+  const aliases = values.flatMap((one) => {
+    const field = findAliasField(one);
+    return field ? [[one.name, field] as const] : [];
   });
   const fixed = values.filter(({ name }) => !aliases.some(([alias]) => alias === name));
-  const variables = { ...toNamedValues(fixed, 'variable'), ...options.variables };
+  const variables = { ...toNamedValues(fixed, 'variable'), ...omitBlanks(options.variables) };
+  const namesFile = answer !== undefined || values.some(({ value }) => value === EMPTY_FILE);
+  const files = {
+    ...(namesFile && { [join(realpathSync(options.directory), EMPTY_FILE)]: '' }),
+    ...(examples &&
+      readExamples(
+        examples,
+        run.getHints(),
+        run.project.directory,
+        collectEvidence(run, '', variables).environment,
+      )),
+  };
   rmSync(options.outdir, { recursive: true, force: true });
   try {
-    const synthesis = await synthesizeCdkProject({
+    const running = synthesizeCdkProject({
       ...options,
       app,
-      context: { ...toNamedValues(values, 'context'), ...options.context },
+      context: { ...toNamedValues(values, 'context'), ...omitBlanks(options.context) },
       variables,
       aliases: Object.fromEntries(aliases),
-      observer: { directory, paths, kinds: budget ? kinds : [] },
+      observer: { directory, paths, kinds: budget ? kinds : [], files, asks: answer !== undefined },
     });
+    const synthesis = await (answer ? answerReads(directory, answer, running) : running);
     const stoodIn = listStoodIn(readMisses(directory));
     const current = values.map((one) => {
-      const field = aliases.find(([name]) => name === one.name)?.[1];
+      const field = findAliasField(one);
       return field ? { ...one, value: synthesis.environment[field] } : one;
     });
-    return { ...synthesis, supplied: { app, values: current, paths: [...paths, ...stoodIn] } };
+    const isOutdated = current.some(
+      ({ value }, index) => index >= supplied.values.length && value !== values[index]?.value,
+    );
+    if (isOutdated) return await attempt(run, { ...supplied, values });
+    return {
+      ...synthesis,
+      supplied: { ...supplied, values: current, paths: [...paths, ...stoodIn] },
+    };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    return { error, supplied, evidence: collectEvidence(run, error.lines.join('\n'), variables) };
+    return {
+      error,
+      supplied: { ...supplied, values },
+      evidence: collectEvidence(run, error.lines.join('\n'), variables),
+    };
   }
 }
 
@@ -148,8 +217,8 @@ function collectEvidence(
 ): Evidence {
   const { context } = readCdkSettings(options.directory);
   const given = {
-    context: { ...context, ...options.context },
-    variable: { ...options.variables, ...process.env },
+    context: { ...context, ...omitBlanks(options.context) },
+    variable: { ...omitBlanks(options.variables), ...process.env },
   };
   const requested = { ...options, profileRegion: readProfileRegion(process.env) };
   return {
@@ -169,11 +238,17 @@ function listStoodIn(misses: readonly Miss[]): readonly string[] {
   return paths.filter((path) => !paths.some((other) => path.startsWith(other + sep)));
 }
 
-function isGenerated({ root, getHints }: AppRun, path: string): boolean {
-  return getHints().isGenerated(relative(realpathSync(root), path).replaceAll(sep, '/'));
+function isGenerated({ project, getHints }: AppRun, path: string): boolean {
+  return getHints().isGenerated(
+    relative(realpathSync(project.directory), path).replaceAll(sep, '/'),
+  );
 }
 
-function chooseNext(run: AppRun, { error, supplied, evidence }: Failure): Supplied | undefined {
+function chooseNext(run: AppRun, failure: Failure): Supplied | undefined {
+  const { supplied, evidence } = failure;
+  const { examples = [] } = supplied;
+  const example = chooseExample(examples, evidence, run.project.directory);
+  if (example) return { ...supplied, examples: [...examples, example] };
   const asset = findMissingAsset(evidence.error, run.options.directory);
   const tested = evidence.misses.findLast(({ kind }) => kind === 'path')?.name;
   const isAboutBuild =
@@ -182,34 +257,15 @@ function chooseNext(run: AppRun, { error, supplied, evidence }: Failure): Suppli
   const needsImage = run.options.stagesAssets && asset !== undefined;
   if (path && !needsImage && !supplied.paths.includes(path) && isGenerated(run, path))
     return { ...supplied, paths: [...supplied.paths, path] };
-  if (isBeyondInput(error, evidence)) return undefined;
+  if (isBeyondInput(failure)) return undefined;
   const values = chooseNextValues(supplied.values, evidence);
   return values && { ...supplied, values };
-}
-
-/** A missing file is still a matter of input if its name was built from a missing value. */
-function isBeyondInput({ remedy }: AppError, { error }: Evidence): boolean {
-  if (/\bTSError\b|\berror TS\d+|COMPILATION ERROR/.test(error) || suggestCredentials(error))
-    return true;
-  return remedy !== undefined && !/undefined|placeholder/.test(remedy);
-}
-
-/** An attempt got further if the app read more, or failed differently with an added value. */
-function isFurther(next: Failure, earlier: Failure): boolean {
-  const countReads = ({ supplied, evidence }: Failure) =>
-    supplied.values.length +
-    supplied.paths.length +
-    evidence.misses.filter(({ isOwn }) => isOwn).length;
-  if (next.evidence.error === earlier.evidence.error) return false;
-  const isReplacement = next.supplied.values.some(
-    ({ rejected, origin }) => rejected !== undefined && origin === 'a stand-in',
-  );
-  return countReads(next) > countReads(earlier) || !isReplacement;
 }
 
 function describeChanges(old: Supplied, next: Supplied): string {
   return [
     ...next.values.filter((one) => !old.values.includes(one)).map(formatValue),
+    ...(next.examples ?? []).slice(old.examples?.length).map(({ example }) => example),
     ...next.paths.slice(old.paths.length).map((path) => `an empty ${relative('.', path)}`),
   ].join(' ');
 }
@@ -230,7 +286,7 @@ async function fillGaps(run: AppRun, first: SuppliedSynthesis): Promise<Supplied
   const second = await attempt(run, next);
   if (!('error' in second) && countGaps(second.directory) < gaps) return fillGaps(run, second);
   const restored = await attempt(run, first.supplied);
-  if ('error' in restored) throw explainFailure(run, restored);
+  if ('error' in restored) throw explainFailure(run, [restored]);
   return restored;
 }
 
@@ -250,7 +306,7 @@ function acceptSynthesis(run: AppRun, synthesis: SuppliedSynthesis): SuppliedSyn
   const { supplied, environment, command } = synthesis;
   const absent = run.budget && supplied.paths.find((path) => !isGenerated(run, path));
   if (absent) {
-    const next = formatNextCommand(run.request, supplied.values, [], run.getHints().source);
+    const next = formatNextCommand(run.request, [], run.getHints().source);
     throw new UserError('InvalidAssembly', `The CDK app "${command}" cannot find an asset`, {
       hint: `${describeMissingAsset(absent)} Then run \`${next}\`.`,
     });
@@ -259,7 +315,7 @@ function acceptSynthesis(run: AppRun, synthesis: SuppliedSynthesis): SuppliedSyn
   return { ...synthesis, supplied: { ...supplied, values } };
 }
 
-/** A stand-in that comes back with a printed command is still a stand-in. */
+/** A stand-in that the user passes back is still a stand-in. */
 function listRepeatedStandIns(
   { options }: AppRun,
   environment: Environment,
@@ -277,25 +333,4 @@ function listRepeatedStandIns(
         : [],
     ),
   );
-}
-
-function explainFailure({ request }: AppRun, { error, supplied, evidence }: Failure): UserError {
-  const isBeyond = isBeyondInput(error, evidence);
-  const blamed = isBeyond ? [] : listBlamed(supplied.values, evidence);
-  const command = formatNextCommand(request, supplied.values, blamed, evidence.hints.source);
-  const isNamed = blamed.some(({ name }) => mentions(evidence.error, name));
-  const action = isNamed ? 'Set' : 'Correct the error. If it results from a missing value, set';
-  const step =
-    blamed.length > 0
-      ? `${action} ${blamed.map(({ name }) => name).join(', ')}: run \`${command}\`. To keep a value that is not secret, add it to the app's "context" or "variables" in overcast-cfn.yml.`
-      : `${error.remedy ?? suggestCredentials(evidence.error) ?? 'Correct the error.'} Then run \`${command}\`.`;
-  const standIns = supplied.values.filter(({ isStandIn }) => isStandIn).map(formatValue);
-  const caveat =
-    standIns.length > 0
-      ? `\nThe app ran with stand-ins, which can cause the error: ${standIns.join(' ')}`
-      : '';
-  return new UserError('InvalidAssembly', error.message, {
-    hint: appendOutput(step + caveat, error.lines),
-    cause: error,
-  });
 }
