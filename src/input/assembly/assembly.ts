@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Path, UserError } from '../../base/common/index.ts';
+import { type Path, UserError } from '../../base/common/index.ts';
 import { existsSync } from '../../base/host/index.ts';
 import { parseAssetManifest, type StackAssets } from './assets.ts';
 import { DUMMY_VALUES } from './context-lookups.ts';
@@ -37,13 +37,17 @@ export function openAssembly(folder: string): Assembly {
   };
 }
 
+/** An assembly that is well formed, but has nothing to deploy. */
+export class NoStacksError extends UserError {}
+
 function createNoStacksError(document: AssemblyDocument): UserError {
-  return createAssemblyError(
+  const error = createAssemblyError(
     document,
     [],
     'contains no stacks',
     'Add a stack to the app and run `cdk synth`.',
   );
+  return new NoStacksError(error.code, error.message, error);
 }
 
 /**

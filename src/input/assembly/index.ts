@@ -2,7 +2,7 @@
  * Reads the stacks, templates and assets of a CDK cloud assembly (CloudFormation rules K1 to K13).
  */
 export { findAppLanguage } from './app-language.ts';
-export { openAssembly } from './assembly.ts';
+export { NoStacksError, openAssembly } from './assembly.ts';
 export { isAssetCopy } from './assets.ts';
 export { readConstructClasses, readConstructPaths } from './construct-classes.ts';
 export { readConstructSources } from './construct-sources.ts';
