@@ -15,7 +15,7 @@ const READ_START =
 /** The rest of a read, with what leaves a missing value empty. */
 const READ_END =
   /^(?:["'`](?:, ?(?:""|''|None))?[\])]?)?(?: as \w+(?: \| \w+)*)?(?:\?\.trim\(\))?(?:\s*(?:\?\?|\|\||or) (?:""|''))?/;
-const STOP = /\b(?:throw|raise|exit|panic|fail|fatal|die|abort|missing|errors\.)/i;
+const STOP = /\b(?:throw|raise|exit|panic|fail(?!over)|fatal|die\b|abort|missing|errors\.)/i;
 const STRICT_CALL = /require\w|must|need|throw|assert|ensure|^get_?context$/i;
 const PLAIN_CALL = /^(try\w+|get|getenv|LookupEnv|require)$/;
 const CALL_START = /(\w+)\(\s*(?:[\w.]+,\s*)?["'`]$/;
@@ -48,8 +48,13 @@ function getLastLine(text: string): string {
 /** @param proven - Inputs for which the app has failed. Others that it reads alike are required too. */
 export function judgeNeed(name: string, source: string, proven: readonly AppInput[] = []): Need {
   const models = proven.slice(-5).flatMap((one) => listReads(one.name, source));
-  const needs = listReads(name, source).map((read) => judgeRead(name, read, source, models));
-  return (['optional', 'required'] as const).find((need) => needs.includes(need)) ?? 'unknown';
+  const reads = listReads(name, source);
+  const acceptsEmpty = reads.some(({ after }) => /""|''/.test(READ_END.exec(after)?.[0] ?? ''));
+  const needs = reads.map((read) => judgeRead(name, read, source, models));
+  return (
+    (['optional', 'required'] as const).find((need) => needs.includes(need)) ??
+    (acceptsEmpty ? 'optional' : 'unknown')
+  );
 }
 
 function judgeRead(name: string, read: Read, source: string, models: readonly Read[]): Need {
@@ -72,7 +77,7 @@ function judgeRead(name: string, read: Read, source: string, models: readonly Re
   const list = findList(read);
   if (list !== undefined && models.some((model) => findList(model) === list)) return 'required';
   const isDirect = /(env\.|(env|environ\.get|ontext)[([]["'])$/.test(before);
-  const isUsed = isDirect && !after.startsWith(',', 1) && /^(!(?!=)|\.\w)/.test(rest);
+  const isUsed = isDirect && !/^["'],/.test(after) && /^(!(?!=)|\.\w)/.test(rest);
   if (isUsed || /environ\[["']$/.test(before) || rest.startsWith('.required()')) return 'required';
   if (/^\s*(\?|&&|[!=]=)/.test(rest)) return 'optional';
   const assigned = /(\w+)(?:: [\w |]+)? :?= [^=;{,]*$/.exec(getLastLine(before))?.[1];
@@ -106,8 +111,9 @@ function judgeTest(before: string, rest: string): Need | undefined {
   const action = (block ?? suite ?? statement).replace(/(["'`]).*?\1/g, '');
   if (!NEGATION.test(start) && !COMPARISON.test(rest))
     return /\|\||\bor\b/.test(start) && STOP.test(action) ? 'unknown' : 'optional';
-  if (/&&|\band\b/.test(start + end) || /\breturn\b|[\w\]] = /.test(action)) return 'optional';
-  return STOP.test(action) ? 'required' : 'unknown';
+  if (/&&|\band\b/.test(start + end) || /\b(return|continue)\b|[\w\]] = /.test(action))
+    return 'optional';
+  return STOP.test(action) ? 'required' : /warn|log|print/i.test(action) ? 'optional' : 'unknown';
 }
 
 /** A second argument of a strict function is a description. For another, it can be a default. */
