@@ -32,6 +32,8 @@ export interface AppHints {
   readExample(path: string): string;
   /** Lists values for a context key or variable, the most likely one first. */
   suggest(kind: 'context' | 'variable', name: string): readonly Suggestion[];
+  /** Whether a value selects another environment than the requested one. */
+  selectsOther(name: string, value: string): boolean;
   /** Whether a build or a pipeline can be expected to create a path, relative to the project. */
   isGenerated(path: string): boolean;
 }
@@ -149,6 +151,13 @@ export function createAppHints(
       const requested = { value: environment, origin: 'from --environment', isStandIn: false };
       return [...all.filter(({ value }) => namesEnvironment(value, environment)), requested];
     },
+    selectsOther: (name, value) =>
+      environment !== undefined &&
+      isSelectorName(name) &&
+      name !== 'NODE_ENV' &&
+      value !== environment &&
+      !namesEnvironment(value, environment) &&
+      (/env|stage/i.test(name) || findEnvironmentWord(value) !== undefined),
     isGenerated: (path) =>
       path.startsWith('../') || BUILD_OUTPUT.test(path) || isIgnored(files, path),
   };

@@ -210,3 +210,19 @@ test('one block has the known and the missing inputs, and works when a part is f
   assert.equal(filled.verdict, 'stable');
   assert.match(filled.assumptions.join(), /IN_LATER=placeholder/);
 });
+
+test('an app that rejects the requested stage gets no other', async (t) => {
+  const app = createNodeApp(
+    `if (node.tryGetContext('stage') !== 'dev') fail('stage must be one of: dev, qa');`,
+  );
+  const files = { ...app, 'deploy.sh': 'cdk deploy -c stage=prod' };
+  assert.equal((await run(t, files, { environment: 'prod' })).verdict, 'undetermined');
+});
+
+test('the block is under the configured environment', async (t) => {
+  const files = { ...PICKY, 'overcast-cfn.yml': 'environments: { dev: {}, prod: {} }' };
+  const { block } = await run(t, files, { environment: 'prod' });
+  assert.match(block, /^ {2}environments:\n {4}prod:\n {6}apps:/);
+  const filled = { ...files, 'overcast-cfn.yml': block.replace('CODE: <value>', 'CODE: k9') };
+  assert.equal((await run(t, filled, { environment: 'prod' })).verdict, 'stable');
+});

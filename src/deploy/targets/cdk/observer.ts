@@ -1,6 +1,6 @@
 // Records what a CDK app looks for and does not find, and lets stand-ins take its place.
 
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, sep } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { parseObject } from '../../../base/common/index.ts';
@@ -318,7 +318,7 @@ export async function answerReads<T>(
       for (const line of readLines(join(directory, QUESTIONS)).slice(readLines(answers).length)) {
         const [kind, name = ''] = line.split(' ');
         const value = answer(kind === 'context' ? kind : 'variable', name) ?? null;
-        appendFileSync(answers, `${kind} ${name} ${JSON.stringify(value)}\n`);
+        writeFileSync(answers, `${kind} ${name} ${JSON.stringify(value)}\n`, { flag: 'a' });
         quietPolls = 0;
       }
     }

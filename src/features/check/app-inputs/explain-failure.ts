@@ -66,6 +66,7 @@ export function explainFailure(
   const known = values.filter(
     (one) =>
       !isHidden(one) &&
+      !one.isFixed &&
       !one.origin.endsWith('of the check') &&
       !missing.some((input) => isSameInput(input, one)),
   );
@@ -135,7 +136,12 @@ function listMissing(
     ...values.filter(({ isStandIn }) => isStandIn),
     ...listBlamed(values, evidence),
     ...unreached.filter((input) => !values.some((one) => isSameInput(one, input))),
-  ]).filter((input) => canSupply(input) && !evidence.isGiven(input));
+  ]).filter(
+    (input) =>
+      canSupply(input) &&
+      !evidence.isGiven(input) &&
+      !values.some((one) => one.isFixed && isSameInput(one, input)),
+  );
 }
 
 function formatSettings(

@@ -92,7 +92,7 @@ export function chooseNextValues(
   const suggested = required.filter(({ kind, name }) =>
     hints.suggest(kind, name).some(({ isStandIn }) => !isStandIn),
   );
-  const selectors = values.filter(({ name }) => isSelectorName(name));
+  const selectors = values.filter(({ name, isFixed }) => !isFixed && isSelectorName(name));
   const likely = [...essential, ...suggested];
   return (
     (named.length > 0 ? add([...named, ...siblings, ...essential], named) : undefined) ??
@@ -171,7 +171,7 @@ export function listRejected(
     isSelectorName(name)
       ? /\b(unknown|invalid|unsupported|no|not)\b/i.test(error) && mentions(error, value)
       : value.length > 7 && error.includes(value);
-  return values.filter((one) => mentions(error, one.name) || isQuoted(one));
+  return values.filter((one) => !one.isFixed && (mentions(error, one.name) || isQuoted(one)));
 }
 
 /** In an error about several inputs, the line with its name describes one. In JSON, a later line does. */

@@ -55,7 +55,7 @@ export function suggestValues(
     ...choices.map((value) => ({ value, origin: "from the app's error", isStandIn: !isSelector })),
     ...known,
     ...generated.map((value) => ({ value, origin: 'a stand-in', isStandIn: true })),
-  ];
+  ].filter(({ value }) => !hints.selectsOther(name, value));
 }
 
 /** Lists values of the form that the name implies. The later ones are for an app that rejects it. */

@@ -12,6 +12,8 @@ export interface AppInput {
 export interface SuppliedValue extends AppInput, Suggestion {
   /** The values that did not help. */
   readonly rejected?: readonly string[];
+  /** Set if it selects the stage, so that no other value may replace it. */
+  readonly isFixed?: boolean;
 }
 
 /** A missing file and its example, relative to the project. */
