@@ -33,7 +33,7 @@ interface FailedApp {
 type Setting = AppInput & { readonly value: string };
 
 const CODE_ERROR =
-  /\bTSError\b|\berror TS\d+|COMPILATION ERROR|^(Reference|Name|Indentation)Error\b|^SyntaxError\b(?![^]*(JSON|BigInt|regular expression))/m;
+  /\bTSError\b|\berror TS\d+|COMPILATION ERROR|^(Reference|Name|Indentation)Error\b|^SyntaxError\b(?![\s\S]*(JSON|BigInt|regular expression))/m;
 
 /** A missing file is still a matter of input if its name was built from a missing value. */
 export function isBeyondInput({ error: { remedy }, evidence: { error } }: Failure): boolean {
