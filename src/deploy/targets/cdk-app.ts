@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { MINUTE_MS } from '../../base/common/index.ts';
 import { resolve } from '../../base/host/index.ts';
 import { readProfileRegion } from './cdk/environment.ts';
-import { AppError, NPX_REFUSAL } from './cdk/failure.ts';
+import { prepareLaunch } from './cdk/launch.ts';
 import { readCdkSettings } from './cdk/settings.ts';
 import {
   type CdkSynthesis,
@@ -13,8 +13,6 @@ import {
   type SynthesisOptions,
   synthesize,
 } from './cdk/synthesize.ts';
-import { findSourceCommand } from './cdk/toolchain.ts';
-import { prepareTranspiler } from './cdk/transpiler.ts';
 
 type AppOptions = Pick<SynthesisOptions, 'context' | 'account' | 'region' | 'note'> & {
   /** The directory of `cdk.json`. */
@@ -37,8 +35,6 @@ export interface CdkProjectOptions
 }
 
 const TIMEOUT_MS = 10 * MINUTE_MS;
-const UNCHECKED_TYPES =
-  'The app has no type errors (its TypeScript runner is not installed, so it was only transpiled)';
 
 /**
  * Synthesizes a project for `check`. It runs only the app's command, bundles nothing by default,
@@ -49,9 +45,7 @@ const UNCHECKED_TYPES =
 export async function synthesizeCdkProject(options: CdkProjectOptions): Promise<CdkSynthesis> {
   const { directory, outdir, stagesAssets, runFunctions, timeoutMs = TIMEOUT_MS } = options;
   const project = readCdkSettings(directory);
-  const written = options.app ?? project.app;
-  const source = written && findSourceCommand(written, directory);
-  const settings = { ...project, app: source ?? written, output: outdir };
+  const settings = { ...project, app: options.app ?? project.app, output: outdir };
   mkdirSync(outdir, { recursive: true, mode: 0o700 });
   // The assembly is not in the project, where `readContextSubnets` would find the lookups.
   const vpcs = Object.entries(settings.context).filter(([key]) => key.startsWith('vpc-provider:'));
@@ -65,24 +59,9 @@ export async function synthesizeCdkProject(options: CdkProjectOptions): Promise<
     isOffline: true,
     profileRegion: readProfileRegion(process.env),
   };
-  const run = (app: string | undefined) =>
-    synthesize({ ...settings, app }, { ...options, ...modes, timeoutMs });
-  const synthesis = await run(settings.app).catch(async (error: unknown) => {
-    const isRefused = error instanceof AppError && NPX_REFUSAL.test(error.lines.join('\n'));
-    const command = isRefused && prepareTranspiler(settings, `${outdir}.transpiler.cjs`);
-    if (!command) throw error;
-    const result = await run(command);
-    return { ...result, assumptions: [...result.assumptions, UNCHECKED_TYPES] };
-  });
-  const { build } = settings;
-  const assumptions = [
-    ...synthesis.assumptions,
-    ...(source ? [`The app is not built, so its source ran instead (${source})`] : []),
-    ...(build && !source
-      ? [`The output of the build command of cdk.json is current (${build} was not run)`]
-      : []),
-  ];
-  return { ...synthesis, assumptions };
+  const { line, assumptions } = prepareLaunch(settings, `${outdir}.transpiler.cjs`);
+  const synthesis = await synthesize(settings, { ...options, ...modes, timeoutMs, line });
+  return { ...synthesis, assumptions: [...synthesis.assumptions, ...assumptions] };
 }
 
 export interface CdkAppOptions extends AppOptions, Pick<SynthesisOptions, 'skipsStaging'> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { check } from '../../../src/index.ts';
@@ -196,18 +196,6 @@ test('an empty asset stands in only for what a build creates', async (t) => {
   assert.match(typo.hint, /sitte does not exist/);
 });
 
-test('the source of an entry point that is not compiled runs instead', async (t) => {
-  const directory = createProject(t, '', {
-    'cdk.json': '{"app": "node dist/bin/main.js"}',
-    'bin/main.ts': '',
-    'node_modules/.bin/npx': '#!/bin/sh\n[ "$*" = "tsx bin/main.ts" ] && exec node app.cjs',
-  });
-  execFileSync('chmod', ['+x', join(directory, 'node_modules/.bin/npx')]);
-  const { verdict, assumptions } = await run(directory);
-  assert.equal(verdict, 'stable');
-  assert.match(assumptions.join(), /its source ran instead \(npx tsx bin\/main\.ts\)/);
-});
-
 test('the base gets the stand-ins of the work tree, and the values of its own command', async (t) => {
   const directory = createProject(
     t,
@@ -242,20 +230,4 @@ test('an unset input is not stated as the cause of an error that does not name i
     hint,
     /^Correct the error\. It can result from a missing value.*SHOP_QUEUE: <value>/s,
   );
-});
-
-test("the project's compiler transpiles the app if npx does not download its runner", async (t) => {
-  const compiler = JSON.stringify(join(ROOT, 'node_modules/typescript'));
-  const directory = createProject(t, '', {
-    'cdk.json': '{"app": "npx ts-node --prefer-ts-exts app.ts"}',
-    'app.ts': `import { entry } from './entry'; require(entry as string);`,
-    'entry.ts': `export const entry: string = './app.cjs';`,
-    'entry.js': `throw new Error('outdated');`,
-    'node_modules/typescript/lib/typescript.js': `module.exports = require(${compiler});`,
-    'node_modules/.bin/npx': '#!/bin/sh\necho "npm error npx canceled" >&2; exit 1',
-  });
-  chmodSync(join(directory, 'node_modules/.bin/npx'), 0o755);
-  const { verdict, assumptions } = await run(directory);
-  assert.equal(verdict, 'stable');
-  assert.match(assumptions.join(), /it was only transpiled/);
 });

@@ -16,7 +16,8 @@ const LINE_LENGTH_MAX = 10_000;
 const NOISE =
   /^\s+(at |\.\.\.)|^\s*[\^~]+\s*$|^Node\.js v\d|^(b')?!!|^npm (notice|warn)|complete log of|^(?![\w.]*(Error|Exception)\b).{1000}/;
 
-export const NPX_REFUSAL = /npx canceled|ENOTCACHED|could not determine executable/;
+const DOWNLOAD_REFUSAL =
+  /npx canceled|ENOTCACHED|could not determine executable|ERR_PNPM_NO_OFFLINE|YN0080|--no-install was passed/;
 
 const NODE_INSTALLERS = {
   'pnpm-lock.yaml': 'pnpm install',
@@ -86,16 +87,22 @@ function suggestInstallation(output: string, settings: CdkSettings): string | un
     const step = suggestBuild(settings) ?? 'Build the project, or create the file.';
     return `${isAbsolute(module) ? relative('.', module) : module} does not exist. ${step}`;
   }
-  const isNpx = NPX_REFUSAL.test(output);
+  const isRefused = DOWNLOAD_REFUSAL.test(output);
   const runner = findMissingRunner(settings.app ?? '', directory);
-  if (runner !== undefined && (isNpx || name === runner)) {
-    return `${runner} is not installed, and npx did not download it. Add it to the devDependencies of package.json, and install them.`;
+  if (runner !== undefined && (isRefused || name === runner)) {
+    return `${runner} is not installed. Add it to the devDependencies of package.json, and install them.`;
   }
-  if (isNpx || module !== undefined || NODE_TOOLS.includes(name ?? '')) {
+  if (isRefused || module !== undefined || NODE_TOOLS.includes(name ?? '')) {
     const step = findInstaller(directory, NODE_INSTALLERS) ?? formatRun('npm install', directory);
     const isInstalled = existsSync(join(directory, 'node_modules'));
     const more = isInstalled ? ' If that does not help, add the package to package.json.' : '';
     return `A package that the app needs is not installed. ${step}${more}`;
+  }
+  if (
+    /Network access disabled|network was disabled|Network connectivity is disabled/.test(output)
+  ) {
+    const installers = /\buvx? /.test(settings.app ?? '') ? PYTHON_INSTALLERS : NODE_INSTALLERS;
+    return `The app's command needs a download. ${findInstaller(directory, installers) ?? 'Install the dependencies.'}`;
   }
   const [, library] = /No module named '([^']+)'/.exec(output) ?? [];
   if (library !== undefined) {

@@ -20,7 +20,7 @@ import { AppError } from './failure.ts';
 import { installObserver, type ObserverOptions } from './observer.ts';
 import { type CommandOptions, runShellCommand } from './process.ts';
 import { type CdkSettings, joinPath } from './settings.ts';
-import { addProjectTools, findMissingRunner, toShellCommand } from './toolchain.ts';
+import { addProjectTools, toShellCommand } from './toolchain.ts';
 import { addTraceVariables } from './trace-variables.ts';
 
 type Variables = { readonly [name: string]: string };
@@ -43,7 +43,9 @@ export interface SynthesisOptions
   /** Further variables that receive the account or the Region. */
   readonly aliases?: { readonly [name: string]: keyof Environment } | undefined;
   readonly observer?: ObserverOptions | undefined;
-  /** Stops npx, Corepack and uv from installing what is missing, except for a TypeScript runner. */
+  /** Runs in place of the app's command, which messages still name. */
+  readonly line?: string;
+  /** Stops package managers from downloading what is missing. */
   readonly isOffline?: boolean;
   /** Accepts an assembly that the command left unchanged. */
   readonly allowsUnchanged?: boolean;
@@ -72,8 +74,16 @@ const UNSTAGED_CONTEXT: JsonObject = {
   'aws:cdk:disable-asset-staging': true,
   'aws:cdk:enable-asset-metadata': false,
 };
-const OFFLINE_NPM_VARIABLES = { npm_config_yes: 'false', npm_config_offline: 'true' };
-const OFFLINE_VARIABLES = { COREPACK_ENABLE_NETWORK: '0', UV_OFFLINE: '1' };
+const OFFLINE_VARIABLES = {
+  npm_config_yes: 'false',
+  npm_config_offline: 'true',
+  npm_config_update_notifier: 'false',
+  pnpm_config_offline: 'true',
+  YARN_ENABLE_NETWORK: '0',
+  COREPACK_ENABLE_NETWORK: '0',
+  UV_OFFLINE: '1',
+  PIP_RETRIES: '0',
+};
 /**
  * Some constructs build an image even if bundling is off. `echo` succeeds, and prints the image's
  * hash where the CDK expects a container ID. Windows has no such program.
@@ -110,8 +120,6 @@ export async function synthesize(
   };
   const path = relative('.', settings.directory);
   options.note?.(`Running the CDK app${path === '' ? '' : ` in ${path}`}: ${command}`);
-  const runner = options.isOffline ? findMissingRunner(command, settings.directory) : undefined;
-  if (runner !== undefined) options.note?.(`${runner} is not installed, so npx may download it`);
   let choice = first;
   const problems = await run(first);
   const fitting = listFittingEnvironments(first, problems.missingKeys, settings.context);
@@ -179,7 +187,8 @@ async function runApp(
     ...Object.fromEntries(aliases),
     ...(options.observer && installObserver(options.observer, directory, prepared)),
     ...(options.isOffline && OFFLINE_VARIABLES),
-    ...(options.isOffline && !findMissingRunner(command, directory) && OFFLINE_NPM_VARIABLES),
+    // Otherwise ts-node loads an outdated compiled file that is beside its source.
+    ...(options.line !== undefined && { TS_NODE_PREFER_TS_EXTS: 'true' }),
     ...(options.skipsBundling && NO_DOCKER_VARIABLES),
     [SKIP_PLUGIN_VARIABLE]: 'true',
     CDK_OUTDIR: resolve(output),
@@ -191,7 +200,7 @@ async function runApp(
     statSync(join(output, 'manifest.json'), { throwIfNoEntry: false })?.mtimeMs;
   const earlier = options.allowsUnchanged ? undefined : readWriteTime();
   try {
-    const line = toShellCommand(command, directory, variables);
+    const line = toShellCommand(options.line ?? command, directory, variables);
     const failure = await runShellCommand(line, { ...options, directory, variables });
     if (failure !== undefined) throw new AppError(subject, failure, settings);
   } finally {

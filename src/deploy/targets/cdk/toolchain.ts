@@ -1,11 +1,17 @@
 // Finds the programs that a project installed, as npm scripts and an activated environment do.
 
 import { delimiter, dirname, join } from 'node:path';
-import { existsSync, readdirSync, resolve, statSync } from '../../../base/host/index.ts';
+import {
+  existsSync,
+  readdirSync,
+  readUnconfined,
+  resolve,
+  statSync,
+} from '../../../base/host/index.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
-const LAUNCHER = /^((?:uv|poetry|pipenv|pdm) run|(?:pnpm|yarn)(?: exec| run)?|bunx) (.+)/;
-const RUNNERS = ['ts-node', 'tsx'];
+const LAUNCHER =
+  /^((?:uv|poetry|pipenv|pdm) run|(?:pnpm|yarn)(?: exec| run)?|bunx(?: --no-install)?) (.+)/;
 
 /** Lists a directory and its parents, up to the root of its Git repository if it has one. */
 export function listProjectDirectories(directory: string): readonly string[] {
@@ -19,7 +25,9 @@ export function addProjectTools(variables: NodeJS.ProcessEnv, directory: string)
   const directories = listProjectDirectories(directory);
   const venv = variables['VIRTUAL_ENV']
     ? undefined
-    : directories.flatMap((path) => [join(path, '.venv'), join(path, 'venv')]).find(hasCdkLibrary);
+    : directories
+        .flatMap((path) => [join(path, '.venv'), join(path, 'venv')])
+        .find((path) => readUnconfined(() => hasCdkLibrary(path)));
   const name = getPathName(variables);
   const paths = [
     ...(venv === undefined ? [] : [join(venv, IS_WINDOWS ? 'Scripts' : 'bin')]),
@@ -30,37 +38,23 @@ export function addProjectTools(variables: NodeJS.ProcessEnv, directory: string)
   return { ...variables, ...(venv && { VIRTUAL_ENV: venv }), [name]: paths.join(delimiter) };
 }
 
-/**
- * Returns the TypeScript runner that npx must download for a project whose dependencies are
- * installed. No other program qualifies: the package `tsc`, for example, is not the compiler.
- */
-export function findMissingRunner(command: string, directory: string): string | undefined {
-  const isInstalled = (path: string) =>
-    listProjectDirectories(directory).some((one) => existsSync(join(one, 'node_modules', path)));
-  const missing = [...command.matchAll(/\bnpx\s+(?:(?:-y|--yes)\s+)?(\S+)/g)]
-    .map(([, program = '']) => program)
-    .filter((program) => !isInstalled(join('.bin', program)));
-  const hasLibrary = isInstalled('aws-cdk-lib') || isInstalled('@aws-cdk/core');
-  return hasLibrary && missing.every((name) => RUNNERS.includes(name)) ? missing[0] : undefined;
+/** Returns the absolute path of a file in the directory or in its nearest parent that has it. */
+export function findInProject(directory: string, path: string): string | undefined {
+  return listProjectDirectories(directory)
+    .map((one) => join(one, path))
+    .find(existsSync);
 }
 
-/**
- * Returns a command that runs the TypeScript source of an entry point that is not compiled, such
- * as `bin/app.ts` for `node dist/bin/app.js`.
- */
-export function findSourceCommand(command: string, directory: string): string | undefined {
-  const [, script, rest = ''] = /^(?:node (?:--\S+ )*)?([\w./-]+)( .*)?$/.exec(command) ?? [];
-  const exists = (path: string) => existsSync(resolve(directory, path));
-  if (script === undefined || exists(script) || exists(`${script}.js`)) return undefined;
-  const stem = script.replace(/^\.\/|\.[cm]?js$/g, '');
-  const inner = stem.replace(/^(dist|build|lib|out|\.build)\//, '');
-  const source = [stem, inner, `src/${inner}`, `bin/${inner}`]
-    .flatMap((path) => [`${path}.ts`, `${path}.mts`])
-    .find(exists);
-  if (source === undefined) return undefined;
-  const isInstalled = (runner: string) => !findMissingRunner(`npx ${runner}`, directory);
-  const runner = !isInstalled('tsx') && isInstalled('ts-node') ? 'ts-node' : 'tsx';
-  return `npx ${runner} ${source}${rest}`;
+export function isOnPath(program: string, variables: NodeJS.ProcessEnv): boolean {
+  return (variables['PATH'] ?? '').split(delimiter).some((path) => existsSync(join(path, program)));
+}
+
+/** Returns the command's TypeScript runner, if the project's installed dependencies lack it. */
+export function findMissingRunner(command: string, directory: string): string | undefined {
+  const isInstalled = (path: string) => findInProject(directory, join('node_modules', path));
+  const [runner] = /(?<=^|\s)(ts-node|tsx)\b/.exec(command) ?? [];
+  const hasLibrary = isInstalled('aws-cdk-lib') ?? isInstalled('@aws-cdk/core');
+  return hasLibrary && !isInstalled(`.bin/${runner}`) ? runner : undefined;
 }
 
 /** `cdk init` creates an empty environment, which must not hide a global installation. */
@@ -90,8 +84,7 @@ export function toShellCommand(
   if (/\.[cm]?js$/.test(program) && existsSync(resolve(directory, program))) {
     return `"${process.execPath}" ${command}`;
   }
-  const paths = (variables['PATH'] ?? '').split(delimiter);
-  const isInstalled = (name: string) => paths.some((path) => existsSync(join(path, name)));
+  const isInstalled = (name: string) => isOnPath(name, variables);
   const [launcher, rest = ''] = LAUNCHER.exec(command)?.slice(1) ?? [];
   const isReplaceable = !IS_WINDOWS && launcher !== undefined && !isInstalled(program);
   if (isReplaceable && isInstalled(rest.replace(/ .*/, ''))) return rest;

@@ -165,20 +165,6 @@ test('with the flags of cdk init, a resource deep inside a pattern is traced to 
   );
 });
 
-test('npx may download only a TypeScript runner, and only if the CDK is installed', async (t) => {
-  setEnvironment(t, { npm_config_offline: undefined });
-  const isOffline = async (app: string, files: object) => {
-    const npx = { 'node_modules/.bin/npx': '#!/bin/sh\nexec node app.js' };
-    const project = createProject(t, { 'infra/cdk.json': { app }, ...npx, ...files });
-    await project.synthesize();
-    return project.readVariables().npm_config_offline === 'true';
-  };
-  const library = { 'node_modules/aws-cdk-lib/package.json': {} };
-  assert.equal(await isOffline('npx ts-node app.ts', library), false);
-  assert.equal(await isOffline('npx ts-node app.ts', {}), true);
-  assert.equal(await isOffline('npx tsc && npx tsx app.ts', library), true);
-});
-
 test('the Region comes from the variables and the profile that the CDK CLI reads', async (t) => {
   const choose = (variables: NodeJS.ProcessEnv) => chooseEnvironment({}, variables, {}).environment;
   assert.equal(
@@ -236,7 +222,7 @@ const FAILURES: readonly [string, { [path: string]: string | object }, RegExp][]
       'node_modules/aws-cdk-lib/package.json': {},
       'node_modules/.bin/npx': '#!/bin/sh\necho "npx canceled"; exit 1',
     },
-    /^tsx is not installed, and npx did not download it/,
+    /^tsx is not installed\. Add it/,
   ],
   [
     'a missing program',
