@@ -39,6 +39,7 @@ import {
   type Revision,
   readProjectConfig,
   resolveRevision,
+  selectBaseStage,
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { moveSupplied } from './app-inputs/supplied.ts';
@@ -140,7 +141,7 @@ export function readBaseRevision(
     root,
     environments,
     select: (next, { environment = '' }) =>
-      environments.includes(environment)
+      environments.includes(environment) || next.project.isStage
         ? pair(next, load(environment, base), false)
         : pairAdded(next, true),
     install() {
@@ -165,7 +166,8 @@ export function readBaseRevision(
     files: base.files,
   };
   const { environment } = project;
-  if (environment === undefined || !isListed(environment)) return pair(head, base, false);
+  if (environment === undefined || project.isStage || !isListed(environment))
+    return pair(head, base, false);
   // If an environment is gone, this one can be its new name.
   if (!environments.includes(environment))
     return pairAdded(head, environments.length > 0 && removed.length === 0);
@@ -283,18 +285,23 @@ async function omitUnusableImages(
   return { ...base, project: { ...project, images: [...usable] } };
 }
 
-/** An app that loses its last service is still an update to check. */
-export async function hasBaseService(
+/**
+ * Runs the base's version of an app that gave no stacks in the work tree.
+ *
+ * @param retries - Supplies missing inputs, as in the work tree
+ */
+export async function probeBaseApp(
   base: BaseRevision,
   app: ProjectApp,
   input: CheckRequest,
   scenario: Scenario | undefined,
-): Promise<boolean> {
+  retries = false,
+): Promise<OpenedPart | undefined> {
   const old = await prepareBaseApp(base, app);
-  if (old === undefined) return false;
+  if (old === undefined) return undefined;
   const request = { ...input, note: createBaseNote(base, input) };
-  const located = { ...old, outdir: `${old.outdir}.probe` };
-  return (await openBaseApp(base, located, base.project, request, scenario)).groups.length > 0;
+  const located = { ...old, outdir: `${old.outdir}.probe`, isBase: !retries };
+  return openBaseApp(base, located, base.project, request, scenario);
 }
 
 /** Only an app that fails gets the work tree's build output, which could hide the base's sources. */
@@ -337,11 +344,16 @@ function createBaseNote({ root, revision }: BaseRevision, { note }: CheckRequest
   return (text: string) => note?.(`base: ${shorten(text)}`);
 }
 
-async function prepareBaseApp({ project, head, root, install }: BaseRevision, app: ProjectApp) {
-  const old = findBaseApp(app, head, project);
+async function prepareBaseApp(
+  { project, head, root, files, install }: BaseRevision,
+  app: ProjectApp,
+) {
+  const found = findBaseApp(app, head, project);
+  const old = found && selectBaseStage(found, app, files);
   return (
     old && {
       ...old,
+      ...(app.account && app.region && { account: app.account, region: app.region }),
       variables: { ...app.variables, ...old.variables },
       overrides: old.isAssembly ? {} : (await install()).variables,
       stacks: [],

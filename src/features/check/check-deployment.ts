@@ -16,11 +16,13 @@ import {
   requireCheckedService,
 } from './absent-services.ts';
 import { qualifyFailures } from './app-inputs/stand-in-results.ts';
-import { type BaseRevision, hasBaseService } from './base-revision.ts';
+import { type BaseRevision, probeBaseApp } from './base-revision.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { matchDeployedStacks, nameAllBases, requireDeployedStacks } from './deployed-stacks.ts';
+import { describeAssembly } from './deployment-inputs.ts';
 import { createEarlierBases } from './earlier-base.ts';
+import { omitFailedApps } from './further-apps.ts';
 import { omitGuessedLinks, runWithGuesses } from './guessed-links.ts';
 import type { LoadedProject } from './load-project.ts';
 import { addSettingLines } from './missing-values.ts';
@@ -43,23 +45,31 @@ export interface CheckedDeployment {
   /** The temporary directories that the parts can mention. */
   readonly assemblies: OpenedPart['assemblies'];
   readonly interrupted: boolean;
+  /** Whether an app was left out because it cannot be synthesized in the base either. */
+  readonly omitsApp: boolean;
   /** Adds what the deployment's settings and account explain to the merged result. */
   annotate(result: ResultDocument): ResultDocument;
 }
 
-/**
- * Opens and simulates the stacks of one environment.
- *
- * @param names - Limits a further environment to these stacks and those that are linked to them
- */
+/** What to check of a further environment. */
+interface Scope {
+  /** Stacks of templates. Those that are linked to them are included. */
+  readonly names: readonly string[];
+  /** Whether to simulate an assembly that equals that of the base. */
+  readonly includesUnchanged: boolean;
+}
+
+/** Opens and simulates the stacks of one environment. */
 export async function checkDeployment(
   workspace: Workspace,
   loaded: LoadedProject,
   base: BaseRevision | undefined,
   request: CheckRequest,
   outdir: string,
-  names?: readonly string[],
+  scope?: Scope,
 ): Promise<CheckedDeployment> {
+  const names = scope?.names;
+  let omitsApp = false;
   const project = base?.head ?? loaded.project;
   const shared = toDeployRequest(project, request);
   validateOptions(shared);
@@ -71,10 +81,15 @@ export async function checkDeployment(
     undefined,
   );
   const open = async (given: Scenario | undefined) => {
-    const hadService = base && ((app: ProjectApp) => hasBaseService(base, app, request, given));
+    // An app that loses its last service is still an update to check.
+    const hadService =
+      base &&
+      (async (app: ProjectApp) => !!(await probeBaseApp(base, app, request, given))?.groups.length);
     const part = await openProject(project, request, given, outdir, hadService);
     if (!names && part.groups.length > 0) validateParameterOverrides(part, request, unused);
-    return { opened: part, scenario: given };
+    const kept = scope ? await omitFailedApps(part, base, request, given) : part;
+    omitsApp = kept.unchecked.length < part.unchecked.length;
+    return { opened: kept, scenario: given };
   };
   const aws = request.fromAws ? await import('./read-account.ts') : undefined;
   const own = readScenario(shared.scenario);
@@ -94,7 +109,7 @@ export async function checkDeployment(
     scenario,
   );
   const isWanted = ({ stackName }: { readonly stackName: string }) => names?.includes(stackName);
-  const groups = prepared.filter((group) => !names || group.stacks.some(isWanted));
+  const groups = prepared.filter((group) => !names || group.app || group.stacks.some(isWanted));
   const stacks = groups.flatMap((group) => group.stacks);
   for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
@@ -104,8 +119,15 @@ export async function checkDeployment(
     revisions &&
     (await createGroupUpdater(workspace, shared, inputs, { ...revisions, groups, request }));
   const deploy = updater?.deploy ?? createGroupDeployer(workspace, shared, inputs);
+  const isUnaffected = (group: StackGroup) =>
+    scope?.includesUnchanged === false &&
+    group.app &&
+    base &&
+    describeAssembly(group.stacks, version) ===
+      describeAssembly(updater?.getBaseStacks(group) ?? [], base);
+  const affected = groups.filter((group) => !isUnaffected(group));
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
-  const { parts, interrupted, declined } = await runGroups(groups, deploy, project);
+  const { parts, interrupted, declined } = await runGroups(affected, deploy, project);
   const listed = interrupted
     ? project.choices
     : await describeUnusedStacks(workspace, shared, project, unused);
@@ -115,7 +137,7 @@ export async function checkDeployment(
     shared.ignore ?? [],
   );
   const unchecked = opened.unchecked
-    .filter(({ result }) => !names || result.stacks.some(isWanted))
+    .filter(({ result, app }) => !names || app || result.stacks.some(isWanted))
     .map((part) => updater?.compareUnchecked(part) ?? part)
     .map((part) =>
       base && request.synthesize === false ? markUntouchedApp(part, base, loaded.files) : part,
@@ -138,6 +160,7 @@ export async function checkDeployment(
     ],
     assemblies: [...opened.assemblies, ...copies],
     interrupted,
+    omitsApp,
     annotate(result) {
       const named = nameAllBases(addSettingLines(result, project), opened.deployed);
       return aws && scenario ? aws.addReadAssumption(named, scenario) : named;

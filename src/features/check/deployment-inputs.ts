@@ -6,7 +6,7 @@ import { relative, resolve } from '../../base/host/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
-import { listChangedFiles, type ProjectFiles } from '../../input/discovery/index.ts';
+import { listChangedFiles, type Project, type ProjectFiles } from '../../input/discovery/index.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import type { LoadedProject } from './load-project.ts';
 import { openTemplates } from './open-project.ts';
@@ -42,14 +42,7 @@ export async function describeInputs(
   const scenario = readScenario(file);
   const opened = await openTemplates(project, request, scenario);
   const { groups } = await prepareGroups(opened.groups, version, request, scenario);
-  const prefixes = [resolve(project.directory), relative('.', project.directory)].flatMap((path) =>
-    path === '' ? [] : `${path}${sep}`,
-  );
-  prefixes.sort((a, b) => b.length - a.length);
-  const shorten = (key: string, value: unknown) =>
-    typeof value === 'string' && ['origin', 'file'].includes(key)
-      ? value.slice(prefixes.find((prefix) => value.startsWith(prefix))?.length)
-      : value;
+  const shorten = createShortener(project);
   const inputs = new Map<string, Inputs>();
   for (const { stacks, borrowed } of groups) {
     const text = JSON.stringify([stacks.map(listInputs), scenario, ignore], shorten);
@@ -63,6 +56,40 @@ export async function describeInputs(
     inputs.set(name, summarizeInputs(JSON.stringify([name, texts, parameters])));
   }
   return inputs;
+}
+
+/** Describes the stacks of an assembly. A template has the hashes of its assets and nested stacks. */
+export function describeAssembly(
+  stacks: readonly LinkedTarget[],
+  { project, files }: LoadedProject,
+): string {
+  const inputs = stacks.map((one) => [
+    one.stackName,
+    one.template.text,
+    one.parameters,
+    one.place,
+    one.tags,
+    one.profiles,
+    one.lookedUp ?? {},
+    one.artifact?.dependsOn,
+    one.annotations?.map(({ title }) => title) ?? [],
+  ]);
+  return JSON.stringify(
+    [inputs, project.ignore, project.scenario && files.read(project.scenario)],
+    createShortener(project),
+  );
+}
+
+/** Returns a JSON replacer that makes paths relative to the project. */
+function createShortener({ directory }: Project): (key: string, value: unknown) => unknown {
+  const prefixes = [resolve(directory), relative('.', directory)].flatMap((path) =>
+    path === '' ? [] : `${path}${sep}`,
+  );
+  prefixes.sort((a, b) => b.length - a.length);
+  return (key, value) =>
+    typeof value === 'string' && ['origin', 'file'].includes(key)
+      ? value.slice(prefixes.find((prefix) => value.startsWith(prefix))?.length)
+      : value;
 }
 
 function listInputs(stack: LinkedTarget): readonly unknown[] {

@@ -1,5 +1,5 @@
 import type { CheckRequest } from '../../deploy/requests/index.ts';
-import { type Project, writeProjectConfig } from '../../input/discovery/index.ts';
+import { type Project, selectStages, writeProjectConfig } from '../../input/discovery/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
 import { listProjectImages } from './group-images.ts';
 import { discoverFiles, discoverWithoutConfig, type LoadedProject } from './load-project.ts';
@@ -12,19 +12,27 @@ export async function runInit(request: CheckRequest): Promise<string> {
   const loaded = await discoverWithoutConfig(request);
   const { project } = loaded;
   if (project.apps.length + project.stacks.length === 0) throw createEmptyProjectError(project);
+  const name = request.environment;
+  const staged = selectStages(project, loaded.files, {
+    name,
+    isRequested: false,
+    isConfigured: false,
+    context: request.context,
+  });
   const environments = new Map<string, Project>();
-  for (const { environment } of project.stacks.length > 0 ? project.deployments : []) {
+  for (const { environment } of staged.deployments) {
     const one = await discoverFiles(loaded.files, { ...request, environment });
     environments.set(environment, await addImages(one, request));
   }
   const { account, region } = request;
   const found = {
     ...(await addImages(loaded, request)),
+    environment: staged.environment,
     ...(account !== undefined && { account }),
     ...(region !== undefined && { region }),
   };
-  if (request.environment !== undefined && project.stacks.length > 0)
-    environments.set(project.environment ?? request.environment, found);
+  if (request.environment !== undefined && (project.stacks.length > 0 || staged.environment))
+    environments.set(staged.environment ?? request.environment, found);
   return writeProjectConfig({ project: found, environments, files: loaded.files }, request.config);
 }
 

@@ -8,9 +8,12 @@ import {
   discoverInSteps,
   listProjectFiles,
   type Project,
+  type ProjectApp,
   type ProjectFiles,
   readProjectConfig,
+  selectStages,
 } from '../../input/discovery/index.ts';
+import { addCachedPlaces } from './cached-places.ts';
 import { loadAssemblyProject } from './given-assembly.ts';
 
 export interface LoadedProject {
@@ -51,8 +54,9 @@ export async function loadDeployment(
 
 function configureProject(
   { project: discovered, files }: LoadedProject,
-  { config: file, environment }: CheckRequest,
+  request: CheckRequest,
 ): LoadedProject {
+  const { config: file, environment, context } = request;
   const config = readProjectConfig(files.directory, { file, environment });
   const configured = applyProjectConfig(discovered, config, files);
   const listed = config?.environments.length && {
@@ -65,9 +69,23 @@ function configureProject(
       },
     })),
   };
+  const named = listed ? { ...configured, ...listed } : configured;
+  const selection = {
+    name: config?.environment ?? environment,
+    isRequested: environment !== undefined,
+    isConfigured: !!listed,
+    context,
+  };
+  // A directory has one existing assembly, whose stage and entry point are not known.
+  const isFirst = (app: ProjectApp) =>
+    app === named.apps.find((one) => one.directory === app.directory);
+  const staged =
+    request.synthesize === false
+      ? { ...named, apps: named.apps.filter(isFirst) }
+      : addCachedPlaces(selectStages(named, files, selection), files, request);
   const project = listed
-    ? { ...configured, ...listed }
-    : checkEnvironment(configured, config?.settings ?? {}, environment, files);
+    ? staged
+    : checkEnvironment(staged, config?.settings ?? {}, environment, files);
   return { project, files, listsImages: config?.settings.images !== undefined };
 }
 

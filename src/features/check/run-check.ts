@@ -2,7 +2,11 @@ import { devNull } from 'node:os';
 import { basename } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
 import { resolve } from '../../base/host/index.ts';
-import { markInterrupted } from '../../deploy/documents/result-document.ts';
+import {
+  buildResultDocument,
+  markInterrupted,
+  summarizeRuns,
+} from '../../deploy/documents/result-document.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
@@ -67,6 +71,11 @@ async function checkProject(
   const review =
     base && !interrupted ? await reviewChanges(all, base, loaded.files, request) : undefined;
   const parts = [...first.parts, ...(review?.parts ?? [])];
+  if (parts.length === 0 && selected.some(({ result }) => result))
+    parts.push({
+      origin: project.directory,
+      result: buildResultDocument({ ...summarizeRuns([], []), seed: 0 }),
+    });
   const own = first.annotate(
     mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
   );

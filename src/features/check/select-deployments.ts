@@ -1,7 +1,6 @@
 // Decides which environments a command checks besides its first, and checks them.
 
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { UserError } from '../../base/common/index.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
@@ -18,12 +17,14 @@ import { type BaseRevision, toBaseDockerfiles } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { createIndirectChangeTest, describeInputs, type Inputs } from './deployment-inputs.ts';
+import { listFurtherApps } from './further-apps.ts';
 import { type LoadedProject, loadDeployment } from './load-project.ts';
 import { mergeResults } from './merge-results.ts';
 import { reportUnusable } from './unchecked.ts';
 
 /** The most environments that one command simulates. */
 const MAX_ENVIRONMENTS = 20;
+const NO_STACK = 'it has no stack of its own to check';
 
 /** What became of one environment. */
 export interface SelectedDeployment {
@@ -67,7 +68,7 @@ function findSelectingOption(project: Project, request: CheckRequest): string | 
   if (request.fromAws) return '--from-aws';
   if (request.assembly !== undefined) return '--assembly';
   const override = findSelectingOverride(project, request);
-  return override && `--parameter-overrides ${override.join('=')}`;
+  return override ? `--parameter-overrides ${override.join('=')}` : project.selectedBy;
 }
 
 function findSelectingOverride({ deployments }: Project, request: CheckRequest) {
@@ -110,10 +111,15 @@ export async function checkOtherDeployments(
       return { state: 'checked', ...judgeEnvironment([mergeResults(first.parts, request)]) };
     }
     const done = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
-    if (!isRequested(environment, project, request) || done.some(hasStopped))
+    // The default stage of an app can be one without a service.
+    const isNeeded =
+      project.apps.length > 0 &&
+      !findSelectingOption(project, request) &&
+      done.every(({ parts }) => parts.length === 0);
+    if (!(isNeeded || isRequested(environment, project, request)) || done.some(hasStopped))
       return { state: 'not-checked' };
     check ??= createChecker(command, first);
-    return (await check)(environment, done.length).catch((error: unknown) =>
+    return (await check)(environment, done.length, isNeeded).catch((error: unknown) =>
       reportUnloadable(error, environment, command),
     );
   };
@@ -148,35 +154,42 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     base &&
     createIndirectChangeTest(base.files, loaded.files, command.request, !!base.revision.prefix);
 
-  return async (environment: string, count: number): Promise<Selection> => {
+  return async (environment: string, count: number, isNeeded: boolean): Promise<Selection> => {
     const request = { ...command.request, environment };
     const found = await loadDeployment(loaded, environment, request);
     const skip = (reason: string): Selection => ({ state: 'not-checked', reason });
-    const { apps, stacks } = found.project;
-    const lacksApps =
-      apps.length > 0 && (stacks.length === 0 || !isDeepStrictEqual(apps, loaded.project.apps));
-    const reason = lacksApps && 'a CDK app needs --environment';
+    const further = listFurtherApps(found.project, first.project, first.groups);
+    const apps = further.filter((app) => app.isAssembly || request.synthesize !== false);
+    const unrun = apps.length < further.length && 'its CDK app is not run with --no-synth';
     if (base && describesAccount(readScenario(toDeployRequest(found.project, request).scenario)))
       return skip('its scenario has deployed stacks');
-    const version = { ...found, project: { ...found.project, apps: [], unused: [] } };
+    const version = { ...found, project: { ...found.project, apps, unused: [] } };
     const before = base?.select(version, request);
     const inputs = await listStackInputs(version, before, request);
-    if (inputs.length === 0) return skip(reason || 'it has no stack to check');
+    if (inputs.length + apps.length === 0) return skip(unrun || NO_STACK);
     const wanted = inputs.filter(
       ({ next, old }) =>
         request.allEnvironments || next.digest !== old?.digest || readsChange?.(next),
     );
-    if (wanted.length === 0) return reason ? skip(reason) : { state: 'unaffected' };
     const names = wanted.filter((one) => !sound.has(toKey(one))).map(({ name }) => name);
-    const state = { state: 'checked', ...(reason && { reason }) } as const;
-    if (names.length === 0) return { ...state, ...judgeEnvironment([]) };
+    const summarize = (reason: string | false, results: readonly ResultDocument[]): Selection => {
+      if (wanted.length + results.length === 0)
+        return reason ? skip(reason) : { state: 'unaffected' };
+      return { state: 'checked', ...(reason && { reason }), ...judgeEnvironment(results) };
+    };
+    if (names.length + apps.length === 0) return summarize(unrun, []);
     if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);
     const directory = join(outdir, `deployment-${count}`);
-    const checked = await checkDeployment(workspace, version, before, request, directory, names);
+    const scope = { names, includesUnchanged: isNeeded || !!request.allEnvironments };
+    const checked = await checkDeployment(workspace, version, before, request, directory, scope);
     remember(inputs, checked);
+    const reason = checked.omitsApp ? 'its CDK app cannot be synthesized, as in the base' : unrun;
+    const isEmpty = inputs.length + checked.groups.length === 0;
+    if (checked.parts.length === 0)
+      return { ...summarize(reason || (isEmpty && NO_STACK), []), checked };
     const result = checked.annotate(mergeResults(checked.parts, request));
     const isNew = base !== undefined && !base.environments.includes(environment);
-    return { ...state, ...judgeEnvironment([result]), result, checked, isNew };
+    return { ...summarize(reason, [result]), result, checked, isNew };
   };
 }
 

@@ -37,6 +37,7 @@ interface Change {
 
 interface GroupUpdater {
   readonly deploy: GroupDeployer;
+  getBaseStacks(group: StackGroup): GroupBase['stacks'];
   /** Marks the findings of a template that cannot be opened, which the base can have too. */
   compareUnchecked(part: PartialResult): PartialResult;
 }
@@ -102,6 +103,7 @@ export async function createGroupUpdater(
     return locateRemovedResources(completed, stacks);
   };
   return {
+    getBaseStacks: (group) => bases.groups.get(group)?.stacks ?? [],
     async deploy(stacks) {
       const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
       const own = (group && bases.groups.get(group)) ?? NO_BASE;

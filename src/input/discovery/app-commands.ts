@@ -2,8 +2,9 @@
 
 import { posix } from 'node:path';
 import { UNKNOWN } from '../images/index.ts';
+import { findScript } from './app-entries.ts';
 import { isFiller, isSecretName, readAppSource } from './app-hints.ts';
-import { listProjectCommands, type ProjectCommand } from './commands/index.ts';
+import { listCommandPaths, listProjectCommands, type ProjectCommand } from './commands/index.ts';
 import type { AppCommand, NamedValues, ProjectFiles } from './model.ts';
 import { findEnvironmentWord, namesEnvironment, rankEnvironment } from './path-words.ts';
 import { selectSourced } from './sourced-values.ts';
@@ -21,14 +22,19 @@ const ENVIRONMENT_VARIABLES = {
 const UNSAFE_VARIABLE =
   /^(AWS_(DEFAULT_)?PROFILE|AWS_\w+_(FILE|URI)|AWS_ENDPOINT\w*|PATH|HOME|NODE_OPTIONS|(LD|DYLD)_\w+|PYTHON\w+)$/;
 
-/** Lists the commands by the directory of their app. Those for the environment come first. */
+export interface FoundCommand extends AppCommand {
+  readonly command: ProjectCommand;
+  readonly contextKeys: readonly string[];
+  /** Its values and names, which can mention an environment. */
+  readonly labels: readonly string[];
+}
+
+/** Lists the commands by the directory of their app, the preferred ones first. */
 export function listAppCommands(
   files: ProjectFiles,
   directories: readonly string[],
-  environment: string | undefined,
-): ReadonlyMap<string, readonly AppCommand[]> {
-  const found = new Map<string, (AppCommand & { readonly rank: number })[]>();
-  if (directories.length === 0) return found;
+): ReadonlyMap<string, readonly FoundCommand[]> {
+  const found = new Map<string, FoundCommand[]>();
   const { commands } = listProjectCommands(files);
   for (const command of commands) {
     const start = command.words.findIndex((word) => PROGRAM.test(word));
@@ -36,9 +42,12 @@ export function listAppCommands(
     const action = args.find((word) => ACTION.test(word));
     const isText = /^(echo|printf|cd)$/.test(command.words[0] ?? '');
     if (start < 0 || action === undefined || isText) continue;
-    const directory = findDirectory(command, directories);
-    const app = readOptions(args, 'app').at(-1);
-    if (directory === undefined || app?.includes(UNKNOWN)) continue;
+    const given = readOptions(args, 'app').at(-1);
+    const isProgram = given !== undefined && /\s|\.[cm]?js$/.test(given); // Otherwise it is an assembly.
+    const { directory, app } = isProgram
+      ? locateProgram(given, command, directories, files)
+      : { directory: findDirectory(command, directories), app: undefined };
+    if (directory === undefined || (app ?? given)?.includes(UNKNOWN)) continue;
     const assignments = readOptions(args, 'context').map(splitAssignment);
     const context = keepKnown(assignments);
     const computed = [
@@ -54,23 +63,58 @@ export function listAppCommands(
       name,
       file,
     ];
-    const isProgram = app !== undefined && /\s|\.[cm]?js$/.test(app); // Otherwise it is an assembly.
     const own = {
       file: command.file,
       deploys: action === 'deploy',
-      ...(isProgram && { app }),
+      ...(app !== undefined && { app }),
       context,
       variables,
       computed,
       sourced: selectSourced([context, variables].flatMap(Object.values), files),
-      rank: rankLabels(labels, environment),
+      command,
+      contextKeys: assignments.map(([key]) => key),
+      labels,
     };
-    if (own.rank !== Number.POSITIVE_INFINITY)
-      found.set(directory, [own, ...(found.get(directory) ?? [])]);
+    // The lists are reversed, because the last of several deployments leaves the final state.
+    found.set(directory, [own, ...(found.get(directory) ?? [])]);
   }
-  // The lists are reversed, because the last of several deployments leaves the final state.
-  for (const list of found.values()) list.sort((a, b) => a.rank - b.rank);
   return found;
+}
+
+/** Puts the commands for an environment first, and omits those for another. */
+export function selectAppCommands(
+  commands: readonly FoundCommand[],
+  environment: string | undefined,
+): readonly FoundCommand[] {
+  const rank = ({ labels }: FoundCommand) => rankLabels(labels, environment);
+  return commands.filter((one) => Number.isFinite(rank(one))).sort((a, b) => rank(a) - rank(b));
+}
+
+/** A program runs where its command does, with or without a `cdk.json`. */
+function locateProgram(
+  app: string,
+  command: ProjectCommand,
+  apps: readonly string[],
+  { paths }: ProjectFiles,
+): { readonly directory: string | undefined; readonly app: string } {
+  const script = findScript(app) ?? '';
+  const usual = findDirectory(command, apps);
+  const places = [...command.directories.map(posix.normalize), usual ?? []].flat();
+  const has = (folder: string) =>
+    folder === '.' || paths.some((path) => path.startsWith(`${folder}/`));
+  if (script.startsWith(UNKNOWN)) {
+    const path = listCommandPaths(command, script).find((one) => paths.includes(one));
+    const directory = places.find((one) => apps.includes(one)) ?? places.find(has);
+    return {
+      directory,
+      app: path && directory ? app.replace(script, () => posix.relative(directory, path)) : app,
+    };
+  }
+  const own = places.find((one) => paths.includes(posix.join(one, script)));
+  // A compiled script is not among the files.
+  const isOutside = usual === undefined || script.startsWith(`${usual}/`);
+  const certain = places.find((one) => one === command.directory && has(one));
+  return { directory: own ?? (isOutside ? certain : usual), app };
 }
 
 /** Puts deployments first, and among them those of the app of `cdk.json`. Removes repetitions. */

@@ -17,6 +17,8 @@ export interface Suggestion {
   readonly value: string;
   /** A short phrase, such as `from package.json`. */
   readonly origin: string;
+  /** The settings file or document that has the value. */
+  readonly file?: string;
   /** Set unless the project is known to deploy with the value. */
   readonly isStandIn: boolean;
   /** Whether it comes from a sourced file, so that it is not printed. */
@@ -135,6 +137,7 @@ export function createAppHints(
       const examples = near.flatMap((path) =>
         listAssignedValues(readExample(files, path), kind, name).map((value) => ({
           value,
+          file: path,
           origin: `from ${path}`,
           isStandIn: true,
         })),
@@ -197,7 +200,7 @@ function listConfigurations(files: ProjectFiles, directory: string): readonly Su
         Object.keys(group).filter((key) => /^[\w-]+$/.test(key) && isObject(group[key])),
       )
       .flatMap((keys) => keys.filter(findEnvironmentWord))
-      .map((value) => ({ value, origin: `from ${path}`, isStandIn: false }));
+      .map((value) => ({ value, file: path, origin: `from ${path}`, isStandIn: false }));
   });
   const inFiles = listInside(files, directory).flatMap((path) => {
     const [, value] =
@@ -205,7 +208,7 @@ function listConfigurations(files: ProjectFiles, directory: string): readonly Su
         posix.relative(directory, path),
       ) ?? [];
     const isNamed = value !== undefined && findEnvironmentWord(value) !== undefined;
-    return isNamed ? { value, origin: `from ${path}`, isStandIn: false } : [];
+    return isNamed ? { value, file: path, origin: `from ${path}`, isStandIn: false } : [];
   });
   return sortByEnvironment([...inContext, ...inFiles]);
 }

@@ -21,7 +21,7 @@ export function applyProjectConfig(
   files: ProjectFiles,
 ): Project {
   if (config === undefined) return discovered;
-  validatePaths(config, files.directory);
+  validatePaths(config, discovered);
   const { account, region, scenario, ignore, images, apps } = config.settings;
   const discover = restrictSources(discovered, config, files);
   const { stacks, unused, choices } = configureStacks(discover, config, files);
@@ -65,10 +65,19 @@ function describeConfig(config: ProjectConfig, directory: string): ProjectChoice
 function configureApps(discovered: Project, { settings }: ProjectConfig): readonly ProjectApp[] {
   const has = (directory: string, name: string) =>
     existsSync(join(discovered.directory, directory, name));
-  const apps = Object.entries(settings.apps ?? {}).map(([directory, entry]): ProjectApp => {
-    const found = discovered.apps.find((app) => posix.normalize(app.directory) === directory);
+  const apps = Object.entries(settings.apps ?? {}).flatMap(([directory, entry]): ProjectApp[] => {
+    const found = discovered.apps.filter((app) => posix.normalize(app.directory) === directory);
     const isAssembly = !has(directory, 'cdk.json') && has(directory, 'manifest.json');
-    return { directory, ...(isAssembly && { isAssembly }), ...found, ...entry };
+    const [first] = found;
+    if (!first) return [{ directory, ...(isAssembly && { isAssembly }), ...entry }];
+    // The named stacks belong to one entry point.
+    if (
+      entry.stacks?.length &&
+      found.length > 1 &&
+      found.every((app) => app.defaultStage === first.defaultStage)
+    )
+      return [{ ...first, commands: found.flatMap(({ commands = [] }) => commands), ...entry }];
+    return found.map((app) => ({ ...app, ...entry }));
   });
   return (settings.apps === undefined ? discovered.apps : apps).map((app) => ({
     ...app,
@@ -83,7 +92,10 @@ export interface ConfiguredPath {
   readonly candidates: readonly string[];
 }
 
-export function listConfiguredPaths({ settings }: ProjectConfig): readonly ConfiguredPath[] {
+export function listConfiguredPaths(
+  { settings }: ProjectConfig,
+  found: Project,
+): readonly ConfiguredPath[] {
   const { scenario, stacks = {}, apps = {}, images = [] } = settings;
   const at = (setting: Path, path: string | undefined) =>
     path === undefined ? [] : [{ setting, candidates: [path] }];
@@ -96,10 +108,12 @@ export function listConfiguredPaths({ settings }: ProjectConfig): readonly Confi
       ...at(['stacks', name, 'template'], template),
       ...at(['stacks', name, 'parametersFile'], parametersFile),
     ]),
-    ...Object.keys(apps).map((directory) => ({
-      setting: ['apps', directory],
-      candidates: ['cdk.json', 'manifest.json'].map((name) => posix.join(directory, name)),
-    })),
+    ...Object.keys(apps)
+      .filter((directory) => found.apps.every((app) => app.directory !== directory))
+      .map((directory) => ({
+        setting: ['apps', directory],
+        candidates: ['cdk.json', 'manifest.json'].map((name) => posix.join(directory, name)),
+      })),
     ...images.flatMap(({ dockerfile, context, valuesFrom }, index) => [
       ...atSources(['images', index], valuesFrom),
       ...at(['images', index, 'dockerfile'], dockerfile),
@@ -108,9 +122,9 @@ export function listConfiguredPaths({ settings }: ProjectConfig): readonly Confi
   ];
 }
 
-function validatePaths(config: ProjectConfig, directory: string): void {
-  for (const { setting, candidates } of listConfiguredPaths(config)) {
-    if (candidates.some((path) => existsSync(join(directory, path)))) continue;
+function validatePaths(config: ProjectConfig, found: Project): void {
+  for (const { setting, candidates } of listConfiguredPaths(config, found)) {
+    if (candidates.some((path) => existsSync(join(found.directory, path)))) continue;
     throw new UserError('InvalidOption', `${candidates[0]} does not exist`, {
       hint: "Correct or remove the entry. Paths are relative to the project's directory.",
       span: config.locate(setting),

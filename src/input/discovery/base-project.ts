@@ -7,6 +7,7 @@ import { existsSync } from '../../base/host/index.ts';
 import { applyProjectConfig, listConfiguredPaths } from './apply-config.ts';
 import { type ConfigOptions, type ProjectConfig, readProjectConfig } from './config.ts';
 import { discoverProject } from './discover.ts';
+import { listAllDeployments } from './environments/select-stages.ts';
 import { listProjectFiles } from './files.ts';
 import { type ExportedRevision, exportRevision, type Revision } from './git-revision.ts';
 import type { Project, ProjectChoice, ProjectFiles } from './model.ts';
@@ -47,7 +48,7 @@ export function loadBaseProject(
     },
   };
   const discovered = discoverProject(files, environment === undefined ? {} : { environment });
-  const environments = discovered.deployments.map((one) => one.environment);
+  const environments = listAllDeployments(discovered).map((one) => one.environment);
   // The change may be the one that repairs the configuration, or that adds the environment.
   const attempt = (read: () => ProjectConfig | undefined) => {
     try {
@@ -89,7 +90,7 @@ function omitMissing(
   { directory }: ProjectFiles,
 ): ProjectConfig {
   const { scenario, images, apps, stacks, ...settings } = config.settings;
-  const missing = listConfiguredPaths(config)
+  const missing = listConfiguredPaths(config, found)
     .filter(({ candidates }) => !candidates.some((path) => existsSync(join(directory, path))))
     .map(({ setting }) => setting);
   const fits = (key: string) => !missing.some(([first]) => first === key);

@@ -61,7 +61,7 @@ export function checkEnvironment(
     (own) => !isUsual && listSpellings(own).some((one) => isMisspelling(name, one)),
   );
   if (
-    (apps.length > 0 && intended === undefined) ||
+    (apps.length > 0 && intended === undefined && !(configured.isStage && names.length > 1)) ||
     (allowsName(configured, name) && isMentioned(name, files))
   ) {
     const reason = 'no template or parameter value is specific to it';

@@ -5,6 +5,7 @@ export {
   createAppHints,
   isSecretName,
   isSelectorName,
+  readAppSource,
   type Suggestion,
 } from './app-hints.ts';
 export { formatAppSettings } from './app-settings.ts';
@@ -17,6 +18,7 @@ export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
+export { selectBaseStage, selectStages } from './environments/select-stages.ts';
 export { checkEnvironment } from './environments.ts';
 export { listProjectFiles } from './files.ts';
 export { listAncestors } from './git-ancestors.ts';

@@ -29,6 +29,10 @@ export interface Project {
   readonly deployments: readonly ProjectDeployment[];
   /** The environment that the stacks are for, also by default. Undefined if they are for no single one. */
   readonly environment?: string | undefined;
+  /** Set if only the apps give `environment` its name. */
+  readonly isStage?: true;
+  /** The input of the user that limits a check to one stage, such as `-c env`. */
+  readonly selectedBy?: string | undefined;
 }
 
 /** An environment that the project deploys. */
@@ -53,9 +57,19 @@ export interface UnreadFile {
 
 /** A CDK app, or only its assembly. */
 export interface ProjectApp {
-  /** The directory of `cdk.json`, or of the assembly if `isAssembly` is set. */
+  /** Where the app runs, or the directory of the assembly if `isAssembly` is set. */
   readonly directory: string;
   readonly isAssembly?: true;
+  /** The script or command of `--app`, unless this is the app of `cdk.json`. */
+  readonly entry?: string;
+  readonly selector?: StageSelector | undefined;
+  /** Starts with the one that is closest to production. */
+  readonly stages?: readonly AppStage[];
+  readonly defaultStage?: string | undefined;
+  /** The stage to check. */
+  readonly stage?: AppStage | undefined;
+  readonly account?: string;
+  readonly region?: string;
   /** A settings file of the app that cannot be read. */
   readonly unread?: UnreadFile;
   readonly context?: NamedValues;
@@ -68,6 +82,22 @@ export interface ProjectApp {
   /** Selects stacks as `deploy` does. By default, all are checked. */
   readonly stacks?: readonly string[];
   readonly parameters?: NamedValues;
+}
+
+/** The input whose value selects the stage of an app. */
+export interface StageSelector {
+  readonly kind: 'context' | 'variable';
+  readonly name: string;
+}
+
+export interface AppStage {
+  readonly name: string;
+  /** The value of the selector. */
+  readonly value?: string;
+  /** Absent if only the app's source or the user names the stage. */
+  readonly file?: string | undefined;
+  readonly isRequested?: true;
+  readonly commands: readonly AppCommand[];
 }
 
 /** What a `cdk` command of the project passes to an app, as far as the values are known. */

@@ -96,11 +96,15 @@ function listValues({ project, files }: ProjectVersion, environment: string): Re
 
 /** A moved app is recognized only if no other app was added or removed. */
 export function findBaseApp(app: ProjectApp, head: Project, base: Project): ProjectApp | undefined {
+  const isSame = (a: ProjectApp, b: ProjectApp) =>
+    a.directory === b.directory && a.entry === b.entry;
   const listOwn = ({ apps }: Project, other: Project) =>
-    apps.filter(({ directory }) => !other.apps.some((one) => one.directory === directory));
+    apps.filter((own) => !other.apps.some((one) => isSame(one, own)));
   const [added, removed] = [listOwn(head, base), listOwn(base, head)];
-  const same = base.apps.find(({ directory }) => directory === app.directory);
-  return same ?? (added.length === 1 && removed.length === 1 ? removed[0] : undefined);
+  const same = base.apps.find((one) => isSame(one, app));
+  const isMoved =
+    added.length === 1 && removed.length === 1 && removed[0]?.defaultStage === app.defaultStage;
+  return same ?? (isMoved ? removed[0] : undefined);
 }
 
 function describeRemoval({ name, template }: ProjectStack): ProjectChoice {

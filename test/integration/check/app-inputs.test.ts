@@ -143,7 +143,7 @@ test('the --app of a command runs if the app of cdk.json has no service', async 
     'deploy.sh': 'cdk deploy --app "node service.cjs"',
   });
   const { verdict, project } = await run(directory);
-  assert.deepEqual([verdict, project?.choices[0]?.chosen], ['stable', '--app "node service.cjs"']);
+  assert.deepEqual([verdict, project?.choices[1]?.chosen], ['stable', '--app "node service.cjs"']);
 });
 
 test('a failure is certain only if no stand-in can have caused it', async (t) => {

@@ -144,7 +144,7 @@ export function formatEnvironmentOptions({ accountId, region }: Environment): st
 }
 
 /** A key has the form `vpc-provider:account=111122223333:…:region=eu-west-1:…`. */
-function listCachedEnvironments(context: JsonObject): readonly Environment[] {
+export function listCachedEnvironments(context: JsonObject): readonly Environment[] {
   const found = Object.keys(context).flatMap((key) => {
     const accountId = ACCOUNT_IN_KEY.exec(key)?.[0];
     const region = REGION_IN_KEY.exec(key)?.[0];

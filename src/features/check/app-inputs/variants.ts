@@ -6,7 +6,7 @@ import {
   type NamedValues,
   type ProjectApp,
 } from '../../../input/discovery/index.ts';
-import { isSameInput, type Supplied } from './supplied.ts';
+import { type AppInput, isSameInput, type Supplied, toNamedValues } from './supplied.ts';
 
 export interface Variant extends Supplied {
   /** The file of the command. Undefined for `cdk.json` alone. */
@@ -15,14 +15,14 @@ export interface Variant extends Supplied {
 
 const VARIANTS_MAX = 5;
 const REGION_VARIABLE = /^(CDK_DEFAULT|AWS|AWS_DEFAULT)_REGION$/;
-const PLAIN: Variant = { values: [], paths: [] };
 
 /**
  * Lists the preferred deployment, then the app as `cdk.json` runs it, then the other commands. A
  * command that contradicts a value of the user is for another deployment, and is left out.
+ * All of them run the selected stage.
  */
 export function listVariants(
-  { commands = [], variables: configured }: ProjectApp,
+  { commands = [], variables: configured, entry, selector, stage }: ProjectApp,
   context: NamedValues,
 ): readonly Variant[] {
   const variables = { ...configured, ...process.env };
@@ -30,8 +30,19 @@ export function listVariants(
     Object.entries(own).every(
       ([name, value]) => REGION_VARIABLE.test(name) || (given[name] ?? value) === value,
     );
+  const isSelector = (one: AppInput) => !!selector && !!stage && isSameInput(one, selector);
+  const origin = `from ${stage?.file ?? (stage?.isRequested ? '--environment' : "the app's source")}`;
+  const isOpen =
+    selector && (selector.kind === 'context' ? context : variables)[selector.name] === undefined;
+  const fixed =
+    isOpen && stage?.value
+      ? [{ ...selector, value: stage.value, origin, isStandIn: false, isFixed: true }]
+      : [];
   const fitting = commands.filter(
-    (one) => agrees(one.context, context) && agrees(one.variables, variables),
+    (one) =>
+      (stage && !stage.isRequested) ||
+      (agrees(one.context, { ...context, ...toNamedValues(fixed, 'context') }) &&
+        agrees(one.variables, { ...variables, ...toNamedValues(fixed, 'variable') })),
   );
   const toVariant = (command: AppCommand): Variant => {
     const { file, app, deploys } = command;
@@ -53,11 +64,21 @@ export function listVariants(
       ...list('context', command.context, context),
       ...list('variable', command.variables, variables),
     ];
-    return { file, app, values, paths: [] };
+    return {
+      file,
+      app,
+      values: [...fixed, ...values.filter((one) => !isSelector(one))],
+      paths: [],
+    };
   };
-  const first = fitting.find(({ deploys, app }) => deploys && app === undefined);
+  const first = fitting.find(({ deploys, app }) => deploys && (entry || app === undefined));
   const others = fitting.toSorted((a, b) => Number(!a.app) - Number(!b.app));
-  const all = [...(first ? [toVariant(first)] : []), PLAIN, ...others.map(toVariant)];
+  // Without a selector, only its commands run a stage.
+  const plain =
+    stage && !selector && fitting.length > 0
+      ? []
+      : [{ app: entry && commands[0]?.app, values: fixed, paths: [] }];
+  const all = [...(first ? [toVariant(first)] : []), ...plain, ...others.map(toVariant)];
   const keys = all.map(({ app, values }) =>
     JSON.stringify([app, values.map(({ name, value }) => [name, value])]),
   );
@@ -82,8 +103,13 @@ export function useOwnValues(supplied: Supplied, variants: readonly Variant[]): 
     .map(listChanges)
     .filter((changes) => !changes.some(({ name }) => isSelectorName(name)));
   const [changes = []] = versions.toSorted((a, b) => a.length - b.length);
-  const values = supplied.values.map((one) => changes.find((own) => isSameInput(one, own)) ?? one);
-  return { ...supplied, values };
+  const [first] = variants;
+  const fixed = first?.values.filter(({ isFixed }) => isFixed) ?? [];
+  const values = supplied.values
+    .filter((one) => !fixed.some((own) => isSameInput(one, own)))
+    .map((one) => changes.find((own) => isSameInput(one, own)) ?? one);
+  const app = variants.some((one) => one.app === supplied.app) ? supplied.app : first?.app;
+  return { ...supplied, app, values: [...fixed, ...values] };
 }
 
 /** The Region of the user wins, whichever variable holds it. */

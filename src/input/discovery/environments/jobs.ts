@@ -22,7 +22,7 @@ export interface JobEnvironments {
 
 /** Returns one entry for each command. */
 export function listJobEnvironments(
-  commands: readonly DeployCommand[],
+  commands: readonly Pick<DeployCommand, 'command'>[],
   files: ProjectFiles,
 ): readonly JobEnvironments[] {
   const entries = commands.map(({ command }) => command.entry);
