@@ -136,7 +136,7 @@ function listUnrunApps(snapshot: Snapshot): readonly FileDiagnostic[] {
 /** The synthesized templates are temporary, so a finding without a source line is at `cdk.json`. */
 function listAppDiagnostics(snapshot: Synthesis): readonly FileDiagnostic[] {
   const failed = listUnsynthesizedApps(snapshot);
-  const findings = (snapshot.result?.diagnosis ?? []).flatMap((finding) => {
+  return (snapshot.result?.diagnosis ?? []).flatMap((finding) => {
     const template = findTemplatePosition(snapshot, finding);
     const isOfApp =
       template === undefined ||
@@ -144,19 +144,10 @@ function listAppDiagnostics(snapshot: Synthesis): readonly FileDiagnostic[] {
       isGenerated(resolve(snapshot.root, template.file));
     const file = findAppFile(snapshot, finding);
     // The earlier assembly of an app that failed says nothing about the current source.
-    if (!isOfApp || failed.includes(file)) return [];
+    if (!isOfApp || (failed.includes(file) && finding.code !== NOT_SYNTHESIZED)) return [];
     const position = finding.appSource ?? (existsSync(file) ? { file, ...TOP } : template);
     return position ? [toDiagnostic(snapshot, finding, position)] : [];
   });
-  const errors = failed.map((file) => {
-    const message = ['The CDK app could not be synthesized', ...snapshot.notes].join('\n');
-    const { path, diagnostic } = toNote(snapshot, { file, ...TOP }, message);
-    return {
-      path,
-      diagnostic: { ...diagnostic, severity: SEVERITIES.error, code: NOT_SYNTHESIZED },
-    };
-  });
-  return [...findings, ...errors];
 }
 
 /** An app without stacks is named after its directory. */

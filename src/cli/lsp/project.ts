@@ -25,7 +25,6 @@ export interface Project {
 
 export interface Synthesis extends Snapshot {
   /** What `check` noted, which includes the error of an app that has an earlier assembly. */
-  readonly notes: readonly string[];
   /** The saved text of each file that creates a service. */
   readonly sources: ReadonlyMap<string, string | undefined>;
 }
@@ -71,10 +70,9 @@ export function openProject(root: string, host: ProjectHost): Project {
   const synthesizer = createRunner(async (signal) => {
     await checker.settle();
     if (signal.aborted || (synthesized === undefined && !hasApp(current))) return;
-    const notes: string[] = [];
-    const snapshot = await run({ signal, synthesize: true, note: (text) => notes.push(text) });
+    const snapshot = await run({ signal, synthesize: true });
     if (signal.aborted) return;
-    synthesized = { ...snapshot, notes, sources: readServiceSources(snapshot) };
+    synthesized = { ...snapshot, sources: readServiceSources(snapshot) };
     await checker.settle();
     host.onResult(snapshot);
   }, host.onError);

@@ -92,9 +92,9 @@ async function openAppOnce(
   const { account = scenario?.account, region = scenario?.region } = options;
   const shown = findOutputDirectory(directory);
   const openExisting = async (error: UserError, cause: string): Promise<OpenedPart> => {
-    if (!existsSync(join(shown, 'manifest.json')))
-      return { ...EMPTY, unchecked: [{ origin: name, result: reportUnsynthesized(error, name) }] };
-    if (request.synthesize !== false) request.note?.(`${error.message}. ${error.hint}`);
+    const unchecked = [{ origin: name, result: reportUnsynthesized(error, name) }];
+    const hasFailed = request.synthesize !== false;
+    if (!existsSync(join(shown, 'manifest.json'))) return { ...EMPTY, unchecked, hasFailed };
     const opened = await open({ target: shown, rejectsAnnotations: false });
     const assumption = `The existing assembly ${shown} is up to date (${cause})`;
     const choice: ProjectChoice = {
@@ -104,7 +104,17 @@ async function openAppOnce(
       alternatives: [join(directory, 'cdk.json')],
       reason: `${cause}, so its existing assembly was checked`,
     };
-    return { ...addAssumptions(opened, [assumption]), choices: [choice, ...opened.choices] };
+    const existing = addAssumptions(opened, [assumption]);
+    // The committed assembly of a base stands for what is deployed. Any other only adds findings.
+    if (hasFailed && !app.isBase)
+      return {
+        ...existing,
+        unchecked,
+        hasFailed,
+        choices: opened.groups.length > 0 ? [choice] : [],
+      };
+    if (hasFailed) request.note?.(`${error.message}. ${error.hint}`);
+    return { ...existing, choices: [choice, ...opened.choices] };
   };
   if (request.synthesize === false)
     return openExisting(createNoAssemblyError(shown, app), 'the app was not run');

@@ -7,6 +7,7 @@ import { keepDeclaredParameters } from '../../deploy/targets/base-targets.ts';
 import { addOrigins, openTargets, resolveStackName } from '../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import {
+  listProjectFiles,
   type Project,
   type ProjectApp,
   type ProjectChoice,
@@ -15,6 +16,7 @@ import {
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { type OpenedPart, openProjectApp, toTargetOptions } from './open-app.ts';
+import { EMPTY } from './opened-part.ts';
 import { groupLinkedStacks } from './stack-groups.ts';
 import { reportUnusable } from './unchecked.ts';
 
@@ -46,12 +48,33 @@ export async function openProject(
       unchecked: part.unchecked.map((one) => ({ ...one, app })),
     });
   }
+  // If nothing else can be checked, the error of the app is the most useful result.
+  if (parts.some(({ groups }) => groups.length > 0)) {
+    for (const [index, part] of parts.entries())
+      parts[index] = await skipUnrelatedApp(part, project, hadService);
+  }
   return {
     groups: parts.flatMap(({ groups }) => groups),
     unchecked: parts.flatMap(({ unchecked }) => unchecked),
     choices: parts.flatMap(({ choices }) => choices),
     assemblies: parts.flatMap(({ assemblies }) => assemblies),
   };
+}
+
+/** Skips an app that failed, if neither its source nor an earlier version has a service. */
+async function skipUnrelatedApp(
+  part: OpenedPart,
+  project: Project,
+  hadService: ((app: ProjectApp) => Promise<boolean>) | undefined,
+): Promise<OpenedPart> {
+  const [failure] = part.unchecked;
+  if (!part.hasFailed || part.groups.length > 0 || failure?.app === undefined) return part;
+  const { app, origin: subject } = failure;
+  const { isUnrelatedApp } = await import('./unrelated-apps.ts');
+  if (!isUnrelatedApp(app, listProjectFiles(project.directory)) || (await hadService?.(app)))
+    return part;
+  const reason = 'it could not be synthesized, and its source has no ECS or App Runner service';
+  return { ...EMPTY, choices: [{ kind: 'app', subject, chosen: null, reason }] };
 }
 
 export function resolveProjectPath({ directory }: Project, path: string): string {

@@ -13,6 +13,8 @@ export interface OpenedPart {
   readonly assemblies: readonly { readonly actual: string; readonly shown: string }[];
   /** The assembly was rejected because it has no stacks. Other inputs can give it some. */
   readonly lacksStacks?: boolean;
+  /** The app ran and failed. Any stacks are those of an earlier assembly. */
+  readonly hasFailed?: boolean;
 }
 
 /** An app whose paths are relative to the working directory, or absolute. */

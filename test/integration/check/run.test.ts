@@ -159,14 +159,17 @@ test('an app that fails is undetermined, and the templates are still checked', a
   assert.equal(result.diagnosis[0]?.code, 'APP-NOT-SYNTHESIZED');
 });
 
-test('an existing assembly stands in for an app that fails, and the summary says so', async (t) => {
+test('an app that fails is undetermined, and its existing assembly is checked too', async (t) => {
   const assembly = Object.entries(createAssembly({ Web: SOUND })).map(([name, content]) => [
     `infra/cdk.out/${name}`,
     content,
   ]);
   const directory = createProject(t, { ...BROKEN_APP, ...Object.fromEntries(assembly) });
   const { result } = await check({ directory });
-  assert.deepEqual(listVerdicts(result), { Web: 'stable' });
+  assert.deepEqual(listVerdicts(result), {
+    [join(directory, 'infra')]: 'undetermined',
+    Web: 'stable',
+  });
   const text = renderResult(result, { color: 0, verbose: false, width: 1000 });
   assert.match(text, /could not be synthesized, so its existing assembly was checked/);
 });
