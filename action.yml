@@ -5,6 +5,10 @@ inputs:
     description: Template file or CDK cloud assembly directory. Without it, the action finds the project's stacks
   base:
     description: Git revision to deploy first, so that the change is checked as an update. With a target, a template or assembly
+  assemblies:
+    description: Synthesized CDK assemblies to check, one stage=directory per line, or one directory. Only without a target
+  base-assemblies:
+    description: Assemblies to deploy first, in the same format, so that the change is checked as an update
   environment:
     description: Environment of overcast-cfn.yml or of the parameter files. Only without a target
   all-environments:
@@ -86,6 +90,8 @@ runs:
       env:
         INPUT_TARGET: ${{ inputs.target }}
         INPUT_BASE: ${{ inputs.base }}
+        INPUT_ASSEMBLIES: ${{ inputs.assemblies }}
+        INPUT_BASE_ASSEMBLIES: ${{ inputs.base-assemblies }}
         INPUT_ENVIRONMENT: ${{ inputs.environment }}
         INPUT_ALL_ENVIRONMENTS: ${{ inputs.all-environments }}
         INPUT_STACKS: ${{ inputs.stacks }}

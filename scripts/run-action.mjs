@@ -12,6 +12,9 @@ const EXIT_INTERNAL_ERROR = 70;
 
 const { env } = process;
 const resultFile = join(mkdtempSync(join(env.RUNNER_TEMP, 'overcast-cfn-')), 'result.json');
+const [assemblies, baseAssemblies] = [env.INPUT_ASSEMBLIES, env.INPUT_BASE_ASSEMBLIES].map(
+  (input = '') => splitLines(input).map((line) => line.trim()),
+);
 const conflict = findInputConflict();
 const { code, stderr } = conflict
   ? { code: EXIT_INVALID, stderr: conflict }
@@ -28,7 +31,12 @@ setOutput('exit-code', code);
 process.exitCode = code;
 
 function findInputConflict() {
+  const lacksStage = (lines) => lines.length > 1 && lines.some((line) => !line.includes('='));
+  if ([assemblies, baseAssemblies].some(lacksStage))
+    return 'With several assemblies, each line must have the format stage=directory.';
   if (env.INPUT_TARGET) {
+    if (assemblies.length + baseAssemblies.length > 0)
+      return 'The assemblies and base-assemblies inputs cannot be used with a target.';
     if (env.INPUT_ALL_ENVIRONMENTS === 'true')
       return 'The all-environments input cannot be used with a target.';
     return env.INPUT_ENVIRONMENT && 'The environment input cannot be used with a target.';
@@ -43,6 +51,8 @@ function buildCheckArguments() {
   return [
     'check',
     ...toOptions('base', [env.INPUT_BASE]),
+    ...toOptions('assembly', assemblies),
+    ...toOptions('base-assembly', baseAssemblies),
     ...toOptions('environment', [env.INPUT_ENVIRONMENT]),
     ...(env.INPUT_ALL_ENVIRONMENTS === 'true' ? ['--all-environments'] : []),
     ...buildSharedOptions(),

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import type { CliContext } from './app.ts';
+import { createAssemblyCollector } from './assembly-options.ts';
 import type { CheckFlags } from './flags.ts';
 import {
   collectContext,
@@ -26,6 +27,7 @@ Examples:
   overcast-cfn check
   overcast-cfn check infra --environment staging
   overcast-cfn check --base origin/main... --only-new --fail-on warning
+  overcast-cfn check --assembly prod=out/prod --base-assembly prod=base/prod
   overcast-cfn check --from-aws --profile staging
   overcast-cfn check --runtime docker
   overcast-cfn check --output brief
@@ -35,6 +37,7 @@ By default, the command runs the "app" command of each cdk.json, and nothing els
 from the project. It saves no state. The exit codes are those of deploy.`;
 
 export function addCheckCommand(program: Command, context: CliContext): void {
+  const warn = (text: string) => context.terminal.stderr.write(`warning: ${text}\n`);
   const command = program
     .command('check')
     .description("Find a project's stacks, simulate them in a throwaway account, and report.")
@@ -44,7 +47,16 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .option('--environment <name>', 'Environment of the configuration or the parameter files')
     .option('--all-environments', 'Check every environment')
     .option('--config <file>', 'Configuration file (default: overcast-cfn.yml, if it exists)')
-    .option('--assembly <directory>', 'Check only this cloud assembly, without running its app')
+    .option(
+      '--assembly <directory>',
+      'Check only this cloud assembly. For several, repeat it as <stage>=<directory>',
+      createAssemblyCollector('--assembly', warn),
+    )
+    .option(
+      '--base-assembly <directory>',
+      'Cloud assembly that --assembly updates, in the same format',
+      createAssemblyCollector('--base-assembly', warn),
+    )
     .option('--init', 'Write what was found to overcast-cfn.yml instead of checking it')
     .option('--base <revision>', 'Check the work tree as an update of this Git revision')
     .option('--only-new', 'Fail only on findings that the base does not have')

@@ -104,7 +104,8 @@ export interface CheckFlags
   readonly environment?: string;
   readonly allEnvironments?: boolean;
   readonly config?: string;
-  readonly assembly?: string;
+  readonly assembly?: string | KeyValueOptions;
+  readonly baseAssembly?: string | KeyValueOptions;
   readonly init?: true;
   readonly base?: string;
   readonly onlyNew?: boolean;

@@ -34,6 +34,7 @@ export async function runCheck(directory: string, given: CheckFlags, context: Cl
 function validateActions(flags: CheckFlags): void {
   const { init, apply, watch, fromAws, saveScenario, assembly } = flags;
   rejectCombination({ '--init': init, '--apply': apply, '--watch': watch, '--assembly': assembly });
+  rejectCombination({ '--init': init, '--watch': watch, '--base-assembly': flags.baseAssembly });
   rejectCombination({ '--init': init, '--from-aws': fromAws });
   rejectCombination({ '--init': init, '--all-environments': flags.allEnvironments });
   // The saved file would start the next run.
@@ -62,7 +63,8 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     ...(flags.synth === false && { synthesize: false }),
     ...(flags.allEnvironments && { allEnvironments: true }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
-    ...omitUndefined({ region, account, scenario, failOn, ignore, assembly: flags.assembly }),
+    ...omitUndefined({ region, account, scenario, failOn, ignore }),
+    ...omitUndefined({ assembly: flags.assembly, baseAssembly: flags.baseAssembly }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),
     ...omitUndefined({ tags, runFunctions, checkImages, importExistingResources }),
     ...omitUndefined({ secretsFile, publish, awsEndpoint, timing, stabilizeTimeoutMs }),

@@ -4,8 +4,10 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { join } from 'node:path';
 import { after, describe, type TestContext, test } from 'node:test';
 import type { ResultDocument } from '../../src/output/result/index.ts';
+import { writeFiles } from '../integration/check/sample-project.ts';
 import { createTempDir } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
+import { createServiceResources } from '../support/stack-folder.ts';
 import { findCodeBlocks, readPage } from '../unit/docs/pages.ts';
 import { runAction, SCRIPTS, type Values } from './action-runner.ts';
 
@@ -160,6 +162,26 @@ describe('the GitHub Action', () => {
     assert.deepEqual(names.sort(), ['One', 'Three']);
   });
 
+  test('updates the assembly of each stage that the base has, and creates the others', (t) => {
+    const job = createJob(t);
+    const Web = { type: 'aws:cloudformation:stack', properties: { templateFile: 'web.json' } };
+    for (const [name, Memory] of Object.entries({ old: '512', 'new prod': '1024', qa: '2048' })) {
+      writeFiles(join(job.workspace, name), {
+        'manifest.json': JSON.stringify({ version: '36.0.0', artifacts: { Web } }),
+        'web.json': JSON.stringify({ Resources: createServiceResources({ task: { Memory } }) }),
+      });
+    }
+    const { code, log, outputs } = runAction(job, {
+      assemblies: 'prod=new prod\r\n qa=qa\n',
+      'base-assemblies': 'prod=old',
+    });
+    assert.equal(code, 0, log);
+    assert.deepEqual(
+      readResult(outputs).stacks.map((one) => `${one.environment} ${one.operation}`),
+      ['prod UPDATE', 'qa CREATE'],
+    );
+  });
+
   test('passes inputs as data', (t) => {
     for (const run of SCRIPTS) assert(!run.includes('${{'), run);
     for (const target of [`${AWKWARD}\n.yml`, '-']) {
@@ -187,6 +209,8 @@ describe('the GitHub Action', () => {
   test('reports rejected options in one annotation and in the summary', (t) => {
     const job = createJob(t, { 'stack.yml': ECHO });
     for (const [inputs, message] of [
+      [{ assemblies: 'a\nb' }, /stage=directory/],
+      [{ target: 'stack.yml', assemblies: 'a' }, /cannot be used with a target/],
       [{ stacks: 'One' }, /stacks input needs a target/],
       [{ target: 'stack.yml', environment: 'prod' }, /cannot be used with a target/],
       [{ target: 'stack.yml', 'fail-on': 'never\n::warning::' }, /is invalid/],

@@ -19,8 +19,13 @@ export interface CheckRequest
   readonly directory?: string;
   /** The configuration file. @default - `overcast-cfn.yml` in the directory, if it exists */
   readonly config?: string;
-  /** A cloud assembly to check instead of the project's stacks and apps. The configuration still applies. @default - none */
-  readonly assembly?: string;
+  /**
+   * A cloud assembly to check instead of the project's stacks and apps, or one for each stage. The
+   * configuration still applies, with the environment that has the name of the stage. @default - none
+   */
+  readonly assembly?: string | { readonly [stage: string]: string };
+  /** The assemblies that `assembly` updates, in the same form. A stage without one is new. @default - none */
+  readonly baseAssembly?: string | { readonly [stage: string]: string };
   /** The environment to select from the configuration or the parameter files. @default - none */
   readonly environment?: string;
   /** Checks every environment. Otherwise, one is checked, and with `base` all that the change affects. @default false */

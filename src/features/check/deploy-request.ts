@@ -14,6 +14,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     allEnvironments,
     context,
     base,
+    baseAssembly,
     dockerfiles,
     synthesize,
     ...options

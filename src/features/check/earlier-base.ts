@@ -23,13 +23,14 @@ export interface EarlierBases {
 }
 
 export function createEarlierBases(
-  { revision }: BaseRevision,
+  { revision, isGiven }: BaseRevision,
   head: LoadedProject,
   { note, ...quiet }: CheckRequest,
   outdir: string,
 ): EarlierBases {
   const opened: BaseRevision[] = [];
   function* list(): Iterable<BaseRevision> {
+    if (isGiven) return;
     for (const [index, commit] of listAncestors(revision, MAX_ANCESTORS).entries()) {
       const directory = join(outdir, commit);
       // A failed attempt leaves its directory.

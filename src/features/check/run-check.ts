@@ -17,6 +17,8 @@ import { readBaseRevision } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { addCommandFindings } from './command-findings.ts';
 import { toDeployRequest } from './deploy-request.ts';
+import { validateAssemblies } from './given-assembly.ts';
+import { readGivenBase } from './given-base.ts';
 import { hideInResult, hideInText, listHiddenValues } from './hide-sourced.ts';
 import { labelStacks } from './label-stacks.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
@@ -35,11 +37,13 @@ import { createEmptyProjectError, type PartialResult, reportUnusable } from './u
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
   const hidden: string[] = [];
   const request = { ...input, note: createUniqueNotes(input, hidden) };
-  if (request.fromAws && request.base !== undefined) {
-    throw new UserError('InvalidOption', 'Cannot use --base with --from-aws', {
+  if (request.fromAws && (request.base ?? request.baseAssembly) !== undefined) {
+    const option = request.base === undefined ? '--base-assembly' : '--base';
+    throw new UserError('InvalidOption', `Cannot use ${option} with --from-aws`, {
       hint: 'The deployed stacks are the base. Remove one of the options.',
     });
   }
+  validateAssemblies(request);
   const loaded = await loadProject(request);
   validateSelection(loaded.project, request);
   const check = (outdir: string) => checkProject(workspace, loaded, request, outdir, hidden);
@@ -59,7 +63,7 @@ async function checkProject(
 ): Promise<Outcome> {
   const base =
     request.base === undefined
-      ? undefined
+      ? readGivenBase(loaded, request)
       : readBaseRevision(request.base, loaded, request, outdir);
   hidden.push(...listHiddenValues(loaded), ...(base ? listHiddenValues(base) : []));
   const first = await checkDeployment(workspace, loaded, base, request, outdir);
@@ -69,7 +73,9 @@ async function checkProject(
   const { project } = first;
   const unread = listUnreadFiles(project, loaded.files);
   const review =
-    base && !interrupted ? await reviewChanges(all, base, loaded.files, request) : undefined;
+    base && !base.isGiven && !interrupted
+      ? await reviewChanges(all, base, loaded.files, request)
+      : undefined;
   const parts = [...first.parts, ...(review?.parts ?? [])];
   if (parts.length === 0 && selected.some(({ result }) => result))
     parts.push({
