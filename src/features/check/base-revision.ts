@@ -52,6 +52,8 @@ import type { StackGroup } from './stack-groups.ts';
 import type { PartialResult } from './unchecked.ts';
 
 export interface BaseRevision extends LoadedProject {
+  /** Set if `root` is an assembly that the user gave. There is then no commit and no copy. */
+  readonly isGiven?: true;
   readonly revision: Revision;
   /** The copy of the repository. */
   readonly root: string;
@@ -82,7 +84,7 @@ export interface OpenedBase {
 }
 
 /** An app that does not run needs no packages, and the work tree's assembly is not the base's. */
-const NO_INSTALLATION: BaseInstallation = {
+export const NO_INSTALLATION: BaseInstallation = {
   variables: {},
   unreproduced: [],
   completeAssets: () => Promise.resolve(),
@@ -337,11 +339,11 @@ function listAssetDirectories(groups: readonly StackGroup[]): readonly string[] 
 }
 
 /** Names the revision instead of its temporary copy. */
-function createBaseNote({ root, revision }: BaseRevision, { note }: CheckRequest) {
+function createBaseNote({ root, revision, isGiven }: BaseRevision, { note }: CheckRequest) {
   const copy = relative('.', root);
   const shorten = (text: string) =>
     text.replaceAll(`${copy}${sep}`, `${revision.name}:`).replaceAll(copy, revision.name);
-  return (text: string) => note?.(`base: ${shorten(text)}`);
+  return (text: string) => note?.(`base: ${isGiven ? text : shorten(text)}`);
 }
 
 async function prepareBaseApp(

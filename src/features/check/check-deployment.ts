@@ -143,9 +143,9 @@ export async function checkDeployment(
       base && request.synthesize === false ? markUntouchedApp(part, base, loaded.files) : part,
     );
   const all = [...unchecked, ...reported];
-  const copies = (revisions ? [revisions.base, ...revisions.earlier.opened] : []).map(
-    ({ root, revision }) => ({ actual: root, shown: `${revision.name}:` }),
-  );
+  const copies = (
+    revisions && !base?.isGiven ? [revisions.base, ...revisions.earlier.opened] : []
+  ).map(({ root, revision }) => ({ actual: root, shown: `${revision.name}:` }));
   return {
     project,
     groups,

@@ -51,7 +51,9 @@ export function loadAssemblyProject(request: CheckRequest, files = listOwnFiles(
     const statedIn = { file: toProjectPath(directory, join(one.path, 'manifest.json')) };
     return one.stage === undefined ? [] : { environment: one.stage, statedIn };
   });
-  const empty = { directory, apps: [], stacks: [], images: [], ignore: [], choices: [] };
+  // The sources of the configured apps need not be on this machine.
+  const apps = Object.keys(settings.apps ?? {}).map((one) => ({ directory: one }));
+  const empty = { directory, apps, stacks: [], images: [], ignore: [], choices: [] };
   const project = applyProjectConfig(
     { ...empty, deployments },
     config && { ...config, settings },

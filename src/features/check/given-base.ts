@@ -41,11 +41,10 @@ export function readGivenBase(
         old === undefined ? 'no --base-assembly names it, so its stacks are new' : SHARED_FILES,
     };
     const apps = old === undefined ? [] : project.apps.map((app) => ({ ...app, directory: root }));
-    const name = base.map(({ path }) => path).join(', ');
     return {
       ...head,
       isGiven: true,
-      revision: { name, commit: '', root: resolve(own), prefix: '' },
+      revision: { name: old ?? '(none)', commit: '', root: resolve(own), prefix: '' },
       root,
       project: { ...project, apps },
       head: { ...project, choices: [...project.choices, choice, ...removed] },

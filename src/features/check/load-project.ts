@@ -31,7 +31,7 @@ export interface LoadedProject {
 export async function loadProject(request: CheckRequest): Promise<LoadedProject> {
   if (request.assembly !== undefined) {
     validateDirectory(request.directory ?? '.');
-    return loadAssemblyProject(request.assembly, request);
+    return loadAssemblyProject(request);
   }
   return configureProject(await discoverWithoutConfig(request), request);
 }
@@ -48,7 +48,7 @@ export async function loadDeployment(
   { environment: _own, ...shared }: CheckRequest,
 ): Promise<LoadedProject> {
   const request = { ...shared, ...(environment !== undefined && { environment }) };
-  if (request.assembly !== undefined) return loadProject(request);
+  if (request.assembly !== undefined) return loadAssemblyProject(request, files);
   return configureProject(await discoverFiles(files, request), request);
 }
 

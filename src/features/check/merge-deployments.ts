@@ -94,5 +94,7 @@ function identifyFault(finding: FindingResult, environment: string): string {
   const { code, severity, logicalId, where, title, stackName } = finding;
   const own = [...stackName.split(/\W/), ...environment.split(/\W/)];
   const words = title.split(/\W+/).filter((word) => !own.includes(word));
-  return JSON.stringify([code, severity, logicalId, where?.file, where?.path, words]);
+  // Each stage of an app has its own assembly.
+  const file = finding.constructPath === undefined ? where?.file : undefined;
+  return JSON.stringify([code, severity, logicalId, file, where?.path, words]);
 }

@@ -54,19 +54,22 @@ interface StackInputs {
   readonly old: Inputs | undefined;
 }
 
-/** @throws UserError if `allEnvironments` meets an option that is meant for one environment */
+/** @throws UserError if a check of all environments meets an option that is meant for one environment */
 export function validateSelection(project: Project, request: CheckRequest): void {
-  const option = request.allEnvironments && findSelectingOption(project, request);
+  const { allEnvironments, assembly, environment } = request;
+  const hasStages = assembly && project.deployments.length > 1 && environment === undefined;
+  const option = (allEnvironments || hasStages) && findSelectingOption(project, request);
   if (!option) return;
-  throw new UserError('InvalidOption', `Cannot use --all-environments with ${option}`, {
-    hint: `${option} applies to one environment. Remove one of the options.`,
+  const all = allEnvironments ? '--all-environments' : 'several assemblies';
+  throw new UserError('InvalidOption', `Cannot use ${all} with ${option}`, {
+    hint: `${option} applies to one environment. ${allEnvironments ? 'Remove one of the options' : 'Select it with --environment'}.`,
   });
 }
 
 function findSelectingOption(project: Project, request: CheckRequest): string | undefined {
   if (request.environment !== undefined) return '--environment';
   if (request.fromAws) return '--from-aws';
-  if (request.assembly !== undefined) return '--assembly';
+  if (typeof request.assembly === 'string') return '--assembly';
   const override = findSelectingOverride(project, request);
   return override ? `--parameter-overrides ${override.join('=')}` : project.selectedBy;
 }
@@ -92,7 +95,8 @@ function isRequested(
   { environment, ...rest }: CheckRequest,
 ): boolean {
   if (findSelectingOption(project, rest)) return false;
-  if (environment === undefined) return rest.allEnvironments || rest.base !== undefined;
+  if (environment === undefined)
+    return rest.allEnvironments || (rest.base ?? rest.assembly) !== undefined;
   return !isSameName(project.environment, environment) && namesEnvironment(name, environment);
 }
 
@@ -158,7 +162,9 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     const request = { ...command.request, environment };
     const found = await loadDeployment(loaded, environment, request);
     const skip = (reason: string): Selection => ({ state: 'not-checked', reason });
-    const further = listFurtherApps(found.project, first.project, first.groups);
+    const further = request.assembly
+      ? found.project.apps
+      : listFurtherApps(found.project, first.project, first.groups);
     const apps = further.filter((app) => app.isAssembly || request.synthesize !== false);
     const unrun = apps.length < further.length && 'its CDK app is not run with --no-synth';
     if (base && describesAccount(readScenario(toDeployRequest(found.project, request).scenario)))

@@ -26,8 +26,6 @@ import type { GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
 import type { PartialResult } from './unchecked.ts';
 
-const INSTRUCTION = 'Use another revision, or remove --base to check the new version alone.';
-
 interface Change {
   readonly base: BaseRevision;
   readonly earlier: EarlierBases;
@@ -51,9 +49,10 @@ export async function createGroupUpdater(
   { scenario, runtimeReason }: Required<Pick<OpenedInputs, 'scenario' | 'runtimeReason'>>,
   { base, earlier, groups, request }: Change,
 ): Promise<GroupUpdater> {
+  const [option, noun] = base.isGiven ? ['--base-assembly', 'assembly'] : ['--base', 'revision'];
   if (describesAccount(scenario)) {
-    throw new UserError('InvalidOption', 'Cannot use --base with facts from an AWS account', {
-      hint: 'The scenario already has the deployed stacks. Remove --base, or use another scenario.',
+    throw new UserError('InvalidOption', `Cannot use ${option} with facts from an AWS account`, {
+      hint: `The scenario already has the deployed stacks. Remove ${option}, or use another scenario.`,
     });
   }
   const bases = await openBaseStacks(base, groups, request, scenario);
@@ -76,7 +75,7 @@ export async function createGroupUpdater(
     const versions = {
       target,
       assumptions,
-      instruction: INSTRUCTION,
+      instruction: `Use another ${noun}, or remove ${option} to check the new version alone.`,
       unreadable: unreadable.filter((one) => one.stackNames.some((name) => names.includes(name))),
       directories: listDirectories(),
     };

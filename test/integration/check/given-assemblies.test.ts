@@ -174,6 +174,16 @@ test('each given stage is checked with the configured environment of its name', 
   assert.equal(run('--environment=production'), 'dev not-checked, prod failed');
 });
 
+test('a fault of one construct lists all given stages that have it', (t) => {
+  const resources = Object.entries(createWeb({ Cpu: '300' }).Resources).map(([id, one]) => [
+    id,
+    { ...(one as object), Metadata: { 'aws:cdk:path': `Web/${id}/Resource` } },
+  ]);
+  const dev = createAssembly({ Web: { Resources: Object.fromEntries(resources) } });
+  const { result } = checkStages(t, {}, { dev, prod: dev }, []);
+  assert.deepEqual(result.diagnosis[0]?.environments, ['dev', 'prod']);
+});
+
 test('a given stage without a service does not fail the others', (t) => {
   const stages = { data: DATA_ONLY, prod: SOUND, logs: DATA_ONLY };
   assert.equal(checkStages(t, {}, stages, []).code, 0);
