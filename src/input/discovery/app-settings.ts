@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import { readProjectConfig } from './config.ts';
 import { discoverProject } from './discover.ts';
+import { selectStages } from './environments/select-stages.ts';
 import { listProjectFiles } from './files.ts';
 import type { Project, ProjectApp } from './model.ts';
 
@@ -25,8 +26,10 @@ export function formatAppSettings(
   if (environment === undefined) return format({ apps });
   if (readProjectConfig(project.directory, { file, environment })?.environment !== undefined)
     return format({ environments: { [environment]: { apps } } });
+  const files = listProjectFiles(project.directory);
+  const plain = { name: undefined, isRequested: false, isConfigured: false, context: undefined };
   return format({
-    defaultEnvironment: discoverProject(listProjectFiles(project.directory)).environment,
+    defaultEnvironment: selectStages(discoverProject(files), files, plain).environment,
     environments: list(deployments.map((one) => one.environment)).set(environment, { apps }),
   });
 }

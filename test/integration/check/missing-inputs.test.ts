@@ -226,3 +226,23 @@ test('the block is under the configured environment', async (t) => {
   const filled = { ...files, 'overcast-cfn.yml': block.replace('CODE: <value>', 'CODE: k9') };
   assert.equal((await run(t, filled, { environment: 'prod' })).verdict, 'stable');
 });
+
+test('the block for one discovered stage keeps the others, also without cdk.json', async (t) => {
+  const { 'app.cjs': code = '' } = createNodeApp(
+    `if (node.getContext('stage') === 'dev' && setting('IN_CODE') !== 'k9') fail('Unknown code'); // aws-cdk-lib FargateService`,
+  );
+  const script = ['dev', 'prod'].map(
+    (stage) => `cdk deploy --app "node app.cjs" -c stage=${stage}`,
+  );
+  for (const settings of [PICKY, {}]) {
+    const files = { ...settings, 'app.cjs': code, 'deploy.sh': script.join('\n') };
+    const { block } = await run(t, files, { environment: 'dev' });
+    assert.match(block, /defaultEnvironment: prod/);
+    const filled = { ...files, 'overcast-cfn.yml': block.replace('<value>', 'k9') };
+    const { project } = await run(t, filled, { allEnvironments: true });
+    assert.deepEqual(
+      project?.deployments?.map((one) => `${one.environment} ${one.verdict}`).sort(),
+      ['dev stable', 'prod stable'],
+    );
+  }
+});

@@ -33,7 +33,7 @@ interface FailedApp {
 type Setting = AppInput & { readonly value: string };
 
 const CODE_ERROR =
-  /\bTSError\b|\berror TS\d+|COMPILATION ERROR|^(Reference|Name|Indentation)Error\b|^SyntaxError\b(?![\s\S]*(JSON|BigInt|regular expression))/m;
+  /\bTSError\b|\berror TS\d+|COMPILATION ERROR|^(Reference|Indentation)Error\b|^SyntaxError\b(?![\s\S]*(JSON|BigInt|regular expression))/m;
 
 /** A missing file is still a matter of input if its name was built from a missing value. */
 export function isBeyondInput({ error: { remedy }, evidence: { error } }: Failure): boolean {
@@ -81,12 +81,15 @@ export function explainFailure(
         ? 'Supply the inputs of the app.'
         : 'Correct the error. It can result from a missing value.';
   const step = error.remedy ?? suggestCredentials(evidence.error) ?? general;
+  // The block applies only if its environment is selected.
+  const { environment } = app.project;
+  const request = { ...app.request, ...(open.length > 0 && environment && { environment }) };
   const lines = [
     appendOutput(step, error.lines),
     ...describeLater(own, last),
     ...examples.map(({ path, example }) => `Create ${path} from ${example}, and fill it in.`),
     ...(open.length > 0 ? formatSettings(app, settings) : []),
-    `Then run \`${formatNextCommand(app.request, secrets, evidence.hints.source)}\`.`,
+    `Then run \`${formatNextCommand(request, secrets, evidence.hints.source)}\`.`,
   ];
   return new UserError('InvalidAssembly', error.message, { hint: lines.join('\n'), cause: error });
 }
@@ -157,7 +160,7 @@ function formatSettings(
   const directory = relative(project.directory, options.directory).replaceAll(sep, '/') || '.';
   const app = { directory, ...select('context'), ...select('variables') };
   return [
-    `Merge this into ${request.config ?? 'overcast-cfn.yml'}, and replace each ${BLANK} that you know:`,
+    `Merge this into ${request.config ?? 'overcast-cfn.yml'}. Except for secrets, replace each ${BLANK} that you know:`,
     formatAppSettings(project, app, request.config).replace(/^/gm, '  '),
   ];
 }
