@@ -23,7 +23,11 @@ export function formatAppSettings(
   const format = (settings: object) =>
     stringify(settings, { lineWidth: 0, blockQuote: false }).trimEnd();
   const apps = list(project.apps.map((app) => app.directory)).set(directory, inputs);
-  if (environment === undefined) return format({ apps });
+  // Configured environments would replace the places of the cached lookups.
+  const isPlace = deployments.some(
+    (one) => one.statedIn.file.endsWith('cdk.context.json') && /^\d{12}-/.test(one.environment),
+  );
+  if (environment === undefined || isPlace) return format({ apps });
   if (readProjectConfig(project.directory, { file, environment })?.environment !== undefined)
     return format({ environments: { [environment]: { apps } } });
   const files = listProjectFiles(project.directory);
