@@ -115,10 +115,11 @@ export function readBaseRevision(
   let installation: Promise<BaseInstallation> | undefined;
   const pair = (next: LoadedProject, old: typeof base, isNew: boolean): BaseRevision => {
     const pairs = isNew ? pairNewEnvironment(next.project, old.project) : pairStacks(next, old);
+    const apps = isNew ? listSharedApps(next.project, old.project) : old.project.apps;
     return {
       ...shared,
       listsImages: old.listsImages,
-      project: { ...old.project, stacks: sortStacks(pairs.base) },
+      project: { ...old.project, apps, stacks: sortStacks(pairs.base) },
       head: {
         ...next.project,
         stacks: sortStacks([...next.project.stacks, ...(old.listsStacks ? [] : pairs.emptied)]),
@@ -184,6 +185,15 @@ function pairNewEnvironment(head: Project, base: Project): ReturnType<typeof pai
   const isSamePlace = head.account === base.account && head.region === base.region;
   const shared = new Set(isSamePlace ? head.stacks.map(identify) : []);
   return { base: base.stacks.filter((one) => shared.has(identify(one))), emptied: [], choices: [] };
+}
+
+/** An app that the base configures in another way is another stage, and not an earlier version. */
+function listSharedApps(head: Project, base: Project): readonly ProjectApp[] {
+  const identify = ({ directory, context = {}, variables = {}, parameters = {} }: ProjectApp) =>
+    JSON.stringify([directory, context, variables, parameters]);
+  const isSamePlace = head.account === base.account && head.region === base.region;
+  const shared = new Set(head.apps.filter(({ stage }) => stage || isSamePlace).map(identify));
+  return base.apps.filter((app) => shared.has(identify(app)));
 }
 
 /** What was added to the base since the branch left it looks as if the branch removed it. */

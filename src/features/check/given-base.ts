@@ -35,7 +35,7 @@ export function readGivenBase(
     const root = resolve(old ?? own);
     const choice: ProjectChoice = {
       kind: 'app',
-      subject: environment === undefined ? 'the base' : `the base of ${environment}`,
+      subject: environment === undefined ? 'base' : `base of ${environment}`,
       chosen: old ?? null,
       reason:
         old === undefined ? 'no --base-assembly names it, so its stacks are new' : SHARED_FILES,
