@@ -24,7 +24,6 @@ export interface Project {
 }
 
 export interface Synthesis extends Snapshot {
-  /** What `check` noted, which includes the error of an app that has an earlier assembly. */
   /** The saved text of each file that creates a service. */
   readonly sources: ReadonlyMap<string, string | undefined>;
 }

@@ -51,11 +51,10 @@ export function reportUnsynthesized({ message, hint }: UserError, name: string):
   return buildResultDocument({ ...summary, seed: 0 });
 }
 
-export function createEmptyProjectError({ directory, apps, choices }: Project): UserError {
+export function createEmptyProjectError({ directory, apps, templateSource }: Project): UserError {
   const place = directory === '.' ? 'the working directory' : directory;
-  const skipped = choices.find(({ reason }) => /^a source for|merges it with/.test(reason));
-  const generated = skipped
-    ? ` Generate the template from ${skipped.subject}, and add the result to overcast-cfn.yml: stacks: { app: { template: <file> } }`
+  const generated = templateSource
+    ? ` Generate the template from ${templateSource}, and add the result to overcast-cfn.yml: stacks: { app: { template: <file> } }`
     : '';
   return apps.length > 0
     ? new UserError('InvalidTarget', `No CDK app in ${place} has a container service`, {

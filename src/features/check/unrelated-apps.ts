@@ -41,7 +41,7 @@ export function isUnrelatedApp(app: ProjectApp, files: ProjectFiles): boolean {
     parseObject(files.read(posix.join(directory, 'cdk.json')) ?? ''),
     'app',
   );
-  const entries = [written, ...commands.map((one) => one.app)].flatMap((command) =>
+  const entries = [app.entry ?? written, ...commands.map((one) => one.app)].flatMap((command) =>
     typeof command === 'string' ? listEntries(command, directory, files) : [],
   );
   const roots = [directory, ...entries.flatMap((path) => (path ? posix.dirname(path) : []))];

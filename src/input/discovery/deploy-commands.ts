@@ -114,7 +114,9 @@ export function skipMergedParts(
         ({ pattern }) =>
           posix.dirname(pattern) === posix.dirname(item.path) && matchesPath(pattern, item.path),
       ) ?? {};
-    return file ? { ...item, skipReason: `${file} merges it with Rain into one template` } : item;
+    return file
+      ? { ...item, skipReason: `${file} merges it with Rain into one template`, isSource: true }
+      : item;
   });
 }
 

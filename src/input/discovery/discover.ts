@@ -56,7 +56,10 @@ export function* discoverInSteps(
     ignore: [],
     deployments: [],
   };
-  if (!survey.roots.some(({ isChecked }) => isChecked)) return { ...project, stacks: [], choices };
+  if (!survey.roots.some(({ isChecked }) => isChecked)) {
+    const source = survey.templates.find(({ isSource, hasService }) => isSource && hasService);
+    return { ...project, stacks: [], choices, ...(source && { templateSource: source.path }) };
+  }
 
   const listOwn = <Settings extends StackSettings>(list: readonly Settings[], path: string) =>
     list.filter(({ template }) => template === path);

@@ -23,6 +23,8 @@ export interface FoundTemplate {
   readonly hasTaskDefinition: boolean;
   /** Why the file is not something that the project deploys as it is. */
   readonly skipReason: string | undefined;
+  /** Whether another tool generates a template from it. */
+  readonly isSource?: boolean;
 }
 
 const RESOURCE_TYPE = /\bType["']?\s*:\s*["']?\w+::\w/;
@@ -58,13 +60,14 @@ export function* findTemplates(
     if (text.startsWith(SAVED_HEADER)) return []; // It quotes the deployed templates.
     const mentionsService =
       /::(ECS|AppRunner)::/.test(text) && SERVICE_TYPE.test(text.replace(APP_SPEC_TYPE, ''));
-    const skip = (skipReason: string) => [
+    const skip = (skipReason: string, isSource = false) => [
       {
         path,
         template: undefined,
         hasService: mentionsService,
         hasTaskDefinition: false,
         skipReason,
+        isSource,
       },
     ];
     if (hasCdkApp && SYNTHESIZED.test(text)) return skip('synthesized by the CDK');
@@ -72,7 +75,7 @@ export function* findTemplates(
     if (isTestData(path, files)) return skip('test data');
     const { template, error } = tryParse(text, path);
     const tool = findPreprocessor(path, text, template);
-    if (tool !== undefined) return skip(`a source for ${tool}, not a finished template`);
+    if (tool !== undefined) return skip(`a source for ${tool}, not a finished template`, true);
     const isTemplate = template
       ? isObject(template.body['Resources'])
       : TOP_LEVEL_RESOURCES.test(text) || /^\s*\{[\s\S]*"Resources"\s*:/.test(text);

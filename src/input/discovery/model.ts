@@ -29,6 +29,8 @@ export interface Project {
   readonly deployments: readonly ProjectDeployment[];
   /** The environment that the stacks are for, also by default. Undefined if they are for no single one. */
   readonly environment?: string | undefined;
+  /** If there are no stacks, a file with a service from which another tool generates a template. */
+  readonly templateSource?: string;
   /** Set if only the apps give `environment` its name. */
   readonly isStage?: true;
   /** The input of the user that limits a check to one stage, such as `-c env`. */
