@@ -30,7 +30,7 @@ export async function openVariants(
   const variants = app.supplied ? [useOwnValues(app.supplied, listed)] : listed;
   let failure: UserError | undefined;
   let empty: OpenedPart | undefined;
-  const queue = [...variants];
+  const queue: Variant[] = [...variants];
   for (const [index, variant] of queue.entries()) {
     if (index > 0 && !spendRetry(run.budget)) break;
     const inputs = variant.values.map(formatValue).join(' ');
@@ -66,6 +66,12 @@ export async function openVariants(
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       if (index >= variants.length) break; // A guess that fails says nothing about the app.
+      // Other inputs would hide the failure of what the project deploys.
+      if (
+        index === 0 &&
+        app.commands?.some(({ file, deploys }) => deploys && file === variant.file)
+      )
+        throw error;
       // Without "app" in cdk.json, only the commands can run the app.
       if ((variant.app ?? readCdkSettings(app.directory).app) !== undefined) failure ??= error;
       else if (variants.length === 1) throw error;

@@ -89,6 +89,15 @@ test('a failed app without a service is skipped, unless it is alone or had a ser
   assert.equal((await check({ directory })).result.verdict, 'undetermined');
 });
 
+test('an app that fails only with the context of its deployment is undetermined', async (t) => {
+  const directory = writeFiles(createTempDir(t), {
+    ...SOUND,
+    'infra/app.cjs': `if (process.env.CDK_CONTEXT_JSON.includes('replicas')) throw 1; ${APP}`,
+    'infra/deploy.sh': 'cdk deploy -c replicas=3',
+  });
+  assert.equal((await check({ directory })).result.verdict, 'undetermined');
+});
+
 test('a virtual environment above a confined project does not stop its app', async (t) => {
   const root = writeFiles(createTempDir(t), { ...SOUND, 'venv/lib/notes': '' });
   const directory = join(root, 'infra');

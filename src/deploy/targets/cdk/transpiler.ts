@@ -47,7 +47,11 @@ function isModule(file) {
   return Boolean(manifest) && require(manifest).type === 'module';
 }
 
+// ts-node provides source-map-support. This script stands in, because Node.js maps the traces.
+exports.install = () => {};
+
 function findSource(name, parent) {
+  if (/^source-map-support(\/register(\.js)?)?$/.test(name)) return __filename;
   if (!parent || !isSource(parent) || !(name.startsWith('.') || options.paths || options.baseUrl) || Module.isBuiltin(name)) return undefined;
   const found = ts.resolveModuleName(name, parent, { ...options, moduleResolution: 2 }, ts.sys).resolvedModule;
   return found && !found.isExternalLibraryImport && isSource(found.resolvedFileName) ? path.resolve(found.resolvedFileName) : undefined;

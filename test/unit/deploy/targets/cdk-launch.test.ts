@@ -15,7 +15,7 @@ const COMPILER: Files = {
 };
 const SOURCES: Files = {
   '.git/HEAD': '',
-  'bin/main.ts': `#!/usr/bin/env node\nimport { write } from 'writer'; import { value } from '../lib/value.js'; write(value);`,
+  'bin/main.ts': `#!/usr/bin/env node\nimport 'source-map-support/register'; import { write } from 'writer'; import { value } from '../lib/value.js'; write(value);`,
   'lib/value.ts': `export const value: string = 'current';`,
   'lib/value.js': `exports.value = 'outdated';`,
   'node_modules/writer/index.d.ts': 'export function write(value: unknown): void;',
