@@ -74,7 +74,8 @@ async function openAppOnce(
   scenario: Scenario | undefined,
 ): Promise<OpenedPart> {
   const { directory } = app;
-  const name = directory === '.' ? basename(resolve(directory)) : directory;
+  const path = /^\S+$/.test(app.entry ?? '') ? join(directory, app.entry ?? '') : directory;
+  const name = path === '.' ? basename(resolve(path)) : path;
   try {
     rejectMalformed(app.unread, project.directory);
   } catch (error) {

@@ -35,7 +35,7 @@ export function findApps(
     const all = byDirectory.get(directory) ?? [];
     const unsafe = all.filter(({ app }) => app && app !== written && hasSideEffect(app));
     for (const file of new Set(unsafe.map((one) => one.file)))
-      skip(file, 'its --app could download or deploy something');
+      skip(file, 'its app command could download or deploy something');
     const commands = all.filter((one) => !unsafe.includes(one));
     const app = written ?? commands.find((one) => one.app)?.app;
     if (app === undefined && !settings) continue;

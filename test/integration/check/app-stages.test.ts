@@ -180,6 +180,26 @@ test('a stage that is deployed to two Regions is two environments', (t) => {
   assert.deepEqual(listStacks(run).sort(), ['prod-east-2', 'prod-west-1']);
 });
 
+test('templates and apps share one list of environments', (t) => {
+  const create = (code: string) => ({
+    ...createProject(['prod', 'dev'], code),
+    'api.json': JSON.stringify({
+      Parameters: { Env: { Type: 'String', AllowedValues: ['prod', 'qa'] } },
+      Resources: createServiceResources(),
+    }),
+  });
+  const run = checkPullRequest(t, create(''), create(only('dev', BREAK)));
+  assert.deepEqual(listStates(run), ['prod stable', 'dev failed', 'qa unaffected']);
+});
+
+test('a configured environment gets the stage that its name contains', (t) => {
+  const files = {
+    ...createProject(['prod', 'dev']),
+    'overcast-cfn.yml': 'environments: { dev-eu: { region: eu-west-1 } }',
+  };
+  assert.deepEqual(listStacks(checkProject(t, files, '--environment', 'dev-eu')), ['dev']);
+});
+
 test('a place with cached lookups is an environment', (t) => {
   const files = {
     ...CDK,

@@ -1,6 +1,6 @@
 // Decides how `check` runs the current source of an app without a download or a build.
 
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { getAtPath, parseObject } from '../../../base/common/index.ts';
 import { existsSync, readFileSync, resolve } from '../../../base/host/index.ts';
 import { rejectOutdatedBuild } from './outdated-build.ts';
@@ -70,7 +70,9 @@ function replaceRunner(command: string, directory: string, script: string): Laun
       ? replace(`${runner} ${flags}${entry}`)
       : undefined;
   if (isOnPath(runner, process.env)) return replace(`${runner} ${flags}${entry}`);
-  const compiler = findInProject(directory, COMPILER);
+  const compiler =
+    findInProject(directory, COMPILER) ??
+    findInProject(resolve(directory, dirname(entry)), COMPILER);
   if (compiler === undefined) return undefined;
   const listValues = (names: string): string[] =>
     flags.match(new RegExp(`(?<=(?:^| )(?:${names})[ =])\\S+`, 'g')) ?? [];

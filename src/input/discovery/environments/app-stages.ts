@@ -74,6 +74,7 @@ export function findStages(
     const open = commands.filter(
       (one) => getValue(one, selector) === undefined && isSameName(findLabel(one) ?? value, value),
     );
+    open.sort((a, b) => Number(!findLabel(a)) - Number(!findLabel(b)));
     const own = exact.some(({ deploys }) => deploys) ? exact : [...exact, ...open];
     return splitByRegion({ name: nameValue(value) ?? value, value, file }, own, written);
   });

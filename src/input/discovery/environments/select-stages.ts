@@ -53,13 +53,18 @@ export function selectStages(
     name ??
     project.environment ??
     defaults.sort((a, b) => orderEnvironment(a) - orderEnvironment(b))[0];
-  const owners = project.apps.filter((app) => findStage(app, wanted));
+  // The stage `prod` also serves `prod-eu` of the templates or the configuration.
+  const isListed = project.deployments.some(({ environment }) => environment === wanted);
+  const findOwn = (app: ProjectApp) =>
+    findStage(app, wanted) ??
+    app.stages?.find((one) => isListed && namesEnvironment(wanted ?? '', one.name));
+  const owners = project.apps.filter(findOwn);
   const omitted: ProjectChoice[] = [];
   let selectedBy: string | undefined;
   const apps = project.apps.flatMap((app): ProjectApp | [] => {
     const { directory, selector, stages } = app;
     if (stages === undefined) return app;
-    const own = findStage(app, wanted);
+    const own = findOwn(app);
     const given = findGivenStage(app, own, request);
     selectedBy ??= given?.source;
     if (given || own) return { ...app, stage: given?.stage ?? own };
