@@ -14,7 +14,7 @@ const LINES_MAX = 200;
 const LINE_LENGTH_MAX = 10_000;
 /** Stack frames, jsii's banner about Node.js, and the minified source line that Node.js prints above an error of the CDK. */
 const NOISE =
-  /^\s+(at |\.\.\.)|^\s*[\^~]+\s*$|^Node\.js v\d|^(b')?!!|^npm (notice|warn)|complete log of|^(?![\w.]*(Error|Exception)\b).{1000}/;
+  /^\s+(at |\.\.\.)|^\s*[\^~]+\s*$|^Node\.js v\d|^(b')?!!|^npm (notice|warn)|complete log of|\.transpiler\.cjs:\d+$|^(?![\w.]*(Error|Exception)\b).{1000}/;
 
 const DOWNLOAD_REFUSAL =
   /npx canceled|ENOTCACHED|could not determine executable|ERR_PNPM_NO_OFFLINE|YN0080|--no-install was passed/;
