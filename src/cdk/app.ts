@@ -27,8 +27,6 @@ export interface SynthesizedStack
   readonly isInScope: boolean;
   /** The IDs of the stack and of all that it depends on. */
   readonly needs: readonly string[];
-  /** What `cdk deploy --parameters` can set. */
-  readonly parameters: readonly string[];
   /** The stack's own template, and those of its nested stacks. */
   readonly templates: readonly { readonly file: string; readonly body: JsonObject }[];
 }
@@ -52,7 +50,6 @@ export function openSynthesizedApp(
       ...stack,
       isInScope: scope.has(resolve(templateFile)),
       needs: [...new Set([id, ...dependencies.flatMap((other) => stacks.get(other)?.needs ?? [])])],
-      parameters: listOpenParameters(body, stack),
       templates: [{ file: templateFile, body }, ...nested],
     });
   }
@@ -73,17 +70,6 @@ function findAssemblyRoot(directory: string): string {
   const isStage = /[/\\]assembly-[^/\\]+$/.test(directory);
   const isOutput = directory === resolve(process.env['CDK_OUTDIR'] ?? '.');
   return isStage && !isOutput ? findAssemblyRoot(dirname(directory)) : directory;
-}
-
-/** The value of an SSM parameter type is traced as a guess, and every stack has one for bootstrapping. */
-function listOpenParameters(
-  body: JsonObject,
-  { assetParameters }: StackArtifact,
-): readonly string[] {
-  return Object.entries(toObject(body['Parameters']))
-    .filter(([, one]) => !String(getMember(one, 'Type')).startsWith('AWS::SSM::Parameter::Value'))
-    .map(([name]) => name)
-    .filter((name) => !Object.hasOwn(assetParameters, name));
 }
 
 function hasService(body: JsonObject): boolean {

@@ -57,10 +57,8 @@ export function findExemption(
   const absent = needed.find((one) => one !== stack && unstable.includes(one.stackName));
   if (absent !== undefined)
     return `the simulation could not deploy stack ${absent.displayName} first`;
-  const parameters = new Set(needed.flatMap((one) => one.parameters));
-  if (parameters.size > 0)
-    return `cdk deploy can use other values for ${[...parameters].join(', ')}`;
-  const open = restsOn.find(({ kind }) => kind !== 'given');
+  // `cdk deploy --parameters` can also replace a configured value.
+  const open = restsOn.find(({ kind, input }) => kind !== 'given' || input === 'parameter');
   if (open !== undefined) return `it rests on the ${describeOrigin(open)}`;
   return app.isForDeployment ? undefined : 'this command deploys no template';
 }

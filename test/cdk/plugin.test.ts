@@ -30,6 +30,8 @@ for (const name of process.argv.slice(2)) {
     minHealthyPercent: 100,
     assignPublicIp: name === 'Good' || name === 'Guess',
   });
+  if (name === 'Hangs')
+    new cdk.CfnOutput(stack, 'Contact', { value: new cdk.CfnParameter(stack, 'Mail', { default: 'ops' }).valueAsString });
   if (name === 'Accepted')
     cdk.Validations.of(stack).acknowledge({ id: 'overcast-cfn::TASK-CANNOT-REACH', reason: 'Test' });
 }`;
@@ -64,7 +66,7 @@ describe('the validation plugin with the CDK CLI', () => {
     assert.match(output, /Verified fix.*assignPublicIp: true/s);
   });
 
-  test('a service that would hang stops cdk deploy before it creates a stack', async () => {
+  test('a service that would hang stops cdk deploy before it creates a stack, despite an unrelated parameter', async () => {
     assert.match(await cdk(1, 'Hangs', ...DEPLOY), /overcast-cfn::TASK-CANNOT-REACH/);
     assert.doesNotMatch(await callCloudFormation(server.url, 'ListStacks', {}), /Hangs/);
   });

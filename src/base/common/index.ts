@@ -81,9 +81,11 @@ export type { NetworkHop } from './network-hop.ts';
 export {
   describeOrigin,
   indexOrigins,
+  isAppInput,
   isGuess,
   type Origin,
   type Origins,
+  type StandIn,
   toInputKey,
 } from './origin.ts';
 export { listPipelineTokens, replacePipelineTokens } from './pipeline-tokens.ts';

@@ -19,7 +19,8 @@ export interface Origin {
     | 'link'
     | 'dockerfile'
     | 'variable'
-    | 'context';
+    | 'context'
+    | 'file';
   /** Names the input. A `link` is named after the other stack, a `dockerfile` after its container. */
   readonly name: string;
   /** The file or stack that supplied the value. */
@@ -35,6 +36,15 @@ const VALUE_SHOWN_MAX = 100;
 /** Origins by the key of their input. */
 export type Origins = { readonly [key: string]: Origin };
 
+/** A value that a CDK app received in place of the real one. */
+export interface StandIn {
+  readonly origin: Origin;
+  /** Absent for a file. */
+  readonly text?: string;
+  /** Whether the text cannot occur by chance, and does not select among the app's settings. */
+  readonly isDistinct: boolean;
+}
+
 /** Identifies an input within its stack, such as `parameter Size`. */
 export function toInputKey({ input, name }: Pick<Origin, 'input' | 'name'>): string {
   return `${input} ${name}`;
@@ -47,6 +57,11 @@ export function indexOrigins(origins: readonly Origin[]): Origins {
 /** Whether the real value can be a different one. */
 export function isGuess(origin: Origin | undefined): boolean {
   return origin?.kind === 'invented' || origin?.kind === 'assumed';
+}
+
+/** Whether the input is one of a CDK app, which all its stacks share. */
+export function isAppInput(origin: Origin | undefined): boolean {
+  return origin?.input === 'variable' || origin?.input === 'context' || origin?.input === 'file';
 }
 
 /** Returns a noun phrase, such as `invented parameter Size = 80`. */

@@ -49,6 +49,8 @@ const NETWORK = /\.(Subnets|SubnetIds|SecurityGroups)$/;
 /** What a task must be allowed to read in order to start. */
 const TASK_INPUTS = /\.(ValueFrom|awslogs-group|CredentialsParameter)$|^EnvironmentFiles\.Value$/;
 const STORES = /^AWS::(SecretsManager::Secret|SSM::Parameter|Logs::LogGroup|ECR::Repository)$/;
+const RULE_TYPES = ['AWS::EC2::SecurityGroupIngress', 'AWS::EC2::SecurityGroupEgress'];
+const POLICY_TYPES = ['AWS::IAM::Policy', 'AWS::IAM::ManagedPolicy', 'AWS::IAM::RolePolicy'];
 const ROUTING_TYPES = ['AWS::EC2::Route', 'AWS::EC2::NatGateway', 'AWS::EC2::VPCEndpoint'];
 
 /** What each name in a service or a container dependency has to match in the task definition. */
@@ -257,14 +259,19 @@ function isAboutSecurityGroup({ path }: ReadContext): boolean {
   return path.some((step) => String(step).includes('SecurityGroup'));
 }
 
+/** The conditions that keep resources of these types from being created. */
+function listAbsent(models: StackModels, types: readonly string[]): readonly ValueLocation[] {
+  return [...models.keys()].flatMap((stackName) =>
+    types.map((type) => ({ stackName, path: ['Absent', type] })),
+  );
+}
+
 function readNetworkPath(context: ReadContext): Reads {
   const { finding, located, models, services, tasks, targetGroups } = context;
   const { stackName } = finding;
   const references = [...located, ...findValues(services, NETWORK)];
   if (!isAboutSecurityGroup(context)) {
-    const absent = [...models.keys()].flatMap((name) =>
-      ROUTING_TYPES.map((type) => ({ stackName: name, path: ['Absent', type] })),
-    );
+    const absent = listAbsent(models, ROUTING_TYPES);
     return { references, values: [...findValues(services, /\.AssignPublicIp$/), ...absent] };
   }
   const rules = listResources(models, stackName).filter(
@@ -275,12 +282,26 @@ function readNetworkPath(context: ReadContext): Reads {
     [...tasks, ...targetGroups],
     /\.(ContainerPort|HostPort|HealthCheckPort)$/,
   );
-  return { references, mismatch: [findValues(rules, /\.(From|To)Port$/), needed] };
+  const peers = [
+    ...findValues(rules, /\.(CidrIp|\w+SecurityGroupId)$/),
+    ...listAbsent(models, RULE_TYPES),
+  ];
+  return {
+    references: [...references, ...peers],
+    mismatch: [findValues(rules, /\.(From|To)Port$/), needed],
+  };
 }
 
 /** A finding that points into a statement has the right action, but not the right resource. */
 function readPermission({ finding, located, models, path, tasks }: ReadContext): Reads {
-  const roles = findValues(tasks, /\.(Execution|Task)RoleArn$/);
+  const owner = listResources(models, finding.stackName).filter(
+    ({ logicalId }) => logicalId === path[1],
+  );
+  const roles = [
+    ...findValues(tasks, /\.(Execution|Task)RoleArn$/),
+    ...findValues(owner, /\.(ManagedPolicyArns|Action)$/),
+    ...listAbsent(models, POLICY_TYPES),
+  ];
   if (!path.slice(0, -1).includes('Statement')) return { references: [...located, ...roles] };
   const { stackName, evidence } = finding;
   const model = models.get(stackName);

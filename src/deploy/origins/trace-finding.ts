@@ -1,6 +1,7 @@
 // Joins what a finding read with the origins of those values.
 
-import { isGuess, type Origin, toInputKey } from '../../base/common/index.ts';
+import { isAppInput, isGuess, type Origin, toInputKey } from '../../base/common/index.ts';
+import { isFailureKind } from '../../base/events/index.ts';
 import { type Finding, getPolicy } from '../../base/findings/index.ts';
 import { DUMMY_VALUES } from '../../input/assembly/index.ts';
 import { findContainerKey } from '../../input/images/index.ts';
@@ -26,6 +27,9 @@ import {
   type Surroundings,
   type ValueLocation,
 } from './related-values.ts';
+import { locateStandIn } from './stand-ins.ts';
+
+const REJECTIONS = ['TEMPLATE-REFUSED', 'SERVICE-REQUEST', 'ECS-REQUEST', 'RESOURCE-FAILED'];
 
 /** What is known about the images of a finding's stack. */
 export interface ImageSources extends Pick<StackTarget, 'profiles' | 'projectBuilds'> {
@@ -52,7 +56,8 @@ export function traceFinding(
     ),
     ...rejected.flatMap((input) => traceInput(models, stackName, input)),
     ...(isTraceable ? traceReads(createContext(finding, models), images) : []),
-  ];
+    ...findRejectedStandIns(finding, models, images),
+  ].filter((one) => !isAppInput(one.origin) || !isNameConflict(finding) || hasTwin(one, images));
   // An input that is read directly is more than a condition.
   const sorted = all.toSorted((a, b) => Number(a.isCondition ?? 0) - Number(b.isCondition ?? 0));
   return sorted.filter((one) => one === sorted.find((other) => isSameInput(one, other)));
@@ -79,7 +84,58 @@ export function omitSuffixes(stackName: string): string {
 }
 
 function isSameInput(a: TracedInput, b: TracedInput): boolean {
-  return a.input === b.input && a.stackName === b.stackName;
+  return a.input === b.input && (a.stackName === b.stackName || isAppInput(a.origin));
+}
+
+/** Both resources have their name from the same stand-in, so they conflict with any value. */
+function isNameConflict({ code, cause }: Finding): boolean {
+  return (
+    code === 'NAME-TAKEN' ||
+    isFailureKind(cause?.detail, 'name-conflict') ||
+    cause?.detail?.outgoing !== undefined
+  );
+}
+
+/** Two inputs can have equal stand-ins, but different real values. */
+function hasTwin({ input }: TracedInput, { targets }: ImageSources): boolean {
+  const all = targets?.[0]?.standIns ?? [];
+  const own = all.find(({ origin }) => toInputKey(origin) === input);
+  return own !== undefined && all.some((one) => one !== own && one.text === own.text);
+}
+
+/** A rejection can name a value other than the one that it points to, and a rejected template has no model. */
+function findRejectedStandIns(
+  { stackName, code, title }: Finding,
+  models: StackModels,
+  { targets }: ImageSources,
+): readonly TracedInput[] {
+  if (models.has(stackName) && !REJECTIONS.includes(code)) return [];
+  return (targets?.[0]?.standIns ?? [])
+    .filter((one) => locateStandIn(one, title).length > 0)
+    .map(({ origin }) => ({ stackName, input: toInputKey(origin), origin }));
+}
+
+/** Unlike a placeholder, a stand-in for something that a task needs is not assumed to work. */
+function findNeededStandIns(
+  context: ReadContext,
+  references: readonly ValueLocation[],
+): readonly TracedInput[] {
+  const { finding, models, path } = context;
+  const trace = (at: ValueLocation) =>
+    traceValue(models, at.stackName, at.path).filter(({ origin }) => isAppInput(origin));
+  const isPull = finding.networkPath?.at(-1)?.kind === 'destination';
+  const images = isPull || isAboutImage(finding) ? findImages(models, context, path) : [];
+  return [
+    ...(finding.code.startsWith('TASK-') ? references.flatMap(trace) : []),
+    // A stand-in for the tag leaves the app's own registry and repository.
+    ...images.flatMap((at) => {
+      const model = models.get(at.stackName);
+      const image = model && getModelValue(model, at.path);
+      return trace(at).filter(
+        ({ origin }) => typeof image === 'string' && image.startsWith(origin?.value ?? ''),
+      );
+    }),
+  ];
 }
 
 function createContext(finding: Finding, models: StackModels): ReadContext {
@@ -124,11 +180,13 @@ function traceReads(context: ReadContext, sources: ImageSources): readonly Trace
   const { values = [], references = [], mismatch = [[], []] } = listReads(context);
   const [left = [], right = []] = mismatch.map(trace);
   const isShared = (one: TracedInput): boolean =>
+    !hasTwin(one, sources) &&
     [left, right].every((side) => side.some((other) => isSameInput(one, other)));
   const images = isAboutImage(finding) ? findImages(models, context, path) : [];
   return [
     ...trace(values),
     ...findEmptySelection(context),
+    ...findNeededStandIns(context, references),
     ...[...left, ...right].filter((one) => !isGuess(one.origin) || !isShared(one)),
     ...trace([...references, ...images, ...listRemoteReferences(context, images)]).filter(
       ({ origin }) => !isGuess(origin) || origin?.input === 'link',

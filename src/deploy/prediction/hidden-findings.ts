@@ -1,13 +1,12 @@
 // An operation stops at its first failure. A fork that continues shows the faults behind it.
 
-import { isGuess, type Origin } from '../../base/common/index.ts';
 import { type Finding, isErrorFinding, isSameProblem } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { buildUnstartedResult, type StackResult } from '../../output/result/index.ts';
 import type { Continuation } from '../../runtime/world/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
-import { addFindingOrigins } from '../pipeline/policy/guesses.ts';
+import { addFindingOrigins, isPlaceholder } from '../pipeline/policy/guesses.ts';
 import { lintPlannedStack } from '../planning/check-request.ts';
 import { type DeployContext, listDeployedNested, planAll } from '../planning/plan-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
@@ -77,10 +76,6 @@ export async function addHiddenFindings(
     errors = done.flatMap(({ findings }) => findings.filter(isErrorFinding));
   }
   return merged;
-}
-
-function isPlaceholder(origin: Origin): boolean {
-  return isGuess(origin) && origin.input !== 'link' && origin.input !== 'dockerfile';
 }
 
 /** Another Region can have a stack of the same name. A rejected stack has no ID. */

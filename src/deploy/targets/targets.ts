@@ -10,6 +10,7 @@ import {
   type Origin,
   type Origins,
   reportInput,
+  type StandIn,
   UserError,
 } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
@@ -98,6 +99,7 @@ export interface StackTarget {
   readonly invented?: readonly string[];
   /** Where the inputs come from, unless the options give them. */
   readonly origins?: Origins;
+  readonly standIns?: readonly StandIn[];
   /** Errors that occur with every value of one placeholder, as keys from `toDependenceKey`. */
   readonly independentErrors?: readonly string[];
   /** For a nested stack: the parent resource that supplies its parameters. */

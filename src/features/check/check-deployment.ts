@@ -127,7 +127,12 @@ export async function checkDeployment(
       describeAssembly(updater?.getBaseStacks(group) ?? [], base);
   const affected = groups.filter((group) => !isUnaffected(group));
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
-  const { parts, interrupted, declined } = await runGroups(affected, deploy, project);
+  const { parts, interrupted, declined } = await runGroups(
+    affected,
+    deploy,
+    project,
+    updater?.getBaseStacks,
+  );
   const listed = interrupted
     ? project.choices
     : await describeUnusedStacks(workspace, shared, project, unused);
@@ -168,14 +173,20 @@ export async function checkDeployment(
   };
 }
 
-async function runGroups(groups: readonly StackGroup[], deploy: GroupDeployer, project: Project) {
+async function runGroups(
+  groups: readonly StackGroup[],
+  deploy: GroupDeployer,
+  project: Project,
+  getBaseStacks?: (group: StackGroup) => StackGroup['stacks'],
+) {
   const declined: ProjectChoice[] = [];
   const parts: (PartialResult & { readonly absent?: readonly AbsentService[] })[] = [];
-  for (const [index, { stacks, ...group }] of groups.entries()) {
-    const { outcomes, choices } = await runWithGuesses({ ...group, stacks }, deploy, project);
+  for (const [index, whole] of groups.entries()) {
+    const { stacks, ...group } = whole;
+    const { outcomes, choices } = await runWithGuesses(whole, deploy, project);
     declined.push(...choices);
     for (const { result, interrupted } of outcomes) {
-      const qualified = qualifyFailures(result, stacks, group.supplied);
+      const qualified = qualifyFailures(result, stacks, getBaseStacks?.(whole));
       parts.push({ ...group, result: qualified, absent: listAbsentServices(stacks, result) });
       if (!interrupted && !lacksRuntime(result)) continue;
       const unreached = groups.slice(index + 1).map((later) => ({

@@ -1,4 +1,5 @@
 import type { ProjectApp, ProjectChoice } from '../../input/discovery/index.ts';
+import { toStandIns } from './app-inputs/stand-in-origins.ts';
 import type { Supplied } from './app-inputs/supplied.ts';
 import type { StackGroup } from './stack-groups.ts';
 import type { PartialResult } from './unchecked.ts';
@@ -46,6 +47,7 @@ export function addAssumptions(
     stacks: group.stacks.map((stack) => ({
       ...stack,
       assumptions,
+      ...(supplied && { standIns: toStandIns(supplied) }),
       invented: [...(stack.invented ?? []), ...standIns],
     })),
     ...(supplied && { supplied }),

@@ -26,17 +26,16 @@ const SOURCE_LABELS: { readonly [Source in EvidenceResult['source']]: string } =
 
 /**
  * Renders about one screen of findings, errors first. Notes apply to many valid templates, so they
- * are only counted unless the output is verbose.
+ * are only counted unless the output is verbose. What a change introduces precedes the rest, and is never cut.
  */
 export function renderFindings(findings: readonly FindingResult[], page: RenderContext): string[] {
   const [errors, warnings, notes] = groupBySeverity(findings);
   if (page.verbose) return renderList([...errors, ...warnings, ...notes], page);
-  const shown = [...errors.slice(0, BRIEF_ERRORS), ...warnings.slice(0, BRIEF_WARNINGS)];
-  const omitted = formatSeverityCounts([
-    ...errors.slice(BRIEF_ERRORS),
-    ...warnings.slice(BRIEF_WARNINGS),
-    ...notes,
-  ]);
+  const limit = (group: readonly FindingResult[], count: number) =>
+    group.filter(({ introduced }, index) => introduced || index < count);
+  const kept = [...limit(errors, BRIEF_ERRORS), ...limit(warnings, BRIEF_WARNINGS)];
+  const shown = [...kept.filter((one) => one.introduced), ...kept.filter((one) => !one.introduced)];
+  const omitted = formatSeverityCounts(findings.filter((one) => !kept.includes(one)));
   const more = `Not shown: ${omitted}`;
   const closing = omitted === undefined ? [] : [page.paint.faint(`${more} (--verbose)`)];
   return [...renderList(shown, page), ...closing];

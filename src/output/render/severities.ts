@@ -1,9 +1,12 @@
 import type { FindingResult } from '../result/index.ts';
 import { pluralize } from './text.ts';
 
+/** In each group, what a change introduces comes first. */
 export function groupBySeverity(findings: readonly FindingResult[]) {
   const select = (wanted: FindingResult['severity']) =>
-    findings.filter(({ severity }) => severity === wanted);
+    findings
+      .filter(({ severity }) => severity === wanted)
+      .sort((a, b) => Number(a.introduced === false) - Number(b.introduced === false));
   return [select('error'), select('warning'), select('note')] as const;
 }
 

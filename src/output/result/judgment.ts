@@ -6,7 +6,7 @@ import type { FindingResult, ResultDocument, StackResult } from './document.ts';
 
 /** A finding as far as it can affect a verdict. A suppressed one has no severity. */
 export type JudgedFinding = Pick<FindingResult, 'code' | 'stackName'> &
-  Partial<Pick<FindingResult, 'severity' | 'introduced' | 'restsOn'>>;
+  Partial<Pick<FindingResult, 'severity' | 'introduced'>>;
 
 interface Judgment {
   readonly verdict: Verdict;
@@ -35,13 +35,8 @@ function isCause(finding: JudgedFinding): boolean {
   return finding.severity === 'error' || findOpenOutcome(finding) !== undefined;
 }
 
-function findOpenOutcome({
-  code,
-  severity,
-  restsOn = [],
-}: JudgedFinding): 'success' | 'failure' | undefined {
+function findOpenOutcome({ code, severity }: JudgedFinding): 'success' | 'failure' | undefined {
   if (severity === 'note' || !isFindingCode(code)) return undefined;
-  if (restsOn.some(({ input }) => input === 'variable' || input === 'context')) return 'failure';
   const { leavesOpen, isAcceptable } = getPolicy({ code });
   return severity === undefined && isAcceptable ? undefined : leavesOpen;
 }

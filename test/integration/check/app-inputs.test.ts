@@ -151,7 +151,7 @@ test('a failure is certain only if no stand-in can have caused it', async (t) =>
     run(createProject(t, `const owner = process.env.SHOP_OWNER.trim(); queue(${properties})`));
   const derived = await failing('{ DelaySeconds: owner.length * 1000 }');
   assert.equal(derived.verdict, 'undetermined');
-  assert.match(derived.hint, /^This can result from the stand-in for SHOP_OWNER/);
+  assert.match(derived.hint, /^Set SHOP_OWNER in the environment/);
   assert.ok(derived.diagnosis.every(({ severity }) => severity !== 'error'));
   const unrelated = await failing(
     `{ DelaySeconds: 99999, Tags: [{ Key: 'Owner', Value: owner }] }`,
@@ -230,4 +230,16 @@ test('an unset input is not stated as the cause of an error that does not name i
     hint,
     /^Correct the error\. It can result from a missing value.*SHOP_QUEUE: <value>/s,
   );
+});
+
+test('two names conflict for certain only if they come from one input', async (t) => {
+  const findVerdict = async (other: string) => {
+    const code = `const group = (name) => ({ Type: 'AWS::Logs::LogGroup', Properties: { LogGroupName: name } });
+      resources.A = group(process.env.SHOP_ONE.trim()); resources.B = group(process.env.${other}.trim())`;
+    return (
+      await run(createProject(t, code, { '.env.example': 'SHOP_ONE=sample\nSHOP_TWO=sample' }))
+    ).verdict;
+  };
+  assert.match(await findVerdict('SHOP_ONE'), /failed|invalid/);
+  assert.equal(await findVerdict('SHOP_TWO'), 'undetermined');
 });

@@ -161,10 +161,38 @@ const CASES: readonly (readonly [string, Setup, string, RegExp?])[] = [
     /only the first creation/,
   ],
   [
-    'a fault in a stack with parameters is a warning',
+    'an unrelated parameter does not weaken a fault',
     { stacks: { Web: { ...HANGING, Parameters: { Count: { Type: 'Number', Default: 1 } } } } },
+    'stops, error TASK-NOT-ALLOWED Web',
+  ],
+  [
+    'a permission that another parameter value grants is a warning',
+    {
+      stacks: {
+        Web: {
+          Parameters: { Action: { Type: 'String', Default: 's3:GetObject' } },
+          Resources: {
+            ...HANGING.Resources,
+            Role: {
+              ...ROLE,
+              Properties: {
+                ...ROLE.Properties,
+                Policies: [
+                  {
+                    PolicyName: 'own',
+                    PolicyDocument: {
+                      Statement: [{ Effect: 'Allow', Action: { Ref: 'Action' }, Resource: '*' }],
+                    },
+                  },
+                ],
+              },
+            },
+          },
+        },
+      },
+    },
     WARNED,
-    /other values for Count/,
+    /rests on the default of parameter Action/,
   ],
   [
     'a permission that a later stack grants is a warning',

@@ -246,3 +246,10 @@ test('the block for one discovered stage keeps the others, also without cdk.json
     );
   }
 });
+
+test('an example file puts a failure in doubt', async (t) => {
+  const code = `${READS_SITE} files['Web.template.json'] = files['Web.template.json'].replace('256', '300');`;
+  const { verdict, hint } = await run(t, { ...createNodeApp(code), ...EXAMPLES });
+  assert.equal(verdict, 'undetermined');
+  assert.match(hint, /^Create site\.json with the real settings/);
+});

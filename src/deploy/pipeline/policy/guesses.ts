@@ -1,12 +1,13 @@
 // Records what each finding rests on, and decides what follows if that is a guess.
 
-import { describeOrigin, isGuess, type Origin } from '../../../base/common/index.ts';
+import { describeOrigin, isAppInput, isGuess, type Origin } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import type { StackModel, StackModels, TracedInput } from '../../../input/language/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
 import type { StackReport } from '../../documents/result-document.ts';
+import { createStandInRecorder } from '../../origins/stand-ins.ts';
 import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
 import { findRootName } from '../../planning/placeholder-survey.ts';
 import type { StackTarget } from '../../targets/targets.ts';
@@ -20,15 +21,14 @@ export function addFindingOrigins(
   if (reports.every(({ findings }) => findings.length === 0)) return reports;
   const requested = reports.flatMap(listRequestedModels);
   const running = listAllStacks(worlds.filter(isRealTime)).map(({ stackName }) => stackName);
+  const recordStandIns = createStandInRecorder(targets[0]?.standIns ?? []);
   return reports.map((report) => {
     const { stackName } = report.result;
     const { placeholderImages = [] } = report;
     // Another Region can have a stack of the same name.
-    const models: StackModels = new Map([
-      ...listStackModels(worlds),
-      ...requested,
-      ...listRequestedModels(report),
-    ]);
+    const models: StackModels = recordStandIns(
+      new Map([...listStackModels(worlds), ...requested, ...listRequestedModels(report)]),
+    );
     const target = targets.find((one) => one.stackName === stackName);
     const root = findRootName(stackName, targets);
     const independent = targets.flatMap(
@@ -61,7 +61,9 @@ function listRequestedModels({
 }
 
 function toOrigin({ origin, stackName }: TracedInput, finding: Finding): Origin | undefined {
-  return origin && stackName !== finding.stackName ? { ...origin, stackName } : origin;
+  return origin && !isAppInput(origin) && stackName !== finding.stackName
+    ? { ...origin, stackName }
+    : origin;
 }
 
 /**
@@ -72,6 +74,7 @@ export function applyGuessPolicy(report: StackReport): StackReport {
   return { ...report, findings: report.findings.map(weakenFinding) };
 }
 
+const NAMES_SHOWN = 3;
 const ABOUT_GUESS = ['VALUE-INVENTED', 'IMAGE-PLACEHOLDER'];
 
 function weakenFinding(finding: Finding): Finding {
@@ -80,6 +83,7 @@ function weakenFinding(finding: Finding): Finding {
   if (guesses.length === 0 || finding.severity === 'note' || ABOUT_GUESS.includes(finding.code))
     return finding;
   if (isErrorFinding(finding)) {
+    if (guesses.every(isAppInput)) return { ...rest, ...describeDoubt(finding, guesses) };
     return {
       ...rest,
       code: 'VALUE-INVENTED',
@@ -89,18 +93,50 @@ function weakenFinding(finding: Finding): Finding {
       hint: describeRemedies(guesses),
     };
   }
-  // A guessed template or Dockerfile is a real file of the project, and probably the right one.
-  const placeholders = guesses.filter(({ input }) => input !== 'link' && input !== 'dockerfile');
+  const placeholders = guesses.filter(isPlaceholder);
   return placeholders.length === 0
     ? finding
     : { ...rest, severity: 'note', hint: describeRemedies(placeholders) };
+}
+
+/**
+ * A guessed template or Dockerfile is a real file of the project, and probably the right one. A
+ * stand-in is often the project's own example.
+ */
+export function isPlaceholder(origin: Origin): boolean {
+  return (
+    isGuess(origin) &&
+    !isAppInput(origin) &&
+    origin.input !== 'link' &&
+    origin.input !== 'dockerfile'
+  );
+}
+
+/** Restates an error that stand-ins can have caused. Its title remains, so that errors stay distinct. */
+export function describeDoubt(
+  { title, hint }: Pick<Finding, 'title' | 'hint'>,
+  standIns: readonly Origin[],
+) {
+  const names = standIns
+    .slice(0, NAMES_SHOWN)
+    .map(({ name }) => name)
+    .join(', ');
+  const more = standIns.length > NAMES_SHOWN ? ' and others' : '';
+  return {
+    code: 'VALUE-INVENTED',
+    severity: 'warning',
+    title: `With a stand-in for ${names}${more}: ${title}`,
+    hint: `${describeRemedies(standIns)}${hint ? `\nIf the error remains: ${hint}` : ''}`,
+  } as const;
 }
 
 function describeRemedies(guesses: readonly Origin[]): string {
   const overrides = guesses.flatMap(({ input, name }) =>
     input === 'parameter' && !name.startsWith('AWS::') ? `${name}=<value>` : [],
   );
+  const variables = guesses.flatMap(({ input, name }) => (input === 'variable' ? name : []));
   const sentences = [
+    ...(variables.length > 0 ? [`Set ${variables.join(', ')} in the environment.`] : []),
     ...(overrides.length > 0
       ? [`Pass the real value with --parameter-overrides ${[...new Set(overrides)].join(' ')}.`]
       : []),
@@ -125,7 +161,9 @@ function describeRemedy({ input, name }: Origin): string | undefined {
     case 'token':
       return `Replace ${name} as your pipeline does, and run the command again.`;
     case 'variable':
-      return `Set the environment variable ${name}.`;
+      return undefined;
+    case 'file':
+      return `Create ${name} with the real settings.`;
     case 'context':
       return `Pass the real value with -c ${name}=<value>.`;
     case 'lookup':

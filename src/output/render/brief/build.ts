@@ -35,9 +35,11 @@ export function toBriefResult(
   const [errors, warnings, notes] = groupBySeverity(result.diagnosis);
   const shown = [
     ...errors,
-    ...warnings.slice(0, limit('warnings')),
-    ...(verbose ? notes : []),
-  ].slice(0, limit('findings'));
+    ...warnings.filter(({ introduced }, index) => introduced || index < limit('warnings')),
+  ]
+    .sort((a, b) => Number(a.introduced === false) - Number(b.introduced === false))
+    .concat(verbose ? notes : [])
+    .slice(0, limit('findings'));
   const hidden = [...errors, ...warnings, ...notes].filter((one) => !shown.includes(one));
   const codes = truncateText([...new Set(hidden.map(({ code }) => code))].join(', '), 200);
   const omitted = hidden.length === 0 ? [] : [`${formatSeverityCounts(hidden)} (${codes})`];

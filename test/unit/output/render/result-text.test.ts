@@ -385,3 +385,17 @@ test('the failure and the service of a CDK stack are named by construct path', (
   assert.match(text, /^Api\/Service {2}AWS::ECS::Service {2}CREATE_FAILED.* Web$/m);
   assert.match(text, /^ECS service Api\/Service \(web\)/m);
 });
+
+test('new findings precede those of the base, and are never cut', () => {
+  const [finding] = FAILING.diagnosis;
+  assert(finding !== undefined);
+  const diagnosis = Array.from({ length: 8 }, (_, at) => ({
+    ...finding,
+    severity: at === 0 ? ('error' as const) : ('warning' as const),
+    title: `problem ${at}`,
+    introduced: at > 3,
+  }));
+  const text = renderResult({ ...FAILING, diagnosis }, brief);
+  assert.deepEqual(text.match(/(?<=[!✗] problem )\d/g), ['4', '5', '6', '7', '0']);
+  assert.match(text, /Not shown: 3 warnings/);
+});

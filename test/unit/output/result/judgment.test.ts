@@ -92,19 +92,6 @@ describe('the verdict of a stack', () => {
     });
   }
 
-  test('is undetermined if its failure rests on a stand-in for an input of a CDK app', () => {
-    const verdicts = (['variable', 'context', 'dockerfile'] as const).map((input) => {
-      const restsOn = [
-        { kind: 'given', input: 'parameter', name: 'Port' },
-        { kind: 'invented', input, name: 'x' },
-      ] as const;
-      return judge([stack('a', 'failed')], [], {
-        diagnosis: [finding('a warning ECS-PORT', { restsOn })],
-      }).verdict;
-    });
-    assert.deepEqual(verdicts, ['undetermined', 'undetermined', 'failed']);
-  });
-
   test('changes with a suppression only if the user can accept the gap', () => {
     const stable = [stack('a', 'stable')];
     assert.equal(judge(stable, ['a warning IMAGE-PLACEHOLDER']).verdict, 'undetermined');
