@@ -213,3 +213,12 @@ test('a place with cached lookups is an environment', (t) => {
     'eu-north-1',
   ]);
 });
+
+test('a variable that only a schema names selects the stage', (t) => {
+  const files = {
+    ...CDK,
+    'app.cjs': createApp(`{ SHOP_STAGE: 'dev', ...process.env }.SHOP_STAGE`),
+    'schema.ts': `z.object({ SHOP_STAGE: z.string().default('dev') })`,
+  };
+  assert.deepEqual(listStacks(checkProject(t, files, '--environment', 'qa')), ['qa']);
+});

@@ -26,7 +26,7 @@ type Stages = Pick<ProjectApp, 'selector' | 'stages' | 'defaultStage'>;
 
 /** Matches the name of an input, also in a Zod schema. */
 const READ =
-  /(?:(get_?context)\((?:jsii\.String\()?["']|process\.env(?:\.|\[["'])|(?:environ(?:\.get)?|getenv|GetEnvironmentVariable)[[(]["']|\s(?=\w+_\w+: z\.enum\())([\w:-]*\w)(?=(.{0,120}))/gi;
+  /(?:(get_?context)\((?:jsii\.String\()?["']|process\.env(?:\.|\[["'])|(?:environ(?:\.get)?|getenv|GetEnvironmentVariable)[[(]["']|\s(?=\w+_\w+: z\.))([\w:-]*\w)(?=(.{0,120}))/gi;
 const DEFAULT_VALUE = /(?:^["'],|\.default|^[^;,]*?(?:\|\||\?\?|\bor\b))[\s(]*["']([\w-]+)["']/;
 /** A word that the source compares, lists, or uses as the key of some settings. */
 const CASE = /(?:==|\btype \w+ =|\bcase|[|[]|["'],) ?["'](\w+)["']|\b(\w+)["']?: \{/g;
