@@ -85,7 +85,7 @@ export async function checkDeployment(
     const hadService =
       base &&
       (async (app: ProjectApp) => !!(await probeBaseApp(base, app, request, given))?.groups.length);
-    const part = await openProject(project, request, given, outdir, hadService);
+    const part = await openProject(project, request, given, outdir, hadService, !!scope);
     if (!names && part.groups.length > 0) validateParameterOverrides(part, request, unused);
     const kept = scope ? await omitFailedApps(part, base, request, given) : part;
     omitsApp = kept.unchecked.length < part.unchecked.length;

@@ -25,6 +25,7 @@ import { reportUnusable } from './unchecked.ts';
  *
  * @param outdir - An existing directory that receives the assemblies
  * @param hadService - Keeps an app without a service, if its earlier version had one
+ * @param isFurther - Whether another environment was checked first
  */
 export async function openProject(
   project: Project,
@@ -32,6 +33,7 @@ export async function openProject(
   scenario: Scenario | undefined,
   outdir: string,
   hadService?: (app: ProjectApp) => Promise<boolean>,
+  isFurther = false,
 ): Promise<OpenedPart> {
   const parts = [await openTemplates(project, request, scenario)];
   for (const [index, app] of project.apps.entries()) {
@@ -49,7 +51,7 @@ export async function openProject(
     });
   }
   // If nothing else can be checked, the error of the app is the most useful result.
-  if (parts.some(({ groups }) => groups.length > 0)) {
+  if (isFurther || parts.some(({ groups }) => groups.length > 0)) {
     for (const [index, part] of parts.entries())
       parts[index] = await skipUnrelatedApp(part, project, hadService);
   }

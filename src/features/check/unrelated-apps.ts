@@ -11,7 +11,8 @@ type Sources = readonly (string | undefined)[];
 const SERVICE = /(?<![a-z])ecs|awsecs|Ecs|ECS|[Ff]argate|[Aa]pp_?[Rr]unner/;
 /** Resources and code that the source does not spell out. */
 const INDIRECT =
-  /Cfn(Include|Resource|Stack)\b|ProvisionedProduct|__import__|sys\.path|createRequire|child_process|(?<![.\w])(eval|exec)\(|\b(require|import)\((?!['"][^'"]+['"]\))/;
+  /Cfn(Include|Resource|Stack)\b|ProvisionedProduct|__import__|sys\.path|createRequire|child_process|(?<![.\w])(eval|exec)\(/;
+const COMPUTED_IMPORT = /\b(require|import)\((?!['"][^'"]+['"]\))/;
 const CDK = /aws[-_]?cdk|Amazon\.CDK/;
 const NODE_IMPORT = /(?<=\b(?:from|import|require\s*\(|import\s*\()\s*['"])[^'"\s]+/g;
 const PYTHON_IMPORT = /(?:^|[;:])[ \t]*(?:from +([\w.]+) +import\b|import +([\w., ]+))/gm;
@@ -91,8 +92,9 @@ function listModuleFiles(path: string, { paths }: ProjectFiles): Sources {
 }
 
 function listNodeImports(path: string, text: string, files: ProjectFiles): Sources {
-  const names = (/\.[cm]?[jt]s$/.test(path) && text.match(NODE_IMPORT)) || [];
-  return names.flatMap((name) => {
+  if (!/\.[cm]?[jt]s$/.test(path)) return [];
+  if (COMPUTED_IMPORT.test(text)) return [undefined];
+  return [...text.matchAll(NODE_IMPORT)].flatMap(([name]) => {
     if (name.startsWith('.')) return listModuleFiles(posix.join(path, '..', name), files);
     return isBuiltin(name) || NODE_LIBRARY.test(name) ? [] : [undefined];
   });

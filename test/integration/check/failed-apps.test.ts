@@ -119,7 +119,7 @@ const SOURCES: readonly [title: string, isUnrelated: boolean, app: string, files
     {
       'a.py': `${PYTHON}from p.b import B`,
       'p/b.py': 'from .c import C',
-      'p/c.py': 'C = 1',
+      'p/c.py': 'C = "require(name)"',
       'handler.py': 'import requests',
     },
   ],
