@@ -4,6 +4,7 @@ import type { CdkChange } from '../../output/result/index.ts';
 import { grantCalls } from './call-grants.ts';
 import { type ConstructTree, getId, type SynthesizedStack, toOwner } from './construct-tree.ts';
 import { allowRemoteTraffic, type Edit, translateEdits } from './edits.ts';
+import { adviseUpgrade } from './helper-runtimes.ts';
 import { nameProperty } from './properties.ts';
 import { toPythonCalls } from './python.ts';
 import { suggestAccess } from './resource-access.ts';
@@ -30,6 +31,8 @@ export function translateFindings(
     if (stack === undefined) return original;
     const finding = omitZeroCountFix(original);
     const problem = locateProblem(tree, finding);
+    const upgrade = problem && adviseUpgrade(problem);
+    if (upgrade !== undefined) return renameResources(tree, stack, upgrade);
     const cdkFix = problem ? suggestChanges(problem) : keepExport(tree, finding);
     const constructPath =
       finding.constructPath ??

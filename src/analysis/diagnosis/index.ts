@@ -3,6 +3,7 @@
 export { diagnoseConnectorRoute, diagnoseServiceConnection } from './apprunner/connections.ts';
 export { diagnoseAppRunnerOperation, diagnoseRevertedUpdates } from './apprunner/diagnose.ts';
 export type { DiagnosisContext, UnfinishedResource } from './context.ts';
+export { locateResource } from './context.ts';
 export { diagnoseBlockedTraffic } from './ecs/blocked-traffic.ts';
 export { diagnoseCacheRoute } from './ecs/cache-route.ts';
 export { mergeConnections } from './ecs/connections.ts';

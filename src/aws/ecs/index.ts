@@ -105,6 +105,7 @@ export {
   checkImageRegistries,
   checkServicePreconditions,
   findDisputedFailures,
+  findUnfilledSecrets,
   getEgressHint,
   type TaskStartContext,
 } from './task-start/index.ts';

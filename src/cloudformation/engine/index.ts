@@ -35,6 +35,7 @@ export {
   wakeResource,
 } from './operations.ts';
 export { listOwnedResources } from './owner.ts';
+export { listResourcePlaceholders } from './resolve-properties.ts';
 export { hasFinalSnapshot } from './snapshots.ts';
 export { getEngineDueMs, stepEngine } from './step.ts';
 export { canRollBack, listPhysicalResources } from './updates.ts';

@@ -116,7 +116,8 @@ export function generateServiceDefault(
  * fail validation. Ports and priorities use a range that is valid for both.
  */
 function generateAttribute(logicalId: string, attribute: string): string {
-  const text = `${logicalId}-${attribute}`;
+  // Placeholders must stay distinct if a template splits them like an ARN.
+  const text = `${logicalId}-${attribute.replaceAll('/', '-')}`;
   if (/(Port|Priority)\d*$/.test(attribute)) return String(1024 + (deriveSeed(text) % 48_000));
   return /(Count|Number|Size|Seconds|Minutes)\d*$/.test(attribute) ? '1' : text;
 }

@@ -40,6 +40,7 @@ import {
 import { createModeledFunctions } from '../handlers/modeled-functions.ts';
 import { describeImporters } from '../planning/stack-guards.ts';
 import { hasContents } from '../seeding/contents.ts';
+import { resolveStackReference } from '../seeding/dynamic-references.ts';
 import { createScenarioFunctions } from '../seeding/functions.ts';
 import { getImageParameters } from '../seeding/launch-facts.ts';
 import { createLifecycleHooks } from '../seeding/lifecycle-hooks.ts';
@@ -47,7 +48,6 @@ import { createLocalFunctions, type FunctionRunner } from '../seeding/run-functi
 import { createScenarioSignals } from '../seeding/signals.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { createAppRunnerController, divertInstanceReports } from './apprunner-controller.ts';
-import { resolveStackReference } from './dynamic-references.ts';
 import { createNestedStackRunner } from './nested-stacks.ts';
 import { createOtherStacks } from './other-stacks.ts';
 

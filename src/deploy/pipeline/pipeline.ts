@@ -15,6 +15,7 @@ import type { InspectionContext } from '../checks/next-tasks/trial.ts';
 import { addPlaceholderImages } from '../checks/placeholder-images.ts';
 import { addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
+import { addSecretWarnings } from '../checks/unfilled-secrets.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
@@ -72,6 +73,7 @@ const PIPELINE = {
     'untried-scenario': forEachStack(addUntriedScenario),
     'stale-images': forEachStack(addStaleImageWarnings),
     'pull-through-cache': forEachStack(addCacheWarnings),
+    'unfilled-secrets': forEachStack(addSecretWarnings),
     'helper-scripts': forEachStack(addHelperScriptWarnings),
     'build-platforms': (all) => all.map((outcome) => checkBuildPlatforms(outcome)),
     'account-assumptions': (all) => all.map(addAccountAssumptions),

@@ -22,6 +22,7 @@ import {
   type TemplateLookups,
 } from '../../input/language/index.ts';
 import { findDeployedActor, listAllStacks, type World } from '../../runtime/world/index.ts';
+import { EXPORT_PREFIX } from '../seeding/cross-region-references.ts';
 import { readIncludedFile, type TemplateFiles } from '../targets/included-files.ts';
 import { readNestedCandidates } from '../targets/nested-template.ts';
 import {
@@ -72,6 +73,7 @@ export function createLookups(
         return 'assumed';
       }
       if (known !== undefined) return known;
+      if (name.startsWith(EXPORT_PREFIX)) return 'later';
       if (account !== undefined && !isAssumedParameter(account.ssm, account.other, name)) {
         return undefined;
       }

@@ -14,6 +14,7 @@ import {
 import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import { ensureEnvironment } from '../workspace/environments.ts';
+import { readCrossRegionImports } from './cross-region-references.ts';
 import { classifyHandler } from './handler-kinds.ts';
 
 const FUNCTION = 'AWS::Lambda::Function';
@@ -76,9 +77,10 @@ export function createScenarioFunctions(
           because: `${name} never sends a response to the ResponseURL`,
         };
       }
+      const Data = readCrossRegionImports(request);
       const response =
         responds === 'success'
-          ? ({ Status: 'SUCCESS' } as const)
+          ? ({ Status: 'SUCCESS', ...(Data && { Data }) } as const)
           : ({ Status: 'FAILED', Reason: `${name} failed as specified in the scenario` } as const);
       return { type: 'responds', response, ...(afterMs !== undefined && { afterMs }) };
     },

@@ -15,7 +15,9 @@ import {
 import type { BaseProject } from './base-project.ts';
 import { relocateGitVariables } from './base-repository.ts';
 import type { Revision } from './git-revision.ts';
+import { listAssetPackages, listUnrelatedPackages } from './unrelated-packages.ts';
 import {
+  copyDeferred,
   copyToBase,
   findRealPath,
   isCopied,
@@ -72,6 +74,7 @@ export async function installBase(
     root: realpathSync.native(root),
     environments,
     copied: new Set(),
+    deferred: new Set(),
     referenced: new Set(base.exported.submodules),
     followed: new Set(),
     manifests: [],
@@ -83,6 +86,7 @@ export async function installBase(
     .map((one) => dirname(one));
   return explainCopyError(async () => {
     const links = base.exported.links.flatMap((link) => confineLink(copy, relative(root, link)));
+    for (const path of listUnrelatedPackages(copy, apps, files)) copy.deferred.add(path);
     for (const path of environments) await copyToBase(copy, path);
     for (const path of [...apps, ...packages]) await copyNearby(copy, path, DEPENDENCY_DIRECTORIES);
     for (const path of apps) await copyNearby(copy, path, LOCAL_FILES);
@@ -107,6 +111,11 @@ export async function installBase(
         Object.assign(variables, { PIP_REQUIRE_VIRTUALENV: '0', PIP_DRY_RUN: '1' });
         return 'Running it again with the packages that pip has already installed';
       }
+      if (copy.deferred.size > 0) {
+        await copyDeferred(copy, [...copy.deferred]);
+        await follow();
+        return 'Running it again with all installed packages';
+      }
       const announcement = await ignored.copyAll();
       await follow();
       return announcement;
@@ -115,7 +124,12 @@ export async function installBase(
       variables,
       unreproduced,
       completeAssets: (directories) =>
-        explainCopyError(() => ignored.copyInto(directories).then(follow)),
+        explainCopyError(async () => {
+          for (const asset of new Set(directories.flatMap((one) => findRealPath(one) ?? [])))
+            await copyDeferred(copy, listAssetPackages(copy, asset));
+          await ignored.copyInto(directories);
+          await follow();
+        }),
       repair: (failure) => explainCopyError(() => repair(failure)),
     };
   });

@@ -31,6 +31,8 @@ export interface WorkTreeCopy {
   readonly environments: readonly string[];
   /** What was copied as a whole. */
   readonly copied: Set<string>;
+  /** The installed packages that are left out until the base needs them. */
+  readonly deferred: Set<string>;
   /** What the links and editable installs in the copy refer to. */
   readonly referenced: Set<string>;
   /** The references whose targets the base already has. */
@@ -82,6 +84,13 @@ export async function copyToBase(copy: WorkTreeCopy, source: string): Promise<vo
   await copyEntry(copy, source, target, lstatSync(source), false);
 }
 
+/** Adds installed packages that were left out. */
+export async function copyDeferred(copy: WorkTreeCopy, packages: readonly string[]): Promise<void> {
+  for (const source of packages) copy.deferred.delete(source);
+  for (const source of packages)
+    await copyEntry(copy, source, toBasePath(copy, source), lstatSync(source), false);
+}
+
 /** @param isNew - Whether the directory of the target was just created */
 async function copyEntry(
   copy: WorkTreeCopy,
@@ -90,13 +99,13 @@ async function copyEntry(
   entry: Dirent | Stats,
   isNew: boolean,
 ): Promise<void> {
-  if (SKIPPED.test(source)) return;
+  if (SKIPPED.test(source) || copy.deferred.has(source)) return;
   const existing = isNew ? undefined : lstatSync(target, { throwIfNoEntry: false });
   if (entry.isDirectory() && (existing?.isDirectory() ?? true)) {
     mkdirSync(target, { recursive: true });
     await setImmediate(); // Lets signal handlers run.
     for (const child of readdirSync(source, { withFileTypes: true })) {
-      await copyEntry(copy, join(source, child.name), join(target, child.name), child, !existing);
+      await copyEntry(copy, source + sep + child.name, target + sep + child.name, child, !existing);
     }
   } else if (existing === undefined && entry.isSymbolicLink()) copyLink(copy, source, target);
   else if (existing === undefined && entry.isFile()) copyFile(copy, source, target);

@@ -30,6 +30,7 @@ import type { ServiceView } from '../../base/events/index.ts';
 import { findDeployedActor, getActorRevision } from './actors.ts';
 import { identifyTaskFault, waiveFault } from './deployed-base.ts';
 import { hasPendingRoutes, listPlannedResources } from './planned-resources.ts';
+import { findServiceStack, isEarlierSecret } from './stacks.ts';
 import type { World } from './world.ts';
 
 const WORLD = Symbol('world');
@@ -94,6 +95,9 @@ export function createEcsContext(
       listPlanned,
       awaitsRoutes,
       waiveTaskFault,
+      // A base records the fault, so that an update of the secret does not bring it back.
+      canBeFilled: (arn: string, service: ServiceArn) =>
+        !world.base?.isDeploying && isEarlierSecret(world, arn, findServiceStack(world, service)),
       listPlaceholders: () =>
         Object.values(world.engine.stacks).flatMap(({ model }) => model.invented ?? []),
       findInstanceType,

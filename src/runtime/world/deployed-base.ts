@@ -50,7 +50,8 @@ export function listTaskFaults(ecs: EcsContext, hasFacts: boolean): readonly str
     if (!isFact) faults.add(identifyTaskFault(failure));
     return true;
   };
-  const scratch = { ...ecs, record: createRecord(), account: { ...ecs.account, waiveTaskFault } };
+  const account = { ...ecs.account, waiveTaskFault, canBeFilled: () => false };
+  const scratch = { ...ecs, record: createRecord(), account };
   for (const service of Object.values(ecs.state.services))
     if (service.status === 'ACTIVE') checkServicePreconditions(scratch, service);
   return [...faults];

@@ -31,6 +31,7 @@ export {
   getLatestOperation,
   getStackSettings,
   isChangeSetCurrent,
+  isEarlierSecret,
   isUndeleted,
   listAllStacks,
 } from './stacks.ts';

@@ -1,5 +1,9 @@
 import type { ServiceArn } from '../../base/common/index.ts';
-import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
+import {
+  listPhysicalResources,
+  listStackTree,
+  type Stack,
+} from '../../cloudformation/engine/index.ts';
 import {
   type ChangeSet,
   type ContainerSettings,
@@ -29,6 +33,28 @@ export function findServiceStack({ engine }: World, service: ServiceArn): Stack 
   // Most calls concern a stack in progress, and a server can have many others.
   const active = engine.active.flatMap((id) => engine.stacks[id] ?? []);
   return active.find(isOwner) ?? Object.values(engine.stacks).find(isOwner);
+}
+
+/** Whether a separate deployment created the secret. An update of it can discard what was filled in. */
+export function isEarlierSecret(
+  { engine, kind }: World,
+  arn: string,
+  reader: Stack | undefined,
+): boolean {
+  if (kind !== 'simulation') return false; // A container needs the value.
+  const stacks = Object.values(engine.stacks);
+  const owner = stacks.find((stack) =>
+    listPhysicalResources(stack).some(
+      ({ type, physicalId, status }) =>
+        type === 'AWS::SecretsManager::Secret' &&
+        physicalId === arn &&
+        status === 'CREATE_COMPLETE',
+    ),
+  );
+  if (owner === undefined || reader === undefined) return false;
+  return !stacks
+    .map((stack) => listStackTree(engine, stack))
+    .some((tree) => tree.includes(owner) && tree.includes(reader));
 }
 
 export function getLatestOperation({ operation, operations }: Stack) {

@@ -37,6 +37,8 @@ export interface AccountServices extends RegionalStores {
   readonly getActorRevision?: () => object;
   /** Whether a failure does not count, because the tasks of a deployed base run despite it. */
   readonly waiveTaskFault?: (failure: TaskStartFailure) => boolean;
+  /** Whether somebody can fill in a secret between its stack and that of a service. */
+  readonly canBeFilled?: (secretArn: string, service: ServiceArn) => boolean;
   /** Lists the values that were invented for any stack. */
   readonly listPlaceholders?: () => readonly string[];
 }

@@ -6,5 +6,9 @@ export type { AccountServices, TaskStartContext, TaskStartFailure } from './cont
 export { checkImageRegistries } from './images.ts';
 export { getEgressHint, getTaskInterface } from './network.ts';
 export { checkContainerSecrets } from './secrets.ts';
-export { checkServicePreconditions, findDisputedFailures } from './service-preconditions.ts';
+export {
+  checkServicePreconditions,
+  findDisputedFailures,
+  findUnfilledSecrets,
+} from './service-preconditions.ts';
 export { checkTaskPreconditions } from './task-preconditions.ts';

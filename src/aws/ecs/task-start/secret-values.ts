@@ -1,4 +1,4 @@
-import { formatArn, formatChoices, type Path } from '../../../base/common/index.ts';
+import { formatArn, formatChoices, isMisspelling, type Path } from '../../../base/common/index.ts';
 import { toSecretSubject } from '../../actors/index.ts';
 import { listSecretCalls } from '../../iam/index.ts';
 import { listResourcesOfType } from '../../resources/index.ts';
@@ -10,6 +10,7 @@ import {
   getSecretKeys,
   hasSecretSuffix,
   isMisreadPartialArn,
+  listSecretNameCandidates,
 } from '../../secretsmanager/index.ts';
 import {
   assumeActorEffect,
@@ -118,7 +119,11 @@ function validateSecretValue(
   const subject = toSecretSubject(task.account.secrets, task.account.other, required.secret);
   const claim = `Secret ${required.secret.split(':')[6] ?? required.secret} has the required contents`;
   if (subject !== undefined && assumeActorEffect(task, subject, claim)) return [];
-  const { at, isEmptySecret, contents, ...details } = problem;
+  const { at, isEmptySecret, contents, isMistake, ...details } = problem;
+  if (contents !== undefined && !isMistake && canBeFilled(task, required.secret)) {
+    task.assume(`${claim} (it is filled in after its stack is deployed)`);
+    return [];
+  }
   const isInStack = findSecretArn(task.account.other, required.secret) !== undefined;
   return createSecretFailure(task, required, details).map((failure) => ({
     ...failure,
@@ -129,6 +134,16 @@ function validateSecretValue(
   }));
 }
 
+/** A scenario that describes the secret states what it contains. */
+function canBeFilled({ account, service, caller }: TaskStartContext, secret: string): boolean {
+  const arn = findSecretArn(account.other, secret);
+  if (arn === undefined || service === null || caller !== undefined) return false;
+  const isDescribed = listSecretNameCandidates(secret).some((name) =>
+    Object.hasOwn(account.secrets.secrets, name),
+  );
+  return !isDescribed && account.canBeFilled?.(arn, service) === true;
+}
+
 interface SecretProblem {
   readonly reason: string;
   readonly cause: string;
@@ -137,6 +152,8 @@ interface SecretProblem {
   readonly at?: TaskStartFailure['at'];
   readonly isEmptySecret?: true;
   readonly contents?: string;
+  /** Whether the reference means a key that is generated for a database. */
+  readonly isMistake?: boolean;
 }
 
 /** Versions are not stored, so this finds only those that no stack can give its secret. */
@@ -211,12 +228,14 @@ function findProblem(
     (id) => arn !== undefined && findSecretArn(account.other, id) === arn,
   );
   if (missing !== 'dbname' || !database?.type.startsWith('AWS::RDS::')) {
-    return { ...problem, hint: formatKeyHint(missing, keys, database !== undefined) };
+    const isMistake = database !== undefined && keys.some((key) => isMisspelling(missing, key));
+    return { ...problem, isMistake, hint: formatKeyHint(missing, keys, database !== undefined) };
   }
   const property = database.type.endsWith('Instance') ? 'DBName' : 'DatabaseName';
   const construct = property === 'DBName' ? 'databaseName' : 'defaultDatabaseName';
   return {
     ...problem,
+    isMistake: true,
     at: { ...database, path: [property] },
     hint: `The secret gets this key only if the database has a name. Set ${property} on the database (${construct} in the CDK). That replaces an existing database, so for one with data, pass the name in an environment variable instead.`,
   };

@@ -62,6 +62,23 @@ export function findDisputedFailures(
   );
 }
 
+/** Finds what stops the tasks of a service unless somebody fills in a secret of an earlier stack. */
+export function findUnfilledSecrets(
+  context: EcsContext,
+  service: ServiceState,
+): readonly PreconditionFailure[] {
+  const { canBeFilled, waiveTaskFault, ...strict } = context.account;
+  const check = (account: EcsContext['account']) =>
+    checkServicePreconditions(
+      { ...context, account, record: createRecord() },
+      { ...service, desiredCount: 1 },
+    );
+  const failures = check(strict);
+  if (failures.length === 0 || canBeFilled === undefined) return [];
+  const others = check({ ...strict, canBeFilled });
+  return failures.filter(({ text }) => !others.some((other) => other.text === text));
+}
+
 function listDistinctAgents(
   { state }: EcsContext,
   cluster: string,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { putResource } from '../../../../src/aws/resources/index.ts';
 import type { JsonObject } from '../../../../src/base/common/index.ts';
-import { resolveAccountReference } from '../../../../src/deploy/execution/dynamic-references.ts';
+import { resolveAccountReference } from '../../../../src/deploy/seeding/dynamic-references.ts';
 import { seedWorld } from '../../../../src/deploy/seeding/seed-world.ts';
 import { ensureEnvironment } from '../../../../src/deploy/workspace/environments.ts';
 import { parseScenario } from '../../../../src/input/scenario/index.ts';

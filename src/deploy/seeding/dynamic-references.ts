@@ -4,7 +4,11 @@ import {
   formatActorAssumption,
   toSecretSubject,
 } from '../../aws/actors/index.ts';
-import { findSecretArn, getSecretKeys } from '../../aws/secretsmanager/index.ts';
+import {
+  findSecretArn,
+  getSecretKeys,
+  listSecretNameCandidates,
+} from '../../aws/secretsmanager/index.ts';
 import { getParameter, isAssumedParameter } from '../../aws/ssm/index.ts';
 import { suggestChoices, toEnvironmentKey, withDetail } from '../../base/common/index.ts';
 import type { DynamicReferenceResult, Stack } from '../../cloudformation/engine/index.ts';
@@ -13,9 +17,11 @@ import { type DynamicReference, isPublicParameter } from '../../input/language/i
 import {
   findDeployedActor,
   getAccount,
+  isEarlierSecret,
   type World,
   waiveFault,
 } from '../../runtime/world/index.ts';
+import { findCrossRegionExport } from './cross-region-references.ts';
 
 /** Resolves a dynamic reference of a stack's resource. A deployed base proves that a secret has a value. */
 export function resolveStackReference(
@@ -23,19 +29,33 @@ export function resolveStackReference(
   stack: Stack,
   reference: DynamicReference,
 ): DynamicReferenceResult {
+  const value =
+    reference.service === 'ssm'
+      ? findCrossRegionExport(world, stack.place, reference.name)
+      : undefined;
+  if (value !== undefined) return { type: 'value', value };
   const account = getAccount(world, toEnvironmentKey(stack.place));
   const result = isSecretPending(stack, reference)
     ? NO_SECRET
     : resolveAccountReference(account, reference, (subject) =>
         findDeployedActor(world, stack.place, subject, { finishedByMs: world.nowMs }),
       );
-  if (result.type !== 'refused' || world.base === undefined) return result;
+  if (result.type !== 'refused') return result;
   const { secrets, other } = account;
   const arn = 'secretId' in reference ? findSecretArn(other, reference.secretId) : undefined;
   const contents = JSON.stringify([arn, arn && getSecretKeys(secrets, other, arn)]);
-  if (!waiveFault(world.base, contents, arn !== undefined)) return result;
-  const text = `Secret ${arn?.split(':')[6]} has been given the value that the base refers to`;
+  const isWaived = world.base !== undefined && waiveFault(world.base, contents, arn !== undefined);
+  if (!isWaived && !canBeFilled(world, stack, reference)) return result;
+  const text = `Secret ${arn?.split(':')[6]} has been given the value that the ${isWaived ? 'base' : 'stack'} refers to`;
   return { type: 'assumed', text, kind: 'dependency' };
+}
+
+/** Whether the reference reads a secret of an earlier stack, which no scenario describes. */
+export function canBeFilled(world: World, stack: Stack, reference: DynamicReference): boolean {
+  const { secrets, other } = getAccount(world, toEnvironmentKey(stack.place));
+  const arn = 'secretId' in reference ? findSecretArn(other, reference.secretId) : undefined;
+  if (arn === undefined || !isEarlierSecret(world, arn, stack)) return false;
+  return !listSecretNameCandidates(arn).some((name) => Object.hasOwn(secrets.secrets, name));
 }
 
 /**

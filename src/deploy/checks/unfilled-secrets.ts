@@ -1,0 +1,92 @@
+import { diagnosePreconditions, locateResource } from '../../analysis/diagnosis/index.ts';
+import { findUnfilledSecrets } from '../../aws/ecs/index.ts';
+import { listResourcesOfType } from '../../aws/resources/index.ts';
+import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import {
+  listStackTree,
+  type Stack,
+  type StackResource,
+} from '../../cloudformation/engine/index.ts';
+import { replaceDynamicReferences } from '../../input/language/index.ts';
+import {
+  createEcsContext,
+  findDeployedActor,
+  getAccount,
+  type World,
+} from '../../runtime/world/index.ts';
+import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
+import { toStackFinding } from '../outcomes/findings.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import { canBeFilled, resolveAccountReference } from '../seeding/dynamic-references.ts';
+
+const CONDITION =
+  'An earlier stack creates the secret. Its value must be stored before this stack is deployed.';
+
+/** Warns about resources that work only if somebody fills in a secret of an earlier stack. */
+export function addSecretWarnings(outcome: StackOutcome): readonly Finding[] {
+  const { world, findings, result } = outcome;
+  const root = isDeployed(result) ? getLiveStack(outcome) : undefined;
+  const stacks = root === undefined ? [] : listStackTree(world.engine, root);
+  return [...findings, ...stacks.flatMap((stack) => checkStack(world, stack))];
+}
+
+function checkStack(world: World, stack: Stack): readonly Finding[] {
+  const context = createEcsContext(world, toEnvironmentKey(stack.place));
+  if (listResourcesOfType(context.account.other, 'AWS::SecretsManager::Secret').length === 0)
+    return [];
+  return Object.values(stack.resources).flatMap((resource) => {
+    const { logicalId, physicalId } = resource;
+    const service = context.state.services[physicalId as ServiceArn];
+    const failures = service === undefined ? [] : findUnfilledSecrets(context, service);
+    if (failures.length === 0) return checkReferences(world, stack, resource);
+    const recorded = createDiagnosisContext(stack, world, []);
+    // The finding must be the same for an unchanged service, which has no snapshot.
+    const diagnosis: typeof recorded = {
+      ...recorded,
+      findServiceSnapshot: () => undefined,
+      findRemoteId: (type, id) =>
+        Object.values(stack.resources).find((one) => one.physicalId === id)?.logicalId ??
+        recorded.findRemoteId?.(type, id),
+    };
+    const found = diagnosePreconditions(diagnosis, { logicalId, atMs: world.nowMs }, failures);
+    return found.map(({ remedies, ...finding }) =>
+      toStackFinding(stack, {
+        ...finding,
+        // An empty secret is a common reason for a count of 0.
+        severity: service?.desiredCount === 0 && finding.facts?.isEmptySecret ? 'note' : 'warning',
+        // No task has failed.
+        evidence: finding.evidence.filter(({ source }) => source !== 'task'),
+        hint: `${CONDITION} ${finding.hint}`,
+      }),
+    );
+  });
+}
+
+function checkReferences(
+  world: World,
+  stack: Stack,
+  { logicalId, properties }: StackResource,
+): readonly Finding[] {
+  const account = getAccount(world, toEnvironmentKey(stack.place));
+  const findings: Finding[] = [];
+  replaceDynamicReferences(properties, (reference, source, path) => {
+    const result = resolveAccountReference(account, reference, (subject) =>
+      findDeployedActor(world, stack.place, subject),
+    );
+    if (result.type !== 'refused' || !canBeFilled(world, stack, reference)) return source;
+    findings.push(
+      toStackFinding(stack, {
+        code: 'TASK-LACKS',
+        severity: 'warning',
+        logicalId,
+        title: result.detail?.summary ?? result.message,
+        where: locateResource(stack.model.resources[logicalId]?.source, logicalId, path),
+        evidence: [],
+        hint: `${CONDITION} ${result.detail?.hint ?? ''}`.trim(),
+      }),
+    );
+    return source;
+  });
+  return findings;
+}
