@@ -17,14 +17,14 @@ import { fileURLToPath } from 'node:url';
 const RUNS = Number(process.argv[2] ?? 3);
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
 const CHECK = [process.execPath, join(PACKAGE, 'bin/overcast-cfn.js'), 'check'];
-/** Each app has a title, a command, and the limits for `check` and `check --base`. */
+/** For `check` and `check --base`. */
+const LIMITS = [1.5, 3];
 const APPS = [
   [
     'TypeScript',
     'node node_modules/typescript/bin/tsc --allowJs --checkJs --noEmit --skipLibCheck --module node16 app.mjs && node app.mjs',
-    [1.5, 3],
   ],
-  ['JavaScript', 'node app.mjs', []],
+  ['JavaScript', 'node app.mjs'],
 ];
 const temporary = mkdtempSync(join(tmpdir(), 'overcast-bench-'));
 const root = join(temporary, 'workspace');
@@ -96,7 +96,7 @@ try {
     generatePackage,
   );
   git('init');
-  for (const [title, app, limits] of APPS) {
+  for (const [title, app] of APPS) {
     write('infra/cdk.json', JSON.stringify({ app }));
     write('infra/app.mjs', createApp('1.26'));
     git('add', '.');
@@ -113,8 +113,8 @@ try {
     );
     console.log(`${title}: synthesis ${synthesis.toFixed(1)} s CPU`);
     for (const [index, name] of ['check', 'check --base'].entries()) {
-      const [ratio, limit] = [checks[index] / synthesis, limits[index]];
-      const mark = `${limit ? ` (at most ${limit})` : ''}${ratio > limit ? '  EXCEEDED' : ''}`;
+      const [ratio, limit] = [checks[index] / synthesis, LIMITS[index]];
+      const mark = ` (at most ${limit})${ratio > limit ? '  EXCEEDED' : ''}`;
       console.log(`${title}: ${name} / synthesis ${ratio.toFixed(2)}${mark}`);
       if (ratio > limit) process.exitCode = 1;
     }
