@@ -19,6 +19,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import type { AppRun } from './app-inputs/synthesize-app.ts';
 import { openVariants } from './open-variants.ts';
 import { addAssumptions, EMPTY, type LocatedApp, type OpenedPart } from './opened-part.ts';
+import { rejectOtherStage } from './other-stage.ts';
 import { groupAppStacks } from './stack-groups.ts';
 import { createVariablePlaceholders, markPlaceholders } from './supplied-variables.ts';
 import { reportUnsynthesized, reportUnusable } from './unchecked.ts';
@@ -54,7 +55,11 @@ export async function openProjectApp(
   request: CheckRequest,
   scenario: Scenario | undefined,
 ): Promise<OpenedPart> {
-  const first = await openAppOnce(app, project, request, scenario);
+  const opened = await openAppOnce(app, project, request, scenario);
+  // Beside templates, an app can be a shared one. A given assembly is the user's own choice.
+  const isOnlySource =
+    project.stacks.length === 0 && project.apps.length === 1 && !request.assembly;
+  const first = isOnlySource ? rejectOtherStage(opened, app, request.environment) : opened;
   const placeholders = createVariablePlaceholders(app, first.groups);
   const names = Object.keys(placeholders);
   if (names.length === 0 || first.assemblies.length === 0) return first;
