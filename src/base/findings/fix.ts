@@ -39,6 +39,17 @@ export interface Fix {
    * accepts it in the working directory of the command.
    */
   readonly diff: string;
+  /**
+   * Set if the fix completes or undoes a change, in any kind of file. `patch` may then be empty.
+   * Offsets count the UTF-16 code units of the unchanged file, without a byte order mark.
+   */
+  readonly textEdits?: readonly {
+    readonly offset: number;
+    readonly before: string;
+    readonly after: string;
+  }[];
+  /** The SHA-256 digest of the text to which `textEdits` apply. */
+  readonly textDigest?: string;
   /** The file to change, if it is not the file of the finding. */
   readonly file?: string;
   /** Parameter values to pass to the next deployment. */

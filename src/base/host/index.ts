@@ -25,7 +25,7 @@ export {
   realpathSync,
   statSync,
 } from './files.ts';
-export { type HostOptions, runWithHost } from './options.ts';
+export { type HostOptions, runWithHost, runWithOverlays } from './options.ts';
 export { getWorkingDirectory, relative, resolve } from './paths.ts';
 export { areReadsCurrent, recordReads } from './read-log.ts';
 export { finishSteps, mapInSteps, runSteps, type Steps } from './steps.ts';

@@ -46,6 +46,15 @@ export function runWithHost<T>(options: HostOptions, command: () => Promise<T>):
   return runInContext({ cwd, signal, overlays, roots: confine ? [cwd] : undefined }, command);
 }
 
+/** Runs a part of a call with further texts in place of files, by absolute path. */
+export function runWithOverlays<T>(
+  texts: NonNullable<HostOptions['overlays']>,
+  action: () => Promise<T>,
+): Promise<T> {
+  const added = toOverlays('', Object.entries(texts));
+  return runInContext({ overlays: new Map([...(getContext().overlays ?? []), ...added]) }, action);
+}
+
 /** The working directory of a process has no links either. */
 function toWorkingDirectory(cwd: string): string {
   if (typeof cwd === 'string' && isDirectory(cwd)) return toRealPath(resolve(cwd));

@@ -18,6 +18,7 @@ export async function addFixes(
   done: readonly StackOutcome[],
   repeat?: () => Promise<PredictedRun>,
 ): Promise<readonly StackOutcome[]> {
+  if (context.request.skipsFixes) return done;
   const isStable = done.every(isStableEverywhere);
   if (isStable && !done.some(({ findings }) => findings.some(hasWarningFix))) return done;
   const baseline = await repeat?.();

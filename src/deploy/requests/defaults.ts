@@ -59,6 +59,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly retriesSkipped?: true;
   /** Containers get placeholders for the secrets and SSM parameters outside the stacks. */
   readonly inventsSecrets?: true;
+  /** Set for a trial, whose findings need no fixes. */
+  readonly skipsFixes?: true;
   /** Set for the base of an update, which is either taken as `deployed` or `examined` for findings. */
   readonly baseRole?: 'deployed' | 'examined';
 };

@@ -63,6 +63,8 @@ export interface BaseRevision extends LoadedProject {
   readonly environments: readonly string[];
   /** Returns the base of another deployment, from the same copy. */
   select(head: LoadedProject, request: CheckRequest): BaseRevision;
+  /** Returns the base of the first deployment for an edited work tree. A given assembly has none. */
+  pairFirst?(head: LoadedProject): BaseRevision;
   /** Copies the installed packages on the first call, because only an app needs them. */
   install(): Promise<BaseInstallation>;
   /** Says which of the parts that were needed so far could not be reproduced. */
@@ -139,10 +141,21 @@ export function readBaseRevision(
     const renamed = findRenamedEnvironment(next, new Map(versions));
     return renamed ? pair(next, renamed, false) : pair(next, base, isNew);
   };
+  const pairFirst = (next: LoadedProject): BaseRevision => {
+    const { environment } = project;
+    if (environment === undefined || project.isStage || !isListed(environment))
+      return pair(next, base, false);
+    // If an environment is gone, this one can be its new name.
+    if (!environments.includes(environment))
+      return pairAdded(next, environments.length > 0 && removed.length === 0);
+    const isSame = request.environment === environment || base.project.environment === environment;
+    return pair(next, isSame ? base : load(environment, base), false);
+  };
   const shared: Omit<BaseRevision, 'project' | 'head' | 'listsImages'> = {
     revision,
     root,
     environments,
+    pairFirst,
     select: (next, { environment = '' }) =>
       environments.includes(environment) || next.project.isStage
         ? pair(next, load(environment, base), false)
@@ -168,14 +181,7 @@ export function readBaseRevision(
     ],
     files: base.files,
   };
-  const { environment } = project;
-  if (environment === undefined || project.isStage || !isListed(environment))
-    return pair(head, base, false);
-  // If an environment is gone, this one can be its new name.
-  if (!environments.includes(environment))
-    return pairAdded(head, environments.length > 0 && removed.length === 0);
-  const isSame = request.environment === environment || base.project.environment === environment;
-  return pair(head, isSame ? base : load(environment, base), false);
+  return pairFirst(head);
 }
 
 /** A new environment creates its stacks, except those that it shares with an existing one. */

@@ -38,12 +38,7 @@ export async function reviewChanges(
   files: ProjectFiles,
   request: CheckRequest,
 ): Promise<ChangeReview> {
-  const named = checks.flatMap(({ project: { stacks, images, scenario } }) => [
-    ...stacks.flatMap(({ template, parametersFile }) => [template, parametersFile ?? []].flat()),
-    ...images.map(({ dockerfile }) => dockerfile),
-    ...(scenario === undefined ? [] : [scenario]),
-  ]);
-  const changes = listChangedInputs(base.files, files, named).map((change) => ({
+  const changes = listChangedInputs(base.files, files, listNamedInputs(checks)).map((change) => ({
     ...change,
     coverage: findCoverage(change, checks),
   }));
@@ -103,6 +98,14 @@ export async function reviewChanges(
     )
     .map((change) => ({ file: change.path, reason: explain(change) }));
   return { parts, summary: uncheckedChanges.length === 0 ? {} : { uncheckedChanges } };
+}
+
+export function listNamedInputs(checks: readonly CheckedDeployment[]): readonly string[] {
+  return checks.flatMap(({ project: { stacks, images, scenario } }) => [
+    ...stacks.flatMap(({ template, parametersFile }) => [template, parametersFile ?? []].flat()),
+    ...images.map(({ dockerfile }) => dockerfile),
+    ...(scenario === undefined ? [] : [scenario]),
+  ]);
 }
 
 function findSkipReason(

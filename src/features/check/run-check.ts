@@ -1,5 +1,5 @@
 import { devNull } from 'node:os';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
 import { resolve } from '../../base/host/index.ts';
 import {
@@ -12,8 +12,9 @@ import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
+import type { ResultDocument } from '../../output/result/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
-import { readBaseRevision } from './base-revision.ts';
+import { type BaseRevision, readBaseRevision } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { addCommandFindings } from './command-findings.ts';
 import { toDeployRequest } from './deploy-request.ts';
@@ -53,19 +54,14 @@ export async function runCheck(workspace: Workspace, input: CheckRequest): Promi
   return needsDirectory ? withTemporaryDirectory(check) : check(devNull);
 }
 
-/** @param hidden - Receives the values that no output may show */
-async function checkProject(
+/** Simulates the selected deployments, and merges their findings with those about the project's files. */
+async function simulateProject(
   workspace: Workspace,
   loaded: LoadedProject,
+  base: BaseRevision | undefined,
   request: CheckRequest,
   outdir: string,
-  hidden: string[],
-): Promise<Outcome> {
-  const base =
-    request.base === undefined
-      ? readGivenBase(loaded, request)
-      : readBaseRevision(request.base, loaded, request, outdir);
-  hidden.push(...listHiddenValues(loaded), ...(base ? listHiddenValues(base) : []));
+) {
   const first = await checkDeployment(workspace, loaded, base, request, outdir);
   const selected = await checkOtherDeployments({ workspace, loaded, base, request, outdir }, first);
   const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
@@ -102,6 +98,43 @@ async function checkProject(
       ...(selected.length > 0 && { deployments: selected.map(({ summary }) => summary) }),
     },
   };
+  return { result, first, selected, all, interrupted };
+}
+
+/** Reads and simulates the project again, without apps, containers, functions and registries. */
+async function repeatCheck(
+  workspace: Workspace,
+  base: BaseRevision,
+  { note, recorded, view, output, runFunctions, checkImages, ...quiet }: CheckRequest,
+  outdir: string,
+): Promise<ResultDocument> {
+  const request = { ...quiet, runtime: 'simulation', synthesize: false, skipsFixes: true } as const;
+  const found = await loadProject(request);
+  const loaded = { ...found, project: { ...found.project, apps: [] } };
+  return (await simulateProject(workspace, loaded, base.pairFirst?.(loaded), request, outdir))
+    .result;
+}
+
+/** @param hidden - Receives the values that no output may show */
+async function checkProject(
+  workspace: Workspace,
+  loaded: LoadedProject,
+  request: CheckRequest,
+  outdir: string,
+  hidden: string[],
+): Promise<Outcome> {
+  const base =
+    request.base === undefined
+      ? readGivenBase(loaded, request)
+      : readBaseRevision(request.base, loaded, request, outdir);
+  hidden.push(...listHiddenValues(loaded), ...(base ? listHiddenValues(base) : []));
+  const { result, first, selected, all, interrupted } = await simulateProject(
+    workspace,
+    loaded,
+    base,
+    request,
+    outdir,
+  );
   const describe = ({ groups, project: version }: CheckedDeployment) => ({
     loaded,
     request,
@@ -118,9 +151,21 @@ async function checkProject(
     : undefined;
   const verified =
     (await fixes?.verifyInOtherEnvironments(workspace, result, describe(first), others)) ?? result;
+  const needsCause =
+    !interrupted &&
+    loaded.project.stacks.length > 0 &&
+    result.diagnosis.some((one) => one.introduced && one.severity !== 'note' && !one.constructPath);
+  const traced =
+    base?.pairFirst && needsCause
+      ? await (await import('./causes/add-causes.ts')).addCauses(
+          verified,
+          { base: base.files, head: loaded.files, checks: all, request },
+          (index) => repeatCheck(workspace, base, request, join(outdir, `trial-${index}`)),
+        )
+      : { result: verified, interrupted };
   // Deployed stacks keep the names that they have in the account.
   const hasAccount = request.fromAws || describesAccount(readScenario(describe(first).scenario));
-  const labeled = hasAccount ? verified : labelStacks(verified, loaded, request);
+  const labeled = hasAccount ? traced.result : labelStacks(traced.result, loaded, request);
   const copies = new Map(
     all.flatMap(({ assemblies }) => assemblies.map((one) => [one.actual, one])),
   );
@@ -129,7 +174,7 @@ async function checkProject(
       relocateAssemblies(qualifyUnchanged(labeled), [...copies.values()]),
       hidden,
     ),
-    interrupted,
+    interrupted: traced.interrupted,
   };
 }
 

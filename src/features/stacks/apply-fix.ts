@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
+  computeDigest,
   decodeText,
   encodeTextLike,
   quoteShellWord,
@@ -10,8 +11,10 @@ import {
 import { readBytes } from '../../deploy/targets/read-text.ts';
 import { resolveStackName } from '../../deploy/targets/targets.ts';
 import {
+  applyTextEdits,
   createUnifiedDiff,
   editTemplate,
+  listTextEdits,
   matchesDiff,
   parseTemplate,
   readPatch,
@@ -20,6 +23,7 @@ import {
   type FindingResult,
   type Fix,
   formatParameterOverrides,
+  omitDiffHeaders,
   type ResultDocument,
   type StackResult,
 } from '../../output/result/index.ts';
@@ -92,10 +96,13 @@ export async function applyFix(
   };
 }
 
-/** The fix of an error makes its stack stable, so it also solves the other errors there. */
+/** A fix of an error that makes its stack stable also solves the other errors there. */
 function isSolvedBy(finding: FindingResult, fixed: FixedFinding): boolean {
   const areErrors = finding.severity === 'error' && fixed.severity === 'error';
-  return finding === fixed || (areErrors && finding.stackName === fixed.stackName);
+  return (
+    finding === fixed ||
+    (areErrors && fixed.fix.tried.verdict === 'stable' && finding.stackName === fixed.stackName)
+  );
 }
 
 /** Links can give one file several paths. */
@@ -105,7 +112,8 @@ function groupByTemplate(
 ): Iterable<TemplateFixes> {
   const groups = new Map<string, TemplateFixes>();
   for (const finding of findings) {
-    const templateFile = resolveTemplateFile(result, finding);
+    const templateFile =
+      (finding.fix.textEdits && finding.fix.file) ?? resolveTemplateFile(result, finding);
     const file = finding.fix.file ?? templateFile;
     const stats = existsSync(file) ? statSync(file, { bigint: true }) : undefined;
     const key = stats?.ino ? `${stats.dev} ${stats.ino}` : resolve(file);
@@ -118,6 +126,8 @@ function groupByTemplate(
 
 async function prepareChange({ file, findings }: TemplateFixes): Promise<TemplateChange> {
   const summary = [...new Set(findings.map(({ fix }) => fix.summary))].join('; ');
+  if (findings.some(({ fix }) => fix.textEdits))
+    return { file, summary, ...(await prepareTextChange({ file, findings })) };
   const patch = mergePatches(findings, file);
   if (patch.length === 0) return { file, summary, diff: '' };
   const before = readBytes(file, 'Run this command in the directory you deployed from.');
@@ -135,6 +145,45 @@ async function prepareChange({ file, findings }: TemplateFixes): Promise<Templat
   const text = await editTemplate(template, readPatch(template, patch));
   if (text === undefined) throw createStaleFixError(file);
   const diff = await createUnifiedDiff(template, parseTemplate(text, file));
+  return { file, summary, diff, rewrite: createRewrite(file, before, text) };
+}
+
+/** The patches of other findings become text edits too, so that no fix moves the target of another. */
+async function prepareTextChange({
+  file,
+  findings,
+}: TemplateFixes): Promise<Pick<TemplateChange, 'diff' | 'rewrite'>> {
+  const before = readBytes(file, 'Run this command in the directory of the check.');
+  const text = decodeText(before);
+  const { rewrite } = await prepareChange({
+    file,
+    findings: findings.filter(({ fix }) => !fix.textEdits),
+  });
+  const own = findings.flatMap(({ fix }) => fix.textEdits ?? []);
+  if (!findings.every(({ fix }) => isCurrent(text, fix))) throw createStaleFixError(file);
+  const edited = applyTextEdits(text, [
+    ...own,
+    ...(await listTextEdits(text, decodeText(rewrite?.after ?? before))),
+  ]);
+  if (edited === undefined) {
+    throw new UserError(
+      'InvalidOption',
+      `Cannot use --apply: two fixes change the same part of ${file}`,
+      {
+        hint: 'Nothing was written. Make one of the changes manually, and run the command again.',
+      },
+    );
+  }
+  const diffs = new Set(findings.map(({ fix }) => omitDiffHeaders(fix.diff).replace(/\n$/, '')));
+  return { diff: [...diffs].join('\n'), rewrite: createRewrite(file, before, edited) };
+}
+
+/** Offsets hold only for the text that was checked. */
+function isCurrent(text: string, { textEdits, textDigest }: Fix): boolean {
+  return textEdits === undefined || textDigest === computeDigest('sha256', text);
+}
+
+function createRewrite(file: string, before: Uint8Array, text: string): Rewrite {
   const after = encodeTextLike(text, before);
   if (after === undefined) {
     throw new UserError(
@@ -145,7 +194,7 @@ async function prepareChange({ file, findings }: TemplateFixes): Promise<Templat
       },
     );
   }
-  return { file, summary, diff, rewrite: { file, before, after } };
+  return { file, before, after };
 }
 
 /** Without the original command, each root stack gets its own. */
@@ -156,6 +205,8 @@ function buildNextCommand(
 ): string {
   const commands = findings.map((finding) => {
     if (command !== undefined) return ['overcast-cfn', ...command.map(quoteShellWord)].join(' ');
+    if (finding.fix.textEdits && result.base && result.project)
+      return `overcast-cfn check ${quoteShellWord(result.project.directory)} --base ${quoteShellWord(result.base.target)}`;
     const stackName = finding.locatedIn ?? finding.stackName;
     return buildDeployCommand(result, resolveTemplateFile(result, finding), stackName);
   });

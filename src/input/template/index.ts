@@ -19,6 +19,13 @@ export type { StringMembers } from './set-strings.ts';
 export { stringifyTemplate } from './stringify.ts';
 export type { Template, YamlDocument } from './template.ts';
 export { parseTemplate, parseYamlDocument } from './template.ts';
+export {
+  applyTextEdits,
+  createBareDiff,
+  listTextEdits,
+  splitFields,
+  type TextEdit,
+} from './text-edits.ts';
 
 /** Loads the editor on demand, because few commands use it. */
 export async function loadSetStrings() {

@@ -107,6 +107,8 @@ function describeVerifiedFix(change: string, tried: Fix['tried']): string {
   if (tried.status === 'DELETE_COMPLETE') {
     return `Verified fix: ${change}. A stack created with this change can be deleted.`;
   }
+  if (tried.verdict !== 'stable' || tried.status === null)
+    return `Verified fix: ${change}. A trial then no longer has this finding.`;
   return `Verified fix: ${change}. The stack is then ${tried.verdict} (${tried.status}).`;
 }
 

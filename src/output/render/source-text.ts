@@ -1,4 +1,5 @@
 import type { SourceSpan } from '../../base/common/index.ts';
+import type { FindingResult } from '../result/index.ts';
 import type { Paint } from './paint.ts';
 import { joinToWidth, sanitizeText } from './text.ts';
 
@@ -53,4 +54,11 @@ function clipLine(
   const head = from > 0 ? '…' : '';
   const tail = whole.length > from + width ? '…' : '';
   return { text: `${head}${shown}${tail}`, caretAt: column - 1 - from + head.length };
+}
+
+/** Names the changed lines that cause a finding, unless its own location is the only one. */
+export function formatCause({ causedBy = [], where }: FindingResult): string | undefined {
+  if (causedBy.every(({ file, line }) => file === where?.file && line === where.line))
+    return undefined;
+  return `Caused by the change at ${causedBy.map(({ file, line }) => `${file}:${line}`).join(', ')}`;
 }

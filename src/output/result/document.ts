@@ -414,6 +414,8 @@ export interface FindingResult {
   readonly environments?: readonly string[];
   /** Set with a base: true if the change causes the finding, and false if the base has it too. */
   readonly introduced?: boolean;
+  /** With `check --base`: the changed lines without which a trial did not have the finding. */
+  readonly causedBy?: readonly Position[];
   /**
    * The stack that `where`, `constructPath` and the fix belong to, if it is not `stackName`. For
    * example, a database's security group endangers the stack of the service that it blocks.

@@ -37,7 +37,7 @@ export function toBriefFindings(
 
 function describeFinding(finding: FindingResult, shorten: Shorten): BriefFinding {
   const { severity, code, stackName, title, hint, command, evidence, restsOn = [] } = finding;
-  const position = finding.appSource ?? finding.where;
+  const position = finding.appSource ?? finding.causedBy?.[0] ?? finding.where;
   const resource = finding.constructPath ?? finding.logicalId;
   const observation = [...findErrorEvidence(evidence), ...evidence].find(
     ({ text }) => !title.includes(text),

@@ -27,11 +27,14 @@ export function toRepositoryPath(file: string, { folder }: Pick<ReportContext, '
  * @returns a position whose file is relative to the repository root, or absolute
  */
 export function findRepositoryLocation(
-  { appSource, where, stackName }: FindingResult,
+  { appSource, where, causedBy = [], stackName }: FindingResult,
   { project, base, stacks }: ResultDocument,
   context: Pick<ReportContext, 'folder'>,
 ): Position | null {
-  const own = appSource === undefined || isAbsolute(appSource.file) ? where : appSource;
+  // A pull request shows an annotation beside a changed line.
+  const isChanged = causedBy.some(({ file, line }) => file === where?.file && line === where.line);
+  const changed = isChanged ? where : (causedBy[0] ?? where);
+  const own = appSource === undefined || isAbsolute(appSource.file) ? changed : appSource;
   const stack = project && stacks.find((one) => one.stackName === stackName);
   const file = (own ?? stack?.resources.find(({ source }) => source)?.source)?.file;
   if (file === undefined) return null;

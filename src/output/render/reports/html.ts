@@ -13,7 +13,7 @@ import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
-import { formatSourceLocation } from '../source-text.ts';
+import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
 import { formatCombinedVerdict } from '../verdict-text.ts';
 import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
@@ -257,7 +257,7 @@ export function renderFinding(finding: FindingResult, result: ResultDocument): s
   const { severity, code, where, constructPath, appSource, hint, evidence } = finding;
   const fix = formatFix(finding);
   const definedAt = appSource && `Defined at ${formatSourceLocation(appSource)}`;
-  const parts = [formatFindingLocation(finding), constructPath, definedAt];
+  const parts = [formatFindingLocation(finding), constructPath, definedAt, formatCause(finding)];
   const location = parts.filter((part) => part !== undefined).join('  ');
   const lines = [
     location,

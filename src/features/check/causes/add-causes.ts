@@ -1,0 +1,219 @@
+// Finds the changed lines that cause each new finding, and offers to complete or undo them.
+
+import { isDeepStrictEqual } from 'node:util';
+import { computeDigest, getMember } from '../../../base/common/index.ts';
+import { resolve } from '../../../base/host/index.ts';
+import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
+import { toDisplayPath } from '../../../deploy/targets/targets.ts';
+import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
+import {
+  listChangedFiles,
+  listChangedInputs,
+  listTemplateUses,
+  type ProjectFiles,
+} from '../../../input/discovery/index.ts';
+import {
+  type FindingResult,
+  type Fix,
+  findOwningStack,
+  getCombinedVerdict,
+  isUpdateCost,
+  type ResultDocument,
+} from '../../../output/result/index.ts';
+import type { CheckedDeployment } from '../check-deployment.ts';
+import { listNamedInputs } from '../review-changes.ts';
+import { type DescribedEdits, describeEdits } from './describe-edits.ts';
+import { type FileEdit, findSubstitution, listCompletions, listUndoEdits } from './edits.ts';
+import { findNeededEdits, rankEdits } from './search.ts';
+import { createTrials, isNewFault, type Trials } from './trials.ts';
+
+/** The most lines of the work tree that a verified undo replaces. */
+const MAX_UNDONE_LINES = 6;
+const MAX_DIFF_LINES = 50;
+/** Limits on reading the application's source, which only shows whether a new value is intended. */
+const MAX_COMPARED_SOURCES = 5000;
+const MAX_CHANGED_SOURCES = 50;
+
+interface Change {
+  readonly base: ProjectFiles;
+  readonly head: ProjectFiles;
+  readonly checks: readonly CheckedDeployment[];
+  readonly request: CheckRequest;
+}
+
+interface Search extends Change {
+  readonly trials: Trials;
+  /** Undo the change in the inputs of the deployments. */
+  readonly edits: readonly FileEdit[];
+  /** Undo it in all other files. They are never made. */
+  readonly sourceEdits: readonly FileEdit[];
+}
+
+interface Offer extends DescribedEdits {
+  readonly fix: Fix;
+  /** Why the fix is only a suggestion. */
+  readonly reason: string | undefined;
+}
+
+/** @param check - Simulates the project's templates again, and runs no program */
+export async function addCauses(
+  result: ResultDocument,
+  change: Change,
+  check: (index: number) => Promise<ResultDocument>,
+): Promise<Outcome> {
+  const { base, head, checks, request } = change;
+  const inputs = listChangedInputs(base, head, listNamedInputs(checks)).map(({ path }) => path);
+  const edits = await listUndoEdits(base, head, inputs);
+  if (edits.length === 0) return { result, interrupted: false };
+  const others = new Set(head.paths.slice(0, MAX_COMPARED_SOURCES));
+  const sources = listChangedFiles(
+    base,
+    head,
+    (path) => others.has(path) && !inputs.includes(path),
+  );
+  const sourceEdits = await listUndoEdits(base, head, sources.slice(0, MAX_CHANGED_SOURCES));
+  const trials = createTrials(result, head.directory, check);
+  const search = { ...change, trials, edits, sourceEdits };
+  // What only a program or a registry shows is absent from every trial.
+  const isRepeatable =
+    !(request.runtime === 'docker' || request.runFunctions || request.checkImages) &&
+    checks.every(({ project }) => project.apps.length === 0);
+  const unseen = isRepeatable ? [] : ((await trials.run([]))?.solved ?? []);
+  const faults = result.diagnosis
+    .filter((one) => isNewFault(one) && one.constructPath === undefined && !unseen.includes(one))
+    .sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
+  const explained = new Map<FindingResult, FindingResult>();
+  for (const finding of faults) explained.set(finding, await explainFinding(finding, search));
+  const diagnosis = result.diagnosis.map((one) => explained.get(one) ?? one);
+  return { result: { ...result, diagnosis }, interrupted: trials.interrupted };
+}
+
+async function explainFinding(finding: FindingResult, search: Search): Promise<FindingResult> {
+  const cause = await findSolution(finding, search.edits, search);
+  if (cause === undefined) return finding;
+  const causedBy = new Map(
+    cause.map(({ path, line }) => [
+      `${path} ${line}`,
+      { file: toFile(path, search), line, column: 1 },
+    ]),
+  );
+  const located = { ...finding, causedBy: [...causedBy.values()] };
+  const offer = await chooseOffer(finding, cause, search);
+  if (offer === undefined) return located;
+  const { fix: own, suggestedFix, ...rest } = located;
+  const { fix, reason, removed, written } = offer;
+  // The finding's own fix keeps what the change adds, or what it is meant to replace.
+  if ((own ?? suggestedFix) && (removed > written || isUpdateCost(finding))) return located;
+  if (reason === undefined) return { ...rest, fix };
+  return own ? located : { ...rest, suggestedFix: { ...fix, reason } };
+}
+
+async function findSolution(
+  finding: FindingResult,
+  candidates: readonly FileEdit[],
+  { trials, head }: Search,
+): Promise<readonly FileEdit[] | undefined> {
+  const ranked = rankEdits(candidates, finding, head.directory);
+  const needed = await findNeededEdits(ranked, async (edits) => {
+    const trial = await trials.run(edits);
+    // Another error can hide the finding.
+    return trial?.solved.includes(finding) && trial.added.every((one) => one.severity !== 'error');
+  });
+  return needed && candidates.filter((edit) => needed.includes(edit));
+}
+
+/** A new value in one place can be a typing error. One in separate places is taken as intended. */
+async function chooseOffer(
+  finding: FindingResult,
+  cause: readonly FileEdit[],
+  search: Search,
+): Promise<Offer | undefined> {
+  const { edits, sourceEdits, head } = search;
+  const [word] = cause.map(findSubstitution);
+  const alike = [...edits, ...sourceEdits].filter(
+    (edit) => word && isDeepStrictEqual(findSubstitution(edit), word),
+  );
+  if (word && !areAdjacent(alike)) {
+    const templates = new Set(listTemplateUses(head).map(({ stack }) => stack.template));
+    const rest = await findSolution(finding, listCompletions(word, head, [...templates]), search);
+    const summary = `Complete the change from ${word.old} to ${word.next}`;
+    const completion = rest && (await createOffer(finding, rest, summary, search));
+    if (completion) return completion;
+  }
+  const lines = [...new Set(cause.map(({ line }) => line))];
+  const summary = `Undo the change at ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}`;
+  const undo = await createOffer(finding, cause, summary, search);
+  return undo && { ...undo, reason: describeLoss(undo, cause, alike) ?? undo.reason };
+}
+
+function areAdjacent(edits: readonly FileEdit[]): boolean {
+  return edits
+    .slice(1)
+    .every(({ path, line }, at) => path === edits[at]?.path && line <= edits[at].line + 1);
+}
+
+/** Says what an undo may discard besides the mistake. */
+function describeLoss(
+  { removed, written, diff }: DescribedEdits,
+  cause: readonly FileEdit[],
+  alike: readonly FileEdit[],
+): string | undefined {
+  if (removed > written) return 'it removes what the change adds';
+  const kept = !areAdjacent(alike) && alike.find((edit) => !cause.includes(edit));
+  if (kept) return `${kept.path}:${kept.line} has the same change, so it may be intended`;
+  const isLarge = (diff.match(/^-/gm)?.length ?? 0) > MAX_UNDONE_LINES;
+  if (isLarge || written > cause.length || !areAdjacent(cause))
+    return 'it undoes several changes, of which some may be intended';
+  return undefined;
+}
+
+/** A fix changes one file, and is short enough to review. */
+async function createOffer(
+  finding: FindingResult,
+  edits: readonly FileEdit[],
+  summary: string,
+  search: Search,
+): Promise<Offer | undefined> {
+  const [file, other] = new Set(edits.map(({ path }) => toFile(path, search)));
+  const { result, added: [problem] = [] } = (await search.trials.run(edits)) ?? {};
+  if (file === undefined || other !== undefined || result === undefined) return undefined;
+  const described = await describeEdits(file, edits, listSecrets(search));
+  if (!described || described.diff.split('\n').length > MAX_DIFF_LINES) return undefined;
+  const owner = findOwningStack(finding, result.stacks);
+  // An environment that the change no longer affects is not simulated.
+  const stack = result.stacks.find(({ stackName }) => stackName === owner);
+  const fix: Fix = {
+    summary,
+    patch: described.patch,
+    diff: described.diff,
+    textEdits: edits.map(({ offset, before, after }) => ({ offset, before, after })),
+    textDigest: computeDigest('sha256', edits[0]?.text ?? ''),
+    ...(file !== finding.where?.file && { file }),
+    tried: {
+      verdict: stack ? getCombinedVerdict(stack) : result.verdict,
+      status: stack?.status ?? null,
+    },
+  };
+  const restoresBase = search.edits.every((edit) => edits.includes(edit));
+  const untried = result.project?.deployments?.find(
+    ({ state, reason }) => !restoresBase && state === 'not-checked' && reason === undefined,
+  );
+  const reason = problem
+    ? `stack ${problem.stackName} then has the warning "${problem.title}"`
+    : untried && `it was not tried in environment ${untried.environment}`;
+  return { ...described, fix, reason };
+}
+
+function toFile(path: string, { head }: Change): string {
+  return toDisplayPath(resolve(head.directory, path));
+}
+
+function listSecrets({ checks }: Change): readonly string[] {
+  return checks
+    .flatMap(({ groups }) => groups.flatMap(({ stacks }) => stacks))
+    .flatMap((stack) =>
+      Object.entries(getDeclarations(stack))
+        .filter(([, declared]) => /^true$/i.test(String(getMember(declared, 'NoEcho'))))
+        .flatMap(([name]) => [name, stack.parameters[name] || name]),
+    );
+}

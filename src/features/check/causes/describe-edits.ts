@@ -1,0 +1,109 @@
+// Turns edits of one file into the diff of a fix, and measures what they take from the change.
+
+import {
+  isObject,
+  type JsonValue,
+  jsonEquals,
+  type Path,
+  toPointer,
+  UserError,
+} from '../../../base/common/index.ts';
+import { findDiffTarget } from '../../../deploy/fixes/diff-target.ts';
+import {
+  createBareDiff,
+  createUnifiedDiff,
+  parseTemplate,
+  splitFields,
+  type Template,
+} from '../../../input/template/index.ts';
+import type { Fix } from '../../../output/result/index.ts';
+import { editFiles, type FileEdit } from './edits.ts';
+
+export interface DescribedEdits extends Pick<Fix, 'patch' | 'diff'> {
+  /** The number of settings that are removed or overwritten. */
+  readonly removed: number;
+  /** The number of settings that are written. */
+  readonly written: number;
+}
+
+interface Difference {
+  readonly path: Path;
+  readonly old: JsonValue | undefined;
+  readonly value: JsonValue | undefined;
+}
+
+const CREDENTIAL =
+  /pass|pwd|secret|token|credential|auth|(?<!parameter)key\b|:\/\/\S+:\S+@|[\w+]{32}/i;
+const MASKED_CHANGE = /^[-+].*\*{4}/m;
+
+/**
+ * Returns undefined if the edited lines may hold a secret.
+ *
+ * @param secrets - The names and values of NoEcho parameters
+ */
+export async function describeEdits(
+  file: string,
+  edits: readonly FileEdit[],
+  secrets: readonly string[],
+): Promise<DescribedEdits | undefined> {
+  const text = edits[0]?.text ?? '';
+  const [edited = ''] = editFiles(edits).values();
+  const [before, after] = [readTemplate(text, file), readTemplate(edited, file)];
+  if (before && after) {
+    const diff = await createUnifiedDiff(before, after, findDiffTarget(before));
+    return MASKED_CHANGE.test(diff) ? undefined : { diff, ...compareBodies(before, after) };
+  }
+  const diff = await createBareDiff(text, edited);
+  // The name of a value can be on another line.
+  const lines = text.split('\n');
+  const names = edits.flatMap(({ line }) =>
+    /^\W*(\w*Value|Default)\b/i.test(lines[line - 1] ?? '')
+      ? lines.slice(Math.max(0, line - 2), line + 1)
+      : [],
+  );
+  const shown = [diff, ...names].join('\n');
+  if (CREDENTIAL.test(shown) || secrets.some((secret) => shown.includes(secret))) return undefined;
+  // Without a parsed template, a default cannot be traced to its parameter.
+  if (/NoEcho/.test(edited) && /Default|AllowedValues/.test(diff)) return undefined;
+  const count = (side: 'before' | 'after') => edits.flatMap((one) => splitFields(one[side])).length;
+  return { diff, patch: [], removed: count('before'), written: count('after') };
+}
+
+function readTemplate(text: string, file: string): Template | undefined {
+  try {
+    const template = parseTemplate(text, file);
+    return 'Resources' in template.body && template.wrapper !== 'string' ? template : undefined;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return undefined;
+  }
+}
+
+/** The operations of a patch can neither remove a value nor insert an item. */
+function compareBodies(before: Template, after: Template): Omit<DescribedEdits, 'diff'> {
+  const all = listDifferences({ path: [], old: before.body, value: after.body });
+  const hasPatch = all.every(({ path, value }) => value !== undefined && path.at(-1) !== '-');
+  return {
+    patch: hasPatch
+      ? all.map(({ path, value }) => ({ op: 'add', path: toPointer(path), value }))
+      : [],
+    removed: all.filter(({ old }) => old !== undefined).length,
+    written: all.filter(({ value }) => value !== undefined).length,
+  };
+}
+
+function listDifferences({ path, old, value }: Difference): readonly Difference[] {
+  if (jsonEquals(old, value)) return [];
+  const visit = (step: Path[number], from?: JsonValue, to?: JsonValue) =>
+    listDifferences({ path: [...path, step], old: from, value: to });
+  if (isObject(old) && isObject(value))
+    return Object.keys({ ...old, ...value }).flatMap((key) => visit(key, old[key], value[key]));
+  if (!Array.isArray(old) || !Array.isArray(value)) return [{ path, old, value }];
+  if (old.length === value.length) return old.flatMap((item, at) => visit(at, item, value[at]));
+  const subtract = (items: readonly JsonValue[], others: readonly JsonValue[]) =>
+    items.filter((item) => !others.some((other) => jsonEquals(item, other)));
+  return [
+    ...subtract(old, value).flatMap((item) => visit('-', item)),
+    ...subtract(value, old).flatMap((item) => visit('-', undefined, item)),
+  ];
+}

@@ -1,0 +1,84 @@
+// Lists the edits that would undo or complete the parts of a change.
+
+import { assertDefined } from '../../../base/common/index.ts';
+import type { ProjectFiles } from '../../../input/discovery/index.ts';
+import { applyTextEdits, listTextEdits, type TextEdit } from '../../../input/template/index.ts';
+
+export interface FileEdit extends TextEdit {
+  /** From the directory of the project. */
+  readonly path: string;
+  /** The whole file in the work tree. */
+  readonly text: string;
+  readonly line: number;
+}
+
+/** A word of the base, and the word that the change puts in its place. */
+export interface Substitution {
+  readonly old: string;
+  readonly next: string;
+}
+
+const WORD = /\w+(?:[.-]\w+)*/g;
+
+export function listWords(text: string): readonly string[] {
+  return text.match(WORD) ?? [];
+}
+
+/** Omits comments, blank lines, and the files that only one version has. */
+export async function listUndoEdits(
+  base: ProjectFiles,
+  head: ProjectFiles,
+  paths: readonly string[],
+): Promise<readonly FileEdit[]> {
+  const edits: FileEdit[] = [];
+  const toCode = (text: string) => text.replace(/(^|\s)#(?!!).*/g, '').trimEnd();
+  for (const path of paths) {
+    const [old, text] = [base.read(path), head.read(path)];
+    if (old === undefined || text === undefined) continue;
+    // Git can convert the line endings of the work tree.
+    const endings = [...new Set(text.match(/\r?\n/g))];
+    const converted = endings.length === 1 ? old.replace(/\r?\n/g, endings.join('')) : old;
+    for (const edit of await listTextEdits(text, converted))
+      if (toCode(edit.before) !== toCode(edit.after)) edits.push(locateEdit(edit, path, text));
+  }
+  return edits;
+}
+
+/** What the change removed is located at the line before it. */
+function locateEdit(edit: TextEdit, path: string, text: string): FileEdit {
+  const start = edit.offset + Math.max(0, edit.before.search(/[^,\s]/));
+  return { ...edit, path, text, line: text.slice(0, start).split('\n').length };
+}
+
+export function findSubstitution({ before, after }: FileEdit): Substitution | undefined {
+  const [now, earlier] = [listWords(before), listWords(after)];
+  const [first, ...others] = now
+    .map((next, index) => ({ old: earlier[index] ?? '', next }))
+    .filter(({ old, next }) => old !== next);
+  const isUniform = others.every(({ old, next }) => old === first?.old && next === first.next);
+  return now.length === earlier.length && isUniform ? first : undefined;
+}
+
+/** Lists the places that still have the word of the base. */
+export function listCompletions(
+  { old, next }: Substitution,
+  head: ProjectFiles,
+  paths: readonly string[],
+): readonly FileEdit[] {
+  return paths.flatMap((path) => {
+    const text = head.read(path) ?? '';
+    return [...text.matchAll(WORD)]
+      .filter(([word]) => word === old)
+      .map(({ index }) => locateEdit({ offset: index, before: old, after: next }, path, text));
+  });
+}
+
+/** Returns the new text of each file, by path. */
+export function editFiles(edits: readonly FileEdit[]): ReadonlyMap<string, string> {
+  const texts = new Map(edits.map(({ path, text }) => [path, text]));
+  for (const [path, text] of texts) {
+    const own = edits.filter((edit) => edit.path === path);
+    texts.set(path, assertDefined(applyTextEdits(text, own), 'the edits do not overlap'));
+  }
+  return texts;
+}

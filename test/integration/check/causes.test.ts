@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { applyFix } from '../../../src/features/index.ts';
+import { overcast, overcastJson } from '../../support/command.ts';
+import { checkPullRequest, type Files } from '../../support/generated-project.ts';
+import { createRepository } from './sample-repository.ts';
+
+const API = `Parameters:
+  Targets: { Type: String }
+  Size: { Type: String, Default: '1024' }
+  Copies: { Type: Number, Default: 1 }
+  Pin: { Type: String, NoEcho: true, Default: unset }
+Resources:
+  Output:
+    Type: AWS::Logs::LogGroup
+  Starter:
+    Type: AWS::IAM::Role
+    Properties:
+      AssumeRolePolicyDocument:
+        Statement:
+          - Effect: Allow
+            Principal: { Service: ecs-tasks.amazonaws.com }
+            Action: sts:AssumeRole
+      Policies:
+        - PolicyName: pull
+          PolicyDocument:
+            Statement:
+              - { Effect: Allow, Action: ['logs:*', 'ecr:GetAuthorizationToken'], Resource: '*' }
+              - Effect: Allow
+                Action: ecr:*
+                Resource: !Sub arn:aws:ecr:\${AWS::Region}:\${AWS::AccountId}:repository/billing
+  Task:
+    Type: AWS::ECS::TaskDefinition
+    Properties:
+      NetworkMode: awsvpc
+      RequiresCompatibilities: [FARGATE]
+      Cpu: 512
+      Memory: !Ref Size
+      ExecutionRoleArn: !GetAtt Starter.Arn
+      ContainerDefinitions:
+        - Name: api
+          Image: !Sub \${AWS::AccountId}.dkr.ecr.\${AWS::Region}.amazonaws.com/billing:7
+          PortMappings:
+            - ContainerPort: 9100
+            - ContainerPort: 5000
+          LogConfiguration:
+            LogDriver: awslogs
+            Options:
+              awslogs-group: !Ref Output
+              awslogs-stream-prefix: first
+              awslogs-region: !Ref AWS::Region
+  Api:
+    Type: AWS::ECS::Service
+    Properties:
+      LaunchType: FARGATE
+      TaskDefinition: !Ref Task
+      DesiredCount: !Ref Copies
+      HealthCheckGracePeriodSeconds: 5000
+      NetworkConfiguration: { AwsvpcConfiguration: { Subnets: [subnet-0a1b2c3d] } }
+      LoadBalancers:
+        - { ContainerName: api, ContainerPort: 5000, TargetGroupArn: !Ref Targets }
+`;
+const BASE = { 'api.yml': API };
+const SOUND = API.replace('prefix: first', 'prefix: second # Shown in the console');
+const CHECK = ['check', '--base', 'HEAD', '--only-new'];
+
+const deploy = (values: string) => ({
+  'deploy.sh': `#!/bin/sh\nlogin opensesame\naws cloudformation deploy --template-file api.yml --stack-name api --capabilities CAPABILITY_IAM --parameter-overrides Targets=$1 ${values}\n`,
+});
+
+function findError(t: TestContext, base: Files, changes: Files) {
+  const { result, stdout } = checkPullRequest(t, base, { ...base, ...changes });
+  const error = result.diagnosis.find((one) => one.introduced && one.severity === 'error');
+  assert.ok(error);
+  return { ...error, stdout };
+}
+
+function assertApplied(t: TestContext, code: string, base: Files, changes: Files, expected: Files) {
+  const directory = createRepository(t, base, changes);
+  const { stderr, stdout } = overcast([...CHECK, '--apply', code], directory);
+  assert.doesNotMatch(stderr, /Cannot/);
+  for (const [path, text] of Object.entries({ ...base, ...changes, ...expected }))
+    assert.equal(readFileSync(join(directory, path), 'utf8'), text);
+  return stdout;
+}
+
+describe('the cause of a new finding', () => {
+  for (const [name, code, from, to] of [
+    ['a port that the container lacks', 'ECS-LOAD-BALANCER', '5000,', '5001,'],
+    ['a mistyped repository', 'TASK-NOT-ALLOWED', 'billing:7', 'biling:7'],
+    ['an ARN as the log group', 'TASK-LACKS', '!Ref Output', '!GetAtt Output.Arn'],
+    ['a removed line', 'ECS-LOAD-BALANCER', '            - ContainerPort: 5000\n', ''],
+  ] as const) {
+    it(`is undone alone for ${name}`, (t) => {
+      assertApplied(t, code, BASE, { 'api.yml': SOUND.replace(from, to) }, { 'api.yml': SOUND });
+    });
+  }
+
+  it('is undone with the line endings and the byte order mark of the work tree', (t) => {
+    const sound = `\uFEFF${SOUND.replaceAll('\n', '\r\n')}`;
+    assertApplied(
+      t,
+      'ECS-TASK-SIZE',
+      BASE,
+      { 'api.yml': sound.replace('512', '500') },
+      { 'api.yml': sound },
+    );
+  });
+
+  it('is undone in a script, whose other values stay and whose other lines are not shown', (t) => {
+    const base = { ...BASE, ...deploy('Size=2048 Copies=1') };
+    const stdout = assertApplied(
+      t,
+      'ECS-TASK-SIZE',
+      base,
+      deploy('Size=2000 Copies=2'),
+      deploy('Size=2048 Copies=2'),
+    );
+    assert.doesNotMatch(stdout, /opensesame/);
+  });
+
+  it('is undone in the parameter file of a further environment', (t) => {
+    const write = (ParameterValue: string) =>
+      JSON.stringify([{ ParameterKey: 'Size', ParameterValue }], null, 2);
+    const base = {
+      ...BASE,
+      'parameters/prod.json': write('4096'),
+      'parameters/staging.json': write('2048'),
+    };
+    const changes = {
+      'parameters/prod.json': write('3072'),
+      'parameters/staging.json': write('2000'),
+    };
+    assertApplied(t, 'ECS-TASK-SIZE', base, changes, { 'parameters/staging.json': write('2048') });
+  });
+
+  it('is only named if its line has a NoEcho value', (t) => {
+    const directory = createRepository(
+      t,
+      { ...BASE, ...deploy('Size=2048 Pin=zebra77') },
+      deploy('Size=2000 Pin=zebra77'),
+    );
+    const { stdout } = overcast(CHECK, directory);
+    assert.match(stdout, /Caused by the change at deploy.sh:3/);
+    assert.doesNotMatch(stdout, /zebra77/);
+  });
+
+  it('is completed where needed if the application has the same change', (t) => {
+    const partial = API.replace('- ContainerPort: 5000', '- ContainerPort: 6000');
+    const base = { ...BASE, 'src/main.js': 'listen(5000);\n' };
+    const changes = { 'api.yml': partial, 'src/main.js': 'listen(6000);\n' };
+    assertApplied(t, 'ECS-LOAD-BALANCER', base, changes, {
+      'api.yml': partial.replace('5000,', '6000,'),
+    });
+  });
+
+  it('is not removed by a verified fix if the change adds it', (t) => {
+    const added = `${API}  Jobs:\n    Type: AWS::SQS::Queue\n    Properties: { QueueName: !Ref Gone }\n`;
+    const { fix, suggestedFix } = findError(t, BASE, { 'api.yml': added });
+    assert.equal(fix, undefined);
+    assert.equal(suggestedFix?.reason, 'it removes what the change adds');
+  });
+
+  it('is undone without the cause of another finding', (t) => {
+    const other = API.replace('5000,', '5001,');
+    assertApplied(
+      t,
+      'ECS-TASK-SIZE',
+      BASE,
+      { 'api.yml': other.replace('512', '500') },
+      { 'api.yml': other },
+    );
+  });
+
+  it('is not undone in a file that changed after the check', async (t) => {
+    const text = API.replace('      Cpu: 512\n', '');
+    const directory = createRepository(t, BASE, { 'api.yml': text });
+    const { result } = overcastJson([...CHECK, directory], process.cwd());
+    writeFileSync(join(directory, 'api.yml'), `# Billing\n${text}`);
+    const code = result.diagnosis.find(({ fix }) => fix?.textEdits)?.code ?? '';
+    await assert.rejects(applyFix(result, code), /have changed/);
+  });
+});
