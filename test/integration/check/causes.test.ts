@@ -156,6 +156,14 @@ describe('the cause of a new finding', () => {
     });
   });
 
+  it('is completed only by a suggestion if the update then replaces a resource', (t) => {
+    const named = API.replace('::LogGroup\n', '$&    Properties: { LogGroupName: api }\n');
+    const renamed = named.replaceAll('Name: api\n', 'Name: web\n').replace('api }', 'web }');
+    const { fix, suggestedFix } = findError(t, { 'api.yml': named }, { 'api.yml': renamed });
+    assert.equal(fix, undefined);
+    assert.equal(suggestedFix?.reason, 'the update then replaces Output');
+  });
+
   it('is not removed by a verified fix if the change adds it', (t) => {
     const added = `${API}  Jobs:\n    Type: AWS::SQS::Queue\n    Properties: { QueueName: !Ref Gone }\n`;
     const { fix, suggestedFix } = findError(t, BASE, { 'api.yml': added });

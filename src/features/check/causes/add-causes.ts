@@ -105,7 +105,8 @@ async function explainFinding(finding: FindingResult, search: Search): Promise<F
   // The finding's own fix keeps what the change adds, or what it is meant to replace.
   if ((own ?? suggestedFix) && (removed > written || isUpdateCost(finding))) return located;
   if (reason === undefined) return { ...rest, fix };
-  return own ? located : { ...rest, suggestedFix: { ...fix, reason } };
+  // Its own fix was verified without knowing the cause.
+  return { ...rest, suggestedFix: { ...fix, reason } };
 }
 
 async function findSolution(
@@ -138,12 +139,24 @@ async function chooseOffer(
     const rest = await findSolution(finding, listCompletions(word, head, [...templates]), search);
     const summary = `Complete the change from ${word.old} to ${word.next}`;
     const completion = rest && (await createOffer(finding, rest, summary, search));
-    if (completion) return completion;
+    const replaced = rest && describeReplacement((await search.trials.run(rest))?.result);
+    if (completion) return { ...completion, reason: replaced ?? completion.reason };
   }
   const lines = [...new Set(cause.map(({ line }) => line))];
   const summary = `Undo the change at ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}`;
   const undo = await createOffer(finding, cause, summary, search);
   return undo && { ...undo, reason: describeLoss(undo, cause, alike) ?? undo.reason };
+}
+
+/** A task definition is replaced by every change. */
+function describeReplacement(result: ResultDocument | undefined): string | undefined {
+  const event = result?.stacks
+    .flatMap(({ events }) => events)
+    .find(
+      ({ type, statusReason }) =>
+        type !== 'AWS::ECS::TaskDefinition' && statusReason?.includes('a new physical resource'),
+    );
+  return event && `the update then replaces ${event.logicalId}`;
 }
 
 function areAdjacent(edits: readonly FileEdit[]): boolean {
