@@ -59,6 +59,7 @@ const CATALOG = {
   'PARAMETER-NOT-PASSED': { warning: 'create-risk', title: 'own', scenario: [] },
   'DEPLOY-COMMAND-INVALID': { warning: 'risk', title: 'own', scenario: [] },
   'IMPORT-UNMATCHED': { warning: 'risk', title: 'own', scenario: [] },
+  'OUTSIDE-DEPENDENCY': { warning: 'risk', title: 'own', scenario: [] },
   'CDK-ERROR-ANNOTATION': { warning: 'risk', title: 'own', scenario: [] },
   'CAPABILITIES-MISSING': { warning: 'risk', title: 'own', scenario: [] },
   'TEMPLATE-LARGE': { warning: 'risk', title: 'own', scenario: [] },

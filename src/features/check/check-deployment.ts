@@ -136,8 +136,22 @@ export async function checkDeployment(
   const listed = interrupted
     ? project.choices
     : await describeUnusedStacks(workspace, shared, project, unused);
+  const compared =
+    base && !interrupted
+      ? (await import('./outside/findings.ts')).addOutsideDependencies(
+          parts,
+          groups,
+          {
+            base: groups.flatMap((group) => updater?.getBaseStacks(group) ?? []),
+            files: loaded.files,
+            baseFiles: base.files,
+            scenario,
+          },
+          shared.ignore ?? [],
+        )
+      : parts;
   const reported = requireDeployedStacks(
-    omitBorrowedStacks(parts),
+    omitBorrowedStacks(compared),
     opened.unmatched,
     shared.ignore ?? [],
   );

@@ -14,6 +14,7 @@ export { type BaseInstallation, installBase } from './base-installation.ts';
 export { loadBaseProject } from './base-project.ts';
 export { listChangedFiles } from './changed-files.ts';
 export { type ChangedInput, listChangedInputs } from './changed-inputs.ts';
+export { listProjectCommands } from './commands/index.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';

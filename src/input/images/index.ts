@@ -22,6 +22,7 @@ export { mayUsePort } from './defined-ports.ts';
 export type { DockerfileInstruction } from './dockerfile.ts';
 export { findHeapLimit, type HeapLimit } from './heap.ts';
 export { findHostnameFault } from './hostname.ts';
+export { parseImageName } from './image-name.ts';
 export {
   findContainerKey,
   findImageProfile,

@@ -4,7 +4,7 @@ import { findErrorEvidence } from './error-evidence.ts';
 import { formatFix, omitRepeatedCode } from './fix-text.ts';
 import { formatOrigins } from './origin-text.ts';
 import type { RenderContext } from './render-context.ts';
-import { formatSeverityCounts, groupBySeverity } from './severities.ts';
+import { formatSeverityCounts, groupBySeverity, isProminent } from './severities.ts';
 import { formatSourceLocation, renderSourceExcerpt } from './source-text.ts';
 import { joinToWidth, sanitizeText, wrapText } from './text.ts';
 import { formatAge } from './verdict-text.ts';
@@ -25,7 +25,7 @@ const SOURCE_LABELS: { readonly [Source in EvidenceResult['source']]: string } =
 };
 
 /**
- * Renders about one screen of findings, errors first. Notes apply to many valid templates, so they
+ * Renders about one screen of findings, errors first. Notes apply to many valid templates, so most
  * are only counted unless the output is verbose. What a change introduces precedes the rest, and is never cut.
  */
 export function renderFindings(findings: readonly FindingResult[], page: RenderContext): string[] {
@@ -33,7 +33,11 @@ export function renderFindings(findings: readonly FindingResult[], page: RenderC
   if (page.verbose) return renderList([...errors, ...warnings, ...notes], page);
   const limit = (group: readonly FindingResult[], count: number) =>
     group.filter(({ introduced }, index) => introduced || index < count);
-  const kept = [...limit(errors, BRIEF_ERRORS), ...limit(warnings, BRIEF_WARNINGS)];
+  const kept = [
+    ...limit(errors, BRIEF_ERRORS),
+    ...limit(warnings, BRIEF_WARNINGS),
+    ...notes.filter(isProminent),
+  ];
   const shown = [...kept.filter((one) => one.introduced), ...kept.filter((one) => !one.introduced)];
   const omitted = formatSeverityCounts(findings.filter((one) => !kept.includes(one)));
   const more = `Not shown: ${omitted}`;

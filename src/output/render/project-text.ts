@@ -2,6 +2,7 @@ import type { ProjectChoiceResult, ResultDocument, StackResult } from '../result
 import { getCombinedVerdict } from '../result/index.ts';
 import { createPaint } from './paint.ts';
 import type { RenderContext, TextOptions } from './render-context.ts';
+import { isProminent } from './severities.ts';
 import { joinToWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import { formatMinuteRange } from './time-text.ts';
 import {
@@ -73,7 +74,7 @@ export function describeChoice(
 /** Whether a stack has nothing to act on, so that one line describes it. */
 export function isQuiet(stack: StackResult, { diagnosis }: ResultDocument): boolean {
   const hasFindings = diagnosis.some(
-    ({ stackName, severity }) => stackName === stack.stackName && severity !== 'note',
+    (one) => one.stackName === stack.stackName && isProminent(one),
   );
   const isStable = getCombinedVerdict(stack) === 'stable' && stack.baseVerdict === undefined;
   return !hasFindings && (isStable || isCollateral(stack));

@@ -90,7 +90,7 @@ export function renderProblems(document: ResultDocument, options: TextOptions): 
   const choices = full.project?.choices.filter(({ kind }) => kind === 'file') ?? [];
   const result = { ...full, ...(full.project && { project: { ...full.project, choices } }) };
   const blocks = result.stacks
-    .filter((stack) => !isQuiet(stack, result))
+    .filter((stack) => !isQuiet(stack, { ...result, diagnosis }))
     .map((stack) =>
       renderOutcome(stack, result, createStackContext(stack, result, options), diagnosis),
     );

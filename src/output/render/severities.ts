@@ -10,6 +10,11 @@ export function groupBySeverity(findings: readonly FindingResult[]) {
   return [select('error'), select('warning'), select('note')] as const;
 }
 
+/** Whether a finding is shown without `--verbose`. Most notes are only counted. */
+export function isProminent({ severity, code }: FindingResult): boolean {
+  return severity !== 'note' || code === 'OUTSIDE-DEPENDENCY';
+}
+
 /** For example, `2 errors, 1 warning`. */
 export function formatSeverityCounts(findings: readonly FindingResult[]): string | undefined {
   const texts = groupBySeverity(findings).flatMap((group) => {

@@ -6,7 +6,7 @@ import { createPaint } from '../paint.ts';
 import { describeChoice } from '../project-text.ts';
 import { describeCoverage, describeNextStep } from '../proof-text.ts';
 import { explainStack, outlineStacks, type StackOutline } from '../reports/outline.ts';
-import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
+import { formatSeverityCounts, groupBySeverity, isProminent } from '../severities.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { describeSuppression } from '../suppression-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, truncateText } from '../text.ts';
@@ -38,7 +38,7 @@ export function toBriefResult(
     ...warnings.filter(({ introduced }, index) => introduced || index < limit('warnings')),
   ]
     .sort((a, b) => Number(a.introduced === false) - Number(b.introduced === false))
-    .concat(verbose ? notes : [])
+    .concat(verbose ? notes : notes.filter(isProminent))
     .slice(0, limit('findings'));
   const hidden = [...errors, ...warnings, ...notes].filter((one) => !shown.includes(one));
   const codes = truncateText([...new Set(hidden.map(({ code }) => code))].join(', '), 200);
