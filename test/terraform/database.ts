@@ -12,6 +12,7 @@ export const DATABASE_RESOURCES = {
       Engine: 'aurora-postgresql',
       MasterUsername: 'postgres',
       MasterUserPassword: 'only-for-tests',
+      ServerlessV2ScalingConfiguration: { MinCapacity: 0.5, MaxCapacity: 2 },
     },
   },
   DatabaseWriter: {

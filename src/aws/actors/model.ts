@@ -16,6 +16,7 @@ export type SubjectKind =
   | 'account-setting'
   | 'bucket'
   | 'cluster'
+  | 'database'
   | 'file-system'
   | 'key'
   | 'log-group'

@@ -29,9 +29,12 @@ export function checkInternetRoute(
 ): Reachability {
   if (findEc2Resource(topology, 'Subnet', origin.subnet) === undefined)
     return checkExternalSubnet(topology, origin);
-  return followRoute(topology, origin.subnet, INTERNET, (route, table) =>
-    checkRouteTarget(topology, origin, route, table, port),
-  );
+  return followRoute(topology, origin.subnet, INTERNET, (route, table) => {
+    const path = checkRouteTarget(topology, origin, route, table, port);
+    if (!path.reaches || getPrefixLength(route) <= 1) return path;
+    const text = `Route table ${table} has no default route, but its routes cover the required internet hosts`;
+    return requireAllPaths(path, toReachable(path.by, text));
+  });
 }
 
 /** Whether a subnet has a route to an internet gateway. Returns undefined if that is unknown. */
@@ -174,8 +177,12 @@ function getDestination(route: JsonObject): string | undefined {
   return asNonEmptyString(route['DestinationCidrBlock'] ?? route['DestinationIpv6CidrBlock']);
 }
 
+/** No host on the internet has an address that is reserved for documentation (RFC 5737). */
+const DOCUMENTATION_BLOCK = /^(192\.0\.2|198\.51\.100|203\.0\.113)\.\d+\/(2[4-9]|3\d)$/;
+
 function matchRoute(route: JsonObject, peer: NetworkPeer): AddressMatch {
   const block = getDestination(route);
+  if (peer === INTERNET && DOCUMENTATION_BLOCK.test(block ?? '')) return 'no';
   return block === undefined ? 'maybe' : matchCidr(block, peer);
 }
 

@@ -78,7 +78,11 @@ export interface ResourceDefinition {
    */
   readonly immutable?: (before: JsonObject, desired: JsonObject) => readonly string[];
   /** Rejects an in-place update. It does not apply to rollbacks. */
-  readonly updateRule?: UpdateRule;
+  readonly updateRule?: (
+    before: JsonObject,
+    desired: JsonObject,
+    store: ResourceStore,
+  ) => ResourceFailure | undefined;
 
   /**
    * Blocks deletion, including the rollback of a create.

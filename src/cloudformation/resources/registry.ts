@@ -15,6 +15,7 @@ import { autoscalingLifecycleHook } from './autoscaling/lifecycle-hook.ts';
 import { cloudformationDefinitions } from './cloudformation/definitions.ts';
 import { cloudformationStack } from './cloudformation/stack.ts';
 import { cloudfrontDistribution } from './cloudfront/distribution.ts';
+import { cloudfrontVpcOrigin } from './cloudfront/vpc-origin.ts';
 import { cloudtrailTrail } from './cloudtrail/trail.ts';
 import { cloudwatchAlarm } from './cloudwatch/alarm.ts';
 import { codebuildProject } from './codebuild/project.ts';
@@ -106,6 +107,7 @@ export const DEFINITIONS: readonly ResourceDefinition[] = [
   ...cloudformationDefinitions,
   cloudformationStack,
   cloudfrontDistribution,
+  cloudfrontVpcOrigin,
   cloudtrailTrail,
   cloudwatchAlarm,
   codebuildProject,

@@ -80,9 +80,9 @@ export function buildProof(
   const areas = combineCoverage(reports.flatMap(listAreas)).map((item): AreaCoverage => {
     const { area, status, reasons } = item;
     if (status === 'unchecked' && reasons.length === 0) return { ...item, reasons: ['no service'] };
+    if (area === 'requests' && status !== 'unchecked' && inventions.length > 0)
+      return { area, status: 'partial', reasons: [...reasons, 'with placeholder values'] };
     if (status !== 'checked') return item;
-    if (area === 'requests' && inventions.length > 0)
-      return { area, status: 'partial', reasons: ['with placeholder values'] };
     return assumed.has(area) ? { area, status: 'partial', reasons: ['with assumptions'] } : item;
   });
   return { areas, assumptionKinds: Object.fromEntries(kinds) };

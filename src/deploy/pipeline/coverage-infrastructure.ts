@@ -14,8 +14,6 @@ export const CHECKED: Level = { status: 'checked', reasons: [] };
 export const partial = (reason: string): Level => ({ status: 'partial', reasons: [reason] });
 export const unchecked = (reason: string): Level => ({ status: 'unchecked', reasons: [reason] });
 
-const EXTERNAL_INSTANCES = 'instances outside the template';
-
 /** Finds how much of what a service's tasks need is in the account, where it can be evaluated. */
 export function assessInfrastructure(
   context: EcsContext,
@@ -32,6 +30,11 @@ export function assessInfrastructure(
   );
   const agents = instances.flatMap(({ agentSide }) => agentSide ?? []);
   const hasKnownHosts = agents.length > 0 && agents.length === instances.length && !used.has(null);
+  const isManaged = tasks.some(
+    ({ placement }) =>
+      context.state.capacityProviders[placement.capacityProvider ?? '']?.managedInstances,
+  );
+  const unknownHosts = isManaged ? 'instances that ECS manages' : 'instances outside the template';
   const awsvpc = getMember(settings['networkConfiguration'], 'awsvpcConfiguration');
   const hasExternalTargets = filterObjects(settings['loadBalancers']).some(
     ({ targetGroupArn: arn }) =>
@@ -42,9 +45,7 @@ export function assessInfrastructure(
   const usesInstanceRole = onHosts && definition.request['executionRoleArn'] === undefined;
   let permissions = roles;
   if (usesInstanceRole && roles.status === 'checked')
-    permissions = hasKnownHosts
-      ? partial('tasks use the instance role')
-      : unchecked(EXTERNAL_INSTANCES);
+    permissions = hasKnownHosts ? partial('tasks use the instance role') : unchecked(unknownHosts);
 
   const places = [
     ...(awsvpc === undefined ? [] : [toPlace(awsvpc, 'subnets', 'securityGroups')]),
@@ -53,9 +54,8 @@ export function assessInfrastructure(
       securityGroups,
     })),
   ];
-  let network = places.length === 0 ? unchecked(EXTERNAL_INSTANCES) : assessPlaces(context, places);
-  if (network.status === 'checked' && onHosts && !hasKnownHosts)
-    network = partial(EXTERNAL_INSTANCES);
+  let network = places.length === 0 ? unchecked(unknownHosts) : assessPlaces(context, places);
+  if (network.status === 'checked' && onHosts && !hasKnownHosts) network = partial(unknownHosts);
   const isBalanced = filterObjects(settings['loadBalancers']).length > 0;
   if (
     network.status === 'checked' &&
@@ -67,7 +67,7 @@ export function assessInfrastructure(
   let capacity = CHECKED;
   if (onHosts && !hasKnownHosts) {
     const isDescribed = instances.length > agents.length;
-    capacity = isDescribed ? partial('instances as described') : unchecked(EXTERNAL_INSTANCES);
+    capacity = isDescribed ? partial('instances as described') : unchecked(unknownHosts);
   }
   const usesExternalResources = [roles, network, capacity].some(
     ({ status }) => status !== 'checked',

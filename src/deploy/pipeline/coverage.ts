@@ -1,5 +1,6 @@
 import { isEcsServiceType, type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import { hasOnlySchemaCheck } from '../../cloudformation/resources/index.ts';
 import type { AreaCoverage, ProofArea } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { createEcsContext } from '../../runtime/world/index.ts';
@@ -63,7 +64,7 @@ function assessStack(
     }),
   );
   const hasGaps = stacks.some((stack) => findUnsimulatedResources(world, stack).length > 0);
-  const sent = hasGaps ? partial('a resource is not simulated') : CHECKED;
+  const sent = hasGaps ? partial('a resource is not simulated') : assessTypes(stacks);
   const all: readonly Levels[] = [
     { requests: ended === undefined ? unchecked('no changes') : sent },
     ...services.map(({ levels }) => levels),
@@ -79,6 +80,15 @@ function assessStack(
     usesExternalResources: services.some(({ usesExternalResources }) => usesExternalResources),
     isRealTime: isRealTime(world),
   };
+}
+
+function assessTypes(stacks: readonly Stack[]): Level {
+  const types = stacks.flatMap(({ resources }) => Object.values(resources).map(({ type }) => type));
+  const [first, ...others] = [...new Set(types)].filter(hasOnlySchemaCheck).sort();
+  if (first === undefined) return CHECKED;
+  return partial(
+    `only the schema of ${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
+  );
 }
 
 function limit(level: Level, reason: string): Level {

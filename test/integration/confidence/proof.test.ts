@@ -32,6 +32,11 @@ for (const [title, template, expected] of [
     { Resources: { Queue: { Type: 'AWS::SQS::Queue' } } },
     'checked unchecked unchecked unchecked unchecked unchecked',
   ],
+  [
+    'a type that has only a schema check',
+    { Resources: { Jobs: { Type: 'AWS::Athena::WorkGroup', Properties: { Name: 'jobs' } } } },
+    'partial unchecked unchecked unchecked unchecked unchecked',
+  ],
   ['external subnets', service(), 'checked checked unchecked checked unchecked unchecked'],
   [
     'an external role',

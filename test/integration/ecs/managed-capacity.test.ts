@@ -50,3 +50,28 @@ for (const [requirements, hint] of [
     if (hint !== undefined) assert.match(error?.hint ?? '', hint);
   });
 }
+
+const toNetwork = (hasPublicIp: boolean, destination: string) => `    DependsOn: [Route, Link]
+  Vpc: { Type: AWS::EC2::VPC, Properties: { CidrBlock: 10.4.0.0/16 } }
+  Hosts: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: 10.4.1.0/24, MapPublicIpOnLaunch: ${hasPublicIp} } }
+  Isolated: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: 10.4.2.0/24 } }
+  Table: { Type: AWS::EC2::RouteTable, Properties: { VpcId: !Ref Vpc } }
+  Link: { Type: AWS::EC2::SubnetRouteTableAssociation, Properties: { SubnetId: !Ref Hosts, RouteTableId: !Ref Table } }
+  Gateway: { Type: AWS::EC2::InternetGateway }
+  Attachment: { Type: AWS::EC2::VPCGatewayAttachment, Properties: { VpcId: !Ref Vpc, InternetGatewayId: !Ref Gateway } }
+  Route: { Type: AWS::EC2::Route, DependsOn: Attachment, Properties: { RouteTableId: !Ref Table, GatewayId: !Ref Gateway, DestinationCidrBlock: ${destination} } }`;
+
+for (const [title, subnets, network, hint] of [
+  ['a public subnet', '!Ref Hosts', toNetwork(true, '0.0.0.0/0'), undefined],
+  ['one usable subnet', '!Ref Isolated, !Ref Hosts', toNetwork(true, '0.0.0.0/0'), undefined],
+  ['no public address', '!Ref Hosts', toNetwork(false, '0.0.0.0/0'), /MapPublicIpOnLaunch/],
+  ['no default route', '!Ref Hosts', toNetwork(true, '192.0.2.0/24'), /Add a route/],
+] as const) {
+  test(`7.53: managed instances with ${title} ${hint ? 'cannot' : 'can'} register`, async (t) => {
+    const template = toTemplate(OPEN).replace('subnet-0aa10bb2', subnets) + network;
+    const { findings } = await deployInTurn(t, [template]);
+    const error = findings.find(({ severity }) => severity === 'error');
+    assert.equal(error?.code, hint && 'TASK-CANNOT-REACH');
+    if (hint !== undefined) assert.match(error?.hint ?? '', hint);
+  });
+}

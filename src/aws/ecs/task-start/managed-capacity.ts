@@ -1,8 +1,15 @@
 import { getAtPath, type JsonValue } from '../../../base/common/index.ts';
+import { instanceHasPublicIp } from '../../ec2/index.ts';
 import { getTaskRequirements } from '../placement/index.ts';
 import { asStringList } from '../requests/request-values.ts';
 import type { TaskDefinition } from '../task-definition.ts';
-import { locateInDefinition, type TaskStartContext, type TaskStartFailure } from './context.ts';
+import {
+  locateInDefinition,
+  type StartStep,
+  type TaskStartContext,
+  type TaskStartFailure,
+} from './context.ts';
+import { checkTaskEgress } from './network.ts';
 
 const CPU_UNITS_PER_VCPU = 1024;
 
@@ -66,6 +73,35 @@ export function checkManagedCapacity(
       at: locateInDefinition(task, path),
     };
   });
+}
+
+const REGISTRATION: StartStep = {
+  container: null,
+  before: 'pull',
+  purpose: 'to join the cluster',
+  formatReason: (error) => `No managed instance has registered with the cluster: ${error}`,
+};
+
+const PUBLIC_IP_HINT =
+  'Give the capacity provider subnets that route through a NAT gateway, or set MapPublicIpOnLaunch on its subnets.';
+
+/** Managed Instances must reach ECS from one of their subnets (ECS rule 7.53). */
+export function checkManagedNetwork(task: TaskStartContext): readonly TaskStartFailure[] {
+  const read = (member: string) =>
+    asStringList(
+      getAtPath(task.managedInstances, ['instanceLaunchTemplate', 'networkConfiguration', member]),
+    );
+  const bySubnet = read('subnets').map((subnet) => {
+    const publicIp = instanceHasPublicIp(task.network, subnet);
+    const from = { subnet, securityGroups: read('securityGroups'), publicIp };
+    return ['ecs', 'ecs-agent'].flatMap((service) =>
+      checkTaskEgress({ ...task, interface: from }, service, REGISTRATION),
+    );
+  });
+  if (bySubnet.some((failures) => failures.length === 0)) return [];
+  return bySubnet
+    .flat()
+    .map((failure) => (failure.at ? failure : { ...failure, hint: PUBLIC_IP_HINT }));
 }
 
 function toLimit(value: JsonValue | undefined): number {

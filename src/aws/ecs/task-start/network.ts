@@ -94,6 +94,7 @@ const HTTPS_PORT = 443;
 const DESTINATION_NAMES: { readonly [endpoint: string]: string } = {
   'ecr.api': 'the ECR API (ecr.api)',
   'ecr.dkr': 'the ECR registry (ecr.dkr)',
+  ecs: 'ECS',
   internet: 'the internet',
   logs: 'CloudWatch Logs',
   s3: 'S3',

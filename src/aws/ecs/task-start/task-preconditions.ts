@@ -12,7 +12,7 @@ import { omitWaivedFailures, type TaskStartContext, type TaskStartFailure } from
 import { checkS3Files } from './files.ts';
 import { checkImageRegistries } from './images.ts';
 import { checkAwslogs } from './log-groups.ts';
-import { checkManagedCapacity } from './managed-capacity.ts';
+import { checkManagedCapacity, checkManagedNetwork } from './managed-capacity.ts';
 import { getTaskInterface } from './network.ts';
 import { checkManagedInstanceRoles, checkTaskRoleTrust, checkVolumeRoles } from './roles.ts';
 import { checkContainerSecrets, checkRegistryCredentials } from './secrets.ts';
@@ -38,6 +38,7 @@ export interface TaskStartRequest {
 const CHECKS = [
   checkTaskRoleTrust,
   checkManagedInstanceRoles,
+  checkManagedNetwork,
   checkVolumeRoles,
   checkContainerSecrets,
   checkRegistryCredentials,

@@ -12,6 +12,7 @@ import { API_MAPPING_KEY } from '../exclusive-values.ts';
 import { randomLowercase } from '../generic/random-values.ts';
 import { ANY_ARN, SECURITY_GROUP_ID, SUBNET_ID } from '../generic/references.ts';
 import { findReferenced, isTrueValue, rejectIf } from '../generic/rules.ts';
+import { validateMappedHeaders } from './parameter-mapping.ts';
 
 const NO_ROUTES = defineFailure(
   'dependency-not-ready',
@@ -80,6 +81,7 @@ export const apigatewayv2Definitions: readonly ResourceDefinition[] = [
   },
   {
     type: 'AWS::ApiGatewayV2::Integration',
+    requestRules: [validateMappedHeaders],
     preconditions: [checkPayloadFormat],
     failures: [PAYLOAD_FORMAT_MISSING],
   },

@@ -1,6 +1,7 @@
 import { ecsFailures } from '../../../aws/ecs/index.ts';
-import { type DetailedFailure, getMember } from '../../../base/common/index.ts';
-import type { NameReference, ResourceDefinition } from '../definition.ts';
+import { type DetailedFailure, getMember, type JsonObject } from '../../../base/common/index.ts';
+import type { NameReference, ResourceDefinition, RuleViolation } from '../definition.ts';
+import { rejectIf } from '../generic/rules.ts';
 
 function toHandlerFailure(
   operation: string,
@@ -16,6 +17,19 @@ function referToCapacityProviders(operation: string): NameReference {
     names: ({ CapacityProviders: names }) => (Array.isArray(names) ? names : []),
     failure: () => toHandlerFailure(operation, ecsFailures.capacityProviderNotFound.create()),
   };
+}
+
+/**
+ * Source: the API reference allows an ARN, but users report a rejection, as in
+ * https://dev.to/aws-builders/amazon-ecs-express-mode-from-an-iac-perspective-294i
+ */
+function findClusterArn({ Cluster = '' }: JsonObject): readonly RuleViolation[] {
+  return rejectIf(
+    /^(\{"Fn::(Sub|Join)":[[",]*)?"arn:|^\{"Fn::GetAtt":.*[."]Arn"/.test(JSON.stringify(Cluster)),
+    'An Express service names its cluster by ARN',
+    ['Cluster'],
+    'The documentation allows an ARN, but deployments have failed with "Unexpected number of separators". Use the name of the cluster for a new service.',
+  );
 }
 
 export const ecsDefinitions: readonly ResourceDefinition[] = [
@@ -44,6 +58,7 @@ export const ecsDefinitions: readonly ResourceDefinition[] = [
   },
   {
     type: 'AWS::ECS::ExpressGatewayService',
+    disputedRule: findClusterArn,
     nameReferences: [
       {
         type: 'AWS::ECS::Cluster',

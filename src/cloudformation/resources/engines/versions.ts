@@ -73,6 +73,13 @@ export function validateCacheVersion(
   if (previous || hasDataSource(properties) || !/^\d/.test(version)) return [];
   const { versions: listed = [version] } = getOffering(engine);
   if (listed.includes(version)) return [];
+  if (engine === 'redis' && getOffering('valkey').versions?.includes(version)) {
+    const hint = `It lists ${version} only for Valkey. Use '${listed.at(-1)}', or the valkey engine in a replication group.`;
+    return withSource(
+      'unlisted',
+      rejectIf(true, `Cannot find version ${version} for redis`, PATH, hint),
+    );
+  }
   const versions = listed.filter((offered) => !offered.endsWith('.x'));
   const minor = versions.find((offered) => isWithin(version, offered));
   if (minor === undefined && !version.endsWith('.x') && isNewest(version, versions))

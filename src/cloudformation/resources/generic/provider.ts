@@ -189,7 +189,7 @@ function update(facts: TypeFacts, context: GenericContext, request: HandlerReque
     if (fixed.some((pointer) => isChanged(before, desired, pointer.split('/').slice(1)))) {
       return notUpdatable(facts.typeName, identifier);
     }
-    const failure = isForward ? definition.updateRule?.(before, desired) : undefined;
+    const failure = isForward ? definition.updateRule?.(before, desired, context.store) : undefined;
     if (failure !== undefined) return toFailedEvent(failure);
     const rejection = checkRequest(facts, context, request, identifier);
     if (rejection !== undefined) return rejection;

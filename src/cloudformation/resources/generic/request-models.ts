@@ -9,6 +9,7 @@ import {
 } from '../../../base/common/index.ts';
 import type { RuleViolation } from '../definition.ts';
 import { toEcsRequest, toEcsTemplatePath } from '../ecs/property-names.ts';
+import { getResourceDefinition } from '../registry.ts';
 import { validateResourceRequest } from './validation.ts';
 
 /** An operation that gets all properties, or one property as the given member. */
@@ -59,6 +60,29 @@ const UNBOUNDED_LIST = /^\/(\w+Attributes)$/;
 
 export function hasRequestModel(typeName: string): boolean {
   return Object.hasOwn(CALLS, splitTypeName(typeName)[0]);
+}
+
+/** The parts of a definition that can reject a request. */
+const RULE_FIELDS = [
+  'requestRules',
+  'preconditions',
+  'references',
+  'unique',
+  'serviceRole',
+  'codeProperty',
+  'provider',
+  'outerProvider',
+] as const;
+
+/** Types that send no request to a service, or whose use the network model checks. */
+const EXEMPT_TYPES =
+  /^AWS::(CDK::Metadata|CloudFormation::(CustomResource|WaitConditionHandle)|EC2::(VPC|EIP|(EgressOnly)?InternetGateway))$/;
+
+/** Whether every new resource that matches the schema of an AWS type is accepted. */
+export function hasOnlySchemaCheck(typeName: string): boolean {
+  if (!typeName.startsWith('AWS::') || EXEMPT_TYPES.test(typeName)) return false;
+  const definition = getResourceDefinition(typeName);
+  return !hasRequestModel(typeName) && RULE_FIELDS.every((name) => definition[name] === undefined);
 }
 
 /** Omits the properties for which the type has a rule with a more specific message. */

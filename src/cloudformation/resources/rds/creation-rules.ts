@@ -2,14 +2,30 @@
 
 import { isDeferredValue, toKnownNumber, toKnownString } from '../../../aws/resources/index.ts';
 import type { JsonObject } from '../../../base/common/index.ts';
-import type { Precondition, RuleViolation } from '../definition.ts';
+import type { Precondition, ProviderDecorator, RuleViolation } from '../definition.ts';
 import { validateDatabaseClass } from '../engines/classes.ts';
 import { getOffering } from '../engines/offerings.ts';
 import { hasDataSource, validateDatabaseVersion } from '../engines/versions.ts';
-import { findReferenced, formatProperty, isTrueValue, rejectIf } from '../generic/rules.ts';
+import { toFailedEvent, withCheck } from '../generic/handlers.ts';
+import {
+  findReferenced,
+  formatProperty,
+  isNonEmptyList,
+  isTrueValue,
+  rejectIf,
+} from '../generic/rules.ts';
 import { selectFailures, withSource } from '../generic/sources.ts';
 
 const MEMBER = 'The requested DB Instance will be a member of a DB Cluster.';
+
+/** How the error names each property that only the cluster can have. */
+const CLUSTER_SETTINGS = {
+  MasterUserPassword: 'master user password',
+  BackupRetentionPeriod: 'backup retention period',
+  PreferredBackupWindow: 'backup window',
+  DBName: 'database name',
+  VPCSecurityGroups: 'vpc security group',
+};
 
 const isSet = (properties: JsonObject, name: string): boolean =>
   (toKnownString(properties[name]) ?? '') !== '';
@@ -40,34 +56,35 @@ export function validateNewInstance(
 /**
  * An instance of a cluster has the cluster's version and settings. The password error has an empty
  * path, so that the report does not quote the line with the password.
- * Source: RDS API, CreateDBInstance; the first two messages are observed on AWS.
+ * Source: RDS API, CreateDBInstance; the messages of the failures are observed on AWS.
  */
 function validateMember(instance: JsonObject): readonly RuleViolation[] {
-  const move = (name: string) => `Remove ${name} from the instance. The cluster has this setting.`;
+  const move = (name: string) =>
+    `Remove ${name} from the instance. This setting belongs to the cluster.`;
   return [
-    ...rejectIf(
-      isSet(instance, 'MasterUserPassword'),
-      `${MEMBER} Set master user password for the DB Cluster.`,
-      [],
-      move('MasterUserPassword'),
+    ...Object.entries(CLUSTER_SETTINGS).flatMap(([name, setting]) =>
+      rejectIf(
+        isSet(instance, name) || isNonEmptyList(instance[name]),
+        `${MEMBER} Set ${setting} for the DB Cluster.`,
+        name === 'MasterUserPassword' ? [] : [name],
+        move(name),
+      ),
     ),
-    ...rejectIf(
-      isSet(instance, 'BackupRetentionPeriod'),
-      `${MEMBER} Set backup retention period for the DB Cluster.`,
-      ['BackupRetentionPeriod'],
-      move('BackupRetentionPeriod'),
-    ),
-    ...['AllocatedStorage', 'DeletionProtection', 'EnableIAMDatabaseAuthentication'].flatMap(
-      (name) =>
-        withSource(
-          'documented',
-          rejectIf(
-            isSet(instance, name) && toKnownString(instance[name]) !== 'false',
-            `${name} does not apply to an instance of an Aurora cluster`,
-            [name],
-            move(name),
-          ),
+    ...[
+      'MasterUsername',
+      'AllocatedStorage',
+      'DeletionProtection',
+      'EnableIAMDatabaseAuthentication',
+    ].flatMap((name) =>
+      withSource(
+        'documented',
+        rejectIf(
+          isSet(instance, name) && toKnownString(instance[name]) !== 'false',
+          `${name} does not apply to an instance of an Aurora cluster`,
+          [name],
+          move(name),
         ),
+      ),
     ),
   ];
 }
@@ -90,6 +107,30 @@ export const checkCluster: Precondition = (instance, store, ownId) => {
   if (!/^\d+\.\d/.test(EngineVersion)) return undefined;
   return selectFailures(validateDatabaseClass({ ...instance, EngineVersion }))[0];
 };
+
+/**
+ * A serverless instance needs a capacity range on its cluster. Older CDK apps set it with a custom resource.
+ * Source: the error in the Aurora user guide's examples for Aurora Serverless v2.
+ */
+export const withScalingCheck: ProviderDecorator = (base, { account, ecs }) =>
+  withCheck(base, ['create', 'update'], ({ desired, previous, isRollback, placeholders = [] }) => {
+    const { DBInstanceClass: size } = desired;
+    if (size !== 'db.serverless' || size === previous?.['DBInstanceClass']) return;
+    if (isRollback || placeholders.includes(size)) return;
+    const name = formatProperty(desired, 'DBClusterIdentifier');
+    const cluster = findReferenced(account.other, 'AWS::RDS::DBCluster', name.toLowerCase());
+    if (!cluster || hasDataSource(cluster) || cluster['ServerlessV2ScalingConfiguration']) return;
+    if (ecs.account.findActor?.({ kind: 'database', names: [name] })) return;
+    return toFailedEvent({
+      message:
+        'Set the Serverless v2 scaling configuration on the parent DB cluster before creating a Serverless v2 DB instance.',
+      detail: {
+        kind: 'invalid-request',
+        path: ['DBInstanceClass'],
+        hint: 'Add ServerlessV2ScalingConfiguration with MinCapacity and MaxCapacity to the cluster.',
+      },
+    });
+  });
 
 /** Source: RDS API, CreateDBCluster: DBClusterInstanceClass, Engine, MonitoringInterval. */
 export function findDisputedClusterSettings(cluster: JsonObject): readonly RuleViolation[] {

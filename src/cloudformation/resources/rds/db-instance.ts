@@ -19,7 +19,7 @@ import {
   protectedBy,
   readString,
 } from '../generic/rules.ts';
-import { checkCluster, validateNewInstance } from './creation-rules.ts';
+import { checkCluster, validateNewInstance, withScalingCheck } from './creation-rules.ts';
 import {
   checkNoDowngrade,
   defineRdsImmutable,
@@ -224,7 +224,8 @@ export const rdsDbInstance: ResourceDefinition = {
   ]),
   updateRule: checkInstanceUpdate,
   deletionProtection: protectedBy('DeletionProtection', () => PROTECTED.create()),
-  provider: (base, { account }) => withManagedPassword(base, account.other),
+  provider: (base, context) =>
+    withScalingCheck(withManagedPassword(base, context.account.other), context),
   failures: [
     AURORA_STORAGE_SIZE,
     VPC_MISMATCH,
