@@ -195,6 +195,9 @@ const CATALOG = {
   'STACK-WAITS': { warning: 'risk', title: 'own', scenario: [] },
   'DEPLOYMENT-FAILED': { warning: 'risk', title: 'own', scenario: [] },
   'DEPLOYMENT-WAITS': { warning: 'risk', title: 'own', scenario: [] },
+  'PIPELINE-CANNOT-DEPLOY': { warning: 'advice', title: 'own', scenario: [] },
+  'EXPORT-BLOCKS-UPDATES': { warning: 'advice', title: 'own', scenario: [] },
+  'DELETE-MAY-FAIL': { warning: 'advice', title: 'own', scenario: [] },
   'STACK-BLOCKED': { warning: 'risk', title: 'own', scenario: [] },
   'DELETE-FAILED': {
     warning: 'advice',

@@ -23,6 +23,8 @@ export interface PartialText {
 export interface PartialOptions {
   /** Returns the value of a `Ref`, or of an attribute such as `Queue.Arn`. */
   resolve(name: string, evaluator: PartialEvaluator): PartialText;
+  /** Returns the value of an export, which is otherwise unknown. */
+  resolveImport?(name: string): PartialText;
   /** Converts a literal, if the caller's texts have a notation of their own. */
   fromLiteral?(text: string): string;
   /** Converts a text that a condition compares, or that is the key of a mapping. */
@@ -82,7 +84,7 @@ export function createPartialEvaluator(
       case 'Fn::GetAtt':
         return resolve([argument].flat().join('.'));
       case 'Fn::ImportValue':
-        return toUnknownText(evaluate(argument).text);
+        return (options.resolveImport ?? toUnknownText)(evaluate(argument).text);
       case 'Fn::Sub':
         return evaluateSub(argument);
       case 'Fn::Join':

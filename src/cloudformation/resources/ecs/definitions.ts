@@ -1,7 +1,21 @@
 import { ecsFailures } from '../../../aws/ecs/index.ts';
-import { type DetailedFailure, getMember, type JsonObject } from '../../../base/common/index.ts';
+import {
+  type DetailedFailure,
+  defineFailure,
+  getMember,
+  type JsonObject,
+} from '../../../base/common/index.ts';
 import type { NameReference, ResourceDefinition, RuleViolation } from '../definition.ts';
 import { rejectIf } from '../generic/rules.ts';
+
+/** Source: the CreateGateway and DeleteGateway API references. The message of AWS is not known. */
+const GATEWAY_PROTECTED = defineFailure(
+  'deletion-protected',
+  'The gateway cannot be deleted while deletion protection is enabled.',
+  {
+    hint: 'A gateway is protected by default. Deploy DeletionProtection: false before you delete it.',
+  },
+);
 
 function toHandlerFailure(
   operation: string,
@@ -88,6 +102,14 @@ export const ecsDefinitions: readonly ResourceDefinition[] = [
       },
     ],
     waitsForTasks: true,
+  },
+  {
+    type: 'AWS::ECS::Gateway',
+    deletionProtection: {
+      isEnabled: ({ DeletionProtection }) => String(DeletionProtection) !== 'false',
+      failure: () => GATEWAY_PROTECTED.create(),
+    },
+    failures: [GATEWAY_PROTECTED],
   },
   { type: 'AWS::ECS::Daemon', waitsForTasks: true },
   { type: 'AWS::ECS::TaskSet', waitsForTasks: true },

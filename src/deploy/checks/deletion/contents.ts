@@ -1,4 +1,5 @@
 /** Finds buckets and image repositories that cannot be empty, because other resources fill them. */
+import { matchesGlob } from '../../../aws/iam/index.ts';
 import {
   collectAtPath,
   filterObjects,
@@ -80,7 +81,7 @@ export function describeContents(
   const resources = all.map(({ resource }) => resource);
   return isRepository
     ? describeImages(store.resource, resources)
-    : describeObjects(store.resource, resources);
+    : (describeObjects(store.resource, resources) ?? describeUploads(store.resource, resources));
 }
 
 function describeObjects(bucket: StackResource, all: readonly StackResource[]): string | undefined {
@@ -89,6 +90,61 @@ function describeObjects(bucket: StackResource, all: readonly StackResource[]): 
     const isWriter = list?.(properties).some((one) => toBucketName(one) === bucket.physicalId);
     return isWriter ? `${logicalId} writes its ${contents} to ${bucket.logicalId}` : [];
   })[0];
+}
+
+/** The paths of the role and of the variables of each type that has containers. */
+const APPLICATIONS: { readonly [type: string]: readonly [role: string, variables: string] } = {
+  'AWS::ECS::TaskDefinition': ['TaskRoleArn', 'ContainerDefinitions.Environment'],
+  'AWS::ECS::ExpressGatewayService': ['TaskRoleArn', 'PrimaryContainer.Environment'],
+  'AWS::AppRunner::Service': [
+    'InstanceConfiguration.InstanceRoleArn',
+    'SourceConfiguration.ImageRepository.ImageConfiguration.RuntimeEnvironmentVariables',
+  ],
+};
+
+/** @see https://github.com/cardinalhq/lakerunner-cloudformation/pull/211 */
+function describeUploads(
+  { logicalId, physicalId }: StackResource,
+  all: readonly StackResource[],
+): string | undefined {
+  const writer = all.find(({ type, properties }) => {
+    const [role, variables] = APPLICATIONS[type] ?? [];
+    if (role === undefined) return false;
+    const isNamed = collectAtPath(properties, `${variables}.Value`).some(
+      (value) => toBucketName(String(value).replace(/^\w+:\/\//, '')) === physicalId,
+    );
+    return (
+      isNamed &&
+      listStatements(collectAtPath(properties, role)[0], all).some(
+        ({ Effect, Action, Resource }) =>
+          Effect === 'Allow' &&
+          [Action].flat().some((one) => matchesGlob(String(one).toLowerCase(), 's3:putobject')) &&
+          [Resource].flat().some((one) => matchesGlob(toBucketName(one), String(physicalId))),
+      )
+    );
+  });
+  return (
+    writer && `${writer.logicalId} gets the name of ${logicalId} and may call s3:PutObject on it`
+  );
+}
+
+function listStatements(
+  roleArn: JsonValue | undefined,
+  all: readonly StackResource[],
+): readonly JsonObject[] {
+  const name = String(roleArn).split('/').at(-1);
+  const role =
+    all.find(({ type, physicalId }) => type === 'AWS::IAM::Role' && physicalId === name)
+      ?.properties ?? {};
+  const attached = all.filter(
+    ({ physicalId, properties: { Roles, RoleName } }) =>
+      [Roles, RoleName].flat().includes(name) ||
+      collectAtPath(role, 'ManagedPolicyArns').includes(physicalId),
+  );
+  return filterObjects([
+    ...collectAtPath(role, 'Policies.PolicyDocument.Statement'),
+    ...attached.flatMap(({ properties }) => collectAtPath(properties, 'PolicyDocument.Statement')),
+  ]);
 }
 
 function listLogBuckets({ LoadBalancerAttributes }: JsonObject): ReturnType<ListBuckets> {

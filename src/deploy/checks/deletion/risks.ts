@@ -38,7 +38,7 @@ export function findDeletionRisks(
   return all.flatMap((located) => {
     const { stack, resource } = located;
     if (!isDeleted(resource)) return [];
-    const risk = checkContents(located, all, cause) ?? checkAgentAccess(located, isDeleted, cause);
+    const risk = findDeletionRisk(located, all, isDeleted, cause);
     if (risk === undefined) return [];
     // After an update, the earlier template's lines no longer apply.
     const source =
@@ -46,6 +46,15 @@ export function findDeletionRisks(
     const target = toFindingTarget(source, ['Resources', resource.logicalId]);
     return toStackFinding(stack, { code: 'DELETE-FAILED', ...target, ...risk });
   });
+}
+
+export function findDeletionRisk(
+  located: LocatedResource,
+  all: readonly LocatedResource[],
+  isDeleted: (resource: StackResource) => boolean,
+  cause: DeletionCause,
+): Risk | undefined {
+  return checkContents(located, all, cause) ?? checkAgentAccess(located, isDeleted, cause);
 }
 
 function checkContents(

@@ -68,7 +68,7 @@ function readProject(files: ProjectFiles): ProjectCommands {
   return { commands, sourced: reader.sourced, unreadDeployers, unread: [...files.unread.values()] };
 }
 
-function createReader(files: ProjectFiles): ProjectReader {
+export function createReader(files: ProjectFiles): ProjectReader {
   const texts = new Map<string, string>();
   let paths: Set<string> | undefined;
   let directories: Set<string> | undefined;

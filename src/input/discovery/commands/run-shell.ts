@@ -224,6 +224,7 @@ function runRedirected({ body, redirections }: Node<'redirect'>, shell: Shell): 
     if (operator.startsWith('<<')) shell.input = text;
     if (!/^[1&]?>/.test(operator)) continue;
     shell.output = [];
+    shell.run.writes?.push({ path: text, output: shell.output });
     recordEdit(shell, text);
     channel = shell.channels.get(shell.run.reader.origins.findUnsetName(text) ?? '');
   }

@@ -42,6 +42,8 @@ export interface Run {
   /** Whether the last command of a pipeline can assign variables. */
   hasLastPipe?: boolean;
   edits?: ProjectCommand['edits'];
+  /** Receives the output that is redirected to files. */
+  readonly writes?: { readonly path: string; readonly output: readonly string[] }[];
 }
 
 /** Ends the reading of an entry point that takes too much work. */
