@@ -2,7 +2,11 @@ import { dirname, join } from 'node:path';
 import { isDotenvFile, UserError } from '../../base/common/index.ts';
 import { existsSync, realpathSync, relative, statSync } from '../../base/host/index.ts';
 import { type ImageAsset, isAssetCopy } from '../../input/assembly/index.ts';
-import { type ImageProfiles, loadDockerfileParser } from '../../input/images/index.ts';
+import {
+  type ImageProfile,
+  type ImageProfiles,
+  loadDockerfileParser,
+} from '../../input/images/index.ts';
 import type { Template } from '../../input/template/index.ts';
 import type { DeployRequest, ValidateRequest } from '../requests/index.ts';
 import { readText } from './read-text.ts';
@@ -12,6 +16,7 @@ interface ProfiledStack {
   readonly profiles?: ImageProfiles;
 }
 
+const CONTEXT_FILE_BYTES_MAX = 1_000_000;
 const DOCKERFILE_HINT =
   'Use --dockerfile <image>=<path>, with the path of a Dockerfile or its directory.';
 
@@ -62,7 +67,8 @@ async function readGivenDockerfiles(paths: {
     const text = readText(file, DOCKERFILE_HINT);
     const parse = await loadDockerfileParser();
     const profile = parse({ text, origin: file, readFile: createContextReader(dirname(file)) });
-    if (profile !== undefined) return [image, profile] as const;
+    if (profile !== undefined)
+      return [image, await markLocalScripts(profile, dirname(file))] as const;
     throw new UserError('InvalidOption', `${file} has no FROM instruction`, {
       hint: DOCKERFILE_HINT,
     });
@@ -85,16 +91,33 @@ async function readAssetDockerfiles({ imageAssets = {} }: ProfiledStack): Promis
         ? relative('.', join(directory, dockerFile))
         : `the ${dockerFile} of ${owner}`;
     const profile = (await loadDockerfileParser())({ text, origin, target, buildArgs, readFile });
-    return profile === undefined ? [] : [[`*:${tag}`, profile] as const];
+    return profile === undefined
+      ? []
+      : [[`*:${tag}`, await markLocalScripts(profile, directory)] as const];
   });
   return Object.fromEntries((await Promise.all(entries)).flat());
+}
+
+/** Git can convert line endings, so a pipeline may build another script than this checkout has. */
+export async function markLocalScripts(
+  profile: ImageProfile,
+  context: string,
+): Promise<ImageProfile> {
+  if (profile.crlfScripts === undefined) return profile;
+  const { isCheckedOutWithLf } = await import('../../input/discovery/index.ts');
+  const crlfScripts = profile.crlfScripts.map((script) => {
+    const isLocal = isCheckedOutWithLf(context, script.source);
+    const isCertain = script.isCertain && isLocal === false && !isAssetCopy(context);
+    return { ...script, isCertain, ...(isLocal && { isLocal }) };
+  });
+  return { ...profile, crlfScripts };
 }
 
 /** A `.env` file is not opened, and appears to be empty. */
 export function createContextReader(directory: string) {
   return (path: string): string | undefined => {
     const file = join(directory, path);
-    if (!isFile(file)) return undefined;
+    if (!isFile(file) || statSync(file).size > CONTEXT_FILE_BYTES_MAX) return undefined;
     if (isDotenvFile(file) || isDotenvFile(realpathSync(file))) return '';
     return readText(file, 'Make the files of the build context readable.');
   };

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import { UserError } from '../../base/common/index.ts';
+import { type JsonObject, memoizeWeakly, UserError } from '../../base/common/index.ts';
 import { relative } from '../../base/host/index.ts';
-import { createContextReader } from '../../deploy/targets/image-profiles.ts';
+import { createContextReader, markLocalScripts } from '../../deploy/targets/image-profiles.ts';
 import { readText } from '../../deploy/targets/read-text.ts';
 import type { ProjectBuild, StackTarget } from '../../deploy/targets/targets.ts';
 import type { ProjectImage } from '../../input/discovery/index.ts';
@@ -29,7 +29,9 @@ export async function applyImages(
     const builds = new Map<string, ProjectBuild>();
     for (const image of images.filter(({ stack }) => names.includes(stack))) {
       const isOverridden = image.match !== undefined && profiles.has(image.image);
-      const profile = isOverridden ? undefined : await readProfile(image, directory);
+      const profile = isOverridden
+        ? undefined
+        : await readProfile(image, directory, listStartScripts(target.template.body));
       if (profile === undefined) continue;
       profiles.set(image.image, profile);
       builds.set(image.image, toBuild(image, directory));
@@ -46,6 +48,11 @@ export async function applyImages(
   return Promise.all(applied);
 }
 
+const listStartScripts = memoizeWeakly(
+  (body: JsonObject): readonly string[] =>
+    JSON.stringify(body).match(/(?<![\w./-])[\w./-]+\.sh\b/g) ?? [],
+);
+
 function toBuild(image: ProjectImage, root: string): ProjectBuild {
   const { dockerfile, context = dirname(dockerfile), target, buildArgs = {} } = image;
   const directory = join(root, context);
@@ -54,7 +61,11 @@ function toBuild(image: ProjectImage, root: string): ProjectBuild {
 }
 
 /** Returns undefined for a discovered build whose stage does not exist. */
-async function readProfile(image: ProjectImage, root: string): Promise<ImageProfile | undefined> {
+async function readProfile(
+  image: ProjectImage,
+  root: string,
+  startScripts: readonly string[],
+): Promise<ImageProfile | undefined> {
   const { dockerfile, target, unknownArgs = [], match } = image;
   const { directory, buildArgs } = toBuild(image, root);
   const file = join(root, dockerfile);
@@ -64,12 +75,14 @@ async function readProfile(image: ProjectImage, root: string): Promise<ImageProf
     target,
     buildArgs: { ...Object.fromEntries(unknownArgs.map((name) => [name, UNKNOWN])), ...buildArgs },
     readFile: createContextReader(directory),
+    startScripts,
   });
   if (profile === undefined) {
     if (match !== undefined) return undefined;
     const missing = target === undefined ? 'FROM instruction' : `stage ${target}`;
     throw new UserError('InvalidOption', `${file} has no ${missing}`, { hint: HINT });
   }
-  const { platforms: _platforms, ...portable } = profile;
-  return { ...(match === 'guessed' ? portable : profile), match: match ?? 'configured' };
+  const marked = await markLocalScripts(profile, directory);
+  const { platforms: _platforms, ...portable } = marked;
+  return { ...(match === 'guessed' ? portable : marked), match: match ?? 'configured' };
 }

@@ -1,9 +1,10 @@
-// Reports the deploy commands that cannot work.
+// Reports the deploy commands and image builds that cannot work.
 
 import type { Finding } from '../../base/findings/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import {
   type CommandFault,
+  findBuildFaults,
   findCommandFaults,
   type Project,
   type ProjectVersion,
@@ -17,22 +18,38 @@ import {
   type StackResult,
   toFindingResult,
 } from '../../output/result/index.ts';
+import type { CheckedDeployment } from './check-deployment.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { resolveProjectPath } from './open-project.ts';
+import { listStatedBuilds } from './stated-builds.ts';
 
 /**
  * A fault is an error only if the change causes it, because a project can keep a script that nobody
  * runs. The file of the command then appears as an invalid stack.
  */
-export function addCommandFindings(
+export async function addCommandFindings(
   result: ResultDocument,
   head: ProjectVersion,
   base: ProjectVersion | undefined,
   request: CheckRequest,
-): ResultDocument {
+  checked: readonly CheckedDeployment[],
+): Promise<ResultDocument> {
   const groups = new Map<string, [CommandFault, ...CommandFault[]]>();
   const environment = request.environment && head.project.environment;
-  for (const fault of findCommandFaults(head, base, environment)) {
+  const builds = listStatedBuilds(
+    head,
+    checked.flatMap((one) => one.groups.flatMap(({ stacks }) => stacks)),
+  );
+  const old = base
+    ? listStatedBuilds(
+        base,
+        checked.flatMap(({ baseStacks }) => baseStacks),
+      )
+    : [];
+  // An app that was not synthesized in the base may have had the same assets.
+  const before = base && { ...base, builds: old.length > 0 ? old : builds };
+  const unbuildable = await findBuildFaults({ ...head, builds }, before, environment);
+  for (const fault of [...findCommandFaults(head, base, environment), ...unbuildable]) {
     const { file, line, parameter, text, isNew, mayRun } = fault;
     const key = JSON.stringify([file, line, parameter ? '' : text, isNew, mayRun]);
     groups.set(key, [fault, ...(groups.get(key) ?? [])]);
@@ -95,6 +112,7 @@ function toFinding(group: readonly [CommandFault, ...CommandFault[]], project: P
     stackName: (own.find(({ name }) => name === stackName) ?? own[0])?.name ?? file,
     logicalId: null,
     title: `The deploy command in ${file} ${parameter ? `passes no value for ${names}` : text}`,
+    ...(group[0].isBuild && { code: 'IMAGE-BUILD-FAILED', title: text }),
     where: { file: resolveProjectPath(project, file), line, column: 1, path: [], lineText },
     evidence: [],
     hint,

@@ -28,10 +28,11 @@ export async function listProjectImages(
   const stacks = groups.flatMap((group) =>
     group.stacks
       .filter(({ stackName }) => !group.borrowed?.includes(stackName))
-      .map(({ stackName: name, template, parameters, files: { assets } }) => ({
+      .map(({ stackName: name, template, parameters, parameterSources, files: { assets } }) => ({
         name,
         template,
         parameters,
+        parameterSources,
         assets,
       })),
   );

@@ -4,6 +4,7 @@
 import { writeFileSync } from 'node:fs';
 import { EOL } from 'node:os';
 import { join } from 'node:path';
+import { UserError } from '../../base/common/index.ts';
 import { lstatSync, readFileSync } from '../../base/host/index.ts';
 import { ignoreUnreadable } from './read-file.ts';
 import { queryGit, runGit } from './run-git.ts';
@@ -39,6 +40,18 @@ function readRawText(file: string): string | undefined {
   return ignoreUnreadable(() =>
     lstatSync(file).isFile() ? readFileSync(file).toString('latin1') : undefined,
   );
+}
+
+/** Whether Git gives a file LF line endings on Linux, whatever it has here. Undefined without Git. */
+export function isCheckedOutWithLf(directory: string, path: string): boolean | undefined {
+  try {
+    if (listConvertedFiles(directory, [path]).length === 0) return false;
+    const [state] = queryGit(directory, ['ls-files', '--eol', '--cached', '--others', '--', path]);
+    return state !== undefined && !/^i\/(crlf|mixed)|eol=crlf/.test(state);
+  } catch (error) {
+    if (error instanceof UserError) return undefined;
+    throw error;
+  }
 }
 
 function listConvertedFiles(

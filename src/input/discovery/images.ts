@@ -36,7 +36,7 @@ export async function findImages(
   const dockerfiles = files.paths.filter(isDockerfile);
   if (dockerfiles.length === 0) return { images: [], choices: [] };
   const cached = cacheFiles(files);
-  const listed = stacks.map((stack) => ({ ...listStackContainers(cached, stack), stack }));
+  const listed = stacks.map((stack) => ({ ...listStackContainers(cached, stack, stacks), stack }));
   const containers = listed.flatMap((item) => item.containers);
   const isOwn = containers.map(classifyImage).some((kind) => /private|public/.test(kind));
   const builds = isOwn ? listDescribedBuilds(files, new Set(dockerfiles)) : [];

@@ -6,6 +6,8 @@ import {
   type Path,
 } from '../../base/common/index.ts';
 import { hasUnknownPortVariable, type InferredFault, readContainerSpec } from './container.ts';
+import { findHeapLimit, type HeapLimit } from './heap.ts';
+import { findHostnameBinding } from './hostname.ts';
 import { UNKNOWN } from './shell.ts';
 import type { StartFault } from './start-faults.ts';
 import { type ContainerInference, inferContainers, type TaskContext } from './task.ts';
@@ -29,6 +31,9 @@ export interface ServiceInference {
   readonly start: StartFault | undefined;
   /** Why App Runner cannot connect to the service's port. */
   readonly listener: InferredFault | undefined;
+  /** Set if the server binds to an address that App Runner chooses. */
+  readonly binding: InferredFault | undefined;
+  readonly heap: HeapLimit | undefined;
   readonly servesOnlyIndex: boolean;
 }
 
@@ -68,7 +73,22 @@ export function inferAppRunnerService(
   return {
     start: inference.start && restateStartFault(inference.start),
     listener: fault && restateListenerFault(fault, name, properties),
+    binding: findBindingFault(inference),
+    heap: findHeapLimit(inference.spec),
     servesOnlyIndex: inference.servesOnlyIndex,
+  };
+}
+
+function findBindingFault({ spec }: ContainerInference): InferredFault | undefined {
+  const reason = findHostnameBinding(spec);
+  if (reason === undefined) return undefined;
+  return {
+    isProven: false,
+    title: `The server of ${spec.name} appears to bind to HOSTNAME, which App Runner replaces`,
+    evidence: reason,
+    hint: `The server then does not listen on all addresses, and the health check can fail. Set the variable in the image's command, as in CMD ["sh", "-c", "HOSTNAME=0.0.0.0 exec node server.js"].`,
+    property: APP_RUNNER_PATHS.image,
+    isFromDockerfile: true,
   };
 }
 
@@ -145,7 +165,7 @@ function restateStartFault({ fix, ...fault }: StartFault): StartFault {
     fault.kind === 'exit'
       ? 'App Runner needs a web server that stays in the foreground. Start one in StartCommand or in the CMD of the image.'
       : 'Set StartCommand, or the CMD of the image, to a program that the image contains.';
-  return { ...fault, hint, property: toServicePath(fault.property) };
+  return { ...fault, ...(!fault.script && { hint }), property: toServicePath(fault.property) };
 }
 
 function toServicePath([member]: Path): Path {

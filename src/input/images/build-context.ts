@@ -109,3 +109,32 @@ export function extendsAllowedHosts(read: ContextReader): boolean {
       .some((line) => line.length < 500 && HOST_SETTINGS.test(line)),
   );
 }
+
+const SETS_URLS = /\b(UseUrls|Urls\.Add|Listen(AnyIP|Localhost)?)\(.*|\.Run(Async)?\(\$?".*/g;
+
+/** Finds evidence that an ASP.NET Core application does not use the port of its base image. */
+export function findPortOverride(
+  dockerfile: string,
+  exposed: readonly number[],
+  read: ContextReader,
+): ImageProfile['portOverride'] {
+  const projects = dockerfile.match(/(?<![\w./-])\w[\w.-]*(\/\w[\w.-]*)*\.csproj/g) ?? [];
+  const programs = [...new Set(['.', ...projects.map((one) => posix.dirname(one))])]
+    .map((folder) => posix.join(folder, 'Program.cs'))
+    .filter((file) => read(file) !== undefined);
+  for (const file of programs) {
+    const calls = read(file)
+      ?.replace(/^[ \t]*\/\/.*/gm, '')
+      .match(SETS_URLS);
+    if (!calls) continue;
+    const ports = calls.join().match(/(?<=:|[(,] ?)\d{2,5}(?=[/";,)])/g) ?? [];
+    return { file, ports: [...new Set(ports.map(Number))] };
+  }
+  // These ports come from project templates, and are often left behind by an upgrade.
+  const isChosen =
+    exposed.length > 0 &&
+    exposed.every((port) => port > 0 && ![80, 443, 8080, 8081].includes(port));
+  return programs.length === 0 && isChosen && !/_URLS|_PORTS/.test(dockerfile)
+    ? { ports: exposed }
+    : undefined;
+}

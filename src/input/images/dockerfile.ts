@@ -7,10 +7,12 @@ import {
   extendsAllowedHosts,
   findConfiguredSettings,
   findMentionedPorts,
+  findPortOverride,
   readPackageScripts,
 } from './build-context.ts';
 import { applyCopy, applyRun, type StagePrograms, weakenAbsence } from './build-steps.ts';
 import { findCatalogProfile } from './catalog.ts';
+import { type CopiedSource, findCrlfScripts, keepCopies } from './line-endings.ts';
 import { type ImageProfile, isConfigVariable, type StockServer, toStoredValue } from './profile.ts';
 import {
   ASSIGNMENT,
@@ -30,6 +32,8 @@ export interface DockerBuild {
   readonly target?: string | undefined;
   readonly buildArgs?: { readonly [name: string]: string };
   readonly readFile?: ContextReader;
+  /** Scripts that a container definition may start instead of the image's command. */
+  readonly startScripts?: readonly string[];
 }
 
 export interface DockerfileInstruction {
@@ -62,6 +66,7 @@ interface Stage extends StagePrograms {
   volumes: readonly string[];
   healthCheck: string;
   hasNextServer: boolean;
+  copies: readonly CopiedSource[];
 }
 
 /** An instruction without comments, continuations and flags. */
@@ -77,6 +82,10 @@ interface Expander {
   split(text: string): readonly string[];
   parse(script: string): ShellScript;
 }
+
+/** A monitoring agent that is copied over the root directory rarely adds system tools. */
+const AGENT_IMAGE = /dynatrace|oneagent|datadog|newrelic|instrumentation/i;
+const COPIES_MAX = 200;
 
 /** Returns undefined if the Dockerfile does not have the stage to build. */
 export function parseDockerfile(build: DockerBuild): ImageProfile | undefined {
@@ -177,6 +186,7 @@ function createStage({ text, flags }: Step, expander: Expander, stages: readonly
     volumes: base?.volumes ?? [],
     healthCheck: '',
     hasNextServer: false,
+    copies: [],
   };
 }
 
@@ -231,7 +241,11 @@ function applyStep(stage: Stage, step: Step, expander: Expander): void {
       return;
     case 'RUN': {
       const script = /^<<\S+$/.test(text) ? (heredoc ?? '') : (list?.join(' ') ?? text);
-      const isUnderstood = applyRun(stage, expander.parse(script));
+      const parsed = expander.parse(script);
+      const isUnderstood = applyRun(stage, parsed);
+      const programs = parsed.commands.map(({ words }) => words[0] ?? '');
+      stage.copies =
+        isUnderstood && !script.includes('>') ? keepCopies(stage.copies, script, programs) : [];
       const editsFiles = /\b(sed|cp|mv|ln|echo|printf|cat|envsubst|find|curl|wget|git)\s/.test(
         script,
       );
@@ -284,11 +298,17 @@ function resolvePath({ directory }: Stage, path: string): string {
   return isUnknown ? `/${UNKNOWN}/${posix.basename(path)}` : posix.resolve(joined);
 }
 
-function copyFiles(stage: Stage, paths: readonly string[], { flags }: Step): void {
+function copyFiles(stage: Stage, paths: readonly string[], { flags, heredoc }: Step): void {
   const sources = paths.slice(0, -1);
   const destination = resolvePath(stage, paths.at(-1) ?? '.');
   // An instruction that is too long to read has no sources.
-  applyCopy(stage, sources.length > 0 ? sources : [UNKNOWN], destination);
+  const known = sources.length > 0 ? sources : [UNKNOWN];
+  if (AGENT_IMAGE.test(flags.get('from') ?? '') && `${sources}` === '/')
+    weakenAbsence(stage, 'unlikely');
+  else applyCopy(stage, known, destination);
+  const isOwn = !flags.has('from') && heredoc === undefined;
+  const copies = known.map((source) => ({ source: isOwn ? source : undefined, destination }));
+  stage.copies = [...stage.copies, ...copies].slice(-COPIES_MAX);
   const isRootFile =
     destination === '/' && sources.every((source) => /\.(?!tar|tgz|gz)\w+$/.test(source));
   if (isServerConfig(stage, destination) && !isRootFile) forgetServer(stage);
@@ -330,7 +350,7 @@ function changeContent(stage: Stage): void {
 
 function toProfile(
   stage: Stage,
-  { text, origin, readFile = () => undefined }: DockerBuild,
+  { text, origin, readFile = () => undefined, startScripts = [] }: DockerBuild,
 ): ImageProfile {
   const { platform, entrypoint, cmd, launcher, server, programs } = stage;
   const ports = [...new Set([...stage.basePorts, ...stage.ports])];
@@ -341,6 +361,10 @@ function toProfile(
   const command = [...(entrypoint ?? []), ...(cmd ?? []), scripts?.['start'] ?? ''].join(' ');
   const mentionedPorts =
     ports.length === 0 ? [] : findMentionedPorts(stage.healthCheck, command, readFile);
+  const isAspNet = stage.env.has('ASPNETCORE_HTTP_PORTS') || stage.env.has('ASPNETCORE_URLS');
+  const portOverride = isAspNet && findPortOverride(code, ports, readFile);
+  const started = [...command.split(/[\s;&"']+/), ...startScripts];
+  const crlfScripts = findCrlfScripts(started, stage.directory, stage.copies, readFile);
   const hasKnownVolumes = !hasUnknownBase && volumes.every((path) => /^\/[\w./-]*$/.test(path));
   return {
     source: 'dockerfile',
@@ -368,5 +392,7 @@ function toProfile(
     ...(stage.hasNextServer && !/\bsed\b.*server\.js/.test(code) && { hasNextServer: true }),
     ...(extendsAllowedHosts(readFile) && { extendsAllowedHosts: true }),
     ...(mentionedPorts.length > 0 && { mentionedPorts }),
+    ...(portOverride && { portOverride }),
+    ...(crlfScripts.length > 0 && { crlfScripts }),
   };
 }

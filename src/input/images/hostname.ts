@@ -17,20 +17,14 @@ export function findHostnameFault(
   neighbors: readonly ResolvedContainer[],
   onFargate: boolean,
 ): InferredFault | undefined {
-  const { name, healthCheck, environment, hasEnvironmentFiles, profile, process } = container;
+  const { name, healthCheck, profile } = container;
   const check = healthCheck.join(' ');
   const [address, port] = LOOPBACK.exec(check) ?? [];
   const mayPass = /hostname|\|\|\s*(true|exit 0)/i.test(check);
   if (address === undefined || mayPass || mayServe(neighbors, Number(port ?? 80))) return undefined;
-  if (profile === undefined || environment.has('HOSTNAME') || hasEnvironmentFiles) return undefined;
-  const { entrypoint = [], args = [] } = getCommandLine(container);
-  const written = [...entrypoint, ...args].join(' ');
-  const inImage = profile.env?.['HOSTNAME'];
-  // A script may set the variable again.
-  const isSetAgain = !process.isAlone || process.lookUp('HOSTNAME') !== inImage;
-  if (isSetAgain || /\bHOSTNAME=|unset HOSTNAME|-u HOSTNAME/.test(written)) return undefined;
+  const inImage = profile?.env?.['HOSTNAME'];
   if (inImage !== undefined && !onFargate) return undefined;
-  const reason = findBinding(container, written);
+  const reason = findHostnameBinding(container);
   if (reason === undefined) return undefined;
   const source =
     inImage === undefined
@@ -46,20 +40,27 @@ export function findHostnameFault(
   };
 }
 
-/** Returns the evidence that the server binds to the variable. */
-function findBinding({ profile, process }: ResolvedContainer, written: string): string | undefined {
+/** Returns the evidence that the server binds to the variable, unless the container sets it. */
+export function findHostnameBinding(container: ResolvedContainer): string | undefined {
+  const { environment, hasEnvironmentFiles, profile, process } = container;
+  if (profile === undefined || environment.has('HOSTNAME') || hasEnvironmentFiles) return undefined;
+  const { entrypoint = [], args = [] } = getCommandLine(container);
+  const written = [...entrypoint, ...args].join(' ');
+  const inImage = profile.env?.['HOSTNAME'];
+  // A script may set the variable again.
+  const isSetAgain = !process.isAlone || process.lookUp('HOSTNAME') !== inImage;
+  if (isSetAgain || /\bHOSTNAME=|unset HOSTNAME|-u HOSTNAME/.test(written)) return undefined;
   const line = process.words.join(' ');
-  if (profile?.hasNextServer && /^(node|bun) (.*[ /])?server\.js$/.test(line)) {
+  if (profile.hasNextServer && /^(node|bun) (.*[ /])?server\.js$/.test(line)) {
     return `The standalone server of Next.js in ${profile.origin} binds to HOSTNAME`;
   }
   if (HOST_OPTION.test(written)) return 'The command passes HOSTNAME as the address to bind to';
-  const value = profile?.env?.['HOSTNAME'];
   const isOtherServer =
     line === '' ||
     IGNORES_HOSTNAME.test(line) ||
     /\/next(\s|$)/.test(line) ||
     getProgramCatalog().servers.some(({ command }) => matchCommand([command], line));
-  return isOtherServer || (value !== '0.0.0.0' && value !== '::')
+  return isOtherServer || (inImage !== '0.0.0.0' && inImage !== '::')
     ? undefined
-    : `The environment of ${profile?.origin} sets HOSTNAME to ${value}`;
+    : `The environment of ${profile.origin} sets HOSTNAME to ${inImage}`;
 }

@@ -192,6 +192,14 @@ function applyConventions(
     evidence: describeSetting(container, setting, what),
     basis: 'convention',
   });
+  const { ports: own, file } = container.profile?.portOverride ?? {};
+  if (own && port?.name.startsWith('ASPNETCORE_') && !container.environment.has(port.name)) {
+    if (file === undefined || own.length === 0) return {};
+    const evidence = `${file} sets the port to ${own.join(' and ')}`;
+    return { ports: { value: own, evidence, basis: 'convention' } };
+  }
+  // The code can overrule the container's variable, or read it.
+  if (file !== undefined) return { ports: undefined };
   const ports = port && !mayBeRemotePort(process, port) ? parsePorts(port.value) : undefined;
   return {
     ...(port && { ports: ports && infer(ports, port, 'port') }),

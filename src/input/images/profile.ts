@@ -44,6 +44,27 @@ export interface ImageProfile {
   readonly extendsAllowedHosts?: true;
   /** The ports in the `HEALTHCHECK` and in the scripts of the command. They overrule `EXPOSE`. */
   readonly mentionedPorts?: readonly number[];
+  /** What overrules the default port of ASP.NET Core: the code in `file`, or else `EXPOSE`. */
+  readonly portOverride?: { readonly ports: readonly number[]; readonly file?: string };
+  readonly crlfScripts?: readonly CrlfScript[];
+}
+
+/** A script of an image that has CRLF line endings in the build context. */
+export interface CrlfScript {
+  /** As a command names it. */
+  readonly name: string;
+  /** In the image. */
+  readonly path: string;
+  /** In the build context. */
+  readonly source: string;
+  /** Whether it fails as a program. */
+  readonly breaksExec: boolean;
+  /** Whether it probably fails as the argument of a shell. */
+  readonly breaksShell: boolean;
+  /** False if the deployed image may have other line endings. */
+  readonly isCertain: boolean;
+  /** Git gives a checkout on Linux LF line endings. */
+  readonly isLocal?: boolean;
 }
 
 /** Whether an image contains a program, by file name. */

@@ -5,6 +5,8 @@ import {
   isProgramMissing,
   type ProfiledContainer,
 } from './container.ts';
+import { toRepositoryName } from './image-name.ts';
+import { mayConvertLineEndings } from './line-endings.ts';
 import {
   getCommandLine,
   isCommandUnverified,
@@ -17,6 +19,8 @@ import { parseScript, toProgramName, UNKNOWN } from './shell.ts';
 export interface StartFault extends InferredFault {
   readonly kind: 'command' | 'exit';
   readonly exitCode?: number;
+  /** The fault is in a script of the image, and `local` if only this checkout has it. */
+  readonly script?: 'shared' | 'local';
 }
 
 export function findStartFault(
@@ -27,6 +31,8 @@ export function findStartFault(
     checkUnsplitCommand(container) ??
     checkProgram(container) ??
     checkRepeatedInterpreter(container) ??
+    checkSubcommand(container) ??
+    checkLineEndings(container) ??
     checkEnd(container, process);
   return fault && isCommandUnverified(container) ? { ...fault, isProven: false } : fault;
 }
@@ -66,7 +72,9 @@ function checkUnsplitCommand(container: ProfiledContainer): StartFault | undefin
     (/^(tini|dumb-init)$/.test(runner) &&
       entrypoint?.every((word, at) => at === 0 || word.startsWith('-'))) ||
     (entrypoint?.length === 1 && /^(node|python|ruby|php|java|dotnet|npm)$/.test(runner));
-  const isSuspect = entrypoint === undefined && (isCommonProgram(first) || /^\.?\//.test(first));
+  const isOwnProgram = toRepositoryName(container.image).split('/').includes(first);
+  const isSuspect =
+    entrypoint === undefined && (isCommonProgram(first) || isOwnProgram || /^\.?\//.test(first));
   if (!isDirect && !isPassed && !isSuspect) return undefined;
   const member = inEntrypoint ? 'EntryPoint' : 'Command';
   const isOwn = (inEntrypoint ? container.entryPoint : container.command).length > 0;
@@ -139,6 +147,63 @@ function checkRepeatedInterpreter(container: ProfiledContainer): StartFault | un
     title: `Container ${container.name} passes ${first} to ${runner} as the file to run`,
     evidence: `The entry point is ${runner}, and ${describeCommandOrigin(container)} starts with ${first}`,
     hint: `The container exits because there is no such file. List only the arguments of ${runner} in the command.`,
+    property: locateCommand(container),
+  };
+}
+
+/** These tools take a subcommand, and cannot run another program. */
+function checkSubcommand(container: ProfiledContainer): StartFault | undefined {
+  const { entrypoint = [], args: [item = '', ...rest] = [] } = getCommandLine(container);
+  const tool = toProgramName(entrypoint[0]);
+  if (entrypoint.length !== 1 || !/^(aws|flyway|migrate)$/.test(tool)) return undefined;
+  const first = toProgramName(item.split(' ')[0]);
+  if (first !== tool && !/^(ba|da|a)?sh$/.test(first)) return undefined;
+  // A program of the project can have one of the other names.
+  const isProven = tool === 'aws';
+  const isRepeated = item === tool && container.command.length > 1;
+  return {
+    kind: 'command',
+    isProven,
+    ...(isProven && { exitCode: 252 }),
+    title: `Container ${container.name} passes ${first} to ${tool} as a subcommand`,
+    evidence: `The entry point is ${tool}, and ${describeCommandOrigin(container)} starts with ${first}`,
+    hint: `Command is appended to the entry point. List only the arguments of ${tool}, or set EntryPoint to ["sh", "-c"] and make the script the only item of Command.`,
+    property: locateCommand(container),
+    ...(isRepeated &&
+      !rest.join().includes(UNKNOWN) && {
+        fix: { summary: `Remove ${tool} from Command`, value: rest },
+      }),
+  };
+}
+
+function checkLineEndings(container: ProfiledContainer): StartFault | undefined {
+  const { profile, mounts, name } = container;
+  if (profile?.crlfScripts === undefined) return undefined;
+  const { entrypoint = [], args = [], launcher } = getCommandLine(container);
+  const line = [...(launcher === undefined ? entrypoint : []), ...args].join(' ');
+  if (mayConvertLineEndings(line) || /\|\||\bcd /.test(line)) return undefined;
+  const words: readonly string[] = line.match(/[;&]+|[^\s;&"']+/g) ?? [];
+  const script = profile.crlfScripts.find(({ name: word, path, breaksExec, breaksShell }) => {
+    if (!words.includes(word) || mounts.some((mount) => path.startsWith(mount))) return false;
+    const runner = toProgramName(words[words.indexOf(word) - 1]);
+    return /^(ba|da|a)?sh$/.test(runner)
+      ? breaksShell
+      : breaksExec && /^(|-\w*c|--|;|&&|exec|tini|dumb-init)$/.test(runner);
+  });
+  if (script === undefined) return undefined;
+  const { source, path, isCertain, isLocal } = script;
+  const isDirect = words[0] === script.name && getCommandLine(container).entrypoint !== undefined;
+  const effect = isLocal
+    ? 'Git stores the file with LF, so this affects only an image that is built from this checkout.'
+    : 'Linux takes the carriage return as part of each line, so the script cannot run.';
+  return {
+    kind: 'command',
+    isProven: isCertain && isDirect,
+    exitCode: launcher === undefined ? 1 : 127,
+    script: isLocal ? 'local' : 'shared',
+    title: `Container ${name} starts with ${source}, which has CRLF line endings`,
+    evidence: `The image built from ${profile.origin} has that file at ${path}`,
+    hint: `${effect} Save it with LF line endings, and add "${source.split('/').at(-1)} text eol=lf" to .gitattributes.`,
     property: locateCommand(container),
   };
 }

@@ -67,6 +67,20 @@ export function explainExit(
   };
 }
 
+/** Recognizes a program that Linux could not start, so that its exit code means nothing. */
+export function explainFailedExec(logTail: readonly string[]): string | undefined {
+  const log = logTail.join('\n');
+  const remedy = 'Save the script with LF line endings, and build the image again.';
+  if (/(\\r|\r|\^M)['’]?: (bad interpreter|No such file|(command )?not found)/.test(log))
+    return `A start script has CRLF line endings. ${remedy}`;
+  const [found, path = 'The program'] =
+    /(?:^exec (\S+):|exec user process caused:?) "?no such file or directory/m.exec(log) ?? [];
+  return (
+    found &&
+    `${path} exists, but its interpreter does not. For a script, the usual cause is CRLF line endings. ${remedy} Otherwise, the image lacks the program in the #! line, or the C library of a binary.`
+  );
+}
+
 export const MISSING_COMMAND_HINT =
   "Setting EntryPoint also discards the image's CMD. Set Command to the program to run.";
 

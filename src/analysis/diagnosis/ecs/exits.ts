@@ -6,7 +6,12 @@ import {
   type TaskView,
 } from '../../../base/events/index.ts';
 import { suggestMemoryFixes } from '../fixes/memory.ts';
-import { explainExit, hasEntryPointWithoutCommand, MISSING_COMMAND_HINT } from './exit-hints.ts';
+import {
+  explainExit,
+  explainFailedExec,
+  hasEntryPointWithoutCommand,
+  MISSING_COMMAND_HINT,
+} from './exit-hints.ts';
 import { findExitedContainer } from './exited-container.ts';
 import { diagnoseLockedData } from './locked-data.ts';
 import { diagnoseWrongPlatform } from './platform.ts';
@@ -74,7 +79,9 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
       title: `Container ${name} stops with exit code ${exitCode}${getEndTimeMs(stopped.task) === null ? '' : ` after ${uptime} s`} (${affected})`,
       ...at,
       ...explained,
-      hint: [EXIT_CODE_MEANINGS[exitCode ?? -1], explained.hint].filter(Boolean).join(' '),
+      hint:
+        explainFailedExec(logTail) ??
+        [EXIT_CODE_MEANINGS[exitCode ?? -1], explained.hint].filter(Boolean).join(' '),
       ...tooShort,
     },
   ];

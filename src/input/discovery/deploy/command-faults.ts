@@ -38,6 +38,8 @@ export interface CommandFault extends CommandProblem {
   readonly stackName?: string | undefined;
   /** The required parameter that is not passed. */
   readonly parameter?: string;
+  /** Set for the build of an image. `text` then includes its subject. */
+  readonly isBuild?: boolean;
   /** Whether the base lacks the fault. False without a base. */
   readonly isNew: boolean;
 }
@@ -84,8 +86,13 @@ export function findCommandFaults(
 }
 
 /** Whether only the check of another environment covers the command. */
-function isForOther(
-  { entry, template, stackName }: Fault,
+export function isForOther(
+  {
+    entry,
+    template,
+    stackName,
+    isBuild,
+  }: Pick<Fault, 'entry' | 'template' | 'stackName' | 'isBuild'>,
   { project, files }: ProjectVersion,
   selected: string,
 ): boolean {
@@ -93,7 +100,7 @@ function isForOther(
     (one) =>
       one.deployment.entry === `${entry.file} ${entry.name}` &&
       one.template === (template ?? one.template) &&
-      (one.stackName === undefined || one.stackName === stackName),
+      (isBuild || one.stackName === undefined || one.stackName === stackName),
   );
   const names =
     stated.length > 0

@@ -20,10 +20,10 @@ export interface MissingFile {
 
 /** Commands and actions that create no template or parameter file, except through a redirection. */
 const WRITES_NOTHING =
-  /^((echo|printf|cat|jq|grep|cut|tr|head|tail|xargs|date|sleep|ls|pwd|dirname|basename|which|set|cfn-lint|yamllint|git (rev-parse|describe|log|diff)|docker (build|push|pull|tag|login)|sam (deploy|validate))( |$)|aws (?!.*(\bs3(api)? |--output-template))|aws-actions\/|docker\/|actions\/(checkout$|setup-))/;
+  /^((echo|printf|cat|jq|grep|cut|tr|head|tail|xargs|date|sleep|ls|pwd|dirname|basename|which|set|cfn-lint|yamllint|git (rev-parse|describe|log|diff)|docker (buildx|build|push|pull|tag|login)|sam (deploy|validate))( |$)|aws (?!.*(\bs3(api)? |--output-template))|aws-actions\/|docker\/|actions\/(checkout$|setup-))/;
 const REDIRECTION = /(?<![-=>2])>>?[ \t]*((?:\$\{\{.*?\}\}|[^\s;&|<>])+)/g;
 const VARIABLE = /\$(\{\{.*?\}\}|\{.*?\}|\(.*?\)|\w+|@)|%\w+%/g;
-const TESTS_FILE = /(\[|\btest) +(! +)?-[defrs] |hashFiles|wildcard|Test-Path|\bexists?\b/i;
+export const TESTS_FILE = /(\[|\btest) +(! +)?-[defrs] |hashFiles|wildcard|Test-Path|\bexists?\b/i;
 const PROGRAM = /\.([cm]?[jt]s|py|rb|go|(ba)?sh|ps1|bat|cmd|gradle|mk)$|(make|jenkins|just)file$/i;
 const PROGRAMS_MAX = 2000;
 
@@ -87,7 +87,7 @@ export function isWritten(path: string, user: ProjectCommand, files: ProjectFile
   );
 }
 
-function mayWrite({ words, action }: ProjectCommand): boolean {
+export function mayWrite({ words, action }: ProjectCommand): boolean {
   const isOtherCheckout = action?.inputs['path'] ?? action?.inputs['repository'];
   return isOtherCheckout !== undefined || !WRITES_NOTHING.test(action?.name ?? words.join(' '));
 }

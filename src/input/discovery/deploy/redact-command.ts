@@ -1,12 +1,12 @@
 // Masks the parts of a deploy command's source line that can be secret.
 
 const MASK = '****';
-const PROGRAM = /\b(aws|sam|rain) /;
+const PROGRAM = /\b(aws|sam|rain|docker) /;
 /** What precedes a command in a pipeline, a Makefile or a package script. */
 const PREFIX = /^[\s@-]*((run|script|command|"[\w:-]+"): *)?["']?/;
 const WORD = /(?:\$\{\{.*?\}\}|\\".*?(?:\\"|$)|\\.|"(?:\\.|[^"\\])*"?|'[^']*'?|\S)+/g;
 const KEYWORD =
-  /^(aws|sam|rain|cloudformation|deploy|package|(create|update)-(stack|change-set)|uses:|aws-actions\/[\w@.-]+|--[a-z][a-z3-]*|[\\`^|]|&&)$/;
+  /^(aws|sam|rain|docker|buildx?|tag|push|-[tf]|\.|cloudformation|deploy|package|(create|update)-(stack|change-set)|uses:|(aws-actions|docker)\/[\w@.-]+|--[a-z][a-z3-]*|[\\`^|]|&&)$/;
 const PUBLIC_OPTION = /^--(stack-name|template(-file)?|capabilities|region|config-(env|file))$/;
 const REFERENCE = /^["']?(fileb?:\/\/[\w./\\${}()-]+|\$[{(]?[A-Z_]+[})]?)["']?,?$/;
 const KEY = /^(ParameterKey=\w+,ParameterValue|[\w-]+)=(?=[^=])/;

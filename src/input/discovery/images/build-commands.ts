@@ -44,7 +44,8 @@ export function findBuilds(
   ];
 }
 
-function readOptions({ words, action }: ProjectCommand): BuildOptions | undefined {
+/** Returns undefined unless the command builds an image. */
+export function readOptions({ words, action }: ProjectCommand): BuildOptions | undefined {
   if (action?.name === 'docker/build-push-action') {
     const read = (name: string) => action.inputs[name]?.text || undefined;
     const written = read('context') ?? '.';
@@ -54,6 +55,7 @@ function readOptions({ words, action }: ProjectCommand): BuildOptions | undefine
     const file = read('file');
     return {
       context,
+      isComplete: read('build-contexts') === undefined,
       dockerfile: isGit && file !== undefined ? `${context}/${file}` : file,
       target: read('target'),
       buildArgs: toAssignments(read('build-args')?.split('\n') ?? []),
@@ -78,23 +80,29 @@ function addTag(builds: DescribedBuild[], source = '', tag = ''): void {
 /** A build whose paths are as written. */
 export interface BuildOptions extends Pick<DescribedBuild, 'buildArgs' | 'tags'> {
   readonly context: string;
+  /** False if further arguments or contexts can change what the build reads. */
+  readonly isComplete: boolean;
   readonly dockerfile?: string | undefined;
   readonly target?: string | undefined;
 }
 
-function parseOptions(words: readonly string[]): BuildOptions {
+export function parseOptions(
+  words: readonly string[],
+): BuildOptions & { readonly operands: readonly string[] } {
   const options: (readonly [string, string])[] = [];
   const rest = [...words];
-  let context = UNKNOWN;
+  const operands: string[] = [];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const [, name, value] = /^(--?[\w-]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (name === undefined) context = word === UNKNOWN ? context : word;
+    if (name === undefined) operands.push(word);
     else if (!SWITCH.test(name)) options.push([name, value ?? rest.shift() ?? UNKNOWN]);
   }
   const list = (...names: string[]) =>
     options.flatMap(([name, value]) => (names.includes(name) ? value : []));
   return {
-    context,
+    operands,
+    context: operands.findLast((word) => word !== UNKNOWN) ?? UNKNOWN,
+    isComplete: operands.length === 1 && list('--build-context', '--ignorefile').length === 0,
     dockerfile: list('-f', '--file').at(-1),
     target: list('--target').at(-1),
     tags: list('-t', '--tag'),

@@ -9,10 +9,10 @@ import type { ProjectFiles } from '../model.ts';
 import { isDockerfile } from './dockerfiles.ts';
 
 /** What compilers and package managers write without a command that names it, and local settings. */
-const USUAL_OUTPUT =
+export const USUAL_OUTPUT =
   /(^|\/)(_?build|_site|\.next|\.nuxt|\.output|\.env[^/]*|\.npmrc|\.?venv|artifacts?|bin|dist|lib|node_modules|obj|out|output|public|publish|release|target|vendor)(\/|$)|\.([jwe]ar|dll|exe|t?gz|tar|whl|zip)$/i;
 /** Files that can hold a command, or name the output of a tool. */
-const SCRIPT =
+export const SCRIPT =
   /(^|\/)[^./]+$|\.(bat|cmd|csproj|gradle|json|kts|md|mk|mod|ps1|py|sbt|(ba)?sh|toml|xml|ya?ml|[cm]?[jt]s)$/i;
 
 /**

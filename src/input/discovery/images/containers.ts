@@ -3,6 +3,8 @@ import {
   getAtPath,
   type JsonObject,
   type JsonValue,
+  memoize,
+  memoizeWeakly,
   toObject,
   UserError,
 } from '../../../base/common/index.ts';
@@ -11,7 +13,7 @@ import { APP_RUNNER_PATHS, UNKNOWN } from '../../images/index.ts';
 import type { PartialEvaluator, PartialText } from '../../language/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
-import { createTextEvaluator } from './template-text.ts';
+import { createTextEvaluator, type TemplateScope } from './template-text.ts';
 
 export interface ImageStack {
   readonly name: string;
@@ -19,6 +21,16 @@ export interface ImageStack {
   readonly parameters: NamedValues;
   /** The files that a cloud assembly uploads, by object key. They include nested templates. */
   readonly assets?: { readonly [key: string]: { readonly path?: string } };
+  /** Parameters that take an output of another stack. */
+  readonly parameterSources?:
+    | {
+        readonly [name: string]: {
+          readonly stack: string;
+          readonly output: string;
+          readonly isGuess?: true;
+        };
+      }
+    | undefined;
 }
 
 /** A container before deployment. Its texts can contain `UNKNOWN`. */
@@ -43,34 +55,37 @@ export interface StackContainers {
   readonly isComplete: boolean;
 }
 
-interface Visit extends PartialEvaluator {
-  readonly body: JsonObject;
+interface Visit extends PartialEvaluator, TemplateScope {
   /** The templates from the root stack to this one. */
   readonly paths: readonly string[];
   readonly owners: readonly string[];
+}
+
+/** An output that names a repository of its stack. */
+interface RepositoryOutput {
+  readonly stack: string | undefined;
+  readonly key: string;
+  readonly exportName: string;
+  readonly text: string;
 }
 
 const NESTED_TYPES = ['AWS::CloudFormation::Stack', 'AWS::Serverless::Application'];
 /** Limits the work for templates that nest each other many times. */
 const NESTED_STACKS_MAX = 500;
 
-/** Lists the containers of a stack and of the stacks nested in it. */
-export function listStackContainers(files: ProjectFiles, stack: ImageStack): StackContainers {
+/**
+ * Lists the containers of a stack and of the stacks nested in it.
+ *
+ * @param all - The stacks that may create its repositories
+ */
+export function listStackContainers(
+  files: ProjectFiles,
+  stack: ImageStack,
+  all: readonly ImageStack[] = [],
+): StackContainers {
   const containers: StackContainer[] = [];
   let isComplete = true;
-  const given = Object.entries({ ...stack.parameters, 'AWS::StackName': stack.name }).map(
-    ([name, text]) => [name, { text, sources: [] }],
-  );
-  const root = relative(files.directory, resolve(stack.template.file)).replaceAll(sep, '/');
-  const { body } = stack.template;
-  const visits: Visit[] = [
-    {
-      body,
-      ...createTextEvaluator({ body, parameters: Object.fromEntries(given) }),
-      paths: [root],
-      owners: [stack.name],
-    },
-  ];
+  const visits = [openRoot(files, stack, all)];
   for (const visit of visits) {
     for (const [logicalId, resource] of Object.entries(toObject(visit.body['Resources']))) {
       const { Type: type, Condition, Properties } = toObject(resource);
@@ -86,6 +101,82 @@ export function listStackContainers(files: ProjectFiles, stack: ImageStack): Sta
     }
   }
   return { containers, isComplete };
+}
+
+const listRepositoryStacks = memoizeWeakly((all: readonly ImageStack[]) =>
+  all.filter(({ template }) =>
+    Object.values(toObject(template.body['Resources'])).some(isRepository),
+  ),
+);
+
+function isRepository(resource: JsonValue | undefined): boolean {
+  return toObject(resource)['Type'] === 'AWS::ECR::Repository';
+}
+
+function openRoot(files: ProjectFiles, stack: ImageStack, all: readonly ImageStack[]): Visit {
+  let outputs: readonly RepositoryOutput[] | undefined;
+  const find = (isWanted: (output: RepositoryOutput) => boolean) => {
+    outputs ??= listRepositoryStacks(all).flatMap((one) =>
+      listRepositoryOutputs(openRoot(files, one, [])),
+    );
+    const [only, other] = new Set(outputs.filter(isWanted).map(({ text }) => text));
+    return other === undefined ? only : undefined;
+  };
+  const linked = Object.entries(stack.parameterSources ?? {}).flatMap(([name, source]) => {
+    const text =
+      !source.isGuess && find((one) => one.stack === source.stack && one.key === source.output);
+    return text ? [[name, text]] : [];
+  });
+  const given = [
+    ...linked,
+    ...Object.entries({ ...stack.parameters, 'AWS::StackName': stack.name }),
+  ];
+  const scope = {
+    body: stack.template.body,
+    parameters: Object.fromEntries(given.map(([name, text]) => [name, { text, sources: [] }])),
+    resolveImport: (name: string) =>
+      name.includes(UNKNOWN) ? undefined : find(({ exportName }) => exportName === name),
+  };
+  const root = relative(files.directory, resolve(stack.template.file)).replaceAll(sep, '/');
+  return createVisit(files, stack, scope, [root]);
+}
+
+function createVisit(
+  files: ProjectFiles,
+  stack: ImageStack,
+  scope: TemplateScope,
+  paths: readonly string[],
+): Visit {
+  // Only the root's children are opened for their outputs, which limits the work.
+  const listOutputs = memoize((logicalId: string) => {
+    const properties = toObject(getAtPath(scope.body, ['Resources', logicalId, 'Properties']));
+    const nested = paths.length === 1 && openNested(files, stack, properties, visit);
+    return nested ? listRepositoryOutputs(nested) : [];
+  });
+  const resolveOutput = (logicalId: string, output: string): string | undefined =>
+    /ecr|repo|registry|image/i.test(`${logicalId} ${output}`)
+      ? listOutputs(logicalId).find(({ key }) => key === output)?.text
+      : undefined;
+  const visit: Visit = {
+    ...scope,
+    ...createTextEvaluator({ ...scope, resolveOutput }),
+    paths,
+    owners: [stack.name],
+  };
+  return visit;
+}
+
+function listRepositoryOutputs({
+  body,
+  evaluate,
+  owners: [stack],
+}: Visit): readonly RepositoryOutput[] {
+  return Object.entries(toObject(body['Outputs'])).flatMap(([key, output]) => {
+    const { text, sources } = evaluate(toObject(output)['Value']);
+    const exportName = evaluate(getAtPath(output, ['Export', 'Name'])).text;
+    const isOwn = sources.some((name) => isRepository(getAtPath(body, ['Resources', name])));
+    return isOwn ? { stack, key, exportName, text } : [];
+  });
 }
 
 function listContainers(
@@ -131,12 +222,13 @@ function listContainers(
 
 function openNested(
   files: ProjectFiles,
-  { assets = {} }: ImageStack,
+  stack: ImageStack,
   properties: JsonObject,
   parent: Visit,
-): Omit<Visit, 'owners'> | undefined {
+): Visit | undefined {
   const url = parent.evaluate(properties['TemplateURL'] ?? properties['Location']).text;
-  const asset = Object.entries(assets).find(([key]) => url.endsWith(`/${key}`))?.[1].path;
+  const asset = Object.entries(stack.assets ?? {}).find(([key]) => url.endsWith(`/${key}`))?.[1]
+    .path;
   const path = asset ?? findTemplatePath(files, url, parent.paths);
   if (path === undefined || parent.paths.includes(path)) return undefined;
   const text = asset && existsSync(asset) ? readFileSync(asset, 'utf8') : files.read(path);
@@ -145,13 +237,12 @@ function openNested(
     name,
     parent.evaluate(value),
   ]);
-  return (
-    body && {
-      body,
-      ...createTextEvaluator({ body, parameters: Object.fromEntries(parameters) }),
-      paths: [...parent.paths, path],
-    }
-  );
+  const scope = body && {
+    body,
+    parameters: Object.fromEntries(parameters),
+    resolveImport: parent.resolveImport,
+  };
+  return scope && createVisit(files, stack, scope, [...parent.paths, path]);
 }
 
 /** Resolves a relative path, or finds the only file that shares the most segments with a URL. */

@@ -10,6 +10,9 @@ import {
 export interface TemplateScope {
   readonly body: JsonObject;
   readonly parameters: { readonly [name: string]: PartialText };
+  readonly resolveImport?: ((name: string) => string | undefined) | undefined;
+  /** Returns an output of a nested stack, if it is known. */
+  readonly resolveOutput?: (logicalId: string, output: string) => string | undefined;
 }
 
 /** Evaluates names and images with the known parameters, the defaults and the template's repositories. */
@@ -17,13 +20,14 @@ export function createTextEvaluator(scope: TemplateScope): PartialEvaluator {
   return createPartialEvaluator(scope.body, {
     resolve: (name, evaluator) => evaluateReference(name, scope, evaluator),
     fromLiteral: (text) => (text.includes('{{resolve:') ? UNKNOWN : text),
+    resolveImport: (name) => ({ text: scope.resolveImport?.(name) ?? UNKNOWN, sources: [name] }),
     assumesSupplied: true,
   });
 }
 
 function evaluateReference(
   reference: string,
-  { body, parameters }: TemplateScope,
+  { body, parameters, resolveOutput }: TemplateScope,
   { evaluate }: PartialEvaluator,
 ): PartialText {
   const [name = '', ...attribute] = reference.split('.');
@@ -36,6 +40,9 @@ function evaluateReference(
     return { text, sources: [...sources, name] };
   }
   if (name === 'AWS::StackName') return parameters[name] ?? toUnknownText();
+  const [member, output = ''] = attribute;
+  if (member === 'Outputs')
+    return { text: resolveOutput?.(name, output) ?? UNKNOWN, sources: [output] };
   const resource = toObject(getAtPath(body, ['Resources', name]));
   if (resource['Type'] !== 'AWS::ECR::Repository')
     return name.startsWith('AWS::') ? toUnknownText() : toUnknownText(attribute.at(-1) ?? name);

@@ -1,9 +1,12 @@
+import { parseMemoryMebibytes } from '../../../../aws/ecs/index.ts';
 import { getAtPath } from '../../../../base/common/index.ts';
 import { APP_RUNNER_PATHS, inferAppRunnerService } from '../../../../input/images/index.ts';
 import type { LintResource } from '../../check-resources.ts';
 import { findInventedValues, toInferredProblem } from '../../inferred-containers.ts';
 import { toPropertyPath } from '../../problems.ts';
 import type { LintContext, LintProblem, LintRule } from '../../rule.ts';
+
+const MEMORY = ['InstanceConfiguration', 'Memory'];
 
 /** Finds App Runner services whose container exits, or does not answer the health check. */
 export const failingContainerRule: LintRule = {
@@ -23,14 +26,29 @@ function checkService(
   const image = getAtPath(properties, APP_RUNNER_PATHS.image);
   if (runsContainers || isImageDescribed?.(image)) return undefined;
   const { invented, inventedPorts } = findInventedValues(model, logicalId);
-  const { start, listener, servesOnlyIndex } =
+  const { start, listener, binding, heap, servesOnlyIndex } =
     inferAppRunnerService(logicalId, properties, { profiles, invented, inventedPorts }) ?? {};
   const base = toPropertyPath(logicalId);
   if (start !== undefined) {
     const code = start.kind === 'exit' ? 'IMAGE-ENDS' : 'PROGRAM-MISSING';
-    return { ...toInferredProblem(start, base), code };
+    return {
+      ...toInferredProblem(start, base),
+      code,
+      ...(start.script === 'local' && { severity: 'note' }),
+    };
   }
   if (listener !== undefined) return toInferredProblem(listener, base);
+  if (binding !== undefined) return { ...toInferredProblem(binding, base), code: 'CHECK-FAILS' };
+  const memory = String(getAtPath(properties, MEMORY));
+  const limit = parseMemoryMebibytes(memory);
+  if (heap && limit && heap.mebibytes > limit) {
+    return {
+      code: 'HEAP-EXCEEDS-MEMORY',
+      path: [...base, ...MEMORY],
+      title: `The heap of ${logicalId} can grow to ${heap.mebibytes} MiB, but an instance has ${limit} MiB`,
+      hint: `If the application uses that much, it is killed. Lower ${heap.setting} to about three quarters of the memory, or raise Memory.`,
+    };
+  }
   const path = getAtPath(properties, APP_RUNNER_PATHS.healthPath);
   const isHttp = getAtPath(properties, ['HealthCheckConfiguration', 'Protocol']) === 'HTTP';
   if (!servesOnlyIndex || !isHttp || typeof path !== 'string') return undefined;

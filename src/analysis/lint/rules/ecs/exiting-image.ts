@@ -20,6 +20,8 @@ export const exitingImageRule: LintRule = {
       ({ start, spec, path, isRequired }): LintProblem | [] => {
         if (start === undefined) return [];
         const problem = toInferredProblem(start, path);
+        if (start.script === 'local')
+          return { ...problem, code: 'PROGRAM-MISSING', severity: 'note' };
         if (start.kind !== 'exit') return isRequired ? { ...problem, code: 'PROGRAM-MISSING' } : [];
         if (!spec.isEssential) return [];
         const isStandIn = start.property[0] === 'Image' && isIdle(String(path[1]), context);
