@@ -40,6 +40,7 @@ import { createGroupUpdater } from './update-group.ts';
 export interface CheckedDeployment {
   readonly project: Project;
   readonly groups: readonly StackGroup[];
+  readonly baseStacks: StackGroup['stacks'];
   readonly parts: readonly PartialResult[];
   readonly choices: readonly ProjectChoice[];
   /** The temporary directories that the parts can mention. */
@@ -168,6 +169,7 @@ export async function checkDeployment(
   return {
     project,
     groups,
+    baseStacks: groups.flatMap((group) => updater?.getBaseStacks(group) ?? []),
     // With a base, the update is what is checked. A further environment may have no service.
     parts: base || names ? all : requireCheckedService(all, shared.ignore ?? []),
     choices: [

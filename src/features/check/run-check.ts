@@ -81,11 +81,12 @@ async function simulateProject(
   const own = first.annotate(
     mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
   );
-  const merged = addCommandFindings(
+  const merged = await addCommandFindings(
     mergeDeployments(own, project.environment, selected, request),
     loaded,
     base,
     request,
+    all,
   );
   const unreproduced = (await base?.listUnreproduced()) ?? [];
   const result = {

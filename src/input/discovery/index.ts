@@ -23,6 +23,7 @@ export { selectBaseStage, selectStages } from './environments/select-stages.ts';
 export { checkEnvironment } from './environments.ts';
 export { listProjectFiles } from './files.ts';
 export { listAncestors } from './git-ancestors.ts';
+export { isCheckedOutWithLf } from './git-line-endings.ts';
 export {
   countCommitsBehind,
   formatDownloadCommand,
@@ -30,6 +31,7 @@ export {
   resolveRevision,
 } from './git-revision.ts';
 export { findAssetSource } from './images/asset-source.ts';
+export { findBuildFaults, type StatedBuild } from './images/build-faults.ts';
 export { mayProvideImage, mayProvidePath } from './images/build-inputs.ts';
 export { listStandInImages } from './images/stand-ins.ts';
 export { describeDockerfileBuild, findImages, listDeployableDockerfiles } from './images.ts';

@@ -166,7 +166,7 @@ test('a change of the context fails exactly if it loses a source, wherever the b
 
 test('a change that removes a source fails, unless the finding is ignored', (t) => {
   const head = { ...SOUND, ...workflow('pytest', BUILD), ...image('COPY pages /p', SERVE) };
-  const base = { ...head, 'api/pages/a': '' };
+  const base = { ...head, 'api/pages': '' };
   assert.deepEqual(listNewCodes(checkPullRequest(t, base, head).result), ['IMAGE-BUILD-FAILED']);
   assert.deepEqual(
     listNewCodes(checkPullRequest(t, base, head, '--ignore', 'IMAGE-BUILD-FAILED').result),
