@@ -20,6 +20,7 @@ import { addCommandFindings } from './command-findings.ts';
 import { toDeployRequest } from './deploy-request.ts';
 import { validateAssemblies } from './given-assembly.ts';
 import { readGivenBase } from './given-base.ts';
+import { addGuessedLinkWarnings } from './guessed-update.ts';
 import { hideInResult, hideInText, listHiddenValues } from './hide-sourced.ts';
 import { labelStacks } from './label-stacks.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
@@ -32,6 +33,7 @@ import {
 } from './merge-results.ts';
 import { reviewChanges } from './review-changes.ts';
 import { checkOtherDeployments, validateSelection } from './select-deployments.ts';
+import { addPriorityConflicts } from './shared-listeners.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 
 /** Checks a project. The store of the workspace is never opened. */
@@ -63,7 +65,8 @@ async function simulateProject(
   outdir: string,
 ) {
   const first = await checkDeployment(workspace, loaded, base, request, outdir);
-  const selected = await checkOtherDeployments({ workspace, loaded, base, request, outdir }, first);
+  const command = { workspace, loaded, base, request, outdir };
+  const selected = await checkOtherDeployments(command, first);
   const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
   const interrupted = all.some((one) => one.interrupted);
   const { project } = first;
@@ -81,8 +84,10 @@ async function simulateProject(
   const own = first.annotate(
     mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
   );
+  const linked = interrupted ? own : await addGuessedLinkWarnings(own, command);
+  const combined = mergeDeployments(linked, project.environment, selected, request);
   const merged = await addCommandFindings(
-    mergeDeployments(own, project.environment, selected, request),
+    await addPriorityConflicts(combined, all, command),
     loaded,
     base,
     request,

@@ -23,6 +23,17 @@ export function mentionsFile(text: string, path: string, other?: string): boolea
   });
 }
 
+const BUILD_SCRIPT = /\.sh$|buildspec[^/]*\.ya?ml$/i;
+const COPY = /^[ \t-]*(?:cp|mv) +(?:-\w+ +)*(\S+) +["']?(?:\S*\/)?([\w.-]+\.\w+)["']?[ \t]*$/gm;
+
+/** Whether a script copies a file to a name that the deployment uses. */
+function isCopiedFor(deployer: string, path: string, files: ProjectFiles): boolean {
+  return files.paths
+    .filter((script) => BUILD_SCRIPT.test(script))
+    .flatMap((script) => [...(files.read(script) ?? '').matchAll(COPY)])
+    .some(([, from = '', to = '']) => mentionsFile(from, path) && mentionsFile(deployer, to));
+}
+
 /** Finds an unread file that can pass parameters to a template. One that names no template can deploy any. */
 export function findUnreadDeployer(
   template: string,
@@ -60,7 +71,8 @@ export function doubtUnreadValues(
     settings !== undefined &&
     (settings.match === 'samconfig' ||
       (isConfigured && !deployment) ||
-      mentionsFile(text, settings.source, file));
+      mentionsFile(text, settings.source, file) ||
+      isCopiedFor(text, settings.source, files));
   const { origins = [] } = fields;
   const names = Object.keys(toObject(body['Parameters'])).filter((name) => {
     const isFromFile =

@@ -33,7 +33,10 @@ export function linkOutputs(
 ): readonly OutputLink[] {
   const open = listOpenParameters(consumer);
   const stated = open.flatMap((name) => findStated(name, consumer, candidates) ?? []);
-  const guessed = open
+  const guessed = [
+    ...open,
+    ...Object.keys(consumer.parsed.parameters).filter((name) => findCopiedRole(name, consumer)),
+  ]
     .filter((name) => stated.every(({ parameter }) => parameter !== name))
     .flatMap((name) => guess(name, consumer, candidates) ?? []);
   // Real resources do not work together with invented ones of the same kind.
@@ -59,6 +62,15 @@ function listOpenParameters({ parsed }: StackInterface): readonly string[] {
     .filter((name) => !Object.hasOwn({ ...parameters, ...stack.parameterSources }, name));
 }
 
+/** Reads the logical ID from a generated role name that was copied into a parameter file. */
+function findCopiedRole(parameter: string, { parsed }: StackInterface): string | undefined {
+  const id = /^arn:.*:role\/.+-(\w+)-(?=.*[A-Z])\w{12,13}$/.exec(
+    parsed.parameters[parameter] ?? '',
+  )?.[1];
+  const origin = parsed.stack.origins?.findLast(({ name }) => name === parameter);
+  return origin?.kind === 'discovered' ? id : undefined;
+}
+
 function findStated(
   parameter: string,
   { parsed: { deployment } }: StackInterface,
@@ -74,7 +86,7 @@ function findStated(
   return { parameter, provider, outputs: passed.outputs, isGuess: false };
 }
 
-/** Finds the only output with the name of the parameter. A stack under `dependsOn` confirms it. */
+/** Finds the only output with the name of the parameter, or with its role. A stack under `dependsOn` confirms it. */
 function guess(
   parameter: string,
   consumer: StackInterface,
@@ -95,21 +107,33 @@ function guess(
   const isFoundation = ({ parsed }: StackInterface) => !parsed.hasService && !parsed.isUnused;
   const key = toKey(parameter);
   const listed = guessedOutputs?.get(parameter);
+  const role = findCopiedRole(parameter, consumer);
+  const select = (provider: StackInterface): readonly string[] => {
+    const outputs = Object.entries(toObject(provider.parsed.template.body['Outputs']));
+    const keep = (fits: (name: string, output: JsonValue) => boolean) =>
+      outputs.flatMap(([name, output]) => (fits(name, output) ? name : []));
+    if (listed) return keep((name) => name === listed.output);
+    if (role)
+      return keep(
+        (_, output) =>
+          [getAtPath(output, ['Value', 'Fn::GetAtt'])].flat().join('.') === `${role}.Arn`,
+      );
+    // A network whose subnets are all public leaves no choice.
+    const isPublic = outputs.every(([name]) => !/subnet/i.test(name) || /public/i.test(name));
+    const keys = isPublic && key.startsWith('subnet') ? [key, `public${key}`] : [key];
+    return keep((name, output) => keys.includes(toKey(name)) && isSurrounding(output, provider));
+  };
   const isLikely = (one: StackInterface) =>
     guessedOutputs ? one.parsed.stack.name === listed?.stack : isEarlier(one) || isFoundation(one);
   const found = candidates
     .filter((one) => isDeclared(one) || (guessesOutputs && isLikely(one)))
     .flatMap((provider) =>
-      Object.entries(toObject(provider.parsed.template.body['Outputs']))
-        .filter(([name, output]) =>
-          listed ? name === listed.output : toKey(name) === key && isSurrounding(output, provider),
-        )
-        .map(([name]) => ({
-          parameter,
-          provider,
-          outputs: [name],
-          isGuess: !isDeclared(provider),
-        })),
+      select(provider).map((name) => ({
+        parameter,
+        provider,
+        outputs: [name],
+        isGuess: role !== undefined || !isDeclared(provider),
+      })),
     );
   const [only, ...others] = keepBest(found, ({ provider }) => {
     if (isDeclared(provider)) return Number.MAX_SAFE_INTEGER;
