@@ -1,0 +1,156 @@
+// Warns if a change alters a health path, port or variable name in only the task or the application.
+
+import { memoize, toEnvironmentKey } from '../../../base/common/index.ts';
+import type { Finding } from '../../../base/findings/index.ts';
+import {
+  type AgreementCheck,
+  type Disagreement,
+  loadAgreements,
+} from '../../../input/discovery/index.ts';
+import { isRealTime } from '../../../runtime/backends/backends.ts';
+import { getServicePath } from '../../../runtime/loop/known-images.ts';
+import {
+  type AccountResource,
+  createResourceLinks,
+  type ResourceLinks,
+} from '../../../runtime/world/index.ts';
+import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
+import { listStackServices } from '../../outcomes/stack-services.ts';
+import type { StackPlan } from '../../planning/plan-deploy.ts';
+import type { DeployContext } from '../../planning/plan-stacks.ts';
+import { getDeclarations, getDefault } from '../../workspace/stored-parameters.ts';
+import { type AccountView, createAccountView } from '../account-view.ts';
+import { type LocatedTerm, listContainers, type ServiceContainer } from './terms.ts';
+
+interface DeployedContainer extends ServiceContainer {
+  /** Equal in the base and in the update. */
+  readonly id: string;
+  readonly service: AccountResource;
+  readonly outcome: StackOutcome;
+}
+
+const PORT_CODES = ['PORT-NOT-EXPOSED', 'TARGET-UNHEALTHY', 'CHECK-FAILS'];
+const WORDING = {
+  path: { use: 'is checked at', effect: 'A health check fails on a path that is not served.' },
+  port: { use: 'is expected on port', effect: 'Requests fail on a port that is not open.' },
+  variable: { use: 'gets the variable', effect: 'The application no longer receives this value.' },
+};
+
+/** Records the containers of the base, and compares those of the update with them. */
+export async function addAgreementWarnings(
+  done: readonly StackOutcome[],
+  context: DeployContext,
+  { versions, deployed }: AgreementCheck,
+): Promise<readonly StackOutcome[]> {
+  const containers = listDeployedContainers(done, context);
+  const { baseRole } = context.request;
+  if (baseRole === 'deployed') for (const one of containers) deployed.set(one.id, one);
+  if (baseRole || containers.length === 0) return done;
+  const { findDisagreements } = await loadAgreements();
+  const account = createAccountView(done, context);
+  const warn = (container: DeployedContainer): readonly Finding[] => {
+    const old = deployed.get(container.id);
+    const findings = (old ? findDisagreements(versions, old, container) : [])
+      .filter((one) => !isExplained(one, container, containers))
+      .filter(({ next }) => !done.some(({ plan }) => plan && next && mayTakeNewDefault(next, plan)))
+      .map((one) => toFinding(one, container, account));
+    return findings.filter((one) => one === findings.find(({ key }) => key === one.key));
+  };
+  return done.map((outcome) => {
+    const own = containers.filter((one) => one.outcome === outcome);
+    return { ...outcome, findings: [...outcome.findings, ...own.flatMap(warn)] };
+  });
+}
+
+function listDeployedContainers(
+  done: readonly StackOutcome[],
+  { tx }: DeployContext,
+): readonly DeployedContainer[] {
+  const outcomes = done.filter(({ result }) => isDeployed(result));
+  const targets = new Map(outcomes.map((one) => [getLiveStack(one)?.stackId, one.plan?.target]));
+  const findTarget = ({ stack }: AccountResource) => targets.get(stack.rootId ?? stack.stackId);
+  const known = new Map<string, ResourceLinks>();
+  return outcomes.flatMap((outcome) => {
+    const root = getLiveStack(outcome);
+    if (root === undefined) return [];
+    const place = toEnvironmentKey(root.place);
+    const links = memoize(() => createResourceLinks(tx.worlds, root.place), known)(place);
+    return listStackServices(outcome.world, root).flatMap(({ stack, logicalId }) => {
+      const resource = stack.model.resources[logicalId];
+      if (resource === undefined) return [];
+      const service = { stack, resource };
+      const path = `${place} ${root.stackName} ${getServicePath(outcome.world, stack, logicalId)}`;
+      return listContainers(service, links, findTarget).map((one) => ({
+        ...one,
+        id: `${path} ${one.name}`,
+        service,
+        outcome,
+      }));
+    });
+  });
+}
+
+function isExplained(
+  { old, next }: Disagreement,
+  { dockerfile, command, outcome }: DeployedContainer,
+  all: readonly DeployedContainer[],
+): boolean {
+  // Another program in the same image can be the one that reads a deleted variable.
+  if (next === undefined)
+    return all.some(
+      (one) =>
+        one.dockerfile === dockerfile &&
+        one.command !== command &&
+        one.terms.some(({ value }) => value === old.value),
+    );
+  if (next.kind === 'variable') return false;
+  return (
+    isRealTime(outcome.world) ||
+    outcome.findings.some(
+      ({ code, title }) => PORT_CODES.includes(code) && title.split(/\W/).includes(next.value),
+    )
+  );
+}
+
+/** The update kept a parameter's value, but the real command may not. Another trial uses the default. */
+function mayTakeNewDefault({ value }: LocatedTerm, { target, compiled }: StackPlan): boolean {
+  return (target.openParameters ?? []).some(
+    (name) =>
+      target.retainedParameters?.includes(name) &&
+      String(compiled.model.parameters[name]?.value) === value &&
+      (getDefault(getDeclarations(target), name) ?? value) !== value,
+  );
+}
+
+/** Source lines can hold secrets, so the finding gives only their position. */
+function toFinding(
+  { old, next, found, at }: Disagreement<LocatedTerm>,
+  container: DeployedContainer,
+  account: AccountView,
+): Finding {
+  const { service, name, id } = container;
+  const { owner, path: steps } = next ?? container;
+  const { logicalId, source, constructPath } = owner.resource;
+  const path = ['Resources', logicalId, 'Properties', ...steps];
+  const { use, effect } = WORDING[old.kind];
+  const task = next ? `${use} ${next.value}` : `no longer ${use} ${old.value}`;
+  const application =
+    found === undefined
+      ? `${at.path} no longer has ${old.value}`
+      : `${at.path}${at.line > 0 ? `:${at.line}` : ''} ${found === old.value ? 'still' : 'now'} has ${found}`;
+  const line = found === undefined && at.line > 0 ? ` (${at.path}:${at.line})` : '';
+  const text = `In the base, both ${logicalId} and the application${line} had ${old.value}`;
+  return {
+    code: 'SOURCE-MISMATCH',
+    severity: 'warning',
+    stackName: service.stack.stackName,
+    logicalId: service.resource.logicalId,
+    ...(owner.stack !== service.stack && { locatedIn: owner.stack.stackName }),
+    ...(constructPath && { constructPath }),
+    key: `${id} ${task}`,
+    title: `Container ${name} ${task}, but ${application}`,
+    where: { ...(account.findTemplate(owner.stack)?.locate(path) ?? source), path },
+    evidence: [{ source: 'inference', atMs: null, text }],
+    hint: `${effect} Make the same change on both sides, or restore ${old.value}.`,
+  };
+}

@@ -1,0 +1,56 @@
+// Decides which files are the source of an image.
+
+import { posix, sep } from 'node:path';
+import { relative } from '../../../base/host/index.ts';
+import { isDockerfile } from '../images/dockerfiles.ts';
+import type { ProjectFiles } from '../model.ts';
+import type { ContainerTerms } from './model.ts';
+import { escapeRegExp } from './source-lines.ts';
+
+export function toListedPath({ directory }: ProjectFiles, path: string): string {
+  return relative(directory, path).replaceAll(sep, '/');
+}
+
+/**
+ * Selects the Dockerfile and what it copies. If it copies the output of an earlier build, any file
+ * can be a source, except in the directory of another Dockerfile.
+ */
+export function createSourceTest(
+  files: ProjectFiles,
+  container: ContainerTerms,
+): (path: string) => boolean {
+  const context = toListedPath(files, container.context);
+  const dockerfile = toListedPath(files, container.dockerfile);
+  const toPattern = (glob: string): RegExp => {
+    const path = posix.join('.', context, glob).replace(/^\.\/?$|\/$/, '');
+    const parts = path.split(/\*\*\/?/).map((part) => part.split(/[*?]+/).map(escapeRegExp));
+    return new RegExp(path && `^${parts.map((part) => part.join('[^/]*')).join('.*')}(/|$)`);
+  };
+  const text = (files.read(dockerfile) ?? '').replace(/\\\r?\n/g, ' ');
+  const sources = (text.match(/^[ \t]*(COPY|ADD)\s(?!.*--from).*/gim) ?? [])
+    .flatMap((line) => line.match(/[^\s"[\],]+/g)?.slice(1, -1) ?? [])
+    .filter((source) => !/^(--|<<|\w+:)/.test(source));
+  const copied = (text.includes('type=bind') ? ['.'] : sources).map(toPattern);
+  const isPrebuilt = sources
+    .filter((source) =>
+      /\b(bin|build|dist|out|publish|target|[jw]ar)\b|\$|^(\.\/)?[\w-]+$/.test(source),
+    )
+    .map(toPattern)
+    .some((pattern) => !files.paths.some((path) => pattern.test(path)));
+  const rules = (files.read(posix.join(context, '.dockerignore'))?.match(/^[^#\s]\S*/gm) ?? []).map(
+    (rule) => ({ isIgnored: !rule.startsWith('!'), pattern: toPattern(rule.replace(/^!/, '')) }),
+  );
+  const dockerfiles = new Set(files.paths.filter(isDockerfile));
+  const others = [...dockerfiles]
+    .map((path) => path.slice(0, path.lastIndexOf('/') + 1))
+    .filter((folder) => !dockerfile.startsWith(folder));
+  return (path) => {
+    if (path === dockerfile || dockerfiles.has(path)) return path === dockerfile;
+    const other = others.find((folder) => path.startsWith(folder));
+    if (isPrebuilt && other === undefined) return true;
+    // In a monorepo, each image can copy all applications.
+    const isCopied = (pattern: RegExp) =>
+      pattern.test(path) && !(other && pattern.test(posix.dirname(other)));
+    return copied.some(isCopied) && !rules.findLast(({ pattern }) => pattern.test(path))?.isIgnored;
+  };
+}
