@@ -163,6 +163,7 @@ const CATALOG = {
   'DOCUMENTATION-DIFFERS': { warning: 'advice', title: 'own', scenario: [] },
   'PORT-NOT-EXPOSED': { warning: 'risk', title: 'own', scenario: [] },
   'PATH-NOT-SERVED': { warning: 'risk', title: 'own', scenario: [] },
+  'SOURCE-MISMATCH': { warning: 'risk', title: 'own', scenario: [] },
   'PORT-PRIVILEGED': { warning: 'risk', title: 'own', scenario: [] },
   'HOST-NOT-ALLOWED': { warning: 'risk', title: 'own', scenario: [] },
   'VOLUME-NOT-WRITABLE': { warning: 'risk', title: 'own', scenario: [] },

@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../base/common/index.ts';
+import type { AgreementCheck } from '../../input/discovery/index.ts';
 import type {
   DeleteRequest,
   DeployRequest,
@@ -63,6 +64,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly skipsFixes?: true;
   /** Set for the base of an update, which is either taken as `deployed` or `examined` for findings. */
   readonly baseRole?: 'deployed' | 'examined';
+  /** Set to compare the containers of an update with their source. */
+  readonly agreements?: AgreementCheck;
 };
 export type ResolvedExecute = WithDefaults<ExecuteRequest, typeof DEFAULTS.execute>;
 export type ResolvedDelete = WithDefaults<DeleteRequest, typeof DEFAULTS.delete>;

@@ -39,6 +39,7 @@ import {
   type Revision,
   readProjectConfig,
   resolveRevision,
+  type SourceVersions,
   selectBaseStage,
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
@@ -55,6 +56,8 @@ export interface BaseRevision extends LoadedProject {
   /** Set if `root` is an assembly that the user gave. There is then no commit and no copy. */
   readonly isGiven?: true;
   readonly revision: Revision;
+  /** The files of both versions. All environments share this object, and so its searches. */
+  readonly sources: SourceVersions;
   /** The copy of the repository. */
   readonly root: string;
   /** The work tree's project, with the choices of the pairing and the stacks that it added. */
@@ -180,6 +183,7 @@ export function readBaseRevision(
       ...((await installation)?.unreproduced ?? []),
     ],
     files: base.files,
+    sources: { base: base.files, head: head.files, revision },
   };
   return pairFirst(head);
 }

@@ -18,6 +18,7 @@ const INCLUDE = 'AWS::Include';
 
 export interface Inputs {
   readonly digest: string;
+  mentions(term: string): boolean;
   /** Whether a template has nested stacks or includes files. */
   readonly readsFiles: boolean;
   /** Whether it may name a file outside its directory. */
@@ -27,6 +28,7 @@ export interface Inputs {
 function summarizeInputs(text: string): Inputs {
   return {
     digest: computeDigest('sha256', text),
+    mentions: (term) => text.includes(term),
     readsFiles: NESTED.test(text) || text.includes(INCLUDE),
     leavesDirectory: text.includes('../'),
   };

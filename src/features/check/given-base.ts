@@ -44,6 +44,7 @@ export function readGivenBase(
     return {
       ...head,
       isGiven: true,
+      sources: { base: head.files, head: head.files },
       revision: { name: old ?? '(none)', commit: '', root: resolve(own), prefix: '' },
       root,
       project: { ...project, apps },

@@ -6,7 +6,12 @@ import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import { isSameName, namesEnvironment, type Project } from '../../input/discovery/index.ts';
+import {
+  isSameName,
+  loadAgreements,
+  namesEnvironment,
+  type Project,
+} from '../../input/discovery/index.ts';
 import {
   type DeploymentSummary,
   judgeEnvironment,
@@ -157,6 +162,7 @@ async function createChecker(command: Command, first: CheckedDeployment) {
   const readsChange =
     base &&
     createIndirectChangeTest(base.files, loaded.files, command.request, !!base.revision.prefix);
+  const lost = base ? (await loadAgreements()).listLostTerms(base.sources) : [];
 
   return async (environment: string, count: number, isNeeded: boolean): Promise<Selection> => {
     const request = { ...command.request, environment };
@@ -175,7 +181,10 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     if (inputs.length + apps.length === 0) return skip(unrun || NO_STACK);
     const wanted = inputs.filter(
       ({ next, old }) =>
-        request.allEnvironments || next.digest !== old?.digest || readsChange?.(next),
+        request.allEnvironments ||
+        next.digest !== old?.digest ||
+        readsChange?.(next) ||
+        lost.some((term) => next.readsFiles || next.mentions(term)),
     );
     const names = wanted.filter((one) => !sound.has(toKey(one))).map(({ name }) => name);
     const summarize = (reason: string | false, results: readonly ResultDocument[]): Selection => {

@@ -82,7 +82,12 @@ export async function createGroupUpdater(
     const run = (next: readonly StackTarget[], options: ResolvedDeploy, deployed = old) =>
       deployEphemeral(
         workspace,
-        { ...options, stacks: names, stackName: names[0] ?? '' },
+        {
+          ...options,
+          stacks: names,
+          stackName: names[0] ?? '',
+          agreements: { versions: base.sources, deployed: new Map() },
+        },
         (account, resolved) =>
           updateBase(
             account,

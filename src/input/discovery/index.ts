@@ -1,5 +1,12 @@
 /** Finds what a repository deploys. */
 
+export type {
+  AgreementCheck,
+  ContainerTerms,
+  Disagreement,
+  SourceVersions,
+  Term,
+} from './agreements/model.ts';
 export {
   type AppHints,
   createAppHints,
@@ -49,3 +56,9 @@ export { listSourcedValues } from './sourced-values.ts';
 export { isForOtherEnvironment, listTemplateUses, type TemplateUse } from './template-uses.ts';
 export { listUnreadFiles, rejectMalformed } from './unread.ts';
 export { writeProjectConfig } from './write-config.ts';
+
+/** Loads the comparison of tasks with their source, which needs a base. */
+export async function loadAgreements() {
+  const { findDisagreements, listLostTerms } = await import('./agreements/compare.ts');
+  return { findDisagreements, listLostTerms };
+}
