@@ -41,6 +41,7 @@ export interface CheckedDeployment {
   readonly project: Project;
   readonly groups: readonly StackGroup[];
   readonly baseStacks: StackGroup['stacks'];
+  readonly getBaseStacks: ((group: StackGroup) => StackGroup['stacks']) | undefined;
   readonly parts: readonly PartialResult[];
   readonly choices: readonly ProjectChoice[];
   /** The temporary directories that the parts can mention. */
@@ -170,6 +171,7 @@ export async function checkDeployment(
     project,
     groups,
     baseStacks: groups.flatMap((group) => updater?.getBaseStacks(group) ?? []),
+    getBaseStacks: updater?.getBaseStacks,
     // With a base, the update is what is checked. A further environment may have no service.
     parts: base || names ? all : requireCheckedService(all, shared.ignore ?? []),
     choices: [
