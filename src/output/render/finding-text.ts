@@ -5,7 +5,7 @@ import { formatFix, omitRepeatedCode } from './fix-text.ts';
 import { formatOrigins } from './origin-text.ts';
 import type { RenderContext } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from './severities.ts';
-import { formatSourceLocation, renderSourceExcerpt } from './source-text.ts';
+import { formatCause, formatSourceLocation, renderSourceExcerpt } from './source-text.ts';
 import { joinToWidth, sanitizeText, wrapText } from './text.ts';
 import { formatAge } from './verdict-text.ts';
 
@@ -89,6 +89,7 @@ function renderFinding(original: FindingResult, page: RenderContext): string[] {
   const definedAt =
     appSource === undefined ? [] : [`  Defined at ${formatSourceLocation(appSource)}`];
   const hint = finding.hint === undefined ? [] : renderHint(finding.hint, finding.command, page);
+  const cause = formatCause(finding);
   const restsOn = formatOrigins(finding);
   const docs = finding.docs === undefined ? [] : [`  ${paint.faint(finding.docs)}`];
   return [
@@ -97,6 +98,7 @@ function renderFinding(original: FindingResult, page: RenderContext): string[] {
       : [heading, ...more.map(paint.strong), `  ${paint.faint(finding.code)}`]),
     ...location,
     ...definedAt,
+    ...(cause === undefined ? [] : wrapText(cause, 2, page.width, 2)),
     ...renderEvidence(finding.evidence, page),
     ...(restsOn === undefined ? [] : wrapText(restsOn, 2, page.width, 2)),
     ...hint,

@@ -62,6 +62,9 @@ export async function addCauses(
   check: (index: number) => Promise<ResultDocument>,
 ): Promise<Outcome> {
   const { base, head, checks, request } = change;
+  // An undo relies on a base that works.
+  if (result.diagnosis.some(({ code }) => code === 'BASE-FAILED'))
+    return { result, interrupted: false };
   const inputs = listChangedInputs(base, head, listNamedInputs(checks)).map(({ path }) => path);
   const edits = await listUndoEdits(base, head, inputs);
   if (edits.length === 0) return { result, interrupted: false };
@@ -115,7 +118,9 @@ async function findSolution(
   { trials, head }: Search,
 ): Promise<readonly FileEdit[] | undefined> {
   const ranked = rankEdits(candidates, finding, head.directory);
-  const needed = await findNeededEdits(ranked, async (edits) => {
+  // A replacement is often intended, and its finding already names the property.
+  const tried = isUpdateCost(finding) ? ranked.slice(0, 1) : ranked;
+  const needed = await findNeededEdits(tried, async (edits) => {
     const trial = await trials.run(edits);
     // Another error can hide the finding.
     return trial?.solved.includes(finding) && trial.added.every((one) => one.severity !== 'error');

@@ -6,10 +6,10 @@ import { createIdentifier, identifySubject } from '../../../deploy/pipeline/find
 import type { FindingResult, ResultDocument } from '../../../output/result/index.ts';
 import { editFiles, type FileEdit } from './edits.ts';
 
-const MAX_TRIALS = 12;
+const MAX_TRIALS = 10;
 const MIN_TRIALS = 2;
 /** Each trial deploys all stacks, so a large project gets fewer. */
-const MAX_STACK_TRIALS = 120;
+const MAX_STACK_TRIALS = 80;
 
 export interface Trial {
   /** Undefined if the edits make the project unusable. */

@@ -5,7 +5,7 @@ import { omitRepeatedFaults } from '../environment-text.ts';
 import { formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
-import { formatSourceLocation } from '../source-text.ts';
+import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText } from '../text.ts';
 import { formatCombinedVerdict } from '../verdict-text.ts';
 import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
@@ -155,6 +155,7 @@ function renderResources({ stack, failed }: StackOutline, filterReason: ReasonFi
 
 export function renderFinding(finding: FindingResult): string {
   const { appSource } = finding;
+  const cause = formatCause(finding);
   const location = formatFindingLocation(finding);
   const inside =
     finding.constructPath === undefined ? '' : ` in ${toCodeSpan(finding.constructPath)}`;
@@ -166,6 +167,7 @@ export function renderFinding(finding: FindingResult): string {
     ...(appSource === undefined
       ? []
       : [`Defined at ${toCodeSpan(formatSourceLocation(appSource))}`]),
+    ...(cause === undefined ? [] : [toCodeSpan(cause)]),
     ...evidence,
   ];
   const fix = formatFix(finding);
