@@ -9,6 +9,7 @@ import { addCacheWarnings } from '../checks/cache-warnings.ts';
 import { addConnectionWarnings } from '../checks/connections.ts';
 import { addHelperScriptWarnings } from '../checks/helper-scripts.ts';
 import { addImportWarnings } from '../checks/invented-imports.ts';
+import { addLaterOperationNotes } from '../checks/later-operations.ts';
 import { addIdleServiceWarnings } from '../checks/next-tasks/idle-services.ts';
 import { addNextTaskWarnings } from '../checks/next-tasks/index.ts';
 import type { InspectionContext } from '../checks/next-tasks/trial.ts';
@@ -81,6 +82,7 @@ const PIPELINE = {
     'aws-calls': addAwsCallWarnings,
     'observed-access': forEachStack(({ findings }) => omitObservedAccess(findings)),
     'idle-services': addIdleServiceWarnings,
+    'later-operations': forEachStack(addLaterOperationNotes),
     'remote-locations': locateRemoteFindings,
     candidates: forEachStack(restateCandidates),
     'placeholder-images': (all, context) =>

@@ -34,6 +34,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     invent: true,
     inventsSecrets: true,
     retriesSkipped: true,
+    notesLaterOperations: true,
   };
 }
 

@@ -18,6 +18,7 @@ import { type BaseRevision, readBaseRevision } from './base-revision.ts';
 import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
 import { addCommandFindings } from './command-findings.ts';
 import { toDeployRequest } from './deploy-request.ts';
+import { checkEcsActions } from './ecs-actions/index.ts';
 import { validateAssemblies } from './given-assembly.ts';
 import { readGivenBase } from './given-base.ts';
 import { addGuessedLinkWarnings } from './guessed-update.ts';
@@ -85,7 +86,10 @@ async function simulateProject(
     mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
   );
   const linked = interrupted ? own : await addGuessedLinkWarnings(own, command);
-  const combined = mergeDeployments(linked, project.environment, selected, request);
+  const combined = await checkEcsActions(
+    mergeDeployments(linked, project.environment, selected, request),
+    { ...command, first, selected },
+  );
   const merged = await addCommandFindings(
     await addPriorityConflicts(combined, all, command),
     loaded,

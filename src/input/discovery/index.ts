@@ -22,11 +22,13 @@ export { loadBaseProject } from './base-project.ts';
 export { listChangedFiles } from './changed-files.ts';
 export { type ChangedInput, listChangedInputs } from './changed-inputs.ts';
 export { listProjectCommands } from './commands/index.ts';
+export { readBuildSpec } from './commands/read-build.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
 export { selectBaseStage, selectStages } from './environments/select-stages.ts';
+export { findSurvey } from './environments/survey.ts';
 export { checkEnvironment } from './environments.ts';
 export { listProjectFiles } from './files.ts';
 export { listAncestors } from './git-ancestors.ts';
@@ -42,6 +44,7 @@ export { findBuildFaults, type StatedBuild } from './images/build-faults.ts';
 export { mayProvideImage, mayProvidePath } from './images/build-inputs.ts';
 export { listStandInImages } from './images/stand-ins.ts';
 export { describeDockerfileBuild, findImages, listDeployableDockerfiles } from './images.ts';
+export { createNestedOpener } from './links/nested.ts';
 export type * from './model.ts';
 export {
   findBaseApp,
