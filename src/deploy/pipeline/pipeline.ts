@@ -83,6 +83,12 @@ const PIPELINE = {
     'observed-access': forEachStack(({ findings }) => omitObservedAccess(findings)),
     'idle-services': addIdleServiceWarnings,
     'later-operations': forEachStack(addLaterOperationNotes),
+    agreements: async (all, context) => {
+      const { agreements } = context.request;
+      if (agreements === undefined) return all;
+      const { addAgreementWarnings } = await import('../checks/agreements/index.ts');
+      return addAgreementWarnings(all, context, agreements);
+    },
     'remote-locations': locateRemoteFindings,
     candidates: forEachStack(restateCandidates),
     'placeholder-images': (all, context) =>
