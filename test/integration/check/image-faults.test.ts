@@ -92,6 +92,16 @@ const BUILDS: readonly (readonly [string, Files, RegExp?])[] = [
     image('COPY pages /p', 'FROM nginx', 'COPY --from=0 /p /p'),
     /pages/,
   ],
+  [
+    'a source that repeats the context of a build spec',
+    {
+      ...workflow(),
+      'buildspec.yml': `phases: {build: {commands: ['${BUILD}']}}`,
+      'pom.xml': '<module>api</module>',
+      ...image('COPY api/main.py .'),
+    },
+    /copies api.main.py/,
+  ],
   ['an excluded source', ignoring('**/*.py\r\n'), /excludes/],
   ['an exception', ignoring('*\n!main.py')],
   [
@@ -271,6 +281,7 @@ const STARTS: readonly (readonly [string, Files, RegExp?])[] = [
     { ...probing(80), ...image('COPY --from=oneagent / /', SERVE) },
     /^warning .*needs curl/,
   ],
+  ['a binary entry point', { ...image('COPY run /', 'CMD ["/run"]'), 'api/run': 'ELF\0\0\r\n' }],
   ['a port in its code', aspNet(7100, 'o.ListenAnyIP(7100);')],
   ['a chosen port and unknown code', aspNet(7100)],
   ['another port in its code', aspNet(7100, 'b.UseUrls("http://*:7200");'), /listen on 7200/],
@@ -300,7 +311,9 @@ test('CRLF line endings that Git converts are a note', (t) => {
     ...script('COPY . .', 'CMD ["./go.sh"]'),
     '.gitattributes': '* text=auto',
   };
-  const { result } = checkPullRequest(t, SOUND, head);
+  const stored = checkPullRequest(t, SOUND, { ...head, '.gitattributes': '' });
+  assert.deepEqual(listNewCodes(stored.result), ['CONTAINER-EXITED']);
+  const { result } = checkPullRequest(t, SOUND, { ...head, ...container({ Cpu: 128 }) });
   assert.deepEqual(listNewCodes(result), []);
   assert.match(result.diagnosis.map(({ hint }) => hint).join(), /Git stores the file with LF/);
 });
@@ -332,4 +345,24 @@ test('a build is tied to the repository of another stack', (t) => {
       /under the image's name/,
     );
   }
+});
+
+test('a likely fault in the health check of an exported task definition is reported once', (t) => {
+  const create = (program: string): Files => {
+    const { Task, ...others } = JSON.parse(
+      createTemplate({ HealthCheck: { Command: ['CMD', program] } }),
+    ).Resources;
+    others.Service.Properties.TaskDefinition = { 'Fn::ImportValue': 'task' };
+    const Outputs = { Arn: { Value: { Ref: 'Task' }, Export: { Name: 'task' } } };
+    return {
+      ...image(SERVE),
+      'service.json': JSON.stringify({ Resources: others }),
+      'task.json': JSON.stringify({ Resources: { Task }, Outputs }),
+    };
+  };
+  for (const { result } of [
+    checkProject(t, create('curl')),
+    checkPullRequest(t, create('true'), create('curl')),
+  ])
+    assert.equal(result.diagnosis.filter(({ code }) => code === 'CHECK-FAILS').length, 1);
 });

@@ -32,6 +32,7 @@ export function judgeAbsence(
     .split('/')
     .map((_, end, all) => all.slice(0, end + 1).join('/'))
     .filter((one) => isAbsent(one, files));
+  let { paths } = files;
   if (command !== undefined) {
     const { commands } = listProjectCommands(files);
     const { entry, file, directory, isConditional } = command;
@@ -55,13 +56,16 @@ export function judgeAbsence(
       !UNREAD_STEPS.test(readCommandFile(files, entry.file))
     )
       return 'certain';
+    // Only the build spec of an earlier stage can run before this one.
+    if (entry.kind === 'buildspec' && writers.length === 0)
+      paths = paths.filter((one) => /\.(ya?ml|sh)$/.test(one));
   }
   const isOutput =
     USUAL_OUTPUT.test(posix.relative(context, path)) || /[.-]lock\b|go\.sum$/.test(path);
   return isOutput ||
     hasGenerator(
       absent.map((one) => posix.basename(one)),
-      files,
+      { ...files, paths },
     )
     ? undefined
     : 'likely';
