@@ -63,7 +63,7 @@ describe('the validation plugin with the CDK CLI', () => {
     const output = await cdk(1, 'Staged', 'synth', 'Prod/Staged');
     assert.match(output, /ERROR The task cannot reach the internet\. .*hang.*\(overcast-cfn\)/);
     assert.match(output, /Prod\/Staged\/Inner\/Api\/Service /);
-    assert.match(output, /Verified fix.*assignPublicIp: true/s);
+    assert.match(output, /Not verified: it adds a public IP address.*assignPublicIp: true/s);
   });
 
   test('a service that would hang stops cdk deploy before it creates a stack, despite an unrelated parameter', async () => {

@@ -2,6 +2,7 @@
 import type { FindingFacts } from '../../base/findings/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
 import { ChangeWriter } from './change-writer.ts';
+import { ARN_MEMBERS } from './construct-members.ts';
 import type { CdkResource, ConstructTree, SynthesizedStack } from './construct-tree.ts';
 import { describeGrant } from './edits.ts';
 import { toLiteral, toObject } from './source-code.ts';
@@ -26,16 +27,6 @@ const GRANT_METHODS: readonly (readonly [action: RegExp, method: string])[] = [
   [/^ssm:GetParameter(s|History)?$/, 'grantRead'],
   [/^ssm:PutParameter$/, 'grantWrite'],
 ];
-
-/** By service, the member that returns the ARN of a construct, and that of its `Cfn` construct. */
-const ARN_MEMBERS: { readonly [service: string]: readonly [string, string] } = {
-  dynamodb: ['tableArn', 'attrArn'],
-  s3: ['bucketArn', 'attrArn'],
-  secretsmanager: ['secretArn', 'ref'],
-  sns: ['topicArn', 'ref'],
-  sqs: ['queueArn', 'attrArn'],
-  ssm: ['parameterArn', 'attrArn'],
-};
 
 /** Returns undefined for a `Cfn` role, whose policies are changed as in a template. */
 export function grantCalls(

@@ -97,3 +97,15 @@ export function isCreatedByApp(tree: ConstructTree, path: string): boolean {
     tree.listChildren(parent, /^ContainerDefinition$/)[0] === path;
   return !isGenerated || tree.findPattern(path) === undefined;
 }
+
+/** By service, the member that returns the ARN of a construct, and that of its `Cfn` construct. */
+export const ARN_MEMBERS: { readonly [service: string]: readonly [string, string] } = {
+  dynamodb: ['tableArn', 'attrArn'],
+  elasticfilesystem: ['fileSystemArn', 'attrArn'],
+  kms: ['keyArn', 'attrArn'],
+  s3: ['bucketArn', 'attrArn'],
+  secretsmanager: ['secretArn', 'ref'],
+  sns: ['topicArn', 'ref'],
+  sqs: ['queueArn', 'attrArn'],
+  ssm: ['parameterArn', 'attrArn'],
+};

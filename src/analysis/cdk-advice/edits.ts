@@ -11,7 +11,7 @@ import {
 import type { FindingFacts, FixCandidate } from '../../base/findings/index.ts';
 import type { CdkChange } from '../../output/result/index.ts';
 import { ChangeWriter } from './change-writer.ts';
-import { CONNECTABLE_CLASSES } from './construct-members.ts';
+import { ARN_MEMBERS, CONNECTABLE_CLASSES } from './construct-members.ts';
 import {
   type CdkResource,
   type ConstructTree,
@@ -28,6 +28,7 @@ interface EditContext {
   readonly tree: ConstructTree;
   readonly stack: SynthesizedStack;
   readonly edits: readonly Edit[];
+  readonly remoteIds: FindingFacts['remoteIds'];
 }
 
 /** A change to a resource of the template. `path` starts at its properties. */
@@ -40,6 +41,7 @@ export function translateEdits(
   tree: ConstructTree,
   stack: SynthesizedStack,
   all: readonly Edit[],
+  remoteIds?: FindingFacts['remoteIds'],
 ): readonly CdkChange[] {
   // The CDK derives the load balancer's settings and security group rules from the container port.
   const movesPort = all.some(
@@ -50,7 +52,7 @@ export function translateEdits(
     getAtPath(stack.body, [...path.slice(0, 2), 'Type']) !== undefined &&
     !tree.resources.some((item) => item.logicalId === path[1] && tree.isLowLevel(item));
   const edits = movesPort ? all.filter((edit) => !isDerived(edit)) : all;
-  const changes = edits.map((edit) => translateEdit({ tree, stack, edits }, edit));
+  const changes = edits.map((edit) => translateEdit({ tree, stack, edits, remoteIds }, edit));
   if (changes.includes(undefined)) return [];
   const flat = changes.flatMap((change) => change ?? []);
   return [...new Map(flat.map((change) => [JSON.stringify(change), change])).values()];
@@ -193,7 +195,11 @@ function translateCall(context: EditContext, edit: PropertyEdit): readonly CdkCh
   }
   if (path.at(-1) === 'awslogs-group' || path.at(-1) === 'awslogs-region') {
     const prefix = getAtPath(edited, [...path.slice(0, -1), 'awslogs-stream-prefix']) ?? 'app';
-    const code = `ecs.LogDrivers.awsLogs({ streamPrefix: ${toLiteral(prefix)} })`;
+    const [group] = tree.resolve(context.stack, value);
+    if (group && tree.isLowLevel(group))
+      return [override(tree, resource, ['Properties', ...path], value)];
+    const existing = group ? `, logGroup: ${writer.refer(group.owner)}` : '';
+    const code = `ecs.LogDrivers.awsLogs({ streamPrefix: ${toLiteral(prefix)}${existing} })`;
     return [writer.toProperty(source.constructPath, source.name, code)];
   }
   if (path[2] !== 'Environment' || typeof value !== 'string') return undefined;
@@ -333,10 +339,10 @@ const GRANT_METHODS: { readonly [service: string]: string } = {
 };
 
 function changeRole(
-  { tree, stack }: EditContext,
+  context: EditContext,
   { resource, path, value }: PropertyEdit,
 ): readonly CdkChange[] | undefined {
-  const writer = new ChangeWriter(tree);
+  const writer = new ChangeWriter(context.tree);
   if (path[0] === 'AssumeRolePolicyDocument') {
     const service = toLiteral(getAtPath(value, ['Principal', 'Service']));
     return [writer.toProperty(resource.owner, 'assumedBy', `new iam.ServicePrincipal(${service})`)];
@@ -356,17 +362,18 @@ function changeRole(
   if (path[0] !== 'Policies') return undefined;
   return filterObjects(getAtPath(value, ['PolicyDocument', 'Statement'])).flatMap(
     ({ Action, Resource = [] }) =>
-      grantAction({ tree, stack }, resource, String(Action), [Resource].flat()),
+      grantAction(context, resource, String(Action), [Resource].flat()),
   );
 }
 
 /** Uses the grant method of each construct, and one statement for all other resources. */
 function grantAction(
-  { tree, stack }: Pick<EditContext, 'tree' | 'stack'>,
+  context: EditContext,
   role: CdkResource,
   action: string,
   arns: readonly JsonValue[],
 ): readonly CdkChange[] {
+  const { tree, stack } = context;
   const method = GRANT_METHODS[action.split(':')[0] ?? ''];
   const grants = arns.map((arn) => {
     const [target] = tree.resolve(stack, arn);
@@ -378,19 +385,34 @@ function grantAction(
   const others = arns.filter((_, index) => grants[index] === undefined);
   return [
     ...grants.filter((grant) => grant !== undefined),
-    ...(others.length === 0 ? [] : [addPolicyStatement(tree, role, action, others)]),
+    ...(others.length === 0 ? [] : [addPolicyStatement(context, role, action, others)]),
   ];
 }
 
+/** Refers to a construct of another stack by its ARN, because its grant method can create a cycle. */
 function addPolicyStatement(
-  tree: ConstructTree,
+  { tree, stack, remoteIds = {} }: EditContext,
   role: CdkResource,
   action: string,
   arns: readonly JsonValue[],
 ): CdkChange {
   const writer = new ChangeWriter(tree);
+  const principal = writer.refer(role.owner);
+  const names: string[] = [];
   const resources = arns.map((arn) => {
     const pattern = getMember(arn, 'Fn::Sub');
+    const [id = '', name] =
+      Object.entries(remoteIds).find(([one]) => String(pattern ?? arn).includes(one)) ?? [];
+    const target = name === undefined ? undefined : tree.findByName(stack, name);
+    const member =
+      target && ARN_MEMBERS[action.split(':')[0] ?? '']?.[Number(tree.isLowLevel(target))];
+    if (target && member) {
+      const [, rest = ''] = String(pattern ?? arn).split(id);
+      const own = `${writer.refer(target.owner)}.${member}`;
+      names.push(target.owner + rest);
+      return rest === '' ? own : `cdk.Fn.join('', [${own}, ${toLiteral(rest)}])`;
+    }
+    names.push(JSON.stringify(arn));
     const text = pattern === undefined ? toLiteral(arn) : `cdk.Fn.sub(${toLiteral(pattern)})`;
     return isObject(arn) && pattern === undefined ? `cdk.Token.asString(${text})` : text;
   });
@@ -399,9 +421,8 @@ function addPolicyStatement(
     resources: `[${resources.join(', ')}]`,
   });
   const call = `addToPrincipalPolicy(new iam.PolicyStatement(${statement}))`;
-  const names = arns.map((arn) => JSON.stringify(arn)).join(', ');
-  const description = `Add a policy statement to ${role.owner} that allows ${action} on ${names}`;
-  return writer.toStatement(`Grant ${action}`, `${writer.refer(role.owner)}.${call}`, description);
+  const description = `Add a policy statement to ${role.owner} that allows ${action} on ${names.join(', ')}`;
+  return writer.toStatement(`Grant ${action}`, `${principal}.${call}`, description);
 }
 
 export function describeGrant(method: string, target: string, role: CdkResource): string {

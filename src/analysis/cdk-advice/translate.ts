@@ -39,8 +39,9 @@ export function translateFindings(
       (finding.locatedIn === undefined ? tree.find(stack, finding.logicalId) : problem?.resource)
         ?.path;
     const hint = cdkFix.length > 0 ? finding.hint?.replace(EXAMPLE_CALL, '') : undefined;
+    const shown = omitSimulatedFix(finding, cdkFix);
     return {
-      ...renameResources(tree, stack, hint === undefined ? finding : { ...finding, hint }),
+      ...renameResources(tree, stack, hint === undefined ? shown : { ...shown, hint }),
       ...(constructPath !== undefined && { constructPath }),
       ...(cdkFix.length > 0 && { cdkFix }),
     };
@@ -58,6 +59,14 @@ function omitZeroCountFix(finding: Finding): Finding {
   return isEmpty ? rest : finding;
 }
 
+/** Drops a template change with simulated IDs if the code refers to their constructs instead. */
+function omitSimulatedFix(finding: Finding, changes: readonly CdkChange[]): Finding {
+  const { suggestedFix, ...rest } = finding;
+  const ids = Object.keys(finding.facts?.remoteIds ?? {});
+  const hasId = (value: unknown): boolean => ids.some((id) => JSON.stringify(value).includes(id));
+  return changes.length > 0 && hasId(suggestedFix?.patch ?? []) && !hasId(changes) ? rest : finding;
+}
+
 function locateProblem(tree: ConstructTree, finding: Finding): Problem | undefined {
   const stack = tree.findStack(finding.locatedIn ?? finding.stackName);
   const [section, logicalId, attribute, ...path] = finding.where?.path ?? [];
@@ -69,7 +78,7 @@ function locateProblem(tree: ConstructTree, finding: Finding): Problem | undefin
 function suggestChanges(problem: Problem): readonly CdkChange[] {
   const { tree, finding, resource } = problem;
   const { stack } = resource;
-  const { remoteRule, deniedCalls } = finding.facts ?? {};
+  const { remoteRule, deniedCalls, remoteIds } = finding.facts ?? {};
   const granted = deniedCalls && grantCalls(tree, stack, deniedCalls);
   if (granted !== undefined) return granted;
   const remote = remoteRule ? allowRemoteTraffic(tree, stack, remoteRule) : [];
@@ -82,7 +91,7 @@ function suggestChanges(problem: Problem): readonly CdkChange[] {
       path: parsePointer(stack.body, path),
       value: value as JsonValue,
     }));
-    return translateEdits(tree, stack, [...moveMappedPort(problem, edits), ...edits]);
+    return translateEdits(tree, stack, [...moveMappedPort(problem, edits), ...edits], remoteIds);
   }
   if (getPolicy(finding).warning === 'update-cost') return undoCostlyChange(problem);
   if (finding.facts?.deployed?.logicalId !== undefined) return restoreId(problem);
@@ -91,7 +100,7 @@ function suggestChanges(problem: Problem): readonly CdkChange[] {
   const candidate = finding.remedies?.find(
     ({ edits }) => finding.severity !== 'error' || edits.some((edit) => concerns(edit, problem)),
   );
-  const untried = translateEdits(tree, stack, candidate?.edits ?? []);
+  const untried = translateEdits(tree, stack, candidate?.edits ?? [], remoteIds);
   // The secret's value is wrong, and the construct property that refers to it is not.
   if (finding.code === 'IMAGE-NOT-PULLED' && problem.path.includes('RepositoryCredentials'))
     return [];

@@ -84,6 +84,8 @@ export interface FindingFacts {
   readonly endangered?: readonly { readonly stackName: string; readonly logicalId: string }[];
   /** The task definition and the target groups that the service has in other stacks. */
   readonly remoteParts?: readonly { readonly stackName: string; readonly logicalId: string }[];
+  /** For each generated ID of another stack that a fix candidate contains: `<stack>/<logical ID>`. */
+  readonly remoteIds?: { readonly [id: string]: string };
   /** A directory of a read-only root file system that needs a volume. */
   readonly volumePath?: string;
   /** The service runs no tasks yet, so the problem cannot stop the operation. */

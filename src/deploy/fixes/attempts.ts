@@ -4,7 +4,9 @@ import { editTemplate, parseTemplate, type Template } from '../../input/template
 import { findNestedTemplate, findTemplateOf } from '../targets/nested-template.ts';
 import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
 import { describeRiskyEdit } from './caveats.ts';
+import { suggestNatRoutes } from './nat-routes.ts';
 import { describeUnportableEdit, inheritCondition } from './portability.ts';
+import { describeExposure, identifyChoice } from './review.ts';
 import {
   type FixChange,
   getCurrentValue,
@@ -22,16 +24,34 @@ export interface Attempt extends FixChange {
   readonly changed: readonly string[];
   /** Why a successful trial does not verify the change. */
   readonly caveat: string | undefined;
+  /** Equal for attempts that select different things for the same properties. Empty if it selects nothing. */
+  readonly choice: string;
 }
 
 export function listAttempts(
   finding: Finding,
   target: StackTarget,
   parameters: StackTarget['parameters'],
+  targets: readonly StackTarget[],
 ): readonly Attempt[] {
   const { severity, remedies = [] } = finding;
   if (severity === 'note' || remedies.length === 0) return [];
   const scope = createScope(findTemplateOf(finding, target), target, parameters);
+  const own = toAttempts(finding, scope, remedies);
+  const routes = suggestNatRoutes(finding, target, targets);
+  if (routes === undefined) return own;
+  const { template, owner, candidates } = routes;
+  return [
+    ...toAttempts(finding, createScope(template, owner, owner.parameters), candidates),
+    ...own,
+  ];
+}
+
+function toAttempts(
+  finding: Finding,
+  scope: TemplateScope,
+  remedies: readonly FixCandidate[],
+): readonly Attempt[] {
   const getValue = (path: Path) => getCurrentValue(scope, path);
   return remedies.flatMap(({ summary, edits: all, caveat }: FixCandidate) => {
     const edits = all
@@ -40,12 +60,16 @@ export function listAttempts(
     const overwritesResource = edits.some(({ path }) => path.length === 2 && getValue(path));
     if (edits.length === 0 || overwritesResource) return [];
     const changed = edits.map(({ path }) => String(path[1]));
-    const risk = caveat ?? describeRiskyEdit(edits, getValue);
+    const risk =
+      caveat ??
+      describeRiskyEdit(edits, getValue) ??
+      describeExposure(scope.template.body, edits, getValue);
+    const choice = identifyChoice(edits);
     return listChangeVariants(scope, edits).map((change) => {
       const others = (change.users ?? []).filter((id) => !changed.includes(id));
       const shared = others.length === 0 ? undefined : `it also affects ${others.join(', ')}`;
       const reason = risk ?? shared ?? describeUnportableEdit(change.template.body, change.edits);
-      return { ...change, finding, revealed: [], summary, changed, caveat: reason };
+      return { ...change, finding, revealed: [], summary, changed, choice, caveat: reason };
     });
   });
 }
@@ -100,6 +124,7 @@ export function combineAttempts(first: Attempt, next: Attempt): Attempt {
     edits: [...first.edits, ...next.edits],
     revealed: [...first.revealed, next.finding],
     changed: [...first.changed, ...next.changed],
+    choice: first.choice + next.choice,
     caveat: first.caveat ?? next.caveat,
     parameters: { ...first.parameters, ...next.parameters },
   };

@@ -3,12 +3,15 @@ import type { Finding } from '../../base/findings/index.ts';
 import { getWorstVerdict, type StackResult, type Verdict } from '../../output/result/index.ts';
 import type { PredictedRun } from '../prediction/predict.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { listReplacedResources } from './review.ts';
 
 /** How one stack and its nested stacks ended in a trial deployment. */
 export interface TrialOutcome {
   readonly verdict: Verdict;
   readonly status: string | null;
   readonly findings: readonly Finding[];
+  /** The logical IDs of the resources that the trial replaced. */
+  readonly replaced: readonly string[];
 }
 
 /** The outcome is `undetermined` if the deployment does not reach the stack. */
@@ -17,13 +20,19 @@ export async function runTrial(
   deploy: () => Promise<PredictedRun>,
 ): Promise<TrialOutcome> {
   try {
-    const { results, findings } = filterByStack(target, await deploy());
+    const run = await deploy();
+    const { results, findings } = filterByStack(target, run);
     const verdicts = results.map((result) => result.verdict);
     const verdict = verdicts.length === 0 ? 'undetermined' : getWorstVerdict(verdicts);
-    return { verdict, status: results[0]?.status ?? null, findings };
+    return {
+      verdict,
+      status: results[0]?.status ?? null,
+      findings,
+      replaced: listReplacedResources(run.results),
+    };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return { verdict: 'invalid', status: null, findings: [] };
+    return { verdict: 'invalid', status: null, findings: [], replaced: [] };
   }
 }
 

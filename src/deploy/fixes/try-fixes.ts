@@ -2,7 +2,7 @@ import type { Timing } from '../../aws/ecs/index.ts';
 import { toPointer } from '../../base/common/index.ts';
 import { type Finding, hasWarningFix } from '../../base/findings/index.ts';
 import { receiveAbort } from '../../base/host/index.ts';
-import { createUnifiedDiff, type Template } from '../../input/template/index.ts';
+import { createUnifiedDiff, parseTemplate, type Template } from '../../input/template/index.ts';
 import type { Fix } from '../../output/result/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { type DeployContext, resolveTarget } from '../planning/plan-stacks.ts';
@@ -25,12 +25,24 @@ import type { FixChange } from './value-sources.ts';
 /** Maximum number of fix candidates to simulate per command. */
 const ATTEMPTS_MAX = 12;
 const ATTEMPTS_PER_WARNING = 2;
+/** With more alternatives to a fix, it counts as a choice without their trials. */
+const RIVALS_MAX = 4;
 
 /** The deployments that verify a change. */
 interface Trials {
   run(changed: StackTarget): Promise<PredictedRun>;
   /** Tries a change that passed under other circumstances, and returns why it is not verified. */
   repeat(passed: PassedTrial): Promise<string | undefined>;
+}
+
+interface SearchOptions {
+  readonly attempts?: number | undefined;
+  /** The stack's effective values. */
+  readonly parameters?: StackTarget['parameters'];
+  /** All findings of the unchanged stack. */
+  readonly before?: readonly Finding[];
+  /** The stacks whose templates a fix can change. */
+  readonly targets?: readonly StackTarget[];
 }
 
 interface FailedStack {
@@ -83,7 +95,7 @@ async function addWarningFixes(
     if (target === undefined) continue;
     const count = (findings: readonly Finding[]): number =>
       findings.filter(({ code }) => code === warning.code).length;
-    const listStacks = (changed: StackTarget) => targets.with(targets.indexOf(target), changed);
+    const listStacks = (changed: StackTarget) => replaceTarget(targets, target, changed);
     const run = async (changed: StackTarget): Promise<PredictedRun> => {
       const { results, findings } = await predictDeploy(
         context,
@@ -102,7 +114,7 @@ async function addWarningFixes(
     };
     const { parameters } = resolveTarget({ ...context, tx: before }, target);
     const remedies = (warning.remedies ?? []).filter(({ succeedsIf }) => succeedsIf);
-    const options = { attempts: ATTEMPTS_PER_WARNING, parameters, before: all };
+    const options = { attempts: ATTEMPTS_PER_WARNING, parameters, before: all, targets };
     const repeat = (passed: PassedTrial) => repeatTrial(context, before, listStacks, passed);
     const [tried] = await searchFixes(target, [{ ...warning, remedies }], { run, repeat }, options);
     fixes.set(warning, tried);
@@ -127,7 +139,7 @@ export async function addVerifiedFix(
 ): Promise<readonly Finding[]> {
   const { timing = 'local' } = context.request;
   const { parameters } = resolveTarget({ ...context, tx: before }, target);
-  const listStacks = (changed: StackTarget) => targets.with(targets.indexOf(target), changed);
+  const listStacks = (changed: StackTarget) => replaceTarget(targets, target, changed);
   const runWith = async (changed: StackTarget) => {
     const run = async (preset: Timing) =>
       filterByStack(target, await predictDeploy(context, before, listStacks(changed), preset));
@@ -136,37 +148,52 @@ export async function addVerifiedFix(
     return !isStable || timing === 'aws' ? local : run('aws');
   };
   const repeat = (passed: PassedTrial) => repeatTrial(context, before, listStacks, passed);
-  return searchFixes(target, findings, { run: runWith, repeat }, { attempts, parameters });
+  return searchFixes(target, findings, { run: runWith, repeat }, { attempts, parameters, targets });
 }
 
 /**
  * Tries fix candidates with custom trials, until one is verified. Otherwise suggests the first
  * that stabilized the stack.
- *
- * @param options - `parameters` are the stack's effective values, and `before` are all findings of
- * the unchanged stack
  */
 export async function searchFixes(
   target: StackTarget,
   findings: readonly Finding[],
   { run, repeat }: Trials,
-  { attempts = ATTEMPTS_MAX, parameters = target.parameters, before = findings } = {},
+  {
+    attempts = ATTEMPTS_MAX,
+    parameters = target.parameters,
+    before = findings,
+    targets = [target],
+  }: SearchOptions = {},
 ): Promise<readonly Finding[]> {
-  const toAttempts = (finding: Finding) => listAttempts(finding, target, parameters);
+  const toAttempts = (finding: Finding) => listAttempts(finding, target, parameters, targets);
   // A candidate with a caveat cannot be verified, so it must not use up the attempts.
   const queue = findings
     .flatMap(toAttempts)
     .toSorted((a, b) => Number(a.caveat !== undefined) - Number(b.caveat !== undefined));
+  const tryAttempt = async (attempt: Attempt) => {
+    const changed = await applyEdits(attempt);
+    if (changed === undefined) return undefined;
+    const stack = applyChange(target, changed, attempt);
+    const outcome = await runTrial(stack, () => run(stack));
+    const remaining = findRemainingProblem({
+      fixed: [attempt.finding, ...attempt.revealed],
+      before,
+      after: outcome.findings,
+      body: changed.body,
+      changed: attempt.changed,
+    });
+    return { changed, stack, outcome, remaining };
+  };
   let suggested: readonly Finding[] | undefined;
   let left = attempts;
   for (const attempt of queue) {
     await receiveAbort();
     if (suggested !== undefined && attempt.caveat !== undefined) continue;
     if (left-- === 0) break;
-    const changed = await applyEdits(attempt);
-    if (changed === undefined) continue;
-    const stack = applyChange(target, changed, attempt);
-    const outcome = await runTrial(stack, () => run(stack));
+    const tried = await tryAttempt(attempt);
+    if (tried === undefined) continue;
+    const { changed, stack, outcome, remaining } = tried;
     const extend = (problems: readonly Finding[]) =>
       queue.push(
         ...problems
@@ -178,24 +205,65 @@ export async function searchFixes(
       extend(outcome.findings);
       continue;
     }
-    const remaining = findRemainingProblem({
-      fixed: [attempt.finding, ...attempt.revealed],
-      before,
-      after: outcome.findings,
-      body: changed.body,
-      changed: attempt.changed,
-    });
-    const reason = remaining
+    const caveat = remaining
       ? `the changed stack has the ${remaining.severity} "${remaining.title}"`
-      : (attempt.caveat ?? (await repeat({ attempt, original: target, changed: stack, outcome })));
+      : (attempt.caveat ?? describeReplacement(attempt, outcome));
+    const choice =
+      caveat === undefined ? await describeChoice(attempt, queue, tryAttempt) : undefined;
+    const reason =
+      caveat ?? choice ?? (await repeat({ attempt, original: target, changed: stack, outcome }));
     const fix = await toFix(changed, attempt, outcome);
     const added = reason === undefined ? { fix } : { suggestedFix: { ...fix, reason } };
     const result = findings.map((one) => (one === attempt.finding ? { ...one, ...added } : one));
-    if (reason === undefined) return result;
+    if (reason === undefined || choice !== undefined) return result;
     suggested ??= result;
     if (remaining !== undefined) extend([remaining]);
   }
   return suggested ?? findings;
+}
+
+function describeReplacement({ changed }: Attempt, { replaced }: TrialOutcome): string | undefined {
+  const id = replaced.find((one) => changed.includes(one));
+  return id && `the update then replaces the deployed resource ${id}`;
+}
+
+/** A trial cannot tell which candidate is meant if a later one passes too. */
+async function describeChoice(
+  attempt: Attempt,
+  queue: readonly Attempt[],
+  tryAttempt: (
+    rival: Attempt,
+  ) => Promise<{ outcome: TrialOutcome; remaining: Finding | undefined } | undefined>,
+): Promise<string | undefined> {
+  const { choice, finding, summary } = attempt;
+  if (choice === '') return undefined;
+  const rivals = queue
+    .slice(queue.indexOf(attempt))
+    .filter((one) => one.finding === finding && one.choice === choice && one.summary !== summary);
+  for (const [index, rival] of rivals.entries()) {
+    const reason = `it is one of several candidates, and another is "${rival.summary}"`;
+    if (index === RIVALS_MAX) return reason;
+    const tried = await tryAttempt(rival);
+    if (tried?.outcome.verdict === 'stable' && tried.remaining === undefined) return reason;
+  }
+  return undefined;
+}
+
+/** The changed stack can carry the new text of a template that other stacks use. */
+function replaceTarget(
+  targets: readonly StackTarget[],
+  target: StackTarget,
+  stack: StackTarget,
+): readonly StackTarget[] {
+  const { changed = {} } = stack.files;
+  return targets.map((other) => {
+    if (other === target) return stack;
+    if (stack.files === target.files) return other;
+    const { file } = other.template;
+    const text = changed[file];
+    if (text !== undefined) return { ...other, template: parseTemplate(text, file) };
+    return { ...other, files: { ...other.files, changed: { ...other.files.changed, ...changed } } };
+  });
 }
 
 function applyChange(

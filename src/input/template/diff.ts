@@ -14,7 +14,7 @@ export interface DiffTarget {
 const CONTEXT_SIZES = [2, 4, 8, 16];
 
 /**
- * Returns a unified diff without the lines that hold a NoEcho value. It has a header only if
+ * Returns a unified diff without the lines that hold a secret. It has a header only if
  * `git apply` can apply it to the target. Otherwise it is for display, and has LF line endings.
  */
 export async function createUnifiedDiff(

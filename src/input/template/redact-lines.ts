@@ -1,23 +1,24 @@
 import { isObject, type JsonObject, type Path, type SourceSpan } from '../../base/common/index.ts';
+import { findPasswordPaths, mayHoldPassword } from './passwords.ts';
 
 type Locate = (path: Path) => SourceSpan;
 
 export const REDACTED = '****';
 
-/** Redacts source lines that contain a NoEcho value (CloudFormation rule P17). */
+/** Redacts source lines that contain a password or a NoEcho value (CloudFormation rule P17). */
 export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
   const secretPaths = findSecretPaths(body);
-  if (secretPaths.length === 0) return locate;
   let lines: ReadonlySet<number> | undefined;
   return (path) => {
-    lines ??= new Set(secretPaths.map((secretPath) => locate(secretPath).line));
     const span = locate(path);
+    if (secretPaths.length === 0 && !mayHoldPassword(span.lineText)) return span;
+    lines ??= new Set([...secretPaths, ...findPasswordPaths(body)].map((one) => locate(one).line));
     const { file, line, column } = span; // The end would reveal the length of the value.
     return lines.has(line) ? { file, line, column, lineText: REDACTED } : span;
   };
 }
 
-/** Returns the numbers of the lines that hold a NoEcho value, including those that continue one. */
+/** Returns the numbers of the lines that hold a password or a NoEcho value, including those that continue one. */
 export function findSecretLines({
   text,
   body,
@@ -29,7 +30,7 @@ export function findSecretLines({
 }): ReadonlySet<number> {
   const lines = text.split('\n');
   return new Set(
-    findSecretPaths(body).flatMap((path) => {
+    [...findSecretPaths(body), ...findPasswordPaths(body)].flatMap((path) => {
       const { line } = locate(path);
       const indent = lines[line - 1]?.search(/\S/) ?? 0;
       const rest = lines.slice(line);

@@ -13,7 +13,8 @@ import { readJson } from './json-document.ts';
 import { createLineIndex } from './lines.ts';
 import { findLookAlikes } from './look-alikes.ts';
 import { formatParseWarnings, type ParseWarning } from './parse-warnings.ts';
-import { redactSecretLines } from './redact-lines.ts';
+import { isUnquotedSecret } from './passwords.ts';
+import { REDACTED, redactSecretLines } from './redact-lines.ts';
 import { readYaml } from './yaml-document.ts';
 
 /** A parsed template with source locations. */
@@ -67,6 +68,11 @@ function readTemplate(text: string, file: string): Template {
   }
   const result = format === 'json' ? readJson(content, file) : readYaml(content, file, 'template');
   if ('problem' in result) {
+    if (isUnquotedSecret(content, result.span)) {
+      const { line, column } = result.span;
+      const hint = 'The value starts with a special character. Put it in quotes.';
+      throw createSyntaxError(format, hint, { file, line, column, lineText: REDACTED });
+    }
     const isTruncated = format === 'json' && !content.trimEnd().endsWith('}');
     throw isTruncated
       ? createTruncationError(content, result.problem, result.span)

@@ -9,7 +9,7 @@ import { ROOT } from '../../support/root.ts';
 
 export const WEB = readFileSync(join(ROOT, 'templates/web-service.yml'), 'utf8');
 export const WORKER = readFileSync(join(ROOT, 'templates/worker.yml'), 'utf8');
-/** Its finding is TASK-CANNOT-REACH, with a verified fix. */
+/** Its finding is TASK-CANNOT-REACH, with a suggested fix. */
 export const UNREACHABLE = WEB.replace('AssignPublicIp: ENABLED', 'AssignPublicIp: DISABLED');
 
 type OpenProject = (

@@ -44,14 +44,14 @@ async function listFixes(t: TestContext, routing: object) {
   });
   const { result } = await check({ directory });
   assert.ok(result.diagnosis.some(({ code }) => code === 'TASK-CANNOT-REACH'));
-  return result.diagnosis.flatMap(({ fix }) => fix?.summary ?? []);
+  return result.diagnosis.flatMap(({ fix, suggestedFix }) => (fix ?? suggestedFix)?.summary ?? []);
 }
 
-test('a fix that fails with the exports of another stack is not verified', async (t) => {
+test('a fix that fails with the exports of another stack is not offered', async (t) => {
   assert.deepEqual(await listFixes(t, {}), []);
 });
 
-test('a fix that works with the exports of another stack is verified', async (t) => {
+test('a fix that works with the exports of another stack is offered', async (t) => {
   assert.deepEqual(await listFixes(t, INTERNET_ROUTE), ['Assign a public IP to each task']);
 });
 

@@ -62,9 +62,11 @@ function createVpcTemplate(routed: readonly string[], more: object = {}, propert
 const BOTH = ['Left', 'Right'];
 
 function summarizeCause({ verdict, diagnosis }: ResultDocument): string {
-  const { code, where, fix } = diagnosis.find(({ severity }) => severity === 'error') ?? {};
+  const { code, where, fix, suggestedFix } =
+    diagnosis.find(({ severity }) => severity === 'error') ?? {};
   const path = where?.path.replace(/^Resources\/|\/Properties/g, '');
-  return `${verdict} ${code} at ${path}${fix ? `: ${fix.summary}` : ''}`;
+  const change = fix?.summary ?? (suggestedFix && `suggested: ${suggestedFix.summary}`);
+  return `${verdict} ${code} at ${path}${change ? `: ${change}` : ''}`;
 }
 
 const MISTAKES: readonly (readonly [string, object, RegExp])[] = [
@@ -76,7 +78,7 @@ const MISTAKES: readonly (readonly [string, object, RegExp])[] = [
   [
     'the default health check path',
     createExpressTemplate({ HealthCheckPath: undefined }),
-    /^failed TARGET-UNHEALTHY at Web\/HealthCheckPath: Set HealthCheckPath to \/health/,
+    /^failed TARGET-UNHEALTHY at Web\/HealthCheckPath: suggested: Set HealthCheckPath to \/health/,
   ],
   [
     'a path without a slash',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { stringify } from 'yaml';
 import type { DeployRequest } from '../../../src/deploy/requests/index.ts';
+import { checkOfferedFixes } from '../../support/fixes.ts';
 import { checkFixesElsewhere, deployFiles } from '../../support/portable-fixes.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 
@@ -163,7 +164,10 @@ test('a new name for a replaced resource extends the expression of the old one',
       },
     });
   const files = { 'template.yml': createRole('/'), 'update.yml': createRole('/web/') };
-  assert.deepEqual(await getVerified(t, files), [sub('<AWS::StackName>-tasks-2')]);
+  const [offered] = await checkOfferedFixes(t, new Map(Object.entries(files)));
+  const { patch, reason } = offered?.finding.suggestedFix ?? assert.fail();
+  assert.deepEqual(patch[0]?.value, sub('<AWS::StackName>-tasks-2'));
+  assert.equal(reason, 'the update then replaces the deployed resource Role');
 });
 
 test('a fix that can only replace an expression with a literal is suggested', async (t) => {

@@ -26,12 +26,13 @@ async function firstFinding(t: TestContext, files: Files) {
   }
   const { result } = await deploy({ ...common, target: join(folder, 't.yml') });
   const [first] = result.diagnosis;
+  const fix = first?.code === 'NAME-TAKEN' ? first.suggestedFix : first?.fix;
   return {
     status: result.stacks[0]?.status,
-    summary: [first?.severity, first?.code, first?.fix?.summary],
+    summary: [first?.severity, first?.code, fix?.summary],
     title: first?.title,
     diagnosis: result.diagnosis,
-    patch: first?.fix?.patch?.map(({ path }) => path),
+    patch: fix?.patch?.map(({ path }) => path),
     count: result.diagnosis.filter(({ severity }) => severity !== 'note').length,
   };
 }

@@ -1,4 +1,4 @@
-import { getAtPath, type JsonObject } from '../../../base/common/index.ts';
+import { getAtPath, isMisspelling, type JsonObject } from '../../../base/common/index.ts';
 import type { PreconditionFailure } from '../../../base/events/index.ts';
 import type { FixCandidate } from '../../../base/findings/index.ts';
 import { hasTightMemory } from '../ecs/capacity.ts';
@@ -12,6 +12,7 @@ import {
 } from '../ecs/service-snapshot.ts';
 import { enableKey } from './kms-key.ts';
 import { addCaveat, getDependableMemory, TIGHT_MEMORY } from './margins.ts';
+import { preferAllowedName } from './misspelled-names.ts';
 import { suggestPermissionFixes, toTemplateArn } from './permissions.ts';
 import { shrinkTask } from './task-size.ts';
 import { addVpcEndpoints } from './vpc-endpoints.ts';
@@ -39,7 +40,7 @@ export function suggestPreconditionFixes(
         : allowIngress(service.resources, failure, lacks);
     }
     case 'permission':
-      return suggestPermissionFixes(failure, all, service);
+      return preferAllowedName(failure, service, suggestPermissionFixes(failure, all, service));
     case 'missing':
       if (DATABASE_NAMES.includes(String(failure.at?.path[0])))
         return setProperty(service, failure, 'app');
@@ -48,7 +49,7 @@ export function suggestPreconditionFixes(
         return fixRootDirectory(service.resources, failure);
       return failure.at?.path[0] === 'Enabled'
         ? service.resources.filter((resource) => ownsProperty(resource, failure.at)).map(enableKey)
-        : createLogGroup(service, failure);
+        : suggestLogGroups(service, failure);
     case 'capacity':
       if (failure.fits) {
         const { member, amount } = failure.fits;
@@ -199,16 +200,36 @@ function fixRootDirectory(
 }
 
 /**
- * The task definition references the new log group, so the group is created first. The second
+ * Prefers a log group of the stack that has nearly the name, or that no container uses. The last
  * candidate is for a constant name, which only one stack in an account can have.
  */
-function createLogGroup(
-  { definition }: ServiceResources,
+function suggestLogGroups(
+  { definition, resources }: ServiceResources,
   { at }: PreconditionFailure,
 ): readonly FixCandidate[] {
   const name = at === null ? undefined : getAtPath(definition?.properties, at.path);
   if (definition === undefined || at?.path.at(-1) !== 'awslogs-group') return [];
   if (typeof name !== 'string') return [];
+  const inArn = /:log-group:([^:]+)/.exec(name)?.[1];
+  const groups = resources.filter(({ type }) => type === 'AWS::Logs::LogGroup');
+  const meant = groups.filter(({ physicalId, logicalId: id }) =>
+    inArn
+      ? physicalId === inArn
+      : physicalId === name || id === name || isMisspelling(name, physicalId ?? ''),
+  );
+  const users = JSON.stringify(resources.filter(({ type }) => !/^AWS::(IAM|Logs)::/.test(type)));
+  // AWS services write to the groups under /aws/ without a reference.
+  const unused = groups.filter(
+    ({ physicalId: id }) =>
+      id &&
+      !/^\/aws\/(?!ecs\/)/.test(id) &&
+      !users.includes(`"${id}"`) &&
+      !users.includes(`:log-group:${id}`),
+  );
+  const useGroup = ({ logicalId: Ref }: ResourceSnapshot): FixCandidate =>
+    createPropertyFix(definition, at.path, { Ref }, `Use log group ${Ref}`);
+  if (meant.length > 0) return meant.map(useGroup);
+  if (inArn) return [createPropertyFix(definition, at.path, inArn, `Use the name ${inArn}`)];
   const logicalId = `${definition.logicalId}Logs`;
   const addGroup = (summary: string, naming: JsonObject): FixCandidate => ({
     summary,
@@ -221,6 +242,7 @@ function createLogGroup(
     ],
   });
   return [
+    ...unused.map(useGroup),
     addGroup(`Add log group ${name} to the stack`, { LogGroupName: name }),
     addGroup(`Add a log group with a generated name, and use it instead of ${name}`, {}),
   ];

@@ -72,7 +72,11 @@ export function validateTargetContainers(
     const mappedPorts = ports.length === 0 ? 'has no port mappings' : `maps ${ports.join(', ')}`;
     const hint = `The container ${mappedPorts}. Use a mapped port, or add a port mapping for ${port}.`;
     const at = [...path, 'containerPort'];
-    const fixes = ports.map((value) => [{ path: at, value: value ?? null }]);
+    // Other system ports belong to protocols such as SSH and SMTP.
+    const rank = (one: unknown) => Number(Number(one) < 1024 && ![80, 443].includes(Number(one)));
+    const fixes = ports
+      .toSorted((a, b) => rank(a) - rank(b))
+      .map((value) => [{ path: at, value: value ?? null }]);
     return errorIf(!isMapped, message, at, hint, fixes);
   });
 }

@@ -37,6 +37,7 @@ export function useExpressions(
   candidate: FixCandidate,
   body: JsonObject,
   values: readonly TemplateValue[],
+  exports: JsonObject,
 ): FixCandidate {
   // A new port of a container is unrelated to the ports that the template has.
   const movesPort = candidate.edits.some(({ path }) => path.includes('PortMappings'));
@@ -46,6 +47,7 @@ export function useExpressions(
     const value = mapLeaves(edit.value, edit.path, (leaf, property) => {
       const match =
         keepOverwritten(leaf, edit, values) ??
+        findImport(leaf, values, exports) ??
         (NAMING_PROPERTY.test(property) ? findName(leaf, property, values) : undefined) ??
         (PORT_PROPERTY.test(property) && !movesPort ? findPort(leaf, body, values) : undefined);
       if (match === undefined || !isObject(match.source.written)) return leaf;
@@ -81,7 +83,7 @@ function getProperty(path: Path): string {
   return String(path.findLast((step) => typeof step === 'string' && step !== '-'));
 }
 
-/** Finds a list item that the edit moves, or a name that it extends. */
+/** Finds a list item that the edit moves, or a name that it extends or corrects. */
 function keepOverwritten(
   leaf: JsonValue,
   { path }: TemplateEdit,
@@ -97,7 +99,47 @@ function keepOverwritten(
       const parts = splitIntoParts(written);
       if (parts.length > 1 || jsonEquals(written, { Ref: 'AWS::StackName' }))
         return { source, value: joinParts([...parts, leaf.slice(text.length)]) };
+    } else if (/^(Image|ValueFrom|awslogs-group)$/.test(getProperty(path))) {
+      const value = correctLiteralPart(source, leaf);
+      if (value !== undefined) return { source, value };
     }
+  }
+  return undefined;
+}
+
+/** Returns the expression with new text in one literal part, if nothing else differs. */
+function correctLiteralPart(
+  { text, written }: TemplateValue,
+  wanted: string,
+): JsonValue | undefined {
+  const parts = splitIntoParts(written);
+  for (const [index, part] of parts.entries()) {
+    const [head = '', tail, ...more] = typeof part === 'string' ? text.split(part) : [];
+    if (tail !== undefined && more.length === 0 && wanted.startsWith(head) && wanted.endsWith(tail))
+      return joinParts(parts.with(index, wanted.slice(head.length, wanted.length - tail.length)));
+  }
+  return undefined;
+}
+
+/** Finds the expression with which the template imports the same value. */
+function findImport(
+  leaf: JsonValue,
+  values: readonly TemplateValue[],
+  exports: JsonObject,
+): Match | undefined {
+  const parts = splitIntoParts(leaf);
+  for (const [index, part] of parts.entries()) {
+    const name = asString(getAtPath(part, ['Fn::ImportValue']));
+    if (name === undefined) continue;
+    const source = values.find(
+      ({ text, written }) =>
+        text === exports[name] && parseIntrinsic(written)?.name === 'Fn::ImportValue',
+    );
+    if (source !== undefined && !jsonEquals(source.written, part))
+      return {
+        source,
+        value: joinParts(parts.toSpliced(index, 1, ...splitIntoParts(source.written))),
+      };
   }
   return undefined;
 }

@@ -1,5 +1,6 @@
 // Diagnosis sees resolved values. This stage restates its fix candidates in the template's terms.
 
+import { toEnvironmentKey } from '../../../base/common/index.ts';
 import { type Finding, type FixCandidate, hasWarningFix } from '../../../base/findings/index.ts';
 import { listAllStacks } from '../../../runtime/world/index.ts';
 import { snapshotResources } from '../../outcomes/diagnosis-context.ts';
@@ -8,7 +9,7 @@ import type { DeployContext } from '../../planning/plan-stacks.ts';
 import { findTemplateOf } from '../../targets/nested-template.ts';
 import { createsCycle } from './cycles.ts';
 import { useExpressions } from './expressions.ts';
-import { describeRunValue } from './run-values.ts';
+import { describeRunValue, mapRemoteIds } from './run-values.ts';
 import { listTemplateValues } from './template-values.ts';
 
 /**
@@ -39,11 +40,28 @@ export function restateCandidates(
     const snapshots = stack ? snapshotResources(stack, ended?.record ?? world.record) : [];
     const values = listTemplateValues(template.body, model, snapshots, requested !== undefined);
     const run = { template, model, stackName, stacks: listAllStacks(tx.worlds) };
+    const exports = Object.fromEntries(
+      run.stacks
+        .filter(({ place }) => toEnvironmentKey(place) === toEnvironmentKey(target.place))
+        .flatMap((one) => Object.entries(one.exports)),
+    );
     const restate = (candidate: FixCandidate): FixCandidate => {
-      const restated = useExpressions(candidate, template.body, values);
+      const restated = useExpressions(candidate, template.body, values, exports);
       const caveat = describeRunValue(restated.edits, run) ?? restated.caveat;
       return caveat === undefined ? restated : { ...restated, caveat };
     };
-    return { ...finding, remedies: remedies.map(restate) };
+    const candidates = remedies.map(restate);
+    const remoteIds = target.fromAssembly
+      ? mapRemoteIds(
+          candidates.flatMap(({ edits }) => edits),
+          run,
+        )
+      : {};
+    const isRemote = Object.keys(remoteIds).length > 0;
+    return {
+      ...finding,
+      remedies: candidates,
+      ...(isRemote && { facts: { ...finding.facts, remoteIds } }),
+    };
   });
 }

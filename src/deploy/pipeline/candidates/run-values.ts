@@ -1,6 +1,6 @@
 // Finds the values in a candidate that hold only in this run or in one environment.
 
-import { describeOrigin, isGuess, type JsonValue } from '../../../base/common/index.ts';
+import { describeOrigin, getAtPath, isGuess, type JsonValue } from '../../../base/common/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { findToken, type StackModel } from '../../../input/language/index.ts';
 import type { Template, TemplateEdit } from '../../../input/template/index.ts';
@@ -26,18 +26,38 @@ const ACCOUNT_VALUE =
 export function describeRunValue(edits: readonly TemplateEdit[], run: Run): string | undefined {
   const reasons: string[] = [];
   const inspect = (leaf: JsonValue, property: string): JsonValue => {
-    for (const text of splitIntoParts(leaf)) {
+    for (const part of splitIntoParts(leaf)) {
+      const text = getAtPath(part, ['Fn::ImportValue']) ?? part;
       if (typeof text !== 'string' || run.template.text.includes(toName(text))) continue;
       const reason =
         findGuess(text, run) ??
         findGeneratedId(text, run) ??
-        (NAMING_PROPERTY.test(property) ? findEnvironmentValue(text, run) : undefined);
+        (text !== part || NAMING_PROPERTY.test(property)
+          ? findEnvironmentValue(text, run)
+          : undefined);
       if (reason !== undefined) reasons.push(`it contains ${reason}`);
     }
     return leaf;
   };
   for (const { path, value } of edits) mapLeaves(value, path, inspect);
   return reasons[0];
+}
+
+/** Maps the IDs that the edits take from other stacks to `<stack>/<logical ID>`. */
+export function mapRemoteIds(edits: readonly TemplateEdit[], run: Run): Record<string, string> {
+  const text = JSON.stringify(edits);
+  const others = run.stacks.filter(({ stackName }) => stackName !== run.stackName);
+  return Object.fromEntries(
+    others.flatMap((stack) =>
+      listResources(stack).flatMap(({ logicalId, physicalId, type }) => {
+        const name = toName(physicalId ?? '');
+        const isOwner = !/(Policy|Attachment|Schedule)$/.test(type);
+        return isOwner && hasWord(text, name) && findGeneratedId(name, run)
+          ? [[name, `${stack.stackName}/${logicalId}`]]
+          : [];
+      }),
+    ),
+  );
 }
 
 /** Reduces an ARN, or its end, to the name of the resource. */
@@ -60,7 +80,9 @@ function findGuess(text: string, { model: { invented = [], origins } }: Run): st
 function findGeneratedId(text: string, { stacks, template }: Run): string | undefined {
   for (const { logicalId, physicalId, properties } of stacks.flatMap(listResources)) {
     const name = toName(physicalId ?? '');
-    if (hasWord(text, name) && !`${JSON.stringify(properties)}${template.text}`.includes(name))
+    // The family and revision of a task definition can look like an image and its tag.
+    const stem = text.includes('task-definition/') ? name : name.replace(/:\d+$/, '');
+    if (hasWord(text, name) && !`${JSON.stringify(properties)}${template.text}`.includes(stem))
       return `the ID that ${logicalId} has only in this simulation`;
   }
   return undefined;

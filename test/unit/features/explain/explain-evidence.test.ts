@@ -344,7 +344,8 @@ for (const kind of cases) {
     const [stack] = result.stacks;
     assert.equal(stack?.stackName, 'press');
     assert.equal(result.verdict, kind.seen.failed ? 'failed' : 'would-hang');
-    const added = (cause.code === 'OUT-OF-MEMORY' ? cause.suggestedFix : cause.fix)?.diff
+    const isSuggested = ['OUT-OF-MEMORY', 'TASK-CANNOT-REACH'].includes(cause.code);
+    const added = (isSuggested ? cause.suggestedFix : cause.fix)?.diff
       .split('\n')
       .filter((line) => line.startsWith('+'))
       .join('\n');

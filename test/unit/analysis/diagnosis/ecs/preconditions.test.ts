@@ -111,6 +111,7 @@ const cases: readonly Case[] = [
   },
   {
     name: '6.132: a key policy that does not delegate to the account',
+    isSuggested: true,
     more: key("AWS: 'arn:aws:iam::000000000000:role/admin'") + SECRET,
     allowed: [READ, DECRYPT],
     container: PASSWORD,
@@ -123,6 +124,7 @@ const cases: readonly Case[] = [
   },
   {
     name: 'a log group whose key CloudWatch Logs may not use',
+    isSuggested: true,
     more: `${key(ROOT)}
   Log:
     Type: AWS::Logs::LogGroup
@@ -233,6 +235,7 @@ const cases: readonly Case[] = [
   },
   {
     name: '6.113: a security group that allows only outbound database traffic',
+    isSuggested: true,
     more: `
   Group:
     Type: AWS::EC2::SecurityGroup

@@ -46,7 +46,9 @@ for (const [closed, summary] of [
     writeFileSync(target, template(closed));
     const stateDir = join(folder, 'state');
     const { result } = await deploy({ target, stateDir, runtime: 'simulation' });
-    const fixes = result.diagnosis.flatMap(({ fix }) => fix ?? []);
+    // An outbound rule allows every address.
+    const kind = summary.includes('outbound') ? 'suggestedFix' : 'fix';
+    const fixes = result.diagnosis.flatMap((finding) => finding[kind] ?? []);
     assert.deepEqual(
       fixes.map((fix) => [fix.summary, fix.tried.verdict]),
       [[summary, 'stable']],
