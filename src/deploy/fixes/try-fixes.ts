@@ -186,10 +186,11 @@ export async function searchFixes(
     return { changed, stack, outcome, remaining };
   };
   let suggested: readonly Finding[] | undefined;
+  let isCauseRemoved = false;
   let left = attempts;
   for (const attempt of queue) {
     await receiveAbort();
-    if (suggested !== undefined && attempt.caveat !== undefined) continue;
+    if (isCauseRemoved && attempt.caveat !== undefined) continue;
     if (left-- === 0) break;
     const tried = await tryAttempt(attempt);
     if (tried === undefined) continue;
@@ -216,7 +217,9 @@ export async function searchFixes(
     const added = reason === undefined ? { fix } : { suggestedFix: { ...fix, reason } };
     const result = findings.map((one) => (one === attempt.finding ? { ...one, ...added } : one));
     if (reason === undefined || choice !== undefined) return result;
-    suggested ??= result;
+    const removesCause = remaining?.code !== attempt.finding.code;
+    if (suggested === undefined || (removesCause && !isCauseRemoved)) suggested = result;
+    isCauseRemoved ||= removesCause;
     if (remaining !== undefined) extend([remaining]);
   }
   return suggested ?? findings;

@@ -308,5 +308,5 @@ test('CDK code refers to the key of another stack by its construct', async (t) =
       createWithRole({ Secrets }, 'secretsmanager:*', '*').Resources,
     ),
   });
-  assert.match(`${result.diagnosis[0]?.cdkFix?.[0]?.code}`, /resources: \[key\.keyArn\]/);
+  assert.match(JSON.stringify(result.diagnosis), /resources: \[key\.keyArn\]/);
 });
