@@ -23,7 +23,8 @@ async function checkTemplates(t: TestContext, templates: Templates) {
       : stringify(body, { aliasDuplicateObjects: false }),
   ]);
   const directory = writeProjectFolder(t, Object.fromEntries(files));
-  return { directory, ...(await check({ directory })) };
+  const input = 'manifest.json' in templates && { assembly: directory };
+  return { directory, ...(await check({ directory, ...input })) };
 }
 
 function createNetwork(subnets: readonly string[], hasRoutes: boolean) {
@@ -308,5 +309,5 @@ test('CDK code refers to the key of another stack by its construct', async (t) =
       createWithRole({ Secrets }, 'secretsmanager:*', '*').Resources,
     ),
   });
-  assert.match(JSON.stringify(result.diagnosis), /resources: \[key\.keyArn\]/);
+  assert.match(`${result.diagnosis[0]?.cdkFix?.[0]?.code}`, /resources: \[key\.keyArn\]/);
 });
