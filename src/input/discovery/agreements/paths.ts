@@ -2,7 +2,7 @@
 
 import type { ContainerTerms, Disagreement, SourceChange, SourceLine } from './model.ts';
 import { listReplacements } from './replacement.ts';
-import { escapeRegExp } from './source-lines.ts';
+import { CATCH_ALL, escapeRegExp } from './source-lines.ts';
 
 const ROUTE =
   /route|path\b|mapping|controller|prefix|group|scope|mount|url\(|^(get|namespace) |[@[]\w*get\(|mapget/i;
@@ -11,8 +11,6 @@ const ROOT =
 /** Such a line names a path without serving it. */
 const CLIENT =
   /\b(fetch|axios|curl|wget|href|redirect|console|print\w*|HEALTHCHECK|COPY|WORKDIR|RUN)\b|Matchers|exclude|ignore|skip/;
-const CATCH_ALL =
-  /try_files.*index|proxy_pass|get\(['"]\/?\{?\*|Handle(Func)?\("\/"|['"]\/<path:|MapFallback/;
 const LITERAL = /(?<=[\s'"`])\/[\w./-]*|(?<=['"])\w[\w./-]*/g;
 const MANIFEST =
   /(package\.json|pom\.xml|\.gradle(\.kts)?|\.csproj|Gemfile|go\.mod|\.toml|requirements\.txt)$/;
@@ -27,7 +25,7 @@ export function toPathPattern(path: string): string {
     (word) => `\\b${escapeRegExp(word)}\\b|${escapeRegExp(word.slice(1))}Controller\\.cs`,
   );
   const root = [ROOT.source, '/(index|page)\\.'];
-  return [...(words.length > 0 ? words : root), CATCH_ALL.source].join('|');
+  return (words.length > 0 ? words : root).join('|');
 }
 
 /** Finds the last part of a route, which can have its prefixes in other lines. */

@@ -17,6 +17,11 @@ const NOT_SOURCE = [
 const INFRASTRUCTURE =
   /AWS::\w+::|aws[-_]?cdk|Amazon\.CDK|ParameterKey|containerDefinitions|aws\s+(cloudformation|ecs)\s|sam deploy|docker run\s|^apiVersion:/m;
 const COMMENT = /^\s*(#(?!\[|define)|\/\/|\/?\*|<!--|--\s|;|""").*|\s(#|\/\/)\s.*/;
+/** A route that answers every path. */
+export const CATCH_ALL =
+  /try_files.*index|proxy_pass|get\(['"]\/?\{?\*|Handle(Func)?\("\/"|['"]\/<path:|MapFallback/;
+const ENTRY_FILE =
+  /\.conf|\b(app|main|server|routes?|router|Program|Startup|__init__)\.\w+$|^(\w+\/){0,2}index\./;
 /** Node.js takes a buffer of this size from a pool. */
 const SMALL_FILE_BYTES = 4000;
 /** Longer lines are data or generated code. */
@@ -56,12 +61,14 @@ export function searchSource(
   paths: readonly string[],
   pattern: RegExp,
 ): readonly SourceLine[] {
-  return paths
-    .filter(isSource)
-    .flatMap((path) => [
-      ...splitLines(path, readSource(files, path), pattern),
-      ...(pattern.test(`/${path}`) ? [{ path, line: 0, text: '' }] : []),
-    ]);
+  const wider = new RegExp(`${pattern.source}|${CATCH_ALL.source}`);
+  return paths.filter(isSource).flatMap((path) => {
+    const content = readSource(files, path);
+    // Searching every file for a catch-all route would be slow.
+    const lines =
+      pattern.test(content) || ENTRY_FILE.test(path) ? splitLines(path, content, wider) : [];
+    return pattern.test(`/${path}`) ? [...lines, { path, line: 0, text: '' }] : lines;
+  });
 }
 
 /** Lists the lines that only one version of a file has. */
