@@ -62,9 +62,6 @@ export async function addCauses(
   check: (index: number) => Promise<ResultDocument>,
 ): Promise<Outcome> {
   const { base, head, checks, request } = change;
-  // An undo relies on a base that works.
-  if (result.diagnosis.some(({ code }) => code === 'BASE-FAILED'))
-    return { result, interrupted: false };
   const inputs = listChangedInputs(base, head, listNamedInputs(checks)).map(({ path }) => path);
   const edits = await listUndoEdits(base, head, inputs);
   if (edits.length === 0) return { result, interrupted: false };
@@ -82,8 +79,13 @@ export async function addCauses(
     !(request.runtime === 'docker' || request.runFunctions || request.checkImages) &&
     checks.every(({ project }) => project.apps.length === 0);
   const unseen = isRepeatable ? [] : ((await trials.run([]))?.solved ?? []);
+  // An undo relies on a base that works.
+  const invalid = result.diagnosis.flatMap((one) =>
+    one.code === 'BASE-FAILED' ? one.stackName : [],
+  );
   const faults = result.diagnosis
     .filter((one) => isNewFault(one) && one.constructPath === undefined && !unseen.includes(one))
+    .filter((one) => !invalid.includes(findOwningStack(one, result.stacks)))
     .sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
   const explained = new Map<FindingResult, FindingResult>();
   for (const finding of faults) explained.set(finding, await explainFinding(finding, search));

@@ -35,7 +35,9 @@ export function createTrials(
   directory: string,
   check: (index: number) => Promise<ResultDocument>,
 ): Trials {
-  const affordable = Math.floor(MAX_STACK_TRIALS / original.stacks.length);
+  // With an invalid base, a trial can also deploy several ancestors.
+  const isCostly = original.diagnosis.some(({ code }) => code === 'BASE-FAILED');
+  const affordable = isCostly ? 0 : Math.floor(MAX_STACK_TRIALS / original.stacks.length);
   const limit = Math.max(MIN_TRIALS, Math.min(MAX_TRIALS, affordable));
   const done = new Map<string, Trial>();
   const trials = {
