@@ -60,7 +60,13 @@ export type {
 export { formatParameterOverrides } from './document.ts';
 export { applyFailurePolicy, type FailureOptions, isExcusedByBase } from './failure-policy.ts';
 export { fromFindingResult, toFindingResult } from './findings.ts';
-export { findOwningStack, judgeEnvironment, judgeResult, mapCauses } from './judgment.ts';
+export {
+  findOwningStack,
+  judgeEnvironment,
+  judgeResult,
+  judgeTrial,
+  mapCauses,
+} from './judgment.ts';
 export { buildListenerResults, type LocalDatabase } from './listeners.ts';
 export { buildObservedPrediction, buildPrediction } from './prediction.ts';
 export type { DeploymentSummary, ProjectChoiceResult, ProjectSummary } from './project.ts';

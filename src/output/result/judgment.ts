@@ -1,6 +1,6 @@
 // Derives each stack's verdict from how its operation ended and from its findings.
 
-import { getPolicy, isFindingCode, type Verdict } from '../../base/findings/index.ts';
+import { type Fix, getPolicy, isFindingCode, type Verdict } from '../../base/findings/index.ts';
 import { getCombinedVerdict, getWorstVerdict } from './build.ts';
 import type { FindingResult, ResultDocument, StackResult } from './document.ts';
 
@@ -69,6 +69,16 @@ export function judgeEnvironment(
   results: readonly ResultDocument[],
 ): Pick<ResultDocument, 'verdict'> {
   return { verdict: getWorstVerdict(['stable', ...results.map((one) => one.verdict)]) };
+}
+
+/** Returns the outcome of a finding's stack in a trial. An unaffected environment has no stacks there. */
+export function judgeTrial(finding: FindingResult, trial: ResultDocument): Fix['tried'] {
+  const owner = findOwningStack(finding, trial.stacks);
+  const stack = trial.stacks.find(({ stackName }) => stackName === owner);
+  return {
+    verdict: stack ? getCombinedVerdict(stack) : trial.verdict,
+    status: stack?.status ?? null,
+  };
 }
 
 function judgeStacks(result: Facts): readonly StackResult[] {

@@ -16,8 +16,8 @@ import {
   type FindingResult,
   type Fix,
   findOwningStack,
-  getCombinedVerdict,
   isUpdateCost,
+  judgeTrial,
   type ResultDocument,
 } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../check-deployment.ts';
@@ -199,9 +199,6 @@ async function createOffer(
   if (file === undefined || other !== undefined || result === undefined) return undefined;
   const described = await describeEdits(file, edits, listSecrets(search));
   if (!described || described.diff.split('\n').length > MAX_DIFF_LINES) return undefined;
-  const owner = findOwningStack(finding, result.stacks);
-  // An environment that the change no longer affects is not simulated.
-  const stack = result.stacks.find(({ stackName }) => stackName === owner);
   const fix: Fix = {
     summary,
     patch: described.patch,
@@ -209,10 +206,7 @@ async function createOffer(
     textEdits: edits.map(({ offset, before, after }) => ({ offset, before, after })),
     textDigest: computeDigest('sha256', edits[0]?.text ?? ''),
     ...(file !== finding.where?.file && { file }),
-    tried: {
-      verdict: stack ? getCombinedVerdict(stack) : result.verdict,
-      status: stack?.status ?? null,
-    },
+    tried: judgeTrial(finding, result),
   };
   const restoresBase = search.edits.every((edit) => edits.includes(edit));
   const untried = result.project?.deployments?.find(
