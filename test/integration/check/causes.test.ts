@@ -164,6 +164,14 @@ describe('the cause of a new finding', () => {
     assert.equal(suggestedFix?.reason, 'the update then replaces Output');
   });
 
+  it('is not undone by a verified fix that restores a wildcard', (t) => {
+    const { causedBy, fix } = findError(t, BASE, {
+      'api.yml': SOUND.replace('ecr:*', 'ecr:ListImages'),
+    });
+    assert.equal(causedBy?.[0]?.line, 23);
+    assert.equal(fix?.textEdits, undefined);
+  });
+
   it('is not removed by a verified fix if the change adds it', (t) => {
     const added = `${API}  Jobs:\n    Type: AWS::SQS::Queue\n    Properties: { QueueName: !Ref Gone }\n`;
     const { fix, suggestedFix } = findError(t, BASE, { 'api.yml': added });

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, getMember } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
+import { listReplacedResources } from '../../../deploy/fixes/review.ts';
 import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
@@ -109,6 +110,7 @@ async function explainFinding(finding: FindingResult, search: Search): Promise<F
   const { fix, reason, removed, written } = offer;
   // The finding's own fix keeps what the change adds, or what it is meant to replace.
   if ((own ?? suggestedFix) && (removed > written || isUpdateCost(finding))) return located;
+  if (own && offer.exposure) return located;
   if (reason === undefined) return { ...rest, fix };
   // Its own fix was verified without knowing the cause.
   return { ...rest, suggestedFix: { ...fix, reason } };
@@ -155,15 +157,9 @@ async function chooseOffer(
   return undo && { ...undo, reason: describeLoss(undo, cause, alike) ?? undo.reason };
 }
 
-/** A task definition is replaced by every change. */
 function describeReplacement(result: ResultDocument | undefined): string | undefined {
-  const event = result?.stacks
-    .flatMap(({ events }) => events)
-    .find(
-      ({ type, statusReason }) =>
-        type !== 'AWS::ECS::TaskDefinition' && statusReason?.includes('a new physical resource'),
-    );
-  return event && `the update then replaces ${event.logicalId}`;
+  const [replaced] = listReplacedResources(result?.stacks ?? []);
+  return replaced && `the update then replaces ${replaced}`;
 }
 
 function areAdjacent(edits: readonly FileEdit[]): boolean {
@@ -215,7 +211,7 @@ async function createOffer(
   const reason = problem
     ? `stack ${problem.stackName} then has the warning "${problem.title}"`
     : untried && `it was not tried in environment ${untried.environment}`;
-  return { ...described, fix, reason };
+  return { ...described, fix, reason: described.exposure ?? reason };
 }
 
 function toFile(path: string, { head }: Change): string {

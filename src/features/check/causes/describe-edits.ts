@@ -1,6 +1,7 @@
 // Turns edits of one file into the diff of a fix, and measures what they take from the change.
 
 import {
+  getAtPath,
   isObject,
   type JsonValue,
   jsonEquals,
@@ -9,6 +10,7 @@ import {
   UserError,
 } from '../../../base/common/index.ts';
 import { findDiffTarget } from '../../../deploy/fixes/diff-target.ts';
+import { describeExposure } from '../../../deploy/fixes/review.ts';
 import {
   createBareDiff,
   createUnifiedDiff,
@@ -24,6 +26,8 @@ export interface DescribedEdits extends Pick<Fix, 'patch' | 'diff'> {
   readonly removed: number;
   /** The number of settings that are written. */
   readonly written: number;
+  /** The access that the edits add, which the change may be meant to remove. */
+  readonly exposure?: string | undefined;
 }
 
 interface Difference {
@@ -82,13 +86,15 @@ function readTemplate(text: string, file: string): Template | undefined {
 /** The operations of a patch can neither remove a value nor insert an item. */
 function compareBodies(before: Template, after: Template): Omit<DescribedEdits, 'diff'> {
   const all = listDifferences({ path: [], old: before.body, value: after.body });
+  const written = all.flatMap(({ path, value }) => (value === undefined ? [] : { path, value }));
   const hasPatch = all.every(({ path, value }) => value !== undefined && path.at(-1) !== '-');
   return {
     patch: hasPatch
       ? all.map(({ path, value }) => ({ op: 'add', path: toPointer(path), value }))
       : [],
     removed: all.filter(({ old }) => old !== undefined).length,
-    written: all.filter(({ value }) => value !== undefined).length,
+    written: written.length,
+    exposure: describeExposure(before.body, written, (path) => getAtPath(before.body, path)),
   };
 }
 
