@@ -257,7 +257,7 @@ describe('a traffic port that differs from the health check port', () => {
       generate(ONE_TEMPLATE, checkSecondPort, blockTraffic),
     );
     assert.deepEqual([result.verdict, listNewCodes(result)], ['stable', ['TRAFFIC-BLOCKED']]);
-    assert.match(String(listProblems(result)[0]?.fix?.summary), /8080 from BalancerGroup/);
+    assert.match(String(listProblems(result)[0]?.fix?.diff), /^\+.*8080/m);
   });
 
   for (const [Protocol, CidrIp] of [
