@@ -126,7 +126,7 @@ test('an app gets the variables of the configuration, and otherwise the hint nam
   const code = 'if (process.env.SHOP_TIER !== "gold") throw new Error("SHOP_TIER is required");';
   const directory = createProject(t, { code });
   const { result } = await check({ directory });
-  assert.match(result.diagnosis[0]?.hint ?? '', /`SHOP_TIER=<value> overcast-cfn check \S+`/);
+  assert.match(result.diagnosis[0]?.hint ?? '', /variables:\s+SHOP_TIER: <value>/);
   writeFiles(directory, { 'overcast-cfn.yml': 'apps: { .: { variables: { SHOP_TIER: gold } } }' });
   assert.equal((await check({ directory })).result.verdict, 'stable');
 });
