@@ -17,14 +17,18 @@ for (const seed of listSeeds(Math.ceil(SEEDS / 200) * BREAKING_CHANGES.length)) 
     const base = generateProject({ ...part, edits: setup });
     const head = generateProject({ ...part, edits: [...setup, apply] });
     const plain = checkProject(t, head);
-    const errors = plain.result.diagnosis.filter(({ severity }) => severity === 'error');
-    assert.notDeepEqual(errors, []);
+    // A key that the secret of an earlier stack lacks is only a warning, because somebody can add it.
+    const faults = plain.result.diagnosis.filter(
+      ({ severity, code }) =>
+        severity === 'error' || (severity === 'warning' && code === 'TASK-LACKS'),
+    );
+    assert.notDeepEqual(faults, []);
     const { result, code } = checkPullRequest(t, base, head);
     const reported = listNewCodes(result);
     // A lint rule names the rejection of a new service more precisely.
-    const isReported = (error: (typeof errors)[number]): boolean =>
-      reported.includes(error.code === 'SERVICE-BEFORE-LISTENER' ? 'RESOURCE-FAILED' : error.code);
-    assert.ok(errors.some(isReported), `${listNewCodes(plain.result)} is not in [${reported}]`);
+    const isReported = (fault: (typeof faults)[number]): boolean =>
+      reported.includes(fault.code === 'SERVICE-BEFORE-LISTENER' ? 'RESOURCE-FAILED' : fault.code);
+    assert.ok(faults.some(isReported), `${listNewCodes(plain.result)} is not in [${reported}]`);
     assert.notEqual(code, 0);
     const files = result.diagnosis.flatMap(({ where }) => where?.file ?? []);
     assert.deepEqual(
