@@ -1,5 +1,5 @@
 /** A validation plugin for the AWS CDK. See `docs/guides/cdk.md`. */
-import { SKIP_PLUGIN_VARIABLE } from '../base/common/index.ts';
+import { SKIP_PLUGIN_VARIABLE, scaleTimeout } from '../base/common/index.ts';
 import { sanitizeText } from '../output/render/index.ts';
 import { openSynthesizedApp } from './app.ts';
 import type { ValidationContext, ValidationReport, Violation } from './report.ts';
@@ -54,7 +54,7 @@ export class OvercastPlugin {
 
 function checkTemplates(
   templatePaths: readonly string[],
-  { environment, timeoutSeconds = TIMEOUT_SECONDS }: OvercastPluginOptions,
+  { environment, timeoutSeconds = scaleTimeout(TIMEOUT_SECONDS) }: OvercastPluginOptions,
 ): Violation[] {
   const [first] = templatePaths;
   if (first === undefined) return [];

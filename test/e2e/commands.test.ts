@@ -8,6 +8,7 @@ import type { JsonObject } from '../../src/base/common/index.ts';
 import { createTempDir, overcast, overcastJson } from '../support/command.ts';
 import { supports } from '../support/platform.ts';
 import { ROOT } from '../support/root.ts';
+import { HANG_LIMIT_MS } from '../support/time-limits.ts';
 
 const CRASH = join(ROOT, 'templates/crash-loop.yml');
 const SCENARIO = join(ROOT, 'templates/crash-loop.scenario.yml');
@@ -458,7 +459,7 @@ Resources:
 
 if (supports('signals')) {
   test('Ctrl-C does not wait for a running Lambda function', {
-    timeout: 60_000,
+    timeout: HANG_LIMIT_MS,
   }, async (t) => {
     const folder = createTempDir(t);
     writeFileSync(join(folder, 'stack.yml'), ENDLESS_FUNCTION);
@@ -471,7 +472,7 @@ if (supports('signals')) {
 }
 
 test('a Lambda function stops when the command is killed', {
-  timeout: 60_000,
+  timeout: HANG_LIMIT_MS,
 }, async (t) => {
   const folder = createTempDir(t);
   const file = join(folder, 'beats');

@@ -13,12 +13,12 @@ import { BIN, connectClient, formatRequest, startServer } from '../support/mcp.t
 import { supports } from '../support/platform.ts';
 import { writeProjectFolder } from '../support/project-folder.ts';
 import { ROOT } from '../support/root.ts';
+import { HANG_LIMIT_MS } from '../support/time-limits.ts';
 
 const SAMPLE = join(ROOT, 'templates/web-service.yml');
 const WEB = readFileSync(SAMPLE, 'utf8');
 /** The load balancer cannot reach the tasks. */
 const BLOCKED = WEB.replace(/^( +FromPort:) 80\n( +ToPort:) 80$/m, '$1 81\n$2 81');
-const STOP_TIMEOUT_MS = 60_000;
 const PULL =
   'CannotPullContainerError: pull image manifest has been retried 5 time(s): failed to resolve ref registry.example.com/shop/web:7: not found';
 
@@ -61,7 +61,7 @@ async function listenForApp(t: TestContext) {
     .then(([socket]) => {
       // Closing the connection ends an app that was not stopped.
       t.after(() => socket.destroy());
-      return once(socket.resume(), 'close', { signal: AbortSignal.timeout(STOP_TIMEOUT_MS) });
+      return once(socket.resume(), 'close', { signal: AbortSignal.timeout(HANG_LIMIT_MS) });
     })
     .catch((error) => assert.equal(error.code, 'ECONNRESET'));
   return { context: { port: (server.address() as AddressInfo).port }, started, stopped };

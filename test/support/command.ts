@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { ResultDocument } from '../../src/output/result/index.ts';
 import { ROOT } from './root.ts';
+import { HANG_LIMIT_MS } from './time-limits.ts';
 
 export interface CliResult {
   readonly code: number | null;
@@ -20,7 +21,6 @@ const {
   ...inherited
 } = process.env;
 const ENV = { ...inherited, NO_COLOR: '1', DOCKER_HOST: 'unix:///no-engine.sock' };
-const TIMEOUT_MS = 120_000;
 
 /** Runs the bundled CLI in a new process. */
 export function spawnCli(
@@ -33,7 +33,7 @@ export function spawnCli(
     cwd,
     encoding: 'utf8',
     env: { ...ENV, ...env },
-    timeout: TIMEOUT_MS,
+    timeout: HANG_LIMIT_MS,
   });
   return { code: status, stdout, stderr };
 }
@@ -62,7 +62,9 @@ export function overcast(argv: readonly string[], cwd = ROOT): CliResult {
   const finished = Atomics.load(done, 0);
   process.chdir(cwd);
   port.postMessage(argv);
-  Atomics.wait(done, 0, finished, TIMEOUT_MS);
+  // The notification for the previous command can arrive late, so only the counter ends the wait.
+  let wait = 'ok';
+  while (wait === 'ok') wait = Atomics.wait(done, 0, finished, HANG_LIMIT_MS);
   process.chdir(previous);
   const reply = receiveMessageOnPort(port);
   if (reply !== undefined) {

@@ -14,6 +14,7 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { ROOT } from './root.ts';
+import { HANG_LIMIT_MS } from './time-limits.ts';
 
 /** A message from the server. */
 export interface Received {
@@ -25,7 +26,6 @@ export interface Received {
   readonly error?: { readonly code: number; readonly message: string };
 }
 
-const TIMEOUT_MS = 100_000;
 const WHOLE_FILE: Range = { start: { line: 0, character: 0 }, end: { line: 1e6, character: 0 } };
 const CAPABILITIES = {
   workspace: {
@@ -76,7 +76,7 @@ export function startLanguageServer(
     for (;;) {
       const found = find();
       if (found) return found;
-      await once(events, 'message', { signal: AbortSignal.timeout(TIMEOUT_MS) });
+      await once(events, 'message', { signal: AbortSignal.timeout(HANG_LIMIT_MS) });
     }
   };
   const request = async <T>(method: string, params?: object): Promise<T> => {

@@ -146,5 +146,6 @@ export {
   toIsoDuration,
   toRfc3339,
 } from './time.ts';
+export { scaleTimeout } from './timeout-factor.ts';
 export type { UserErrorCode, UserErrorDetails } from './user-error.ts';
 export { isMisspelling, suggestName, UserError } from './user-error.ts';

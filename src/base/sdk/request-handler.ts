@@ -1,6 +1,6 @@
 import { devNull } from 'node:os';
 import type { NodeHttpHandler } from '@smithy/node-http-handler';
-import { isError, SECOND_MS } from '../common/index.ts';
+import { isError, SECOND_MS, scaleTimeout } from '../common/index.ts';
 import { type CaBundle, createRouter, findCaBundle, type Route } from '../http/index.ts';
 import { loadSdk } from './bundle.ts';
 
@@ -36,7 +36,7 @@ export function createRequestHandler(
     new (loadSdk().http().NodeHttpHandler)({
       httpAgent: agent,
       httpsAgent: agent,
-      connectionTimeout: CONNECTION_TIMEOUT_MS,
+      connectionTimeout: scaleTimeout(CONNECTION_TIMEOUT_MS),
       requestTimeout: timeoutMs,
       socketTimeout: timeoutMs,
       throwOnRequestTimeout: true,

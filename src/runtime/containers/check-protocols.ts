@@ -1,4 +1,5 @@
 import type { ProbeResponse, TargetCheck } from '../../aws/elbv2/index.ts';
+import { scaleTimeout } from '../../base/common/index.ts';
 import type { ProtocolMismatch } from '../../base/events/index.ts';
 
 type Request = TargetCheck['request'];
@@ -41,7 +42,7 @@ export async function findProtocolMismatch(
   check: TargetCheck,
   answer: ProbeResponse,
 ): Promise<ProtocolMismatch | undefined> {
-  const timeoutMs = Math.min(check.timeoutMs, VARIANT_TIMEOUT_MS);
+  const timeoutMs = Math.min(check.timeoutMs, scaleTimeout(VARIANT_TIMEOUT_MS));
   const isUnderstood = async (request: Request) => {
     const other = await send({ ...check, request, timeoutMs, isExploratory: true });
     return other.type === 'code' && other.code !== BAD_REQUEST;

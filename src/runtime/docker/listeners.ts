@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { scaleTimeout } from '../../base/common/index.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 
 const TIMEOUT_MS = 2_000;
@@ -9,7 +10,7 @@ export async function readSocketTable(
   container: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const abortSignal = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const abortSignal = AbortSignal.any([signal, AbortSignal.timeout(scaleTimeout(TIMEOUT_MS))]);
   const options = {
     Cmd: ['cat', '/proc/net/tcp', '/proc/net/tcp6'],
     AttachStdout: true,

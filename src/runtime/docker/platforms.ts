@@ -1,4 +1,5 @@
 import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
+import { scaleTimeout } from '../../base/common/index.ts';
 import type { ContainerTask } from '../containers/index.ts';
 import { findRegistryLogin } from './client/credentials.ts';
 import type { DockerDaemon } from './client/daemon.ts';
@@ -105,10 +106,11 @@ async function fetchPlatforms(
 ): Promise<Platforms> {
   if (info.isPodman) {
     const query = { image, platform };
-    return (await inspectForLocalPull(query, process.env, MANIFEST_TIMEOUT_MS)).profile?.platforms;
+    return (await inspectForLocalPull(query, process.env, scaleTimeout(MANIFEST_TIMEOUT_MS)))
+      .profile?.platforms;
   }
   const authconfig = await findRegistryLogin(image, process.env);
-  const abortSignal = AbortSignal.timeout(MANIFEST_TIMEOUT_MS);
+  const abortSignal = AbortSignal.timeout(scaleTimeout(MANIFEST_TIMEOUT_MS));
   try {
     // The client's own method for this endpoint cannot time out.
     const request = {

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { check, type Outcome } from '../../../src/index.ts';
 import { createTempDir } from '../../support/command.ts';
+import { HANG_LIMIT_MS } from '../../support/time-limits.ts';
 import { PROJECT, WEB, writeFiles } from './sample-project.ts';
 import { createRepository } from './sample-repository.ts';
 
@@ -92,7 +93,7 @@ test("an abort ends the CDK app and removes its output, and the host's signals s
   assert.deepEqual(countProcessListeners(), before);
   controller.abort();
   // The app also ends with its connection, so a failure leaves no process behind.
-  socket.setTimeout(30_000, () => socket.destroy(new Error('The app still runs')));
+  socket.setTimeout(HANG_LIMIT_MS, () => socket.destroy(new Error('The app still runs')));
   // Windows resets the connections of a process that is ended.
   await once(socket, 'close').catch((error) => assert.equal(error.code, 'ECONNRESET', error));
   assertAborted(await outcome);

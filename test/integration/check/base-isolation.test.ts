@@ -16,6 +16,7 @@ import { createTempDir, overcast, overcastJson, spawnCli } from '../../support/c
 import { linkDirectory } from '../../support/links.ts';
 import { supports } from '../../support/platform.ts';
 import { ROOT } from '../../support/root.ts';
+import { HANG_LIMIT_MS } from '../../support/time-limits.ts';
 import { WEB, writeFiles } from './sample-project.ts';
 import {
   check,
@@ -348,7 +349,7 @@ if (supports('signals'))
         cwd,
         env,
         encoding: 'utf8',
-        timeout: 120_000,
+        timeout: HANG_LIMIT_MS,
       });
       assert.ifError(ended.error);
       assert.deepEqual(hashTree(cwd), before);

@@ -14,6 +14,7 @@ import {
   TOKEN,
   writeKubeconfig,
 } from '../../support/kubernetes-api.ts';
+import { HANG_LIMIT_MS } from '../../support/time-limits.ts';
 
 const SELECTOR = 'labelSelector=overcast-cfn.state-id=home';
 const NEVER = new AbortController().signal;
@@ -179,7 +180,9 @@ describe('Kubernetes client: objects', () => {
     assert.ok(api.calls.every(({ line }) => line.endsWith('command=ls') && !line.includes(TOKEN)));
   });
 
-  it('limits the time of a command that also has a signal', { timeout: 10_000 }, async (t) => {
+  it('limits the time of a command that also has a signal', {
+    timeout: HANG_LIMIT_MS,
+  }, async (t) => {
     const api = await startApiServer(t);
     const cluster = await api.connect();
     const limit = new AbortController();

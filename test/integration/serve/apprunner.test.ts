@@ -15,6 +15,7 @@ import { queryServices } from '../../../src/features/stacks/read.ts';
 import { createTempDir } from '../../support/command.ts';
 import { sendRequest } from '../../support/raw-requests.ts';
 import { startTestServer } from '../../support/serve.ts';
+import { HANG_LIMIT_MS } from '../../support/time-limits.ts';
 
 const GOOD = 'public.ecr.aws/shop/web:1';
 const CRASHING = 'public.ecr.aws/shop/web:2';
@@ -49,7 +50,7 @@ async function connect(t: TestContext) {
   return { server, client, settle, create };
 }
 
-describe('the App Runner API', { concurrency: true, timeout: 30_000 }, () => {
+describe('the App Runner API', { concurrency: true, timeout: HANG_LIMIT_MS }, () => {
   test('runs a service without a stack through every operation', async (t) => {
     const startedAtMs = Date.now();
     const { server, client, settle, create } = await connect(t);

@@ -9,6 +9,7 @@ import { main } from '../../../src/cli/main.ts';
 import { createChangeDetector } from '../../../src/cli/watch/change-detector.ts';
 import { createSourceFilter } from '../../../src/cli/watch/source-filter.ts';
 import { createStackFolder } from '../../support/stack-folder.ts';
+import { HANG_LIMIT_MS } from '../../support/time-limits.ts';
 import { STABLE } from '../output/render/documents.ts';
 import { fakeApp, fakeTerminal, runMain } from './fakes.ts';
 
@@ -28,7 +29,7 @@ function startWatch(t: TestContext, args: readonly string[], app?: App) {
     /** Waits until the watch is idle, and returns the output since the previous call. */
     async next(): Promise<string> {
       const { written } = terminal;
-      const deadlineMs = Date.now() + 60_000;
+      const deadlineMs = Date.now() + HANG_LIMIT_MS;
       while (!written.stderr.includes('Watching for changes')) {
         assert.ok(Date.now() < deadlineMs, written.stderr);
         await sleep(10);

@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { sep } from 'node:path';
-import { type Environment, MINUTE_MS, UserError } from '../../../base/common/index.ts';
+import { type Environment, UserError } from '../../../base/common/index.ts';
 import {
   join,
   readdirSync,
@@ -62,7 +62,6 @@ export interface AppRun {
 
 export interface RetryBudget {
   retries: number;
-  readonly endMs: number;
 }
 
 export interface SuppliedSynthesis extends CdkSynthesis {
@@ -75,17 +74,16 @@ const ANSWERS_MAX = 300;
 /** A shorter stand-in cannot be told from a value of the user. */
 const DISTINCT_LENGTH_MIN = 12;
 const RETRIES_MAX = 12;
-const RETRY_TIME_MS = 5 * MINUTE_MS;
 export const MISSING_WORD = String.raw`\bundefined\b|(?<=[-:/.])None\b|\bNone(?=[-:/.])`;
 /** A short text into which a language wrote a missing value. */
 const MISSING_VALUE = new RegExp(`"[^"\\n]{0,150}(?:${MISSING_WORD})[^"\\n]{0,150}"`);
 
 export function createRetryBudget(): RetryBudget {
-  return { retries: RETRIES_MAX, endMs: performance.now() + RETRY_TIME_MS };
+  return { retries: RETRIES_MAX };
 }
 
 export function spendRetry(budget: RetryBudget | undefined): boolean {
-  return budget !== undefined && performance.now() < budget.endMs && budget.retries-- > 0;
+  return budget !== undefined && budget.retries-- > 0;
 }
 
 /** @throws UserError with the app's error and the next command, if no attempt succeeds */

@@ -1,3 +1,4 @@
+import { scaleTimeout } from '../../../base/common/index.ts';
 import { toContainerName } from '../../containers/index.ts';
 import {
   connectToDaemon,
@@ -18,7 +19,7 @@ const REFRESH_TIMEOUT_MS = 5_000;
 export function refreshContainers(world: World, options: RefreshOptions): Promise<void> {
   return refreshTasks(world, options, async () => {
     const home = toStateIdentity(world, options.stateDir);
-    const daemon = await connectToDaemon(process.env, REFRESH_TIMEOUT_MS);
+    const daemon = await connectToDaemon(process.env, scaleTimeout(REFRESH_TIMEOUT_MS));
     return {
       async findExits(task, running) {
         const events = running.map(async (container) => {

@@ -1,7 +1,12 @@
 import type { ChildProcessByStdio } from 'node:child_process';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { isObject, type JsonObject, parseObject } from '../../../base/common/index.ts';
+import {
+  isObject,
+  type JsonObject,
+  parseObject,
+  scaleTimeout,
+} from '../../../base/common/index.ts';
 import { findProgram } from '../../../base/host/index.ts';
 import { getDockerConfigDir, readDockerConfig } from './address.ts';
 
@@ -39,7 +44,7 @@ export async function findRegistryLogin(
 export async function lookUpLogin(
   image: string,
   env: NodeJS.ProcessEnv,
-  helperTimeoutMs = HELPER_TIMEOUT_MS,
+  helperTimeoutMs = scaleTimeout(HELPER_TIMEOUT_MS),
 ): Promise<LoginLookup> {
   const config = readDockerConfig(join(getDockerConfigDir(env), 'config.json'));
   if (!isObject(config)) return {};

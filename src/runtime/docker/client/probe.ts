@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { isError } from '../../../base/common/index.ts';
+import { isError, scaleTimeout } from '../../../base/common/index.ts';
 import { findLocalPullProblem } from '../local-problems.ts';
 import { inspectForLocalPull } from '../registry/inspect-image.ts';
 import {
@@ -44,7 +44,7 @@ export async function checkDockerAvailability(
   if (!isDaemonAddress(address)) return { usable: false, ...address };
   let ping: DaemonResponse;
   try {
-    const timeoutMs = isRequested ? REQUIRED_DAEMON_TIMEOUT_MS : DAEMON_TIMEOUT_MS;
+    const timeoutMs = isRequested ? REQUIRED_DAEMON_TIMEOUT_MS : scaleTimeout(DAEMON_TIMEOUT_MS);
     ping = await sendRequest(address, '/_ping', timeoutMs);
     if (ping.status !== 200) throw new Error(ping.message);
   } catch (error) {
@@ -69,9 +69,11 @@ async function probeImage(
   isPodman = false,
 ): Promise<'here' | 'to-pull' | DockerUnavailable> {
   const path = encodeURI(image);
-  const local = await sendRequest(address, `/images/${path}/json`, DAEMON_TIMEOUT_MS).catch(
-    toErrorResponse,
-  );
+  const local = await sendRequest(
+    address,
+    `/images/${path}/json`,
+    scaleTimeout(DAEMON_TIMEOUT_MS),
+  ).catch(toErrorResponse);
   if (local.status === 200) return 'here';
   const problem = findLocalPullProblem(image, { status: 400, message: '' }, true);
   if (problem !== undefined) return { why: problem.text, hint: problem.hint };
@@ -92,7 +94,7 @@ async function askDaemon(
   const { login, problem } = await lookUpLogin(image, env);
   const headers = login === undefined ? {} : { 'X-Registry-Auth': encodeLogin(login) };
   const path = `/distribution/${encodeURI(image)}/json`;
-  const pending = sendRequest(address, path, REGISTRY_TIMEOUT_MS, headers);
+  const pending = sendRequest(address, path, scaleTimeout(REGISTRY_TIMEOUT_MS), headers);
   const { status, message } = await pending.catch(toErrorResponse);
   if (status === 200) return undefined;
   return problem === undefined ? message : `${message} (${problem})`;
@@ -101,7 +103,11 @@ async function askDaemon(
 /** Podman has no distribution endpoint. */
 async function askRegistry(env: NodeJS.ProcessEnv, image: string): Promise<string | undefined> {
   const query = { image, platform: 'linux/amd64' };
-  const { profile, problem } = await inspectForLocalPull(query, env, REGISTRY_TIMEOUT_MS);
+  const { profile, problem } = await inspectForLocalPull(
+    query,
+    env,
+    scaleTimeout(REGISTRY_TIMEOUT_MS),
+  );
   return profile?.exists ? undefined : (problem ?? 'it is not in its registry');
 }
 

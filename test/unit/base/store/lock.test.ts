@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { UserError } from '../../../../src/base/common/index.ts';
 import { type LockHolder, openFileStore } from '../../../../src/base/store/index.ts';
 import { supports } from '../../../support/platform.ts';
+import { HANG_LIMIT_MS } from '../../../support/time-limits.ts';
 import { childScript, temporaryFolder } from './support.ts';
 
 const REQUEST = { command: 'deploy web.yml', timeoutMs: 0 };
@@ -18,7 +19,7 @@ const COUNTER = `
   const { openFileStore } = await import(STORE);
   for (let time = 0; time < 10; time += 1) {
     const store = openFileStore(DIR);
-    const unlock = await store.lock({ command: 'count', timeoutMs: 20000 });
+    const unlock = await store.lock({ command: 'count', timeoutMs: ${HANG_LIMIT_MS} });
     const count = store.readWorld('simulation')?.count ?? 0;
     await new Promise((done) => setTimeout(done, 1));
     store.commit('simulation', { count: count + 1 }, {});
@@ -52,7 +53,11 @@ test('a waiting command reports the holder once, then acquires the lock', async 
   const seen: LockHolder[] = [];
   setTimeout(unlock, 150); // a few polls later
   const waiter = openFileStore(dir);
-  await waiter.lock({ ...REQUEST, timeoutMs: 10_000, onWait: (holder) => seen.push(holder) });
+  await waiter.lock({
+    ...REQUEST,
+    timeoutMs: HANG_LIMIT_MS,
+    onWait: (holder) => seen.push(holder),
+  });
   assert.deepEqual(
     seen.map(({ command, pid, host }) => ({ command, pid, host })),
     [{ command: 'deploy first.yml', pid: process.pid, host: hostname() }],
@@ -103,7 +108,7 @@ if (hasProc) {
     const [line] = await once(parent.stdout, 'data');
     const dir = temporaryFolder(t);
     writeLock(dir, { pid: Number(String(line)) });
-    await openFileStore(dir).lock({ ...REQUEST, timeoutMs: 10_000 });
+    await openFileStore(dir).lock({ ...REQUEST, timeoutMs: HANG_LIMIT_MS });
   });
 }
 

@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
@@ -10,6 +11,7 @@ import { createTempDir } from '../../../support/command.ts';
 import { setEnvironment } from '../../../support/environment.ts';
 import { createLauncher } from '../../../support/launchers.ts';
 import { ROOT } from '../../../support/root.ts';
+import { HANG_LIMIT_MS } from '../../../support/time-limits.ts';
 
 const zones = (account: string, region: string) =>
   `availability-zones:account=${account}:region=${region}`;
@@ -286,11 +288,9 @@ for (const [title, files, hint] of FAILURES) {
   });
 }
 
-test('an app that exceeds the time limit is stopped', async (t) => {
+test('an app that exceeds the time limit is stopped', { timeout: HANG_LIMIT_MS }, async (t) => {
   const { synthesize } = createProject(t, {
-    'infra/app.js': 'process.chdir("/"); setTimeout(() => {}, 30000)',
+    'infra/app.js': `process.chdir('/'); setTimeout(() => {}, ${2 * HANG_LIMIT_MS})`,
   });
-  const startMs = performance.now();
   await assert.rejects(synthesize({ timeoutMs: 100 }), /did not finish within the time limit/);
-  assert.ok(performance.now() - startMs < 30_000);
 });

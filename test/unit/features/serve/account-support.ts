@@ -7,6 +7,7 @@ import type { DeployRequest, WorkspaceRequest } from '../../../../src/deploy/req
 import type { Workspace } from '../../../../src/deploy/workspace/workspace.ts';
 import { type AccountOptions, runAccount } from '../../../../src/features/serve/run-account.ts';
 import { runDeploy } from '../../../../src/features/stacks/deploy.ts';
+import { HANG_LIMIT_MS } from '../../../support/time-limits.ts';
 
 /** A template with one Fargate service, which is named after its stack. */
 export function buildServiceTemplate(image: string, container: JsonObject = {}): JsonObject {
@@ -37,7 +38,7 @@ export function buildServiceTemplate(image: string, container: JsonObject = {}):
 }
 
 export async function waitUntil(isDone: () => boolean | Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + 60_000;
+  const deadlineMs = performance.now() + HANG_LIMIT_MS;
   while (!(await isDone())) {
     assert(performance.now() < deadlineMs, `Timed out: ${isDone}`);
     await sleep(10);

@@ -1,6 +1,8 @@
+// @slow
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject, JsonValue } from '../../../../src/base/common/index.ts';
+import { assertCpuTimeBelow } from '../../../support/time-limits.ts';
 import { compiled, getCompileError, listErrors } from './compiled.ts';
 
 const COUNT = 20_000;
@@ -37,11 +39,7 @@ const LARGE: Readonly<Record<string, JsonObject>> = {
 /** Generous enough for a slow machine. */
 const LIMIT_MS = 20_000;
 
-function assertFast(work: () => void): void {
-  const start = performance.now();
-  work();
-  assert(performance.now() - start < LIMIT_MS, 'the work grows faster than the template');
-}
+const assertFast = (work: () => void) => assertCpuTimeBelow(LIMIT_MS, work);
 
 for (const [name, body] of Object.entries(LARGE)) {
   test(name, () => assertFast(() => assert.equal(compiled(body).preflightFailure, undefined)));

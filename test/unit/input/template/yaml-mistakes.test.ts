@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findCommonMistake } from '../../../../src/input/template/yaml-mistakes.ts';
+import { assertCpuTimeBelow } from '../../../support/time-limits.ts';
 
 test('recognizes templating syntax only when its delimiters are paired', () => {
   for (const line of ['a: {{ b }}', '{{}}', '{% if a %}', '}} {{ {a} }}']) {
@@ -13,8 +14,7 @@ test('recognizes templating syntax only when its delimiters are paired', () => {
 
 for (const open of ['{{', '{%']) {
   test(`scans a line with many unclosed ${open} in linear time`, () => {
-    const start = performance.now();
-    assert.equal(findCommonMistake(`a: ${open.repeat(200_000)}`, 0), undefined);
-    assert(performance.now() - start < 5_000);
+    const line = `a: ${open.repeat(200_000)}`;
+    assertCpuTimeBelow(5_000, () => assert.equal(findCommonMistake(line, 0), undefined));
   });
 }

@@ -57,7 +57,7 @@ function open(t: TestContext, save: () => void) {
 
 /** Asserts that no open request could keep the command from exiting. */
 async function assertNoOpenRequests({ countOpenRequests }: ContainerDaemon): Promise<void> {
-  for (let waits = 0; countOpenRequests() > 0 && waits < 200; waits += 1) await sleep(10);
+  for (let waits = 0; countOpenRequests() > 0 && waits < 6_000; waits += 1) await sleep(10);
   assert.equal(countOpenRequests(), 0, 'the stream of events is closed');
 }
 

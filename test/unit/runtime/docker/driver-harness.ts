@@ -12,6 +12,7 @@ import {
   type DockerContext,
   type JournalEntry,
 } from '../../../../src/runtime/docker/index.ts';
+import { HANG_LIMIT_MS } from '../../../support/time-limits.ts';
 import {
   type ContainerDaemon,
   type DaemonOptions,
@@ -20,7 +21,6 @@ import {
 
 const ENVIRONMENT = '000000000000/us-east-1' as EnvironmentKey;
 const HOME = { id: 'a1b2c3d4e5f6', folder: '/nowhere/.overcast-cfn' };
-const LIMIT_MS = 10_000;
 
 type Effect = Parameters<ContainerDriver['perform']>[1];
 
@@ -81,7 +81,7 @@ export async function createDriverHarness(
   const perform = (task: ContainerTask, effect: Effect) =>
     driver.perform(ENVIRONMENT, effect, task);
   const until = async (condition: () => boolean) => {
-    const endMs = Date.now() + LIMIT_MS;
+    const endMs = Date.now() + HANG_LIMIT_MS;
     while (!condition()) {
       if (Date.now() > endMs)
         throw new Error(`Timed out after recording ${JSON.stringify(recorded)}`);

@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,6 +7,9 @@ import type {
   ContainerTaskEvent,
 } from '../../../../src/runtime/containers/index.ts';
 import { streamOutput } from '../../../../src/runtime/docker/client/output.ts';
+import { withRetry } from '../../../../src/runtime/docker/client/retry.ts';
+import { poll } from '../../../support/poll.ts';
+import { HANG_LIMIT_MS } from '../../../support/time-limits.ts';
 import type { DaemonRequest } from './container-daemon.ts';
 import { createContainerState, createDriverHarness, type DriverHarness } from './driver-harness.ts';
 import { errorResponse } from './fake-daemon.ts';
@@ -42,6 +46,7 @@ test('6.22: containers stop in reverse dependency order, and independent ones st
       if (!isStop(one)) return undefined;
       const name = one.path.replace(/^.*-(\w+)\/stop$/, '$1');
       stopping.push(`${name} ${one.query.get('t')}`);
+      await poll(async () => stopping[1]);
       await sleep(20);
       stopping.push(`${name} stopped`);
       return undefined;
@@ -138,13 +143,24 @@ test('a failed container inspection reports the daemon as lost, not as a defect'
 test('closing the driver cancels a retry delay', async (t) => {
   const reply = (one: DaemonRequest) => (isRemoval(one) ? errorResponse(500, 'busy') : undefined);
   const harness = await createDriverHarness(t, { reply });
+  const countRemovals = () => harness.daemon.requests.filter(isRemoval).length;
   harness.end(createTask({ networkMode: 'none' }));
-  await harness.until(() => harness.daemon.requests.some(isRemoval));
+  await harness.until(() => countRemovals() > 0);
+  const removals = countRemovals();
   harness.driver.close();
-  const startMs = performance.now();
   await harness.idle();
-  assert(performance.now() - startMs < 150, 'shorter than the first retry delay');
+  assert.equal(countRemovals(), removals, 'the removal is not retried');
   assert.deepEqual([harness.lost, harness.defects, harness.events], [[], [], []]);
+});
+
+test('a retry delay ends when its signal aborts', { timeout: HANG_LIMIT_MS }, async () => {
+  const closing = new AbortController();
+  const fail = () => {
+    setImmediate(() => closing.abort());
+    return Promise.reject(new Error('busy'));
+  };
+  const policy = { delaysMs: [2 * HANG_LIMIT_MS], isRetryable: () => true };
+  await assert.rejects(withRetry(fail, closing.signal, policy), { name: 'AbortError' });
 });
 
 test('an exit while the event stream is disconnected is reported for starting and running containers', async (t) => {

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import type { TargetCheck } from '../../../../src/aws/elbv2/index.ts';
 import { findHealthyPath } from '../../../../src/runtime/containers/healthy-path.ts';
 import { sendHealthCheck } from '../../../../src/runtime/docker/health-check-request.ts';
+import { HANG_LIMIT_MS } from '../../../support/time-limits.ts';
 
 const rows: readonly {
   when: string;
@@ -29,7 +30,11 @@ for (const { when, paths, status = 404, isGrpc, expected } of rows) {
     t.after(() => server.close());
     const { port } = server.address() as AddressInfo;
     const request = { protocol: 'HTTP', path: '/', ...(isGrpc && { isGrpc }) };
-    const check = { targetGroup: 'arn:web', request, timeoutMs: 2_000 } as unknown as TargetCheck;
+    const check = {
+      targetGroup: 'arn:web',
+      request,
+      timeoutMs: HANG_LIMIT_MS,
+    } as unknown as TargetCheck;
     const at = { host: '127.0.0.1', port };
     const answer = { type: 'code', code: status } as const;
     assert.equal(

@@ -12,6 +12,7 @@ import {
   type PauseArchitecture,
 } from '../../../../src/runtime/docker/pause-image.ts';
 import { supports } from '../../../support/platform.ts';
+import { poll } from '../../../support/poll.ts';
 import { createTempFiles } from './fake-daemon.ts';
 
 const rows: readonly { architecture: PauseArchitecture; machine: number; codeBytes: number }[] = [
@@ -87,10 +88,10 @@ if (supports('linuxKernel') && hostArchitecture !== undefined) {
     const child = spawn(path);
     t.after(() => child.kill('SIGKILL'));
     await once(child, 'spawn');
+    const readState = () => /\) (\S) /.exec(readFileSync(`/proc/${child.pid}/stat`, 'utf8'))?.[1];
+    await poll(async () => readState() === 'S' || undefined);
     await sleep(100);
-    assert.deepEqual([child.exitCode, child.signalCode], [null, null]);
-    const [, state] = /\) (\S) /.exec(readFileSync(`/proc/${child.pid}/stat`, 'utf8')) ?? [];
-    assert.equal(state, 'S', 'it sleeps');
+    assert.deepEqual([child.exitCode, child.signalCode, readState()], [null, null, 'S']);
     child.kill();
     assert.deepEqual(await once(child, 'exit'), [null, 'SIGTERM']);
   });

@@ -1,7 +1,7 @@
 /** Public DNS queries. A name without records is an answer, and anything else blocks. */
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { SECOND_MS, UserError } from '../../../../base/common/index.ts';
+import { SECOND_MS, scaleTimeout, UserError } from '../../../../base/common/index.ts';
 import { type Blocker, type CaaRecord, normalizeName } from '../../index.ts';
 import type { LiveAccess } from '../account.ts';
 
@@ -34,7 +34,10 @@ async function query<T>(
   send: (resolver: Resolver) => Promise<readonly T[]>,
 ): Promise<Answer<T>> {
   const resolver = createResolver(access);
-  const timer = setTimeout(() => resolver.cancel(), access.probeTimeoutMs ?? PROBE_TIMEOUT_MS);
+  const timer = setTimeout(
+    () => resolver.cancel(),
+    access.probeTimeoutMs ?? scaleTimeout(PROBE_TIMEOUT_MS),
+  );
   try {
     return { records: await send(resolver), blockers: [] };
   } catch (error) {

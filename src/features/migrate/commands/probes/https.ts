@@ -1,6 +1,6 @@
 /** Requests the migrated host from the load balancer, wherever the host's own record points. */
 import { get } from 'node:https';
-import { UserError } from '../../../../base/common/index.ts';
+import { scaleTimeout, UserError } from '../../../../base/common/index.ts';
 import { readText } from '../../../internal/index.ts';
 import type { Blocker, Migration } from '../../index.ts';
 import type { LiveAccess } from '../account.ts';
@@ -50,7 +50,7 @@ function request(access: LiveAccess, target: Target, address: string): Promise<B
   const { port, ca } = readHttpsOptions(access);
   const host = toProbeName(target.host);
   const path = target.probe.path.replace(/[^!-~]+/g, encodeURIComponent);
-  const signal = AbortSignal.timeout(access.probeTimeoutMs ?? PROBE_TIMEOUT_MS);
+  const signal = AbortSignal.timeout(access.probeTimeoutMs ?? scaleTimeout(PROBE_TIMEOUT_MS));
   const toStatusBlocker = (outcome: string) => ({
     key: 'probe_failed',
     message: `GET https://${host}${path} at ${address}:${port} ${outcome}, but it must return ${target.probe.status}.`,

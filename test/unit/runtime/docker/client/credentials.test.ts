@@ -5,7 +5,9 @@ import {
   getImageRegistry,
   lookUpLogin,
 } from '../../../../../src/runtime/docker/client/credentials.ts';
+import { createTempDir } from '../../../../support/command.ts';
 import { installProgram } from '../../../../support/programs.ts';
+import { HANG_LIMIT_MS } from '../../../../support/time-limits.ts';
 import { createTempFiles } from '../fake-daemon.ts';
 
 const HUB = 'https://index.docker.io/v1/';
@@ -167,16 +169,18 @@ for (const { when, config, image = 'r.test/web:1', expected } of rows) {
   });
 }
 
-test('an unresponsive credential helper is killed at the timeout, even if its child keeps running', async (t) => {
-  // The child process keeps stdout open.
+test('an unresponsive credential helper is killed at the timeout, even if its child keeps running', {
+  timeout: HANG_LIMIT_MS,
+}, async (t) => {
+  // The child process keeps stdout open until the test has ended and removed this directory.
+  const directory = JSON.stringify(createTempDir(t));
+  const child = `setInterval(() => require('node:fs').existsSync(${directory}) || process.exit(), 50)`;
   const script = `require('node:child_process').spawnSync(${JSON.stringify(process.execPath)},
-    ['-e', 'setTimeout(() => {}, 10000)'], { stdio: 'inherit', env: {} });`;
+    ['-e', ${JSON.stringify(child)}], { stdio: 'inherit', env: {} });`;
   const env = environment(t, { credsStore: 'test' }, script);
-  const startMs = performance.now();
   assert.deepEqual(await lookUpLogin('r.test/web:1', env, 500), {
     problem: 'credential helper docker-credential-test did not respond within 0.5 s',
   });
-  assert(performance.now() - startMs < 5_000);
 });
 
 test('a missing helper is a problem, but one without credentials is not', async (t) => {

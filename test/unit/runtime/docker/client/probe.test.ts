@@ -3,7 +3,9 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
+import { scaleTimeout } from '../../../../../src/base/common/index.ts';
 import { checkDockerAvailability } from '../../../../../src/runtime/docker/index.ts';
+import { setEnvironment } from '../../../../support/environment.ts';
 import { supports } from '../../../../support/platform.ts';
 import { createSocketPath, toDockerHost } from '../../../../support/sockets.ts';
 import { type DaemonResponses, errorResponse, startFakeDaemon } from '../fake-daemon.ts';
@@ -153,6 +155,7 @@ const silent: readonly { when: string; ping: NonNullable<DaemonResponses['ping']
 
 for (const { when, ping, why } of silent) {
   test(`a daemon that ${when} is unusable: ${why}`, async (t) => {
+    if (ping === 'silent') setEnvironment(t, { OVERCAST_CFN_TIMEOUT_FACTOR: undefined });
     const { env, requests } = await startFakeDaemon(t, {
       ping,
       localImages: ['web:1'],
@@ -164,6 +167,14 @@ for (const { when, ping, why } of silent) {
     assert.deepEqual(requests, ['/_ping']);
   });
 }
+
+test('OVERCAST_CFN_TIMEOUT_FACTOR only extends a limit', (t) => {
+  const limits = ['10', '0', '-1', '1.5', 'long', '', undefined].map((factor) => {
+    setEnvironment(t, { OVERCAST_CFN_TIMEOUT_FACTOR: factor });
+    return scaleTimeout(2);
+  });
+  assert.deepEqual(limits, [20, 2, 2, 2, 2, 2, 2]);
+});
 
 test('a missing socket is reported as no daemon found', async () => {
   const host = toDockerHost(createSocketPath());
