@@ -1,52 +1,27 @@
-// Divides test files among the processes of `scripts/test.mjs`.
+// Divides test files among the processes of `scripts/test.mjs`, by their recorded times.
+import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+
+/** Written by `npm run refresh:test-times`. */
+export const RECORDED_TIMES = 'scripts/test-times.tsv';
+/** The recorded times omit the time to load a file. */
+const LOAD_SECONDS = 0.05;
+
+/** Maps each file to its seconds. They are the last and the first column of the table. */
+export function readTimes(path) {
+  const rows = readFileSync(path, 'utf8').trimEnd().split(/\r?\n/).slice(1);
+  return new Map(rows.map((row) => row.split('\t')).map((row) => [row.at(-1), Number(row[0])]));
+}
 
 /**
- * The approximate seconds that each file under a path takes on an idle machine. The first match
- * applies. Neighbors usually share a shard, so that few shards load and warm up the same code.
+ * Returns at most `count` lists of files that take about the same time. Neighbors share a shard, so
+ * that few shards load and warm up the same code.
  */
-const SECONDS_PER_FILE = [
-  // This runs the blocks of a runbook in bash.
-  ['test/compatibility/mid-migration', 10],
-  // These run the CLI in a worker thread.
-  ['test/compatibility/', 2.4],
-  ['test/e2e/', 3.5],
-  ['test/integration/check/cache', 6],
-  ['test/integration/check', 7],
-  ['test/integration/finding-samples/', 12],
-  ['test/simulation/check-laws', 7],
-  ['test/integration/confidence/', 1.4],
-  ['test/integration/migrate', 2.5],
-  ['test/unit/features/', 0.75],
-  ['test/unit/docs/', 0.6],
-  // These load aws-cdk-lib.
-  ['test/integration/cdk/', 14],
-  ['test/integration/findings/', 1],
-  ['test/integration/conformance/', 0.45],
-  ['test/unit/testing/', 0.6],
-  // These mostly wait on real timers.
-  ['test/integration/apprunner/containers', 10],
-  ['test/integration/prediction/containers', 20],
-
-  ['test/integration/finding-samples/', 12],
-  ['test/simulation/affected-stacks', 15],
-  ['test/integration/remote/', 7],
-  ['test/integration/', 0.65],
-  ['test/stories/routes', 22],
-  ['test/simulation/write-faults', 17],
-  ['test/simulation/', 3.2],
-  ['test/', 0.4],
-];
-
-/** Returns at most `count` lists of files that take about the same time. */
-export function divideIntoShards(files, count) {
-  const entries = files
-    .map((file) => {
-      const row = SECONDS_PER_FILE.findIndex(([path]) =>
-        file.replaceAll('\\', '/').startsWith(path),
-      );
-      return { file, row, seconds: SECONDS_PER_FILE[row][1] };
-    })
-    .sort((a, b) => a.row - b.row);
+export function divideIntoShards(files, count, times) {
+  const entries = files.map((file) => ({
+    file,
+    seconds: LOAD_SECONDS + (times.get(file) ?? estimateSeconds(posix.dirname(file), times)),
+  }));
   const totalSeconds = entries.reduce((sum, { seconds }) => sum + seconds, 0);
   const shards = Array.from({ length: count }, () => []);
   let startSeconds = 0;
@@ -55,4 +30,12 @@ export function divideIntoShards(files, count) {
     startSeconds += seconds;
   }
   return shards.filter((shard) => shard.length > 0);
+}
+
+/** A new or moved file gets the mean of the nearest directory that has recorded times. */
+function estimateSeconds(directory, times) {
+  if (directory === '.') return 0;
+  const known = [...times].filter(([file]) => file.startsWith(`${directory}/`));
+  if (known.length === 0) return estimateSeconds(posix.dirname(directory), times);
+  return known.reduce((sum, [, seconds]) => sum + seconds, 0) / known.length;
 }

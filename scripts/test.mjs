@@ -1,13 +1,13 @@
 // Builds and runs tests:
-// `npm test -- [files or directories] [NAME=value…] [--except=<file>…] [options of node --test]`.
-// Without paths, runs every test that needs only Node.js. Writes the time of each file to
-// `dist/test-times/`, and prints the slowest files.
+// `npm test -- [files or directories] [NAME=value…] [--except=<path>…] [options of node --test]`.
+// Without paths, runs the quick part of the tests that need only Node.js. `--part=full` selects the
+// other part. Writes the time of each file to `dist/test-times/` and the titles of the passing
+// tests to `dist/test-titles/`, and prints the slowest files.
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   statfsSync,
@@ -16,16 +16,14 @@ import {
 import { availableParallelism } from 'node:os';
 import { join, normalize, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { divideIntoShards } from './test-shards.mjs';
+import { findPart, selectFiles } from './test-parts.mjs';
+import { divideIntoShards, RECORDED_TIMES, readTimes } from './test-shards.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
-/** Suites that need an external program. Their files share it, so they run one after another. */
-const EXTERNAL = /^test[/\\](cdk|ci|clients|docker|editors|kubernetes|sam|browser|terraform)[/\\]/;
-
 /** An argument that sets an environment variable, for which each shell has its own syntax. */
 const VARIABLE = /^([A-Z][A-Z\d_]*)=(.*)$/;
-const EXCEPT = '--except=';
+const OWN_OPTION = /^--(except|part)=/;
 const SLOWEST_FILES_SHOWN = 10;
 const MEMORY_FILE_SYSTEM = '/dev/shm';
 const MEMORY_FREE_BYTES_MIN = 2 ** 30;
@@ -43,32 +41,27 @@ const V8_OPTIONS = [
 ];
 
 const args = process.argv.slice(2);
-const excluded = args
-  .filter((arg) => arg.startsWith(EXCEPT))
-  .map((arg) => normalize(arg.slice(EXCEPT.length)));
-const options = args.filter((arg) => arg.startsWith('--') && !arg.startsWith(EXCEPT));
+const readOption = (name) =>
+  args.filter((arg) => arg.startsWith(`${name}=`)).map((arg) => arg.slice(name.length + 1));
+const excluded = readOption('--except').map(normalize);
+const part = readOption('--part').at(-1);
+const options = args.filter((arg) => arg.startsWith('--') && !OWN_OPTION.test(arg));
 const variables = args
   .filter((arg) => VARIABLE.test(arg))
   .map((arg) => VARIABLE.exec(arg).slice(1));
 const paths = args.filter((arg) => !arg.startsWith('--') && !VARIABLE.test(arg)).map(normalize);
-const files = readdirSync('test', { recursive: true })
-  .map((name) => join('test', name))
-  .filter((file) => file.endsWith('.test.ts'))
-  .filter((file) =>
-    paths.length > 0 ? paths.some((path) => file.startsWith(path)) : !EXTERNAL.test(file),
-  )
-  .filter((file) => !excluded.includes(file))
-  .sort();
-if (files.length === 0) throw new Error(`No test files match ${paths.join(' ')}`);
+const files = selectFiles({ part, paths, excluded });
+if (files.length === 0) throw new Error(`No test files match ${args.join(' ')}`);
 
 execFileSync(process.execPath, ['scripts/build.mjs', '--tests'], { stdio: 'inherit' });
 
-const isExternal = files.some((file) => EXTERNAL.test(file));
+// The files of an external suite share its program, so they run one after another.
+const isExternal = files.some((file) => findPart(file) === 'external');
 // A process per file would load and warm up the product hundreds of times. There is one more shard
 // than there are cores, because some tests wait on real timers.
 const count = isExternal ? 1 : Math.min(availableParallelism() + 1, 12);
 const directory = mkdtempSync('dist/shards-');
-const shards = (isExternal ? [files] : divideIntoShards(files, count)).map((members, shard) => {
+const shards = divideIntoShards(files, count, readTimes(RECORDED_TIMES)).map((members, shard) => {
   const imports = members
     .map((file) => pathToFileURL(join('dist/lib', file.replace(/\.ts$/, '.js'))))
     .map((url) => `import ${JSON.stringify(url)};\n`);
@@ -76,7 +69,7 @@ const shards = (isExternal ? [files] : divideIntoShards(files, count)).map((memb
   writeFileSync(entry, imports.join(''));
   return entry;
 });
-const timesFile = createTimesPath();
+const timesFile = createReportPath('dist/test-times', 'tsv');
 const temporary = isExternal ? undefined : createMemoryDirectory();
 const { status } = spawnSync(
   process.execPath,
@@ -84,7 +77,10 @@ const { status } = spawnSync(
     ...(isExternal ? [] : V8_OPTIONS),
     '--test',
     `--test-concurrency=${count}`,
-    ...addTimesReporter(options, timesFile),
+    ...addReporters(options, {
+      times: timesFile,
+      titles: createReportPath('dist/test-titles', 'txt'),
+    }),
     ...shards,
   ],
   {
@@ -102,6 +98,8 @@ const { status } = spawnSync(
       OVERCAST_CFN_SHELL: 'posix',
       // The CDK's own template validation takes most of the time of a synthesis.
       ...(!isExternal && { CDK_VALIDATION: 'false' }),
+      // A busy machine must not look like a server that does not respond.
+      ...(!isExternal && { OVERCAST_CFN_TIMEOUT_FACTOR: '10' }),
       ...(temporary && { TMPDIR: temporary }),
       ...Object.fromEntries(variables),
     },
@@ -127,22 +125,25 @@ function createMemoryDirectory() {
   return mkdtempSync(join(MEMORY_FILE_SYSTEM, 'tests-'));
 }
 
-/** The name comes from the first path, so that suites that run together have their own files. */
-function createTimesPath() {
-  mkdirSync('dist/test-times', { recursive: true });
-  const words = (paths[0] ?? 'node').replace(/^test[/\\]|\.test\.ts$/g, '').match(/\w+/g);
-  return join('dist/test-times', `${words.join('-')}.tsv`);
+/** The name has the part and the first path, so that runs in parallel have their own files. */
+function createReportPath(folder, extension) {
+  mkdirSync(folder, { recursive: true });
+  const words = paths[0]?.replace(/^test[/\\]|\.test\.ts$/g, '').match(/\w+/g) ?? [];
+  const name = [part, ...words].filter(Boolean).join('-') || 'quick';
+  return join(folder, `${name}.${extension}`);
 }
 
 /** With several reporters, Node.js has no default reporter and no default destination. */
-function addTimesReporter(given, destination) {
+function addReporters(given, destinations) {
   const has = (name) => given.some((option) => option.startsWith(`${name}=`));
   return [
     ...given,
     ...(has('--test-reporter') ? [] : [`--test-reporter=${process.stdout.isTTY ? 'spec' : 'tap'}`]),
     ...(has('--test-reporter-destination') ? [] : ['--test-reporter-destination=stdout']),
-    '--test-reporter=./scripts/times-reporter.mjs',
-    `--test-reporter-destination=${destination}`,
+    ...Object.entries(destinations).flatMap(([name, destination]) => [
+      `--test-reporter=./scripts/${name}-reporter.mjs`,
+      `--test-reporter-destination=${destination}`,
+    ]),
   ];
 }
 

@@ -4,7 +4,7 @@
 import { setMaxListeners } from 'node:events';
 
 // Each reporter adds several listeners to one stream, and Node.js warns about a third reporter.
-setMaxListeners(20);
+setMaxListeners(30);
 
 export default async function* report(source) {
   const files = new Map();

@@ -11,7 +11,7 @@ if (($# == 0)); then
 fi
 cd "$(dirname "$0")/.."
 
-REPORTS=(dist/rules.txt dist/test-times)
+REPORTS=(dist/test-times dist/test-titles)
 MEMORY_FREE_BYTES_MIN=$((2 ** 30))
 
 # Prefers memory, under the same conditions as scripts/test.mjs.

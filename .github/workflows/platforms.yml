@@ -31,3 +31,4 @@ jobs:
           node-version: 22
       - run: npm ci --workspaces=false && node bin/overcast-cfn.js deploy templates/web-service.yml --runtime simulation --capabilities CAPABILITY_IAM
       - run: npm ci && npm test
+      - run: npm run test:full

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { createTempDir } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 
 // Prints each stage in place of running it. stages.test.ts tests the real functions.
-const STAGES = `scripts/without-root.sh() { echo "without root: $*"; }
+const STAGES = `node() { echo "node $*"; }
 run() { if [[ $(type -t "$2") == function ]]; then echo "$1: $("\${@:2}")"; else download "$@"; fi; }
 download() { echo "$1: \${*:2}"; }
 overlap() { download "$@"; }
@@ -34,12 +34,28 @@ describe('.ci/run', () => {
     const { status, stdout, lines } = listStages(t);
     assert.deepEqual([status, lines.at(-1)], [0, 'finish']);
     assert.match(readFileSync(join(ROOT, 'README.md'), 'utf8'), /^npm ci && npm test$/m);
-    assert.match(stdout, /^install: npm ci --no-audit.*^unit: without root: npm test /ms);
+    assert.match(
+      stdout,
+      /^install: npm ci --no-audit.*^unit: scripts\/without-root.sh npm test$/ms,
+    );
     const suites = Object.keys(scripts).filter((name) => name.startsWith('test:'));
     for (const name of ['check:code', ...suites]) {
-      assert.match(stdout, new RegExp(`npm run ${name}$`, 'm'));
+      assert.match(stdout, new RegExp(`npm run ${name}( -- .*)?$`, 'm'));
     }
     assert.doesNotMatch(stdout, /typecheck:all| audit/);
+  });
+
+  test('runs each file of test:full once without root, and then checks the rules of all parts', (t) => {
+    const { stdout } = listStages(t);
+    const stages = stdout.matchAll(/: scripts\/without-root.sh .*npm run test:full -- (.*)/g);
+    const [paths = [], options, ...others] = [...stages].map(([, args = '']) => args.split(' '));
+    assert.deepEqual([options, others], [paths.map((path) => `--except=${path}`), []]);
+    for (const path of paths) assert(existsSync(join(ROOT, path)), path);
+    const titles = ['quick', 'full', `full-${basename(paths[0] ?? '')}`]
+      .map((name) => `dist/test-titles/${name}.txt`)
+      .join(' ');
+    const end = `wait_for full-background\nrules: node scripts/check-rules.mjs ${titles}\nfinish\n`;
+    assert.equal(stdout.slice(-end.length), end);
   });
 
   test('--quick omits only the Docker, Podman, Kubernetes and Terraform suites and their setup', (t) => {

@@ -10,8 +10,8 @@ const SCRIPT = 'scripts/without-root.sh';
 const COMMAND = `set -e
 test -L "$TMPDIR"
 touch "$TMPDIR/file" "$HOME/file" file
-mkdir dist
-npm --version >dist/rules.txt
+mkdir -p dist/test-titles
+npm --version >dist/test-titles/quick.txt
 node --print 'JSON.stringify([process.getuid(), process.cwd(), fs.realpathSync(os.tmpdir())])'
 exit 7`;
 
@@ -28,7 +28,7 @@ test('without-root.sh runs a private clone and Node.js as an ordinary user, and 
   const [user, ...paths] = JSON.parse(stdout);
   assert.notEqual(user, 0);
   for (const path of paths) assert.deepEqual([path.includes(' '), existsSync(path)], [true, false]);
-  assert.match(readFileSync(join(clone, 'dist/rules.txt'), 'utf8'), /^\d+\./);
+  assert.match(readFileSync(join(clone, 'dist/test-titles/quick.txt'), 'utf8'), /^\d+\./);
   assert.equal(existsSync(join(clone, 'file')), false);
   assert.equal(statSync(directory).mode & 0o777, 0o700);
 });

@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BREAKING_CHANGES, type Change } from '../../support/generated-changes.ts';

@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { applyTextEdits } from '../../../src/input/template/index.ts';

@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';

@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { chmodSync, readdirSync, readFileSync, realpathSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';

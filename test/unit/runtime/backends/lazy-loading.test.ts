@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path/posix';
 import { test } from 'node:test';

@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { type TestContext, test } from 'node:test';

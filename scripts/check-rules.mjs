@@ -1,5 +1,5 @@
-// A `node --test` reporter that lists each rule in docs/contributing/specification with the
-// passing tests that cite it by number. Fails the run if a rule marked "yes" has no such test.
+// Lists each rule in docs/contributing/specification with the passing tests that cite it by number.
+// Fails if a rule marked "yes" has no such test. The arguments are files of `dist/test-titles/`.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,15 +10,14 @@ const RULE_ROW = new RegExp(`^\\| (${RULE}) +\\|.*\\|([^|\\n]+)\\|$`, 'gm');
 const CITATION = new RegExp(`(?<![\\w.])(${RULE})(?: to (${RULE}))?(?![\\w.]*\\d)`, 'g');
 const MAX_TESTS_SHOWN = 3;
 
-export default async function* report(source) {
-  const rules = readRules();
+const titles = process.argv.slice(2).flatMap((file) => readFileSync(file, 'utf8').split('\n'));
+process.stdout.write([...reportRules(readRules(), titles)].join(''));
+
+function* reportRules(rules, passed) {
   const numbers = [...rules.keys()];
   const tests = new Map(numbers.map((number) => [number, []]));
-  let failed = 0;
-  for await (const { type, data } of source) {
-    if (type === 'test:fail') failed += 1;
-    if (type !== 'test:pass') continue;
-    for (const number of findCitations(data.name, numbers)) tests.get(number)?.push(data.name);
+  for (const title of passed) {
+    for (const number of findCitations(title, numbers)) tests.get(number)?.push(title);
   }
   const untested = [];
   for (const [number, status] of rules) {
@@ -29,9 +28,9 @@ export default async function* report(source) {
   const tested = [...tests.values()].filter((names) => names.length > 0).length;
   const exempt = rules.size - tested - untested.length;
   yield `\n${rules.size} rules: ${tested} tested, ${exempt} not fully simulated, ${untested.length} missing a test\n`;
-  if (untested.length > 0) yield `Missing a test: ${untested.join(' ')}\n`;
-  if (failed > 0) yield `Failed tests: ${failed}\n`;
-  if (untested.length + failed > 0) process.exitCode = 1;
+  if (untested.length === 0) return;
+  yield `Missing a test: ${untested.join(' ')}\n`;
+  process.exitCode = 1;
 }
 
 /** Maps each rule number to its "Simulated" column, in numeric order. */

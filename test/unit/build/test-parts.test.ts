@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { writeProjectFolder } from '../../support/project-folder.ts';
+import { ROOT } from '../../support/root.ts';
+
+const importScript = (name: string) => import(pathToFileURL(join(ROOT, 'scripts', name)).href);
+
+function enterDirectory(t: TestContext, getDirectory: () => string): void {
+  const previous = process.cwd();
+  t.after(() => process.chdir(previous));
+  process.chdir(getDirectory());
+}
+
+describe('the parts of the tests', () => {
+  test('each file runs in npm test, in test:full or in its own suite, and in only one', async (t) => {
+    const { QUICK_PATHS, selectFiles } = await importScript('test-parts.mjs');
+    enterDirectory(t, () => ROOT);
+    const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
+    assert.equal(scripts.test, 'node scripts/test.mjs');
+    assert.equal(scripts['test:full'], 'node scripts/test.mjs --part=full');
+    const suites = readdirSync('test').filter((name) => `test:${name}` in scripts);
+    const selected = [{}, { part: 'full' }, { paths: suites.map((name) => `test/${name}/`) }];
+    const all = readdirSync('test', { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.test.ts'))
+      .map((name) => `test/${name.replaceAll('\\', '/')}`);
+    assert.deepEqual(selected.flatMap((one) => selectFiles(one)).sort(), all.sort());
+    for (const path of QUICK_PATHS) assert(existsSync(path), `QUICK_PATHS has a stale ${path}`);
+  });
+
+  test('the directory and the slow mark decide the part, and a path selects every part', async (t) => {
+    const { selectFiles } = await importScript('test-parts.mjs');
+    const [quick, marked, other] = ['unit/new/a', 'unit/new/b', 'new/c'].map(
+      (name) => `test/${name}.test.ts`,
+    ) as [string, string, string];
+    const files = { [quick]: '', [marked]: '// @slow\n', [other]: '', 'test/docker/d.test.ts': '' };
+    enterDirectory(t, () => writeProjectFolder(t, files));
+    assert.deepEqual(selectFiles({}), [quick]);
+    assert.deepEqual(selectFiles({ part: 'full' }), [other, marked]);
+    assert.deepEqual(selectFiles({ paths: ['test\\unit'] }), [quick, marked]);
+    assert.deepEqual(selectFiles({ part: 'full', paths: ['test/unit/'] }), [marked]);
+    assert.deepEqual(selectFiles({ part: 'full', excluded: ['test/unit/'] }), [other]);
+  });
+
+  test("shards follow recorded times, ignore a stale row, and give a new file its directory's mean", async () => {
+    const { divideIntoShards } = await importScript('test-shards.mjs');
+    const times = new Map(Object.entries({ 'a/gone': 9, 'b/1': 3, 'b/2': 3, 'b/3': 3 }));
+    assert.deepEqual(divideIntoShards(['a/deep/new', 'b/1', 'b/2', 'b/3'], 2, times), [
+      ['a/deep/new'],
+      ['b/1', 'b/2', 'b/3'],
+    ]);
+    assert.deepEqual(divideIntoShards(['c/1', 'c/2'], 3, new Map()), [['c/1'], ['c/2']]);
+  });
+
+  test('a rule counts as tested if a title in any of the parts cites it', (t) => {
+    const cwd = writeProjectFolder(t, { quick: 'F12: one\n', full: 'F23: another\n' });
+    const listMissing = (...parts: string[]) => {
+      const args = [join(ROOT, 'scripts/check-rules.mjs'), ...parts];
+      const { status, stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+      assert.equal(status, 1);
+      return /^Missing a test: .*/m.exec(stdout)?.[0].match(/\bF(12|23)\b/g) ?? [];
+    };
+    assert.deepEqual([listMissing('quick'), listMissing('quick', 'full')], [['F23'], []]);
+  });
+});
