@@ -61,6 +61,8 @@ export function checkEnvironment(
     (own) => !isUsual && listSpellings(own).some((one) => isMisspelling(name, one)),
   );
   if (
+    // Such a project deploys the same stacks everywhere, so no other environment can be meant.
+    names.length === 0 ||
     (apps.length > 0 && intended === undefined && !(configured.isStage && names.length > 1)) ||
     (allowsName(configured, name) && isMentioned(name, files))
   ) {
@@ -74,14 +76,10 @@ export function checkEnvironment(
     return { ...configured, choices: [choice, ...configured.choices] };
   }
   const suggestion = intended ?? (isUsual ? undefined : suggestName(name, names));
-  const remedy =
-    names.length > 0
-      ? `Use one of: ${names.join(', ')}`
-      : 'It has no named environments, so omit --environment';
   throw new UserError('InvalidOption', `The project has no environment "${name}"`, {
     hint: suggestion
       ? `Did you mean "${suggestion}"?`
-      : `${remedy}. To add one, list it under "environments" in overcast-cfn.yml.`,
+      : `Use one of: ${names.join(', ')}. To add one, list it under "environments" in overcast-cfn.yml.`,
   });
 }
 

@@ -184,8 +184,6 @@ describe('--environment', () => {
     [general, 'producton', /Did you mean "prod"/],
     [general, 'staging', /Use one of: default, dev, prod\./],
     [general, 'dev2', /Use one of: default, dev, prod\./],
-    [{}, 'prod', /omit --environment/],
-    [{ 'web.json': '', 'demo/web.json': WEB }, 'prod', /omit --environment/],
     [templates, 'dve', /Did you mean "dev"/],
     [templates, 'qa', /Use one of: dev, prod\./],
     [colors, 'gren', /Did you mean "green"/],
@@ -197,6 +195,8 @@ describe('--environment', () => {
   }
 
   const known: readonly [Files, name: string][] = [
+    [{}, 'prod'],
+    [{ 'web.json': '', 'demo/web.json': WEB }, 'prod'],
     [specific, 'production'],
     [general, 'default'],
     [templates, 'prod'],

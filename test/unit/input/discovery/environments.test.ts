@@ -7,7 +7,7 @@ import {
   type Project,
 } from '../../../../src/input/discovery/index.ts';
 import { writeProjectFolder } from '../../../support/project-folder.ts';
-import { forEachSeed, SEEDS } from '../../../support/seeds.ts';
+import { forEachSeed, listSeeds, SEEDS } from '../../../support/seeds.ts';
 
 type Files = { readonly [path: string]: string };
 
@@ -209,7 +209,7 @@ describe('the environments of a project', () => {
 
   it('rejects a name under which another environment would be checked', async (t) => {
     for (const files of [
-      {},
+      { Makefile: createMakefile(['dev']) },
       { 'web.yml': MAPPED, 'tsconfig.staging.json': '{}' },
       createFiles(['dev', 'prod']),
     ])
@@ -218,6 +218,33 @@ describe('the environments of a project', () => {
     const fixed = { 'web.yml': MAPPED, 'overcast-cfn.yml': 'parameters: { Env: dev }' };
     await assert.rejects(load(t, fixed, 'prod'), /has the values of "dev"/);
   });
+
+  const unnamed: readonly Files[] = [
+    { 'demo/api.yml': PLAIN },
+    { 'deploy.sh': deploy('shop', 'Size=a') },
+    { Makefile: createMakefile(['api', 'worker']) },
+    { 'samconfig.toml': createSamConfig(['default']) },
+    createWorkflow({ ship: createJob('Size=b') }),
+    { 'params/web.json': createValues('c') },
+    { 'jobs/mail.yml': PLAIN, 'jobs/mail.json': createValues('d') },
+    { 'overcast-cfn.yml': 'parameters: { Owner: them }' },
+  ];
+  // The name `default` is absent, because it selects that section of the SAM configuration.
+  const requested = ['prod', 'Staging', 'acme', 'pr-42', 'prod-eu', 'dev2', 'blue'];
+  for (const seed of listSeeds(SEEDS / 10)) {
+    it(`gives any name the stacks and values of a project that names none, seed ${seed}`, async (t) => {
+      const parts = unnamed.filter((_, bit) => ((seed * 73) >> bit) % 2 === 1);
+      const files: Files = Object.assign({}, ...parts);
+      const summarize = ({ stacks, candidates }: Project) => [
+        stacks.map(({ name }) => name),
+        candidates?.map(({ parameters }) => parameters),
+      ];
+      const plain = await load(t, files);
+      assert.deepEqual(listNames(plain), []);
+      const named = await load(t, files, requested[seed % requested.length]);
+      assert.deepEqual(summarize(named), summarize(plain));
+    });
+  }
 
   it('lists each environment, and selects only its values', (t) => {
     const pool = ['beta', 'dev', 'acme', 'staging', 'blue', 'dev2'];
