@@ -11,6 +11,7 @@ import { FIXTURES } from '../test/compatibility/state-fixtures.ts';
 import { recordConfiguration } from './record/configuration.ts';
 import { recordDocker, recordInterrupted, recordKubernetes } from './record/containers.ts';
 import { recordDocuments } from './record/documents.ts';
+import { recordFindings } from './record/findings.ts';
 import { recordMigration } from './record/migration.ts';
 import { openRecording, type Recording } from './record/recording.ts';
 import { recordServed } from './record/served.ts';
@@ -39,6 +40,7 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
   killed: (recording) => recordServed(recording, 'SIGKILL'),
   configuration: recordConfiguration,
   documents: recordDocuments,
+  findings: recordFindings,
   migration: recordMigration,
   docker: recordDocker,
   interrupted: recordInterrupted,

@@ -101,7 +101,10 @@ if (supports('posixShell')) {
         const { text, emergencyCommand, emergencyWarning } = await readStatus(world);
         assert.match(text, /is complete/);
         assert.equal(emergencyCommand, null);
-        assert.match(emergencyWarning, /migrate update-runbook/);
+        // Since 0.5.0, the runbook's emergency command checks its destination.
+        if (/^format-(11|12|12-0\.4\.0)\//.test(fixture))
+          assert.match(emergencyWarning, /migrate update-runbook/);
+        else assert.equal(emergencyWarning, undefined);
         const protect = `terraform -chdir=adopt/infra state pull >state.json
         overcast-cfn migrate protect --manifest adopt/manifest.json --state state.json`;
         assert.deepEqual(await runBlock(world, protect), { exitCode: 0, output: '' });

@@ -55,7 +55,13 @@ function readSavedResult(stateDir: string): ResultDocument {
 }
 
 test('each release has fixtures', () => {
-  for (const format of ['format-10', 'format-11', 'format-12', 'format-12-0.4.0'])
+  for (const format of [
+    'format-10',
+    'format-11',
+    'format-12',
+    'format-12-0.4.0',
+    'format-12-0.5.0',
+  ])
     assert(FORMATS.includes(format), format);
 });
 
