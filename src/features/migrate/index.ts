@@ -27,6 +27,7 @@ export {
   isAmendmentPending,
   listAmendmentSteps,
 } from './amend/step.ts';
+export { coversName, followName, groupRecords } from './dns/aliases.ts';
 export {
   checkDnsBatch,
   compareLiveRecords,

@@ -33,6 +33,9 @@ const SCRIPTS: { readonly [variant: string]: readonly Script[] } = {
     ],
     ['convert', 'remove appRunner certificate; convert-dns-rollback', 'domain_not_active'],
     ['cutover-3', 'remove ecs certificate; cutover-4', 'certificate_not_on_listener'],
+    ['convert', 'alias cname; cutover-1', 'alias_not_covered'],
+    ['cutover-3', 'close; cutover-4', 'no_requests'],
+    ['cutover-3', 'alias wildcard; close; cutover-2-rollback'],
   ],
   'switch without': [
     ['switch', 'remove appRunner certificate; switch-rollback', 'domain_not_active'],
@@ -42,6 +45,7 @@ const SCRIPTS: { readonly [variant: string]: readonly Script[] } = {
     ['ready', 'remove ecs certificate; delete'],
     ['rebuild', 'start', 'not_staged'],
     ['ready', 'hotfix variable; switch', 'source_differs'],
+    ['ready', 'alias chain; switch', 'alias_not_covered'],
     ['switch', 'down appRunner'],
     ['switch', 'switch-rollback 2'],
     ['', 'prepare 2; cert-request'],
@@ -107,5 +111,12 @@ if (supports('posixShell')) {
         });
       }
     }
+
+    test('no walk moves a name that ECS lacks, or adds weight to ECS while it gets no requests', async (t) => {
+      const model = await openModel(t, { cutover: 'weighted', hasWork: true }, probes.access);
+      const kinds = ['alias', 'alias', 'closure', 'next', 'rollback', 'stop', 'weights'] as const;
+      for (const seed of listSeeds(SEEDS))
+        await t.test(`seed ${seed}`, async () => void (await model.walkSeed(seed, kinds)));
+    });
   });
 }

@@ -35,6 +35,12 @@ export interface Account {
   readonly isDown: { [Name in Side]: boolean };
   /** On ECS, the domain is the rule of the listener. Terraform does not see these changes. */
   readonly lost: { [Name in Side]?: Loss };
+  /** Other records of the zone, which no root owns. */
+  aliases: Values[];
+  /** Whether the `www` name of App Runner resolves to the host, and whether ECS has a certificate for it. */
+  readonly www: { follows: boolean; isCertified: boolean };
+  /** A network ACL admits the operator's probes to the load balancer, but no client. */
+  isClosed: boolean;
 }
 
 const { 'cert-requested': CERTIFICATE, 'alb-created': BALANCER } = STAGED;
@@ -153,6 +159,9 @@ export function createAccount(): Account {
     nowMs: Date.parse(NOW),
     isDown: { appRunner: false, ecs: false },
     lost: {},
+    aliases: [],
+    www: { follows: false, isCertified: false },
+    isClosed: false,
   };
 }
 

@@ -121,7 +121,7 @@ function identify(world: World, status: object): string {
   const parts = [
     Object.entries(account.objects).sort(([a], [b]) => (a < b ? -1 : 1)),
     [account.isDown, account.lost, account.draining, states, status, inEffect.sort(), plans],
-    account.load,
+    [account.load, account.aliases, account.www, account.isClosed],
     readFileSync(manifest, 'utf8').slice(-100),
   ];
   return computeDigest('sha256', JSON.stringify(parts));

@@ -4,6 +4,7 @@ import { runStatus } from '../../../src/features/migrate/commands/status.ts';
 import { ADDRESSES } from '../../../src/features/migrate/index.ts';
 import { type Loss, listRecords, type Side, toRecordKey } from './account.ts';
 import { runTrafficCommand } from './aws-cli.ts';
+import { admitClients } from './clients.ts';
 import type { Values } from './hcl.ts';
 import type { World } from './world.ts';
 
@@ -23,6 +24,7 @@ export async function restoreHost(world: World, keys: string): Promise<boolean> 
     delete account.lost.ecs;
     return true;
   }
+  if (admitClients(world, keys)) return true;
   if (!keys.includes('domain_not_')) return false;
   const readCommand = async () =>
     (await runStatus({ ...access, manifest })).blockers[0]?.hint.split(/: (?=aws )/)[1] ?? '';

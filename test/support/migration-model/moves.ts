@@ -21,6 +21,7 @@ import {
 } from './account.ts';
 import { getVersions } from './app-runner.ts';
 import { findEmergencyCommand, tryEmergency } from './aws-cli.ts';
+import { BUSY_LOAD } from './clients.ts';
 import { runRecoveryStep } from './recovery.ts';
 import { runStep } from './runbook.ts';
 import { VPC, type World } from './world.ts';
@@ -46,6 +47,10 @@ function observe({ account, migration }: World) {
     healthy: SIDES.filter((side) => canServe(account, migration, side)),
     lacksTrust: ADDRESSES.service in account.objects && !trustsEcs(account, migration),
     hasService: ADDRESSES.service in account.objects,
+    breaksWww:
+      account.www.follows && !account.www.isCertified && account.lost.appRunner !== 'domain',
+    // Before ECS has weight, nothing shows that its clients are kept out.
+    missesRequests: account.isClosed && shares.ecs > 0 && account.load.total >= BUSY_LOAD,
   };
 }
 
@@ -75,6 +80,8 @@ function assertSafe(before: Observed, after: Observed, id: string, start = befor
   );
   const { appRunner, ecs } = after.versions;
   if (hasGained('ecs') && after.shares.ecs > start.shares.ecs && appRunner) {
+    assert.ok(!start.breaksWww, `${id} sent www to ECS, which has no certificate for it`);
+    assert.ok(!start.missesRequests, `${id} sent more traffic to ECS, which gets no requests`);
     // The model has no registry, so it cannot tell which digest a tag has.
     const image = appRunner.image.includes('@') ? appRunner.image : ecs?.image;
     assert.deepEqual(ecs, { ...appRunner, image }, `${id} sent traffic to another version`);

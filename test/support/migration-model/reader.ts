@@ -10,6 +10,7 @@ import {
   getAppRunnerStatus,
   getDomainStatus,
   getImageRepository,
+  getShares,
   isHealthy,
   listRecords,
   listRevisions,
@@ -19,6 +20,7 @@ import type { Values } from './hcl.ts';
 export const NAME_SERVER = 'ns-1.awsdns-01.com';
 
 const ELB = 'elasticloadbalancing';
+const WWW_CERTIFICATE = toArn('acm', 'certificate/www');
 const CERTIFICATE = STAGED['cert-requested'];
 
 function toRecordSet({ name, type, ttl, records, alias, ...routing }: Values): Values {
@@ -79,6 +81,7 @@ function describeEcs(account: Account, migration: Migration) {
   live.targets = Array(count).fill(isHealthy(account, migration, 'ecs') ? 'healthy' : 'unhealthy');
   live.listenerCertificates = [{ CertificateArn: objects[ADDRESSES.certificate]?.['arn'] }];
   if (account.lost.ecs === 'certificate') live.listenerCertificates = [];
+  if (account.www.isCertified) live.listenerCertificates.push({ CertificateArn: WWW_CERTIFICATE });
   if (account.lost.ecs === 'domain') live.rules = [];
   live.taskRole.trust = JSON.parse(
     objects[migration.instanceRole?.address ?? '']?.['assume_role_policy'],
@@ -116,8 +119,19 @@ function listDeletedResponses(account: Account, migration: Migration) {
 }
 
 /** One instance or task serves 100 requests in a period. */
-function listDatapoints({ load }: Account, { MetricName, StartTime, EndTime }: Values): Values[] {
-  return load.samples
+function listDatapoints(
+  account: Account,
+  migration: Migration,
+  { MetricName, StartTime, EndTime }: Values,
+): Values[] {
+  const { load, nowMs, isClosed } = account;
+  const shares = getShares(account, migration);
+  const current = {
+    timeMs: nowMs - 1,
+    appRunner: load.total * shares.appRunner,
+    ecs: isClosed ? 0 : load.total * shares.ecs,
+  };
+  return [...load.samples, ...(load.total > 0 ? [current] : [])]
     .filter(({ timeMs }) => timeMs >= +new Date(StartTime) && timeMs < +new Date(EndTime))
     .flatMap(({ timeMs, appRunner, ecs }) => {
       const metrics: Values = {
@@ -142,12 +156,17 @@ function listResponses(account: Account, migration: Migration) {
     }),
     'route53:GetHostedZone': () => ({ DelegationSet: { NameServers: [NAME_SERVER] } }),
     'route53:ListResourceRecordSets': ({ StartRecordName }: Values) => ({
-      ResourceRecordSets: listRecords(account, StartRecordName.slice(0, -1)).map(toRecordSet),
+      ResourceRecordSets: (StartRecordName
+        ? listRecords(account, StartRecordName.slice(0, -1))
+        : [...Object.values(objects).filter((item) => item['zone_id']), ...account.aliases]
+      ).map(toRecordSet),
     }),
     'acm:ListCertificates': () => ({
       CertificateSummaryList: certificate ? [{ CertificateArn: certificate['arn'] }] : [],
     }),
     'acm:DescribeCertificate': ({ CertificateArn }: Values) => {
+      if (CertificateArn === WWW_CERTIFICATE)
+        return { Certificate: { Status: 'ISSUED', DomainName: `www.${host}` } };
       if (certificate?.['arn'] !== CertificateArn)
         throw createServiceError('ResourceNotFoundException');
       const isIssued = listRecords(account, CERTIFICATE.record.name).length > 0;
@@ -199,7 +218,7 @@ function listResponses(account: Account, migration: Migration) {
       MetricAlarms: AlarmNames.map((AlarmName: string) => ({ AlarmName, StateValue: 'OK' })),
     }),
     'cloudwatch:GetMetricStatistics': (query: Values) => ({
-      Datapoints: listDatapoints(account, query),
+      Datapoints: listDatapoints(account, migration, query),
     }),
     'apprunner:DescribeAutoScalingConfiguration': () => ({
       AutoScalingConfiguration: { MinSize: 2, MaxSize: account.load.maxInstances },

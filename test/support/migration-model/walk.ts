@@ -9,6 +9,7 @@ import { supports } from '../platform.ts';
 import { startDnsServer, startHttpsServer } from '../probe-servers.ts';
 import { type Loss, passTime, SIDES, type Side } from './account.ts';
 import { deleteAppRunner, deployHotfix, HOTFIX_NAMES } from './app-runner.ts';
+import { closeNetwork, LAYOUT_NAMES, setAliases } from './clients.ts';
 import { followStatus, readStatus } from './follow.ts';
 import { removeFromSide } from './host.ts';
 import { setLoad } from './load.ts';
@@ -46,6 +47,8 @@ export const KINDS = [
   'deletion',
   'removal',
   'load',
+  'alias',
+  'closure',
 ] as const;
 
 export type Kind = (typeof KINDS)[number];
@@ -68,7 +71,8 @@ export async function startProbeServers() {
 /**
  * Makes a move, such as `worker-on`, `cutover-4 2` (stopped at its second point), `switch unverified`,
  * `weights 100,0`, `drift adopted`, `down ecs`, `up ecs`, `deploy <image>`, `hotfix image`, `load 20`,
- * `wait 80` (hours), `remove ecs certificate`, `remove appRunner domain`, `delete` or `delete described`.
+ * `wait 80` (hours), `remove ecs certificate`, `remove appRunner domain`, `alias chain`, `close`,
+ * `delete` or `delete described`.
  */
 async function makeMove(world: World, move: string): Promise<string> {
   const [name = '', argument = '', loss] = move.split(' ');
@@ -78,6 +82,9 @@ async function makeMove(world: World, move: string): Promise<string> {
   else if (name === 'hotfix') deployHotfix(world, argument);
   else if (name === 'delete') deleteAppRunner(world, argument === 'described');
   else if (name === 'remove') removeFromSide(world, argument as Side, loss as Loss);
+  else if (name === 'alias') setAliases(world, argument);
+  else if (name === 'close') closeNetwork(world);
+  else if (name === 'load' && world.account.isClosed) closeNetwork(world, Number(argument));
   else if (name === 'load') setLoad(world, Number(argument));
   else if (name === 'wait') passTime(world.account, Number(argument) * 3600);
   else if (name === 'down' || name === 'up')
@@ -142,6 +149,8 @@ export async function openModel(t: TestContext, variant: Variant, probes: World[
         if (kind === 'deletion') return pick(['delete', 'delete described']);
         if (kind === 'removal') return `remove ${pick(SIDES)} ${pick(['domain', 'certificate'])}`;
         if (kind === 'load') return `load ${pick([0, 1, 3, 8, 20, 40])}`;
+        if (kind === 'alias') return `alias ${pick(LAYOUT_NAMES)}`;
+        if (kind === 'closure') return 'close';
         if (kind === 'repeat') return last;
         const { next, rollback } = await readStatus(world);
         const isBack = kind === 'rollback' || (kind === 'stop' && pick([true, false]));

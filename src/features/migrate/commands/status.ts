@@ -32,10 +32,11 @@ import { observeExternalDns } from './external-dns-status.ts';
 import { readRemovals } from './lost-state.ts';
 import { readLeftovers } from './read-leftovers.ts';
 import { readProgress } from './read-progress.ts';
-import { checkHost, type LiveSides } from './verify/can-serve.ts';
+import { checkHost } from './verify/can-serve.ts';
 import {
   getAppRunnerWork,
   getEcsWork,
+  type LiveSides,
   readAppRunnerService,
   readEcsService,
   readScalableTarget,

@@ -86,13 +86,25 @@ export async function readRecords(
   zone: Zone | undefined,
   recordName: string,
 ): Promise<readonly RecordSet[]> {
-  if (!zone) return [];
-  const name = normalizeName(recordName);
+  return zone ? listRecordSets(reader, zone, normalizeName(recordName)) : [];
+}
+
+/**
+ * Reads the record sets at a name, or else those of the whole zone.
+ *
+ * @throws ReadError
+ */
+export async function listRecordSets(
+  reader: AccountReader,
+  zone: Zone,
+  name?: string,
+): Promise<readonly RecordSet[]> {
+  const isWanted = (other: string) => name === undefined || other === name;
   const found: RecordSet[] = [];
   const starts = new Set<string>();
   let input: ReadInput<'route53', 'ListResourceRecordSets'> = {
     HostedZoneId: zone.id,
-    StartRecordName: `${name.replace('*', '\\052')}.`,
+    ...(name !== undefined && { StartRecordName: `${name.replace('*', '\\052')}.` }),
   };
   // The SDK has no paginator for this operation.
   while (!starts.has(JSON.stringify(input))) {
@@ -103,12 +115,12 @@ export async function readRecords(
       input,
     );
     const sets = (page.ResourceRecordSets ?? []).map(toRecordSet);
-    found.push(...sets.filter((set) => set.name === name));
+    found.push(...sets.filter((set) => isWanted(set.name)));
     const { IsTruncated, NextRecordName, NextRecordType, NextRecordIdentifier } = page;
     if (IsTruncated !== true) return found;
     if (NextRecordName === undefined) break;
     // The list is sorted, and starts at the name.
-    if (normalizeName(NextRecordName) !== name) return found;
+    if (!isWanted(normalizeName(NextRecordName))) return found;
     input = {
       HostedZoneId: zone.id,
       StartRecordName: NextRecordName,

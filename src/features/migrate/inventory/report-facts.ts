@@ -34,7 +34,7 @@ export function* describeService(service: AppRunnerService): Generator<string> {
   for (const { name, zone, validationRecords, hasWwwSubdomain } of domains) {
     yield `Custom domain: ${name}, hosted zone ${zone?.id ?? 'unknown'}; validation records: ${join(validationRecords.map((record) => record.name))}`;
     if (hasWwwSubdomain)
-      yield `The association also covers www.${name}, for which Copilot creates no DNS record. A rebuild does not carry it over.`;
+      yield `The association also covers www.${name}, for which Copilot creates no DNS record. A rebuild does not carry it over. If it resolves to ${name}, the cutover blocks until the load balancer serves it too.`;
   }
   const external = [
     ...pick(Service, 'AutoScalingConfigurationSummary.AutoScalingConfigurationArn'),

@@ -28,7 +28,7 @@ function* describeTraffic(
   for (const { DomainName: name, EnableWWWSubdomain: hasWww } of domains) {
     yield `${name} stays on App Runner until you change its DNS record. Weighted records allow a gradual cutover. Keep its certificate validation records: whether App Runner's certificate shares them with yours is unconfirmed.`;
     if (hasWww === false) continue;
-    yield `www.${name} is not carried over. ${hasWww ? 'It' : 'If EnableWWWSubdomain is true, it'} stops working when the App Runner service is deleted.`;
+    yield `www.${name} is not carried over. ${hasWww ? 'App Runner' : 'If EnableWWWSubdomain is true, App Runner'} serves it, but the new certificate does not cover it. If it resolves to ${name}, it fails as soon as traffic moves, so first give the load balancer a certificate for it. If it points directly to App Runner, it works until that service is deleted.`;
   }
   if (answers.new_host !== undefined) {
     yield `Without a custom domain, a gradual cutover is not possible. Create a DNS record for ${answers.new_host} that points to the load balancer.`;

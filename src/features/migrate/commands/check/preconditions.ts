@@ -1,10 +1,11 @@
 /** Checks the preconditions of a phase against the account. */
 import { type Blocker, normalizeName, type Precondition, type RecordSet } from '../../index.ts';
-import { checkCanServe, checkRuns, type LiveSides, requireRunning } from '../verify/can-serve.ts';
+import { checkCanServe, checkRuns, requireRunning } from '../verify/can-serve.ts';
 import {
   getAppRunnerWork,
   getEcsWork,
   type LiveMigration,
+  type LiveSides,
   readAppRunnerService,
   readEcsService,
   readTaskDefinition,

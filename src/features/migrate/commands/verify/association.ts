@@ -5,16 +5,24 @@ import { type Blocker, CUTOVER_TTL_SECONDS, findSimpleCname, normalizeName } fro
 import { readRecords } from '../zones.ts';
 import type { LiveMigration } from './live.ts';
 
+/** Returns undefined if the service is deleted. */
+export async function readCustomDomains({
+  reader,
+  migration: { appRunner },
+}: LiveMigration): Promise<readonly Aws.CustomDomain[] | undefined> {
+  const read = readAll(reader, 'apprunner', 'DescribeCustomDomains', { ServiceArn: appRunner.arn });
+  const response = await unlessNotFound(/^ResourceNotFound/, read);
+  return response && (response.CustomDomains ?? []);
+}
+
 /** App Runner does not show its certificate. An association is active once that is validated and bound. */
 export async function checkAssociation(live: LiveMigration): Promise<Blocker[]> {
   const { domain, host, region, appRunner, adoptedRoot } = live.migration;
   if (!domain) return [];
-  const input = { ServiceArn: appRunner.arn };
-  const read = readAll(live.reader, 'apprunner', 'DescribeCustomDomains', input);
-  const response = await unlessNotFound(/^ResourceNotFound/, read);
+  const domains = await readCustomDomains(live);
   // The service is deleted, which its status shows.
-  if (!response) return [];
-  const found = response.CustomDomains?.find((it) => normalizeName(it.DomainName ?? '') === host);
+  if (!domains) return [];
+  const found = domains.find((it) => normalizeName(it.DomainName ?? '') === host);
   // AWS returns lowercase values, although its API model has uppercase ones.
   const status = found?.Status?.toUpperCase();
   if (status === 'ACTIVE') return [];

@@ -3,24 +3,26 @@
  * other side is stopped or deleted. `createEmergencyStep` restates it for the AWS CLI.
  */
 import type { Aws } from '../../../../base/sdk/index.ts';
-import type { Staged } from '../../index.ts';
+import { checkAliases, describeAliases } from './aliases.ts';
 import { checkAssociation } from './association.ts';
 import { checkAppRunnerCapacity, checkEcsCapacity } from './capacity.ts';
+import { checkIpVersions } from './ip-versions.ts';
 import { checkListener } from './listener.ts';
-import { type LiveMigration, readAppRunnerService, readTargetHealth } from './live.ts';
+import {
+  type LiveMigration,
+  type LiveSides,
+  readAppRunnerService,
+  readTargetHealth,
+  type Side,
+} from './live.ts';
+import { checkRequests } from './requests.ts';
 import { blockUnless, combineChecks, type StepBlocker, type StepResult } from './step.ts';
-
-type Side = 'appRunner' | 'ecs';
-
-export interface LiveSides extends LiveMigration {
-  readonly staged: Staged;
-  readonly nowMs: number;
-}
 
 const FOLLOW_STATUS = 'Run "overcast-cfn migrate status" to find the next step.';
 
 /**
- * Checks that a side runs, has the host name with a valid certificate, and has capacity.
+ * Checks that a side runs, has every name of the host with a valid certificate on both IP versions,
+ * gets the requests of its weight, and has capacity.
  *
  * @param share - Its share of the traffic after the step, from 0 to 1. Absent if no traffic moves.
  */
@@ -32,7 +34,13 @@ export function checkCanServe(live: LiveSides, side: Side, share?: number): Prom
       : share
         ? [checkEcsCapacity(live, share)]
         : [];
-  return combineChecks(checkRuns(live, side), checkHost(live, side), ...capacity);
+  return combineChecks(
+    checkRuns(live, side),
+    checkHost(live, side),
+    ...(side === 'appRunner' ? [describeAliases(live)] : []),
+    checkRequests(live, side),
+    ...capacity,
+  );
 }
 
 /** The part of the definition that background work also needs. */
@@ -46,10 +54,11 @@ export async function checkRuns(live: LiveMigration, side: Side): Promise<StepBl
   );
 }
 
-/** The host name and its certificate. */
+/** The names of the host, their certificates and their IP versions. */
 export function checkHost(live: LiveSides, side: Side): Promise<StepResult> {
   const certificate = live.staged['cert-requested']?.arn ?? '';
-  return combineChecks(side === 'ecs' ? checkListener(live, certificate) : checkAssociation(live));
+  if (side === 'appRunner') return combineChecks(checkAssociation(live));
+  return combineChecks(checkListener(live, certificate), checkAliases(live), checkIpVersions(live));
 }
 
 export function requireRunning(

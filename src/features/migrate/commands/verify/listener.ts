@@ -1,6 +1,6 @@
 import { matchPolicyPattern } from '../../../../aws/iam/index.ts';
 import { type Aws, readAll } from '../../../../base/sdk/index.ts';
-import { ADDRESSES, normalizeName, PATHS } from '../../index.ts';
+import { ADDRESSES, coversName, normalizeName, PATHS } from '../../index.ts';
 import { findCertificate } from '../certificates.ts';
 import { toProbeName } from '../probes/dns.ts';
 import {
@@ -29,14 +29,9 @@ const NO_LISTENER = {
  */
 export async function checkListener(live: LiveMigration, ownArn: string): Promise<StepBlocker[]> {
   const { host, names, shared } = live.migration;
-  const [balancer, group] = await Promise.all([readLoadBalancer(live), readTargetGroup(live)]);
-  const listener = balancer && (await readHttpsListener(live.reader, balancer.LoadBalancerArn));
-  const { Rules = [] } = listener
-    ? await readAll(live.reader, ELB, 'DescribeRules', { ListenerArn: listener.ListenerArn })
-    : {};
-  const targets = listReachedRules(Rules, toProbeName(host)).flatMap(listTargets);
+  const { listener, isForwarded } = await readRouting(live);
   const unforwarded = blockUnless(
-    group !== undefined && targets.includes(group.TargetGroupArn),
+    isForwarded(host),
     'host_not_forwarded',
     `ECS cannot serve ${host}, because no HTTPS listener forwards it to target group ${names.targetGroup}.`,
     `Change any rule that takes precedence over the generated one. ${describeRestore(shared ? 'listenerRule' : 'httpsListener')}`,
@@ -48,6 +43,32 @@ export async function checkListener(live: LiveMigration, ownArn: string): Promis
   for (const arn of attached.filter((other) => other !== ownArn && other.includes(':acm:')))
     if ((await checkAttached(live, arn, attached)).length === 0) return unforwarded;
   return [...unforwarded, ...own.map(({ key, message, hint }) => ({ key, message, hint }))];
+}
+
+async function readRouting(live: LiveMigration) {
+  const [balancer, group] = await Promise.all([readLoadBalancer(live), readTargetGroup(live)]);
+  const listener = balancer && (await readHttpsListener(live.reader, balancer.LoadBalancerArn));
+  const { Rules = [] } = listener
+    ? await readAll(live.reader, ELB, 'DescribeRules', { ListenerArn: listener.ListenerArn })
+    : {};
+  const isForwarded = (name: string) =>
+    group !== undefined &&
+    listReachedRules(Rules, toProbeName(name)).flatMap(listTargets).includes(group.TargetGroupArn);
+  return { listener, isForwarded };
+}
+
+/** Reads which names the HTTPS listener forwards to the service, and has issued certificates for. */
+export async function readServedNames(live: LiveMigration) {
+  const { listener, isForwarded } = await readRouting(live);
+  if (!listener) return undefined;
+  const arns = new Set((await readAttached(live, listener)).filter((arn) => arn.includes(':acm:')));
+  const certificates = await Promise.all([...arns].map((arn) => findCertificate(live.reader, arn)));
+  const certified = certificates.flatMap((it) => (it?.Status === 'ISSUED' ? listNames(it) : []));
+  return { arn: listener.ListenerArn ?? '', certified, isForwarded };
+}
+
+function listNames({ DomainName = '', SubjectAlternativeNames = [] }: Aws.CertificateDetail) {
+  return [DomainName, ...SubjectAlternativeNames].map(normalizeName);
 }
 
 function describeRestore(resource: keyof typeof ADDRESSES): string {
@@ -84,8 +105,7 @@ async function checkAttached(
   attached: readonly string[],
 ): Promise<StepBlocker[]> {
   const certificate = await findCertificate(reader, arn);
-  const { Status = 'deleted', DomainName = '', SubjectAlternativeNames = [] } = certificate ?? {};
-  const names = [DomainName, ...SubjectAlternativeNames].map(normalizeName);
+  const { Status = 'deleted' } = certificate ?? {};
   const isPending = Status === 'PENDING_VALIDATION';
   const notIssued = blockUnless(
     Status === 'ISSUED',
@@ -99,7 +119,7 @@ async function checkAttached(
   return [
     ...markPending(notIssued, isPending),
     ...blockUnless(
-      names.includes(host) || names.includes(host.replace(/^[^.]+/, '*')),
+      coversName(listNames(certificate), host),
       'certificate_wrong_host',
       `Certificate ${arn} does not cover ${host}.`,
       'Repeat the cert-request phase of the runbook.',

@@ -7,12 +7,19 @@ import {
   readAll,
   unlessNotFound,
 } from '../../../../base/sdk/index.ts';
-import type { Migration } from '../../index.ts';
+import type { Migration, Staged } from '../../index.ts';
 
 /** A step's context is one. */
 export interface LiveMigration {
   readonly reader: AccountReader;
   readonly migration: Migration;
+}
+
+export type Side = 'appRunner' | 'ecs';
+
+export interface LiveSides extends LiveMigration {
+  readonly staged: Staged;
+  readonly nowMs: number;
 }
 
 const ELB = 'elasticloadbalancing';

@@ -14,6 +14,7 @@ import { queryAddresses, toProbeName } from '../probes/dns.ts';
 import { readRecords } from '../zones.ts';
 import { checkExternalRecords } from './external-dns.ts';
 import { readLoadBalancer, readTargetHealth } from './live.ts';
+import { checkRequests } from './requests.ts';
 import {
   blockUnless,
   combineChecks,
@@ -87,6 +88,7 @@ export const shiftStep: Step = {
       checkWeights(context, balancer, context.options.weights ?? INITIAL_WEIGHTS),
       checkTargets(context),
       checkAlarms(context),
+      checkRequests(context, 'ecs'),
       {
         blockers: [],
         summary: [
@@ -111,15 +113,17 @@ export async function checkSimpleRecord({ reader, migration }: StepContext): Pro
 
 async function checkAlias({ reader, migration: { zone, host } }: StepContext, balancer: Balancer) {
   const sets = await readRecords(reader, zone, host);
-  const [set, other] = sets;
   return blockUnless(
-    other === undefined &&
-      set?.type === 'A' &&
-      set.setIdentifier === undefined &&
-      set.alias?.dnsName.replace(/^dualstack\./, '') === balancer.dnsName &&
-      set.alias.hostedZoneId === balancer.hostedZoneId,
+    sets.some(({ type }) => type === 'A') &&
+      sets.every(
+        ({ type, setIdentifier, alias }) =>
+          (type === 'A' || type === 'AAAA') &&
+          setIdentifier === undefined &&
+          alias?.dnsName.replace(/^dualstack\./, '') === balancer.dnsName &&
+          alias.hostedZoneId === balancer.hostedZoneId,
+      ),
     'record_mismatch',
-    `${host} must have only an alias A record to ${balancer.dnsName} in zone ${balancer.hostedZoneId}, but it has ${describeRecords(sets)}.`,
+    `${host} must have only an alias A record, and optionally an alias AAAA record, to ${balancer.dnsName} in zone ${balancer.hostedZoneId}, but it has ${describeRecords(sets)}.`,
     'Apply the new-host phase, and remove any other record at the name.',
   );
 }
