@@ -97,6 +97,7 @@ async function run(t: TestContext, setup: Setup) {
           ? global
           : {
               ...createServingResponses(),
+              'apprunner:DescribeService': { Service: { Status: 'RUNNING' } },
               ...setup.responses,
               'cloudwatch:GetMetricStatistics': getStatistics,
             },

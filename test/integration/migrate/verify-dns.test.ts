@@ -436,7 +436,11 @@ describe('verification of DNS and certificate steps', () => {
         { sets: [createAlias({ DNSName: `dualstack.${BALANCER.dnsName}.` })] },
       ],
       'no record': [{ sets: [], dns: [] }, 'record_mismatch', 'host_not_resolved'],
-      'a second record': [{ sets: [createAlias(), createAlias({}, 'AAAA')] }, 'record_mismatch'],
+      'an alias for each IP version': [{ sets: [createAlias(), createAlias({}, 'AAAA')] }],
+      'a second record with another target': [
+        { sets: [createAlias(), createAlias({ DNSName: 'other.example.net.' }, 'AAAA')] },
+        'record_mismatch',
+      ],
       'another type': [{ sets: [createAlias({}, 'AAAA')] }, 'record_mismatch'],
       'another target': [
         { sets: [createAlias({ DNSName: 'other.example.net.' })] },
