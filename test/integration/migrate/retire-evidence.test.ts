@@ -98,6 +98,7 @@ async function run(t: TestContext, setup: Setup) {
           : {
               ...createServingResponses(),
               'apprunner:DescribeService': { Service: { Status: 'RUNNING' } },
+              'route53:ListResourceRecordSets': global['route53:ListResourceRecordSets'],
               ...setup.responses,
               'cloudwatch:GetMetricStatistics': getStatistics,
             },
