@@ -45,7 +45,7 @@ function adviseAddressType(
   if (!shared && (service.loadBalancer.isDualStack || version === 'IPv4'))
     return `To restore the load balancer, run "terraform apply -target=${ADDRESSES.loadBalancer}" in ${PATHS.rebuild}.`;
   if (version === 'IPv4')
-    return `Give the load balancer public IPv4 addresses: aws elbv2 set-ip-address-type --region ${quoteShellWord(region)} --load-balancer-arn ${quoteShellWord(LoadBalancerArn)} --ip-address-type dualstack`;
+    return `To give the load balancer public IPv4 addresses, run "aws elbv2 set-ip-address-type --region ${quoteShellWord(region)} --load-balancer-arn ${quoteShellWord(LoadBalancerArn)} --ip-address-type dualstack".`;
   return 'The migration was generated for IPv4 only. Set the IP address type of App Runner back to IPV4, or roll back and migrate again from a new inventory.';
 }
 
