@@ -1,5 +1,6 @@
 /** The public commands. Each opens the state directory of its request as a workspace. */
 
+import { runMasked } from '../deploy/masking/masked-call.ts';
 import type {
   ApiServer,
   AwsExplainRequest,
@@ -59,7 +60,7 @@ export { validate } from './stacks/validate.ts';
  * @throws UserError if an option is invalid
  */
 export async function deploy(request: DeployRequest): Promise<Outcome> {
-  return runDeploy(openWorkspace(request), request);
+  return runMasked(request, (masked) => runDeploy(openWorkspace(masked), masked));
 }
 
 /**
@@ -71,7 +72,7 @@ export async function deploy(request: DeployRequest): Promise<Outcome> {
  */
 export async function check(request: CheckRequest = {}): Promise<Outcome> {
   const { runHostedCheck } = await import('./check/hosted-check.ts');
-  return runHostedCheck(openWorkspace({}), request);
+  return runMasked(request, (masked) => runHostedCheck(openWorkspace({}), masked));
 }
 
 /**
@@ -81,32 +82,33 @@ export async function check(request: CheckRequest = {}): Promise<Outcome> {
  */
 export async function initProject(request: CheckRequest): Promise<string> {
   const { runInit } = await import('./check/init-project.ts');
-  return runInit(request);
+  const { file } = await runMasked(request, async (masked) => ({ file: await runInit(masked) }));
+  return file;
 }
 
 /** Executes a change set that `deploy` stored with `execute: false`. */
 export async function executeChangeSet(request: ExecuteRequest): Promise<Outcome> {
-  return runChangeSet(openWorkspace(request), request);
+  return runMasked(request, (masked) => runChangeSet(openWorkspace(masked), masked));
 }
 
 /** Deletes stacks, importers before exporters. Like DeleteStack, it ignores unknown names. */
 export async function deleteStacks(request: DeleteRequest): Promise<DeleteOutcome> {
-  return runDelete(openWorkspace(request), request);
+  return runMasked(request, (masked) => runDelete(openWorkspace(masked), masked));
 }
 
 /** Rolls back a stack that failed with rollback disabled. Deletes it if it was never stable. */
 export async function rollBack(request: RollbackRequest): Promise<Outcome> {
-  return runRollback(openWorkspace(request), request);
+  return runMasked(request, (masked) => runRollback(openWorkspace(masked), masked));
 }
 
 /** Continues the rollback of a stack in UPDATE_ROLLBACK_FAILED. */
 export async function continueRollback(request: RollbackRequest): Promise<Outcome> {
-  return runContinueRollback(openWorkspace(request), request);
+  return runMasked(request, (masked) => runContinueRollback(openWorkspace(masked), masked));
 }
 
 /** Returns the change sets that `deploy` would execute. Changes nothing and takes no lock. */
 export async function diff(request: DiffRequest): Promise<DiffOutcome> {
-  return runDiff(openWorkspace(request), request);
+  return runMasked(request, (masked) => runDiff(openWorkspace(masked), masked));
 }
 
 /**
@@ -117,7 +119,7 @@ export async function diff(request: DiffRequest): Promise<DiffOutcome> {
  */
 export async function explainFromAws(request: AwsExplainRequest): Promise<AwsOutcome> {
   const { runExplainFromAws } = await import('./explain/explain-aws.ts');
-  return runExplainFromAws(request);
+  return runMasked(request, runExplainFromAws);
 }
 
 /**
@@ -128,7 +130,7 @@ export async function explainFromAws(request: AwsExplainRequest): Promise<AwsOut
  */
 export async function explainService(request: ServiceExplainRequest): Promise<AwsOutcome> {
   const { runExplainService } = await import('./explain/explain-service.ts');
-  return runExplainService(request);
+  return runMasked(request, runExplainService);
 }
 
 /**
@@ -140,7 +142,7 @@ export async function explainService(request: ServiceExplainRequest): Promise<Aw
  */
 export async function explainEvidence(request: EvidenceRequest): Promise<Outcome> {
   const { runExplainEvidence } = await import('./explain/explain-evidence.ts');
-  return runExplainEvidence(request);
+  return runMasked(request, runExplainEvidence);
 }
 
 /** Checks the installation, the state directory and Docker, and finds orphaned containers. */

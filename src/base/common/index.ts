@@ -113,7 +113,7 @@ export {
   nextUuid,
   seedRandom,
 } from './random.ts';
-export { type Redaction, redactValues } from './redact.ts';
+export { isDistinctive, type Redaction, redactValues } from './redact.ts';
 export { enableRegExpFallback } from './regexp-fallback.ts';
 export { EXTENDED_TIMEOUT_MS, getServiceTimeoutMs } from './service-timeout.ts';
 export {

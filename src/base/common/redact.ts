@@ -28,3 +28,12 @@ function toPattern(value: string): string {
   const literal = value.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
   return value.length < MIN_SUBSTRING_LENGTH ? `(?<![\\w])${literal}(?![\\w])` : literal;
 }
+
+/** Short texts, words, small numbers and Regions. */
+const COMMON_VALUE =
+  /^(.{0,5}|[A-Z]?[a-z]{1,11}|[A-Z]{1,11}|\d{1,7}|[-*.]*|[a-z]{2}(-[a-z]+)+-\d)$/s;
+
+/** Whether unrelated text is unlikely to contain a value, so that it can be masked anywhere. */
+export function isDistinctive(value: string): boolean {
+  return !COMMON_VALUE.test(value);
+}

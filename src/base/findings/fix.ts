@@ -55,6 +55,11 @@ export interface Fix {
   }[];
   /** The SHA-256 digest of the text to which `textEdits` apply. */
   readonly textDigest?: string;
+  /**
+   * Set if the edits could show a secret. `patch` is then empty, and `textEdits` and `parameters` are
+   * omitted. `applyFix` still writes the fix, if it receives the result object of the call.
+   */
+  readonly withheld?: true;
   /** The file to change, if it is not the file of the finding. */
   readonly file?: string;
   /** Parameter values to pass to the next deployment. */

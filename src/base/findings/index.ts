@@ -27,3 +27,4 @@ export {
 export { type CdkChange, type Fix, omitDiffHeaders, type SuggestedFix } from './fix.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';
+export { restoreEdits, withholdEdits } from './withheld-fixes.ts';

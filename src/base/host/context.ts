@@ -23,10 +23,19 @@ export interface HostContext {
   /** Each receives the reads of the call. */
   readonly logs?: readonly ReadLog[];
   readonly onRead?: ReadObserver;
+  readonly seen?: SeenInputs;
   /** The entries that this call has used, and those that earlier calls left. */
   readonly cache?:
     | { readonly used: Map<string, unknown>; readonly earlier: readonly CacheEntries[] }
     | undefined;
+}
+
+/** What a call has read. */
+export interface SeenInputs {
+  /** Each version of each file, by its text. */
+  readonly texts: Map<string, { readonly file: string; readonly template: object | undefined }>;
+  /** Values that are known to be secret. */
+  readonly values: Set<string>;
 }
 
 /** The part of a path's state on which a read depends. */

@@ -14,7 +14,7 @@ export {
   OUTSIDE_REASON,
   requireInside,
 } from './confinement.ts';
-export { type ReadKind, type ReadLog, readUnconfined } from './context.ts';
+export { type ReadKind, type ReadLog, readUnconfined, type SeenInputs } from './context.ts';
 /** @internal Its types would require those of Node.js. */
 export {
   type DirectoryEntry,
@@ -42,4 +42,5 @@ export {
 /** @internal Its types would require those of Node.js. */
 export { findProgram, getPathName } from './programs.ts';
 export { listChangedReads, recordReads } from './read-log.ts';
+export { collectInputs, getSeenInputs, noteSecrets, noteText } from './seen-inputs.ts';
 export { finishSteps, mapInSteps, runSteps, type Steps } from './steps.ts';

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { type CodeAction, CodeActionKind, type Range } from 'vscode-languageserver';
 import { TextDocument, type TextEdit } from 'vscode-languageserver-textdocument';
 import { computeDigest, getAtPath, UserError } from '../../base/common/index.ts';
+import { restoreEdits } from '../../base/findings/index.ts';
 import {
   applyTextEdits,
   editTemplate,
@@ -68,7 +69,7 @@ async function createFix(
   finding: FindingResult,
   own: string,
 ): Promise<QuickFix | undefined> {
-  const { fix } = finding;
+  const fix = finding.fix && restoreEdits(finding.fix);
   if (fix === undefined || fix.parameters !== undefined) return undefined;
   const { textEdits, textDigest, file = findTemplatePosition(snapshot, finding)?.file } = fix;
   if (file === undefined) return undefined;

@@ -1,5 +1,5 @@
 import { decodeText, type JsonValue, reportInput, UserError } from '../../base/common/index.ts';
-import { readFileSync, requireInside } from '../../base/host/index.ts';
+import { noteText, readFileSync, requireInside } from '../../base/host/index.ts';
 import { parseData } from '../../input/template/index.ts';
 
 /** @throws UserError `InvalidTarget`, with `hint`, if the file cannot be read */
@@ -18,7 +18,7 @@ export function readBytes(file: string, hint: string): Buffer {
 
 /** Like `readBytes`, for a file in UTF-8 or UTF-16. */
 export function readText(file: string, hint: string): string {
-  return decodeText(readBytes(file, hint));
+  return noteText(decodeText(readBytes(file, hint)), file);
 }
 
 export function describeFileError(cause: unknown): string {

@@ -1,4 +1,5 @@
-import { isObject, type JsonValue, UserError } from '../../base/common/index.ts';
+import { isDistinctive, isObject, type JsonValue, UserError } from '../../base/common/index.ts';
+import { noteSecrets } from '../../base/host/index.ts';
 import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
 import { describeFileError, readData } from './read-text.ts';
 
@@ -13,6 +14,8 @@ export function readSecrets(file: string | undefined): SensitiveValues['secrets'
       invalid === undefined ? 'expected an object' : `the value of "${invalid[0]}" is not a string`;
     throw createFileError(file, problem);
   }
+  const parts = entries.flatMap(([, value]) => (isObject(value) ? Object.values(value) : [value]));
+  noteSecrets(parts.filter((part) => typeof part === 'string').filter(isDistinctive));
   // A secret with several keys can be written as an object.
   const text = (value: JsonValue) => (typeof value === 'string' ? value : JSON.stringify(value));
   return Object.fromEntries(entries.map(([name, value]) => [name, text(value)]));

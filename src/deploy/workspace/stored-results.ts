@@ -2,6 +2,7 @@ import type { StackId } from '../../base/common/index.ts';
 import { MASK } from '../../input/language/index.ts';
 import { judgeResult, type ResultDocument, type StackResult } from '../../output/result/index.ts';
 import { getLatestOperation, listAllStacks } from '../../runtime/world/index.ts';
+import { maskForStorage } from '../masking/masked-call.ts';
 import type { Outcome } from '../requests/index.ts';
 import type { Transaction } from './transaction.ts';
 
@@ -27,7 +28,7 @@ export function saveResults(
       result: filterDocument(saved, member),
       ...(args && { command: args }),
     };
-    tx.workspace.store.saveResult(operation.id, stored);
+    tx.workspace.store.saveResult(operation.id, maskForStorage(stored));
   }
   return outcome;
 }

@@ -1,7 +1,7 @@
 import { devNull } from 'node:os';
 import { basename } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
-import { join, resolve } from '../../base/host/index.ts';
+import { join, noteSecrets, resolve } from '../../base/host/index.ts';
 import {
   buildResultDocument,
   markInterrupted,
@@ -23,7 +23,6 @@ import { checkEcsActions } from './ecs-actions/index.ts';
 import { validateAssemblies } from './given-assembly.ts';
 import { readGivenBase } from './given-base.ts';
 import { addGuessedLinkWarnings } from './guessed-update.ts';
-import { hideInResult, hideInText, listHiddenValues } from './hide-sourced.ts';
 import { labelStacks } from './label-stacks.ts';
 import { type LoadedProject, loadProject } from './load-project.ts';
 import { mergeChoices, mergeDeployments } from './merge-deployments.ts';
@@ -33,12 +32,12 @@ import { narrowToFaults, needsFullCheck } from './partial-check.ts';
 import { reviewChanges } from './review-changes.ts';
 import { checkOtherDeployments, validateSelection } from './select-deployments.ts';
 import { addPriorityConflicts } from './shared-listeners.ts';
+import { listHiddenValues } from './sourced-secrets.ts';
 import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
 
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
-  const hidden: string[] = [];
-  const request = { ...input, note: createUniqueNotes(input, hidden) };
+  const request = { ...input, note: createUniqueNotes(input) };
   if (request.fromAws && (request.base ?? request.baseAssembly) !== undefined) {
     const option = request.base === undefined ? '--base-assembly' : '--base';
     throw new UserError('InvalidOption', `Cannot use ${option} with --from-aws`, {
@@ -48,7 +47,7 @@ export async function runCheck(workspace: Workspace, input: CheckRequest): Promi
   validateAssemblies(request);
   const loaded = await loadProject(request);
   validateSelection(loaded.project, request);
-  const check = (outdir: string) => checkProject(workspace, loaded, request, outdir, hidden);
+  const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.
   const needsDirectory =
     request.base !== undefined || loaded.project.apps.some((app) => !app.isAssembly);
@@ -131,20 +130,18 @@ async function repeatCheck(
     .result;
 }
 
-/** @param hidden - Receives the values that no output may show */
 async function checkProject(
   workspace: Workspace,
   loaded: LoadedProject,
   input: CheckRequest,
   outdir: string,
-  hidden: string[],
 ): Promise<Outcome> {
   let request = input;
   const base =
     request.base === undefined
       ? readGivenBase(loaded, request)
       : readBaseRevision(request.base, loaded, request, outdir);
-  hidden.push(...listHiddenValues(loaded), ...(base ? listHiddenValues(base) : []));
+  noteSecrets([...listHiddenValues(loaded), ...(base ? listHiddenValues(base) : [])]);
   let run = await simulateProject(workspace, loaded, base, request, outdir);
   if (await needsFullCheck(run, request)) {
     request = { ...request, onlyAffected: false };
@@ -199,10 +196,7 @@ async function checkProject(
   );
   if (outdir !== devNull) copies.set(outdir, { actual: outdir, shown: '(temporary)' });
   const outcome = {
-    result: hideInResult(
-      renameTemporaryPaths(qualifyUnchanged(labeled), [...copies.values()]),
-      hidden,
-    ),
+    result: renameTemporaryPaths(qualifyUnchanged(labeled), [...copies.values()]),
     interrupted: traced.interrupted,
   };
   if (!request.quotesSources) return outcome;
@@ -213,7 +207,6 @@ async function checkProject(
     outcome.result,
     { head: loaded.files, checks: all },
     base?.files,
-    hidden,
   );
   // Git still has the files of the base.
   const temporaryDirectories = [...copies.values()]
@@ -228,13 +221,10 @@ function reportEmptyProject(project: Project): PartialResult {
 }
 
 /** Every account would repeat the notes about the command's options. */
-function createUniqueNotes(
-  { note }: CheckRequest,
-  hidden: readonly string[],
-): (text: string) => void {
+function createUniqueNotes({ note }: CheckRequest): (text: string) => void {
   const seen = new Set<string>();
   return (text) => {
-    if (!seen.has(text)) note?.(hideInText(text, hidden));
+    if (!seen.has(text)) note?.(text);
     seen.add(text);
   };
 }

@@ -10,6 +10,8 @@ import {
   suggestName,
   UserError,
 } from '../../base/common/index.ts';
+import { restoreEdits } from '../../base/findings/index.ts';
+import { maskLikeResult } from '../../deploy/masking/masked-call.ts';
 import { readBytes } from '../../deploy/targets/read-text.ts';
 import { resolveStackName } from '../../deploy/targets/targets.ts';
 import {
@@ -80,7 +82,8 @@ export async function applyFix(
   command?: readonly string[],
 ): Promise<AppliedFix> {
   const fixed = result.diagnosis.filter((one): one is FixedFinding => one.fix !== undefined);
-  const findings = fixed.filter((one) => one.code === code);
+  const shown = fixed.filter((one) => one.code === code);
+  const findings = shown.map((one) => ({ ...one, fix: restoreEdits(one.fix) }));
   const changes: TemplateChange[] = [];
   for (const fixes of groupByTemplate(result, findings)) changes.push(await prepareChange(fixes));
   const [first, ...others] = changes.map(({ rewrite, ...change }) => change);
@@ -88,14 +91,15 @@ export async function applyFix(
   const next = buildNextCommand(result, findings, command);
   rewriteFiles(changes.flatMap(({ rewrite }) => rewrite ?? []));
   const remaining = result.diagnosis
-    .filter((one) => one.code === code && !findings.some((own) => isSolvedBy(one, own)))
+    .filter((one) => one.code === code && !shown.some((own) => isSolvedBy(one, own)))
     .map(describeSubject);
-  return {
+  const applied = {
     ...first,
     next,
     ...(others.length > 0 && { others }),
     ...(remaining.length > 0 && { remaining }),
   };
+  return maskLikeResult(applied, result);
 }
 
 /** A fix of an error that makes its stack stable also solves the other errors there. */

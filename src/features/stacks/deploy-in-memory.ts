@@ -1,3 +1,4 @@
+import { runMasked } from '../../deploy/masking/masked-call.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import type { DeployRequest, Outcome, WorkspaceRequest } from '../../deploy/requests/index.ts';
 import { readBytes } from '../../deploy/targets/read-text.ts';
@@ -12,7 +13,11 @@ import { runDeploy } from './deploy.ts';
  * @throws UserError if a path or the scenario is wrong. As a result, such a mistake would satisfy
  *   a test that expects a failure.
  */
-export async function deployInMemory(request: WorkspaceRequest<DeployRequest>): Promise<Outcome> {
+export function deployInMemory(request: WorkspaceRequest<DeployRequest>): Promise<Outcome> {
+  return runMasked(request, runInMemory);
+}
+
+async function runInMemory(request: WorkspaceRequest<DeployRequest>): Promise<Outcome> {
   const scenario = readScenario(request.scenario);
   if (request.templateBody === undefined) validatePath(request.target);
   if (request.base !== undefined && request.baseTemplateBody === undefined)

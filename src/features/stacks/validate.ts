@@ -19,6 +19,7 @@ import {
   summarizeRuns,
 } from '../../deploy/documents/result-document.ts';
 import { assignToTarget } from '../../deploy/documents/template-paths.ts';
+import { runMasked } from '../../deploy/masking/masked-call.ts';
 import { deduplicateFindings } from '../../deploy/outcomes/deduplicate.ts';
 import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
@@ -71,7 +72,7 @@ import type { World } from '../../runtime/world/index.ts';
  * @throws UserError if an option is invalid
  */
 export async function validate(options: ValidateRequest): Promise<Outcome> {
-  return runValidate(openWorkspace(options), options);
+  return runMasked(options, (masked) => runValidate(openWorkspace(masked), masked));
 }
 
 /** @internal Its types would require those of the Docker client. */

@@ -1,5 +1,5 @@
 import { decodeText, isDotenvFile } from '../../base/common/index.ts';
-import { readFileSync, readFirstBytes, statSync } from '../../base/host/index.ts';
+import { noteText, readFileSync, readFirstBytes, statSync } from '../../base/host/index.ts';
 import type { ProjectFiles } from './model.ts';
 
 /** Five times CloudFormation's limit for a template, as in the template parser. */
@@ -23,7 +23,7 @@ export function readSmallFile(file: string): string | undefined {
     const stats = statSync(file, { throwIfNoEntry: false });
     if (!stats?.isFile() || stats.size > FILE_BYTES_MAX) return undefined;
     const text = decodeText(readFileSync(file));
-    return text.includes('\0') ? undefined : text;
+    return text.includes('\0') ? undefined : noteText(text, file);
   });
 }
 

@@ -14,7 +14,7 @@ export {
   listNestedReferences,
   type NestedReference,
 } from './nested-templates.ts';
-export { findSecretLines, holdsSecret, omitSecrets } from './redact-lines.ts';
+export { findSecretLines, holdsSecret, listValueLines, omitSecrets } from './redact-lines.ts';
 export type { StringMembers } from './set-strings.ts';
 export { stringifyTemplate } from './stringify.ts';
 export type { Template, YamlDocument } from './template.ts';

@@ -9,6 +9,7 @@ import {
 import { findPasswordPaths, mayHoldPassword } from './passwords.ts';
 
 type Locate = (path: Path) => SourceSpan;
+type Source = { readonly text: string; readonly locate: Locate };
 
 export const REDACTED = '****';
 
@@ -26,27 +27,25 @@ export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
 }
 
 /** Returns the numbers of the lines that hold a password or a NoEcho value, including those that continue one. */
-export function findSecretLines({
-  text,
-  body,
-  locate,
-}: {
-  text: string;
-  body: JsonObject;
-  locate: Locate;
-}): ReadonlySet<number> {
+export function findSecretLines(source: Source & { body: JsonObject }): ReadonlySet<number> {
+  const paths = [...findSecretPaths(source.body), ...findPasswordPaths(source.body)];
+  return new Set(listValueLines(source, paths));
+}
+
+/** Returns the numbers of the lines that hold or continue the values at some paths. */
+export function listValueLines(
+  { text, locate }: Source,
+  paths: readonly Path[],
+): readonly number[] {
   const lines = text.split('\n');
-  return new Set(
-    [...findSecretPaths(body), ...findPasswordPaths(body)].flatMap((path) => {
-      const { line } = locate(path);
-      const indent = lines[line - 1]?.search(/\S/) ?? 0;
-      const rest = lines.slice(line);
-      const end = rest.findIndex((next) => next.slice(0, indent + 1).trim() !== '');
-      const count =
-        rest.slice(0, end < 0 ? undefined : end).findLastIndex((next) => next.trim()) + 2;
-      return Array.from({ length: count }, (_, index) => line + index);
-    }),
-  );
+  return paths.flatMap((path) => {
+    const { line } = locate(path);
+    const indent = lines[line - 1]?.search(/\S/) ?? 0;
+    const rest = lines.slice(line);
+    const end = rest.findIndex((next) => next.slice(0, indent + 1).trim() !== '');
+    const count = rest.slice(0, end < 0 ? undefined : end).findLastIndex((next) => next.trim()) + 2;
+    return Array.from({ length: count }, (_, index) => line + index);
+  });
 }
 
 /** Whether a value that was written to `body` has a password or a NoEcho value. */

@@ -7,7 +7,7 @@ import {
   type SourceSpan,
   UserError,
 } from '../../base/common/index.ts';
-import { addCached, findCached, hasCache } from '../../base/host/index.ts';
+import { addCached, findCached, hasCache, noteText } from '../../base/host/index.ts';
 import { findEscapedSlash } from './escaped-slash.ts';
 import { readJson } from './json-document.ts';
 import { createLineIndex } from './lines.ts';
@@ -52,6 +52,12 @@ export interface YamlDocument {
  * @throws UserError (ValidationError) with CloudFormation's message
  */
 export function parseTemplate(text: string, file: string): Template {
+  const template = readCachedTemplate(noteText(text, file), file);
+  noteText(text, file, template);
+  return template;
+}
+
+function readCachedTemplate(text: string, file: string): Template {
   if (!hasCache()) return readTemplate(text, file);
   const key = `template ${file}\0${text}`;
   return findCached<Template>(key) ?? addCached(key, readTemplate(text, file));
@@ -130,7 +136,7 @@ function isGetTemplateOutput(body: JsonValue): boolean {
  * @throws UserError (InvalidScenario) for the first syntax error
  */
 export function parseYamlDocument(text: string, file: string): YamlDocument {
-  const result = readYaml(stripByteOrderMark(text), file, 'scenario');
+  const result = readYaml(stripByteOrderMark(noteText(text, file)), file, 'scenario');
   if ('problem' in result) throw createScenarioError(result.problem, result.span);
   const duplicate = result.warnings.find((warning) => warning.kind === 'duplicate-key');
   if (duplicate !== undefined)

@@ -12,9 +12,8 @@ export function quoteSources(
   { diagnosis }: ResultDocument,
   { head, checks }: Pick<Change, 'head' | 'checks'>,
   base: ProjectFiles | undefined,
-  hidden: readonly string[],
 ): ReadonlyMap<string, string> {
-  const secrets = [...listSecrets({ checks }), ...hidden];
+  const secrets = listSecrets({ checks });
   const quoted = new Map<string, string>();
   const quote = ({ file, line, status }: Position, earlier?: ProjectFiles): void => {
     const path = relative(resolve(head.directory), resolve(file));
