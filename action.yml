@@ -14,6 +14,9 @@ inputs:
   all-environments:
     description: With "true", check every environment. Only without a target
     default: "false"
+  allow-app-credentials:
+    description: With "true", give AWS credentials to every run of a CDK app, including the base and further stages
+    default: "false"
   stacks:
     description: Stacks to select from the assembly, one per line (default is all). Only with a target
   fail-on:
@@ -94,6 +97,7 @@ runs:
         INPUT_BASE_ASSEMBLIES: ${{ inputs.base-assemblies }}
         INPUT_ENVIRONMENT: ${{ inputs.environment }}
         INPUT_ALL_ENVIRONMENTS: ${{ inputs.all-environments }}
+        INPUT_ALLOW_APP_CREDENTIALS: ${{ inputs.allow-app-credentials }}
         INPUT_STACKS: ${{ inputs.stacks }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_ONLY_NEW: ${{ inputs.only-new }}

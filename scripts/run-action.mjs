@@ -73,6 +73,7 @@ function buildDeployArguments() {
 
 function buildSharedOptions() {
   return [
+    ...(env.INPUT_ALLOW_APP_CREDENTIALS === 'true' ? ['--allow-app-credentials'] : []),
     '--progress=none',
     ...toOptions('report', ['github', `json=${resultFile}`]),
     ...toOptions('fail-on', [env.INPUT_FAIL_ON]),

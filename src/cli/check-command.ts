@@ -19,6 +19,7 @@ import {
   addTimeoutOption,
   addVerificationOptions,
   addWarningOptions,
+  createAppCredentialsOption,
   createTimingOption,
 } from './options.ts';
 
@@ -62,6 +63,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .option('--only-new', 'Fail only on findings that the base does not have')
     .option('-c, --context <key=value>', 'Context value for CDK apps', collectContext)
     .option('--no-synth', 'Run no CDK app, and check its existing assembly')
+    .addOption(createAppCredentialsOption())
     .option(
       '--parameter-overrides <Name=Value...>',
       'Parameter values for the stacks that declare them',

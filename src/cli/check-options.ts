@@ -29,7 +29,7 @@ type CheckOptions = { readonly [Name in OptionName]?: CheckRequest[Name] | undef
 /**
  * Reads options with the parsers of the command line. The check itself rejects combinations,
  * revisions and environments. Each field is named, so that no client can select AWS, a registry,
- * Docker or function runs.
+ * Docker, function runs or credentials for an app.
  *
  * @throws UserError `InvalidOption`
  */

@@ -33,6 +33,7 @@ export interface RunFlags extends CommonFlags, ReportFlags {
 export interface CdkFlags {
   readonly app?: string;
   readonly context?: KeyValueOptions;
+  readonly allowAppCredentials?: true;
   readonly all?: true;
 }
 
@@ -111,6 +112,7 @@ export interface CheckFlags
   readonly onlyNew?: boolean;
   readonly context?: KeyValueOptions;
   readonly synth?: boolean;
+  readonly allowAppCredentials?: true;
   readonly runtime: 'simulation' | 'docker';
   readonly watch?: true;
   readonly apply?: string;

@@ -105,7 +105,12 @@ export function addCdkOptions(command: Command): Command {
   return command
     .optionsGroup('CDK options:')
     .option('--app <command>', 'Command that synthesizes a CDK app first (default: from cdk.json)')
-    .option('-c, --context <key=value>', 'Context value for the CDK app', collectContext);
+    .option('-c, --context <key=value>', 'Context value for the CDK app', collectContext)
+    .addOption(createAppCredentialsOption());
+}
+
+export function createAppCredentialsOption(): Option {
+  return new Option('--allow-app-credentials', 'Give AWS credentials to every run of a CDK app');
 }
 
 export function addTemplateOptions(command: Command): Command {

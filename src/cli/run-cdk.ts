@@ -53,8 +53,9 @@ function hasApp({ app, context }: CdkFlags): boolean {
 
 function toAppRequest(stacks: readonly string[], flags: ListFlags, { terminal }: CliContext) {
   const note = createNotePrinter(flags, terminal);
-  const { app, context } = flags;
-  return { ...toCommonOptions(flags), ...omitUndefined({ app, context }), stacks, note };
+  const { app, context, allowAppCredentials } = flags;
+  const options = omitUndefined({ app, context, allowAppCredentials });
+  return { ...toCommonOptions(flags), ...options, stacks, note };
 }
 
 async function selectAppStacks(names: readonly string[], flags: ListFlags, context: CliContext) {

@@ -69,6 +69,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     runtime,
     predict,
     ...(flags.synth === false && { synthesize: false }),
+    ...(flags.allowAppCredentials && { allowAppCredentials: true }),
     ...(flags.allEnvironments && { allEnvironments: true }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
     ...omitUndefined({ region, account, scenario, failOn, ignore }),

@@ -49,6 +49,16 @@ describe('the GitHub Action', () => {
     assert.deepEqual(readdirSync(job.workspace), ['infra']);
   });
 
+  test('only the input gives credentials to an app with an invented account', (t) => {
+    const code = `require('fs').appendFileSync('runs', process.env.CDK_DEFAULT_ACCOUNT + ' ' + (process.env.AWS_CONFIG_FILE === require('os').devNull) + '\\n');`;
+    for (const allow of ['false', 'true']) {
+      const job = createJob(t, { 'cdk.json': '{ "app": "node app.cjs" }', 'app.cjs': code });
+      runAction(job, { 'allow-app-credentials': allow });
+      const [first] = readFileSync(join(job.workspace, 'runs'), 'utf8').split('\n');
+      assert.equal(first, `000000000000 ${allow === 'false'}`);
+    }
+  });
+
   test('a later job checks the project with the cached build, and installs nothing', (t) => {
     assert.equal(runAction(createJob(t), { target: 'infra/web-service.yml' }).code, 0);
     const config =

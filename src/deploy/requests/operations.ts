@@ -19,6 +19,11 @@ export interface ValidateRequest extends CommonOptions, WarningOptions, Pick<Pro
   readonly app?: string;
   /** Context values for the CDK app, which override `cdk.json`. @default {} */
   readonly context?: { readonly [key: string]: string };
+  /**
+   * Gives AWS credentials to every run of a CDK app. Otherwise, a base, a further stage and a run with
+   * a value that you did not set get none, because an app can write to AWS. @default false
+   */
+  readonly allowAppCredentials?: boolean;
   /** The template text if `target` is `-`. @default '' */
   readonly standardInput?: string;
   /** The stacks to select from a cloud assembly. @default - all stacks */

@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { MINUTE_MS } from '../../base/common/index.ts';
 import { join, resolve } from '../../base/host/index.ts';
+import { listProjectFiles, readAppSource } from '../../input/discovery/index.ts';
 import { readProfileRegion } from './cdk/environment.ts';
 import { prepareLaunch } from './cdk/launch.ts';
 import { readCdkSettings } from './cdk/settings.ts';
@@ -13,14 +14,17 @@ import {
   synthesize,
 } from './cdk/synthesize.ts';
 
-type AppOptions = Pick<SynthesisOptions, 'context' | 'account' | 'region' | 'note'> & {
+type AppOptions = Pick<
+  SynthesisOptions,
+  'context' | 'account' | 'region' | 'note' | 'allowAppCredentials'
+> & {
   /** The directory of `cdk.json`. */
   readonly directory: string;
 };
 
 export interface CdkProjectOptions
   extends AppOptions,
-    Pick<SynthesisOptions, 'variables' | 'overrides' | 'aliases' | 'observer'> {
+    Pick<SynthesisOptions, 'variables' | 'overrides' | 'aliases' | 'observer' | 'ownRun'> {
   /** Replaces `app` of `cdk.json`. */
   readonly app?: string | undefined;
   /** A temporary directory for the assembly, which the caller removes. */
@@ -69,6 +73,8 @@ export interface CdkAppOptions extends AppOptions, Pick<SynthesisOptions, 'skips
   /** @default - `output` of `cdk.json` */
   readonly outdir?: string | undefined;
   readonly runFunctions?: boolean | undefined;
+  /** Whether the command is about this app. Any other, such as a base, gets no AWS credentials. */
+  readonly isRequested?: boolean;
 }
 
 /**
@@ -77,8 +83,10 @@ export interface CdkAppOptions extends AppOptions, Pick<SynthesisOptions, 'skips
  *
  * @throws UserError `InvalidAssembly` if the app fails
  */
-export async function runCdkApp(options: CdkAppOptions): Promise<CdkSynthesis> {
-  const { directory, app, outdir, runFunctions } = options;
+export async function runCdkApp(given: CdkAppOptions): Promise<CdkSynthesis> {
+  const { directory, app, outdir, runFunctions, isRequested } = given;
+  const readSource = () => readAppSource(listProjectFiles(directory), '.');
+  const options = { ...given, ownRun: isRequested ? { readSource } : undefined };
   const project = readCdkSettings(directory);
   const settings = { ...project, app: app ?? project.app, output: outdir ?? project.output };
   if (app !== undefined) {

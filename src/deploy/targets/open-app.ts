@@ -39,7 +39,7 @@ async function synthesizeApp(
   const { runCdkApp } = await import('./cdk-app.ts'); // Most commands start no process.
   const { app, target, account = scenario?.account, region = scenario?.region } = options;
   const paths = app === undefined ? { directory: target } : { directory: '.', outdir: target };
-  const synthesis = await runCdkApp({ ...options, ...paths, account, region });
+  const synthesis = await runCdkApp({ ...options, ...paths, account, region, isRequested: true });
   const { directory, environment, source, reason, assumptions } = synthesis;
   const isChosen = source === 'cache' || source === 'variables';
   const chosen = isChosen && { account: environment.accountId, region: environment.region };

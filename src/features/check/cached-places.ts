@@ -35,7 +35,8 @@ export function addCachedPlaces(
   )?.name;
   const apps = project.apps.map((app) => {
     const place = found.find((one) => one.app === app && one.name === name)?.place;
-    return place ? { ...app, account: place.accountId, region: place.region } : app;
+    const origin = name !== request.environment && { isPlaceChosen: true as const };
+    return place ? { ...app, ...origin, account: place.accountId, region: place.region } : app;
   });
   const deployments = [...new Map(found.map((one) => [one.name, one.file]))].map(
     ([environment, file]) => ({ environment, statedIn: { file } }),

@@ -23,7 +23,7 @@ import { matchDeployedStacks, nameAllBases, requireDeployedStacks } from './depl
 import { describeAssembly } from './deployment-inputs.ts';
 import { describeInputs } from './describe-inputs.ts';
 import { createEarlierBases } from './earlier-base.ts';
-import { omitFailedApps } from './further-apps.ts';
+import { describeOmission, omitFailedApps } from './further-apps.ts';
 import { omitGuessedLinks, runWithGuesses } from './guessed-links.ts';
 import type { LoadedProject } from './load-project.ts';
 import { addSettingLines } from './missing-values.ts';
@@ -51,8 +51,8 @@ export interface CheckedDeployment {
   /** The temporary directories that the parts can mention. */
   readonly assemblies: OpenedPart['assemblies'];
   readonly interrupted: boolean;
-  /** Whether an app was left out because it cannot be synthesized in the base either. */
-  readonly omitsApp: boolean;
+  /** Set if an app was left out because it cannot be synthesized in the base either. */
+  readonly omissionReason: string | undefined;
   /** Adds what the deployment's settings and account explain to the merged result. */
   annotate(result: ResultDocument): ResultDocument;
 }
@@ -75,7 +75,7 @@ export async function checkDeployment(
   scope?: Scope,
 ): Promise<CheckedDeployment> {
   const names = scope?.names;
-  let omitsApp = false;
+  let omissionReason: string | undefined;
   const project = base?.head ?? loaded.project;
   const shared = toDeployRequest(project, request);
   validateOptions(shared);
@@ -94,7 +94,7 @@ export async function checkDeployment(
     const part = await openProject(project, request, given, outdir, hadService, !!scope);
     if (!names && part.groups.length > 0) validateParameterOverrides(part, request, unused);
     const kept = scope ? await omitFailedApps(part, base, request, given) : part;
-    omitsApp = kept.unchecked.length < part.unchecked.length;
+    omissionReason = describeOmission(part, kept);
     return { opened: kept, scenario: given };
   };
   const aws = request.fromAws ? await import('./read-account.ts') : undefined;
@@ -200,7 +200,7 @@ export async function checkDeployment(
     ],
     assemblies: [...opened.assemblies, ...copies],
     interrupted,
-    omitsApp,
+    omissionReason,
     annotate(result) {
       const named = nameAllBases(addSettingLines(result, project), opened.deployed);
       return aws && scenario ? aws.addReadAssumption(named, scenario) : named;

@@ -57,6 +57,15 @@ export async function omitFailedApps(
   };
 }
 
+/** Says why `omitFailedApps` left an app out, if it did. */
+export function describeOmission(all: OpenedPart, kept: OpenedPart): string | undefined {
+  const omitted = all.unchecked.filter((one) => !kept.unchecked.includes(one));
+  if (omitted.length === 0) return undefined;
+  return omitted.some(({ access }) => access?.isCause)
+    ? 'its CDK app needs AWS credentials, which it gets with --allow-app-credentials'
+    : 'its CDK app cannot be synthesized, as in the base';
+}
+
 function isUnsynthesized({ result }: PartialResult): boolean {
   return result.diagnosis.some(({ code }) => code === 'APP-NOT-SYNTHESIZED');
 }

@@ -16,7 +16,7 @@ import {
   rejectMalformed,
 } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import type { AppRun } from './app-inputs/synthesize-app.ts';
+import type { AppRun } from './app-inputs/app-run.ts';
 import { noteStep } from './note-step.ts';
 import { openVariants } from './open-variants.ts';
 import { addAssumptions, EMPTY, type LocatedApp, type OpenedPart } from './opened-part.ts';
@@ -70,10 +70,8 @@ export async function openProjectApp(
   );
   const variables = { ...placeholders, ...app.variables };
   const supplied = first.groups[0]?.supplied;
-  const { hideCredentials } = await import('./app-inputs/aws-access.ts');
-  const overrides = { ...app.overrides, ...hideCredentials() };
   const second = await openAppOnce(
-    { ...app, variables, supplied, overrides },
+    { ...app, variables, supplied, purpose: undefined },
     project,
     request,
     scenario,
@@ -107,7 +105,9 @@ async function openAppOnce(
   const { account = scenario?.account, region = scenario?.region } = options;
   const shown = findOutputDirectory(directory);
   const openExisting = async (error: UserError, cause: string): Promise<OpenedPart> => {
-    const unchecked = [{ origin: name, result: reportUnsynthesized(error, name) }];
+    const { WithheldError } = await import('./app-inputs/aws-access.ts');
+    const access = error instanceof WithheldError && { access: error.access };
+    const unchecked = [{ origin: name, result: reportUnsynthesized(error, name), ...access }];
     const hasFailed = request.synthesize !== false;
     if (!existsSync(join(shown, 'manifest.json'))) return { ...EMPTY, unchecked, hasFailed };
     const opened = await open({ target: shown, rejectsAnnotations: false });
@@ -173,9 +173,10 @@ function createAppRun(
     overrides,
     stagesAssets: request.runtime === 'docker',
     runFunctions: request.runFunctions,
+    allowAppCredentials: request.allowAppCredentials,
     note: (text: string) => noteStep(request, text),
   };
-  return { options, request, project, getHints };
+  return { app, options, request, project, getHints };
 }
 
 async function openAppAssembly(

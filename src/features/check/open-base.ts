@@ -42,12 +42,13 @@ import { type OpenedPart, openProjectApp } from './open-app.ts';
 import { openTemplates, resolveProjectPath } from './open-project.ts';
 import { prepareGroups } from './prepare-groups.ts';
 import type { StackGroup } from './stack-groups.ts';
-import type { PartialResult } from './unchecked.ts';
+import type { MissingAccess, PartialResult } from './unchecked.ts';
 
 /** The stacks to deploy before a group, and those that cannot be read. */
 export interface GroupBase {
   readonly stacks: readonly LinkedTarget[];
   readonly unreadable: readonly InvalidBase[];
+  readonly access?: MissingAccess | undefined;
 }
 
 export interface OpenedBase {
@@ -148,7 +149,8 @@ async function openBaseApp(
   const opened = await openProjectApp(...args);
   // An app that ran has an assembly. After a failure, a choice names a committed one.
   const hasRun = opened.assemblies.length > 0;
-  if (app.isAssembly || hasRun || opened.unchecked.length + opened.choices.length === 0)
+  const isCutOff = opened.unchecked.some(({ access }) => access?.isCause);
+  if (app.isAssembly || hasRun || isCutOff || opened.unchecked.length + opened.choices.length === 0)
     return opened;
   const findings = opened.unchecked.flatMap(({ result }) => result.diagnosis);
   const announcement = await (await base.install()).repair(JSON.stringify(findings));
@@ -242,7 +244,8 @@ function selectAppStacks(
     return shareValues(omitChangedAssetNames({ ...old, lookedUp }, head), findNext(old));
   });
   const stackNames = head.map(({ stackName }) => stackName);
-  return { stacks, unreadable: unchecked.map(({ result }) => ({ result, stackNames })) };
+  const unreadable = unchecked.map(({ result }) => ({ result, stackNames }));
+  return { stacks, unreadable, access: unchecked[0]?.access };
 }
 
 /** A placeholder in the base would make a value that only the work tree knows look like a change. */

@@ -43,7 +43,8 @@ export async function openProject(
       outdir: join(outdir, `${index}.out`),
       ...(hadService && { includesAll: () => hadService(app) }),
     };
-    const part = await openProjectApp({ ...app, ...paths }, project, request, scenario);
+    const purpose = isFurther ? 'further' : 'requested';
+    const part = await openProjectApp({ ...app, ...paths, purpose }, project, request, scenario);
     parts.push({
       ...part,
       groups: part.groups.map((group) => ({ ...group, app })),

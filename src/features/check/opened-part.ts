@@ -26,6 +26,8 @@ export interface LocatedApp extends ProjectApp {
   readonly includesAll?: () => Promise<boolean>;
   /** The base stands for what is deployed, so its error annotations do not reject it. */
   readonly isBase?: boolean;
+  /** Only an app of the work tree has one. Only a requested app can get AWS credentials. */
+  readonly purpose?: 'requested' | 'further' | undefined;
   /** What another run of the app received. A base gets nothing else. */
   readonly supplied?: Supplied | undefined;
   /** Variables that replace those of this process. */

@@ -204,7 +204,7 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     const scope = { names, includesUnchanged: isNeeded || !!request.allEnvironments };
     const checked = await checkDeployment(workspace, version, before, request, directory, scope);
     remember(inputs, checked);
-    const reason = checked.omitsApp ? 'its CDK app cannot be synthesized, as in the base' : unrun;
+    const reason = checked.omissionReason ?? unrun;
     if (isUnaffected(checked) && !reason) return { state: 'unaffected', checked };
     const isEmpty = inputs.length + checked.groups.length === 0;
     if (checked.parts.length === 0)

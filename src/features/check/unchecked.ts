@@ -9,9 +9,18 @@ import type { StackGroup } from './stack-groups.ts';
 const ASSEMBLY_ROUTE =
   'To check without guesses, synthesize the app as your pipeline does, and run `overcast-cfn check --assembly <directory>`.';
 
+export interface MissingAccess {
+  /** What the user can do. */
+  readonly remedy: string;
+  /** Whether the app's error shows that it lacked credentials. */
+  readonly isCause: boolean;
+}
+
 /** The result for one part of a project. */
 export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly result: ResultDocument;
+  /** Set if an app that calls AWS failed in a run without credentials. */
+  readonly access?: MissingAccess;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { UserError } from '../../base/common/index.ts';
 import { markFindings } from '../../deploy/pipeline/new-findings.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
-import type { CheckRequest, ResolvedDeploy } from '../../deploy/requests/index.ts';
+import type { CheckRequest, Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { isSameStack } from '../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
@@ -20,7 +20,7 @@ import { type GroupBase, openBaseStacks } from './open-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import type { GroupDeployer } from './run-group.ts';
 import type { StackGroup } from './stack-groups.ts';
-import type { PartialResult } from './unchecked.ts';
+import type { MissingAccess, PartialResult } from './unchecked.ts';
 
 interface Change {
   readonly base: BaseRevision;
@@ -109,15 +109,14 @@ export async function createGroupUpdater(
     async deploy(stacks) {
       const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
       const own = (group && bases.groups.get(group)) ?? NO_BASE;
-      return updateEarlierBase(
-        await update(stacks, group, own),
-        earlier,
-        async (ancestor, invalid) => {
-          const opened = await openBaseStacks(ancestor, group ? [group] : [], request, scenario);
-          const older = (group && opened.groups.get(group)) ?? NO_BASE;
-          return update(stacks, group, mixBases(own, older, invalid, stacks));
-        },
-      );
+      const outcome = explainAccess(await update(stacks, group, own), target, own.access);
+      // Such a base is not invalid, so no ancestor can stand for it.
+      if (own.access?.isCause) return outcome;
+      return updateEarlierBase(outcome, earlier, async (ancestor, invalid) => {
+        const opened = await openBaseStacks(ancestor, group ? [group] : [], request, scenario);
+        const older = (group && opened.groups.get(group)) ?? NO_BASE;
+        return update(stacks, group, mixBases(own, older, invalid, stacks));
+      });
     },
     compareUnchecked({ result, ...part }) {
       const before = bases.unchecked.map((one) => one.result);
@@ -127,4 +126,21 @@ export async function createGroupUpdater(
       return { ...part, result: { ...result, diagnosis, ...(isOld && { base: skipped }) } };
     },
   };
+}
+
+/** Says how a base that failed without AWS credentials can run. */
+function explainAccess(
+  outcome: Outcome,
+  target: string,
+  access: MissingAccess | undefined,
+): Outcome {
+  if (access === undefined) return outcome;
+  const title = `The app of the base ${target} needs AWS credentials, so the update was not checked`;
+  const diagnosis = outcome.result.diagnosis.map((finding) => {
+    if (finding.code !== 'BASE-FAILED') return finding;
+    return access.isCause
+      ? { ...finding, title, hint: access.remedy }
+      : { ...finding, hint: `${finding.hint} ${access.remedy}` };
+  });
+  return { ...outcome, result: { ...outcome.result, diagnosis } };
 }

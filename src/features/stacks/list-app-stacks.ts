@@ -7,7 +7,14 @@ import { withTemporaryDirectory } from './temporary-directory.ts';
 export interface AppStacksRequest
   extends Pick<
     ValidateRequest,
-    'app' | 'context' | 'stacks' | 'account' | 'region' | 'scenario' | 'note'
+    | 'app'
+    | 'context'
+    | 'allowAppCredentials'
+    | 'stacks'
+    | 'account'
+    | 'region'
+    | 'scenario'
+    | 'note'
   > {
   /** Also lists the stacks that depend on the selected ones, as `cdk destroy` does. */
   readonly includesDependents?: boolean;
@@ -28,7 +35,7 @@ export async function runListAppStacks(request: AppStacksRequest): Promise<reado
   const { account = scenario?.account, region = scenario?.region, stacks: names = [] } = request;
   return withTemporaryDirectory(async (outdir) => {
     const options = { ...request, directory: '.', outdir, account, region, skipsStaging: true };
-    const assembly = openAssembly((await runCdkApp(options)).directory);
+    const assembly = openAssembly((await runCdkApp({ ...options, isRequested: true })).directory);
     const named = selectStacks(assembly, names).filter(
       (stack) => names.length === 0 || names.some((name) => matchesStack(stack, name)),
     );

@@ -65,6 +65,8 @@ export interface ProjectApp {
   /** The script or command of `--app`, unless this is the app of `cdk.json`. */
   readonly entry?: string;
   readonly selector?: StageSelector | undefined;
+  /** The value that the app's source uses wherever the selector is unset. */
+  readonly selectorDefault?: string;
   /** Starts with the one that is closest to production. */
   readonly stages?: readonly AppStage[];
   readonly defaultStage?: string | undefined;
@@ -72,6 +74,8 @@ export interface ProjectApp {
   readonly stage?: AppStage | undefined;
   readonly account?: string;
   readonly region?: string;
+  /** Set if the account and the Region come from cached lookups, and the user did not select them. */
+  readonly isPlaceChosen?: true;
   /** A settings file of the app that cannot be read. */
   readonly unread?: UnreadFile;
   readonly context?: NamedValues;

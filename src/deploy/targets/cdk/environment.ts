@@ -78,6 +78,22 @@ export function chooseEnvironment(
     : { ...chosen, source: 'options', reason: 'as requested' };
 }
 
+/** Lists the variables of an app whose values in `environment` the user did not name. */
+export function listChosenVariables(
+  environment: Environment,
+  requested: RequestedEnvironment,
+  variables: NodeJS.ProcessEnv,
+): readonly string[] {
+  const account = requested.account ?? readVariable(variables, 'CDK_DEFAULT_ACCOUNT');
+  const regionName = findRegionVariable(variables);
+  const region =
+    requested.region ?? (regionName && variables[regionName]) ?? readProfileRegion(variables);
+  return [
+    ...(account === environment.accountId ? [] : ['CDK_DEFAULT_ACCOUNT']),
+    ...(region === environment.region ? [] : ['CDK_DEFAULT_REGION']),
+  ];
+}
+
 /**
  * Lists the alternatives that would answer the most of the lookups that the app missed. The list
  * is empty if none answers any, as for an app that sets its own environment.

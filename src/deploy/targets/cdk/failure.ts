@@ -9,7 +9,7 @@ import {
   UserError,
 } from '../../../base/common/index.ts';
 import { existsSync, relative, resolve } from '../../../base/host/index.ts';
-import { suggestInput } from './missing-input.ts';
+import { lacksCredentials, suggestInput } from './missing-input.ts';
 import type { CommandFailure } from './process.ts';
 import type { CdkSettings } from './settings.ts';
 import { findMissingRunner, listProjectDirectories } from './toolchain.ts';
@@ -34,6 +34,8 @@ const NODE_INSTALLERS = {
 };
 const GENERAL_STEP =
   'Correct the error. If the app needs input, pass context with -c key=value or set its environment variables.';
+const WITHHELD_STEP =
+  'The app calls AWS. It got no credentials, because it is the base, or could write an account or a Region that you did not name. Set --account and --region, and pass a base as an assembly. If the app only reads from AWS, add --allow-app-credentials instead.';
 const NODE_TOOLS = ['ts-node', 'tsx', 'tsc', 'projen', 'esbuild'];
 
 /** A CDK app or its build command that failed. */
@@ -42,13 +44,17 @@ export class AppError extends UserError {
   readonly lines: readonly string[];
   /** What to do if no input can help, because the app timed out or lacks a program or package. */
   readonly remedy: string | undefined;
+  /** Set if the run had no credentials: the variables for its account and Region that were not the user's. */
+  readonly chosenVariables: readonly string[] | undefined;
 
   /** @param subject - For example, `The CDK app "node app.js"` */
   constructor(
     subject: string,
-    { reason, isTimeout, lines }: CommandFailure,
+    failure: CommandFailure,
     settings: CdkSettings,
+    chosenVariables?: readonly string[],
   ) {
+    const { reason, isTimeout, lines } = failure;
     // Node.js quotes the source line above a caret. It has the message without its values.
     const isQuoted = (index: number) => /^\s*\^+\s*$/.test(lines[index + 1] ?? '');
     const relevant = lines.filter((line, index) => !NOISE.test(line) && !isQuoted(index));
@@ -65,11 +71,13 @@ export class AppError extends UserError {
     const remedy = isTimeout
       ? 'The app may be waiting for input or the network. Run `cdk synth` to see where it stops.'
       : suggestInstallation(output, settings);
-    const step = remedy ?? suggestInput(output) ?? suggestBuild(settings) ?? GENERAL_STEP;
+    const access = chosenVariables && lacksCredentials(output) ? WITHHELD_STEP : undefined;
+    const step = remedy ?? access ?? suggestInput(output) ?? suggestBuild(settings) ?? GENERAL_STEP;
     const problem = isTimeout ? 'did not finish within the time limit' : `failed (${reason})`;
     super('InvalidAssembly', `${subject} ${problem}`, { hint: appendOutput(step, shown) });
     this.lines = shown;
     this.remedy = remedy;
+    this.chosenVariables = chosenVariables;
   }
 }
 

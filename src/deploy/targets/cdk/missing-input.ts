@@ -1,5 +1,10 @@
 // Finds the context keys and environment variables that the error of a CDK app asks for.
 
+const NO_CREDENTIALS =
+  /Credentials(Provider)?Error|NoCredentialProviders|(Could not|Unable to) (load|locate) (AWS )?credentials|Missing credentials in config|failed to refresh cached credentials|Unable to get IAM security credentials/;
+const NO_PROFILE =
+  /ProfileNotFound|config profile \(.*\) could not be found|NoRegionError|Region is missing|Missing region in config|must specify a region/;
+
 const CONTEXT_PATTERNS = [
   /No context value present for ([\w:.@/-]+) key/g,
   /(?:--context|\s-c) ["']?([\w:.-]+)=/g,
@@ -34,8 +39,13 @@ export function suggestInput(output: string): string | undefined {
   return suggestCredentials(output);
 }
 
+/** Whether the output has an error that an AWS SDK reports without credentials or profiles. */
+export function lacksCredentials(output: string): boolean {
+  return NO_CREDENTIALS.test(output) || NO_PROFILE.test(output);
+}
+
 export function suggestCredentials(output: string): string | undefined {
-  if (/CredentialsProviderError|NoCredentialsError|ExpiredToken/.test(output)) {
+  if (NO_CREDENTIALS.test(output) || output.includes('ExpiredToken')) {
     return 'The app calls AWS itself. Provide credentials, as for `cdk synth`.';
   }
   return undefined;

@@ -29,6 +29,8 @@ export interface ObserverOptions {
   readonly files?: { readonly [path: string]: string };
   /** Makes the app's own code wait for `answerReads` when it reads an unset input. */
   readonly asks?: boolean;
+  /** If set, the app stops when it reads one of these unset variables, or would get an empty asset. */
+  readonly stopsAt?: readonly string[] | undefined;
 }
 
 /** Returns the value of an unset input, or undefined to leave it unset. */
@@ -43,7 +45,7 @@ const fs = require('node:fs');
 const Module = require('node:module');
 const path = require('node:path');
 const { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } = fs;
-const { root, log, paths, kinds, copies, questions, answers } = require('./settings.json');
+const { root, log, paths, kinds, copies, questions, answers, stopsAt, stopped } = require('./settings.json');
 const seen = new Set();
 const standIns = new Map(Object.entries(copies));
 let isBusy = false;
@@ -85,7 +87,13 @@ function ask(kind, name) {
   }
 }
 
+function stop() {
+  writeFileSync(stopped, '');
+  process.exit(1);
+}
+
 function miss(kind, name, isOwn) {
+  if (kind === 'variable' && stopsAt?.includes(name)) stop();
   const value = isOwn ? ask(kind, name) : undefined;
   if (value === undefined) record(kind, name, isOwn);
   return value;
@@ -128,6 +136,7 @@ Module.prototype.load = function (file) {
 };
 
 function addStandIn(missing, kind) {
+  if (stopsAt) stop();
   const standIn = path.join(__dirname, 'assets', String(standIns.size), path.basename(missing));
   const isFile = /\.(zip|jar|war|tar|t?gz|[cm]?[jt]s|json|ya?ml|env|html)$|Dockerfile[^\\/]*$/.test(missing);
   mkdirSync(isFile ? path.dirname(standIn) : standIn, { recursive: true });
@@ -226,6 +235,9 @@ def read_variable(self, name):
     try:
         return read(self, name)
     except KeyError:
+        if name in settings.get("stopsAt", ()):
+            open(settings["stopped"], "w").close()
+            os._exit(1)
         frame = sys._getframe(1)
         while frame.f_back and frame.f_globals.get("__name__") in ("os", "collections.abc", "_collections_abc"):
             frame = frame.f_back
@@ -258,11 +270,12 @@ if hidden:
 const LOG = 'misses.jsonl';
 const QUESTIONS = 'questions.txt';
 const ANSWERS = 'answers.txt';
+const STOPPED = 'stopped';
 const POLL_MS = { busy: 1, idle: 20 };
 
 /** Starts a new record, and returns the variables that load the observer. */
 export function installObserver(
-  { directory, paths, kinds, files: contents = {}, asks }: ObserverOptions,
+  { directory, paths, kinds, files: contents = {}, asks, stopsAt }: ObserverOptions,
   appDirectory: string,
   { NODE_OPTIONS = '', PYTHONPATH }: NodeJS.ProcessEnv,
 ): { readonly [name: string]: string } {
@@ -281,6 +294,7 @@ export function installObserver(
     paths,
     kinds,
     copies: Object.fromEntries(copies.map(({ path, name }) => [path, join(folder, name)])),
+    ...(stopsAt && { stopsAt, stopped: join(folder, STOPPED) }),
     ...(asks && { questions: join(folder, QUESTIONS), answers: join(folder, ANSWERS) }),
   };
   const files = {
@@ -333,6 +347,11 @@ export async function answerReads<T>(
 /** Omits a line that is still being written. */
 function readLines(file: string): readonly string[] {
   return existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+}
+
+/** Whether the last run ended because of `stopsAt`. */
+export function wasStopped(directory: string): boolean {
+  return existsSync(join(directory, STOPPED));
 }
 
 /** Lists what the last run missed, in the order of the first reads. */

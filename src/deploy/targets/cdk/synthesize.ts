@@ -8,16 +8,23 @@ import {
 } from '../../../base/common/index.ts';
 import { existsSync, join, relative, resolve, statSync } from '../../../base/host/index.ts';
 import { readSynthesisProblems } from '../../../input/assembly/index.ts';
+import {
+  type AppStart,
+  type CredentialOptions,
+  hideCredentials,
+  runWithAccess,
+} from './credentials.ts';
 import { replaceDocker } from './docker-stand-in.ts';
 import {
   chooseEnvironment,
   type EnvironmentChoice,
   formatEnvironmentOptions,
+  listChosenVariables,
   listFittingEnvironments,
   type RequestedEnvironment,
 } from './environment.ts';
 import { AppError } from './failure.ts';
-import { installObserver, type ObserverOptions } from './observer.ts';
+import { installObserver, type ObserverOptions, wasStopped } from './observer.ts';
 import { type CommandOptions, runShellCommand } from './process.ts';
 import { type CdkSettings, joinPath } from './settings.ts';
 import { addProjectTools, toShellCommand } from './toolchain.ts';
@@ -27,6 +34,7 @@ type Variables = { readonly [name: string]: string };
 
 export interface SynthesisOptions
   extends RequestedEnvironment,
+    CredentialOptions,
     Pick<CommandOptions, 'timeoutMs' | 'showsOutput'> {
   /** Values of `-c`, which override the project's context. */
   readonly context?: { readonly [key: string]: string } | undefined;
@@ -100,17 +108,18 @@ export async function synthesize(
   options: SynthesisOptions,
 ): Promise<CdkSynthesis> {
   const command = requireApp(settings);
-  const first = chooseEnvironment(
-    options,
-    { ...options.variables, ...process.env },
-    settings.context,
-  );
+  const variables = { ...options.variables, ...process.env };
+  const first = chooseEnvironment(options, variables, settings.context);
   const assembly = joinPath(settings.directory, command);
   if (existsSync(join(assembly, 'manifest.json'))) {
     return { ...first, directory: assembly, assumptions: [] };
   }
+  let omitted: readonly string[] = [];
   const run = async ({ environment }: EnvironmentChoice) => {
-    await runApp(command, settings, environment, options);
+    const chosen = listChosenVariables(environment, options.ownRun?.place ?? options, variables);
+    omitted = await runWithAccess(options, command, chosen, (start) =>
+      runApp(command, settings, { ...start, environment, chosen }, options),
+    );
     return readSynthesisProblems(settings.output);
   };
   const path = relative('.', settings.directory);
@@ -126,7 +135,7 @@ export async function synthesize(
     options.note?.(`Running it again with ${formatEnvironmentOptions(environment)}`);
     await run(choice);
   }
-  const assumptions = describeAmbiguity(fitting);
+  const assumptions = [...describeAmbiguity(fitting), ...describeOmitted(omitted)];
   return { ...choice, directory: settings.output, command, assumptions };
 }
 
@@ -145,23 +154,44 @@ function describeAmbiguity(fitting: readonly Environment[]): readonly string[] {
   ];
 }
 
+function describeOmitted(names: readonly string[]): readonly string[] {
+  if (names.length === 0) return [];
+  return [
+    `The app needs AWS credentials, so it ran without ${names.join(' and ')}. To set its environment, use --account and --region`,
+  ];
+}
+
 /** Runs the `build` command of `cdk.json`, if it has one. */
 export async function runBuild(settings: CdkSettings, options: SynthesisOptions): Promise<void> {
   const { build, directory } = settings;
   if (build === undefined) return;
   options.note?.(`Running the build command of cdk.json: ${build}`);
-  const variables = addProjectTools(process.env, directory);
+  const hasCredentials = options.allowAppCredentials || options.ownRun !== undefined;
+  const given = addProjectTools(process.env, directory);
+  const variables = hasCredentials ? given : hideCredentials(given);
   const failure = await runShellCommand(build, { ...options, directory, variables });
   if (failure === undefined) return;
-  throw new AppError(`The build command "${build}"`, failure, { ...settings, build: undefined });
+  throw new AppError(
+    `The build command "${build}"`,
+    failure,
+    { ...settings, build: undefined },
+    hasCredentials ? undefined : [],
+  );
 }
 
+interface AppProcess extends AppStart {
+  readonly environment: Environment;
+  /** The variables for the environment whose values are not the user's. */
+  readonly chosen: readonly string[];
+}
+
+/** @returns false if the app was stopped, because it needs a value that is not the user's */
 async function runApp(
   command: string,
   settings: CdkSettings,
-  environment: Environment,
+  { environment, chosen, hasCredentials, omitted, stopsAt }: AppProcess,
   options: SynthesisOptions,
-): Promise<void> {
+): Promise<boolean> {
   const subject = `The CDK app "${command}"`;
   const { directory, output } = settings;
   const given = { ...options.variables, ...process.env, ...options.overrides };
@@ -178,10 +208,13 @@ async function runApp(
     ...(options.skipsStaging && UNSTAGED_CONTEXT),
   });
   const prepared = addTraceVariables(addProjectTools(given, directory), directory);
+  const observer =
+    options.observer ??
+    (stopsAt?.length ? { directory: files.locate('observer'), paths: [], kinds: [] } : undefined);
   const variables: NodeJS.ProcessEnv = {
-    ...prepared,
+    ...(hasCredentials ? prepared : hideCredentials(prepared)),
     ...Object.fromEntries(aliases),
-    ...(options.observer && installObserver(options.observer, directory, prepared)),
+    ...(observer && installObserver({ ...observer, stopsAt }, directory, prepared)),
     ...(options.isOffline && OFFLINE_VARIABLES),
     // Otherwise ts-node loads an outdated compiled file that is beside its source.
     ...(options.line !== undefined && { TS_NODE_PREFER_TS_EXTS: 'true' }),
@@ -191,6 +224,7 @@ async function runApp(
     CDK_DEFAULT_REGION: environment.region,
     ...context,
   };
+  for (const name of omitted) delete variables[name];
   const readWriteTime = () =>
     statSync(join(output, 'manifest.json'), { throwIfNoEntry: false })?.mtimeMs;
   const earlier = options.allowsUnchanged ? undefined : readWriteTime();
@@ -198,11 +232,13 @@ async function runApp(
     if (options.skipsBundling) Object.assign(variables, replaceDocker(variables, files.write));
     const line = toShellCommand(options.line ?? command, directory, variables);
     const failure = await runShellCommand(line, { ...options, directory, variables });
-    if (failure !== undefined) throw new AppError(subject, failure, settings);
+    if (observer && wasStopped(observer.directory)) return false;
+    if (failure !== undefined)
+      throw new AppError(subject, failure, settings, hasCredentials ? undefined : chosen);
   } finally {
     files.remove();
   }
-  if (![undefined, earlier].includes(readWriteTime())) return;
+  if (![undefined, earlier].includes(readWriteTime())) return true;
   throw new UserError('InvalidAssembly', `${subject} wrote no cloud assembly`, {
     hint: 'Check that the app calls app.synth(), and does not set its own outdir.',
   });
@@ -221,11 +257,15 @@ function passContext(
 /** The directory is created with the first file, because most runs need none. */
 function createTemporaryFiles() {
   let folder: string | undefined;
+  const locate = (name: string): string => {
+    folder ??= createTemporaryDirectory('overcast-cfn-app-');
+    return join(folder, name);
+  };
   return {
+    locate,
     write(name: string, text: string): string {
-      folder ??= createTemporaryDirectory('overcast-cfn-app-');
-      writeFileSync(join(folder, name), text);
-      return join(folder, name);
+      writeFileSync(locate(name), text);
+      return locate(name);
     },
     remove(): void {
       if (folder) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });

@@ -2,42 +2,21 @@
 
 import { UserError } from '../../../base/common/index.ts';
 import { relative } from '../../../base/host/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { type AppError, appendOutput } from '../../../deploy/targets/cdk/failure.ts';
+import { appendOutput } from '../../../deploy/targets/cdk/failure.ts';
 import { suggestCredentials } from '../../../deploy/targets/cdk/missing-input.ts';
-import {
-  formatAppSettings,
-  isSecretName,
-  isSelectorName,
-  type Project,
-} from '../../../input/discovery/index.ts';
-import { hasChosenInputs } from './aws-access.ts';
+import { formatAppSettings, isSecretName, isSelectorName } from '../../../input/discovery/index.ts';
+import type { AppRun, Failure } from './app-run.ts';
+import { explainWithheld, isCutOff, suggestAccess, WithheldError } from './aws-access.ts';
 import { canSupply, listNamed, mentions, removeRepeats } from './find-suspects.ts';
-import { type Evidence, listBlamed, listRejected } from './next-attempt.ts';
+import { listBlamed, listRejected } from './next-attempt.ts';
 import { formatNextCommand } from './next-command.ts';
 import { listDemanded } from './source-reads.ts';
 import { type AppInput, BLANK, isHidden, isSameInput, type Supplied } from './supplied.ts';
-
-export interface Failure {
-  readonly error: AppError;
-  readonly supplied: Supplied;
-  readonly evidence: Evidence;
-}
-
-interface FailedApp {
-  readonly request: CheckRequest;
-  readonly project: Project;
-  readonly options: { readonly directory: string };
-}
 
 type Setting = AppInput & { readonly value: string };
 
 const CODE_ERROR =
   /\bTSError\b|\berror TS\d+|COMPILATION ERROR|^(Reference|Indentation)Error\b|^SyntaxError\b(?![\s\S]*(JSON|BigInt|regular expression))/m;
-
-const NO_PROFILE = /ProfileNotFound|NoRegionError|Region is missing/;
-const WITHHELD =
-  'The app calls AWS. It got no credentials, because it could write the inputs that check chose to your account. Set every input yourself (--verbose lists them), and turn off any that makes the app write.';
 
 /** A missing file is still a matter of input if its name was built from a missing value. */
 export function isBeyondInput({ error: { remedy }, evidence: { error } }: Failure): boolean {
@@ -54,10 +33,7 @@ export function listProven(failures: readonly Failure[]): readonly AppInput[] {
   );
 }
 
-export function explainFailure(
-  app: FailedApp,
-  failures: readonly [Failure, ...Failure[]],
-): UserError {
+export function explainFailure(app: AppRun, failures: readonly [Failure, ...Failure[]]): UserError {
   const [first] = failures;
   // Another configuration than the preferred one says less about the app.
   const last = failures.findLast(({ supplied }) => !supplied.values.some(isSecondChoice)) ?? first;
@@ -84,12 +60,10 @@ export function explainFailure(
       : isAsked
         ? 'Supply the inputs of the app.'
         : 'Correct the error. It can result from a missing value.';
-  const isCutOff = ({ supplied, evidence: { error: text } }: Failure): boolean =>
-    (supplied !== first.supplied || hasChosenInputs(supplied, app.request)) &&
-    (!!suggestCredentials(text) || NO_PROFILE.test(text));
-  const step = [own, last].some(isCutOff)
-    ? WITHHELD
-    : (error.remedy ?? suggestCredentials(evidence.error) ?? general);
+  const cutOff = [own, last].find(isCutOff);
+  const remedy = cutOff && explainWithheld(app, cutOff);
+  const guess = remedy || isBeyondInput(own) ? undefined : suggestAccess(app, own);
+  const step = remedy ?? error.remedy ?? suggestCredentials(evidence.error) ?? general;
   // The block applies only if its environment is selected.
   const { environment } = app.project;
   const request = { ...app.request, ...(open.length > 0 && environment && { environment }) };
@@ -98,9 +72,15 @@ export function explainFailure(
     ...describeLater(own, last),
     ...examples.map(({ path, example }) => `Create ${path} from ${example}, and fill it in.`),
     ...(open.length > 0 ? formatSettings(app, settings) : []),
-    `Then run \`${formatNextCommand(request, secrets, evidence.hints.source)}\`.`,
+    ...(remedy && missing.length === 0
+      ? []
+      : [`Then run \`${formatNextCommand(request, secrets, evidence.hints.source)}\`.`]),
+    ...(guess ? [guess] : []),
   ];
-  return new UserError('InvalidAssembly', error.message, { hint: lines.join('\n'), cause: error });
+  const hint = lines.join('\n');
+  if (remedy) return new WithheldError(error, hint, { remedy, isCause: true });
+  if (guess) return new WithheldError(error, hint, { remedy: guess, isCause: false });
+  return new UserError('InvalidAssembly', error.message, { hint, cause: error });
 }
 
 function isSecondChoice({ name, rejected }: Supplied['values'][number]): boolean {
@@ -157,7 +137,7 @@ function listMissing(
 }
 
 function formatSettings(
-  { project, options, request }: FailedApp,
+  { project, options, request }: AppRun,
   settings: readonly Setting[],
 ): readonly string[] {
   const select = (key: 'context' | 'variables') => {

@@ -10,7 +10,6 @@ import {
   realpathSync,
   relative,
 } from '../../../base/host/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { chooseEnvironment, readProfileRegion } from '../../../deploy/targets/cdk/environment.ts';
 import {
   AppError,
@@ -25,12 +24,12 @@ import {
 } from '../../../deploy/targets/cdk/observer.ts';
 import { readCdkSettings } from '../../../deploy/targets/cdk/settings.ts';
 import type { CdkSynthesis } from '../../../deploy/targets/cdk/synthesize.ts';
-import { type CdkProjectOptions, synthesizeCdkProject } from '../../../deploy/targets/cdk-app.ts';
-import type { AppHints, Project } from '../../../input/discovery/index.ts';
+import { synthesizeCdkProject } from '../../../deploy/targets/cdk-app.ts';
 import { noteStep } from '../note-step.ts';
-import { hasChosenInputs, hideCredentials } from './aws-access.ts';
+import type { AppRun, Failure, RetryBudget } from './app-run.ts';
+import { findOwnRun } from './aws-access.ts';
 import { chooseExample, readExamples } from './example-files.ts';
-import { explainFailure, type Failure, isBeyondInput, listProven } from './explain-failure.ts';
+import { explainFailure, isBeyondInput, listProven } from './explain-failure.ts';
 import { canSupply, listRequired } from './find-suspects.ts';
 import {
   chooseAnswer,
@@ -49,20 +48,6 @@ import {
   type SuppliedValue,
   toNamedValues,
 } from './supplied.ts';
-
-export interface AppRun {
-  readonly options: CdkProjectOptions;
-  readonly request: CheckRequest;
-  readonly project: Project;
-  /** Reads the project on the first call. */
-  readonly getHints: () => AppHints;
-  /** What the runs of one app may still use. Without it, the app runs once and gets nothing more. */
-  readonly budget: RetryBudget | undefined;
-}
-
-export interface RetryBudget {
-  retries: number;
-}
 
 export interface SuppliedSynthesis extends CdkSynthesis {
   readonly supplied: Supplied;
@@ -188,9 +173,7 @@ async function attempt(
   try {
     const running = synthesizeCdkProject({
       ...options,
-      ...((answer || hasChosenInputs(supplied, run.request)) && {
-        overrides: { ...options.overrides, ...hideCredentials() },
-      }),
+      ownRun: answer ? undefined : findOwnRun(run, supplied),
       app,
       context: { ...toNamedValues(values, 'context'), ...omitBlanks(options.context) },
       variables,

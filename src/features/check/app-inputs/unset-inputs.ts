@@ -5,9 +5,10 @@ import { readMisses } from '../../../deploy/targets/cdk/observer.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { type ProjectApp, splitWords } from '../../../input/discovery/index.ts';
 import type { OpenedPart } from '../opened-part.ts';
+import type { AppRun } from './app-run.ts';
 import { canSupply, listRequired, listUnset, mentions, removeRepeats } from './find-suspects.ts';
 import { type AppInput, isSameInput, type Supplied } from './supplied.ts';
-import { type AppRun, MISSING_WORD } from './synthesize-app.ts';
+import { MISSING_WORD } from './synthesize-app.ts';
 
 /** A text without spaces, because prose and code have these words too. */
 const GAP = new RegExp(`"([^"\\s]{0,150})(${MISSING_WORD})([^"\\s]{0,150})"`, 'g');

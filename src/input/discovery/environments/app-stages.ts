@@ -22,12 +22,14 @@ interface Mention {
   readonly isDeployed?: boolean;
 }
 
-type Stages = Pick<ProjectApp, 'selector' | 'stages' | 'defaultStage'>;
+type Stages = Pick<ProjectApp, 'selector' | 'stages' | 'defaultStage' | 'selectorDefault'>;
 
 /** Matches the name of an input, also in a Zod schema. */
 const READ =
   /(?:(get_?context)\((?:jsii\.String\()?["']|process\.env(?:\.|\[["'])|(?:environ(?:\.get)?|getenv|GetEnvironmentVariable)[[(]["']|\s(?=\w+_\w+: z\.))([\w:-]*\w)(?=(.{0,120}))/gi;
 const DEFAULT_VALUE = /(?:^["'],|\.default|^[^;,]*?(?:\|\||\?\?|\bor\b))[\s(]*["']([\w-]+)["']/;
+/** A default that no other input precedes. */
+const DIRECT_DEFAULT = /^(?:["'][\])]?)?\s*(?:\|\||\?\?|or\b|,)\s*["']([\w-]+)["']/;
 /** A word that the source compares, lists, or uses as the key of some settings. */
 const CASE = /(?:==|\btype \w+ =|\bcase|[|[]|["'],) ?["'](\w+)["']|\b(\w+)["']?: \{/g;
 const STAGE_KEY = /(env|environment|stage|tier)[-_]?(name|type)?$/i;
@@ -45,6 +47,7 @@ export function findStages(
     kind: context ? ('context' as const) : ('variable' as const),
     name,
     fallback: DEFAULT_VALUE.exec(rest)?.[1],
+    direct: DIRECT_DEFAULT.exec(rest)?.[1],
   }));
   const selector = findSelector(commands, reads);
   const labeled = listLabeledStages(commands, written);
@@ -83,7 +86,17 @@ export function findStages(
   const isPlain = commands.some((one) => one.deploys && !isPassed(one));
   const first =
     preferred && (!isPlain || orderEnvironment(preferred.value) === 0) ? preferred.value : fallback;
-  return { selector, stages, defaultStage: stages.find(({ value }) => value === first)?.name };
+  const defaultStage = stages.find(({ value }) => value === first)?.name;
+  // A file of variables can replace the default.
+  const isCertain =
+    !(selector.kind === 'variable' && /dotenv|env-?file/i.test(`${source} ${written}`)) &&
+    reads.every(({ name, direct }) => name !== selector.name || direct === fallback);
+  return {
+    selector,
+    stages,
+    defaultStage,
+    ...(isCertain && fallback && { selectorDefault: fallback }),
+  };
 }
 
 function getValue(command: FoundCommand, { kind, name }: StageSelector): string | undefined {
