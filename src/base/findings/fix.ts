@@ -60,6 +60,8 @@ export interface Fix {
    * omitted. `applyFix` still writes the fix, if it receives the result object of the call.
    */
   readonly withheld?: true;
+  /** Set by `check --base` if the fix restores a value of the base, which drops that change. */
+  readonly dropsChange?: true;
   /** The file to change, if it is not the file of the finding. */
   readonly file?: string;
   /** Parameter values to pass to the next deployment. */

@@ -12,7 +12,7 @@ import {
   type Template,
   type TemplateEdit,
 } from '../../input/template/index.ts';
-import { isSuppressible } from '../../output/render/index.ts';
+import { isSuppressible, summarizeFix } from '../../output/render/index.ts';
 import type { FindingResult } from '../../output/result/index.ts';
 import { listParameterValues } from './causes.ts';
 import { toDiagnostics } from './diagnostics.ts';
@@ -81,8 +81,10 @@ async function createFix(
     : await changeTemplate(snapshot, path, (template) =>
         matchesDiff(template.text, fix.diff, 'before') ? readPatch(template, fix.patch) : [],
       );
-  const title = `Verified fix: ${fix.summary}${path === own ? '' : ` (in ${file})`}`;
-  return change && { title, isPreferred: true, path, change };
+  const { file: _file, ...unlocated } = fix;
+  const title = `Verified fix: ${summarizeFix(path === own ? unlocated : { ...fix, file })}`;
+  // An editor can apply a preferred action without showing its title.
+  return change && { title, isPreferred: !fix.dropsChange, path, change };
 }
 
 /** Writes the parameter values of a fix. That is never verified, because other stacks can read the file. */
@@ -91,7 +93,7 @@ function createValueFix(
   finding: FindingResult,
   path: string,
 ): QuickFix | undefined {
-  const { parameters = {}, patch = [] } = finding.fix ?? finding.suggestedFix ?? {};
+  const { parameters = {}, patch = [], dropsChange } = finding.fix ?? finding.suggestedFix ?? {};
   const values = listParameterValues(snapshot, finding).filter(({ file }) => file === path);
   const entries = Object.entries(parameters);
   const edits = entries.flatMap(([name, after]) => {
@@ -103,7 +105,8 @@ function createValueFix(
   const change = changeText(snapshot, path, (text) => applyTextEdits(text, edits));
   const summary = entries.map(([name, value]) => `${name} to ${value}`).join(' and ');
   const reason = finding.suggestedFix ? ` (not verified: ${finding.suggestedFix.reason})` : '';
-  return change && { title: `Suggested fix: Set ${summary}${reason}`, path, change };
+  const action = summarizeFix({ summary: `Set ${summary}`, ...(dropsChange && { dropsChange }) });
+  return change && { title: `Suggested fix: ${action}${reason}`, path, change };
 }
 
 function createUndo(
@@ -113,7 +116,10 @@ function createUndo(
 ): QuickFix | undefined {
   const { edit } = snapshot;
   const hasFix = finding.fix !== undefined && finding.fix.parameters === undefined;
-  if (hasFix || edit?.path !== path || !edit.findings.includes(finding)) return undefined;
+  const offered = finding.fix ?? finding.suggestedFix;
+  const keepsChange = finding.causedBy && offered && !offered.dropsChange;
+  if (hasFix || keepsChange || edit?.path !== path || !edit.findings.includes(finding))
+    return undefined;
   const change = changeText(snapshot, path, () => edit.earlierText);
   return change && { title: `Undo the edit of line ${edit.line}`, path, change };
 }

@@ -47,6 +47,8 @@ export interface AppliedFix {
   readonly summary: string;
   /** The change as a unified diff. Empty if only parameter values change. */
   readonly diff: string;
+  /** Set if the change to the first template restores a value of the base. */
+  readonly dropsChange?: true;
   /** The command that deploys the fixed templates. */
   readonly next: string;
   /** The changes to further templates. */
@@ -54,6 +56,7 @@ export interface AppliedFix {
     readonly file: string;
     readonly summary: string;
     readonly diff: string;
+    readonly dropsChange?: true;
   }[];
   /** The subjects of the findings that have the code but no verified fix, such as `Task in web`. */
   readonly remaining?: readonly string[];
@@ -64,7 +67,7 @@ interface TemplateFixes {
   readonly findings: FixedFinding[];
 }
 
-type TemplateChange = Pick<AppliedFix, 'file' | 'summary' | 'diff'> & {
+type TemplateChange = Pick<AppliedFix, 'file' | 'summary' | 'diff' | 'dropsChange'> & {
   readonly rewrite?: Rewrite;
 };
 
@@ -85,7 +88,10 @@ export async function applyFix(
   const shown = fixed.filter((one) => one.code === code);
   const findings = shown.map((one) => ({ ...one, fix: restoreEdits(one.fix) }));
   const changes: TemplateChange[] = [];
-  for (const fixes of groupByTemplate(result, findings)) changes.push(await prepareChange(fixes));
+  for (const fixes of groupByTemplate(result, findings)) {
+    const isUndo = fixes.findings.some(({ fix }) => fix.dropsChange);
+    changes.push({ ...(await prepareChange(fixes)), ...(isUndo && { dropsChange: true }) });
+  }
   const [first, ...others] = changes.map(({ rewrite, ...change }) => change);
   if (first === undefined) throw createNoFixError(result.diagnosis, fixed, code);
   const next = buildNextCommand(result, findings, command);

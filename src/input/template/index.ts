@@ -26,6 +26,7 @@ export {
   splitFields,
   type TextEdit,
 } from './text-edits.ts';
+export { hasWholeValues, joinEditsOfValues } from './whole-values.ts';
 
 /** Loads the editor on demand, because few commands use it. */
 export async function loadSetStrings() {

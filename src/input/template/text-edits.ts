@@ -11,7 +11,7 @@ export interface TextEdit {
 
 /** A field is a line, or a setting or comment in it. It starts with its separator, so JSON stays valid without it. */
 const FIELD_START =
-  /(?=,\r?\n)|(?<![,\r])(?=\r?\n)|(?=, ?"?[\w-]+"?:)|(?<=\S)(?= +(?:"?[\w-]+=|#|--\w))/;
+  /(?=,\r?\n)|(?<![,\r])(?=\r?\n)|(?=, ?"?[\w-]+"?:|,"[\w-]+=)|(?<=\})(?=, ?\{)|(?<=\S)(?= +(?:"?[\w-]+=|#|--\w))/;
 const KEY = /^[^\w#]*(#|[\w-]*)/;
 /** The time of a comparison grows with the square of this number of fields. */
 const LIMIT = { maxEditLength: 1000 };

@@ -12,6 +12,8 @@ import { sanitizeText, wrapText } from './text.ts';
 const CODE_WIDTH = 76;
 const COMMENT_WIDTH = 72;
 
+const DROPS_CHANGE = 'This drops your change';
+
 /** A finding's fix, as every output format shows it. */
 export interface FixText {
   /** `✓` if a trial deployment verified the fix, and any CDK code is of a verified kind. */
@@ -60,7 +62,8 @@ export function formatFix(finding: FindingResult): FixText | undefined {
       ? ['If the change is intended:', ...wrapText(own.text, 0, CODE_WIDTH), ...own.lines]
       : []),
   ];
-  return { mark: '→', text: describeSuggestion(summary, reason), language: 'text', lines };
+  const text = describeSuggestion(summarizeFix({ summary, dropsChange: true }), reason);
+  return { mark: '→', text, language: 'text', lines };
 }
 
 /** Prefers the change to a CDK app, because its template is generated. */
@@ -70,13 +73,23 @@ function formatOwnFix(finding: FindingResult): FixText | undefined {
   const change = fix ?? suggestedFix;
   const mark = fix === undefined ? '→' : '✓';
   if (change === undefined) return undefined;
-  const { summary, file, tried } = change;
-  const located = file === undefined ? summary : `${summary} (in ${file})`;
+  const { tried } = change;
+  const located = summarizeFix(change);
   const text =
     suggestedFix === undefined
       ? describeVerifiedFix(located, tried)
       : describeSuggestion(located, suggestedFix.reason);
   return { mark, text, language: 'diff', lines: renderFixDiff(change) };
+}
+
+/** Says what a fix does, where, and whether it drops the change. */
+export function summarizeFix({
+  summary,
+  file,
+  dropsChange,
+}: Pick<Fix, 'summary' | 'file' | 'dropsChange'>): string {
+  const located = file === undefined ? summary : `${summary} (in ${file})`;
+  return dropsChange ? `${located}. ${DROPS_CHANGE}` : located;
 }
 
 function describeSuggestion(summary: string, reason: string): string {
@@ -99,7 +112,10 @@ function formatCdkFix(
     ({ kind, code, appLanguage }) =>
       kind !== 'dockerfile' && code && !appLanguage && language === 'ts',
   );
-  const summary = `change the CDK app as follows${isAssumed ? ' (TypeScript)' : ''}`;
+  const summary = summarizeFix({
+    summary: `change the CDK app as follows${isAssumed ? ' (TypeScript)' : ''}`,
+    ...((fix ?? suggestedFix)?.dropsChange && { dropsChange: true }),
+  });
   if (fix === undefined) {
     const reason = suggestedFix?.reason ?? 'no trial deployment confirmed it';
     return { mark: '→', text: describeSuggestion(summary, reason), language, lines };
@@ -153,6 +169,7 @@ interface AppliedChange {
   readonly file: string;
   readonly summary: string;
   readonly diff: string;
+  readonly dropsChange?: true;
 }
 
 export function renderAppliedFix(
@@ -163,7 +180,8 @@ export function renderAppliedFix(
   },
 ): string {
   const { next, others = [], remaining } = applied;
-  const changes = [applied, ...others].map(({ file, summary, diff }) => {
+  const changes = [applied, ...others].map(({ file, diff, ...change }) => {
+    const summary = summarizeFix(change);
     const head = diff === '' ? `${file} needs no change: ${summary}` : `${file}: ${summary}`;
     return [head, ...renderFixDiff({ diff })].join('\n');
   });

@@ -171,7 +171,8 @@ describeWithServer('changes in the editor', (open) => {
     client.type(at(name), VALUES.replace('512', '4096'));
     assert.deepEqual(listCodes(await client.readDiagnostics(at(name))), SIZE);
     const [action] = await client.readActions(at(name));
-    assert.match(`${action?.title}`, /^Verified fix: Undo/);
+    assert.match(`${action?.title}`, /^Verified fix: Undo.* This drops your change$/);
+    assert.equal(action?.isPreferred, false);
     assert.equal(client.apply(action), VALUES);
     for (const file of ['web.yml', 'child.yml'])
       assert.match(`${await client.readTitles(at(file))}`, /^STABLE/);

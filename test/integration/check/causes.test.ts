@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { applyFix } from '../../../src/features/index.ts';
-import { overcast, overcastJson } from '../../support/command.ts';
+import { createTempDir, overcast, overcastJson } from '../../support/command.ts';
 import { checkPullRequest, type Files } from '../../support/generated-project.ts';
 import { check, createApp, createRepository, git } from './sample-repository.ts';
 
@@ -91,12 +91,36 @@ describe('the cause of a new finding', () => {
     ['a port that the container lacks', 'ECS-LOAD-BALANCER', '5000,', '5001,'],
     ['a mistyped repository', 'TASK-NOT-ALLOWED', 'billing:7', 'biling:7'],
     ['an ARN as the log group', 'TASK-LACKS', '!Ref Output', '!GetAtt Output.Arn'],
-    ['a removed line', 'ECS-LOAD-BALANCER', '            - ContainerPort: 5000\n', ''],
+    ['a removed line', 'ECS-TASK-SIZE', '      Cpu: 512\n', ''],
   ] as const) {
     it(`is undone alone for ${name}`, (t) => {
       assertApplied(t, code, BASE, { 'api.yml': SOUND.replace(from, to) }, { 'api.yml': SOUND });
     });
   }
+
+  it('stays if a verified fix keeps it', (t) => {
+    const changed = SOUND.replace('            - ContainerPort: 5000\n', '');
+    const expected = { 'api.yml': changed.replace('5000,', '9100,') };
+    const stdout = assertApplied(t, 'ECS-LOAD-BALANCER', BASE, { 'api.yml': changed }, expected);
+    assert.doesNotMatch(stdout, /drops/);
+  });
+
+  it('is said to be dropped by its undo, in every format and by --apply', (t) => {
+    const directory = createRepository(t, BASE, { 'api.yml': SOUND.replace('5000,', '5001,') });
+    const reports = ['markdown', 'html', 'sarif', 'junit'].map((name) =>
+      join(createTempDir(t), name),
+    );
+    const options = reports.flatMap((file) => ['--report', `${basename(file)}=${file}`]);
+    const { result } = overcastJson([...CHECK, ...options], directory);
+    assert.equal(result.diagnosis.find(({ fix }) => fix)?.fix?.dropsChange, true);
+    for (const text of [
+      ...reports.map((file) => readFileSync(file, 'utf8')),
+      overcast(CHECK, directory).stdout,
+      overcast([...CHECK, '--output', 'brief'], directory).stdout,
+      overcast([...CHECK, '--apply', 'ECS-LOAD-BALANCER'], directory).stdout,
+    ])
+      assert.match(text, /This\s+drops\s+your\s+change/);
+  });
 
   it('is undone with the line endings and the byte order mark of the work tree', (t) => {
     const sound = `\uFEFF${SOUND.replaceAll('\n', '\r\n')}`;
@@ -157,8 +181,8 @@ describe('the cause of a new finding', () => {
   });
 
   it('is completed only by a suggestion if the update then replaces a resource', (t) => {
-    const named = API.replace('::LogGroup\n', '$&    Properties: { LogGroupName: api }\n');
-    const renamed = named.replaceAll('Name: api\n', 'Name: web\n').replace('api }', 'web }');
+    const named = API.replace('::LogGroup\n', '$&    Properties: { LogGroupName: Copies }\n');
+    const renamed = named.replace('Copies:', 'Replicas:').replace('Copies }', 'Replicas }');
     const { fix, suggestedFix } = findError(t, { 'api.yml': named }, { 'api.yml': renamed });
     assert.equal(fix, undefined);
     assert.equal(suggestedFix?.reason, 'the update then replaces Output');

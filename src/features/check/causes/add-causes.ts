@@ -23,14 +23,16 @@ import {
 } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../check-deployment.ts';
 import { listNamedInputs } from '../review-changes.ts';
-import { type DescribedEdits, describeEdits } from './describe-edits.ts';
+import { type DescribedEdits, describeEdits, restoresWholeValues } from './describe-edits.ts';
 import {
   areAdjacent,
   type FileEdit,
   findSubstitution,
   listCompletions,
   listUndoEdits,
+  listWords,
 } from './edits.ts';
+import { hasKeepingFix, markRestoringFix } from './kept-change.ts';
 import { findNeededEdits, rankEdits } from './search.ts';
 import { createTrials, isNewFault, type Recheck, type Trials } from './trials.ts';
 
@@ -64,6 +66,17 @@ interface Offer extends DescribedEdits {
   readonly reason: string | undefined;
 }
 
+interface Cause {
+  readonly finding: FindingResult;
+  /** The finding, whose own fix says whether it drops the change. */
+  readonly marked: FindingResult;
+  /** Undo the cause. */
+  readonly edits: readonly FileEdit[];
+  /** Whether a deployment found a fix that keeps the cause. */
+  readonly isKept: boolean;
+  readonly completion: Offer | undefined;
+}
+
 export async function addCauses(
   result: ResultDocument,
   change: Change,
@@ -95,33 +108,46 @@ export async function addCauses(
     .filter((one) => !invalid.includes(findOwningStack(one, result.stacks)))
     .sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
   const search = { ...change, trials, faults, edits, sourceEdits };
+  const causes: Cause[] = [];
   const explained = new Map<FindingResult, FindingResult>();
-  for (const finding of faults) explained.set(finding, await explainFinding(finding, search));
+  for (const finding of faults) {
+    const cause = await findSolution(finding, edits, search);
+    const isKept = cause !== undefined && (await hasKeepingFix(finding, cause, result, change));
+    const marked = await markRestoringFix(finding, edits, change);
+    const completion = cause && (await findCompletion(finding, cause, search));
+    if (cause) causes.push({ finding, marked, edits: cause, isKept, completion });
+    else explained.set(finding, marked);
+  }
+  for (const cause of causes)
+    explained.set(cause.finding, await explainFinding(cause, causes, search));
   const diagnosis = result.diagnosis.map((one) => explained.get(one) ?? one);
   return { result: { ...result, diagnosis }, interrupted: trials.interrupted };
 }
 
-async function explainFinding(finding: FindingResult, search: Search): Promise<FindingResult> {
-  const cause = await findSolution(finding, search.edits, search);
-  if (cause === undefined) return finding;
+/** A fix that keeps the change comes before an undo, even if it is only suggested. */
+async function explainFinding(
+  { finding, marked, edits: cause, isKept, completion }: Cause,
+  all: readonly Cause[],
+  search: Search,
+): Promise<FindingResult> {
   const causedBy = new Map(
     cause.map(({ path, line, status }) => [
       `${path} ${line}`,
       { file: toFile(path, search), line, column: 1, ...(status && { status }) },
     ]),
   );
-  const located = { ...finding, causedBy: [...causedBy.values()] };
+  const located = { ...marked, causedBy: [...causedBy.values()] };
   if (cause.some(({ status }) => status)) {
-    const suggestedUndo = describeFileUndo(cause, search);
+    const suggestedUndo = isKept ? undefined : describeFileUndo(cause, search);
     return { ...located, ...(suggestedUndo && { suggestedUndo }) };
   }
-  const offer = await chooseOffer(finding, cause, search);
-  if (offer === undefined) return located;
   const { fix: own, suggestedFix, ...rest } = located;
+  const offer = completion ?? (isKept ? undefined : await createUndo(finding, cause, all, search));
+  if (offer === undefined) return located;
   const { fix, reason, removed, written } = offer;
   // The finding's own fix keeps what the change adds, or what it is meant to replace.
   if ((own ?? suggestedFix) && (removed > written || isUpdateCost(finding))) return located;
-  if (own && offer.exposure) return located;
+  if (own && (offer.exposure || (isKept && reason !== undefined))) return located;
   if (reason === undefined) return { ...rest, fix };
   // Its own fix was verified without knowing the cause.
   return { ...rest, suggestedFix: { ...fix, reason } };
@@ -173,28 +199,74 @@ async function findSolution(
 }
 
 /** A new value in one place can be a typing error. One in separate places is taken as intended. */
-async function chooseOffer(
+async function findCompletion(
   finding: FindingResult,
   cause: readonly FileEdit[],
   search: Search,
 ): Promise<Offer | undefined> {
-  const { edits, sourceEdits, head } = search;
+  const { head } = search;
   const [word] = cause.map(findSubstitution);
-  const alike = [...edits, ...sourceEdits].filter(
+  if (!word || cause.some(({ status }) => status) || areAdjacent(listAlike(cause, search)))
+    return undefined;
+  const templates = new Set(listTemplateUses(head).map(({ stack }) => stack.template));
+  const rest = await findSolution(finding, listCompletions(word, head, [...templates]), search);
+  const summary = `Complete the change from ${word.old} to ${word.next}`;
+  const completion = rest && (await createOffer(finding, rest, summary, search));
+  const replaced = rest && describeReplacement((await search.trials.run(rest))?.result);
+  return completion && { ...completion, reason: replaced ?? completion.reason };
+}
+
+/** Lists the edits with the same substitution as a cause. */
+function listAlike(cause: readonly FileEdit[], search: Search): readonly FileEdit[] {
+  const [word] = cause.map(findSubstitution);
+  return [...search.edits, ...search.sourceEdits].filter(
     (edit) => word && isDeepStrictEqual(findSubstitution(edit), word),
   );
-  if (word && !areAdjacent(alike)) {
-    const templates = new Set(listTemplateUses(head).map(({ stack }) => stack.template));
-    const rest = await findSolution(finding, listCompletions(word, head, [...templates]), search);
-    const summary = `Complete the change from ${word.old} to ${word.next}`;
-    const completion = rest && (await createOffer(finding, rest, summary, search));
-    const replaced = rest && describeReplacement((await search.trials.run(rest))?.result);
-    if (completion) return { ...completion, reason: replaced ?? completion.reason };
-  }
+}
+
+async function createUndo(
+  finding: FindingResult,
+  cause: readonly FileEdit[],
+  all: readonly Cause[],
+  search: Search,
+): Promise<Offer | undefined> {
   const lines = [...new Set(cause.map(({ line }) => line))];
   const summary = `Undo the change at ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}`;
   const undo = await createOffer(finding, cause, summary, search);
-  return undo && { ...undo, reason: describeLoss(undo, cause, alike) ?? undo.reason };
+  const path = cause[0]?.path ?? '';
+  const origin = search.edits.find((edit) => edit.path === path && edit.origin)?.origin;
+  if (!undo || !restoresWholeValues(cause, search.base.read(origin ?? path))) return undefined;
+  const rival = all.find(
+    ({ isKept, completion, edits }) =>
+      (isKept || completion) && edits.some((edit) => cause.includes(edit)),
+  )?.finding;
+  const reason = rival
+    ? `the fix of ${rival.code} in stack ${rival.stackName} keeps the change`
+    : (describeLoss(undo, cause, listAlike(cause, search)) ??
+      undo.reason ??
+      describeUntriedFix(finding, cause, undo.fix, search));
+  return { ...undo, fix: { ...undo.fix, dropsChange: true }, reason };
+}
+
+/**
+ * A deployment finds no fix while another error fails the stack. The changed value is then the
+ * mistake only if the finding is about it.
+ */
+function describeUntriedFix(
+  { where, title }: FindingResult,
+  cause: readonly FileEdit[],
+  { tried }: Fix,
+  search: Search,
+): string | undefined {
+  const named = listWords(title);
+  const isSubject = ({ path, line, before, after }: FileEdit): boolean => {
+    const written = listWords(before).filter((word) => !listWords(after).includes(word));
+    const isThere = where?.line === line && where.file === toFile(path, search);
+    return isThere || written.every((word) => named.includes(word));
+  };
+  return tried.verdict === 'stable' || cause.some(isSubject)
+    ? undefined
+    : 'the stack has another problem, which can hide a fix that keeps the change';
 }
 
 function describeReplacement(result: ResultDocument | undefined): string | undefined {
@@ -214,7 +286,8 @@ function describeLoss(
   const kept = !areAdjacent(alike) && alike.find((edit) => !cause.includes(edit));
   if (kept) return `${kept.path}:${kept.line} has the same change, so it may be intended`;
   const isLarge = (diff.match(/^-/gm)?.length ?? 0) > MAX_UNDONE_LINES;
-  if (isLarge || written > cause.length || !areAdjacent(cause))
+  const isJoined = cause.some(({ parts = 1 }) => parts > 1);
+  if (isLarge || isJoined || written > cause.length || !areAdjacent(cause))
     return 'it undoes several changes, of which some may be intended';
   return undefined;
 }

@@ -10,6 +10,7 @@ import {
 import { type Change, listSecrets, toFile } from './add-causes.ts';
 import { describeEdits } from './describe-edits.ts';
 import { areAdjacent, type FileEdit, listUndoEdits } from './edits.ts';
+import { hasKeepingFix, markRestoringFix } from './kept-change.ts';
 import { measureMention } from './search.ts';
 import { isNewFault } from './trials.ts';
 
@@ -39,7 +40,7 @@ export async function addAppCauses(
     const app = groups.find(({ stacks }) => stacks.some((one) => one.stackName === owner))?.app;
     const isTraced = app && !app.isAssembly && isNewFault(finding);
     diagnosis.push(
-      isTraced ? await explainFinding(finding, edits, app.directory, change) : finding,
+      isTraced ? await explainFinding(finding, edits, app.directory, result, change) : finding,
     );
   }
   return { ...result, diagnosis };
@@ -50,6 +51,7 @@ async function explainFinding(
   finding: FindingResult,
   edits: readonly FileEdit[],
   directory: string,
+  result: ResultDocument,
   change: Change,
 ): Promise<FindingResult> {
   const inApp = edits.filter(({ path }) => directory === '.' || path.startsWith(`${directory}/`));
@@ -60,9 +62,11 @@ async function explainFinding(
   const { line, status } = first;
   const file = toFile(first.path, change);
   const isCertain = cause === edits;
+  const marked = await markRestoringFix(finding, cause, change);
   const located = isCertain
-    ? { ...finding, causedBy: [{ file, line, column: 1, ...(status && { status }) }] }
-    : finding;
+    ? { ...marked, causedBy: [{ file, line, column: 1, ...(status && { status }) }] }
+    : marked;
+  if (await hasKeepingFix(finding, cause, result, change)) return located;
   // The finding's own fix keeps what the change adds.
   if (cause.some((edit) => edit.status) || cause.every(({ after }) => after === '')) return located;
   const { diff } = (await describeEdits(file, cause, listSecrets(change))) ?? {};

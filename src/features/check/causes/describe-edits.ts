@@ -15,7 +15,9 @@ import {
   createBareDiff,
   createUnifiedDiff,
   findSecretLines,
+  hasWholeValues,
   parseTemplate,
+  parseYamlDocument,
   splitFields,
   type Template,
 } from '../../../input/template/index.ts';
@@ -31,7 +33,7 @@ export interface DescribedEdits extends Pick<Fix, 'patch' | 'diff'> {
   readonly exposure?: string | undefined;
 }
 
-interface Difference {
+export interface Difference {
   readonly path: Path;
   readonly old: JsonValue | undefined;
   readonly value: JsonValue | undefined;
@@ -62,6 +64,27 @@ export async function describeEdits(
   if (mayShowSecret(diff, text, edits, secrets) || mayShowDefault(diff, edited)) return undefined;
   const count = (side: 'before' | 'after') => edits.flatMap((one) => splitFields(one[side])).length;
   return { diff, patch: [], removed: count('before'), written: count('after') };
+}
+
+/** Whether edits of one file leave each value as the base or the change has it. */
+export function restoresWholeValues(edits: readonly FileEdit[], base: string | undefined): boolean {
+  const { text = '', path = '' } = edits[0] ?? {};
+  const [edited = ''] = editFiles(edits).values();
+  const template = readTemplate(text, path);
+  const [value, ...versions] = [edited, text, base ?? ''].map((one) =>
+    template ? readTemplate(one, path)?.body : readData(one, path),
+  );
+  // A script, or a version with a syntax error, has no values to compare.
+  return versions.includes(undefined) || hasWholeValues(value, versions, template !== undefined);
+}
+
+function readData(text: string, file: string): JsonValue | undefined {
+  try {
+    return /\.(ya?ml|json)$/i.test(file) ? parseYamlDocument(text, file).body : undefined;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return undefined;
+  }
 }
 
 /** Returns a line of a file, unless it may hold a secret. */
@@ -102,7 +125,7 @@ function mayShowDefault(excerpt: string, text: string): boolean {
   return /NoEcho/.test(text) && /Default|AllowedValues/.test(excerpt);
 }
 
-function readTemplate(text: string, file: string): Template | undefined {
+export function readTemplate(text: string, file: string): Template | undefined {
   try {
     const template = parseTemplate(text, file);
     return 'Resources' in template.body && template.wrapper !== 'string' ? template : undefined;
@@ -136,7 +159,7 @@ function measurePorts({ body }: Template, path: Path): number {
   return Math.max(0, read('ToPort') - read('FromPort') || 0);
 }
 
-function listDifferences({ path, old, value }: Difference): readonly Difference[] {
+export function listDifferences({ path, old, value }: Difference): readonly Difference[] {
   if (jsonEquals(old, value)) return [];
   const visit = (step: Path[number], from?: JsonValue, to?: JsonValue) =>
     listDifferences({ path: [...path, step], old: from, value: to });

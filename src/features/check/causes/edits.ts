@@ -3,7 +3,12 @@
 import { assertDefined } from '../../../base/common/index.ts';
 import { existsSync, resolve } from '../../../base/host/index.ts';
 import type { ProjectFiles } from '../../../input/discovery/index.ts';
-import { applyTextEdits, listTextEdits, type TextEdit } from '../../../input/template/index.ts';
+import {
+  applyTextEdits,
+  joinEditsOfValues,
+  listTextEdits,
+  type TextEdit,
+} from '../../../input/template/index.ts';
 
 export interface FileEdit extends TextEdit {
   /** From the directory of the project. */
@@ -11,6 +16,8 @@ export interface FileEdit extends TextEdit {
   /** The whole file in the work tree. */
   readonly text: string;
   readonly line: number;
+  /** The number of places that it changes in one value. */
+  readonly parts?: number;
   /** What the change did to the whole file, if the edit undoes that. */
   readonly status?: 'added' | 'deleted' | 'renamed';
   /** The path of a renamed file in the base. */
@@ -31,7 +38,10 @@ export function listWords(text: string): readonly string[] {
   return text.match(WORD) ?? [];
 }
 
-/** Omits comments and blank lines. The lines of a renamed file are compared with its origin. */
+/**
+ * Each edit restores whole values. Omits comments and blank lines. The lines of a renamed file are
+ * compared with its origin.
+ */
 export async function listUndoEdits(
   base: ProjectFiles,
   head: ProjectFiles,
@@ -47,7 +57,8 @@ export async function listUndoEdits(
     // Git can convert the line endings of the work tree.
     const endings = [...new Set(text.match(/\r?\n/g))];
     const converted = endings.length === 1 ? old.replace(/\r?\n/g, endings.join('')) : old;
-    for (const edit of await listTextEdits(text, converted))
+    const fields = await listTextEdits(text, converted);
+    for (const edit of await joinEditsOfValues(fields, [text, converted], path))
       if (toCode(edit.before) !== toCode(edit.after)) edits.push(locateEdit(edit, path, text));
   }
   return [...edits, ...whole];

@@ -44,6 +44,8 @@ export interface BriefFix {
   readonly verified: boolean;
   /** The change, and the outcome of its trial or why it is not verified. */
   readonly summary: string;
+  /** Set if the fix restores a value of the base, which drops that change. */
+  readonly dropsChange?: true;
   /** The change to a template, for `git apply`. */
   readonly diff?: string;
   /** The change to make by hand, such as code for a CDK app. */

@@ -66,8 +66,12 @@ function describeFinding(finding: FindingResult, shorten: Shorten): BriefFinding
 function toBriefFix(finding: FindingResult, shorten: Shorten): BriefFix | undefined {
   const described = formatFix(finding);
   if (described === undefined) return undefined;
-  const { diff = '', parameters } = finding.fix ?? finding.suggestedFix ?? {};
-  const fix = { verified: described.mark === '✓', summary: shorten(described.text) };
+  const { diff = '', parameters, dropsChange } = finding.fix ?? finding.suggestedFix ?? {};
+  const fix = {
+    verified: described.mark === '✓',
+    summary: shorten(described.text),
+    ...((dropsChange || finding.suggestedUndo) && { dropsChange: true as const }),
+  };
   if (finding.cdkFix || finding.suggestedUndo) return { ...fix, code: described.lines.join('\n') };
   const settings = { ...fix, ...(parameters && { parameters }) };
   if (diff === '') return settings;
