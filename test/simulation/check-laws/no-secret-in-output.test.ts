@@ -1,3 +1,4 @@
+// @slow
 // Law: no output has the value of a NoEcho parameter, wherever it is written and whatever is broken.
 
 import assert from 'node:assert/strict';
