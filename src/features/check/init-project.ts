@@ -1,11 +1,11 @@
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { type Project, selectStages, writeProjectConfig } from '../../input/discovery/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
-import { listProjectImages } from './group-images.ts';
-import { discoverFiles, discoverWithoutConfig, type LoadedProject } from './load-project.ts';
-import { openProject } from './open-project.ts';
-import { replaceStandInDefaults } from './stand-in-defaults.ts';
-import { createEmptyProjectError } from './unchecked.ts';
+import { discoverFiles, discoverWithoutConfig, type LoadedProject } from './load/load-project.ts';
+import { listProjectImages } from './open/group-images.ts';
+import { openProject } from './open/open-project.ts';
+import { replaceStandInDefaults } from './open/stand-in-defaults.ts';
+import { createEmptyProjectError } from './open/unchecked.ts';
 
 /** Implements `check --init`. It runs no app, because an assembly names its own Dockerfiles. */
 export async function runInit(request: CheckRequest): Promise<string> {

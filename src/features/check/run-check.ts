@@ -15,25 +15,25 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
-import { type BaseRevision, listTemporaryPaths, readBaseRevision } from './base-revision.ts';
-import { type CheckedDeployment, checkDeployment } from './check-deployment.ts';
-import { addCommandFindings } from './command-findings.ts';
-import { toDeployRequest } from './deploy-request.ts';
-import { checkEcsActions } from './ecs-actions/index.ts';
-import { validateAssemblies } from './given-assembly.ts';
-import { readGivenBase } from './given-base.ts';
-import { addGuessedLinkWarnings } from './guessed-update.ts';
-import { labelStacks } from './label-stacks.ts';
-import { type LoadedProject, loadProject } from './load-project.ts';
-import { mergeChoices, mergeDeployments } from './merge-deployments.ts';
-import { markIncompleteBase, mergeResults, qualifyUnchanged } from './merge-results.ts';
-import { addConflictWarnings } from './new-conflicts.ts';
-import { narrowToFaults, needsFullCheck } from './partial-check.ts';
-import { reviewChanges } from './review-changes.ts';
-import { checkOtherDeployments, validateSelection } from './select-deployments.ts';
-import { addPriorityConflicts } from './shared-listeners.ts';
-import { listHiddenValues } from './sourced-secrets.ts';
-import { createEmptyProjectError, type PartialResult, reportUnusable } from './unchecked.ts';
+import { mergeChoices, mergeDeployments } from './conclude/merge-deployments.ts';
+import { markIncompleteBase, mergeResults, qualifyUnchanged } from './conclude/merge-results.ts';
+import { labelStacks } from './explain/label-stacks.ts';
+import { addCommandFindings } from './inspect/command-findings.ts';
+import { checkEcsActions } from './inspect/ecs-actions/index.ts';
+import { reviewChanges } from './inspect/review-changes.ts';
+import { addPriorityConflicts } from './inspect/shared-listeners.ts';
+import { addGuessedLinkWarnings } from './inspect/trials/guessed-update.ts';
+import { addConflictWarnings } from './inspect/trials/new-conflicts.ts';
+import { type BaseRevision, listTemporaryPaths, readBaseRevision } from './load/base-revision.ts';
+import { toDeployRequest } from './load/deploy-request.ts';
+import { validateAssemblies } from './load/given-assembly.ts';
+import { readGivenBase } from './load/given-base.ts';
+import { type LoadedProject, loadProject } from './load/load-project.ts';
+import { listHiddenValues } from './load/sourced-secrets.ts';
+import { createEmptyProjectError, type PartialResult, reportUnusable } from './open/unchecked.ts';
+import { narrowToFaults, needsFullCheck } from './select/partial-check.ts';
+import { checkOtherDeployments, validateSelection } from './select/select-deployments.ts';
+import { type CheckedDeployment, checkDeployment } from './simulate/check-deployment.ts';
 
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
@@ -160,7 +160,7 @@ async function checkProject(
     ),
   );
   const fixes = result.diagnosis.some(({ fix }) => fix)
-    ? await import('./other-environments.ts') // Most runs have no fix.
+    ? await import('./explain/other-environments.ts') // Most runs have no fix.
     : undefined;
   const verified =
     (await fixes?.verifyInOtherEnvironments(workspace, result, describe(first), others)) ?? result;
@@ -170,11 +170,11 @@ async function checkProject(
     const { commit } = base.revision;
     const change = { commit, base: base.files, head: loaded.files, checks: all, request };
     if (loaded.project.apps.length > 0) {
-      const { addAppCauses } = await import('./causes/app-causes.ts');
+      const { addAppCauses } = await import('./explain/causes/app-causes.ts');
       traced = { result: await addAppCauses(verified, change), interrupted };
     }
     if (loaded.project.stacks.length > 0 && faults.some((one) => !one.constructPath)) {
-      const { addCauses } = await import('./causes/add-causes.ts');
+      const { addCauses } = await import('./explain/causes/add-causes.ts');
       const narrowed = narrowToFaults(run, request);
       traced = await addCauses(traced.result, change, (index, focusedEnvironment) =>
         repeatCheck(
@@ -201,7 +201,7 @@ async function checkProject(
   };
   if (!request.quotesSources) return outcome;
   const quoting = labeled.diagnosis.some((one) => one.appSource ?? one.causedBy)
-    ? await import('./causes/quote-sources.ts')
+    ? await import('./explain/causes/quote-sources.ts')
     : undefined;
   const lines = quoting?.quoteSources(
     outcome.result,

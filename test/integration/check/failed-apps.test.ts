@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { nextInt, seedRandom } from '../../../src/base/common/random.ts';
-import { isUnrelatedApp } from '../../../src/features/check/unrelated-apps.ts';
+import { isUnrelatedApp } from '../../../src/features/check/open/unrelated-apps.ts';
 import { check } from '../../../src/index.ts';
 import { createTempDir, overcastJson } from '../../support/command.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';

@@ -11,7 +11,7 @@ import {
   quoteShellWord,
   substituteOutput,
 } from '../../../../src/base/common/shell.ts';
-import { formatNextCommand } from '../../../../src/features/check/app-inputs/next-command.ts';
+import { formatNextCommand } from '../../../../src/features/check/open/app-inputs/next-command.ts';
 import { quotePath } from '../../../../src/features/migrate/runbook/shell.ts';
 import { writeFiles } from '../../../integration/check/sample-project.ts';
 import { createTempDir } from '../../../support/command.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgeNeed } from '../../../../src/features/check/app-inputs/source-reads.ts';
+import { judgeNeed } from '../../../../src/features/check/open/app-inputs/source-reads.ts';
 
 const SOURCES = {
   required: [

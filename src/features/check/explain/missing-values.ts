@@ -1,0 +1,28 @@
+// Says how to supply a missing parameter value in `overcast-cfn.yml`.
+
+import { isGuess } from '../../../base/common/index.ts';
+import type { Project } from '../../../input/discovery/index.ts';
+import type { ResultDocument } from '../../../output/result/index.ts';
+
+export function describeSetting(stackName: string, parameters: readonly string[]): string {
+  const values = parameters.map((name) => `${name}: <value>`).join(', ');
+  return `In overcast-cfn.yml, that is under stacks: ${stackName}: { parameters: { ${values} } }.`;
+}
+
+/** Adds the setting to each finding that asks for a parameter of a template. */
+export function addSettingLines(result: ResultDocument, { stacks }: Project): ResultDocument {
+  const diagnosis = result.diagnosis.map((finding) => {
+    if (finding.code !== 'VALUE-INVENTED') return finding;
+    const guesses = (finding.restsOn ?? []).filter(
+      (one) => isGuess(one) && one.input === 'parameter' && !one.name.startsWith('AWS::'),
+    );
+    const lines = stacks.flatMap(({ name }) => {
+      const own = guesses.filter(({ stackName = finding.stackName }) => stackName === name);
+      return own.length === 0
+        ? []
+        : describeSetting(name, [...new Set(own.map((one) => one.name))]);
+    });
+    return lines.length === 0 ? finding : { ...finding, hint: [finding.hint, ...lines].join(' ') };
+  });
+  return { ...result, diagnosis };
+}

@@ -1,0 +1,131 @@
+// Reports the ECS deploy actions of CodePipeline that disagree with the project.
+
+import { getAtPath, getMember, UNKNOWN_PART } from '../../../../base/common/index.ts';
+import type { CheckRequest } from '../../../../deploy/requests/index.ts';
+import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
+import { readConstructSources } from '../../../../input/assembly/index.ts';
+import { type ResultDocument, toFindingResult } from '../../../../output/result/index.ts';
+import { type AddedFinding, addFindings, isIgnored } from '../../conclude/add-findings.ts';
+import type { BaseRevision } from '../../load/base-revision.ts';
+import { toDeployRequest } from '../../load/deploy-request.ts';
+import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
+import type { StackGroup } from '../../open/stack-groups.ts';
+import type { SelectedDeployment } from '../../select/select-deployments.ts';
+import type { CheckedDeployment } from '../../simulate/check-deployment.ts';
+import type { PipelineAction } from './actions.ts';
+import { compareActions } from './compare.ts';
+import { openTemplateStacks, toAppStack } from './open-stacks.ts';
+import { listDeclaredResources } from './resources.ts';
+
+const CODE = 'PIPELINE-CANNOT-DEPLOY';
+
+export interface CheckedProject {
+  readonly loaded: LoadedProject;
+  readonly base: BaseRevision | undefined;
+  readonly request: CheckRequest;
+  readonly first: CheckedDeployment;
+  readonly selected: readonly SelectedDeployment[];
+}
+
+export async function addActionFindings(
+  result: ResultDocument,
+  { loaded, base, request, first, selected }: CheckedProject,
+): Promise<ResultDocument> {
+  const faults = await findFaults(loaded, () => base, first, request);
+  // A change to a pipeline or a build spec does not cause a simulation of its environment.
+  for (const {
+    summary: { environment, state },
+    checked,
+    result: own,
+  } of selected) {
+    const isUnusable = own && !checked;
+    if (state === 'not-checked' || isUnusable || environment === loaded.project.environment)
+      continue;
+    const options = { ...request, environment };
+    const version = await loadDeployment(loaded, environment, options);
+    faults.push(
+      ...(await findFaults(version, () => base?.select(version, options), checked, options)),
+    );
+  }
+  const distinct = faults.filter(
+    (one) =>
+      one ===
+      faults.find(
+        (other) =>
+          other.finding.title === one.finding.title &&
+          isIgnored(other) === isIgnored(one) &&
+          other.finding.where?.file === one.finding.where?.file,
+      ),
+  );
+  return addFindings(result, distinct, request);
+}
+
+async function findFaults(
+  head: LoadedProject,
+  getBase: () => BaseRevision | undefined,
+  checked: CheckedDeployment | undefined,
+  request: CheckRequest,
+): Promise<AddedFinding[]> {
+  const apps = checked?.groups.filter(({ app }) => app) ?? [];
+  const compare = async (
+    version: LoadedProject,
+    getStacks: (group: StackGroup) => StackGroup['stacks'],
+  ) => {
+    const { stacks, unusable } = await openTemplateStacks(version, request);
+    const resources = listDeclaredResources([
+      ...stacks,
+      ...apps.flatMap(getStacks).map(toAppStack),
+    ]);
+    return compareActions(resources, version.files, unusable);
+  };
+  const after = await compare(head, ({ stacks }) => stacks);
+  const base = after.some(({ fault }) => fault) ? getBase() : undefined;
+  const before = base ? await compare(base, (group) => checked?.getBaseStacks?.(group) ?? []) : [];
+  const { ignore = [] } = toDeployRequest(head.project, request);
+  return after.flatMap(({ action, aspect, fault, doubts }) => {
+    if (!fault) return [];
+    const old = before.find(
+      (one) => one.aspect === aspect && identify(one.action) === identify(action),
+    );
+    if (doubts.some((doubt) => old?.fault || !old?.doubts.includes(doubt))) return [];
+    const isOld = old
+      ? old.fault
+      : before.some((one) => one.fault && one.fault.text === fault.text);
+    const { template, logicalId, root } = action.pipeline;
+    const metadata = getAtPath(template.body, ['Resources', logicalId, 'Metadata']);
+    const constructPath = getMember(metadata, 'aws:cdk:path');
+    const source =
+      root.artifact &&
+      constructPath &&
+      readConstructSources([{ ...root.artifact, templateFile: root.template.file }])(
+        String(constructPath),
+      );
+    const path = [
+      ...action.path,
+      ...(aspect in action.configuration ? ['Configuration', aspect] : ['Name']),
+    ];
+    const title = `The ECS action ${action.name} of ${constructPath ?? logicalId} ${fault.text}`;
+    const finding = toFindingResult({
+      code: CODE,
+      // An app that received stand-ins can have other names on AWS.
+      severity: root.standIns?.length && !old ? 'note' : 'warning',
+      stackName: root.stackName,
+      logicalId,
+      ...(typeof constructPath === 'string' && { constructPath }),
+      ...(source ? { appSource: { ...source, file: toDisplayPath(source.file) } } : {}),
+      title: title.replaceAll(UNKNOWN_PART, '…'),
+      where: { ...template.locate(path), file: template.file, path },
+      evidence: [],
+      hint: fault.hint,
+    });
+    return {
+      finding: { ...finding, ...(base && { introduced: !isOld }) },
+      ignore,
+      metadata,
+    };
+  });
+}
+
+function identify({ pipeline, stage, name }: PipelineAction): string {
+  return `${pipeline.id} ${stage} ${name}`;
+}

@@ -1,0 +1,114 @@
+// Reports each new outside dependency, with the command that confirms it.
+
+import { getAtPath } from '../../../../base/common/index.ts';
+import { type Finding, toFindingTarget } from '../../../../base/findings/index.ts';
+import { assignToTarget } from '../../../../deploy/documents/template-paths.ts';
+import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
+import { readConstructSources } from '../../../../input/assembly/index.ts';
+import { type ResultDocument, toFindingResult } from '../../../../output/result/index.ts';
+import { addFindings } from '../../conclude/add-findings.ts';
+import type { StackGroup } from '../../open/stack-groups.ts';
+import type { PartialResult } from '../../open/unchecked.ts';
+import { formatCommand, VARIABLE } from './names.ts';
+import type { NewDependency } from './new-dependencies.ts';
+import type { Need } from './project-names.ts';
+
+export { findNewDependencies } from './new-dependencies.ts';
+
+const CODE = 'OUTSIDE-DEPENDENCY';
+/** These already say that something is missing. */
+const MISSING = /^(IMPORT-UNMATCHED|TASK-LACKS|TEMPLATE-REFUSED)$/;
+
+export function addOutsideDependencies(
+  parts: readonly PartialResult[],
+  groups: readonly StackGroup[],
+  found: readonly NewDependency[],
+  base: StackGroup['stacks'],
+  ignore: readonly string[],
+): readonly PartialResult[] {
+  return parts.map((part) => {
+    const own = found.filter(({ need: { root } }) => {
+      const isRoot = ({ stackName }: { readonly stackName: string }) =>
+        stackName === root.stackName;
+      // What an unreadable base needs is not known.
+      const isCompared = part.result.base?.deployed || base.some(isRoot);
+      const isInGroup = groups.some(
+        (one) => one.origin === part.origin && one.stacks.includes(root),
+      );
+      return isCompared && isInGroup && part.result.stacks.some(isRoot);
+    });
+    return { ...part, result: own.reduce((all, one) => addFinding(all, one, ignore), part.result) };
+  });
+}
+
+function addFinding(
+  result: ResultDocument,
+  dependency: NewDependency,
+  ignore: readonly string[],
+): ResultDocument {
+  const { name, template, path } = dependency.need;
+  const isReported = result.diagnosis.some(
+    ({ code, severity, title, introduced }) =>
+      introduced &&
+      severity !== 'note' &&
+      MISSING.test(code) &&
+      title.split(/[\s,"]/).includes(name),
+  );
+  if (isReported) return result;
+  const metadata = getAtPath(template.body, [...path.slice(0, 2), 'Metadata']);
+  const findings = toFindings(dependency, findStackName(dependency.need, result));
+  const added = findings.map((one) => ({
+    finding: { ...toFindingResult(one), introduced: true },
+    ignore,
+    metadata,
+  }));
+  // The failure options apply when the parts are merged.
+  return addFindings(result, added, {});
+}
+
+/** A parent answers for a nested stack that was not deployed. */
+function findStackName({ root, nesting }: Need, { stacks }: ResultDocument): string {
+  return nesting.reduce((name, logicalId) => {
+    const { resources = [] } = stacks.find(({ stackName }) => stackName === name) ?? {};
+    const id = resources.find((one) => one.logicalId === logicalId)?.physicalId;
+    return stacks.find(({ stackId }) => id && stackId === id)?.stackName ?? name;
+  }, root.stackName);
+}
+
+function toFindings(
+  { need, severity, reason }: NewDependency,
+  stackName: string,
+): readonly Finding[] {
+  const { kind, name, tag, account, region, root, template, path, sources } = need;
+  const command = formatCommand(need, region ?? root.place.region);
+  const variables = [...new Set(command.match(VARIABLE))].join(', ');
+  const subject = [
+    tag ? `image ${name}:${tag}` : `${kind} ${name}`,
+    account && account !== root.place.accountId && `of account ${account}`,
+    region && region !== root.place.region && `in ${region}`,
+  ];
+  const sentences = [
+    reason,
+    severity === 'warning' && 'If that is not intended, correct the name.',
+    sources.includes('AWS::StackName') && `The stack is assumed to be named ${root.stackName}.`,
+    !region && command.startsWith('aws') && `The Region is assumed to be ${root.place.region}.`,
+    variables && `Replace ${variables} in the command.`,
+    `Before you deploy, confirm that it exists:\n${command}`,
+  ];
+  const finding = {
+    code: CODE,
+    severity,
+    title: `The change needs ${subject.filter(Boolean).join(' ')}, which is assumed to exist`,
+    ...toFindingTarget(template.locate(path), path),
+    evidence: [],
+    hint: sentences.filter(Boolean).join(' '),
+    command,
+  } as const;
+  return assignToTarget([finding], { template, stackName }).map((one) => {
+    if (!root.artifact || !one.constructPath) return one;
+    const source = readConstructSources([{ ...root.artifact, templateFile: root.template.file }])(
+      one.constructPath,
+    );
+    return source ? { ...one, appSource: { ...source, file: toDisplayPath(source.file) } } : one;
+  });
+}

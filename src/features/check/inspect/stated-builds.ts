@@ -1,0 +1,27 @@
+import { existsSync, join, realpathSync, relative } from '../../../base/host/index.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { isAssetCopy } from '../../../input/assembly/index.ts';
+import type { ProjectVersion, StatedBuild } from '../../../input/discovery/index.ts';
+
+/** Lists the builds of a project's image assets, and the configured ones that state their context. */
+export function listStatedBuilds(
+  { project, files }: ProjectVersion,
+  stacks: readonly StackTarget[],
+): readonly StatedBuild[] {
+  const toPath = (path: string) =>
+    relative(realpathSync(files.directory), realpathSync(path)) || '.';
+  const assets = stacks
+    .flatMap(({ imageAssets = {} }) => Object.values(imageAssets))
+    .flatMap(({ directory, dockerFile, target, buildOptions = [] }) =>
+      directory === undefined ||
+      !existsSync(join(directory, dockerFile)) ||
+      isAssetCopy(directory) ||
+      buildOptions.join().includes('--build-context')
+        ? []
+        : { context: toPath(directory), dockerfile: toPath(join(directory, dockerFile)), target },
+    );
+  const configured = project.images.flatMap(({ dockerfile, context, target, match }) =>
+    context === undefined || match !== undefined ? [] : { dockerfile, context, target },
+  );
+  return [...assets, ...configured].filter(({ context }) => !context.startsWith('..'));
+}

@@ -1,0 +1,250 @@
+// Reads the version of a project that `check --base` updates.
+
+import { mkdirSync } from 'node:fs';
+import { sep } from 'node:path';
+import { existsSync, join, readFileSync, relative } from '../../../base/host/index.ts';
+import type { TemporaryPath } from '../../../deploy/documents/temporary-paths.ts';
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { toDockerfilePath } from '../../../deploy/targets/image-profiles.ts';
+import {
+  type BaseInstallation,
+  countCommitsBehind,
+  findRenamedEnvironment,
+  formatDownloadCommand,
+  installBase,
+  listsStacks,
+  loadBaseProject,
+  type Project,
+  type ProjectApp,
+  type ProjectChoice,
+  type ProjectStack,
+  pairStacks,
+  type Revision,
+  readProjectConfig,
+  resolveRevision,
+  type SourceVersions,
+} from '../../../input/discovery/index.ts';
+import type { LoadedProject } from './load-project.ts';
+import { noteStep } from './note-step.ts';
+
+export interface BaseRevision extends LoadedProject {
+  /** Set if `root` is an assembly that the user gave. There is then no commit and no copy. */
+  readonly isGiven?: true;
+  readonly revision: Revision;
+  /** The files of both versions. All environments share this object, and so its searches. */
+  readonly sources: SourceVersions;
+  /** The copy of the repository. */
+  readonly root: string;
+  /** The work tree's project, with the choices of the pairing and the stacks that it added. */
+  readonly head: Project;
+  /** The names of the environments that the revision has. */
+  readonly environments: readonly string[];
+  /** Returns the base of another deployment, from the same copy. */
+  select(head: LoadedProject, request: CheckRequest): BaseRevision;
+  /** Returns the base of the first deployment for an edited work tree. A given assembly has none. */
+  pairFirst?(head: LoadedProject): BaseRevision;
+  /** Copies the installed packages on the first call, because only an app needs them. */
+  install(): Promise<BaseInstallation>;
+  /** Says which of the parts that were needed so far could not be reproduced. */
+  listUnreproduced(): Promise<readonly string[]>;
+}
+
+type BaseProject = ReturnType<typeof loadBaseProject>;
+
+/** An app that does not run needs no packages, and the work tree's assembly is not the base's. */
+export const NO_INSTALLATION: BaseInstallation = {
+  variables: {},
+  unreproduced: [],
+  completeAssets: () => Promise.resolve(),
+  repair: () => Promise.resolve(undefined),
+};
+
+/** @throws UserError if the revision cannot be read */
+export function readBaseRevision(
+  name: string,
+  head: LoadedProject,
+  request: CheckRequest,
+  outdir: string,
+): BaseRevision {
+  const { project } = head;
+  const { config: file, note, synthesize } = request;
+  const revision = resolveRevision(project.directory, name);
+  const behind = describeLaterCommits(revision);
+  for (const { subject, reason } of behind) note?.(`${subject}: ${reason}`);
+  const root = join(outdir, 'base');
+  mkdirSync(root);
+  const load = (environment: string | undefined, copy?: BaseProject) => {
+    const config = readProjectConfig(project.directory, { file, environment });
+    const version = loadBaseProject(revision, root, config, { file, environment }, copy);
+    return { ...version, listsStacks: config !== undefined && listsStacks(config) };
+  };
+  const base = load(request.environment);
+  const { environments } = base;
+  let installation: Promise<BaseInstallation> | undefined;
+  const pair = (next: LoadedProject, old: typeof base, isNew: boolean): BaseRevision => {
+    const pairs = isNew ? pairNewEnvironment(next.project, old.project) : pairStacks(next, old);
+    const apps = isNew ? listSharedApps(next.project, old.project) : old.project.apps;
+    return {
+      ...shared,
+      listsImages: old.listsImages,
+      project: { ...old.project, apps, stacks: sortStacks(pairs.base) },
+      head: {
+        ...next.project,
+        stacks: sortStacks([...next.project.stacks, ...(old.listsStacks ? [] : pairs.emptied)]),
+        choices: [...behind, ...next.project.choices, ...old.choices, ...pairs.choices],
+      },
+    };
+  };
+  const isListed = (name: string) => project.deployments.some((one) => one.environment === name);
+  const removed = environments.filter((name) => !isListed(name));
+  const pairAdded = (next: LoadedProject, isNew: boolean): BaseRevision => {
+    const versions = removed.flatMap((environment) => {
+      // The work tree's configuration would give the base the new values.
+      const old = loadBaseProject(revision, root, undefined, { file, environment }, base);
+      const isRejected = old.choices.some(({ kind }) => kind === 'configuration');
+      return isRejected ? [] : [[environment, { ...old, listsStacks: base.listsStacks }] as const];
+    });
+    const renamed = findRenamedEnvironment(next, new Map(versions));
+    return renamed ? pair(next, renamed, false) : pair(next, base, isNew);
+  };
+  const pairFirst = (next: LoadedProject): BaseRevision => {
+    const { environment } = project;
+    if (environment === undefined || project.isStage || !isListed(environment))
+      return pair(next, base, false);
+    // If an environment is gone, this one can be its new name.
+    if (!environments.includes(environment))
+      return pairAdded(next, environments.length > 0 && removed.length === 0);
+    const isSame = request.environment === environment || base.project.environment === environment;
+    return pair(next, isSame ? base : load(environment, base), false);
+  };
+  const shared: Omit<BaseRevision, 'project' | 'head' | 'listsImages'> = {
+    revision,
+    root,
+    environments,
+    pairFirst,
+    select: (next, { environment = '' }) =>
+      environments.includes(environment) || next.project.isStage
+        ? pair(next, load(environment, base), false)
+        : pairAdded(next, true),
+    install() {
+      if (synthesize === false) return Promise.resolve(NO_INSTALLATION);
+      if (installation === undefined) noteStep(request, 'base: Copying the installed packages');
+      installation ??= installBase(revision, root, base);
+      return installation;
+    },
+    listUnreproduced: async () => [
+      ...base.exported.unavailable.map(
+        (path) =>
+          `The base's commit of the submodule ${relative(revision.root, path)} is not in this clone`,
+      ),
+      ...base.exported.missing
+        .slice(0, 1)
+        .map(
+          (path) =>
+            `This partial clone lacks files of the base, such as ${path}. Run "${formatDownloadCommand(revision)}" to download them`,
+        ),
+      ...((await installation)?.unreproduced ?? []),
+    ],
+    files: base.files,
+    sources: { base: base.files, head: head.files, revision },
+  };
+  return pairFirst(head);
+}
+
+/** A new environment creates its stacks, except those that it shares with an existing one. */
+function pairNewEnvironment(head: Project, base: Project): ReturnType<typeof pairStacks> {
+  const identify = ({ name, template, parametersFile, parameters }: ProjectStack) =>
+    JSON.stringify([name, template, parametersFile, parameters]);
+  const isSamePlace = head.account === base.account && head.region === base.region;
+  const shared = new Set(isSamePlace ? head.stacks.map(identify) : []);
+  return { base: base.stacks.filter((one) => shared.has(identify(one))), emptied: [], choices: [] };
+}
+
+/** An app that the base configures in another way is another stage, and not an earlier version. */
+function listSharedApps(head: Project, base: Project): readonly ProjectApp[] {
+  const identify = ({ directory, context = {}, variables = {}, parameters = {} }: ProjectApp) =>
+    JSON.stringify([directory, context, variables, parameters]);
+  const isSamePlace = head.account === base.account && head.region === base.region;
+  const shared = new Set(head.apps.filter(({ stage }) => stage || isSamePlace).map(identify));
+  return base.apps.filter((app) => shared.has(identify(app)));
+}
+
+/** What was added to the base since the branch left it looks as if the branch removed it. */
+function describeLaterCommits(revision: Revision): readonly ProjectChoice[] {
+  const count = countCommitsBehind(revision);
+  if (count === 0) return [];
+  const subject = `--base ${revision.name}`;
+  const commits = count === 1 ? '1 commit' : `${count} commits`;
+  const reason = `HEAD is ${commits} behind, so the update also undoes later changes. Use "${subject}..." to compare with the merge base`;
+  return [{ kind: 'configuration', subject, chosen: subject, reason }];
+}
+
+/** Puts dependencies first, and forgets those that are not among the stacks. */
+function sortStacks(stacks: Project['stacks']): Project['stacks'] {
+  const byName = new Map(stacks.map((stack) => [stack.name, stack]));
+  return listNeeded([...byName.keys()], byName).map((stack) => ({
+    ...stack,
+    dependsOn: stack.dependsOn?.filter((name) => byName.has(name)) ?? [],
+    parameterSources: Object.fromEntries(
+      Object.entries(stack.parameterSources ?? {}).filter(([, source]) => byName.has(source.stack)),
+    ),
+  }));
+}
+
+/** Lists the named stacks, each after those that it depends on. */
+export function listNeeded<Stack extends { readonly dependsOn?: readonly string[] }>(
+  names: readonly string[],
+  byName: ReadonlyMap<string, Stack>,
+): readonly Stack[] {
+  const seen = new Set<string>();
+  const visit = (name: string): readonly Stack[] => {
+    const stack = byName.get(name);
+    if (stack === undefined || seen.has(name)) return [];
+    seen.add(name);
+    return [...(stack.dependsOn ?? []).flatMap(visit), stack];
+  };
+  return names.flatMap(visit);
+}
+
+/** Returns the base's version of each given Dockerfile. One outside the repository has no other. */
+export function toBaseDockerfiles(
+  given: CheckRequest['dockerfiles'] = {},
+  { project, head, root }: BaseRevision,
+) {
+  const entries = Object.entries(given).map(([image, path]) => {
+    const own = toDockerfilePath(path);
+    const file = join(project.directory, relative(head.directory, own));
+    return [image, file.startsWith(`${root}${sep}`) ? file : own] as const;
+  });
+  const isUsable = (file: string) =>
+    existsSync(file) && /^\s*FROM\s/im.test(readFileSync(file, 'utf8'));
+  return Object.fromEntries(entries.filter(([, file]) => isUsable(file)));
+}
+
+/** Lists the directories by which the paths of the two versions differ. */
+export function listVersionDirectories({
+  project,
+  head,
+  root,
+  revision,
+}: BaseRevision): readonly string[] {
+  return [project.directory, head.directory, root, revision.root];
+}
+
+/** Returns the directory that receives the base's assembly of an app of the work tree. */
+export function getBaseOutdir({ root, head }: BaseRevision, app: ProjectApp): string {
+  return `${root}-${head.apps.indexOf(app)}.out`;
+}
+
+/** Names the directories of a base after its revision. */
+export function listTemporaryPaths(base: BaseRevision): readonly TemporaryPath[] {
+  const { root, revision, head, isGiven } = base;
+  if (isGiven) return [];
+  const assemblies = head.apps.flatMap((app) =>
+    ['', '.probe'].map((suffix) => ({
+      actual: getBaseOutdir(base, app) + suffix,
+      shown: `${revision.name}:/${join(revision.prefix, app.directory, 'cdk.out')}`,
+    })),
+  );
+  return [{ actual: root, shown: `${revision.name}:` }, ...assemblies];
+}

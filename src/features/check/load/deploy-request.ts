@@ -1,0 +1,52 @@
+import { UserError } from '../../../base/common/index.ts';
+import {
+  type CheckRequest,
+  DEFAULTS,
+  type ResolvedDeploy,
+} from '../../../deploy/requests/index.ts';
+import type { Project } from '../../../input/discovery/index.ts';
+import { resolveProjectPath } from '../open/open-project.ts';
+
+const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
+
+/** Returns what the deployments of all groups have in common. */
+export function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
+  const {
+    directory,
+    config,
+    environment,
+    allEnvironments,
+    onlyAffected,
+    context,
+    base,
+    baseAssembly,
+    dockerfiles,
+    synthesize,
+    ...options
+  } = request;
+  const { runtime = 'simulation', ignore = [] } = request;
+  if (synthesize === false) rejectPrograms(request);
+  // A configured scenario describes simulated images, and the option overrides it.
+  const configured = runtime === 'simulation' ? project.scenario : undefined;
+  return {
+    ...DEFAULTS.deploy,
+    ...(configured !== undefined && { scenario: resolveProjectPath(project, configured) }),
+    ...options,
+    target: project.directory,
+    runtime,
+    ignore: [...project.ignore, ...ignore],
+    capabilities: CAPABILITIES,
+    invent: true,
+    inventsSecrets: true,
+    retriesSkipped: true,
+    notesLaterOperations: true,
+  };
+}
+
+function rejectPrograms({ runFunctions, runtime }: CheckRequest): void {
+  if (!runFunctions && runtime !== 'docker') return;
+  const option = runFunctions ? '--run-functions' : '--runtime docker';
+  throw new UserError('InvalidOption', `Cannot use --no-synth with ${option}`, {
+    hint: 'With --no-synth, no program of the project runs. Remove one of the options.',
+  });
+}

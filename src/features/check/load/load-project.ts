@@ -1,0 +1,114 @@
+import { UserError } from '../../../base/common/index.ts';
+import { relative, requireInside, runSteps, toInputPath } from '../../../base/host/index.ts';
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { isFolder } from '../../../deploy/targets/targets.ts';
+import {
+  applyProjectConfig,
+  checkEnvironment,
+  discoverInSteps,
+  listProjectFiles,
+  type Project,
+  type ProjectApp,
+  type ProjectFiles,
+  readProjectConfig,
+  selectStages,
+} from '../../../input/discovery/index.ts';
+import { addCachedPlaces } from './cached-places.ts';
+import { loadAssemblyProject } from './given-assembly.ts';
+
+export interface LoadedProject {
+  readonly project: Project;
+  readonly files: ProjectFiles;
+  /** Whether the configuration lists the images, so that no others are searched for. */
+  readonly listsImages: boolean;
+}
+
+/**
+ * Discovers a project and applies its configuration.
+ *
+ * @throws UserError if the directory or the configuration is invalid
+ */
+export async function loadProject(request: CheckRequest): Promise<LoadedProject> {
+  if (request.assembly !== undefined) {
+    validateDirectory(request.directory ?? '.');
+    return loadAssemblyProject(request);
+  }
+  return configureProject(await discoverWithoutConfig(request), request);
+}
+
+/**
+ * Returns the stacks and values of another environment, from the files that are already parsed.
+ *
+ * @param environment - Undefined selects what `check` selects by default
+ * @throws UserError if the project has no such environment, or if its configuration is invalid
+ */
+export async function loadDeployment(
+  { files }: LoadedProject,
+  environment: string | undefined,
+  { environment: _own, ...shared }: CheckRequest,
+): Promise<LoadedProject> {
+  const request = { ...shared, ...(environment !== undefined && { environment }) };
+  if (request.assembly !== undefined) return loadAssemblyProject(request, files);
+  return configureProject(await discoverFiles(files, request), request);
+}
+
+function configureProject(
+  { project: discovered, files }: LoadedProject,
+  request: CheckRequest,
+): LoadedProject {
+  const { config: file, environment, context } = request;
+  const config = readProjectConfig(files.directory, { file, environment });
+  const configured = applyProjectConfig(discovered, config, files);
+  const listed = config?.environments.length && {
+    environment: config.environment,
+    deployments: config.environments.map((name) => ({
+      environment: name,
+      statedIn: {
+        file: relative(files.directory, config.file),
+        line: config.locate(['environments', name]).line,
+      },
+    })),
+  };
+  const named = listed ? { ...configured, ...listed } : configured;
+  const selection = {
+    name: config?.environment ?? environment,
+    isRequested: environment !== undefined,
+    isConfigured: !!listed,
+    context,
+  };
+  // A directory has one existing assembly, whose stage and entry point are not known.
+  const isFirst = (app: ProjectApp) =>
+    app === named.apps.find((one) => one.directory === app.directory);
+  const staged =
+    request.synthesize === false
+      ? { ...named, apps: named.apps.filter(isFirst) }
+      : addCachedPlaces(selectStages(named, files, selection), files, request);
+  const project = listed
+    ? staged
+    : checkEnvironment(staged, config?.settings ?? {}, environment, files);
+  return { project, files, listsImages: config?.settings.images !== undefined };
+}
+
+export async function discoverWithoutConfig(request: CheckRequest): Promise<LoadedProject> {
+  const { directory = '.' } = request;
+  validateDirectory(directory);
+  return discoverFiles(listProjectFiles(toInputPath(directory)), request);
+}
+
+export async function discoverFiles(
+  files: ProjectFiles,
+  { environment, base, fromAws }: CheckRequest,
+): Promise<LoadedProject> {
+  // A guess that differs from the earlier version's value would look like a change.
+  const guessesOutputs = base === undefined && !fromAws;
+  const project = await runSteps(discoverInSteps(files, { environment, guessesOutputs }));
+  return { project, files, listsImages: false };
+}
+
+function validateDirectory(directory: string): void {
+  requireInside(directory);
+  if (isFolder(directory)) return;
+  throw new UserError('InvalidOption', `"${directory}" is not a directory`, {
+    hint: 'Specify the directory of a project. For one template, use "overcast-cfn deploy <template> --ephemeral --invent".',
+  });
+}

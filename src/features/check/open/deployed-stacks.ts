@@ -1,0 +1,153 @@
+// Matches the stacks of a project with those of a scenario that describes an AWS account.
+
+import { type Environment, getMember, toArray } from '../../../base/common/index.ts';
+import type { Finding } from '../../../base/findings/index.ts';
+import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import {
+  findDeployedStack,
+  preferDeployedValues,
+} from '../../../deploy/targets/deployed-targets.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { type ProjectChoice, readProjectConfig } from '../../../input/discovery/index.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
+import { type ResultDocument, toFindingResult } from '../../../output/result/index.ts';
+import type { LoadedProject } from '../load/load-project.ts';
+import type { OpenedPart } from './open-app.ts';
+import type { StackGroup } from './stack-groups.ts';
+import type { PartialResult } from './unchecked.ts';
+
+const CODE = 'STACK-NOT-MATCHED';
+
+export interface MatchedPart extends OpenedPart {
+  /** The names of the stacks that are checked as updates. */
+  readonly deployed: readonly string[];
+  /** The stacks with a guessed name that the account does not have. */
+  readonly unmatched: readonly StackTarget[];
+}
+
+/** Keeps the stacks of the account, and says which deployed stack each one updates. */
+export function matchDeployedStacks(
+  opened: OpenedPart,
+  scenario: Scenario | undefined,
+  loaded: LoadedProject,
+  request: CheckRequest,
+): MatchedPart {
+  if (!describesAccount(scenario)) return { ...opened, deployed: [], unmatched: [] };
+  const { world } = scenario;
+  const local = selectEnvironment(opened.groups, scenario);
+  // Options can apply saved facts to another environment.
+  const groups = local.length > 0 ? local : opened.groups;
+  const stacks = listOwnStacks(groups);
+  const guessed = listGuessedNames(loaded, request);
+  const isGuessed = (stack: StackTarget) =>
+    !stack.fromAssembly && guessed.includes(stack.stackName);
+  const isDeployed = ({ stackName }: StackTarget) =>
+    findDeployedStack(world, stackName) !== undefined;
+  const isMissing = ({ stackName }: StackTarget) =>
+    toArray(getMember(world['missing'], 'stacks')).includes(stackName);
+  const describe = (stack: StackTarget): ProjectChoice => {
+    const { stackName: name } = stack;
+    if (!stacks.includes(stack))
+      return toChoice(stack, null, `it is for ${formatPlace(stack.place)}, which was not read`);
+    if (isDeployed(stack)) {
+      const reason = isGuessed(stack) ? 'the name is a guess' : 'the project states the name';
+      return toChoice(stack, `an update of the deployed stack ${name}`, reason);
+    }
+    const reason = isMissing(stack)
+      ? 'the account has no stack of that name'
+      : 'no deployed version is known';
+    return toChoice(stack, `the new stack ${name}`, reason);
+  };
+  return {
+    ...opened,
+    groups: groups.map((group) => ({
+      ...group,
+      stacks: group.stacks.map((stack) => preferDeployedValues(stack, world)),
+    })),
+    choices: [...listOwnStacks(opened.groups).map(describe), ...opened.choices],
+    deployed: stacks.filter(isDeployed).map(({ stackName }) => stackName),
+    unmatched: stacks.filter((stack) => isGuessed(stack) && isMissing(stack) && !isDeployed(stack)),
+  };
+}
+
+/** Omits the stacks for other accounts and Regions, about which the facts say nothing. */
+export function selectEnvironment(
+  groups: readonly StackGroup[],
+  { account, region }: Scenario,
+): readonly StackGroup[] {
+  const isLocal = ({ place }: StackTarget) =>
+    place.accountId === (account ?? place.accountId) && place.region === (region ?? place.region);
+  return groups
+    .map((group) => ({ ...group, stacks: group.stacks.filter(isLocal) }))
+    .filter(({ stacks }) => stacks.length > 0);
+}
+
+export function formatPlace({ accountId, region }: Environment): string {
+  return `account ${accountId} in ${region}`;
+}
+
+function listOwnStacks(groups: readonly StackGroup[]): readonly StackTarget[] {
+  return groups.flatMap(({ stacks, borrowed = [] }) =>
+    stacks.filter(({ stackName }) => !borrowed.includes(stackName)),
+  );
+}
+
+function listGuessedNames(
+  { project: { stacks, candidates = [] }, files }: LoadedProject,
+  { config: file, environment }: CheckRequest,
+): readonly string[] {
+  const configured = readProjectConfig(files.directory, { file, environment })?.settings.stacks;
+  const derived = candidates.flatMap(({ stack, isNameDerived }) =>
+    isNameDerived ? stack.template : [],
+  );
+  return stacks
+    .filter(
+      ({ name, template }) => derived.includes(template) && !Object.hasOwn(configured ?? {}, name),
+    )
+    .map(({ name }) => name);
+}
+
+function toChoice(
+  { artifact, template }: StackTarget,
+  chosen: string | null,
+  reason: string,
+): ProjectChoice {
+  return { kind: 'template', subject: artifact?.id ?? template.file, chosen, reason };
+}
+
+/** A stack that may be deployed under another name was not checked as an update, so it cannot pass. */
+export function requireDeployedStacks<Part extends PartialResult>(
+  parts: readonly Part[],
+  unmatched: readonly StackTarget[],
+  ignore: readonly string[],
+): readonly Part[] {
+  return parts.map((part) => {
+    const { result } = part;
+    const findings = unmatched
+      .filter(({ stackName }) => result.stacks.some((stack) => stack.stackName === stackName))
+      .map(toFinding);
+    if (findings.length === 0 || ignore.includes(CODE)) return part;
+    const diagnosis = [...result.diagnosis, ...findings.map(toFindingResult)];
+    return { ...part, result: { ...result, diagnosis } };
+  });
+}
+
+function toFinding({ stackName, template, place }: StackTarget): Finding {
+  return {
+    code: CODE,
+    severity: 'warning',
+    stackName,
+    logicalId: null,
+    title: `The stack name ${stackName} is a guess, and ${formatPlace(place)} has no such stack`,
+    where: null,
+    evidence: [],
+    hint: `${template.file} was checked only as a new stack. Run "overcast-cfn check --init", and enter the real name under stacks in overcast-cfn.yml. If the stack is new, add --ignore ${CODE}.`,
+  };
+}
+
+/** Each throwaway account names only its own stacks as the base. */
+export function nameAllBases(result: ResultDocument, deployed: readonly string[]): ResultDocument {
+  if (!result.base?.deployed || deployed.length === 0) return result;
+  return { ...result, base: { ...result.base, target: `deployed/${deployed.join(',')}` } };
+}

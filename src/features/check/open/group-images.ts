@@ -1,0 +1,97 @@
+import { join, relative } from '../../../base/host/index.ts';
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import {
+  addImageProfiles,
+  describeUnusedDockerfiles,
+  toDockerfilePath,
+} from '../../../deploy/targets/image-profiles.ts';
+import type { DockerfileChoices, StackTarget } from '../../../deploy/targets/targets.ts';
+import {
+  describeDockerfileBuild,
+  findImages,
+  listDeployableDockerfiles,
+  type ProjectChoice,
+  type ProjectImage,
+} from '../../../input/discovery/index.ts';
+import type { LoadedProject } from '../load/load-project.ts';
+import { applyImages } from './apply-images.ts';
+import type { StackGroup } from './stack-groups.ts';
+
+/** Returns the configured images, or else searches for the Dockerfiles of the stacks' images. */
+export async function listProjectImages(
+  groups: readonly StackGroup[],
+  { project, files, listsImages }: LoadedProject,
+  given?: CheckRequest['dockerfiles'],
+): Promise<{ images: readonly ProjectImage[]; choices: readonly ProjectChoice[] }> {
+  if (listsImages || groups.length === 0) return { images: project.images, choices: [] };
+  const stacks = groups.flatMap((group) =>
+    group.stacks
+      .filter(({ stackName }) => !group.borrowed?.includes(stackName))
+      .map(({ stackName: name, template, parameters, parameterSources, files: { assets } }) => ({
+        name,
+        template,
+        parameters,
+        parameterSources,
+        assets,
+      })),
+  );
+  return findImages(files, stacks, given);
+}
+
+/** Gives the stacks what the options, their assets and the project say about their images. */
+export async function addProjectImages(
+  groups: readonly StackGroup[],
+  loaded: LoadedProject,
+  request: CheckRequest,
+): Promise<{ groups: readonly StackGroup[]; choices: readonly ProjectChoice[] }> {
+  const { images, choices } = await listProjectImages(groups, loaded, request.dockerfiles);
+  const all = groups.flatMap(({ stacks }) => stacks);
+  for (const note of describeUnusedDockerfiles(all, request)) request.note?.(note);
+  const isBuilt = request.runtime === 'docker';
+  const given = isBuilt ? listGivenImages(loaded, request.dockerfiles) : [];
+  const profiled = groups.map(async (group) => {
+    const stacks = await addImageProfiles(group.stacks, request);
+    const applied = await applyImages(stacks, images, loaded.project.directory, given);
+    const offer = (stack: StackTarget) => ({
+      ...stack,
+      dockerfileChoices: listDockerfileChoices(stack, loaded, choices),
+    });
+    return { ...group, stacks: isBuilt ? applied.map(offer) : applied };
+  });
+  return { groups: await Promise.all(profiled), choices };
+}
+
+/** A Dockerfile of `--dockerfile` is built as it would be if it had been found. */
+function listGivenImages(
+  { files }: LoadedProject,
+  given: CheckRequest['dockerfiles'] = {},
+): readonly ProjectImage[] {
+  return Object.entries(given).map(([image, path]) => {
+    const dockerfile = toProjectPath(files.directory, toDockerfilePath(path));
+    const isListed = files.paths.includes(dockerfile);
+    return { image, ...(isListed ? describeDockerfileBuild(files, dockerfile) : { dockerfile }) };
+  });
+}
+
+function toProjectPath(directory: string, path: string): string {
+  return relative(directory, path);
+}
+
+/** The paths are relative to the working directory, as `--dockerfile` takes them. */
+function listDockerfileChoices(
+  { stackName, template }: StackTarget,
+  { files }: LoadedProject,
+  choices: readonly ProjectChoice[],
+): DockerfileChoices {
+  const all = listDeployableDockerfiles(files, toProjectPath(files.directory, template.file));
+  const toOption = (path: string) => relative('.', join(files.directory, path));
+  const open = choices.flatMap(({ subject, alternatives = [] }) => {
+    // An alternative can have its stage after the path.
+    const fitting = all.filter((path) =>
+      alternatives.some((one) => `${one} `.startsWith(`${path} `)),
+    );
+    const isOwn = subject.startsWith(`${stackName}/`) && fitting.length > 0;
+    return isOwn ? [[subject.slice(stackName.length + 1), fitting.map(toOption)] as const] : [];
+  });
+  return { byContainer: Object.fromEntries(open), all: all.map(toOption) };
+}

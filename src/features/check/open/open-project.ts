@@ -1,0 +1,181 @@
+import { isAbsolute } from 'node:path';
+import { formatChoices, suggestName, UserError } from '../../../base/common/index.ts';
+import { join, receiveAbort } from '../../../base/host/index.ts';
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { keepDeclaredParameters } from '../../../deploy/targets/base-targets.ts';
+import { addOrigins, openTargets, resolveStackName } from '../../../deploy/targets/targets.ts';
+import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
+import {
+  listProjectFiles,
+  type Project,
+  type ProjectApp,
+  type ProjectChoice,
+  type ProjectStack,
+  rejectMalformed,
+} from '../../../input/discovery/index.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
+import { type OpenedPart, openProjectApp, toTargetOptions } from './open-app.ts';
+import { EMPTY } from './opened-part.ts';
+import { groupLinkedStacks } from './stack-groups.ts';
+import { reportUnusable } from './unchecked.ts';
+
+/**
+ * Reads the templates of a project and synthesizes its apps. Whatever fails becomes a result.
+ *
+ * @param outdir - An existing directory that receives the assemblies
+ * @param hadService - Keeps an app without a service, if its earlier version had one
+ * @param isFurther - Whether another environment was checked first
+ */
+export async function openProject(
+  project: Project,
+  request: CheckRequest,
+  scenario: Scenario | undefined,
+  outdir: string,
+  hadService?: (app: ProjectApp) => Promise<boolean>,
+  isFurther = false,
+): Promise<OpenedPart> {
+  const parts = [await openTemplates(project, request, scenario)];
+  for (const [index, app] of project.apps.entries()) {
+    await receiveAbort();
+    const paths = {
+      directory: resolveProjectPath(project, app.directory),
+      outdir: join(outdir, `${index}.out`),
+      ...(hadService && { includesAll: () => hadService(app) }),
+    };
+    const purpose = isFurther ? 'further' : 'requested';
+    const part = await openProjectApp({ ...app, ...paths, purpose }, project, request, scenario);
+    parts.push({
+      ...part,
+      groups: part.groups.map((group) => ({ ...group, app })),
+      unchecked: part.unchecked.map((one) => ({ ...one, app })),
+    });
+  }
+  // If nothing else can be checked, the error of the app is the most useful result.
+  if (isFurther || parts.some(({ groups }) => groups.length > 0)) {
+    for (const [index, part] of parts.entries())
+      parts[index] = await skipUnrelatedApp(part, project, hadService);
+  }
+  return {
+    groups: parts.flatMap(({ groups }) => groups),
+    unchecked: parts.flatMap(({ unchecked }) => unchecked),
+    choices: parts.flatMap(({ choices }) => choices),
+    assemblies: parts.flatMap(({ assemblies }) => assemblies),
+  };
+}
+
+/** Skips an app that failed, if neither its source nor an earlier version has a service. */
+async function skipUnrelatedApp(
+  part: OpenedPart,
+  project: Project,
+  hadService: ((app: ProjectApp) => Promise<boolean>) | undefined,
+): Promise<OpenedPart> {
+  const [failure] = part.unchecked;
+  if (!part.hasFailed || part.groups.length > 0 || failure?.app === undefined) return part;
+  const { app, origin: subject } = failure;
+  const { isUnrelatedApp } = await import('./unrelated-apps.ts');
+  if (!isUnrelatedApp(app, listProjectFiles(project.directory)) || (await hadService?.(app)))
+    return part;
+  const reason = 'it could not be synthesized, and its source has no ECS or App Runner service';
+  return { ...EMPTY, choices: [{ kind: 'app', subject, chosen: null, reason }] };
+}
+
+export function resolveProjectPath({ directory }: Project, path: string): string {
+  return isAbsolute(path) ? path : join(directory, path);
+}
+
+export async function openTemplates(
+  project: Project,
+  request: CheckRequest,
+  scenario: Scenario | undefined,
+): Promise<OpenedPart> {
+  const stacks: LinkedTarget[] = [];
+  const unchecked: OpenedPart['unchecked'][number][] = [];
+  for (const stack of project.stacks) {
+    await receiveAbort();
+    try {
+      stacks.push(...openTemplate(stack, project, request, scenario));
+    } catch (error) {
+      unchecked.push({ origin: stack.template, result: reportUnusable(error, stack.name) });
+    }
+  }
+  const shared = { ...scenario?.parameters, ...request.parameterOverrides };
+  return {
+    groups: groupLinkedStacks(
+      stacks.map(keepDeclaredParameters),
+      new Map(project.stacks.map(({ name, group }) => [name, group])),
+    ),
+    unchecked,
+    choices: stacks.flatMap((stack) => listIgnoredParameters(stack, shared)),
+    assemblies: [],
+  };
+}
+
+function openTemplate(
+  stack: ProjectStack,
+  project: Project,
+  request: CheckRequest,
+  scenario: Scenario | undefined,
+): readonly LinkedTarget[] {
+  const { name, parametersFile, parameterSources = {}, dependsOn = [] } = stack;
+  rejectMalformed(stack.unread, project.directory);
+  const target = resolveProjectPath(project, stack.template);
+  const { stacks, notes } = openTargets(
+    {
+      ...toTargetOptions(target, { ...project, ...stack }, request),
+      ...(name !== resolveStackName({ target }) && { stackName: name }),
+      ...(parametersFile && { parametersFile: resolveProjectPath(project, parametersFile) }),
+    },
+    scenario,
+  );
+  for (const note of notes) request.note?.(note);
+  const given = { ...scenario?.parameters, ...request.parameterOverrides };
+  return stacks.map((opened) => {
+    const sources = Object.entries(parameterSources).filter(
+      ([key]) => Object.hasOwn(getDeclarations(opened), key) && !Object.hasOwn(given, key),
+    );
+    const origins = (stack.origins ?? []).filter(
+      ({ input, name: key }) => input !== 'parameter' || !Object.hasOwn(given, key),
+    );
+    return {
+      ...addOrigins(opened, origins),
+      openParameters: Object.keys(getDeclarations(opened)).filter(
+        (key) => !stack.keptParameters?.includes(key),
+      ),
+      projectExports: project.exports ?? [],
+      dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
+      ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
+    };
+  });
+}
+
+/** Like `aws cloudformation deploy`, a stack ignores the values that it does not declare. */
+function listIgnoredParameters(stack: LinkedTarget, shared: object): readonly ProjectChoice[] {
+  const declared = getDeclarations(stack);
+  const names = Object.keys(stack.parameters).filter(
+    (name) => !Object.hasOwn(declared, name) && !Object.hasOwn(shared, name),
+  );
+  if (names.length === 0) return [];
+  const reason = `the template does not declare ${names.join(', ')}`;
+  return [{ kind: 'parameters', subject: stack.stackName, chosen: null, reason }];
+}
+
+/** @throws UserError if no stack declares one of the names, and none was left unread */
+export function validateParameterOverrides(
+  { groups, unchecked }: OpenedPart,
+  { parameterOverrides = {} }: CheckRequest,
+  unused: OpenedPart,
+): void {
+  if (unchecked.length + unused.unchecked.length > 0) return;
+  const stacks = [...groups, ...unused.groups].flatMap((group) => group.stacks);
+  const declared = new Set(stacks.flatMap((stack) => Object.keys(getDeclarations(stack))));
+  const unknown = Object.keys(parameterOverrides).find((name) => !declared.has(name));
+  if (unknown === undefined) return;
+  const suggestion = suggestName(unknown, [...declared]);
+  throw new UserError('InvalidOption', `--parameter-overrides: no stack declares ${unknown}`, {
+    hint:
+      suggestion === undefined
+        ? `Declared parameters: ${formatChoices(unknown, declared)}.`
+        : `Did you mean ${suggestion}?`,
+  });
+}

@@ -1,0 +1,81 @@
+import { UserError } from '../../../base/common/index.ts';
+import { assignToStack } from '../../../base/findings/index.ts';
+import { buildRejectedOutcome } from '../../../deploy/documents/rejection.ts';
+import { buildResultDocument, summarizeRuns } from '../../../deploy/documents/result-document.ts';
+import type { Project } from '../../../input/discovery/index.ts';
+import { buildUndeployedResult, type ResultDocument } from '../../../output/result/index.ts';
+import type { StackGroup } from './stack-groups.ts';
+
+const ASSEMBLY_ROUTE =
+  'To check without guesses, synthesize the app as your pipeline does, and run `overcast-cfn check --assembly <directory>`.';
+
+export interface MissingAccess {
+  /** What the user can do. */
+  readonly remedy: string;
+  /** Whether the app's error shows that it lacked credentials. */
+  readonly isCause: boolean;
+}
+
+/** The result for one part of a project. */
+export interface PartialResult extends Omit<StackGroup, 'stacks'> {
+  readonly result: ResultDocument;
+  /** Set if an app that calls AWS failed in a run without credentials. */
+  readonly access?: MissingAccess;
+}
+
+/**
+ * Reports an input that cannot be used. What is an invalid option for `deploy`, such as a malformed
+ * parameters file, here concerns only one stack.
+ *
+ * @throws the error itself if it is a bug
+ */
+export function reportUnusable(error: unknown, stackName: string): ResultDocument {
+  const isOption = error instanceof UserError && error.code === 'InvalidOption';
+  const cause = isOption ? new UserError('InvalidTarget', error.message, error) : error;
+  return buildRejectedOutcome(cause, stackName, 0).result;
+}
+
+/** Stands for a comparison with a base that had no stack to simulate. */
+export function reportUnchanged({ directory }: Project, target: string): PartialResult {
+  const result = buildResultDocument({ ...summarizeRuns([], []), seed: 0 });
+  return { origin: directory, result: { ...result, base: { target, deployed: true } } };
+}
+
+/** An app that fails on this machine says nothing about its stacks. */
+export function reportUnsynthesized({ message, hint }: UserError, name: string): ResultDocument {
+  const result = buildUndeployedResult(name, {
+    logicalId: '<stack>',
+    reason: message,
+    source: 'engine',
+    code: 'AppNotSynthesized',
+    then: null,
+  });
+  const finding = assignToStack(
+    {
+      code: 'APP-NOT-SYNTHESIZED',
+      severity: 'error',
+      logicalId: null,
+      title: message,
+      where: null,
+      evidence: [],
+      hint: `${hint}\n${ASSEMBLY_ROUTE}`,
+    },
+    name,
+  );
+  const summary = summarizeRuns([], [{ result, findings: [finding], assumptions: [] }]);
+  return buildResultDocument({ ...summary, seed: 0 });
+}
+
+export function createEmptyProjectError({ directory, apps, templateSource }: Project): UserError {
+  const place = directory === '.' ? 'the working directory' : directory;
+  const generated = templateSource
+    ? ` Generate the template from ${templateSource}, and add the result to overcast-cfn.yml: stacks: { app: { template: <file> } }`
+    : '';
+  return apps.length > 0
+    ? new UserError('InvalidTarget', `No CDK app in ${place} has a container service`, {
+        hint: 'If a context value enables the service, pass it with -c <key>=<value>. To simulate other stacks, use "overcast-cfn deploy".',
+      })
+    : new UserError('InvalidTarget', `Found nothing to check in ${place}`, {
+        hint: `Specify a directory with a cdk.json, a cloud assembly, or a template that has an ECS or App Runner service. Files that Git ignores are skipped.${generated}`,
+      });
+}

@@ -1,0 +1,56 @@
+// Keeps the exit code of a check with `onlyAffected` equal to that of a check of all stacks.
+
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import type { ResultDocument } from '../../../output/result/index.ts';
+import { validateTargets } from '../../stacks/validate.ts';
+import { toDeployRequest } from '../load/deploy-request.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import type { SelectedDeployment } from './select-deployments.ts';
+
+interface PartialCheck {
+  readonly result: ResultDocument;
+  readonly all: readonly CheckedDeployment[];
+  readonly selected: readonly SelectedDeployment[];
+}
+
+/** A trial needs only the stacks that have a new fault, and those that its change can affect. */
+export function narrowToFaults(
+  { result, all, selected }: PartialCheck,
+  request: CheckRequest,
+): CheckRequest {
+  const needsAll =
+    result.diagnosis.some(({ code }) => code === 'BASE-FAILED') ||
+    selected.some(({ isNew }) => isNew);
+  if (needsAll || request.onlyAffected === false) return request;
+  const faults = result.diagnosis.filter((one) => one.introduced && one.severity !== 'note');
+  const requiredStacks = all
+    .flatMap(({ project }) => project.stacks.map(({ name }) => name))
+    .filter((name) => faults.some(({ stackName }) => stackName.startsWith(name)));
+  return { ...request, onlyAffected: true, requiredStacks };
+}
+
+/** Whether a stack that was left out could alter the outcome. */
+export async function needsFullCheck(
+  { result, all, selected }: PartialCheck,
+  request: CheckRequest,
+): Promise<boolean> {
+  const { interrupted, project, diagnosis, verdict, failsLikeBase } = result;
+  if (interrupted || project?.unaffectedStacks === undefined) return false;
+  // An earlier commit can replace an invalid base, and its links were not read.
+  if (diagnosis.some(({ code }) => code === 'BASE-FAILED')) return true;
+  // A new environment inherits the old warnings of the others.
+  const hasNewWarning = diagnosis.some((one) => one.severity === 'warning' && one.introduced);
+  if (hasNewWarning && selected.some(({ isNew }) => isNew)) return true;
+  if (verdict === 'stable' || verdict === 'invalid' || failsLikeBase) return false;
+  // The worst verdict is the exit code, even if it is that of a stack that was invalid before.
+  for (const checked of all) {
+    const { capabilities } = toDeployRequest(checked.project, request);
+    for (const { stacks } of checked.groups) {
+      const skipped = stacks.filter((stack) => checked.unaffected.includes(stack));
+      if (skipped.length === 0) continue;
+      const validated = await validateTargets(skipped, { capabilities, invent: true });
+      if (validated.result.verdict !== 'stable') return true;
+    }
+  }
+  return false;
+}

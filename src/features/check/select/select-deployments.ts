@@ -1,0 +1,251 @@
+// Decides which environments a command checks besides its first, and checks them.
+
+import { UserError } from '../../../base/common/index.ts';
+import { join } from '../../../base/host/index.ts';
+import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { readScenario } from '../../../deploy/targets/targets.ts';
+import type { Workspace } from '../../../deploy/workspace/workspace.ts';
+import {
+  isSameName,
+  loadAgreements,
+  namesEnvironment,
+  type Project,
+} from '../../../input/discovery/index.ts';
+import {
+  type DeploymentSummary,
+  judgeEnvironment,
+  type ResultDocument,
+} from '../../../output/result/index.ts';
+import { lacksRuntime } from '../../stacks/index.ts';
+import { mergeResults } from '../conclude/merge-results.ts';
+import { type BaseRevision, toBaseDockerfiles } from '../load/base-revision.ts';
+import { toDeployRequest } from '../load/deploy-request.ts';
+import { type LoadedProject, loadDeployment } from '../load/load-project.ts';
+import { reportUnusable } from '../open/unchecked.ts';
+import { type CheckedDeployment, checkDeployment } from '../simulate/check-deployment.ts';
+import { createIndirectChangeTest, describeInputs, type Inputs } from './deployment-inputs.ts';
+import { listFurtherApps } from './further-apps.ts';
+
+/** The most environments that one command simulates. */
+const MAX_ENVIRONMENTS = 20;
+const NO_STACK = 'it has no stack of its own to check';
+
+/** What became of one environment. */
+export interface SelectedDeployment {
+  readonly summary: DeploymentSummary;
+  /** Absent for the first deployment, and if no stack had to be simulated. */
+  readonly result?: ResultDocument | undefined;
+  readonly checked?: CheckedDeployment | undefined;
+  /** Whether the base lacks the environment. */
+  readonly isNew?: boolean | undefined;
+}
+
+type Selection = Omit<SelectedDeployment, 'summary'> &
+  Pick<DeploymentSummary, 'state' | 'verdict' | 'reason'>;
+
+interface Command {
+  readonly workspace: Workspace;
+  readonly loaded: LoadedProject;
+  readonly base: BaseRevision | undefined;
+  readonly request: CheckRequest;
+  readonly outdir: string;
+}
+
+/** The inputs of a stack in the work tree and in the base. */
+interface StackInputs {
+  readonly name: string;
+  readonly next: Inputs;
+  readonly old: Inputs | undefined;
+}
+
+/** @throws UserError if a check of all environments meets an option that is meant for one environment */
+export function validateSelection(project: Project, request: CheckRequest): void {
+  const { allEnvironments, assembly, environment } = request;
+  const hasStages = assembly && project.deployments.length > 1 && environment === undefined;
+  const option = (allEnvironments || hasStages) && findSelectingOption(project, request);
+  if (!option) return;
+  const all = allEnvironments ? '--all-environments' : 'several assemblies';
+  throw new UserError('InvalidOption', `Cannot use ${all} with ${option}`, {
+    hint: `${option} applies to one environment. ${allEnvironments ? 'Remove one of the options' : 'Select it with --environment'}.`,
+  });
+}
+
+function findSelectingOption(project: Project, request: CheckRequest): string | undefined {
+  if (request.environment !== undefined) return '--environment';
+  if (request.fromAws) return '--from-aws';
+  if (typeof request.assembly === 'string') return '--assembly';
+  const override = findSelectingOverride(project, request);
+  return override ? `--parameter-overrides ${override.join('=')}` : project.selectedBy;
+}
+
+function findSelectingOverride({ deployments }: Project, request: CheckRequest) {
+  return Object.entries(request.parameterOverrides ?? {}).find(
+    ([name, value]) =>
+      /env|stage/i.test(name) && deployments.some(({ environment }) => environment === value),
+  );
+}
+
+/** An override selects an environment only if a template states it, as with Mappings. */
+function findFirstEnvironment(project: Project, request: CheckRequest): string | undefined {
+  const [, name] = findSelectingOverride(project, request) ?? [];
+  const file = project.deployments.find((one) => one.environment === name)?.statedIn.file;
+  return project.stacks.some(({ template }) => template === file) ? name : project.environment;
+}
+
+/** `--environment prod` selects both `prod-eu` and `prod-us`, unless the project has a `prod`. */
+function isRequested(
+  name: string,
+  project: Project,
+  { environment, ...rest }: CheckRequest,
+): boolean {
+  if (findSelectingOption(project, rest) || (rest.focusedEnvironment ?? name) !== name)
+    return false;
+  if (environment === undefined)
+    return rest.allEnvironments || (rest.base ?? rest.assembly) !== undefined;
+  return !isSameName(project.environment, environment) && namesEnvironment(name, environment);
+}
+
+/** Lists every deployment of the project, and checks those that the command asks for. */
+export async function checkOtherDeployments(
+  command: Command,
+  first: CheckedDeployment,
+): Promise<readonly SelectedDeployment[]> {
+  const { loaded, request } = command;
+  const { project } = loaded;
+  const selected: SelectedDeployment[] = [];
+  let check: ReturnType<typeof createChecker> | undefined;
+  const select = async (environment: string): Promise<Selection> => {
+    if (environment === findFirstEnvironment(project, request)) {
+      if (first.parts.length === 0) return { state: 'not-checked' };
+      if (isUnaffected(first)) return { state: 'unaffected' };
+      return { state: 'checked', ...judgeEnvironment([mergeResults(first.parts, request)]) };
+    }
+    const done = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
+    // The default stage of an app can be one without a service.
+    const isNeeded =
+      project.apps.length > 0 &&
+      !findSelectingOption(project, request) &&
+      done.every(({ parts }) => parts.length === 0);
+    if (!(isNeeded || isRequested(environment, project, request)) || done.some(hasStopped))
+      return { state: 'not-checked' };
+    check ??= createChecker(command, first);
+    return (await check)(environment, done.length, isNeeded).catch((error: unknown) =>
+      reportUnloadable(error, environment, command),
+    );
+  };
+  for (const { environment, statedIn } of project.deployments) {
+    const { result, checked, isNew, ...state } = await select(environment);
+    selected.push({ result, checked, isNew, summary: { environment, statedIn, ...state } });
+  }
+  return selected;
+}
+
+function isUnaffected({ unaffected, parts }: CheckedDeployment): boolean {
+  return unaffected.length > 0 && parts.every(({ result }) => result.stacks.length === 0);
+}
+
+function hasStopped({ interrupted, parts }: CheckedDeployment): boolean {
+  return interrupted || parts.some(({ result }) => lacksRuntime(result));
+}
+
+/** A sound stack that several environments have with the same inputs is simulated once. */
+async function createChecker(command: Command, first: CheckedDeployment) {
+  const { workspace, loaded, base, outdir } = command;
+  const sound = new Set<string>();
+  const toKey = ({ name, next, old }: StackInputs) => `${name} ${next.digest} ${old?.digest}`;
+  const remember = (inputs: readonly StackInputs[], { parts }: CheckedDeployment) => {
+    const names = parts
+      .filter(
+        ({ result }) =>
+          result.verdict === 'stable' &&
+          result.diagnosis.every(({ severity }) => severity === 'note'),
+      )
+      .flatMap(({ result }) => result.stacks.map(({ stackName }) => stackName));
+    for (const one of inputs) if (names.includes(one.name)) sound.add(toKey(one));
+  };
+  remember(await listStackInputs(loaded, base, command.request), first);
+  const readsChange =
+    base &&
+    createIndirectChangeTest(base.files, loaded.files, command.request, !!base.revision.prefix);
+  const lost = base ? (await loadAgreements()).listLostTerms(base.sources) : [];
+
+  return async (environment: string, count: number, isNeeded: boolean): Promise<Selection> => {
+    const request = { ...command.request, environment };
+    const found = await loadDeployment(loaded, environment, request);
+    const skip = (reason: string): Selection => ({ state: 'not-checked', reason });
+    const further = request.assembly
+      ? found.project.apps
+      : listFurtherApps(found.project, first.project, first.groups);
+    const apps = further.filter((app) => app.isAssembly || request.synthesize !== false);
+    const unrun = apps.length < further.length && 'its CDK app is not run with --no-synth';
+    if (base && describesAccount(readScenario(toDeployRequest(found.project, request).scenario)))
+      return skip('its scenario has deployed stacks');
+    const version = { ...found, project: { ...found.project, apps, unused: [] } };
+    const before = base?.select(version, request);
+    const inputs = await listStackInputs(version, before, request);
+    if (inputs.length + apps.length === 0) return skip(unrun || NO_STACK);
+    const wanted = inputs.filter(
+      ({ next, old }) =>
+        request.allEnvironments ||
+        next.digest !== old?.digest ||
+        readsChange?.(next) ||
+        lost.some((term) => next.readsFiles || next.mentions(term)),
+    );
+    const names = wanted.filter((one) => !sound.has(toKey(one))).map(({ name }) => name);
+    const summarize = (reason: string | false, results: readonly ResultDocument[]): Selection => {
+      if (wanted.length + results.length === 0)
+        return reason ? skip(reason) : { state: 'unaffected' };
+      return { state: 'checked', ...(reason && { reason }), ...judgeEnvironment(results) };
+    };
+    if (names.length + apps.length === 0) return summarize(unrun, []);
+    if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);
+    const directory = join(outdir, `deployment-${count}`);
+    const scope = { names, includesUnchanged: isNeeded || !!request.allEnvironments };
+    const checked = await checkDeployment(workspace, version, before, request, directory, scope);
+    remember(inputs, checked);
+    const reason = checked.omissionReason ?? unrun;
+    if (isUnaffected(checked) && !reason) return { state: 'unaffected', checked };
+    const isEmpty = inputs.length + checked.groups.length === 0;
+    if (checked.parts.length === 0)
+      return { ...summarize(reason || (isEmpty && NO_STACK), []), checked };
+    const result = checked.annotate(mergeResults(checked.parts, request));
+    const isNew = base !== undefined && !base.environments.includes(environment);
+    return { ...summarize(reason, [result]), result, checked, isNew };
+  };
+}
+
+async function listStackInputs(
+  head: LoadedProject,
+  base: BaseRevision | undefined,
+  request: CheckRequest,
+): Promise<readonly StackInputs[]> {
+  const inputs = await describeInputs({ ...head, project: base?.head ?? head.project }, request);
+  const dockerfiles = base ? toBaseDockerfiles(request.dockerfiles, base) : {};
+  // A base that cannot be opened differs from the work tree, which can.
+  const before =
+    base && (await describeInputs(base, { ...request, dockerfiles }).catch(ignoreUserError));
+  return [...inputs].map(([name, next]) => ({ name, next, old: before?.get(name) }));
+}
+
+function ignoreUserError(error: unknown): undefined {
+  if (!(error instanceof UserError)) throw error;
+}
+
+/** Unusable settings concern only their environment, and a change only if it caused them. */
+async function reportUnloadable(
+  error: unknown,
+  environment: string,
+  { base, request }: Command,
+): Promise<Selection> {
+  if (!(error instanceof UserError)) throw error;
+  if (base?.environments.includes(environment) && (request.onlyNew || !request.allEnvironments)) {
+    const inputs = await loadDeployment(base, environment, request)
+      .then((version) => describeInputs(version, request))
+      .catch(ignoreUserError);
+    if (inputs === undefined)
+      return { state: 'not-checked', reason: 'its settings are unusable, as in the base' };
+  }
+  const result = reportUnusable(new UserError('InvalidTarget', error.message, error), environment);
+  return { state: 'checked', ...judgeEnvironment([result]), result };
+}

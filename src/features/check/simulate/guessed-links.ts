@@ -1,0 +1,175 @@
+// Keeps an output that was linked only by its name from failing a project.
+
+import { selectAffectedStacks } from '../../../deploy/planning/affected-stacks.ts';
+import {
+  isListedDependency,
+  type LinkedTarget,
+} from '../../../deploy/planning/parameter-sources.ts';
+import { findRootName } from '../../../deploy/planning/placeholder-survey.ts';
+import type { Outcome } from '../../../deploy/requests/index.ts';
+import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
+import type { StackGroup } from '../open/stack-groups.ts';
+import { type GroupDeployer, runGroup } from './run-group.ts';
+import { describeProblem } from './unused-stacks.ts';
+
+function listOptional({ stacks }: Project): readonly string[] {
+  return stacks.flatMap(({ name, isOptional }) => (isOptional ? name : []));
+}
+
+/** Also omits the stacks that only those links need. */
+export function omitGuessedLinks(
+  { stacks, app }: StackGroup,
+  project: Project,
+): readonly LinkedTarget[] {
+  return app === undefined ? omitLinks(stacks, project, () => true) : stacks;
+}
+
+/** @param isOmitted - Selects guessed links by the names of their two stacks */
+function omitLinks(
+  stacks: readonly LinkedTarget[],
+  project: Project,
+  isOmitted: (user: string, provider: string) => boolean,
+): readonly LinkedTarget[] {
+  const optional = listOptional(project);
+  const unlinked = stacks.map(({ dependsOn = [], parameterSources = {}, ...stack }) => {
+    const sources = Object.entries(parameterSources).filter(
+      ([, source]) => !source.isGuess || !isOmitted(stack.stackName, source.stack),
+    );
+    return {
+      ...stack,
+      dependsOn: dependsOn.filter(
+        (name) => !optional.includes(name) || !isOmitted(stack.stackName, name),
+      ),
+      ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
+    };
+  });
+  return addDependencies(
+    unlinked.filter(({ stackName }) => !optional.includes(stackName)),
+    unlinked,
+  );
+}
+
+/** Keeps the order of `all`. */
+function addDependencies(
+  stacks: readonly LinkedTarget[],
+  all: readonly LinkedTarget[],
+): readonly LinkedTarget[] {
+  const needed = new Set(stacks);
+  for (const stack of needed)
+    for (const other of all) if (isListedDependency(stack, other)) needed.add(other);
+  return all.filter((stack) => needed.has(stack));
+}
+
+interface GroupRun {
+  readonly stacks: readonly LinkedTarget[];
+  readonly outcomes: readonly Outcome[];
+  readonly choices: readonly ProjectChoice[];
+}
+
+/**
+ * Runs a group. Placeholders replace the guessed links to a stack that only they need and that is
+ * not stable, and those of a stack that has fewer errors without them. The problem is then listed.
+ */
+export async function runWithGuesses(
+  { stacks }: StackGroup,
+  deploy: GroupDeployer,
+  project: Project,
+): Promise<Omit<GroupRun, 'stacks'>> {
+  let run: GroupRun = { stacks, outcomes: await runGroup(stacks, deploy), choices: [] };
+  for (const step of [omitBrokenProviders, omitHarmfulLinks]) {
+    if (run.stacks.some(hasGuess) && !isInterrupted(run.outcomes))
+      run = await step(run, deploy, project);
+  }
+  return run;
+}
+
+async function omitBrokenProviders(
+  run: GroupRun,
+  deploy: GroupDeployer,
+  project: Project,
+): Promise<GroupRun> {
+  const describe = (name: string) =>
+    listProblems(run, name, project, 'placeholders replace the outputs that were linked by name');
+  const broken = listOptional(project).filter((name) => describe(name).length > 0);
+  if (broken.length === 0) return run;
+  const stacks = omitLinks(run.stacks, project, (_, provider) => broken.includes(provider));
+  return { stacks, outcomes: await runGroup(stacks, deploy), choices: broken.flatMap(describe) };
+}
+
+async function omitHarmfulLinks(
+  run: GroupRun,
+  deploy: GroupDeployer,
+  project: Project,
+): Promise<GroupRun> {
+  const optional = listOptional(project);
+  // A stack can pass a linked value on to another.
+  const listUsers = (failed: readonly LinkedTarget[]): readonly string[] =>
+    addDependencies(failed, run.stacks)
+      .filter(hasGuess)
+      .map(({ stackName }) => stackName)
+      .filter((name) => !optional.includes(name));
+  const unlink = (users: readonly string[]) =>
+    omitLinks(run.stacks, project, (user) => users.includes(user));
+  const runWith = async (stacks: readonly LinkedTarget[]): Promise<GroupRun> => ({
+    ...run,
+    stacks,
+    outcomes: await runGroup(stacks, deploy),
+  });
+  const failed = run.stacks.filter((stack) => listErrors(run, stack).length > 0);
+  const suspects = listUsers(failed);
+  if (suspects.length === 0) return run;
+  const unlinked = unlink(suspects);
+  const subjects = [...suspects, ...failed.map(({ stackName }) => stackName)];
+  const trial = await runWith(selectAffectedStacks(unlinked, subjects, run.stacks).simulated);
+  if (isInterrupted(trial.outcomes)) return trial;
+  const improved = failed.filter((stack) => {
+    const [before, after] = [listErrors(run, stack), listErrors(trial, stack)];
+    return after.length < before.length && after.every((error) => before.includes(error));
+  });
+  const users = listUsers(improved);
+  if (users.length === 0) return run;
+  const effect = 'placeholders replace the outputs that were linked to it by name. With those';
+  const isFinal = users.length === suspects.length && trial.stacks.length === unlinked.length;
+  return {
+    ...(isFinal ? trial : await runWith(unlink(users))),
+    choices: [
+      ...run.choices,
+      ...improved.flatMap(({ stackName }) => listProblems(run, stackName, project, effect)),
+    ],
+  };
+}
+
+function hasGuess({ parameterSources = {} }: LinkedTarget): boolean {
+  return Object.values(parameterSources).some(({ isGuess }) => isGuess);
+}
+
+function isInterrupted(outcomes: readonly Outcome[]): boolean {
+  return outcomes.some(({ interrupted }) => interrupted);
+}
+
+/** Identifies the errors of a stack and its nested stacks. */
+function listErrors({ stacks, outcomes }: GroupRun, root: LinkedTarget): readonly string[] {
+  return outcomes
+    .flatMap(({ result }) => result.diagnosis)
+    .filter(
+      ({ severity, stackName }) =>
+        severity === 'error' && findRootName(stackName, stacks) === root.stackName,
+    )
+    .map(({ code, logicalId }) => `${code} ${logicalId}`);
+}
+
+function listProblems(
+  { outcomes }: GroupRun,
+  stackName: string,
+  { stacks }: Project,
+  effect: string,
+): readonly ProjectChoice[] {
+  const problem = describeProblem(
+    outcomes.map(({ result }) => result),
+    stackName,
+  );
+  const subject = stacks.find(({ name }) => name === stackName)?.template ?? stackName;
+  return problem
+    ? [{ kind: 'dependency', subject, chosen: null, reason: `${effect}; ${problem}` }]
+    : [];
+}

@@ -1,0 +1,156 @@
+// Skips a deployment whose inputs and files are those of one in the previous check.
+
+import { computeDigest, copyJson, isObject, type JsonValue } from '../../../base/common/index.ts';
+import {
+  addCached,
+  findCached,
+  getWorkingDirectory,
+  hasCache,
+  listChangedReads,
+  type ReadLog,
+  recordReads,
+  throwIfAborted,
+} from '../../../base/host/index.ts';
+import { getWallSeconds } from '../../../deploy/documents/result-document.ts';
+import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
+
+export type ReusingRequest = ResolvedDeploy & Pick<CheckRequest, 'reusesStacks'>;
+
+/** Apart from files, all that a simulated deployment in a new account depends on. */
+export interface DeploymentInputs {
+  readonly request: ReusingRequest;
+  readonly scenario: Scenario | undefined;
+  readonly runtimeReason?: string;
+  /** The stacks to create, followed by any version to which they are updated. */
+  readonly versions: readonly (readonly StackTarget[])[];
+}
+
+interface Entry {
+  readonly outcomes: readonly Outcome[];
+  readonly notes: readonly string[];
+  readonly reads: ReadLog;
+}
+
+/**
+ * Returns the outcomes of a deployment from the call's cache, or else runs it. A reused deployment
+ * repeats its notes, but reports no events.
+ *
+ * @param deploy - Takes everything from its argument, or from the files of `base/host`
+ */
+export async function reuseOutcomes(
+  inputs: DeploymentInputs,
+  deploy: (inputs: DeploymentInputs) => Promise<readonly Outcome[]>,
+): Promise<readonly Outcome[]> {
+  const { request, versions } = inputs;
+  if (!isReusable(request)) return deploy(inputs);
+  const keys = createKeys(inputs);
+  const isCurrent = ({ reads }: Entry) => listChangedReads(reads).length === 0;
+  const found = findCached(keys.own, isCurrent) ?? findCached(keys.withExports(), isCurrent);
+  if (found !== undefined) return replay(found, request);
+
+  const notes: string[] = [];
+  const note = (text: string) => {
+    notes.push(text);
+    request.note?.(text);
+  };
+  let readsExports = false;
+  const watch = (stack: StackTarget) =>
+    watchExports(stack, () => {
+      readsExports = true;
+    });
+  const watched = versions.map((stacks) => stacks.map(watch));
+  const { value: outcomes, reads } = await recordReads(() =>
+    deploy({ ...inputs, request: { ...request, note }, versions: watched }),
+  );
+  throwIfAborted();
+  if (outcomes.every(({ interrupted, result }) => !interrupted && result.runtime.deterministic)) {
+    const entry: Entry = { outcomes: copyOutcomes(outcomes, request), notes, reads };
+    addCached(readsExports ? keys.withExports() : keys.own, entry);
+  }
+  return outcomes;
+}
+
+/** Containers, accounts, registries and functions can answer differently each time. */
+export function isReusable({
+  runtime,
+  fromAws,
+  checkImages,
+  runFunctions,
+}: ResolvedDeploy): boolean {
+  return hasCache() && runtime === 'simulation' && !fromAws && !checkImages && !runFunctions;
+}
+
+/** Unlike a server, a user of the library may change a result. `structuredClone` would be much slower. */
+function copyOutcomes(outcomes: readonly Outcome[], request: ReusingRequest): readonly Outcome[] {
+  if (request.reusesStacks) return outcomes;
+  return copyJson(outcomes as readonly Outcome[] & JsonValue);
+}
+
+function replay({ outcomes, notes }: Entry, request: ReusingRequest): readonly Outcome[] {
+  for (const text of notes) request.note?.(text);
+  return copyOutcomes(outcomes, request).map((outcome) => ({
+    ...outcome,
+    result: { ...outcome.result, wallSeconds: getWallSeconds() },
+  }));
+}
+
+/** Every stack receives the exports of the whole project, but only one with an unmatched import reads them. */
+function watchExports(stack: StackTarget, onRead: () => void): StackTarget {
+  if (stack.projectExports === undefined) return stack;
+  const get = (target: object, key: PropertyKey) => {
+    onRead();
+    return Reflect.get(target, key);
+  };
+  return {
+    ...stack,
+    projectExports: new Proxy<typeof stack.projectExports>(stack.projectExports, { get }),
+  };
+}
+
+/** A new field of the request or of a stack becomes part of the keys without a change here. */
+function createKeys({ request, versions, ...others }: DeploymentInputs) {
+  const { note, recorded, view, output, interruptible, ...options } = request;
+  const stacks = versions.map((all) => all.map(({ projectExports, ...stack }) => stack));
+  const text = JSON.stringify([getWorkingDirectory(), options, others, stacks], replaceOpaque);
+  const own = `deployment ${computeDigest('sha256', text)}`;
+  const exports = new Set(versions.flat().map(({ projectExports }) => projectExports));
+  return {
+    own,
+    withExports: () => `${own} ${computeDigest('sha256', JSON.stringify([...exports]))}`,
+  };
+}
+
+/** Identifies each stack with the options, whichever stacks share its account. */
+export function listStackKeys({
+  request,
+  versions,
+  ...others
+}: DeploymentInputs): readonly string[] {
+  const { own } = createKeys({
+    ...others,
+    request: { ...request, stacks: [], stackName: '' },
+    versions: [],
+  });
+  return versions
+    .flat()
+    .map(
+      ({ projectExports, ...stack }) =>
+        `stack ${computeDigest('sha256', JSON.stringify([own, stack], replaceOpaque))}`,
+    );
+}
+
+const templateIds = new WeakMap<object, number>();
+let lastId = 0;
+
+/**
+ * A template counts by identity, because the cache has one object for each path and text. Any other
+ * value that JSON cannot represent gives a key that never matches.
+ */
+function replaceOpaque(_key: string, value: unknown): unknown {
+  if (typeof value === 'function' || value instanceof Map || value instanceof Set) return ++lastId;
+  if (!isObject(value) || typeof value['locate'] !== 'function') return value;
+  if (!templateIds.has(value)) templateIds.set(value, ++lastId);
+  return templateIds.get(value);
+}
