@@ -61,7 +61,7 @@ describe('a fix of a line with a secret', () => {
     assert.notDeepEqual(diagnostics, []);
     assert.doesNotMatch(JSON.stringify(client.received), new RegExp(MARK));
     const actions = await client.readActions(file);
-    assert.equal(client.apply(actions.find((one) => one.isPreferred)), sound);
+    assert.equal(client.apply(actions.find((one) => /^Verified fix/.test(one.title))), sound);
   });
 
   it('is masked by the MCP server, also when it reuses its cache', async (t) => {

@@ -103,10 +103,7 @@ const PRINTERS: readonly (readonly [RegExp, readonly string[]])[] = [
     /input-limit|recovery-blocked|images\/process|cdk\/transpiler|commands\/builtins|images\/build-inputs|base-installation/,
     [],
   ],
-  [
-    /^input\/discovery\/deploy\/(cli-rules|command-faults)|check\/(outside\/names|causes\/add-causes)/,
-    [],
-  ],
+  [/^input\/discovery\/deploy\/(cli-rules|command-faults)|(outside\/names|causes\/add-causes)/, []],
   [/^features\/explain\/(recovery-(deletion|resources)|deletion-blockers)/, []],
   [/^output\/render\/reports\/(html|network-diagram|timeline)/, []],
   [/^runtime\/backing\/data\/(engines|clients)|^runtime\/docker\/build\/command/, []],
@@ -121,7 +118,7 @@ const PRINTERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^features\/serve\//, ['serve']],
   [/^features\/stacks\/(delete|names\/)/, ['delete']],
   [
-    /^features\/stacks\/apply-fix|^features\/stacks\/(rewrite-files|merge-fixes)/,
+    /^features\/stacks\/(apply-fix|rewrite-files|merge-fixes)|^base\/findings\/withheld-fixes/,
     ['check', 'explain'],
   ],
   // `check` has no cluster and no saved state.
