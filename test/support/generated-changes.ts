@@ -31,6 +31,16 @@ export function remove(id: string): Edit {
   return ({ resources }) => Reflect.deleteProperty(resources, id);
 }
 
+/** Gives a resource another logical ID, also in each reference. An update then replaces it. */
+export function rename(id: string, next: string): Edit {
+  return ({ resources }) => {
+    const text = JSON.stringify(resources).replaceAll(`"${id}":{"tier"`, `"${next}":{"tier"`);
+    const reference = new RegExp(`("Ref":|"Fn::GetAtt":\\[|"DependsOn":\\[[^\\]]*)"${id}"`, 'g');
+    Reflect.deleteProperty(resources, id);
+    Object.assign(resources, JSON.parse(text.replace(reference, `$1"${next}"`)));
+  };
+}
+
 export function run(command: string): Edit {
   return (application) => {
     application.dockerfile = `FROM python:3.12-slim\nCMD ${JSON.stringify(command.split(' '))}\n`;

@@ -4,23 +4,33 @@ import { FAULTS, TIERS } from '../../support/generated-application.ts';
 import {
   checkProject,
   generateProject,
+  type Layout,
   LINKS,
   listNewCodes,
   ONE_TEMPLATE,
 } from '../../support/generated-project.ts';
 
+const LAYOUTS: readonly Omit<Layout, 'cuts'>[] = [
+  ...LINKS.map((link) => ({ link })),
+  { link: 'exports', source: 'nothing' },
+  { link: 'parameters', source: 'script' },
+  { link: 'nesting', source: 'script', nesting: 'deep' },
+  { link: 'nesting', source: 'nothing', nesting: 'sam' },
+];
+
 describe('a generated project', () => {
-  for (const link of LINKS) {
-    test(`is stable without warnings if its stacks are linked through ${link}`, (t) => {
+  for (const layout of LAYOUTS) {
+    test(`is stable without warnings in the layout ${Object.values(layout).join(', ')}`, (t) => {
       const { result } = checkProject(
         t,
-        generateProject({ name: 'shop', layout: { link, cuts: TIERS } }),
+        generateProject({ name: 'shop', layout: { ...layout, cuts: TIERS } }),
       );
       assert.deepEqual(
         [result.verdict, listNewCodes(result), result.inventions],
         ['stable', [], []],
       );
-      assert.equal(result.stacks.length, link === 'nesting' ? 6 : 5);
+      const parents = Number(layout.link === 'nesting') + Number(layout.nesting === 'deep');
+      assert.equal(result.stacks.length, TIERS.length + parents);
     });
   }
 
