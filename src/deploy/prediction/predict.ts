@@ -14,7 +14,7 @@ import { createRunner, type OperationRunner } from '../execution/run-operation.t
 import type { OperationOutcome, StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import { type DeployContext, planAll } from '../planning/plan-stacks.ts';
-import type { ResolvedDeploy } from '../requests/index.ts';
+import { omitProgress, type ResolvedDeploy } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { forkTransaction, type Transaction } from '../workspace/transaction.ts';
 
@@ -56,7 +56,7 @@ export async function deployInFork(
 ): Promise<{ readonly tx: Transaction; readonly done: readonly StackOutcome[] }> {
   const tx = forkWithTiming(before, timing);
   const quiet: ResolvedDeploy = {
-    ...(timing === 'aws' ? omitLocalLimits : omitProgress)(context.request),
+    ...(timing === 'aws' ? omitLocalLimits(context.request) : omitProgress(context.request)),
     timing,
     remove: false,
     follow: false,
@@ -145,11 +145,6 @@ function rebindPlan({ worlds }: Transaction, planned: StackPlan): StackPlan {
     .map(({ engine }) => findStack(engine, place, stackName))
     .find((stack): stack is Stack => stack !== undefined);
   return { ...planned, existing: copy };
-}
-
-function omitProgress(request: ResolvedDeploy): ResolvedDeploy {
-  const { note, recorded, view, output, interruptible, ...rest } = request;
-  return rest;
 }
 
 /** Local wait limits do not apply on AWS. */

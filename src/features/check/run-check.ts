@@ -9,7 +9,7 @@ import {
 } from '../../deploy/documents/result-document.ts';
 import { renameTemporaryPaths } from '../../deploy/documents/temporary-paths.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
-import type { CheckRequest, Outcome } from '../../deploy/requests/index.ts';
+import { type CheckRequest, type Outcome, omitProgress } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
@@ -120,9 +120,10 @@ async function simulateProject(
 async function repeatCheck(
   workspace: Workspace,
   base: BaseRevision,
-  { note, recorded, view, output, runFunctions, checkImages, ...quiet }: CheckRequest,
+  { runFunctions, checkImages, ...options }: CheckRequest,
   outdir: string,
 ): Promise<ResultDocument> {
+  const quiet = omitProgress(options, 'interruptible');
   const request = { ...quiet, runtime: 'simulation', synthesize: false, skipsFixes: true } as const;
   const found = await loadProject(request);
   const loaded = { ...found, project: { ...found.project, apps: [] } };

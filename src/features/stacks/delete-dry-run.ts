@@ -7,7 +7,12 @@ import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { isDeployed } from '../../deploy/outcomes/stack-outcome.ts';
 import { forkWithTiming } from '../../deploy/prediction/predict.ts';
 import { forkAsSimulation } from '../../deploy/prediction/to-simulation.ts';
-import { DEFAULTS, type DeleteOutcome, type ResolvedDelete } from '../../deploy/requests/index.ts';
+import {
+  DEFAULTS,
+  type DeleteOutcome,
+  omitProgress,
+  type ResolvedDelete,
+} from '../../deploy/requests/index.ts';
 import { openSelectedTargets, readScenario } from '../../deploy/targets/targets.ts';
 import { findStackEnvironment } from '../../deploy/workspace/stack-environment.ts';
 import {
@@ -62,10 +67,9 @@ export async function previewDelete(
     };
     const resumed = tx.worlds.filter(({ engine }) => engine.active.length > 0);
     for (const { record } of resumed) records.add(record);
-    const { view, output, interruptible, ...quiet } = request;
     const { result } = await deleteNamed(
       tx,
-      { ...quiet, stackNames, recorded, predict: false },
+      { ...omitProgress(request, 'note'), stackNames, recorded, predict: false },
       scenario,
     );
     recorded();
@@ -152,7 +156,7 @@ async function deployToCopy(
   request: ResolvedDelete,
   scenario: Scenario | undefined,
 ): Promise<Subject | DeleteOutcome> {
-  const { stackNames, note, recorded, view, output, interruptible, ...options } = request;
+  const { stackNames, ...options } = omitProgress(request);
   const workspace = createWorkspace();
   const simulated = worlds.find((world) => !isRealTime(world));
   if (simulated !== undefined) {
@@ -171,7 +175,9 @@ async function deployToCopy(
   });
   const { stacks, inventions } = outcome.result;
   if (!stacks.every(isDeployed)) {
-    note?.(`${target} does not deploy, so its deletion cannot be previewed. Nothing was changed`);
+    request.note?.(
+      `${target} does not deploy, so its deletion cannot be previewed. Nothing was changed`,
+    );
     return outcome;
   }
   const deployed = loadWorlds(workspace.store);

@@ -8,7 +8,12 @@ import {
   type InvalidBase,
 } from '../../deploy/pipeline/base-failure.ts';
 import { type BaseRun, listBaseNotes, markResult } from '../../deploy/pipeline/new-findings.ts';
-import type { Outcome, Progress, ResolvedDeploy } from '../../deploy/requests/index.ts';
+import {
+  type Outcome,
+  omitProgress,
+  type Progress,
+  type ResolvedDeploy,
+} from '../../deploy/requests/index.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { Targets } from '../../deploy/targets/targets.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
@@ -174,7 +179,7 @@ async function examineBase(
   { clock }: Workspace,
   { base, baseRequest, deploy }: Comparison,
 ): Promise<BaseRun> {
-  const { note, view, ...quiet } = baseRequest;
+  const quiet = omitProgress(baseRequest, 'interruptible');
   const outcomes = await deployEachStack(base.stacks, (stacks) => {
     // The exports of a stack that is left out are not missing in the base.
     const invent = quiet.invent || stacks.length < base.stacks.length;
@@ -199,11 +204,8 @@ async function updateDependents(
   { workspace: { clock }, stacks, invalid }: BaseAccount,
   comparison: Comparison,
 ): Promise<Outcome & { readonly created: readonly string[] }> {
-  const {
-    base,
-    unreadable,
-    request: { note, recorded, view, output, ...request },
-  } = comparison;
+  const { base, unreadable } = comparison;
+  const request = omitProgress(comparison.request, 'interruptible');
   const { result } = first;
   const known = [...listNames(base.stacks), ...unreadable.flatMap(({ stackNames }) => stackNames)];
   const created = listNames(result.stacks).filter(
@@ -274,7 +276,8 @@ function isSlow({ runtime }: ResolvedDeploy): boolean {
 
 /** The base reports no events, and only shows progress if it takes real time. */
 function toBaseRequest(request: ResolvedDeploy): ResolvedDeploy {
-  const { note, recorded, view, output, failOn, timeoutInMinutes, ...shared } = request;
+  const { note, view } = request;
+  const { failOn, timeoutInMinutes, ...shared } = omitProgress(request, 'interruptible');
   const progress: Progress = { note: (text) => note?.(`base: ${text}`), ...(view && { view }) };
   return {
     ...shared,

@@ -1,5 +1,9 @@
 import { UserError } from '../../../base/common/index.ts';
-import type { CheckRequest, ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import {
+  type CheckRequest,
+  omitProgress,
+  type ResolvedDeploy,
+} from '../../../deploy/requests/index.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
@@ -46,10 +50,6 @@ export async function openEnvironments(
     }
   }
   return environments;
-}
-
-function omitProgress({ note, recorded, view, output, interruptible, ...rest }: CheckRequest) {
-  return rest;
 }
 
 async function openEnvironment(

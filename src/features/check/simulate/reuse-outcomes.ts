@@ -12,7 +12,12 @@ import {
   throwIfAborted,
 } from '../../../base/host/index.ts';
 import { getWallSeconds } from '../../../deploy/documents/result-document.ts';
-import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import {
+  type CheckRequest,
+  type Outcome,
+  omitProgress,
+  type ResolvedDeploy,
+} from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 
@@ -111,7 +116,7 @@ function watchExports(stack: StackTarget, onRead: () => void): StackTarget {
 
 /** A new field of the request or of a stack becomes part of the keys without a change here. */
 function createKeys({ request, versions, ...others }: DeploymentInputs) {
-  const { note, recorded, view, output, interruptible, ...options } = request;
+  const options = omitProgress(request);
   const stacks = versions.map((all) => all.map(({ projectExports, ...stack }) => stack));
   const text = JSON.stringify([getWorkingDirectory(), options, others, stacks], replaceOpaque);
   const own = `deployment ${computeDigest('sha256', text)}`;

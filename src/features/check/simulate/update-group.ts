@@ -1,7 +1,12 @@
 import { UserError } from '../../../base/common/index.ts';
 import { markFindings } from '../../../deploy/pipeline/new-findings.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
-import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import {
+  type CheckRequest,
+  type Outcome,
+  omitProgress,
+  type ResolvedDeploy,
+} from '../../../deploy/requests/index.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
@@ -94,7 +99,7 @@ export async function createGroupUpdater(
             deployOnce,
           ),
       );
-    const { note, recorded, view, output, ...quiet } = shared;
+    const quiet = omitProgress(shared, 'interruptible');
     const change = { base: old, head: stacks, ignore: shared.ignore ?? [] };
     const outcome = await tryNewDefaults(await run(stacks, shared), change, (next, deployed) =>
       run(next, { ...quiet, runtime: 'simulation' }, deployed),

@@ -1,6 +1,7 @@
 // An update runs without guessed links, because a guess that differs in the base would look like a change.
 
 import { UserError } from '../../../../base/common/index.ts';
+import { omitProgress } from '../../../../deploy/requests/index.ts';
 import type { Project, ProjectStack } from '../../../../input/discovery/index.ts';
 import type { FindingResult, ResultDocument } from '../../../../output/result/index.ts';
 import { addFindings } from '../../conclude/add-findings.ts';
@@ -41,7 +42,7 @@ async function tryGuessedLinks(
     },
   );
   if (hasProblem || changed.length === 0) return [];
-  const { base: _name, note, recorded, view, output, ...quiet } = request;
+  const { base: _name, ...quiet } = omitProgress(request, 'interruptible');
   const head = await loadDeployment(loaded, request.environment, quiet);
   const { stacks } = head.project;
   const users = stacks.filter((user) =>

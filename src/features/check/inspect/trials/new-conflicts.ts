@@ -1,6 +1,7 @@
 // Linked templates that claim the same name get separate accounts, because they can be alternatives.
 
 import { getAtPath } from '../../../../base/common/index.ts';
+import { omitProgress } from '../../../../deploy/requests/index.ts';
 import type { FindingResult, ResultDocument } from '../../../../output/result/index.ts';
 import { type AddedFinding, addFindings } from '../../conclude/add-findings.ts';
 import { type BaseRevision, listNeeded } from '../../load/base-revision.ts';
@@ -14,7 +15,7 @@ export async function addConflictWarnings(
   { workspace, loaded, base, request, outdir }: Parameters<typeof checkOtherDeployments>[0],
 ): Promise<ResultDocument> {
   if (base === undefined) return result;
-  const { note, recorded, view, output, runFunctions, checkImages, ...quiet } = request;
+  const { runFunctions, checkImages, ...quiet } = omitProgress(request, 'interruptible');
   const options = { ...quiet, runtime: 'simulation', skipsFixes: true } as const;
   const byName = new Map(base.head.stacks.map((stack) => [stack.name, stack]));
   const identify = ({ stackName, logicalId }: FindingResult): string => `${stackName} ${logicalId}`;
