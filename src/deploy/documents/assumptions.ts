@@ -63,7 +63,9 @@ export function rankAssumptions(reports: readonly AssumingReport[]): RankedAssum
 }
 
 /** Combines the assumptions of deployments that `check` made in separate accounts. */
-export function mergeAssumptions(results: readonly ResultDocument[]): RankedAssumptions {
+export function mergeAssumptions(
+  results: readonly Pick<ResultDocument, 'assumptions' | 'decisiveAssumptions' | 'proof'>[],
+): RankedAssumptions {
   const texts = results.flatMap((result) => result.assumptions);
   const decisive = new Map(
     results.flatMap(({ decisiveAssumptions = [] }) =>

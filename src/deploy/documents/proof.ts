@@ -49,7 +49,9 @@ interface CoveredReport extends AssumingReport {
 const PREDICTED_AREAS: readonly ProofArea[] = ['permissions', 'network'];
 
 /** Combines the proofs of deployments that `check` made in separate accounts. */
-export function mergeProofs(results: readonly ResultDocument[]): Pick<ResultDocument, 'proof'> {
+export function mergeProofs(
+  results: readonly Pick<ResultDocument, 'proof' | 'stacks'>[],
+): Pick<ResultDocument, 'proof'> {
   const proofs = results.flatMap(({ proof }) => proof ?? []);
   if (proofs.length === 0 || results.some(({ proof, stacks }) => !proof && stacks.length > 0))
     return {};

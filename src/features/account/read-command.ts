@@ -12,10 +12,12 @@ import type { ResultDocument } from '../../output/result/index.ts';
 export const EMPTY_SCENARIO: Scenario = { parameters: {}, images: {}, world: {}, notFollowed: [] };
 
 /** The account showed which dependencies exist, but not what its secrets contain. */
-export function addReadAssumption(
-  { decisiveAssumptions = [], ...result }: ResultDocument,
+export function addReadAssumption<
+  Result extends Pick<ResultDocument, 'assumptions' | 'decisiveAssumptions'>,
+>(
+  { decisiveAssumptions = [], ...result }: Result,
   { account, region }: Scenario,
-): ResultDocument {
+): Omit<Result, 'decisiveAssumptions'> & Pick<ResultDocument, 'decisiveAssumptions'> {
   const local = `This deployment is local and changed nothing on AWS. Account ${account} in ${region} stays as it was read`;
   const open = decisiveAssumptions.flatMap((assumption) => {
     const { text, kind, option } = assumption;

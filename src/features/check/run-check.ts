@@ -1,39 +1,57 @@
 import { devNull } from 'node:os';
-import { basename } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
-import { join, noteSecrets, resolve } from '../../base/host/index.ts';
-import {
-  buildResultDocument,
-  markInterrupted,
-  summarizeRuns,
-} from '../../deploy/documents/result-document.ts';
+import { join, noteSecrets } from '../../base/host/index.ts';
 import { renameTemporaryPaths } from '../../deploy/documents/temporary-paths.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import { type CheckRequest, type Outcome, omitProgress } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import { listUnreadFiles, type Project } from '../../input/discovery/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
-import { mergeChoices, mergeDeployments } from './conclude/merge-deployments.ts';
-import { markIncompleteBase, mergeResults, qualifyUnchanged } from './conclude/merge-results.ts';
+import { type AccountAnnotator, annotateAccounts } from './conclude/annotate.ts';
+import { concludeCheck } from './conclude/conclude-check.ts';
+import { qualifyUnchanged } from './conclude/merge-results.ts';
+import { qualifyFailures } from './conclude/stand-in-failures.ts';
+import { markUntouchedApp } from './conclude/untouched-apps.ts';
 import { labelStacks } from './explain/label-stacks.ts';
-import { addCommandFindings } from './inspect/command-findings.ts';
-import { checkEcsActions } from './inspect/ecs-actions/index.ts';
-import { reviewChanges } from './inspect/review-changes.ts';
-import { addPriorityConflicts } from './inspect/shared-listeners.ts';
-import { addGuessedLinkWarnings } from './inspect/trials/guessed-update.ts';
-import { addConflictWarnings } from './inspect/trials/new-conflicts.ts';
+import { addSettingLines } from './explain/missing-values.ts';
+import { reportCommands } from './inspect/command-findings.ts';
+import { reportEcsActions } from './inspect/ecs-actions/index.ts';
+import { reportOutsideDependencies } from './inspect/outside/index.ts';
+import { reportPriorityConflicts } from './inspect/shared-listeners.ts';
+import type { FindingSource, Report } from './inspect/source.ts';
+import { tryGuessedUpdate } from './inspect/trials/guessed-update.ts';
+import { tryNewConflicts } from './inspect/trials/new-conflicts.ts';
+import { reportUncheckedServices } from './inspect/unchecked-services.ts';
+import { reportUnmatchedStacks } from './inspect/unmatched-stacks.ts';
+import { validateChanges } from './inspect/validate-changes.ts';
 import { type BaseRevision, listTemporaryPaths, readBaseRevision } from './load/base-revision.ts';
 import { toDeployRequest } from './load/deploy-request.ts';
 import { validateAssemblies } from './load/given-assembly.ts';
 import { readGivenBase } from './load/given-base.ts';
 import { type LoadedProject, loadProject } from './load/load-project.ts';
 import { listHiddenValues } from './load/sourced-secrets.ts';
-import { createEmptyProjectError, type PartialResult, reportUnusable } from './open/unchecked.ts';
 import { narrowToFaults, needsFullCheck } from './select/partial-check.ts';
 import { checkOtherDeployments, validateSelection } from './select/select-deployments.ts';
 import { type CheckedDeployment, checkDeployment } from './simulate/check-deployment.ts';
+
+const ANNOTATORS: readonly AccountAnnotator[] = [
+  markUntouchedApp,
+  qualifyFailures,
+  addSettingLines,
+];
+
+const SOURCES: readonly FindingSource[] = [
+  tryGuessedUpdate,
+  tryNewConflicts,
+  reportOutsideDependencies,
+  reportUnmatchedStacks,
+  reportUncheckedServices,
+  validateChanges,
+  reportEcsActions,
+  reportPriorityConflicts,
+  reportCommands,
+];
 
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
@@ -67,53 +85,10 @@ async function simulateProject(
   const selected = await checkOtherDeployments(command, first);
   const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
   const interrupted = all.some((one) => one.interrupted);
-  const { project } = first;
-  const unread = listUnreadFiles(project, loaded.files);
-  const review =
-    base && !base.isGiven && !interrupted
-      ? await reviewChanges(all, base, loaded.files, request)
-      : undefined;
-  const parts = [...first.parts, ...(review?.parts ?? [])];
-  if (parts.length === 0 && selected.some(({ result }) => result))
-    parts.push({
-      origin: project.directory,
-      result: buildResultDocument({ ...summarizeRuns([], []), seed: 0 }),
-    });
-  const own = first.annotate(
-    mergeResults(parts.length === 0 ? [reportEmptyProject(project)] : parts, request),
-  );
-  const linked = interrupted
-    ? own
-    : await addConflictWarnings(await addGuessedLinkWarnings(own, command), command);
-  const combined = await checkEcsActions(
-    mergeDeployments(linked, project.environment, selected, request),
-    { ...command, first, selected },
-  );
-  const merged = await addCommandFindings(
-    await addPriorityConflicts(combined, all, command),
-    loaded,
-    base,
-    request,
-    all,
-  );
-  const unreproduced = (await base?.listUnreproduced()) ?? [];
-  const unaffectedStacks = all.flatMap((one) =>
-    one.unaffected.map(({ stackName }) =>
-      one === first ? stackName : `${stackName} (${one.project.environment})`,
-    ),
-  );
-  const result = {
-    ...markIncompleteBase(interrupted ? markInterrupted(merged) : merged, unreproduced),
-    project: {
-      directory: project.directory,
-      ...(request.environment !== undefined && { environment: request.environment }),
-      choices: [...unread, ...mergeChoices(all)],
-      ...review?.summary,
-      ...(unaffectedStacks.length > 0 && { unaffectedStacks }),
-      ...(selected.length > 0 && { deployments: selected.map(({ summary }) => summary) }),
-    },
-  };
-  return { result, first, selected, all, interrupted };
+  const project = annotateAccounts({ ...command, first, selected, all, interrupted }, ANNOTATORS);
+  const reports: Report[] = [];
+  for (const source of SOURCES) reports.push(...(await source(project)));
+  return { ...project, result: await concludeCheck(project, reports) };
 }
 
 /** Reads and simulates the project again, without apps, containers, functions and registries. */
@@ -214,11 +189,6 @@ async function checkProject(
     .map(({ shown }) => shown)
     .filter((shown) => shown !== `${base?.revision.name}:`);
   return { ...outcome, sources: { lines: lines ?? new Map(), temporaryDirectories } };
-}
-
-function reportEmptyProject(project: Project): PartialResult {
-  const name = basename(resolve(project.directory));
-  return { origin: name, result: reportUnusable(createEmptyProjectError(project), name) };
 }
 
 /** Every account would repeat the notes about the command's options. */

@@ -64,11 +64,9 @@ export function judgeResult({
   return Object.assign({ schemaVersion }, verdicts, fields, verdicts, { stacks });
 }
 
-/** Returns the verdict of an environment from the results of its stacks. */
-export function judgeEnvironment(
-  results: readonly ResultDocument[],
-): Pick<ResultDocument, 'verdict'> {
-  return { verdict: getWorstVerdict(['stable', ...results.map((one) => one.verdict)]) };
+/** Returns the verdict of an environment from its judged stacks. */
+export function judgeEnvironment(stacks: readonly StackResult[]): Pick<ResultDocument, 'verdict'> {
+  return { verdict: getWorstVerdict(['stable', ...stacks.map(getCombinedVerdict)]) };
 }
 
 /** Returns the outcome of a finding's stack in a trial. An unaffected environment has no stacks there. */

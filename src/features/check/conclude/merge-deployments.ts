@@ -1,12 +1,7 @@
 import type { ProjectChoice } from '../../../input/discovery/index.ts';
-import {
-  type FailureOptions,
-  type FindingResult,
-  findOwningStack,
-  type ResultDocument,
-} from '../../../output/result/index.ts';
-import type { SelectedDeployment } from '../select/select-deployments.ts';
+import { type FindingResult, findOwningStack } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import type { Draft } from './finding-list.ts';
 import { listStackNames, mergeResults, renameStacks } from './merge-results.ts';
 
 /** Stands for the settings that apply without an environment. */
@@ -17,14 +12,10 @@ export const UNNAMED = '(default)';
  * Every stack keeps its findings, and each finding lists the environments that have it.
  */
 export function mergeDeployments(
-  first: ResultDocument,
+  first: Draft,
   name: string | undefined,
-  selected: readonly SelectedDeployment[],
-  options: FailureOptions,
-): ResultDocument {
-  const others = selected.flatMap(({ summary: { environment }, result, isNew }) =>
-    result ? { environment, result, isNew } : [],
-  );
+  others: readonly { environment: string; result: Draft; isNew: boolean | undefined }[],
+): Draft {
   if (others.length === 0) return first;
   const all = [{ environment: name ?? UNNAMED, result: first, isNew: false }, ...others];
   const faults = new Map<string, Set<string>>();
@@ -64,7 +55,7 @@ export function mergeDeployments(
     for (const stackName of own) taken.add(stackName);
     return { origin: environment, result: renamed };
   });
-  return mergeResults(named, options);
+  return mergeResults(named);
 }
 
 /** Adds the choices of further environments. What one of them uses was not passed over. */

@@ -1,21 +1,18 @@
 import { assertDefined } from '../../../base/common/index.ts';
 import { mergeAssumptions } from '../../../deploy/documents/assumptions.ts';
 import { mergeProofs } from '../../../deploy/documents/proof.ts';
-import {
-  applyFailurePolicy,
-  type FailureOptions,
-  judgeResult,
-  type ResultDocument,
-} from '../../../output/result/index.ts';
-import type { PartialResult } from '../open/unchecked.ts';
+import type { ResultDocument } from '../../../output/result/index.ts';
+import type { Draft } from './finding-list.ts';
+
+interface Part {
+  readonly origin: string;
+  readonly result: Draft;
+}
 
 /** Combines the results of separate accounts, of which there must be at least one. */
-export function mergeResults(
-  parts: readonly PartialResult[],
-  options: FailureOptions,
-): ResultDocument {
+export function mergeResults(parts: readonly Part[]): Draft {
   const results = makeNamesUnique(parts);
-  const collect = <Item>(list: (result: ResultDocument) => readonly Item[] | undefined) =>
+  const collect = <Item>(list: (result: Draft) => readonly Item[] | undefined) =>
     results.flatMap((result) => list(result) ?? []);
   const deployed = results.find(({ stacks }) => stacks.some(({ operation }) => operation !== null));
   const { runtime } = assertDefined(deployed ?? results[0], 'there is a result');
@@ -29,7 +26,7 @@ export function mergeResults(
   const inventions = collect((result) => result.inventions);
   const failed = bases.filter((one) => !one.deployed);
   const base = failed.find((one) => !one.createdInstead) ?? failed[0] ?? bases[0];
-  const merged = judgeResult({
+  return {
     schemaVersion: 1,
     runtime: { ...runtime, deterministic: results.every((one) => one.runtime.deterministic) },
     wallSeconds: Math.max(...results.map((result) => result.wallSeconds)),
@@ -41,12 +38,11 @@ export function mergeResults(
     diagnosis,
     ...(suppressed.length > 0 && { suppressed }),
     ...(base && { base }),
-  });
-  return applyFailurePolicy(merged, options);
+  };
 }
 
 /** Stacks are renamed only in the result, because their names become part of resource names. */
-function makeNamesUnique(parts: readonly PartialResult[]): readonly ResultDocument[] {
+function makeNamesUnique(parts: readonly Part[]): readonly Draft[] {
   const counts = new Map<string, number>();
   for (const name of parts.flatMap(({ result }) => [...listStackNames(result)]))
     counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -58,17 +54,14 @@ function makeNamesUnique(parts: readonly PartialResult[]): readonly ResultDocume
   });
 }
 
-export function listStackNames({
-  stacks,
-  skippedStacks = [],
-}: ResultDocument): ReadonlySet<string> {
+export function listStackNames({ stacks, skippedStacks = [] }: Draft): ReadonlySet<string> {
   return new Set([...stacks, ...skippedStacks].map(({ stackName }) => stackName));
 }
 
-export function renameStacks(
-  result: ResultDocument,
+export function renameStacks<Result extends Draft>(
+  result: Result,
   rename: (name: string) => string,
-): ResultDocument {
+): Result {
   const renameItem = <Item extends { readonly stackName: string }>(item: Item): Item => ({
     ...item,
     stackName: rename(item.stackName),

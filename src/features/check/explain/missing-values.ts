@@ -1,8 +1,7 @@
 // Says how to supply a missing parameter value in `overcast-cfn.yml`.
 
 import { isGuess } from '../../../base/common/index.ts';
-import type { Project } from '../../../input/discovery/index.ts';
-import type { ResultDocument } from '../../../output/result/index.ts';
+import type { AccountAnnotator } from '../conclude/annotate.ts';
 
 export function describeSetting(stackName: string, parameters: readonly string[]): string {
   const values = parameters.map((name) => `${name}: <value>`).join(', ');
@@ -10,8 +9,9 @@ export function describeSetting(stackName: string, parameters: readonly string[]
 }
 
 /** Adds the setting to each finding that asks for a parameter of a template. */
-export function addSettingLines(result: ResultDocument, { stacks }: Project): ResultDocument {
-  const diagnosis = result.diagnosis.map((finding) => {
+export const addSettingLines: AccountAnnotator =
+  (_part, { project: { stacks } }) =>
+  (finding) => {
     if (finding.code !== 'VALUE-INVENTED') return finding;
     const guesses = (finding.restsOn ?? []).filter(
       (one) => isGuess(one) && one.input === 'parameter' && !one.name.startsWith('AWS::'),
@@ -23,6 +23,4 @@ export function addSettingLines(result: ResultDocument, { stacks }: Project): Re
         : describeSetting(name, [...new Set(own.map((one) => one.name))]);
     });
     return lines.length === 0 ? finding : { ...finding, hint: [finding.hint, ...lines].join(' ') };
-  });
-  return { ...result, diagnosis };
-}
+  };

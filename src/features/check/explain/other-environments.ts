@@ -18,6 +18,7 @@ import {
   type ResultDocument,
 } from '../../../output/result/index.ts';
 import { deployEphemeral, deployOnce } from '../../stacks/index.ts';
+import { annotateInTurn } from '../conclude/finding-list.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import { type Environment, openEnvironments } from '../open/open-environments.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
@@ -76,13 +77,11 @@ export async function verifyInOtherEnvironments(
     objections.set(key, await findObjection(workspace, environments, checked, change));
     return objections.get(key);
   };
-  const diagnosis: FindingResult[] = [];
-  for (const finding of result.diagnosis) {
+  return annotateInTurn(result, async (finding) => {
     const { fix, ...rest } = finding;
     const reason = fix && (await verify(finding, fix));
-    diagnosis.push(fix && reason ? { ...rest, suggestedFix: { ...fix, reason } } : finding);
-  }
-  return { ...result, diagnosis };
+    return fix && reason ? { ...rest, suggestedFix: { ...fix, reason } } : finding;
+  });
 }
 
 /** Returns undefined if the fix changes no template of the project. */

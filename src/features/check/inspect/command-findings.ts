@@ -1,39 +1,24 @@
 // Reports the deploy commands and image builds that cannot work.
 
 import type { Finding } from '../../../base/findings/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
   type CommandFault,
   findBuildFaults,
   findCommandFaults,
   type Project,
-  type ProjectVersion,
 } from '../../../input/discovery/index.ts';
-import {
-  addRisks,
-  buildUndeployedResult,
-  judgeResult,
-  type ResultDocument,
-  type StackResult,
-  toFindingResult,
-} from '../../../output/result/index.ts';
-import { addFindings } from '../conclude/add-findings.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
+import { toFindingResult } from '../../../output/result/index.ts';
 import { resolveProjectPath } from '../open/open-project.ts';
-import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import type { FindingSource } from './source.ts';
 import { listStatedBuilds } from './stated-builds.ts';
 
-/**
- * A fault is an error only if the change causes it, because a project can keep a script that nobody
- * runs. The file of the command then appears as an invalid stack.
- */
-export async function addCommandFindings(
-  result: ResultDocument,
-  head: ProjectVersion,
-  base: ProjectVersion | undefined,
-  request: CheckRequest,
-  checked: readonly CheckedDeployment[],
-): Promise<ResultDocument> {
+/** A fault is an error only if the change causes it, because a project can keep a script that nobody runs. */
+export const reportCommands: FindingSource = async ({
+  loaded: head,
+  base,
+  request,
+  all: checked,
+}) => {
   const groups = new Map<string, [CommandFault, ...CommandFault[]]>();
   const environment = request.environment && head.project.environment;
   const builds = listStatedBuilds(
@@ -54,52 +39,12 @@ export async function addCommandFindings(
     const key = JSON.stringify([file, line, parameter ? '' : text, isNew, mayRun]);
     groups.set(key, [fault, ...(groups.get(key) ?? [])]);
   }
-  if (groups.size === 0) return result;
-  const { ignore = [] } = toDeployRequest(head.project, request);
-  const all = [...groups.values()].map((group) => {
-    const source = toFinding(group, head.project);
-    const finding = { ...toFindingResult(source), ...(base && { introduced: group[0].isNew }) };
-    return { source, finding, ignore };
-  });
-  return addFindings(result, all, request, (added, reported) =>
-    judgeCommands(
-      added,
-      reported.map(({ source }) => source),
-      base,
-    ),
-  );
-}
-
-function judgeCommands(
-  result: ResultDocument,
-  findings: readonly Finding[],
-  base: ProjectVersion | undefined,
-): ResultDocument {
-  const errors = findings.filter(({ severity }) => severity === 'error');
-  const stacks = [...new Map(errors.map((one) => [one.stackName, one.title]))].map(
-    ([name, reason]) =>
-      buildUndeployedResult(name, {
-        logicalId: '<stack>',
-        reason,
-        source: 'engine',
-        code: 'InvalidTarget',
-        then: null,
-      }),
-  );
-  return judgeResult({
-    ...result,
-    stacks: [
-      ...result.stacks.map((one) => (base ? one : addCommandRisks(one, findings))),
-      ...stacks,
-    ],
-  });
-}
-
-function addCommandRisks(stack: StackResult, findings: readonly Finding[]): StackResult {
-  const onAws = addRisks([stack], findings)[0]?.onAws;
-  if (onAws?.verdict !== 'stable' || onAws.risks === undefined) return stack;
-  return { ...stack, onAws: { ...onAws, risks: [...(stack.onAws?.risks ?? []), ...onAws.risks] } };
-}
+  const findings = [...groups.values()].map((group) => ({
+    ...toFindingResult(toFinding(group, head.project)),
+    ...(base && { introduced: group[0].isNew }),
+  }));
+  return [{ findings }];
+};
 
 /** The omitted parameters of one command share a finding. */
 function toFinding(group: readonly [CommandFault, ...CommandFault[]], project: Project): Finding {

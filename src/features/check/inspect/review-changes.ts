@@ -1,26 +1,25 @@
 // Accounts for each changed input: a simulation covered it, or it is validated or at least named.
 
-import { receiveAbort, resolve } from '../../../base/host/index.ts';
+import { memoizeWeakly } from '../../../base/common/index.ts';
+import { resolve } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
   type ChangedInput,
   isForOtherEnvironment,
   listChangedInputs,
-  listTemplateUses,
-  type ProjectFiles,
   type TemplateUse,
 } from '../../../input/discovery/index.ts';
 import type { FindingResult, ProjectSummary } from '../../../output/result/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
-import { type PartialResult, reportUnchanged } from '../open/unchecked.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 import { type Coverage, findCoverage, isSimulated } from './change-coverage.ts';
-import { validateChange } from './validate-changes.ts';
+import type { SimulatedProject } from './source.ts';
 
 interface ChangeReview {
-  /** The results to merge with those of the deployments. */
-  readonly parts: readonly PartialResult[];
-  readonly summary: Pick<ProjectSummary, 'uncheckedChanges'>;
+  readonly changes: readonly (ChangedInput & { readonly coverage: Coverage })[];
+  /** The uses of templates that only a validation checks. */
+  readonly validated: ReadonlySet<TemplateUse>;
+  explainSkip(use: TemplateUse): string | undefined;
 }
 
 const NO_EFFECT = 'the edit has no effect on what was simulated';
@@ -31,50 +30,52 @@ const UNUSED: { readonly [kind in ChangedInput['kind']]: string } = {
   script: 'it is not run, and the edit changes no value that was read from it',
 };
 
-export async function reviewChanges(
-  checks: readonly CheckedDeployment[],
-  base: BaseRevision,
-  files: ProjectFiles,
-  request: CheckRequest,
-): Promise<ChangeReview> {
-  const changes = listChangedInputs(base.files, files, listNamedInputs(checks)).map((change) => ({
-    ...change,
-    coverage: findCoverage(change, checks),
-  }));
-  const simulated = checks.flatMap(({ parts }) => parts);
-  const errors = simulated.flatMap(({ result }) => result.diagnosis).filter(isNewError);
-  const compared = { base: { target: base.revision.name, deployed: true } };
-  const parts: PartialResult[] = [];
-  const explainSkip = (use: TemplateUse) => findSkipReason(use, base, request);
-  // A simulation reports no error that rests on the values of these files.
-  const guessed = checks
-    .flatMap(({ project }) => project.stacks.flatMap(({ origins = [] }) => origins))
-    .flatMap(({ kind, source }) => (kind === 'assumed' ? source : []));
-  const validated = new Set(
-    changes.flatMap(({ path, kind, uses, coverage }) =>
-      coverage === 'unused' || kind !== 'template'
-        ? uses.filter(
-            (use) =>
-              !explainSkip(use) &&
-              (!isSimulated(use.stack.template, checks) ||
-                (kind === 'settings' &&
-                  use.isOwnFile &&
-                  (coverage === 'unused' || guessed.includes(path)))),
-          )
-        : [],
-    ),
-  );
-  for (const use of validated) {
-    await receiveAbort();
-    const result = await validateChange(use, base, files, request);
-    const diagnosis = result.diagnosis.filter((one) => !errors.some((to) => isSame(one, to)));
-    errors.push(...diagnosis);
-    const origin = use.settings?.source ?? use.stack.template;
-    if (diagnosis.length > 0) parts.push({ origin, result: { ...result, ...compared, diagnosis } });
-  }
-  const isEmpty = simulated.length + parts.length === 0 && base.head.apps.length === 0;
-  if (isEmpty && listTemplateUses(files).some(({ skipReason }) => skipReason === undefined))
-    parts.push(reportUnchanged(base.head, base.revision.name));
+/** Returns undefined unless a complete check was compared with a revision. */
+export const reviewChanges = memoizeWeakly(
+  (project: SimulatedProject): ChangeReview | undefined => {
+    const {
+      all: checks,
+      base,
+      loaded: { files },
+      request,
+    } = project;
+    if (!base || base.isGiven || project.interrupted) return undefined;
+    const changes = listChangedInputs(base.files, files, listNamedInputs(checks)).map((change) => ({
+      ...change,
+      coverage: findCoverage(change, checks),
+    }));
+    const explainSkip = (use: TemplateUse) => findSkipReason(use, base, request);
+    // A simulation reports no error that rests on the values of these files.
+    const guessed = checks
+      .flatMap(({ project }) => project.stacks.flatMap(({ origins = [] }) => origins))
+      .flatMap(({ kind, source }) => (kind === 'assumed' ? source : []));
+    const validated = new Set(
+      changes.flatMap(({ path, kind, uses, coverage }) =>
+        coverage === 'unused' || kind !== 'template'
+          ? uses.filter(
+              (use) =>
+                !explainSkip(use) &&
+                (!isSimulated(use.stack.template, checks) ||
+                  (kind === 'settings' &&
+                    use.isOwnFile &&
+                    (coverage === 'unused' || guessed.includes(path)))),
+            )
+          : [],
+      ),
+    );
+    return { changes, validated, explainSkip };
+  },
+);
+
+/** @param errors - The new errors of stacks. A file that one points to was checked */
+export function listUncheckedChanges(
+  project: SimulatedProject,
+  errors: readonly FindingResult[],
+): NonNullable<ProjectSummary['uncheckedChanges']> {
+  const review = reviewChanges(project);
+  if (review === undefined) return [];
+  const { changes, validated, explainSkip } = review;
+  const { files } = project.loaded;
   const explain = ({
     path,
     kind,
@@ -89,12 +90,11 @@ export async function reviewChanges(
     return (uses[0] && explainSkip(uses[0])) ?? files.unread.get(path)?.reason ?? UNUSED[kind];
   };
   const blamed = new Set(errors.map(({ where }) => where && resolve(where.file)));
-  const uncheckedChanges = changes
+  return changes
     .filter(
       ({ path, coverage }) => coverage !== 'covered' && !blamed.has(resolve(files.directory, path)),
     )
     .map((change) => ({ file: change.path, reason: explain(change) }));
-  return { parts, summary: uncheckedChanges.length === 0 ? {} : { uncheckedChanges } };
 }
 
 export function listNamedInputs(checks: readonly CheckedDeployment[]): readonly string[] {
@@ -119,12 +119,4 @@ function findSkipReason(
   );
   const isUnused = head.unused?.some((stack) => stack.template === template);
   return use.skipReason ?? (isUnused ? omitted?.reason : undefined);
-}
-
-function isNewError({ severity, introduced }: FindingResult): boolean {
-  return severity === 'error' && introduced !== false;
-}
-
-function isSame(a: FindingResult, b: FindingResult): boolean {
-  return a.title === b.title && a.where?.file === b.where?.file && a.where?.line === b.where?.line;
 }

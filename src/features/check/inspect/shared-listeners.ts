@@ -1,16 +1,14 @@
 // Each environment is simulated in its own account, but several can add rules to one real listener.
 
-import { getAtPath, isGuess, type LogicalId, toObject } from '../../../base/common/index.ts';
+import { isGuess, type LogicalId, toObject } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { createPartialEvaluator, toUnknownText } from '../../../input/language/index.ts';
-import { type ResultDocument, toFindingResult } from '../../../output/result/index.ts';
-import { type AddedFinding, addFindings } from '../conclude/add-findings.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
+import { toFindingResult } from '../../../output/result/index.ts';
 import type { LoadedProject } from '../load/load-project.ts';
-import type { checkOtherDeployments } from '../select/select-deployments.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import type { FindingSource } from './source.ts';
 
 const LISTENER_PRIORITY =
   /^arn:[\w-]+:elasticloadbalancing:[\w-]+:(?!123456789012|0{12})\d{12}:listener\/[\w/-]+ \d+$/;
@@ -25,33 +23,28 @@ interface PriorityClaim {
 }
 
 /** Warns if a change gives a listener rule the priority that a rule of another environment has. */
-export async function addPriorityConflicts(
-  result: ResultDocument,
-  checks: readonly CheckedDeployment[],
-  { loaded, base, request }: Parameters<typeof checkOtherDeployments>[0],
-): Promise<ResultDocument> {
-  if (base === undefined || loaded.project.deployments.length < 2) return result;
-  const changed = checks.flatMap(({ groups, project }) =>
-    listClaims(groups).flatMap((claim) => {
-      const owner = result.stacks.find(
-        ({ stackName, environment = project.environment }) =>
-          environment === project.environment && stackName.split(' (')[0] === claim.stack.stackName,
-      );
-      return owner?.changes ? { ...claim, project, stackName: owner.stackName } : [];
-    }),
-  );
-  if (changed.length === 0) return result;
+export const reportPriorityConflicts: FindingSource = async ({ all, loaded, base, request }) => {
+  if (base === undefined || loaded.project.deployments.length < 2) return [];
+  const changed = all
+    .flatMap(({ parts }) => parts)
+    .flatMap((subject) =>
+      listClaims(subject.group ? [subject.group] : [])
+        .filter(({ stack }) =>
+          subject.result.stacks.some((one) => one.stackName === stack.stackName && one.changes),
+        )
+        .map((claim) => ({ ...claim, subject })),
+    );
+  if (changed.length === 0) return [];
   const conflicts = await findConflicts(loaded, request);
-  if (conflicts.size === 0) return result;
+  if (conflicts.size === 0) return [];
   const old = await findConflicts(base, request);
-  const found: AddedFinding[] = [];
-  for (const { key, stack, stackName, logicalId, project } of changed) {
+  return changed.flatMap(({ key, stack, logicalId, subject }) => {
     const users = conflicts.get(key);
-    if (users === undefined || old.has(key)) continue;
+    if (users === undefined || old.has(key)) return [];
     const path = ['Resources', logicalId, 'Properties', 'Priority'];
     const finding: Finding = {
       code: 'MAY-BE-REJECTED',
-      stackName,
+      stackName: stack.stackName,
       logicalId,
       severity: 'warning',
       title: `Rules of ${users.join(' and ')} have the same priority on one listener`,
@@ -59,14 +52,9 @@ export async function addPriorityConflicts(
       evidence: [],
       hint: 'A listener accepts each priority once, so the later deployment fails. Give each environment its own Priority.',
     };
-    found.push({
-      finding: { ...toFindingResult(finding), introduced: true },
-      ignore: toDeployRequest(project, request).ignore,
-      metadata: getAtPath(stack.template.body, ['Resources', logicalId, 'Metadata']),
-    });
-  }
-  return addFindings(result, found, request);
-}
+    return { subject, findings: [{ ...toFindingResult(finding), introduced: true }] };
+  });
+};
 
 /** Lists the environments that compete for each key. */
 async function findConflicts(

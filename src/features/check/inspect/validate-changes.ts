@@ -1,7 +1,7 @@
 // Validates a template that no simulation ran, in the work tree and in the base.
 
 import { isGuess } from '../../../base/common/index.ts';
-import { markFindings } from '../../../deploy/pipeline/new-findings.ts';
+import { receiveAbort } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
   listTemplateUses,
@@ -12,34 +12,49 @@ import {
 } from '../../../input/discovery/index.ts';
 import type { FindingResult, ResultDocument } from '../../../output/result/index.ts';
 import { validateTargets } from '../../stacks/validate.ts';
-import { mergeResults } from '../conclude/merge-results.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { openTemplates } from '../open/open-project.ts';
+import { reviewChanges } from './review-changes.ts';
+import type { FindingSource, Report } from './source.ts';
 
-/** Returns a result whose only findings are the errors that the change certainly adds. */
-export async function validateChange(
+/** Reports the errors that a change certainly adds to such a template. */
+export const validateChanges: FindingSource = async (project) => {
+  const { base, loaded, request } = project;
+  if (base === undefined) return [];
+  const reports: Report[] = [];
+  for (const use of reviewChanges(project)?.validated ?? []) {
+    await receiveAbort();
+    reports.push(await validateChange(use, base, loaded.files, request));
+  }
+  return reports;
+};
+
+async function validateChange(
   use: TemplateUse,
   base: BaseRevision,
   head: ProjectFiles,
   request: CheckRequest,
-): Promise<ResultDocument> {
+): Promise<Report> {
   const result = await validateStack(use.stack, base.head, request);
   const errors = result.diagnosis.filter(
     ({ severity, restsOn = [] }) =>
       severity === 'error' &&
       !restsOn.some((one) => isGuess(one) || (use.hasUnknownValues && one.kind === 'default')),
   );
-  let diagnosis: readonly FindingResult[] = errors.map((one) => ({ ...one, introduced: true }));
+  let findings = errors;
+  const baseRuns: ResultDocument[] = [];
   for (const { stack } of errors.length === 0 ? [] : listEarlierUses(use, base.files, head)) {
     const before = await validateStack({ ...stack, name: use.stack.name }, base.project, request);
     const text = base.files.read(stack.template) ?? '';
-    const directories = [head.directory, base.files.directory];
-    diagnosis = markFindings({ ...result, diagnosis }, [before], directories).filter(
-      (one) => one.introduced && !wasHidden(one, before, text),
-    );
+    findings = findings.filter((one) => !wasHidden(one, before, text));
+    baseRuns.push(before);
   }
-  return { ...result, diagnosis, suppressed: [] };
+  const subject = {
+    origin: use.settings?.source ?? use.stack.template,
+    result: { ...result, base: { target: base.revision.name, deployed: true } },
+  };
+  return { subject, isValidation: true, findings, baseRuns };
 }
 
 /** A new template can be one that was moved. */
@@ -74,7 +89,7 @@ async function validateStack(
 ): Promise<ResultDocument> {
   const alone = { ...project, stacks: [stack], exports: [] };
   const { groups, unchecked } = await openTemplates(alone, request, undefined);
-  if (unchecked.length > 0) return mergeResults(unchecked, {});
+  if (unchecked[0]) return unchecked[0].result;
   const { capabilities } = toDeployRequest(project, request);
   const targets = groups.flatMap(({ stacks }) => stacks);
   return (await validateTargets(targets, { capabilities, invent: true })).result;

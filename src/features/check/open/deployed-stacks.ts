@@ -1,7 +1,6 @@
 // Matches the stacks of a project with those of a scenario that describes an AWS account.
 
 import { type Environment, getMember, toArray } from '../../../base/common/index.ts';
-import type { Finding } from '../../../base/findings/index.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
@@ -11,13 +10,10 @@ import {
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { type ProjectChoice, readProjectConfig } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import { type ResultDocument, toFindingResult } from '../../../output/result/index.ts';
+import type { Draft } from '../conclude/finding-list.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import type { OpenedPart } from './open-app.ts';
 import type { StackGroup } from './stack-groups.ts';
-import type { PartialResult } from './unchecked.ts';
-
-const CODE = 'STACK-NOT-MATCHED';
 
 export interface MatchedPart extends OpenedPart {
   /** The names of the stacks that are checked as updates. */
@@ -116,38 +112,8 @@ function toChoice(
   return { kind: 'template', subject: artifact?.id ?? template.file, chosen, reason };
 }
 
-/** A stack that may be deployed under another name was not checked as an update, so it cannot pass. */
-export function requireDeployedStacks<Part extends PartialResult>(
-  parts: readonly Part[],
-  unmatched: readonly StackTarget[],
-  ignore: readonly string[],
-): readonly Part[] {
-  return parts.map((part) => {
-    const { result } = part;
-    const findings = unmatched
-      .filter(({ stackName }) => result.stacks.some((stack) => stack.stackName === stackName))
-      .map(toFinding);
-    if (findings.length === 0 || ignore.includes(CODE)) return part;
-    const diagnosis = [...result.diagnosis, ...findings.map(toFindingResult)];
-    return { ...part, result: { ...result, diagnosis } };
-  });
-}
-
-function toFinding({ stackName, template, place }: StackTarget): Finding {
-  return {
-    code: CODE,
-    severity: 'warning',
-    stackName,
-    logicalId: null,
-    title: `The stack name ${stackName} is a guess, and ${formatPlace(place)} has no such stack`,
-    where: null,
-    evidence: [],
-    hint: `${template.file} was checked only as a new stack. Run "overcast-cfn check --init", and enter the real name under stacks in overcast-cfn.yml. If the stack is new, add --ignore ${CODE}.`,
-  };
-}
-
 /** Each throwaway account names only its own stacks as the base. */
-export function nameAllBases(result: ResultDocument, deployed: readonly string[]): ResultDocument {
+export function nameAllBases(result: Draft, deployed: readonly string[]): Draft {
   if (!result.base?.deployed || deployed.length === 0) return result;
   return { ...result, base: { ...result.base, target: `deployed/${deployed.join(',')}` } };
 }

@@ -19,6 +19,8 @@ export interface MissingAccess {
 /** The result for one part of a project. */
 export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly result: ResultDocument;
+  /** The group that was simulated. Absent if its stacks could not be opened. */
+  readonly group?: StackGroup;
   /** Set if an app that calls AWS failed in a run without credentials. */
   readonly access?: MissingAccess;
 }

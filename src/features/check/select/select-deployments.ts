@@ -12,17 +12,12 @@ import {
   namesEnvironment,
   type Project,
 } from '../../../input/discovery/index.ts';
-import {
-  type DeploymentSummary,
-  judgeEnvironment,
-  type ResultDocument,
-} from '../../../output/result/index.ts';
+import type { DeploymentSummary } from '../../../output/result/index.ts';
 import { lacksRuntime } from '../../stacks/index.ts';
-import { mergeResults } from '../conclude/merge-results.ts';
 import { type BaseRevision, toBaseDockerfiles } from '../load/base-revision.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { type LoadedProject, loadDeployment } from '../load/load-project.ts';
-import { reportUnusable } from '../open/unchecked.ts';
+import { type PartialResult, reportUnusable } from '../open/unchecked.ts';
 import { type CheckedDeployment, checkDeployment } from '../simulate/check-deployment.ts';
 import { createIndirectChangeTest, describeInputs, type Inputs } from './deployment-inputs.ts';
 import { listFurtherApps } from './further-apps.ts';
@@ -33,18 +28,20 @@ const NO_STACK = 'it has no stack of its own to check';
 
 /** What became of one environment. */
 export interface SelectedDeployment {
-  readonly summary: DeploymentSummary;
-  /** Absent for the first deployment, and if no stack had to be simulated. */
-  readonly result?: ResultDocument | undefined;
+  readonly summary: Omit<DeploymentSummary, 'verdict'>;
+  /** Whether it is the environment that the command simulated first. */
+  readonly isFirst?: true | undefined;
+  /** Set if its settings cannot be used. */
+  readonly unusable?: PartialResult | undefined;
+  /** Absent for the first environment, and if no stack had to be opened. */
   readonly checked?: CheckedDeployment | undefined;
   /** Whether the base lacks the environment. */
   readonly isNew?: boolean | undefined;
 }
 
-type Selection = Omit<SelectedDeployment, 'summary'> &
-  Pick<DeploymentSummary, 'state' | 'verdict' | 'reason'>;
+type Selection = Omit<SelectedDeployment, 'summary'> & Pick<DeploymentSummary, 'state' | 'reason'>;
 
-interface Command {
+export interface Command {
   readonly workspace: Workspace;
   readonly loaded: LoadedProject;
   readonly base: BaseRevision | undefined;
@@ -119,7 +116,7 @@ export async function checkOtherDeployments(
     if (environment === findFirstEnvironment(project, request)) {
       if (first.parts.length === 0) return { state: 'not-checked' };
       if (isUnaffected(first)) return { state: 'unaffected' };
-      return { state: 'checked', ...judgeEnvironment([mergeResults(first.parts, request)]) };
+      return { state: 'checked', isFirst: true };
     }
     const done = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
     // The default stage of an app can be one without a service.
@@ -135,10 +132,21 @@ export async function checkOtherDeployments(
     );
   };
   for (const { environment, statedIn } of project.deployments) {
-    const { result, checked, isNew, ...state } = await select(environment);
-    selected.push({ result, checked, isNew, summary: { environment, statedIn, ...state } });
+    const { isFirst, unusable, checked, isNew, ...state } = await select(environment);
+    const summary = { environment, statedIn, ...state };
+    selected.push({ isFirst, unusable, checked, isNew, summary });
   }
   return selected;
+}
+
+/** Lists the results of an environment other than the first. */
+export function listOwnParts({
+  summary,
+  checked,
+  unusable,
+}: SelectedDeployment): readonly PartialResult[] {
+  if (summary.state !== 'checked') return [];
+  return unusable ? [unusable] : (checked?.parts ?? []);
 }
 
 function isUnaffected({ unaffected, parts }: CheckedDeployment): boolean {
@@ -154,11 +162,21 @@ async function createChecker(command: Command, first: CheckedDeployment) {
   const { workspace, loaded, base, outdir } = command;
   const sound = new Set<string>();
   const toKey = ({ name, next, old }: StackInputs) => `${name} ${next.digest} ${old?.digest}`;
-  const remember = (inputs: readonly StackInputs[], { parts }: CheckedDeployment) => {
+  const remember = (
+    inputs: readonly StackInputs[],
+    { parts, newDependencies, unmatched }: CheckedDeployment,
+  ) => {
+    const doubtful = [
+      ...unmatched,
+      ...newDependencies.flatMap(({ severity, need }) => (severity === 'note' ? [] : need.root)),
+    ];
     const names = parts
       .filter(
-        ({ result }) =>
+        ({ result, group }) =>
           result.verdict === 'stable' &&
+          !group?.stacks.some((one) =>
+            doubtful.some(({ stackName }) => stackName === one.stackName),
+          ) &&
           result.diagnosis.every(({ severity }) => severity === 'note'),
       )
       .flatMap(({ result }) => result.stacks.map(({ stackName }) => stackName));
@@ -193,12 +211,11 @@ async function createChecker(command: Command, first: CheckedDeployment) {
         lost.some((term) => next.readsFiles || next.mentions(term)),
     );
     const names = wanted.filter((one) => !sound.has(toKey(one))).map(({ name }) => name);
-    const summarize = (reason: string | false, results: readonly ResultDocument[]): Selection => {
-      if (wanted.length + results.length === 0)
-        return reason ? skip(reason) : { state: 'unaffected' };
-      return { state: 'checked', ...(reason && { reason }), ...judgeEnvironment(results) };
+    const summarize = (reason: string | false, hasResult = false): Selection => {
+      if (wanted.length === 0 && !hasResult) return reason ? skip(reason) : { state: 'unaffected' };
+      return { state: 'checked', ...(reason && { reason }) };
     };
-    if (names.length + apps.length === 0) return summarize(unrun, []);
+    if (names.length + apps.length === 0) return summarize(unrun);
     if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);
     const directory = join(outdir, `deployment-${count}`);
     const scope = { names, includesUnchanged: isNeeded || !!request.allEnvironments };
@@ -208,10 +225,9 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     if (isUnaffected(checked) && !reason) return { state: 'unaffected', checked };
     const isEmpty = inputs.length + checked.groups.length === 0;
     if (checked.parts.length === 0)
-      return { ...summarize(reason || (isEmpty && NO_STACK), []), checked };
-    const result = checked.annotate(mergeResults(checked.parts, request));
+      return { ...summarize(reason || (isEmpty && NO_STACK)), checked };
     const isNew = base !== undefined && !base.environments.includes(environment);
-    return { ...summarize(reason, [result]), result, checked, isNew };
+    return { ...summarize(reason, true), checked, isNew };
   };
 }
 
@@ -247,5 +263,5 @@ async function reportUnloadable(
       return { state: 'not-checked', reason: 'its settings are unusable, as in the base' };
   }
   const result = reportUnusable(new UserError('InvalidTarget', error.message, error), environment);
-  return { state: 'checked', ...judgeEnvironment([result]), result };
+  return { state: 'checked', unusable: { origin: environment, result } };
 }

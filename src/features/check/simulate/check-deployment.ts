@@ -7,24 +7,13 @@ import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { Project, ProjectApp, ProjectChoice } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import type { ResultDocument } from '../../../output/result/index.ts';
 import { lacksRuntime, receiveSignals, validateOptions } from '../../stacks/index.ts';
-import { addSettingLines } from '../explain/missing-values.ts';
-import {
-  type AbsentService,
-  describeAbsentServices,
-  listAbsentServices,
-  requireCheckedService,
-} from '../inspect/absent-services.ts';
+import { type Draft, omitFindings } from '../conclude/finding-list.ts';
+import type { NewDependency } from '../inspect/outside/new-dependencies.ts';
 import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import type { LoadedProject } from '../load/load-project.ts';
-import { qualifyFailures } from '../open/app-inputs/stand-in-results.ts';
-import {
-  matchDeployedStacks,
-  nameAllBases,
-  requireDeployedStacks,
-} from '../open/deployed-stacks.ts';
+import { matchDeployedStacks, nameAllBases } from '../open/deployed-stacks.ts';
 import type { OpenedPart } from '../open/open-app.ts';
 import { probeBaseApp } from '../open/open-base.ts';
 import { openProject, openTemplates, validateParameterOverrides } from '../open/open-project.ts';
@@ -33,12 +22,15 @@ import type { StackGroup } from '../open/stack-groups.ts';
 import { type PartialResult, reportUnchanged } from '../open/unchecked.ts';
 import { describeAssembly } from '../select/deployment-inputs.ts';
 import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
+import {
+  type AbsentService,
+  describeAbsentServices,
+  listAbsentServices,
+} from './absent-services.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
-import { describeInputs } from './describe-inputs.ts';
 import { createEarlierBases } from './earlier-base.ts';
 import { omitGuessedLinks, runWithGuesses } from './guessed-links.ts';
 import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
-import { markUntouchedApp } from './untouched-apps.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
 import { createGroupUpdater } from './update-group.ts';
 
@@ -51,14 +43,18 @@ export interface CheckedDeployment {
   /** The stacks of the groups that `onlyAffected` left out. */
   readonly unaffected: StackGroup['stacks'];
   readonly parts: readonly PartialResult[];
+  /** What the change needs from outside the project, and the base does not. */
+  readonly newDependencies: readonly NewDependency[];
+  /** The stacks with a guessed name that the account does not have. */
+  readonly unmatched: StackGroup['stacks'];
   readonly choices: readonly ProjectChoice[];
   /** The temporary directories that the parts can mention. */
   readonly assemblies: OpenedPart['assemblies'];
   readonly interrupted: boolean;
   /** Set if an app was left out because it cannot be synthesized in the base either. */
   readonly omissionReason: string | undefined;
-  /** Adds what the deployment's settings and account explain to the merged result. */
-  annotate(result: ResultDocument): ResultDocument;
+  /** Says in the merged result which AWS account and deployed stacks were read. */
+  describeAccount(result: Draft): Draft;
 }
 
 /** What to check of a further environment. */
@@ -137,7 +133,7 @@ export async function checkDeployment(
       describeAssembly(updater?.getBaseStacks(group) ?? [], base);
   const getBaseStacks = (group: StackGroup) => updater?.getBaseStacks(group) ?? [];
   const baseStacks = groups.flatMap(getBaseStacks);
-  const outside = base && (await import('../inspect/outside/findings.ts'));
+  const outside = base && (await import('../inspect/outside/new-dependencies.ts'));
   const versions = { head: stacks, base: baseStacks, files: loaded.files, scenario };
   const needs =
     (base && outside?.findNewDependencies({ ...versions, baseFiles: base.files })) ?? [];
@@ -151,12 +147,7 @@ export async function checkDeployment(
   );
   const unaffected = listUnaffected(affected);
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
-  const { parts, interrupted, declined } = await runGroups(
-    affected,
-    deploy,
-    project,
-    updater?.getBaseStacks,
-  );
+  const { parts, interrupted, declined, absent } = await runGroups(affected, deploy, project);
   const listed = interrupted
     ? project.choices
     : await describeUnusedStacks(
@@ -165,25 +156,12 @@ export async function checkDeployment(
         project,
         base && select ? keepEdited(unused, version, base) : unused,
       );
-  const compared =
-    outside && !interrupted
-      ? outside.addOutsideDependencies(parts, groups, needs, baseStacks, shared.ignore ?? [])
-      : parts;
-  const reported = requireDeployedStacks(
-    omitBorrowedStacks(compared),
-    opened.unmatched,
-    shared.ignore ?? [],
-  );
   const unchecked = opened.unchecked
     .filter(({ result, app }) => !names || app || result.stacks.some(isWanted))
-    .map((part) => updater?.compareUnchecked(part) ?? part)
-    .map((part) =>
-      base && request.synthesize === false ? markUntouchedApp(part, base, loaded.files) : part,
-    );
-  const listedParts = [...unchecked, ...reported];
+    .map((part) => updater?.compareUnchecked(part) ?? part);
+  const listedParts = [...unchecked, ...omitBorrowedStacks(parts)];
   if (base && listedParts.length === 0 && unaffected.length > 0)
     listedParts.push(reportUnchanged(project, base.revision.name));
-  const all = request.describesInputs ? describeInputs(listedParts, groups) : listedParts;
   const copies = (revisions ? [revisions.base, ...revisions.earlier.opened] : []).flatMap(
     listTemporaryPaths,
   );
@@ -193,10 +171,11 @@ export async function checkDeployment(
     baseStacks,
     unaffected,
     getBaseStacks: updater?.getBaseStacks,
-    // With a base, the update is what is checked. A further environment may have no service.
-    parts: base || names ? all : requireCheckedService(all, shared.ignore ?? []),
+    parts: listedParts,
+    newDependencies: needs,
+    unmatched: opened.unmatched,
     choices: [
-      ...describeAbsentServices(parts.flatMap(({ absent = [] }) => absent)),
+      ...describeAbsentServices(absent),
       ...declined,
       ...listed,
       ...opened.choices,
@@ -205,8 +184,8 @@ export async function checkDeployment(
     assemblies: [...opened.assemblies, ...copies],
     interrupted,
     omissionReason,
-    annotate(result) {
-      const named = nameAllBases(addSettingLines(result, project), opened.deployed);
+    describeAccount(result) {
+      const named = nameAllBases(result, opened.deployed);
       return aws && scenario ? aws.addReadAssumption(named, scenario) : named;
     },
   };
@@ -228,36 +207,30 @@ function listUnaffected(selection: Selection): StackGroup['stacks'] {
   );
 }
 
-async function runGroups(
-  selection: Selection,
-  deploy: GroupDeployer,
-  project: Project,
-  getBaseStacks?: (group: StackGroup) => StackGroup['stacks'],
-) {
+async function runGroups(selection: Selection, deploy: GroupDeployer, project: Project) {
   const groups = [...selection].filter(([, stacks]) => stacks.length > 0);
   const declined: ProjectChoice[] = [];
-  const parts: (PartialResult & { readonly absent?: readonly AbsentService[] })[] = [];
+  const parts: PartialResult[] = [];
+  const absent: AbsentService[] = [];
   for (const [index, [whole, stacks]] of groups.entries()) {
-    const { stacks: all, ...group } = whole;
+    const { stacks: _all, ...group } = whole;
     const { outcomes, choices } = await runWithGuesses({ ...whole, stacks }, deploy, project);
     declined.push(...choices);
     for (const { result, interrupted } of outcomes) {
-      const qualified = qualifyFailures(result, all, getBaseStacks?.(whole));
-      parts.push({ ...group, result: qualified, absent: listAbsentServices(stacks, result) });
+      parts.push({ ...group, group: whole, result });
+      absent.push(...listAbsentServices(stacks, result));
       if (!interrupted && !lacksRuntime(result)) continue;
       const unreached = groups.slice(index + 1).map(([later, rest]) => ({
         ...later,
         result: {
-          ...result,
+          ...omitFindings(result),
           stacks: [],
-          diagnosis: [],
-          suppressed: [],
           skippedStacks: rest.map(({ stackName }) => ({ stackName, reason: 'aborted' }) as const),
         },
       }));
       parts.push(...unreached);
-      return { parts, interrupted, declined };
+      return { parts, interrupted, declined, absent };
     }
   }
-  return { parts, interrupted: false, declined };
+  return { parts, interrupted: false, declined, absent };
 }

@@ -4,14 +4,12 @@ import { getAtPath, getMember, UNKNOWN_PART } from '../../../../base/common/inde
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
-import { type ResultDocument, toFindingResult } from '../../../../output/result/index.ts';
-import { type AddedFinding, addFindings, isIgnored } from '../../conclude/add-findings.ts';
+import { toFindingResult } from '../../../../output/result/index.ts';
 import type { BaseRevision } from '../../load/base-revision.ts';
-import { toDeployRequest } from '../../load/deploy-request.ts';
 import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
 import type { StackGroup } from '../../open/stack-groups.ts';
-import type { SelectedDeployment } from '../../select/select-deployments.ts';
 import type { CheckedDeployment } from '../../simulate/check-deployment.ts';
+import type { Report, SimulatedProject } from '../source.ts';
 import type { PipelineAction } from './actions.ts';
 import { compareActions } from './compare.ts';
 import { openTemplateStacks, toAppStack } from './open-stacks.ts';
@@ -19,45 +17,23 @@ import { listDeclaredResources } from './resources.ts';
 
 const CODE = 'PIPELINE-CANNOT-DEPLOY';
 
-export interface CheckedProject {
-  readonly loaded: LoadedProject;
-  readonly base: BaseRevision | undefined;
-  readonly request: CheckRequest;
-  readonly first: CheckedDeployment;
-  readonly selected: readonly SelectedDeployment[];
-}
-
-export async function addActionFindings(
-  result: ResultDocument,
-  { loaded, base, request, first, selected }: CheckedProject,
-): Promise<ResultDocument> {
-  const faults = await findFaults(loaded, () => base, first, request);
+export async function reportActions({
+  loaded,
+  base,
+  request,
+  first,
+  selected,
+}: SimulatedProject): Promise<readonly Report[]> {
+  const reports = [await findFaults(loaded, () => base, first, request)];
   // A change to a pipeline or a build spec does not cause a simulation of its environment.
-  for (const {
-    summary: { environment, state },
-    checked,
-    result: own,
-  } of selected) {
-    const isUnusable = own && !checked;
-    if (state === 'not-checked' || isUnusable || environment === loaded.project.environment)
-      continue;
+  for (const { summary, checked, unusable } of selected) {
+    const { environment, state } = summary;
+    if (state === 'not-checked' || unusable || environment === loaded.project.environment) continue;
     const options = { ...request, environment };
     const version = await loadDeployment(loaded, environment, options);
-    faults.push(
-      ...(await findFaults(version, () => base?.select(version, options), checked, options)),
-    );
+    reports.push(await findFaults(version, () => base?.select(version, options), checked, options));
   }
-  const distinct = faults.filter(
-    (one) =>
-      one ===
-      faults.find(
-        (other) =>
-          other.finding.title === one.finding.title &&
-          isIgnored(other) === isIgnored(one) &&
-          other.finding.where?.file === one.finding.where?.file,
-      ),
-  );
-  return addFindings(result, distinct, request);
+  return reports;
 }
 
 async function findFaults(
@@ -65,7 +41,7 @@ async function findFaults(
   getBase: () => BaseRevision | undefined,
   checked: CheckedDeployment | undefined,
   request: CheckRequest,
-): Promise<AddedFinding[]> {
+): Promise<Report> {
   const apps = checked?.groups.filter(({ app }) => app) ?? [];
   const compare = async (
     version: LoadedProject,
@@ -81,8 +57,7 @@ async function findFaults(
   const after = await compare(head, ({ stacks }) => stacks);
   const base = after.some(({ fault }) => fault) ? getBase() : undefined;
   const before = base ? await compare(base, (group) => checked?.getBaseStacks?.(group) ?? []) : [];
-  const { ignore = [] } = toDeployRequest(head.project, request);
-  return after.flatMap(({ action, aspect, fault, doubts }) => {
+  const findings = after.flatMap(({ action, aspect, fault, doubts }) => {
     if (!fault) return [];
     const old = before.find(
       (one) => one.aspect === aspect && identify(one.action) === identify(action),
@@ -118,12 +93,9 @@ async function findFaults(
       evidence: [],
       hint: fault.hint,
     });
-    return {
-      finding: { ...finding, ...(base && { introduced: !isOld }) },
-      ignore,
-      metadata,
-    };
+    return { ...finding, ...(base && { introduced: !isOld }) };
   });
+  return { findings, settings: head.project };
 }
 
 function identify({ pipeline, stage, name }: PipelineAction): string {

@@ -1,69 +1,50 @@
 // Reports each new outside dependency, with the command that confirms it.
 
-import { getAtPath } from '../../../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../../../base/findings/index.ts';
 import { assignToTarget } from '../../../../deploy/documents/template-paths.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
 import { type ResultDocument, toFindingResult } from '../../../../output/result/index.ts';
-import { addFindings } from '../../conclude/add-findings.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
-import type { PartialResult } from '../../open/unchecked.ts';
+import type { CheckedDeployment } from '../../simulate/check-deployment.ts';
+import type { Report } from '../source.ts';
 import { formatCommand, VARIABLE } from './names.ts';
 import type { NewDependency } from './new-dependencies.ts';
 import type { Need } from './project-names.ts';
-
-export { findNewDependencies } from './new-dependencies.ts';
 
 const CODE = 'OUTSIDE-DEPENDENCY';
 /** These already say that something is missing. */
 const MISSING = /^(IMPORT-UNMATCHED|TASK-LACKS|TEMPLATE-REFUSED)$/;
 
-export function addOutsideDependencies(
-  parts: readonly PartialResult[],
-  groups: readonly StackGroup[],
-  found: readonly NewDependency[],
-  base: StackGroup['stacks'],
-  ignore: readonly string[],
-): readonly PartialResult[] {
-  return parts.map((part) => {
-    const own = found.filter(({ need: { root } }) => {
+export function reportDependencies({
+  parts,
+  newDependencies,
+  baseStacks,
+}: CheckedDeployment): readonly Report[] {
+  return parts.map((subject) => {
+    const { result, group } = subject;
+    const own = newDependencies.filter(({ need: { root } }) => {
       const isRoot = ({ stackName }: { readonly stackName: string }) =>
         stackName === root.stackName;
       // What an unreadable base needs is not known.
-      const isCompared = part.result.base?.deployed || base.some(isRoot);
-      const isInGroup = groups.some(
-        (one) => one.origin === part.origin && one.stacks.includes(root),
-      );
-      return isCompared && isInGroup && part.result.stacks.some(isRoot);
+      const isCompared = result.base?.deployed || baseStacks.some(isRoot);
+      return isCompared && group?.stacks.includes(root) && result.stacks.some(isRoot);
     });
-    return { ...part, result: own.reduce((all, one) => addFinding(all, one, ignore), part.result) };
+    const findings = own
+      .filter(({ need }) => !isReported(need, result))
+      .flatMap((one) => toFindings(one, findStackName(one.need, result)))
+      .map((one) => ({ ...toFindingResult(one), introduced: true }));
+    return { subject, findings };
   });
 }
 
-function addFinding(
-  result: ResultDocument,
-  dependency: NewDependency,
-  ignore: readonly string[],
-): ResultDocument {
-  const { name, template, path } = dependency.need;
-  const isReported = result.diagnosis.some(
+function isReported({ name }: Need, result: ResultDocument): boolean {
+  return result.diagnosis.some(
     ({ code, severity, title, introduced }) =>
       introduced &&
       severity !== 'note' &&
       MISSING.test(code) &&
       title.split(/[\s,"]/).includes(name),
   );
-  if (isReported) return result;
-  const metadata = getAtPath(template.body, [...path.slice(0, 2), 'Metadata']);
-  const findings = toFindings(dependency, findStackName(dependency.need, result));
-  const added = findings.map((one) => ({
-    finding: { ...toFindingResult(one), introduced: true },
-    ignore,
-    metadata,
-  }));
-  // The failure options apply when the parts are merged.
-  return addFindings(result, added, {});
 }
 
 /** A parent answers for a nested stack that was not deployed. */

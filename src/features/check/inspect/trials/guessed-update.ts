@@ -4,37 +4,29 @@ import { UserError } from '../../../../base/common/index.ts';
 import { omitProgress } from '../../../../deploy/requests/index.ts';
 import type { Project, ProjectStack } from '../../../../input/discovery/index.ts';
 import type { FindingResult, ResultDocument } from '../../../../output/result/index.ts';
-import { addFindings } from '../../conclude/add-findings.ts';
 import type { BaseRevision } from '../../load/base-revision.ts';
-import { toDeployRequest } from '../../load/deploy-request.ts';
 import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
-import type { checkOtherDeployments } from '../../select/select-deployments.ts';
 import { checkDeployment } from '../../simulate/check-deployment.ts';
+import type { FindingSource, SimulatedProject } from '../source.ts';
 
 const CODES: readonly string[] = ['TASK-CANNOT-REACH', 'TASK-NOT-ALLOWED'];
 const USES_LINK = /PublicIp|Subnet|SecurityGroup|Role|ValueFrom/;
 
 /** Repeats the update with the links that both versions suggest, and warns about tasks that then cannot start. */
-export async function addGuessedLinkWarnings(
-  result: ResultDocument,
-  command: Parameters<typeof checkOtherDeployments>[0],
-): Promise<ResultDocument> {
-  const { base, request } = command;
-  const found = base && !base.isGiven ? await tryGuessedLinks(result, command, base) : [];
-  const { ignore } = toDeployRequest(command.loaded.project, request);
-  return addFindings(
-    result,
-    found.map((finding) => ({ finding, ignore })),
-    request,
-  );
-}
+export const tryGuessedUpdate: FindingSource = async (project) => {
+  const { base, first, interrupted } = project;
+  if (!base || base.isGiven || interrupted) return [];
+  return [{ subject: first, findings: await tryGuessedLinks(project, base) }];
+};
 
 async function tryGuessedLinks(
-  result: ResultDocument,
-  { workspace, loaded, request, outdir }: Parameters<typeof checkOtherDeployments>[0],
+  { workspace, loaded, request, outdir, first }: SimulatedProject,
   base: BaseRevision,
 ): Promise<readonly FindingResult[]> {
-  const hasProblem = result.diagnosis.some((one) => one.introduced && one.severity !== 'note');
+  const result = { stacks: first.parts.flatMap((one) => one.result.stacks) };
+  const hasProblem = first.parts
+    .flatMap((one) => one.result.diagnosis)
+    .some((one) => one.introduced && one.severity !== 'note');
   const changed = (loaded.project.candidates ?? []).flatMap(
     ({ stack: { template }, hasService }) => {
       const lines = listChangedLines(template, base, loaded);
@@ -67,7 +59,7 @@ async function tryGuessedLinks(
     scope,
   );
   return parts.flatMap(({ result: trial }) => {
-    const has = ({ stacks: all }: ResultDocument, name: string) =>
+    const has = ({ stacks: all }: Pick<ResultDocument, 'stacks'>, name: string) =>
       all.some(({ stackName }) => stackName === name);
     const user = users.find(
       ({ name }) => has(trial, name) && (request.onlyAffected || has(result, name)),

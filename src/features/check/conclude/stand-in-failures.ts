@@ -1,17 +1,13 @@
 // A stand-in that no property shows can have decided anything that the app wrote.
 
-import { type Origin, parseObject, type StandIn } from '../../../../base/common/index.ts';
-import { getPolicy, isFindingCode } from '../../../../base/findings/index.ts';
-import { join, readdirSync, readFileSync } from '../../../../base/host/index.ts';
-import { locateStandIn } from '../../../../deploy/origins/stand-ins.ts';
-import { describeDoubt } from '../../../../deploy/pipeline/policy/guesses.ts';
-import type { StackTarget } from '../../../../deploy/targets/targets.ts';
-import {
-  type FindingResult,
-  findOwningStack,
-  judgeResult,
-  type ResultDocument,
-} from '../../../../output/result/index.ts';
+import { type Origin, parseObject, type StandIn } from '../../../base/common/index.ts';
+import { getPolicy, isFindingCode } from '../../../base/findings/index.ts';
+import { join, readdirSync, readFileSync } from '../../../base/host/index.ts';
+import { locateStandIn } from '../../../deploy/origins/stand-ins.ts';
+import { describeDoubt } from '../../../deploy/pipeline/policy/guesses.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { type FindingResult, findOwningStack } from '../../../output/result/index.ts';
+import type { AccountAnnotator } from './annotate.ts';
 
 const UNSET_INPUTS_MAX = 5;
 
@@ -19,21 +15,19 @@ const UNSET_INPUTS_MAX = 5;
  * Lets the errors of an app rest on its untraceable stand-ins and its unset inputs. One with which
  * the base ran too does not explain a new error, so this follows the comparison with the base.
  */
-export function qualifyFailures(
-  result: ResultDocument,
-  stacks: readonly StackTarget[],
-  base: readonly StackTarget[] = [],
-): ResultDocument {
+export const qualifyFailures: AccountAnnotator = ({ result, group }, { getBaseStacks }) => {
+  const stacks = group?.stacks ?? [];
+  const base = (group && getBaseStacks?.(group)) ?? [];
   const { standIns = [] } = stacks[0] ?? {};
   const hasGuesses = standIns.length > 0 || stacks.some(({ unsetInputs }) => unsetInputs?.length);
-  if (!hasGuesses || !result.diagnosis.some(isFault)) return result;
+  if (!hasGuesses || !result.diagnosis.some(isFault)) return undefined;
   const templates = listTemplates(stacks);
   const untraced = standIns.filter(
     (one) => !one.isDistinct || locateStandIn(one, templates).length === 0,
   );
   const isInBase = ({ origin, text }: StandIn) =>
     base[0]?.standIns?.some((old) => old.origin.name === origin.name && old.text === text);
-  const diagnosis = result.diagnosis.map((finding): FindingResult => {
+  return (finding) => {
     // Only a stand-in that selects settings can have chosen a withdrawn version or runtime.
     const isWithdrawn = finding.code === 'SERVICE-REQUEST' && finding.firstCreationOnly;
     const guessed = untraced
@@ -44,9 +38,8 @@ export function qualifyFailures(
     // A fix that was verified with a stand-in can be wrong for the real value.
     const { fix, suggestedFix, cdkFix, restsOn = [], ...kept } = finding;
     return { ...kept, ...describeDoubt(finding, origins), restsOn: [...restsOn, ...origins] };
-  });
-  return judgeResult({ ...result, diagnosis });
-}
+  };
+};
 
 function listUnsetInputs(
   finding: FindingResult,

@@ -4,27 +4,26 @@ import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts
 import { toDisplayPath } from '../../../deploy/targets/targets.ts';
 import { getCombinedVerdict, type StackResult } from '../../../output/result/index.ts';
 import { listNeeded } from '../load/base-revision.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
-import type { PartialResult } from '../open/unchecked.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 
-/** Sets `inputs` on the stacks of one environment. */
+/** Returns the `inputs` for each judged stack of one environment. */
 export function describeInputs(
-  parts: readonly PartialResult[],
-  groups: readonly StackGroup[],
-): readonly PartialResult[] {
-  return parts.map((part) => {
+  { parts, groups }: CheckedDeployment,
+  getJudged: (stack: StackResult) => StackResult,
+): readonly (readonly [StackResult, Pick<StackResult, 'inputs'>])[] {
+  return parts.flatMap((part) => {
     const targets = groups.find(({ origin }) => origin === part.origin)?.stacks ?? [];
     const byName = new Map(targets.map((one) => [one.stackName, one]));
     const broken = parts
       .filter(({ origin, app }) => origin === part.origin || !(app ?? part.app))
       .flatMap(({ result }) => result.stacks)
-      .filter((one) => !['stable', 'undetermined'].includes(getCombinedVerdict(one)));
+      .filter((one) => !['stable', 'undetermined'].includes(getCombinedVerdict(getJudged(one))));
     const needs = ({ stackName, artifact }: LinkedTarget, other: string) =>
       artifact?.dependsOn.includes(byName.get(other)?.artifact?.id ?? '') ||
       listNeeded([stackName], byName).some(({ dependsOn }) => dependsOn?.includes(other));
-    const stacks = part.result.stacks.map((stack): StackResult => {
+    return part.result.stacks.flatMap((stack) => {
       const target = byName.get(stack.stackName);
-      if (target === undefined) return stack;
+      if (target === undefined) return [];
       const blocker = broken.find(({ stackName }) => needs(target, stackName));
       const inputs = {
         template: toDisplayPath(target.template.file),
@@ -33,8 +32,7 @@ export function describeInputs(
           blocker: { name: blocker.stackName, isInvalid: blocker.verdict === 'invalid' },
         }),
       };
-      return { ...stack, inputs };
+      return [[getJudged(stack), { inputs }] as const];
     });
-    return { ...part, result: { ...part.result, stacks } };
   });
 }

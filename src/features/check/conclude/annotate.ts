@@ -1,0 +1,36 @@
+// An annotation changes one finding. It can neither add nor remove one.
+
+import type { SimulatedProject } from '../inspect/source.ts';
+import type { PartialResult } from '../open/unchecked.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import { type Annotation, annotateFindings } from './finding-list.ts';
+
+/** Returns the annotation for the findings of one account, if they need one. */
+export type AccountAnnotator = (
+  part: PartialResult,
+  checked: CheckedDeployment,
+  project: SimulatedProject,
+) => Annotation | undefined;
+
+/** Adds what the project knows, and a deployment does not, to the findings of each account. */
+export function annotateAccounts(
+  project: SimulatedProject,
+  annotators: readonly AccountAnnotator[],
+): SimulatedProject {
+  const annotate = (checked: CheckedDeployment): CheckedDeployment => ({
+    ...checked,
+    parts: checked.parts.map((part) => ({
+      ...part,
+      result: annotators
+        .flatMap((createAnnotation) => createAnnotation(part, checked, project) ?? [])
+        .reduce((result, annotation) => annotateFindings(result, annotation), part.result),
+    })),
+  });
+  const first = annotate(project.first);
+  const selected = project.selected.map((one) => ({
+    ...one,
+    checked: one.checked && annotate(one.checked),
+  }));
+  const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
+  return { ...project, first, selected, all };
+}

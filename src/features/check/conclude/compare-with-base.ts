@@ -1,0 +1,37 @@
+// Marks the findings that `check` makes outside an update, which compares its own.
+
+import { markFindings } from '../../../deploy/pipeline/new-findings.ts';
+import type { FindingResult } from '../../../output/result/index.ts';
+import type { Report, SimulatedProject } from '../inspect/source.ts';
+
+/** Sets `introduced`, and keeps of a validation only the errors that nothing else reports. */
+export function compareWithBase(
+  reports: readonly Report[],
+  { all, base, loaded }: SimulatedProject,
+): readonly Report[] {
+  const directories = [loaded.files.directory, ...(base ? [base.files.directory] : [])];
+  const errors = all
+    .flatMap(({ parts }) => parts.flatMap(({ result }) => result.diagnosis))
+    .filter(isNewError);
+  return reports.map((report) => {
+    const { subject, baseRuns } = report;
+    const stacks = subject && 'result' in subject ? subject.result.stacks : [];
+    const marked = baseRuns
+      ? markFindings({ diagnosis: report.findings, stacks }, baseRuns, directories)
+      : report.findings;
+    if (!report.isValidation) return { ...report, findings: marked };
+    const findings = marked.filter(
+      (one) => isNewError(one) && !errors.some((other) => isSame(one, other)),
+    );
+    errors.push(...findings);
+    return { ...report, findings };
+  });
+}
+
+export function isNewError({ severity, introduced }: FindingResult): boolean {
+  return severity === 'error' && introduced !== false;
+}
+
+function isSame(a: FindingResult, b: FindingResult): boolean {
+  return a.title === b.title && a.where?.file === b.where?.file && a.where?.line === b.where?.line;
+}

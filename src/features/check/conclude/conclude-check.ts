@@ -1,0 +1,75 @@
+// The one place where `check` compares, suppresses, merges and judges, in that order.
+
+import { listUnreadFiles } from '../../../input/discovery/index.ts';
+import {
+  applyFailurePolicy,
+  judgeEnvironment,
+  judgeResult,
+  type ProjectSummary,
+  type ResultDocument,
+  type StackResult,
+} from '../../../output/result/index.ts';
+import { listUncheckedChanges } from '../inspect/review-changes.ts';
+import type { Report, SimulatedProject } from '../inspect/source.ts';
+import { listOwnParts } from '../select/select-deployments.ts';
+import { compareWithBase, isNewError } from './compare-with-base.ts';
+import { describeInputs } from './describe-inputs.ts';
+import { mergeChoices } from './merge-deployments.ts';
+import { mergeReports } from './merge-reports.ts';
+import { markIncompleteBase } from './merge-results.ts';
+import { suppressFindings } from './suppress.ts';
+
+/** Builds the result from those of the deployments and from what the sources found. */
+export async function concludeCheck(
+  project: SimulatedProject,
+  found: readonly Report[],
+): Promise<ResultDocument> {
+  const { all, base, request, interrupted } = project;
+  const reports = compareWithBase(found, project).map((one) => suppressFindings(one, project));
+  const { draft, stacks } = mergeReports(project, reports);
+  const result = applyFailurePolicy(
+    judgeResult({ ...draft, ...(interrupted && { interrupted }) }),
+    request,
+  );
+  const getJudged = (stack: StackResult) => result.stacks[stacks.indexOf(stack)] ?? stack;
+  const inputs = new Map(
+    request.describesInputs ? all.flatMap((one) => describeInputs(one, getJudged)) : [],
+  );
+  return {
+    ...markIncompleteBase(result, (await base?.listUnreproduced()) ?? []),
+    stacks: result.stacks.map((one) => (inputs.has(one) ? { ...one, ...inputs.get(one) } : one)),
+    project: summarizeProject(project, reports, getJudged),
+  };
+}
+
+function summarizeProject(
+  project: SimulatedProject,
+  reports: readonly Report[],
+  getJudged: (stack: StackResult) => StackResult,
+): ProjectSummary {
+  const { first, all, selected, loaded, request } = project;
+  const errors = [
+    ...all.flatMap(({ parts }) => parts.flatMap(({ result }) => result.diagnosis)),
+    ...reports.flatMap(({ subject, findings }) => (subject ? findings : [])),
+  ].filter(isNewError);
+  const uncheckedChanges = listUncheckedChanges(project, errors);
+  const unaffectedStacks = all.flatMap((one) =>
+    one.unaffected.map(({ stackName }) =>
+      one === first ? stackName : `${stackName} (${one.project.environment})`,
+    ),
+  );
+  const deployments = selected.map((one) => {
+    if (one.summary.state !== 'checked') return one.summary;
+    const parts = one.isFirst ? first.parts : listOwnParts(one);
+    const stacks = parts.flatMap(({ result }) => result.stacks.map(getJudged));
+    return { ...one.summary, ...judgeEnvironment(stacks) };
+  });
+  return {
+    directory: first.project.directory,
+    ...(request.environment !== undefined && { environment: request.environment }),
+    choices: [...listUnreadFiles(first.project, loaded.files), ...mergeChoices(all)],
+    ...(uncheckedChanges.length > 0 && { uncheckedChanges }),
+    ...(unaffectedStacks.length > 0 && { unaffectedStacks }),
+    ...(deployments.length > 0 && { deployments }),
+  };
+}

@@ -1,0 +1,39 @@
+// A source says what it found. `conclude` compares, suppresses, merges and judges for all sources.
+
+import type { BaseRun } from '../../../deploy/pipeline/new-findings.ts';
+import type { Project } from '../../../input/discovery/index.ts';
+import type { FindingResult } from '../../../output/result/index.ts';
+import type { PartialResult } from '../open/unchecked.ts';
+import type { Command, SelectedDeployment } from '../select/select-deployments.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+
+/** A project after the simulation of its environments. */
+export interface SimulatedProject extends Command {
+  readonly first: CheckedDeployment;
+  readonly selected: readonly SelectedDeployment[];
+  /** The first environment, and the others that were simulated. */
+  readonly all: readonly CheckedDeployment[];
+  readonly interrupted: boolean;
+}
+
+export type FindingSource = (
+  project: SimulatedProject,
+) => readonly Report[] | Promise<readonly Report[]>;
+
+/** Findings that have the same subject. */
+export interface Report {
+  readonly findings: readonly FindingResult[];
+  /** What the source finds in the base. Without it, the source sets `introduced`. */
+  readonly baseRuns?: readonly BaseRun[];
+  /**
+   * The account or the environment whose findings these follow, and whose stack names they use.
+   * Findings without a subject are about the project's files, and come last.
+   */
+  readonly subject?: PartialResult | CheckedDeployment;
+  /** The subject is the validation of a stack that nothing simulated. Only new errors list it. */
+  readonly isValidation?: true;
+  /** The findings precede those of their subject. */
+  readonly isLeading?: true;
+  /** The environment's configuration. The default is that of the subject, or of the first. */
+  readonly settings?: Project;
+}

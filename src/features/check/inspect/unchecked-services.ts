@@ -1,0 +1,48 @@
+import { isContainerServiceType, isGuess, toInputKey } from '../../../base/common/index.ts';
+import { type Finding, toFindingTarget } from '../../../base/findings/index.ts';
+import { toFindingResult } from '../../../output/result/index.ts';
+import { describeSetting } from '../explain/missing-values.ts';
+import { type AbsentService, listAbsentServices } from '../simulate/absent-services.ts';
+import type { FindingSource } from './source.ts';
+
+const CODE = 'SERVICE-NOT-CHECKED';
+
+/**
+ * A check that deployed no service is inconclusive if a default or a placeholder switched one off.
+ * With a base, the update is what is checked. A further environment may have no service.
+ */
+export const reportUncheckedServices: FindingSource = ({ base, first: { parts } }) => {
+  const resources = parts.flatMap(({ result }) => result.stacks.flatMap((one) => one.resources));
+  const isStable = parts.every(({ result }) => result.verdict === 'stable');
+  if (base || !isStable || resources.some(({ type }) => isContainerServiceType(type))) return [];
+  return parts.map((subject) => ({
+    subject,
+    isLeading: true,
+    findings: listAbsentServices(subject.group?.stacks ?? [], subject.result)
+      .filter(isUndecided)
+      .map((one) => toFindingResult(toFinding(one))),
+  }));
+};
+
+function isUndecided({ stack, parameters }: AbsentService): boolean {
+  return !parameters.some((name) => {
+    const origin = stack.origins?.[toInputKey({ input: 'parameter', name })];
+    return Object.hasOwn(stack.parameters, name) && !isGuess(origin);
+  });
+}
+
+function toFinding({ stack, logicalId, condition, parameters }: AbsentService): Finding {
+  const path = ['Resources', logicalId, 'Condition'];
+  const overrides = parameters.map((name) => `${name}=<value>`).join(' ');
+  const option = overrides === '' ? '--region or --account' : `--parameter-overrides ${overrides}`;
+  const setting = overrides === '' ? '' : ` ${describeSetting(stack.stackName, parameters)}`;
+  return {
+    code: CODE,
+    severity: 'warning',
+    stackName: stack.stackName,
+    ...toFindingTarget(stack.template.locate(path), path),
+    title: `No service was checked, because the condition ${condition} switches ${logicalId} off`,
+    evidence: [],
+    hint: `Enable it with ${option}.${setting} To accept a check without a service, add --ignore ${CODE}.`,
+  };
+}
