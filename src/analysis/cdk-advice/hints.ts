@@ -108,7 +108,7 @@ function restateProperty(
   { name, link, value }: { readonly name: string; readonly link: string; readonly value: string },
 ): string | undefined {
   // These hints are about the keys of the template itself, such as those of an override.
-  if (!resource || !PROPERTY.test(name) || finding.hint?.includes('Did you mean')) return undefined;
+  if (!resource || !PROPERTY.test(name) || finding.code === 'PROPERTY-UNKNOWN') return undefined;
   const { language } = tree;
   const owner = tree.find(tree.findStack(finding.stackName), finding.logicalId) ?? resource;
   const related =

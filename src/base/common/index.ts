@@ -73,6 +73,7 @@ export {
   toPointer,
   toStringMap,
   toStrings,
+  toValuePath,
   wrapInArray,
 } from './json.ts';
 export { createLimiter, type Limiter } from './limiter.ts';

@@ -203,3 +203,12 @@ export function toStringMap(value: JsonValue | undefined): { readonly [key: stri
   const entries = Object.entries(toObject(value));
   return Object.fromEntries(entries.map(([key, member]) => [key, String(member)]));
 }
+
+/** Maps a path in a template to its value: Fn::If becomes its branch, and any other function ends it. */
+export function toValuePath(path: Path): Path {
+  const [step, ...rest] = path;
+  if (step === undefined || step === 'Ref') return [];
+  if (step === 'Fn::If') return toValuePath(rest.slice(1));
+  if (typeof step === 'string' && step.startsWith('Fn::')) return [];
+  return [step, ...toValuePath(rest)];
+}

@@ -27,6 +27,7 @@ export interface Finding {
   /** The inputs of the values that the finding is about. */
   readonly restsOn?: readonly Origin[];
   readonly firstCreationOnly?: true;
+  readonly awaitsSecret?: true;
   /** The stack whose template has `where` and the fix, if it is not `stackName`. */
   readonly locatedIn?: string;
   readonly hint?: string;
@@ -40,8 +41,13 @@ export interface Finding {
   readonly facts?: FindingFacts;
   /** The failure that the finding explains. */
   readonly cause?: FailureCause;
-  /** Identifies the problem within its code, if the resource and the location do not. */
-  readonly key?: string;
+  /**
+   * What is wrong, such as a port or an action. It replaces the default, which is the property and
+   * its value. A list has one key for each fault, and an empty one says that the cause is unknown.
+   */
+  readonly key?: string | readonly string[] | undefined;
+  /** What the problem is between, if its resource and location can differ from run to run. */
+  readonly relation?: string;
 }
 
 /** A finding of a rule, which does not know the stack's name. */
@@ -53,13 +59,6 @@ export function assignToStack(
   constructPath?: string,
 ): Finding {
   return { ...finding, stackName, ...(constructPath !== undefined && { constructPath }) };
-}
-
-/** Whether two findings, possibly from different runs, report the same problem. */
-export function isSameProblem(a: RawFinding, b: RawFinding): boolean {
-  const identify = ({ key, logicalId, where }: RawFinding): string =>
-    key ?? `${logicalId} ${where?.path.join('/')}`;
-  return a.code === b.code && identify(a) === identify(b);
 }
 
 /** Whether a candidate is worth trying although the stack is stable. */
@@ -87,6 +86,10 @@ export interface FindingFacts {
   readonly sharedCause?: { readonly key: string; readonly effect: string; readonly owner?: string };
   /** The services that fail, which can be in another stack than the property to change. */
   readonly endangered?: readonly { readonly stackName: string; readonly logicalId: string }[];
+  /** The other stacks on which it depends that the fix is only a suggestion. */
+  readonly fixStacks?: readonly string[];
+  /** The part of the hint that applies only to a local stack. */
+  readonly localAdvice?: string;
   /** The task definition and the target groups that the service has in other stacks. */
   readonly remoteParts?: readonly { readonly stackName: string; readonly logicalId: string }[];
   /** For each generated ID of another stack that a fix candidate contains: `<stack>/<logical ID>`. */

@@ -19,12 +19,12 @@ export {
   type FixCandidate,
   hasWarningFix,
   isErrorFinding,
-  isSameProblem,
   locateProperty,
   type RawFinding,
   toFindingTarget,
 } from './finding.ts';
 export { type CdkChange, type Fix, omitDiffHeaders, type SuggestedFix } from './fix.ts';
+export { identifyProblem, omitSuffixes } from './identity.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';
 export { restoreEdits, withholdEdits } from './withheld-fixes.ts';

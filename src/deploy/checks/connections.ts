@@ -6,7 +6,7 @@ import {
 import { findBlockedServiceConnections, indexEndpoints } from '../../aws/ecs/index.ts';
 import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
 import type { BlockedConnection } from '../../base/events/index.ts';
-import { type Finding, isSameProblem } from '../../base/findings/index.ts';
+import { type Finding, identifyProblem } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
@@ -42,7 +42,8 @@ export function addConnectionWarnings(done: readonly StackOutcome[]): readonly S
   for (const { outcome, stack } of deployed) {
     // A blocked connection that reverted the update is already an error.
     const findings = findAppRunnerNetworkWarnings(outcome.world, stack).filter(
-      (warning) => !outcome.findings.some((finding) => isSameProblem(finding, warning)),
+      (warning) =>
+        !outcome.findings.some((finding) => identifyProblem(finding) === identifyProblem(warning)),
     );
     warnings.push(...findings.map((finding) => [outcome, finding] as const));
   }

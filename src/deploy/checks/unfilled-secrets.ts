@@ -9,7 +9,6 @@ import {
   type StackResource,
 } from '../../cloudformation/engine/index.ts';
 import { replaceDynamicReferences } from '../../input/language/index.ts';
-import { SECRET_STEP } from '../../output/result/index.ts';
 import {
   createEcsContext,
   findDeployedActor,
@@ -20,6 +19,9 @@ import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
 import { toStackFinding } from '../outcomes/findings.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { canBeFilled, resolveAccountReference } from '../seeding/dynamic-references.ts';
+
+const SECRET_STEP =
+  'An earlier stack creates the secret. Its value must be stored before this stack is deployed.';
 
 /** Warns about resources that work only if somebody fills in a secret of an earlier stack. */
 export function addSecretWarnings(outcome: StackOutcome): readonly Finding[] {
@@ -55,6 +57,7 @@ function checkStack(world: World, stack: Stack): readonly Finding[] {
         severity: service?.desiredCount === 0 && finding.facts?.isEmptySecret ? 'note' : 'warning',
         // No task has failed.
         evidence: finding.evidence.filter(({ source }) => source !== 'task'),
+        awaitsSecret: true,
         hint: `${SECRET_STEP} ${finding.hint}`,
       }),
     );
@@ -81,6 +84,7 @@ function checkReferences(
         title: result.detail?.summary ?? result.message,
         where: locateResource(stack.model.resources[logicalId]?.source, logicalId, path),
         evidence: [],
+        awaitsSecret: true,
         hint: `${SECRET_STEP} ${result.detail?.hint ?? ''}`.trim(),
       }),
     );

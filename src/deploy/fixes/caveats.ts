@@ -1,5 +1,5 @@
 import { getAtPath, type JsonObject, type JsonValue } from '../../base/common/index.ts';
-import { type Finding, type FindingCode, isSameProblem } from '../../base/findings/index.ts';
+import { type Finding, type FindingCode, identifyProblem } from '../../base/findings/index.ts';
 import { listReferencedNames } from '../../input/language/index.ts';
 import type { TemplateEdit } from '../../input/template/index.ts';
 
@@ -42,8 +42,8 @@ export function findRemainingProblem(trial: Trial): Finding | undefined {
   const wasStable = before.every(({ severity }) => severity !== 'error');
   const isRemaining = (warning: Finding): boolean => {
     const { code, logicalId } = warning;
-    if (fixed.some((one) => isSameProblem(one, warning))) return true;
-    const isNew = !before.some((one) => isSameProblem(one, warning));
+    if (fixed.some((one) => identifyProblem(one) === identifyProblem(warning))) return true;
+    const isNew = !before.some((one) => identifyProblem(one) === identifyProblem(warning));
     if (!scope.has(logicalId ?? '')) return false;
     if (fixed.some((one) => one.code === code)) return isNew;
     if (fixed.some((one) => areRelated(one.code, code))) return true;

@@ -109,7 +109,7 @@ export async function searchFixes(
     const reason =
       caveat ?? choice ?? (await repeat({ attempt, original: target, changed: stack, outcome }));
     const added = await toOffer(changed, attempt, outcome, reason);
-    const result = findings.map((one) => (one === attempt.finding ? { ...one, ...added } : one));
+    const result = addOffer(findings, attempt, added, outcome.harm ? [outcome.harm.stackName] : []);
     if (reason === undefined || choice !== undefined) return result;
     const removesCause = remaining?.code !== attempt.finding.code;
     if (suggested === undefined || (removesCause && !isCauseRemoved)) suggested = result;
@@ -144,7 +144,17 @@ export async function suggestSameFix(
   ];
   const reason = [...new Set(reasons)].filter(Boolean).join(', and ');
   const added = await toOffer(changed, attempt, fix.tried, reason);
-  return findings.map((one) => (one === attempt.finding ? { ...one, ...added } : one));
+  return addOffer(findings, attempt, added, [...(tried.facts?.fixStacks ?? []), tried.stackName]);
+}
+
+function addOffer(
+  findings: readonly Finding[],
+  { finding }: Attempt,
+  offer: Pick<Finding, 'fix' | 'suggestedFix'>,
+  fixStacks: readonly string[],
+): readonly Finding[] {
+  const facts = fixStacks.length > 0 && { facts: { ...finding.facts, fixStacks } };
+  return findings.map((one) => (one === finding ? { ...one, ...offer, ...facts } : one));
 }
 
 function describeHarm({ harm }: TrialOutcome): string | undefined {

@@ -5,8 +5,8 @@ import { jsonEquals } from '../../base/common/index.ts';
 import {
   type Finding,
   hasWarningFix,
+  identifyProblem,
   isErrorFinding,
-  isSameProblem,
 } from '../../base/findings/index.ts';
 import { parseTemplate } from '../../input/template/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
@@ -126,7 +126,7 @@ async function addWarningFixes(
       // The other stacks keep their warnings, even those that the trial does not show.
       const kept = done.flatMap((one) => (affected.has(one.result.stackName) ? [] : one.findings));
       const found = findings.filter(
-        (a) => !kept.some((b) => a.stackName === b.stackName && isSameProblem(a, b)),
+        (a) => !kept.some((b) => identifyProblem(a) === identifyProblem(b)),
       );
       const isFixed =
         count([...kept, ...found]) < count(all) &&
@@ -146,8 +146,13 @@ async function addWarningFixes(
     fixes.set(warning, tried);
   }
   const addFix = (finding: Finding): Finding => {
-    const { fix, suggestedFix } = fixes.get(finding) ?? {};
-    return { ...finding, ...(fix && { fix }), ...(suggestedFix && { suggestedFix }) };
+    const { fix, suggestedFix, facts } = fixes.get(finding) ?? {};
+    return {
+      ...finding,
+      ...(fix && { fix }),
+      ...(suggestedFix && { suggestedFix }),
+      ...(facts && { facts }),
+    };
   };
   return done.map((outcome) => ({ ...outcome, findings: outcome.findings.map(addFix) }));
 }

@@ -1,8 +1,19 @@
 // Joins what a finding read with the origins of those values.
 
-import { isAppInput, isGuess, type Origin, toInputKey } from '../../base/common/index.ts';
+import {
+  isAppInput,
+  isGuess,
+  type Origin,
+  toInputKey,
+  toValuePath,
+} from '../../base/common/index.ts';
 import { isFailureKind } from '../../base/events/index.ts';
-import { type Finding, getPolicy } from '../../base/findings/index.ts';
+import {
+  type Finding,
+  getPolicy,
+  identifyProblem,
+  omitSuffixes,
+} from '../../base/findings/index.ts';
 import { DUMMY_VALUES } from '../../input/assembly/index.ts';
 import { findContainerKey } from '../../input/images/index.ts';
 import {
@@ -10,7 +21,6 @@ import {
   type StackModels,
   startsWithPath,
   type TracedInput,
-  toValuePath,
   traceInput,
   traceValue,
 } from '../../input/language/index.ts';
@@ -68,19 +78,9 @@ export function isRetainedConflict({ cause }: Finding): boolean {
   return cause?.detail?.values?.['retainedBy'] !== undefined;
 }
 
-/** Identifies an error within its root stack, across deployments with different values. */
-export function toErrorKey({ stackName, code, logicalId, where }: Finding): string {
-  return `${omitSuffixes(stackName)} ${code} ${logicalId} ${toValuePath(where?.path ?? [])}`;
-}
-
 /** Identifies an error together with one of its inputs. */
 export function toDependenceKey(error: Finding, { stackName, input }: TracedInput): string {
-  return `${toErrorKey(error)} ${omitSuffixes(stackName)} ${input}`;
-}
-
-/** Removes the random parts from the name of a nested stack. */
-export function omitSuffixes(stackName: string): string {
-  return stackName.replace(/-[A-Za-z0-9]{12}(?=-|$)/g, '');
+  return `${identifyProblem(error)} ${omitSuffixes(stackName)} ${input}`;
 }
 
 function isSameInput(a: TracedInput, b: TracedInput): boolean {

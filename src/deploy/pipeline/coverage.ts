@@ -1,7 +1,7 @@
 import { isEcsServiceType, type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { hasOnlySchemaCheck } from '../../cloudformation/resources/index.ts';
-import type { AreaCoverage, ProofArea } from '../../output/result/index.ts';
+import { type AreaCoverage, type ProofArea, UNCHANGED } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { createEcsContext } from '../../runtime/world/index.ts';
 import type { StackCoverage, UnknownImage } from '../documents/proof.ts';
@@ -54,7 +54,7 @@ function assessStack(
     Object.values(stack.resources).flatMap((resource) => {
       const isEcs = isEcsServiceType(resource.type);
       if (!isEcs && resource.type !== 'AWS::AppRunner::Service') return [];
-      if (ended === undefined) return [withLevel(unchecked('no changes'))];
+      if (ended === undefined) return [withLevel(unchecked(UNCHANGED))];
       const own = (isEcs ? assessEcsService : assessAppRunner)(outcome, stack, resource, request);
       const hasPlaceholder = outcome.placeholderImages?.some(
         ({ service }) =>
@@ -66,7 +66,7 @@ function assessStack(
   const hasGaps = stacks.some((stack) => findUnsimulatedResources(world, stack).length > 0);
   const sent = hasGaps ? partial('a resource is not simulated') : assessTypes(stacks);
   const all: readonly Levels[] = [
-    { requests: ended === undefined ? unchecked('no changes') : sent },
+    { requests: ended === undefined ? unchecked(UNCHANGED) : sent },
     ...services.map(({ levels }) => levels),
   ];
   return {

@@ -1,9 +1,8 @@
 // Tries other placeholders for the errors of one stack.
 
 import { isEcsServiceType } from '../../base/common/index.ts';
-import type { Finding } from '../../base/findings/index.ts';
+import { type Finding, identifyProblem } from '../../base/findings/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
-import { toErrorKey } from '../origins/trace-finding.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import type { Survey, Surveyor } from './placeholder-survey.ts';
 import { listSuspects, type Suspect } from './placeholder-suspects.ts';
@@ -76,7 +75,7 @@ export async function retryPlaceholders(
     const attempt = await judge(targets);
     const errors = attempt.findings;
     if (errors.length === 0) return { best: attempt, independent: [] };
-    recordRepeats(retry, (one) => errors.map(toErrorKey).includes(toErrorKey(one.error)));
+    recordRepeats(retry, (one) => errors.map(identifyProblem).includes(identifyProblem(one.error)));
     const hasFewer =
       errors.length < from.findings.length &&
       errors.every((one) => hasError(from, one)) &&
@@ -105,7 +104,8 @@ export async function retryPlaceholders(
 
 function hasError({ findings }: PlaceholderAttempt, error: Finding): boolean {
   return findings.some(
-    (one) => toErrorKey(one) === toErrorKey(error) && one.where?.line === error.where?.line,
+    (one) =>
+      identifyProblem(one) === identifyProblem(error) && one.where?.line === error.where?.line,
   );
 }
 

@@ -1,7 +1,11 @@
 // Gives each stack that has an error a search of its own for placeholders that work.
 
-import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
-import { omitSuffixes, toErrorKey } from '../origins/trace-finding.ts';
+import {
+  type Finding,
+  identifyProblem,
+  isErrorFinding,
+  omitSuffixes,
+} from '../../base/findings/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import type { LinkedTarget } from './parameter-sources.ts';
 import {
@@ -91,8 +95,8 @@ async function searchFailedStacks(
   const searched = new Map<string, StackSearch>();
   for (const stack of stacks) {
     const errors = listErrors(whole, stack.stackName);
-    if (errors.every((error) => stack.seen.has(toErrorKey(error)))) continue;
-    for (const error of errors) stack.seen.add(toErrorKey(error));
+    if (errors.every((error) => stack.seen.has(identifyProblem(error)))) continue;
+    for (const error of errors) stack.seen.add(identifyProblem(error));
     const surveys = search.survey(targets);
     if (listSuspects(errors, surveys).length === 0) continue;
     needs ??= listNeededStacks(surveys);
@@ -133,7 +137,7 @@ function identifySearch(
     root.target;
   return JSON.stringify([
     [template.text, place, parameters, parameterSources, profiles, files.substitutions, retries],
-    errors.map((error) => toErrorKey({ ...error, stackName: '' })),
+    errors.map((error) => identifyProblem({ ...error, stackName: '' })),
     [...needed].filter((at) => at !== index),
   ]);
 }
@@ -167,8 +171,8 @@ async function searchStack(
   { survey, run }: PlaceholderSearch<PlaceholderAttempt>,
 ): Promise<readonly StackTarget[]> {
   const select = (all: readonly StackTarget[]) => all.filter((_, at) => needed.has(at));
-  const alone = listErrors(await run(select(failed.targets)), stack.stackName).map(toErrorKey);
-  const isReproduced = failed.findings.every((error) => alone.includes(toErrorKey(error)));
+  const alone = listErrors(await run(select(failed.targets)), stack.stackName).map(identifyProblem);
+  const isReproduced = failed.findings.every((error) => alone.includes(identifyProblem(error)));
   stack.isReproduced = isReproduced;
   const runStacks = (all: readonly StackTarget[]) => run(isReproduced ? select(all) : all);
   const before = await runStacks(failed.targets);
@@ -187,7 +191,7 @@ async function searchStack(
     budget: stack,
   });
   stack.independent.push(...independent);
-  for (const error of best.findings) stack.seen.add(toErrorKey(error));
+  for (const error of best.findings) stack.seen.add(identifyProblem(error));
   return best.targets;
 }
 
@@ -217,6 +221,6 @@ function listAddedErrors(
   after: PlaceholderAttempt,
   root: string,
 ): readonly Finding[] {
-  const known = listErrors(before, root).map(toErrorKey);
-  return listErrors(after, root).filter((error) => !known.includes(toErrorKey(error)));
+  const known = listErrors(before, root).map(identifyProblem);
+  return listErrors(after, root).filter((error) => !known.includes(identifyProblem(error)));
 }

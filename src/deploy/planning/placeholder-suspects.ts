@@ -1,17 +1,12 @@
 import { isGuess, type LogicalId } from '../../base/common/index.ts';
-import type { Finding } from '../../base/findings/index.ts';
+import { type Finding, omitSuffixes } from '../../base/findings/index.ts';
 import {
   type PlaceholderChoice,
   type StackModel,
   type TracedInput,
   traceValue,
 } from '../../input/language/index.ts';
-import {
-  isRetainedConflict,
-  omitSuffixes,
-  toDependenceKey,
-  traceFinding,
-} from '../origins/trace-finding.ts';
+import { isRetainedConflict, toDependenceKey, traceFinding } from '../origins/trace-finding.ts';
 import { findRootName, type Survey } from './placeholder-survey.ts';
 
 /**

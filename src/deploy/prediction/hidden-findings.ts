@@ -1,7 +1,7 @@
 // An operation stops at its first failure. A fork that continues shows the faults behind it.
 
 import { isContainerServiceType } from '../../base/common/index.ts';
-import { type Finding, isErrorFinding, isSameProblem } from '../../base/findings/index.ts';
+import { type Finding, identifyProblem, isErrorFinding } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import { buildUnstartedResult, type StackResult } from '../../output/result/index.ts';
@@ -245,5 +245,5 @@ function isKnown(finding: Finding, known: readonly Finding[]): boolean {
 function isRepeat(a: Finding, b: Finding): boolean {
   const isSameText =
     a.title === b.title && a.where?.file === b.where?.file && a.where?.line === b.where?.line;
-  return isSameText || (a.stackName === b.stackName && isSameProblem(a, b));
+  return isSameText || identifyProblem(a) === identifyProblem(b);
 }

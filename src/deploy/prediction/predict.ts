@@ -1,5 +1,5 @@
 import { switchToAwsTiming, type Timing } from '../../aws/ecs/index.ts';
-import { type Finding, isSameProblem } from '../../base/findings/index.ts';
+import { type Finding, identifyProblem } from '../../base/findings/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import {
   buildObservedPrediction,
@@ -211,7 +211,8 @@ function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): r
       local.severity === 'error' ||
       !predicted.some(
         (other) =>
-          isSameProblem(other, local) && isAwsOnlyError({ ...report, findings: [] }, other),
+          identifyProblem(other) === identifyProblem(local) &&
+          isAwsOnlyError({ ...report, findings: [] }, other),
       ),
   );
   const added = predicted.filter((one) => isAwsOnlyError({ ...report, findings }, one));
@@ -235,7 +236,7 @@ export function keepReproducedCandidates(
 ): readonly Finding[] {
   return findings.map((finding) => {
     const match =
-      baseline.findings.find((other) => isSameProblem(other, finding)) ??
+      baseline.findings.find((other) => identifyProblem(other) === identifyProblem(finding)) ??
       baseline.findings.find(({ code }) => code === finding.code);
     const { remedies = [] } = match ?? {};
     if (match !== undefined && hasMeasuredGracePeriod(finding)) return finding;
@@ -267,12 +268,12 @@ function toStablePath(
 }
 
 export function localizeFinding(names: ReadonlyMap<string, string>, finding: Finding): Finding {
-  const { stackName, title, evidence, key } = finding;
+  const { stackName, title, evidence, relation } = finding;
   return {
     ...finding,
     stackName: names.get(stackName) ?? stackName,
     title: replaceNames(names, title),
-    ...(key && { key: replaceNames(names, key) }),
+    ...(relation && { relation: replaceNames(names, relation) }),
     evidence: evidence.map((item) => ({ ...item, text: replaceNames(names, item.text) })),
   };
 }

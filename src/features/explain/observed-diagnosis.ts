@@ -259,7 +259,7 @@ function nameCause(finding: Finding, kind: ObservedOperation['kind']): Finding {
 
 /** `continue-rollback` is for local stacks. STACK-BLOCKED has the command for AWS, if one is needed. */
 function omitLocalCommand({ hint, ...finding }: Finding): Finding {
-  const rest = hint?.replace(/ ?After fixing the cause, run continue-rollback\..*$/, '');
+  const rest = hint?.replace(finding.facts?.localAdvice ?? '', '').trimEnd();
   return { ...finding, ...(rest && { hint: rest }) };
 }
 

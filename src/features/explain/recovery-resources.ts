@@ -1,5 +1,7 @@
 /** The advice on one resource that is not deleted, or on a custom resource that does not respond. */
+
 import type { ObservedWait } from '../../analysis/evidence/index.ts';
+import { isFailureKind } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { isCustomType } from '../../input/language/index.ts';
 import { adviseOnBlocker } from './deletion-blockers.ts';
@@ -29,8 +31,9 @@ export function adviseOnResource(finding: Finding, tree: StackTree): readonly Ad
   if (finding.code !== 'DELETE-FAILED' || finding.severity !== 'error') return [];
   const advice = adviseOnBlocker(item);
   if (advice !== undefined) return [advice];
-  // That command is for local stacks.
-  return finding.hint?.includes('"delete --retain-resources"')
+  // Their hints name a command for local stacks.
+  const { facts, cause } = finding;
+  return facts?.isUnknownMessage || isFailureKind(cause?.detail, 'deletion-protected')
     ? [['Resolve what the message names, or retain the resource when you delete the stack again']]
     : [];
 }

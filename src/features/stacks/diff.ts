@@ -1,5 +1,5 @@
 import { toEnvironmentKey } from '../../base/common/index.ts';
-import { isSameProblem } from '../../base/findings/index.ts';
+import { identifyProblem } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { runPlanRules } from '../../deploy/checks/plan-warnings.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
@@ -126,9 +126,7 @@ async function buildDocument(
   const reports = await completeFindings(previews, { targets, worlds: [], ignore, omit });
   const summary = summarizeRuns([], reports);
   const isShown = ({ finding }: PreviewFinding): boolean =>
-    !summary.suppressed?.some(
-      (one) => one.stackName === finding.stackName && isSameProblem(one, finding),
-    );
+    !summary.suppressed?.some((one) => identifyProblem(one) === identifyProblem(finding));
   const notes = [
     ...previews.flatMap(({ listed }) => listed.filter(isShown).flatMap((one) => one.note ?? [])),
     ...summary.findings.filter(({ code }) => code === 'SUPPRESSION-INVALID').map(formatFindingNote),

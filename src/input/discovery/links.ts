@@ -135,10 +135,17 @@ function describeOutputLinks(
   return [...new Set(links.map(({ provider }) => provider))].map((provider) => {
     const own = links.filter((link) => link.provider === provider);
     const names = own.map(({ parameter }) => parameter).join(', ');
-    const reason = own.some(({ isGuess }) => isGuess)
+    const guessed = own.some(({ isGuess }) => isGuess);
+    const reason = guessed
       ? `assumed to provide ${names}, because its outputs have such names`
       : `its outputs provide ${names}`;
-    return { kind: 'dependency', subject: getPath(consumer), chosen: getPath(provider), reason };
+    return {
+      kind: 'dependency',
+      subject: getPath(consumer),
+      chosen: getPath(provider),
+      reason,
+      ...(guessed && { guessed }),
+    };
   });
 }
 

@@ -228,6 +228,8 @@ export interface ProjectChoice {
   readonly alternatives?: readonly string[];
   /** A short phrase. */
   readonly reason: string;
+  /** Set if nothing in the project confirms the choice. */
+  readonly guessed?: true;
 }
 
 /** The files of a project that Git does not ignore. */

@@ -68,7 +68,6 @@ export {
   stripDigest,
 } from './parameters/no-echo.ts';
 export type { ParameterReference } from './parameters/references.ts';
-export { toValuePath } from './parameters/references.ts';
 export {
   createPartialEvaluator,
   type PartialEvaluator,

@@ -34,6 +34,6 @@ export function describeChoice(
 }
 
 /** Whether another choice could have been the right one. */
-export function isUncertain({ chosen, alternatives = [], reason }: ProjectChoiceResult): boolean {
-  return chosen !== null && (alternatives.length > 0 || /\b(a guess|assumed)\b/.test(reason));
+export function isUncertain({ chosen, alternatives = [], guessed }: ProjectChoiceResult): boolean {
+  return chosen !== null && (alternatives.length > 0 || guessed === true);
 }

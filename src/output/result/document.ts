@@ -421,6 +421,8 @@ export interface FindingResult {
   readonly restsOn?: readonly Origin[];
   /** Set if the fault can only stop the first creation of the stack. Never set for an update. */
   readonly firstCreationOnly?: true;
+  /** Set if a value must be stored in a secret of an earlier stack before this stack is deployed. */
+  readonly awaitsSecret?: true;
   /** If `check` simulated several environments, those with this finding. Each has its own entry. */
   readonly environments?: readonly string[];
   /** Set with a base: true if the change causes the finding, and false if the base has it too. */

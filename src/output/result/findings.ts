@@ -21,6 +21,7 @@ export function toFindingResult(finding: Finding): FindingResult {
     })),
     ...(restsOn && { restsOn }),
     ...(finding.firstCreationOnly && { firstCreationOnly: true }),
+    ...(finding.awaitsSecret && { awaitsSecret: true }),
     ...(finding.locatedIn !== undefined && { locatedIn: finding.locatedIn }),
     ...(hint !== undefined && { hint }),
     ...(networkPath && { networkPath }),

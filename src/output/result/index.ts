@@ -68,7 +68,7 @@ export {
   mapCauses,
 } from './judgment.ts';
 export { buildListenerResults, type LocalDatabase } from './listeners.ts';
-export { findManualStep, SECRET_STEP } from './manual-steps.ts';
+export { findManualStep } from './manual-steps.ts';
 export { buildObservedPrediction, buildPrediction } from './prediction.ts';
 export type {
   DeploymentSummary,
@@ -82,6 +82,7 @@ export {
   type NextStep,
   type Proof,
   type ProofArea,
+  UNCHANGED,
 } from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';
 export { describeVolume, type LocalVolume } from './volumes.ts';

@@ -1,16 +1,12 @@
 import { isGuess } from '../../base/common/index.ts';
 import type { FindingResult } from './document.ts';
 
-/** Starts the hint of a finding about a secret that somebody has to fill in. */
-export const SECRET_STEP =
-  'An earlier stack creates the secret. Its value must be stored before this stack is deployed.';
-
 /** Says what somebody must do for a stable stack to work on AWS. For a deployed base, it is done. */
 export function findManualStep(finding: FindingResult): string | undefined {
-  const { code, severity, introduced, firstCreationOnly, hint, where, restsOn } = finding;
+  const { code, severity, introduced, firstCreationOnly, awaitsSecret, where, restsOn } = finding;
   if (severity === 'error' || introduced === false) return undefined;
   if (code === 'CERTIFICATE-WAITS') return 'validate a certificate';
-  if (hint?.includes(SECRET_STEP)) return 'fill in a secret';
+  if (awaitsSecret) return 'fill in a secret';
   // Unless it is about a placeholder, such a note expects the image or the value to arrive later.
   const isAwaited = severity === 'note' && !restsOn?.some(isGuess);
   if (code === 'IMAGE-NOT-PULLED' && (isAwaited || firstCreationOnly)) return 'push an image';

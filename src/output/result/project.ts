@@ -46,6 +46,8 @@ export interface ProjectChoiceResult {
   /** The other candidates. */
   readonly alternatives?: readonly string[];
   readonly reason: string;
+  /** Set if nothing in the project confirms the choice. */
+  readonly guessed?: true;
 }
 
 /** What the text of `check` needs to know about files, beyond the result document. */

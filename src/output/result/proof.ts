@@ -30,6 +30,9 @@ export interface AreaCoverage {
   readonly reasons: readonly string[];
 }
 
+/** The value in `reasons` for a stack on which no operation ran. */
+export const UNCHANGED = 'no changes';
+
 /** The command that would remove the largest unknown. */
 export interface NextStep {
   /** What the command does, such as `run the containers with Docker`. */

@@ -43,7 +43,7 @@ export function diagnoseBlockedConnection(
     code: 'CONNECTION-BLOCKED',
     severity: 'warning',
     logicalId,
-    key: `${name(service)} ${name(resource.id)}${ports && ` ${port}`}`,
+    relation: `${name(service)} ${name(resource.id)}${ports && ` ${port}`}`,
     title: `${name(service)} cannot connect to ${name(resource.id)}${ports}`,
     where:
       logicalId === null ? null : locateResource(context.findSource(logicalId), logicalId, path),

@@ -68,6 +68,7 @@ function addRollbackAdvice(finding: RawFinding, failed: string): RawFinding {
     ...finding,
     title: `Rollback failed: ${title}`,
     hint: hint === undefined ? next : `${hint} ${next}`,
+    facts: { ...finding.facts, localAdvice: next },
   };
 }
 

@@ -1,7 +1,7 @@
 /** Warns about the AWS calls of containers that the template would not allow on AWS. */
 import { findCredentialsRole } from '../../../aws/ecs/index.ts';
 import { toEnvironmentKey } from '../../../base/common/index.ts';
-import { type Finding, isSameProblem } from '../../../base/findings/index.ts';
+import { type Finding, identifyProblem } from '../../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
 import {
   createEcsContext,
@@ -58,7 +58,7 @@ export function listPredictedCallWarnings(
     (one) =>
       (one.code === 'AWS-CALL-DENIED' || one.code === 'AWS-CALL-UNREACHABLE') &&
       stacks.includes(one.stackName) &&
-      !findings.some((local) => local.stackName === one.stackName && isSameProblem(local, one)),
+      !findings.some((local) => identifyProblem(local) === identifyProblem(one)),
   );
 }
 

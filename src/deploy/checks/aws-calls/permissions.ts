@@ -128,7 +128,7 @@ function describeDenials(
   return {
     code: 'AWS-CALL-DENIED',
     severity: 'warning',
-    key: `${client.logicalId} ${denial.by}`,
+    relation: `${client.logicalId} ${denial.by}`,
     logicalId: client.logicalId,
     where: toFindingTarget(stack.model.resources[located]?.source, ['Resources', located]).where,
     title: `The ${kind} of ${client.logicalId} does not allow ${formatCall(caller, call)}${more}`,

@@ -78,7 +78,7 @@ function describeBlockedCalls(
   return {
     code: 'AWS-CALL-UNREACHABLE',
     severity: 'warning',
-    key: `${logicalId} ${service}`,
+    relation: `${logicalId} ${service}`,
     ...toFindingTarget(stack.model.resources[logicalId]?.source, ['Resources', logicalId]),
     title: `${logicalId} calls ${formatNamed(first)}, but cannot reach ${service}`,
     evidence: toEvidence([

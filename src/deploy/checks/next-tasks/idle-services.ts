@@ -1,6 +1,6 @@
 /** Tries one task of each service with a desired count of 0, in a copy of the world. */
 import { ECS_DAEMON, toEnvironmentKey } from '../../../base/common/index.ts';
-import { type Finding, isSameProblem } from '../../../base/findings/index.ts';
+import { type Finding, identifyProblem } from '../../../base/findings/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
 import {
@@ -123,6 +123,7 @@ function isKnown(finding: Finding, known: readonly Finding[]): boolean {
   return known.some(
     (other) =>
       other.stackName === finding.stackName &&
-      (isSameProblem(other, finding) || other.evidence.some(({ text }) => inferred.includes(text))),
+      (identifyProblem(other) === identifyProblem(finding) ||
+        other.evidence.some(({ text }) => inferred.includes(text))),
   );
 }

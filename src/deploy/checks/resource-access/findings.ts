@@ -59,7 +59,7 @@ export function describeMisappliedActions(
 ): RawFinding {
   const { stack, diagnosis, client, references } = problem;
   const [{ resource }] = references;
-  const { key, ...common } = describeReferences(problem);
+  const { relation, ...common } = describeReferences(problem);
   const role = replacePhysicalIds(diagnosis.names, client.role ?? '');
   const { noun } = resource.kind;
   const [subject, verb] = actions.length === 1 ? ['action', 'applies'] : ['actions', 'apply'];
@@ -70,7 +70,7 @@ export function describeMisappliedActions(
     ...common,
     code: 'RESOURCE-NOT-GRANTED',
     severity: isSerious ? 'warning' : 'note',
-    key: `${key} ${toName(stack, resource)}`,
+    relation: `${relation} ${toName(stack, resource)}`,
     title: `The ${client.isAppRunner ? 'instance' : 'task'} role of ${client.logicalId} allows ${actions.join(', ')} on the wrong ARN of ${listNames(problem)}`,
     hint: `If the application needs the ${subject}, it gets AccessDenied. ${advice} to the statement's Resource.`,
   };
@@ -85,7 +85,7 @@ export function describeMissingRoute(
 ): RawFinding {
   const { diagnosis, client } = problem;
   const name = (text: string) => replacePhysicalIds(diagnosis.names, text);
-  const { evidence, key, ...common } = describeReferences(problem);
+  const { evidence, relation, ...common } = describeReferences(problem);
   const isGateway = GATEWAY_SERVICES.includes(endpoint);
   const lacksPublicIp = blocker.property === 'AssignPublicIp';
   const needsEndpoint = blocker.property === null || lacksPublicIp;
@@ -97,7 +97,7 @@ export function describeMissingRoute(
   return {
     ...common,
     code: 'RESOURCE-UNREACHABLE',
-    key: `${key} ${endpoint}`,
+    relation: `${relation} ${endpoint}`,
     title: `${client.logicalId} is configured with ${listNames(problem)}, but cannot reach ${endpoint}`,
     evidence: [...evidence, { source: 'template', atMs: null, text }],
     hint: `If the application calls this service, the call ${outcome}. ${advice}`,
@@ -114,7 +114,7 @@ function describeReferences({ stack, diagnosis, client, references }: AccessProb
   const source = diagnosis.findSource(at.logicalId);
   return {
     severity: 'warning',
-    key: client.logicalId,
+    relation: client.logicalId,
     logicalId: client.logicalId,
     where: toFindingTarget(source, ['Resources', at.logicalId, 'Properties', ...at.path]).where,
     evidence: references.map(({ resource, variable, container: { name } }) => ({

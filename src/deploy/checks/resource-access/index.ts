@@ -45,7 +45,7 @@ export function omitObservedAccess(findings: readonly Finding[]): readonly Findi
       ? call.code === 'AWS-CALL-DENIED' && call.logicalId === warning.logicalId
       : warning.code === 'RESOURCE-UNREACHABLE' &&
         call.code === 'AWS-CALL-UNREACHABLE' &&
-        call.key === warning.key);
+        call.relation === warning.relation);
   return findings.filter((warning) => !findings.some((call) => isObserved(warning, call)));
 }
 

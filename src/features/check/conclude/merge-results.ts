@@ -1,7 +1,7 @@
 import { assertDefined } from '../../../base/common/index.ts';
 import { mergeAssumptions } from '../../../deploy/documents/assumptions.ts';
 import { mergeProofs } from '../../../deploy/documents/proof.ts';
-import type { ResultDocument } from '../../../output/result/index.ts';
+import { type ResultDocument, UNCHANGED } from '../../../output/result/index.ts';
 import type { Draft } from './finding-list.ts';
 
 interface Part {
@@ -101,7 +101,7 @@ export function qualifyUnchanged(result: ResultDocument): ResultDocument {
   const text = base?.unreproduced ? 'changes unknown' : 'not updated';
   const areas = proof.areas.map((area) => ({
     ...area,
-    reasons: area.reasons.map((reason) => (reason === 'no changes' ? text : reason)),
+    reasons: area.reasons.map((reason) => (reason === UNCHANGED ? text : reason)),
   }));
   return { ...result, proof: { ...proof, areas } };
 }

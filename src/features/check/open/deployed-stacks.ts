@@ -47,8 +47,10 @@ export function matchDeployedStacks(
     if (!stacks.includes(stack))
       return toChoice(stack, null, `it is for ${formatPlace(stack.place)}, which was not read`);
     if (isDeployed(stack)) {
-      const reason = isGuessed(stack) ? 'the name is a guess' : 'the project states the name';
-      return toChoice(stack, `an update of the deployed stack ${name}`, reason);
+      const chosen = `an update of the deployed stack ${name}`;
+      return isGuessed(stack)
+        ? { ...toChoice(stack, chosen, 'the name is a guess'), guessed: true }
+        : toChoice(stack, chosen, 'the project states the name');
     }
     const reason = isMissing(stack)
       ? 'the account has no stack of that name'

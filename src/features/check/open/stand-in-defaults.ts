@@ -26,6 +26,7 @@ interface Replacement {
   readonly name: string;
   readonly value: string;
   readonly reason: string;
+  readonly guessed?: boolean;
 }
 
 /** Templates rarely have priorities near the maximum, so placeholders count down from it. */
@@ -118,6 +119,7 @@ function listSecretReplacements(stack: LinkedTarget, group: StackGroup): readonl
       name,
       value: formatArn('secretsmanager', stack.place, `secret:${prefix ?? ''}${name}-AbCdEf`),
       reason: `a container needs this secret${prefix === undefined ? '' : ', and its name is assumed to fit the policy'}`,
+      guessed: prefix !== undefined,
     }));
 }
 
@@ -137,12 +139,13 @@ function listZeroPriorities({ template: { body } }: LinkedTarget) {
   });
 }
 
-function toChoice(stackName: string, { name, reason }: Replacement): ProjectChoice {
+function toChoice(stackName: string, { name, reason, guessed }: Replacement): ProjectChoice {
   return {
     kind: 'parameters',
     subject: `${stackName}/${name}`,
     chosen: 'a placeholder',
     reason: `${reason}; set it with --parameter-overrides ${name}=<value>`,
+    ...(guessed && { guessed }),
   };
 }
 

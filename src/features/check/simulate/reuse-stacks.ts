@@ -146,10 +146,9 @@ function keepEntries(
 /** Names the stacks that a report's findings point to, assume or compete with once they are fixed. */
 function listInvolved(report: StackReport, stacks: Stacks, earlier: Account): readonly string[] {
   if (report.findings.length === 0) return [];
-  const named = report.findings.flatMap(({ locatedIn, facts, suggestedFix }) => [
+  const named = report.findings.flatMap(({ locatedIn, facts }) => [
     locatedIn,
-    // A shared fix names the stack in which it was tried.
-    ...(suggestedFix?.reason.split(/[^\w-]+/) ?? []),
+    ...(facts?.fixStacks ?? []),
     ...listNames([...(facts?.endangered ?? []), ...(facts?.remoteParts ?? [])]),
   ]);
   const isInvolved = (name: string): boolean =>

@@ -165,7 +165,7 @@ export function describeUnreadValues(
   const names = listGuessedDefaults(body, stack);
   if (deployment === undefined || names.length === 0) return [];
   const reason = `a guess: the defaults of ${names.join(', ')} are assumed, because the command's values are not read; set them under "parameters" in overcast-cfn.yml`;
-  return [{ kind: 'parameters', subject: file, chosen: deployment.file, reason }];
+  return [{ kind: 'parameters', subject: file, chosen: deployment.file, reason, guessed: true }];
 }
 
 function isSameEnvironment(a: StackSettings, b: StackSettings): boolean {

@@ -97,6 +97,6 @@ export function doubtUnreadValues(
   return {
     ...stack,
     fields: { ...fields, origins: [...others, ...guesses] },
-    doubt: { kind: 'parameters', subject: file, chosen: deployer, reason },
+    doubt: { kind: 'parameters', subject: file, chosen: deployer, reason, guessed: true },
   };
 }

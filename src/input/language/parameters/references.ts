@@ -1,4 +1,4 @@
-import type { LogicalId, Path } from '../../../base/common/index.ts';
+import { type LogicalId, type Path, toValuePath } from '../../../base/common/index.ts';
 import { flattenPath, type LinkedPath } from '../linked-path.ts';
 
 /** A resource value that depends on a parameter. */
@@ -27,13 +27,4 @@ export function toParameterReferences(
     if (section !== 'Resources' || typeof logicalId !== 'string') return [];
     return [{ parameter, logicalId, path: toValuePath(path) }];
   });
-}
-
-/** Fn::If is replaced by its branch. Any other function ends the path. */
-export function toValuePath(path: Path): Path {
-  const [step, ...rest] = path;
-  if (step === undefined || step === 'Ref') return [];
-  if (step === 'Fn::If') return toValuePath(rest.slice(1));
-  if (typeof step === 'string' && step.startsWith('Fn::')) return [];
-  return [step, ...toValuePath(rest)];
 }

@@ -6,7 +6,7 @@ import { omitObservedAccess } from '../../../../src/deploy/checks/resource-acces
 const warn = (code: FindingCode, logicalId: string, service = ''): Finding => ({
   code,
   logicalId,
-  key: `${logicalId} ${service}`,
+  relation: `${logicalId} ${service}`,
   severity: 'warning',
   stackName: 'shop',
   title: '',
