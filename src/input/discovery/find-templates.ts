@@ -30,7 +30,7 @@ export interface FoundTemplate {
 const RESOURCE_TYPE = /\bType["']?\s*:\s*["']?\w+::\w/;
 const SERVICE_TYPE =
   /^[^#\n]*?\bType["']?\s*:\s*["']?AWS::(ECS::(Service|ExpressGatewayService|Daemon)|AppRunner::Service)\b/m;
-const NESTED_TYPE = /AWS::(CloudFormation::Stack|Serverless::Application)\b/;
+export const NESTED_TYPE = /AWS::(CloudFormation::Stack|Serverless::Application)\b/;
 const TOP_LEVEL_RESOURCES = /^["']?Resources["']?\s*:|^[ \t]*["']?AWSTemplateFormatVersion/m;
 /** CodeDeploy's file also has `Resources` of the type `AWS::ECS::Service`. */
 const APP_SPEC = /\bResources"?\s*:\s*(-|\[\s*\{)\s*"?TargetService\b/;
@@ -105,13 +105,20 @@ export function* findTemplates(
   );
 }
 
+/** Lists the nested templates that a parent names by a relative path, whether or not they exist. */
+export function listLocalChildren(parent: string, template: Template | undefined) {
+  return listNestedReferences(template?.body ?? {}).flatMap(({ location, path }) =>
+    typeof location === 'string' && /^[\w.][\w./\\ -]*\.\w+$/.test(location)
+      ? { location, path, file: posix.join(posix.dirname(parent), location) }
+      : [],
+  );
+}
+
 /** Whether the relative path of a nested template leads nowhere. */
 function lacksChild(path: string, template: Template | undefined, files: ProjectFiles): boolean {
-  return listNestedReferences(template?.body ?? {}).some(({ location }) => {
-    if (typeof location !== 'string' || !/^[\w.][\w./\\-]*\.\w+$/.test(location)) return false;
-    const child = posix.join(posix.dirname(path), location);
-    return !child.startsWith('../') && isAbsent(child, files);
-  });
+  return listLocalChildren(path, template).some(
+    ({ file }) => !file.startsWith('../') && isAbsent(file, files),
+  );
 }
 
 function isMalformed({ template, skipReason }: FoundTemplate): boolean {

@@ -26,6 +26,7 @@ export { readBuildSpec } from './commands/read-build.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
+export { findLostTemplates } from './deploy/lost-templates.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
 export { selectBaseStage, selectStages } from './environments/select-stages.ts';
 export { findSurvey } from './environments/survey.ts';

@@ -3,11 +3,13 @@
 import { posix } from 'node:path';
 import type { JsonObject } from '../../base/common/index.ts';
 import { finishSteps } from '../../base/host/index.ts';
+import type { Template } from '../template/index.ts';
 import { chooseSettings } from './choose-settings.ts';
 import { type CommandSettings, listCommandSettings } from './deploy/command-settings.ts';
 import { findUnreadDeployer } from './deploy/unread-deployments.ts';
 import { listDeployCommands, skipMergedParts } from './deploy-commands.ts';
 import { findSurvey } from './environments/survey.ts';
+import { listLocalChildren, NESTED_TYPE, tryParse } from './find-templates.ts';
 import { createNestedOpener } from './links/nested.ts';
 import type { ProjectFiles, ProjectStack } from './model.ts';
 import { isExample, matchParameterFiles } from './parameter-files.ts';
@@ -50,6 +52,23 @@ export function isForOtherEnvironment({ stack, settings }: TemplateUse, name: st
   return (
     !namesEnvironment(label, name) && splitWords(label).some((one) => rankEnvironment(one) >= 0)
   );
+}
+
+/** Maps the templates, and those that they nest by a relative path at any depth, to the content of each parent. */
+export function mapNestedTree(
+  roots: readonly string[],
+  files: ProjectFiles,
+): ReadonlyMap<string, Template | undefined> {
+  const tree = new Map<string, Template | undefined>(roots.map((path) => [path, undefined]));
+  for (const path of tree.keys()) {
+    const text = files.read(path) ?? '';
+    if (!NESTED_TYPE.test(text)) continue;
+    const { template } = tryParse(text, path);
+    tree.set(path, template);
+    for (const { file } of listLocalChildren(path, template))
+      if (!tree.has(file)) tree.set(file, undefined);
+  }
+  return tree;
 }
 
 function findUses(files: ProjectFiles): readonly TemplateUse[] {

@@ -1,11 +1,13 @@
 // How a template names its nested templates, and which files fit such a name.
 
 import { sep } from 'node:path';
-import { getMember, type JsonObject, type JsonValue, toObject } from '../../base/common/index.ts';
+import { getMember, type JsonObject, type JsonValue, type Path, toObject } from '../../base/common/index.ts';
 
 export interface NestedReference {
   /** The unresolved `TemplateURL`, or the `Location` of a SAM application. */
   readonly location: JsonValue | undefined;
+  /** Where the parent states the location. */
+  readonly path: Path;
   /** The names of the parameters that the parent passes. */
   readonly parameters: readonly string[];
 }
@@ -16,11 +18,12 @@ const LOCATION_PROPERTIES: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 export function listNestedReferences(body: JsonObject): readonly NestedReference[] {
-  return Object.values(toObject(body['Resources'])).flatMap((resource) => {
+  return Object.entries(toObject(body['Resources'])).flatMap(([id, resource]) => {
     const name = LOCATION_PROPERTIES.get(getMember(resource, 'Type'));
     if (name === undefined) return [];
     const { [name]: location, Parameters: passed } = toObject(getMember(resource, 'Properties'));
-    return [{ location, parameters: Object.keys(toObject(passed)) }];
+    const path = ['Resources', id, 'Properties', name];
+    return [{ location, path, parameters: Object.keys(toObject(passed)) }];
   });
 }
 

@@ -5,6 +5,7 @@ import {
   type CommandFault,
   findBuildFaults,
   findCommandFaults,
+  findLostTemplates,
   type Project,
 } from '../../../input/discovery/index.ts';
 import { toFindingResult } from '../../../output/result/index.ts';
@@ -34,7 +35,9 @@ export const reportCommands: FindingSource = async ({
   // An app that was not synthesized in the base may have had the same assets.
   const before = base && { ...base, builds: old.length > 0 ? old : builds };
   const unbuildable = await findBuildFaults({ ...head, builds }, before, environment);
-  for (const fault of [...findCommandFaults(head, base, environment), ...unbuildable]) {
+  const roots = checked.flatMap(({ project }) => project.stacks.map(({ template }) => template));
+  const lost = base ? findLostTemplates(roots, head.files, base.files) : [];
+  for (const fault of [...findCommandFaults(head, base, environment), ...unbuildable, ...lost]) {
     const { file, line, parameter, text, isNew, mayRun } = fault;
     const key = JSON.stringify([file, line, parameter ? '' : text, isNew, mayRun]);
     groups.set(key, [fault, ...(groups.get(key) ?? [])]);
@@ -62,6 +65,7 @@ function toFinding(group: readonly [CommandFault, ...CommandFault[]], project: P
     logicalId: null,
     title: `The deploy command in ${file} ${parameter ? `passes no value for ${names}` : text}`,
     ...(group[0].isBuild && { code: 'IMAGE-BUILD-FAILED', title: text }),
+    ...(group[0].isNested && { code: 'INPUT-UNUSABLE', title: text }),
     where: { file: resolveProjectPath(project, file), line, column: 1, path: [], lineText },
     evidence: [],
     hint,

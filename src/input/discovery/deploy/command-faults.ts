@@ -40,6 +40,8 @@ export interface CommandFault extends CommandProblem {
   readonly parameter?: string;
   /** Set for the build of an image. `text` then includes its subject. */
   readonly isBuild?: boolean;
+  /** Set for a nested template that is missing. `text` then includes its subject. */
+  readonly isNested?: boolean;
   /** Whether the base lacks the fault. False without a base. */
   readonly isNew: boolean;
 }

@@ -68,8 +68,12 @@ export function matchesPath(written: string, path: string): boolean {
   return name.startsWith(first) && name.endsWith(parts.at(-1) ?? '');
 }
 
-/** Whether a command that can write files names this one, or output is redirected to it. */
-export function isWritten(path: string, user: ProjectCommand, files: ProjectFiles): boolean {
+/**
+ * Whether a command that can write files names this one, or output is redirected to it.
+ *
+ * @param user - The command that reads the file. Without one, a redirection must state part of the name
+ */
+export function isWritten(path: string, user: ProjectCommand | undefined, files: ProjectFiles): boolean {
   const { commands } = listProjectCommands(files);
   const name = posix.basename(path);
   const namesIt = ({ words, action }: ProjectCommand) =>
@@ -77,13 +81,14 @@ export function isWritten(path: string, user: ProjectCommand, files: ProjectFile
       (word, index) => word.includes(name) && !/^(-t$|--template)/.test(words[index - 1] ?? ''),
     );
   if (commands.some((one) => one !== user && namesIt(one) && mayWrite(one))) return true;
-  const scripts = commands.filter(({ entry }) => entry === user.entry).map(({ file }) => file);
-  return [...new Set([user.entry.file, ...scripts])].some((file) =>
-    [...readCommandFile(files, file).matchAll(REDIRECTION)].some(
-      ([, target = '']) =>
-        !/GITHUB_|BASH_ENV/.test(target) &&
-        matchesPath(target.replace(VARIABLE, '*').replace(/["',)]/g, ''), path),
-    ),
+  const scripts = commands
+    .filter(({ entry }) => entry === (user?.entry ?? entry))
+    .flatMap(({ entry, file }) => [entry.file, file]);
+  return [...new Set(scripts)].some((file) =>
+    [...readCommandFile(files, file).matchAll(REDIRECTION)]
+      .filter(([, target = '']) => !/GITHUB_|BASH_ENV/.test(target))
+      .map(([, target = '']) => target.replace(VARIABLE, '*').replace(/["',)]/g, ''))
+      .some((target) => (user || /\w/.test(posix.basename(target))) && matchesPath(target, path)),
   );
 }
 
