@@ -1,5 +1,6 @@
 // Reads the build specs of AWS CodeBuild.
 
+import { posix } from 'node:path';
 import {
   filterObjects,
   getAtPath,
@@ -9,6 +10,8 @@ import {
 } from '../../../base/common/index.ts';
 import { readTemplateBody } from '../images/containers.ts';
 import { createTextEvaluator } from '../images/template-text.ts';
+import { listPatterns } from './handovers.ts';
+import type { Handover } from './model.ts';
 import { runScript } from './run-shell.ts';
 import { copyShell, exportVariables, type Shell, spend } from './shell-state.ts';
 import { createLineFinder, parseYaml, toText } from './sources.ts';
@@ -43,6 +46,23 @@ export function runBuildSpec({ version, env, phases }: JsonObject, shell: Shell)
       runScript(command, String(version) === '0.1' ? copyShell(shell) : shell);
     }
   }
+}
+
+/** Lists the output artifacts of a build spec. A later action of a pipeline starts with them. */
+export function listArtifacts(text: string): readonly Handover[] {
+  const spec = /^["']?artifacts\b/m.test(text) ? parseYaml(text) : undefined;
+  const primary = toObject(spec?.['artifacts']);
+  return filterObjects([primary, ...Object.values(toObject(primary['secondary-artifacts']))]).flatMap(
+    ({ files, 'base-directory': directory = '.', 'discard-paths': discards }) => {
+      const [from = '.'] = listPatterns(directory);
+      const isFlat = discards === true || discards === 'yes';
+      return listPatterns(files).map((path) =>
+        isFlat
+          ? { path: posix.basename(path), from: posix.join(from, posix.dirname(path)) }
+          : { path, from },
+      );
+    },
+  );
 }
 
 /** Lists the CodeBuild projects of a template that have their build spec inline. */

@@ -8,7 +8,7 @@ import { listGitLabJobs } from './adapters/gitlab.ts';
 import { markOtherDeployments } from './adapters/other-tools.ts';
 import { isSceptreProject, listStackGroups } from './adapters/sceptre.ts';
 import { runWindowsScript } from './adapters/windows-scripts.ts';
-import { listInlineBuildSpecs, runBuildSpec } from './build-specs.ts';
+import { listArtifacts, listInlineBuildSpecs, runBuildSpec } from './build-specs.ts';
 import { followCall, readPackageScripts, runPackageScript } from './follow-calls.ts';
 import { loadMakefile } from './makefile.ts';
 import type { EntryPoint, ProjectCommand, ProjectCommands } from './model.ts';
@@ -207,9 +207,10 @@ function readEntryPoints(
     startEach('buildspec', () => listInlineBuildSpecs(file, text));
   } else if (/^["']?phases\b/m.test(text)) {
     runs.push(
-      start('buildspec', name, anywhere, (shell) =>
-        runBuildSpec(parseBuildFile(reader.files, file, text).body, shell),
-      ),
+      start('buildspec', name, anywhere, (shell) => {
+        shell.run.received = paths.flatMap((one) => (one === file ? [] : listArtifacts(reader.read(one))));
+        runBuildSpec(parseBuildFile(reader.files, file, text).body, shell);
+      }),
     );
   }
   return runs;

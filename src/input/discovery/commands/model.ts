@@ -38,6 +38,8 @@ export interface ProjectCommand {
   readonly isConditional: boolean;
   /** The files that earlier commands changed, each with a text that was replaced. An empty text stands for any. */
   readonly edits?: readonly { readonly path: string; readonly replaced: string }[] | undefined;
+  /** The files that other jobs have given to its job. */
+  readonly received?: readonly Handover[] | undefined;
   /** The `id` of the workflow step that runs it. */
   readonly stepId?: string | undefined;
   readonly action?: ActionCall | undefined;
@@ -52,6 +54,16 @@ export interface EntryPoint {
   readonly file: string;
   /** The file name of a script or build spec, or the name of a target, package script or job. */
   readonly name: string;
+}
+
+/** Files that a CI service copies from one job to another: artifacts, a workspace or a cache. */
+export interface Handover {
+  /** A file, a directory or a pattern, relative to `from` and to `to`. */
+  readonly path: string;
+  /** The directory of the files in the job that saves them. Default: the project. */
+  readonly from?: string;
+  /** The directory of the files in the job that receives them. Default: the project. */
+  readonly to?: string;
 }
 
 export interface ActionCall {

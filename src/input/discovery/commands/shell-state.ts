@@ -42,6 +42,7 @@ export interface Run {
   /** Whether the last command of a pipeline can assign variables. */
   hasLastPipe?: boolean;
   edits?: ProjectCommand['edits'];
+  received?: ProjectCommand['received'];
   /** Receives the output that is redirected to files. */
   readonly writes?: { readonly path: string; readonly output: readonly string[] }[];
 }
@@ -237,6 +238,7 @@ export function addCommand(
       listEnvironment(shell).map(([name, text]) => [name, isApp ? origins.reveal(text) : text]),
     ),
     edits: run.edits,
+    received: run.received,
     isConditional: shell.isConditional,
     ...(action && { action }),
   };

@@ -1,11 +1,13 @@
 // Finds the files that a command names, and decides whether one is missing.
 
 import { posix } from 'node:path';
+import { isMisspelling } from '../../../base/common/index.ts';
 import { existsSync, isOutside, resolve } from '../../../base/host/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import {
   listCommandPaths,
   listProjectCommands,
+  listReceived,
   type ProjectCommand,
   readCommandFile,
 } from '../commands/index.ts';
@@ -97,7 +99,7 @@ export function mayWrite({ words, action }: ProjectCommand): boolean {
   return isOtherCheckout !== undefined || !WRITES_NOTHING.test(action?.name ?? words.join(' '));
 }
 
-/** Returns undefined if the file exists, is ignored or generated, or has an unknown path. */
+/** Returns undefined if the file exists, is ignored, generated or handed over, or has an unknown path. */
 export function findMissingFile(
   command: ProjectCommand,
   written: string,
@@ -108,16 +110,29 @@ export function findMissingFile(
   if (path === undefined || /[*?~$%{<:]/.test(path)) return undefined;
   if (!paths.every((one) => isAbsent(one, files)) || isWritten(path, command, files))
     return undefined;
+  const received = paths.flatMap((one) => listReceived(command, one));
+  if (received.some(({ origin, isNamed }) => isNamed || !isAbsent(origin, files))) return undefined;
   const text = readCommandFile(files, command.file);
   if (command.isConditional && TESTS_FILE.test(text)) return undefined;
   const { commands } = listProjectCommands(files);
   const earlier = commands.slice(0, commands.indexOf(command));
   const isDoubtful =
     written.includes(UNKNOWN) ||
+    received.some(({ origin }) => findSimilarPath(origin, files) === undefined) ||
     earlier.some((one) => one.entry === command.entry && mayWrite(one)) ||
     (!(command.entry.file.startsWith('.github/') && command.directory) &&
       dependsOnCaller(command, written.replace(/^(fileb?:\/\/)?(\.+\/)*/, ''), files));
-  return { paths, isDoubtful };
+  return { paths: [...paths, ...received.map(({ origin }) => origin)], isDoubtful };
+}
+
+/** A compiler's output can differ from its source in the extension alone, so that is no misspelling. */
+export function findSimilarPath(path: string, { paths }: ProjectFiles): string | undefined {
+  const { dir, name, ext } = posix.parse(path);
+  return paths.find((one) => {
+    if (!one.startsWith(dir) || !one.endsWith(ext)) return false;
+    const other = posix.parse(one);
+    return other.dir === dir && other.ext === ext && isMisspelling(name, other.name);
+  });
 }
 
 /** A user chooses the directory and the variables of a script, and can run a generator first. */

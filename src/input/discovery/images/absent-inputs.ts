@@ -1,8 +1,8 @@
 // Decides whether an input of a build that is not in the project can still exist when the build runs.
 
 import { posix } from 'node:path';
-import { listProjectCommands, type ProjectCommand, readCommandFile } from '../commands/index.ts';
-import { isAbsent, isWritten, mayWrite, TESTS_FILE } from '../deploy/named-files.ts';
+import { type Handover, listProjectCommands, listReceived, type ProjectCommand, readCommandFile } from '../commands/index.ts';
+import { findSimilarPath, isAbsent, isWritten, mayWrite, TESTS_FILE } from '../deploy/named-files.ts';
 import type { ProjectFiles } from '../model.ts';
 import { SCRIPT, USUAL_OUTPUT } from './build-inputs.ts';
 import { isDockerfile } from './dockerfiles.ts';
@@ -43,6 +43,7 @@ export function judgeAbsence(
     if (
       (isConditional && TESTS_FILE.test(readCommandFile(files, file))) ||
       absent.some((one) => isWritten(one, command, files)) ||
+      isReceived(path, command, files) ||
       writers.some(({ words, action }) => UNPACKS.test(action?.name ?? words.join(' ')))
     )
       return undefined;
@@ -69,6 +70,18 @@ export function judgeAbsence(
     )
     ? undefined
     : 'likely';
+}
+
+/** Whether another job hands over the path, or a file in it. */
+function isReceived(path: string, command: ProjectCommand, files: ProjectFiles): boolean {
+  const isInside = ({ to = '.', path: inner }: Handover) =>
+    `${posix.join(to, inner)}/`.startsWith(`${path}/`);
+  return (
+    (command.received ?? []).some(isInside) ||
+    listReceived(command, path).some(
+      ({ origin }) => !isAbsent(origin, files) || !findSimilarPath(origin, files),
+    )
+  );
 }
 
 /** A command names its output on the same line. A program can name it anywhere. */

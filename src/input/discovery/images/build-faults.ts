@@ -1,11 +1,11 @@
 // Finds the images that cannot be built, without running Docker.
 
 import { posix } from 'node:path';
-import { isMisspelling, memoize } from '../../../base/common/index.ts';
+import { memoize } from '../../../base/common/index.ts';
 import { type DockerfileInstruction, loadInstructionParser, UNKNOWN } from '../../images/index.ts';
 import { listProjectCommands, type ProjectCommand, readCommandFile } from '../commands/index.ts';
 import { type CommandFault, isForOther } from '../deploy/command-faults.ts';
-import { isWritten, listNamedPaths } from '../deploy/named-files.ts';
+import { findSimilarPath, isWritten, listNamedPaths } from '../deploy/named-files.ts';
 import { redactCommand } from '../deploy/redact-command.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { ProjectVersion } from '../pair-projects.ts';
@@ -223,15 +223,5 @@ function checkInstructions(
       hint: `The build${builder} looks for ${hasPath(files, context) ? path : inner}${meant ? `, but the project has ${meant}` : ''}. Correct the source or the build context. ${IF_GENERATED}`,
       isDoubtful: absence === 'likely' && meant === undefined,
     };
-  });
-}
-
-/** A compiler's output can differ from its source in the extension alone, so that is no misspelling. */
-function findSimilarPath(path: string, { paths }: ProjectFiles): string | undefined {
-  const { dir, name, ext } = posix.parse(path);
-  return paths.find((one) => {
-    if (!one.startsWith(dir) || !one.endsWith(ext)) return false;
-    const other = posix.parse(one);
-    return other.dir === dir && other.ext === ext && isMisspelling(name, other.name);
   });
 }

@@ -9,6 +9,8 @@ import {
   toObject,
 } from '../../../../base/common/index.ts';
 import { markUnread } from '../../unread.ts';
+import { ANY_PATH, listPatterns } from '../handovers.ts';
+import type { Handover } from '../model.ts';
 import { runScript } from '../run-shell.ts';
 import {
   callOnce,
@@ -156,6 +158,8 @@ function runSteps(list: JsonValue | undefined, job: Job, shell: Shell): void {
         runSteps(bindParameters(command, args, job.body, shell)['steps'], job, shell),
       );
     else if (name === 'run' || name === 'deploy') runStep({ command: given, ...args }, job, shell);
+    else if (name === 'attach_workspace' || name === 'restore_cache')
+      shell.run.received = [...(shell.run.received ?? []), ...listHandovers(args['at'], job)];
     else if (name === 'steps') runSteps(given, job, shell);
     // The command of an orb can export variables.
     else if (name !== 'when' && name !== 'unless') shell.doubtsDefaults ||= name.includes('/');
@@ -163,6 +167,34 @@ function runSteps(list: JsonValue | undefined, job: Job, shell: Shell): void {
       runSteps(steps, job, { ...shell, isConditional: true });
     else if (condition === (name === 'when')) runSteps(steps, job, shell);
   }
+}
+
+/** Lists what the jobs add to a workspace that is attached at a directory, or else to caches. */
+function listHandovers(at: JsonValue | undefined, { body, home }: Job): readonly Handover[] {
+  const toInside = (directory: JsonValue = '.') => {
+    const text = `${toText(directory)}/`;
+    return listPatterns(text.startsWith(`${home}/`) ? text.replace(home, '.') : text)[0] ?? '.';
+  };
+  if (at === undefined)
+    return findSteps(body, 'save_cache').flatMap(({ paths = [] }) =>
+      [paths].flat().map((one) => ({ path: toInside(one) })),
+    );
+  const to = toInside(at);
+  // Such a directory can be the project, or contain it.
+  if (/^(?!\/tmp\b)[~/]|\*|^\.\.$/.test(to) || to === '') return [{ path: ANY_PATH }];
+  const saved = findSteps(body, 'persist_to_workspace').flatMap(({ root, paths }) =>
+    listPatterns(paths).map((path) => ({ path, from: toInside(root), to })),
+  );
+  // A job or a command of an orb can add files too.
+  return body['orbs'] && saved.length === 0 ? [{ path: ANY_PATH, to }] : saved;
+}
+
+/** Finds the arguments of each step of a kind, at any depth. */
+function findSteps(value: JsonValue, name: string): readonly JsonObject[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, one]) =>
+    key === name ? toObject(one) : findSteps(one, name),
+  );
 }
 
 function runStep(step: JsonObject, { home, findLine, startup }: Job, caller: Shell): void {

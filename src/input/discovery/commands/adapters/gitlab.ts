@@ -9,6 +9,8 @@ import {
   toObject,
 } from '../../../../base/common/index.ts';
 import { markUnread } from '../../unread.ts';
+import { ANY_PATH, listPatterns } from '../handovers.ts';
+import type { Handover } from '../model.ts';
 import { runScript } from '../run-shell.ts';
 import {
   descend,
@@ -43,10 +45,11 @@ export function listGitLabJobs(file: string, { run }: Shell): readonly Entry[] {
       const parents = [job['extends'] ?? []].flat().map((one) => extend(toText(one)));
       return [...parents, job].reduce(merge);
     });
-  return Object.keys(body)
+  const jobs = Object.keys(body)
     .filter((name) => !NOT_A_JOB.test(name))
-    .flatMap((name) => {
-      const job = extend(name);
+    .map((name) => [name, extend(name)] as const);
+  return jobs
+    .flatMap(([name, job]) => {
       const matrix = [getAtPath(job, ['parallel', 'matrix'])].flat().flatMap(expandMatrix);
       const cases = listRuleVariables(body['workflow']).flatMap((global) =>
         listRuleVariables(job).flatMap((rule) =>
@@ -61,9 +64,37 @@ export function listGitLabJobs(file: string, { run }: Shell): readonly Entry[] {
           isKnown(environment) ? environment : [],
           cases.length > 1 ? index + 1 : [],
         ];
-        return [words.flat().join(' '), (shell) => runJob(name, job, variables, pipeline, shell)];
+        const read = (shell: Shell): void => {
+          shell.run.received = listHandovers(job, jobs, pipeline);
+          runJob(name, job, variables, pipeline, shell);
+        };
+        return [words.flat().join(' '), read];
       });
     });
+}
+
+/** A job restores its caches, and the artifacts of the jobs that it names, or else of all others. */
+function listHandovers(
+  job: JsonObject,
+  jobs: readonly (readonly [string, JsonObject])[],
+  { body, isPartial }: Pipeline,
+): readonly Handover[] {
+  const listPaths = (owner: JsonObject, key: string) =>
+    filterObjects([owner[key] ?? getAtPath(body, ['default', key]) ?? body[key] ?? []].flat()).flatMap(
+      (one) => (one['untracked'] || one['!reference'] ? ANY_PATH : listPatterns(one['paths'])),
+    );
+  const named = job['dependencies'] ?? job['needs'];
+  const unread = { artifacts: { untracked: true } };
+  const sources = Array.isArray(named)
+    ? named
+        .filter((one) => toObject(one)['artifacts'] !== false)
+        .map((one) => {
+          const { job: id = one, project, pipeline } = toObject(one);
+          return (!(project ?? pipeline) && jobs.find(([name]) => name === id)?.[1]) || unread;
+        })
+    : [...jobs.map(([, one]) => one).filter((one) => one !== job), ...(isPartial ? [unread] : [])];
+  const paths = [...listPaths(job, 'cache'), ...sources.flatMap((one) => listPaths(one, 'artifacts'))];
+  return [...new Set(paths)].map((path) => ({ path }));
 }
 
 function loadPipeline(root: string, reader: ProjectReader): Pipeline {
