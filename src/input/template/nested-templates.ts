@@ -1,7 +1,13 @@
 // How a template names its nested templates, and which files fit such a name.
 
 import { sep } from 'node:path';
-import { getMember, type JsonObject, type JsonValue, type Path, toObject } from '../../base/common/index.ts';
+import {
+  getMember,
+  type JsonObject,
+  type JsonValue,
+  type Path,
+  toObject,
+} from '../../base/common/index.ts';
 
 export interface NestedReference {
   /** The unresolved `TemplateURL`, or the `Location` of a SAM application. */

@@ -58,7 +58,10 @@ const deploy = (path: string) =>
 
 describe('a file that another job hands over', () => {
   for (const seed of listSeeds(Math.ceil(SEEDS / 200) * Object.keys(PIPELINES).length)) {
-    const [name, create] = Object.entries(PIPELINES)[seed % Object.keys(PIPELINES).length] as [string, Pipeline];
+    const [name, create] = Object.entries(PIPELINES)[seed % Object.keys(PIPELINES).length] as [
+      string,
+      Pipeline,
+    ];
     const saved = createChooser(seed).one(SAVED);
     test(`is not missing with ${name}, unlike a misspelled one (SEED=${seed})`, (t) => {
       const codes = ['infra/rendered.json', 'infra/webiste.json'].map((path) =>
@@ -93,7 +96,11 @@ describe('a file that another job hands over', () => {
     const Dockerfile = 'FROM nginx:1.27\nCOPY pages /usr/share/nginx/html\n';
     const script = 'docker build -t web -f web/Dockerfile .';
     const codes = [['pages/index.html'], ['other']].map((paths) => {
-      const head = { ...base, 'web/Dockerfile': Dockerfile, ...gitLab({ artifacts: { paths } }, { script }) };
+      const head = {
+        ...base,
+        'web/Dockerfile': Dockerfile,
+        ...gitLab({ artifacts: { paths } }, { script }),
+      };
       return listNewCodes(checkPullRequest(t, base, head).result);
     });
     assert.deepEqual(codes, [[], ['IMAGE-BUILD-FAILED']]);

@@ -52,17 +52,18 @@ export function runBuildSpec({ version, env, phases }: JsonObject, shell: Shell)
 export function listArtifacts(text: string): readonly Handover[] {
   const spec = /^["']?artifacts\b/m.test(text) ? parseYaml(text) : undefined;
   const primary = toObject(spec?.['artifacts']);
-  return filterObjects([primary, ...Object.values(toObject(primary['secondary-artifacts']))]).flatMap(
-    ({ files, 'base-directory': directory = '.', 'discard-paths': discards }) => {
-      const [from = '.'] = listPatterns(directory);
-      const isFlat = discards === true || discards === 'yes';
-      return listPatterns(files).map((path) =>
-        isFlat
-          ? { path: posix.basename(path), from: posix.join(from, posix.dirname(path)) }
-          : { path, from },
-      );
-    },
-  );
+  return filterObjects([
+    primary,
+    ...Object.values(toObject(primary['secondary-artifacts'])),
+  ]).flatMap(({ files, 'base-directory': directory = '.', 'discard-paths': discards }) => {
+    const [from = '.'] = listPatterns(directory);
+    const isFlat = discards === true || discards === 'yes';
+    return listPatterns(files).map((path) =>
+      isFlat
+        ? { path: posix.basename(path), from: posix.join(from, posix.dirname(path)) }
+        : { path, from },
+    );
+  });
 }
 
 /** Lists the CodeBuild projects of a template that have their build spec inline. */

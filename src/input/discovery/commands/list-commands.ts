@@ -208,7 +208,9 @@ function readEntryPoints(
   } else if (/^["']?phases\b/m.test(text)) {
     runs.push(
       start('buildspec', name, anywhere, (shell) => {
-        shell.run.received = paths.flatMap((one) => (one === file ? [] : listArtifacts(reader.read(one))));
+        shell.run.received = paths.flatMap((one) =>
+          one === file ? [] : listArtifacts(reader.read(one)),
+        );
         runBuildSpec(parseBuildFile(reader.files, file, text).body, shell);
       }),
     );

@@ -75,7 +75,11 @@ export function matchesPath(written: string, path: string): boolean {
  *
  * @param user - The command that reads the file. Without one, a redirection must state part of the name
  */
-export function isWritten(path: string, user: ProjectCommand | undefined, files: ProjectFiles): boolean {
+export function isWritten(
+  path: string,
+  user: ProjectCommand | undefined,
+  files: ProjectFiles,
+): boolean {
   const { commands } = listProjectCommands(files);
   const name = posix.basename(path);
   const namesIt = ({ words, action }: ProjectCommand) =>

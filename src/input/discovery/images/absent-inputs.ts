@@ -1,8 +1,20 @@
 // Decides whether an input of a build that is not in the project can still exist when the build runs.
 
 import { posix } from 'node:path';
-import { type Handover, listProjectCommands, listReceived, type ProjectCommand, readCommandFile } from '../commands/index.ts';
-import { findSimilarPath, isAbsent, isWritten, mayWrite, TESTS_FILE } from '../deploy/named-files.ts';
+import {
+  type Handover,
+  listProjectCommands,
+  listReceived,
+  type ProjectCommand,
+  readCommandFile,
+} from '../commands/index.ts';
+import {
+  findSimilarPath,
+  isAbsent,
+  isWritten,
+  mayWrite,
+  TESTS_FILE,
+} from '../deploy/named-files.ts';
 import type { ProjectFiles } from '../model.ts';
 import { SCRIPT, USUAL_OUTPUT } from './build-inputs.ts';
 import { isDockerfile } from './dockerfiles.ts';

@@ -48,29 +48,28 @@ export function listGitLabJobs(file: string, { run }: Shell): readonly Entry[] {
   const jobs = Object.keys(body)
     .filter((name) => !NOT_A_JOB.test(name))
     .map((name) => [name, extend(name)] as const);
-  return jobs
-    .flatMap(([name, job]) => {
-      const matrix = [getAtPath(job, ['parallel', 'matrix'])].flat().flatMap(expandMatrix);
-      const cases = listRuleVariables(body['workflow']).flatMap((global) =>
-        listRuleVariables(job).flatMap((rule) =>
-          matrix.map((one) => [global, { ...rule, ...one }] as const),
-        ),
-      );
-      return cases.map(([global, own], index): Entry => {
-        const variables = listVariables(body, job, global, own, run);
-        const environment = new Map(variables).get('CI_ENVIRONMENT_NAME') ?? OTHER;
-        const words = [
-          name,
-          isKnown(environment) ? environment : [],
-          cases.length > 1 ? index + 1 : [],
-        ];
-        const read = (shell: Shell): void => {
-          shell.run.received = listHandovers(job, jobs, pipeline);
-          runJob(name, job, variables, pipeline, shell);
-        };
-        return [words.flat().join(' '), read];
-      });
+  return jobs.flatMap(([name, job]) => {
+    const matrix = [getAtPath(job, ['parallel', 'matrix'])].flat().flatMap(expandMatrix);
+    const cases = listRuleVariables(body['workflow']).flatMap((global) =>
+      listRuleVariables(job).flatMap((rule) =>
+        matrix.map((one) => [global, { ...rule, ...one }] as const),
+      ),
+    );
+    return cases.map(([global, own], index): Entry => {
+      const variables = listVariables(body, job, global, own, run);
+      const environment = new Map(variables).get('CI_ENVIRONMENT_NAME') ?? OTHER;
+      const words = [
+        name,
+        isKnown(environment) ? environment : [],
+        cases.length > 1 ? index + 1 : [],
+      ];
+      const read = (shell: Shell): void => {
+        shell.run.received = listHandovers(job, jobs, pipeline);
+        runJob(name, job, variables, pipeline, shell);
+      };
+      return [words.flat().join(' '), read];
     });
+  });
 }
 
 /** A job restores its caches, and the artifacts of the jobs that it names, or else of all others. */
@@ -80,8 +79,10 @@ function listHandovers(
   { body, isPartial }: Pipeline,
 ): readonly Handover[] {
   const listPaths = (owner: JsonObject, key: string) =>
-    filterObjects([owner[key] ?? getAtPath(body, ['default', key]) ?? body[key] ?? []].flat()).flatMap(
-      (one) => (one['untracked'] || one['!reference'] ? ANY_PATH : listPatterns(one['paths'])),
+    filterObjects(
+      [owner[key] ?? getAtPath(body, ['default', key]) ?? body[key] ?? []].flat(),
+    ).flatMap((one) =>
+      one['untracked'] || one['!reference'] ? ANY_PATH : listPatterns(one['paths']),
     );
   const named = job['dependencies'] ?? job['needs'];
   const unread = { artifacts: { untracked: true } };
@@ -93,7 +94,10 @@ function listHandovers(
           return (!(project ?? pipeline) && jobs.find(([name]) => name === id)?.[1]) || unread;
         })
     : [...jobs.map(([, one]) => one).filter((one) => one !== job), ...(isPartial ? [unread] : [])];
-  const paths = [...listPaths(job, 'cache'), ...sources.flatMap((one) => listPaths(one, 'artifacts'))];
+  const paths = [
+    ...listPaths(job, 'cache'),
+    ...sources.flatMap((one) => listPaths(one, 'artifacts')),
+  ];
   return [...new Set(paths)].map((path) => ({ path }));
 }
 
