@@ -171,7 +171,7 @@ test('the printed Metadata suppresses a warning, and is mentioned once', (t) => 
   const { root, run } = createProject(t, { 'a.yml': WARNED, 'b.yml': WARNED });
   for (const output of ['text', 'brief'])
     assert.equal(run('check', '--output', output).stdout.match(/To accept/g)?.length, 1);
-  const [, id, code] = /Metadata of (\w+): +(.*)/.exec(run('check').stdout) ?? [];
+  const [, id, code] = /Metadata of (\w+) in a\.yml: +(.*)/.exec(run('check').stdout) ?? [];
   writeFileSync(
     join(root, 'a.yml'),
     WARNED.replace(`\n  ${id}:\n`, `$&    Metadata:\n      ${code}\n`),

@@ -66,6 +66,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly inventsSecrets?: true;
   /** Set for a trial, whose findings need no fixes. */
   readonly skipsFixes?: true;
+  /** Set if the caller suppresses the findings that it keeps. */
+  readonly skipsSuppression?: true;
   /** Set for the base of an update, which is either taken as `deployed` or `examined` for findings. */
   readonly baseRole?: 'deployed' | 'examined';
   /** Set to compare the containers of an update with their source. */

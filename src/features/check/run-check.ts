@@ -20,8 +20,7 @@ import { reportEcsActions } from './inspect/ecs-actions/index.ts';
 import { reportOutsideDependencies } from './inspect/outside/index.ts';
 import { reportPriorityConflicts } from './inspect/shared-listeners.ts';
 import type { FindingSource, Report } from './inspect/source.ts';
-import { tryGuessedUpdate } from './inspect/trials/guessed-update.ts';
-import { tryNewConflicts } from './inspect/trials/new-conflicts.ts';
+import { runTrials } from './inspect/trials/run-trials.ts';
 import { reportUncheckedServices } from './inspect/unchecked-services.ts';
 import { reportUnmatchedStacks } from './inspect/unmatched-stacks.ts';
 import { validateChanges } from './inspect/validate-changes.ts';
@@ -42,8 +41,7 @@ const ANNOTATORS: readonly AccountAnnotator[] = [
 ];
 
 const SOURCES: readonly FindingSource[] = [
-  tryGuessedUpdate,
-  tryNewConflicts,
+  runTrials,
   reportOutsideDependencies,
   reportUnmatchedStacks,
   reportUncheckedServices,
@@ -85,9 +83,12 @@ async function simulateProject(
   const selected = await checkOtherDeployments(command, first);
   const all = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
   const interrupted = all.some((one) => one.interrupted);
-  const project = annotateAccounts({ ...command, first, selected, all, interrupted }, ANNOTATORS);
+  let project = annotateAccounts({ ...command, first, selected, all, interrupted }, ANNOTATORS);
   const reports: Report[] = [];
-  for (const source of SOURCES) reports.push(...(await source(project)));
+  for (const source of SOURCES) {
+    reports.push(...(await source(project)));
+    if (reports.some((one) => one.interrupted)) project = { ...project, interrupted: true };
+  }
   return { ...project, result: await concludeCheck(project, reports) };
 }
 

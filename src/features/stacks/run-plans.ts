@@ -167,7 +167,8 @@ export async function buildDeployResult(
   { worlds, settings, omit = [], skippedStacks = listUnreached(targets, reports) }: DeployRun,
 ): Promise<ResultDocument> {
   const { ignore = [], failOn = 'error' } = request;
-  const options = { targets, worlds: tx.worlds, scenario, ignore, omit, reused };
+  const omitted = request.skipsSuppression ? [...omit, 'suppressions' as const] : omit;
+  const options = { targets, worlds: tx.worlds, scenario, ignore, omit: omitted, reused };
   const summary = summarizeRuns(worlds, await completeFindings(reports, options), defaultRuntime);
   const { seed = 0, timing = 'local' } = settings ?? request;
   return buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });

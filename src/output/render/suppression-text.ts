@@ -1,6 +1,6 @@
 import type { FindingResult, ResultDocument } from '../result/index.ts';
 
-/** These warnings are added after suppression. */
+/** `Metadata` does not remove these warnings. */
 const UNSUPPRESSIBLE = ['SUPPRESSION-INVALID', 'SERVICE-NOT-CHECKED'];
 
 /**
@@ -15,27 +15,46 @@ export function isSuppressible(
   return !stacks.some((one) => one.stackName === stackName && one.verdict === 'undetermined');
 }
 
-/** Says how to suppress the first of the warnings that points to a resource of its own stack. */
+interface Advice {
+  readonly lead: string;
+  readonly code: string;
+}
+
+/** Says how to suppress one of the warnings. A new one comes first, because it can block a change. */
 export function describeSuppression(
   result: ResultDocument,
   findings: readonly FindingResult[] = result.diagnosis,
-): { readonly lead: string; readonly code: string } | undefined {
-  for (const finding of findings) {
-    const { severity, code, where, locatedIn, constructPath, appLanguage, appSource } = finding;
-    const [section, logicalId] = where?.path.split('/') ?? [];
-    if (severity !== 'warning' || !isSuppressible(finding, result)) continue;
-    if (section !== 'Resources' || logicalId === undefined || locatedIn !== undefined) continue;
-    if (constructPath === undefined) {
-      const lead = `To accept ${code}, add to the Metadata of ${logicalId}:`;
-      return { lead, code: `"overcast-cfn": { "ignore": ["${code}"] }` };
-    }
-    return {
-      lead: `To accept ${code}, call on the CfnResource ${constructPath}:`,
-      // A warning that is added after the deployment has only its source.
-      code: formatMetadataCall(code, appSource?.file.endsWith('.py') ? 'python' : appLanguage),
-    };
+): Advice | undefined {
+  return findings
+    .filter(({ severity }) => severity === 'warning')
+    .toSorted((a, b) => Number(a.introduced === false) - Number(b.introduced === false))
+    .flatMap((one) => describeMetadata(one, result) ?? describeOption(one, result) ?? [])[0];
+}
+
+/** Applies to a warning that points to a resource of its own stack. */
+function describeMetadata(finding: FindingResult, result: ResultDocument): Advice | undefined {
+  const { code, where, locatedIn, constructPath, appLanguage, appSource } = finding;
+  const [section, logicalId] = where?.path.split('/') ?? [];
+  if (section !== 'Resources' || logicalId === undefined || locatedIn !== undefined)
+    return undefined;
+  if (!isSuppressible(finding, result)) return undefined;
+  if (constructPath === undefined) {
+    const file = result.stacks.length > 1 ? ` in ${where?.file}` : '';
+    const lead = `To accept ${code}, add to the Metadata of ${logicalId}${file}:`;
+    return { lead, code: `"overcast-cfn": { "ignore": ["${code}"] }` };
   }
-  return undefined;
+  return {
+    lead: `To accept ${code}, call on the CfnResource ${constructPath}:`,
+    // A warning that is added after the deployment has only its source.
+    code: formatMetadataCall(code, appSource?.file.endsWith('.py') ? 'python' : appLanguage),
+  };
+}
+
+/** Not every command has `--ignore`, but each that can fail on warnings does. */
+function describeOption({ code }: FindingResult, result: ResultDocument): Advice | undefined {
+  // The warning about a base is added after suppression, and never fails a command.
+  if (!result.failedOnWarnings || code === 'BASE-FAILED') return undefined;
+  return { lead: `To accept every ${code}, add the option:`, code: `--ignore ${code}` };
 }
 
 function formatMetadataCall(code: string, language: FindingResult['appLanguage']): string {

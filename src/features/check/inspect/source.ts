@@ -32,6 +32,8 @@ export interface Report {
   readonly subject?: PartialResult | CheckedDeployment;
   /** The subject is the validation of a stack that nothing simulated. Only new errors list it. */
   readonly isValidation?: true;
+  /** Ctrl-C ended the source, so it can have missed findings. */
+  readonly interrupted?: true;
   /** The findings precede those of their subject. */
   readonly isLeading?: true;
   /** The environment's configuration. The default is that of the subject, or of the first. */

@@ -32,7 +32,16 @@ import { createEarlierBases } from './earlier-base.ts';
 import { omitGuessedLinks, runWithGuesses } from './guessed-links.ts';
 import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
-import { createGroupUpdater } from './update-group.ts';
+import { createGroupUpdater, type GroupUpdater } from './update-group.ts';
+
+/** What a trial needs to repeat the comparison of one deployment with its base. */
+export interface Comparison extends Pick<GroupUpdater, 'update'> {
+  readonly loaded: LoadedProject;
+  readonly base: BaseRevision;
+  readonly request: CheckRequest;
+  readonly outdir: string;
+  readonly inputs: Parameters<typeof createGroupDeployer>[2];
+}
 
 /** What the check of one deployment found, before it is merged with the rest of the project. */
 export interface CheckedDeployment {
@@ -40,6 +49,7 @@ export interface CheckedDeployment {
   readonly groups: readonly StackGroup[];
   readonly baseStacks: StackGroup['stacks'];
   readonly getBaseStacks: ((group: StackGroup) => StackGroup['stacks']) | undefined;
+  readonly comparison: Comparison | undefined;
   /** The stacks of the groups that `onlyAffected` left out. */
   readonly unaffected: StackGroup['stacks'];
   readonly parts: readonly PartialResult[];
@@ -171,6 +181,8 @@ export async function checkDeployment(
     baseStacks,
     unaffected,
     getBaseStacks: updater?.getBaseStacks,
+    comparison: base &&
+      updater && { loaded, base, request, outdir, inputs, update: updater.update },
     parts: listedParts,
     newDependencies: needs,
     unmatched: opened.unmatched,

@@ -1,12 +1,7 @@
 import { UserError } from '../../../base/common/index.ts';
 import { markFindings } from '../../../deploy/pipeline/new-findings.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
-import {
-  type CheckRequest,
-  type Outcome,
-  omitProgress,
-  type ResolvedDeploy,
-} from '../../../deploy/requests/index.ts';
+import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
@@ -17,8 +12,6 @@ import {
   type OpenedInputs,
   updateBase,
 } from '../../stacks/index.ts';
-import { tryNewDefaults } from '../inspect/trials/new-defaults.ts';
-import { tryNextDeployment } from '../inspect/trials/next-deployment.ts';
 import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
 import { type GroupBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
@@ -34,8 +27,14 @@ interface Change {
   readonly request: CheckRequest;
 }
 
-interface GroupUpdater {
+export interface GroupUpdater {
   readonly deploy: GroupDeployer;
+  /** Like `deploy`, for other versions of a group's stacks and with other options. */
+  update(
+    group: StackGroup,
+    stacks: readonly StackTarget[],
+    options: ResolvedDeploy,
+  ): Promise<Outcome>;
   getBaseStacks(group: StackGroup): GroupBase['stacks'];
   /** Marks the findings of a template that cannot be opened, which the base can have too. */
   compareUnchecked(part: PartialResult): PartialResult;
@@ -59,17 +58,18 @@ export async function createGroupUpdater(
   const bases = await openBaseStacks(base, groups, request, scenario);
   const { name: target } = base.revision;
   const listDirectories = () => [base, ...earlier.opened].flatMap(listVersionDirectories);
-  const update = async (
+  const updateOnce = async (
     stacks: readonly StackTarget[],
     group: StackGroup | undefined,
     { stacks: all, unreadable }: GroupBase,
+    options: ResolvedDeploy,
   ) => {
+    const names = stacks.map(({ stackName }) => stackName);
     // A stack that was rejected is left out of the next attempt on both sides.
-    const rejected = group?.stacks.filter((stack) => !stacks.includes(stack)) ?? [];
+    const rejected = group?.stacks.filter(({ stackName }) => !names.includes(stackName)) ?? [];
     const old: readonly StackTarget[] = all.filter(
       ({ stackName }) => !rejected.some((one) => one.stackName === stackName),
     );
-    const names = stacks.map(({ stackName }) => stackName);
     const head = { stacks, notes: [], scenario, runtimeReason };
     const assumptions = old
       .filter((one) => one.fromAssembly && !group?.app?.stacks?.length)
@@ -82,46 +82,49 @@ export async function createGroupUpdater(
       unreadable: unreadable.filter((one) => one.stackNames.some((name) => names.includes(name))),
       directories: listDirectories(),
     };
-    const run = (next: readonly StackTarget[], options: ResolvedDeploy, deployed = old) =>
-      deployEphemeral(
-        workspace,
-        {
-          ...options,
-          stacks: names,
-          stackName: names[0] ?? '',
-          agreements: { versions: base.sources, deployed: new Map() },
-        },
-        (account, resolved) =>
-          updateBase(
-            account,
-            resolved,
-            { ...versions, base: { stacks: deployed, scenario }, head: { ...head, stacks: next } },
-            deployOnce,
-          ),
-      );
-    const quiet = omitProgress(shared, 'interruptible');
-    const change = { base: old, head: stacks, ignore: shared.ignore ?? [] };
-    const outcome = await tryNewDefaults(await run(stacks, shared), change, (next, deployed) =>
-      run(next, { ...quiet, runtime: 'simulation' }, deployed),
+    const outcome = await deployEphemeral(
+      workspace,
+      {
+        ...options,
+        stacks: names,
+        stackName: names[0] ?? '',
+        agreements: { versions: base.sources, deployed: new Map() },
+      },
+      (account, resolved) =>
+        updateBase(
+          account,
+          resolved,
+          { ...versions, base: { stacks: old, scenario }, head },
+          deployOnce,
+        ),
     );
-    const completed = await tryNextDeployment(outcome, change, (next) =>
-      run(next, { ...quiet, runtime: 'simulation', skipsFixes: true }, []),
+    return locateRemovedResources(outcome, stacks);
+  };
+  const update = async (
+    group: StackGroup | undefined,
+    stacks: readonly StackTarget[],
+    options: ResolvedDeploy,
+  ) => {
+    const own = (group && bases.groups.get(group)) ?? NO_BASE;
+    const outcome = explainAccess(
+      await updateOnce(stacks, group, own, options),
+      target,
+      own.access,
     );
-    return locateRemovedResources(completed, stacks);
+    // Such a base is not invalid, so no ancestor can stand for it.
+    if (own.access?.isCause) return outcome;
+    return updateEarlierBase(outcome, earlier, async (ancestor, invalid) => {
+      const opened = await openBaseStacks(ancestor, group ? [group] : [], request, scenario);
+      const older = (group && opened.groups.get(group)) ?? NO_BASE;
+      return updateOnce(stacks, group, mixBases(own, older, invalid, stacks), options);
+    });
   };
   return {
     getBaseStacks: (group) => bases.groups.get(group)?.stacks ?? [],
-    async deploy(stacks) {
+    update,
+    deploy(stacks) {
       const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
-      const own = (group && bases.groups.get(group)) ?? NO_BASE;
-      const outcome = explainAccess(await update(stacks, group, own), target, own.access);
-      // Such a base is not invalid, so no ancestor can stand for it.
-      if (own.access?.isCause) return outcome;
-      return updateEarlierBase(outcome, earlier, async (ancestor, invalid) => {
-        const opened = await openBaseStacks(ancestor, group ? [group] : [], request, scenario);
-        const older = (group && opened.groups.get(group)) ?? NO_BASE;
-        return update(stacks, group, mixBases(own, older, invalid, stacks));
-      });
+      return update(group, stacks, shared);
     },
     compareUnchecked({ result, ...part }) {
       const before = bases.unchecked.map((one) => one.result);

@@ -2,17 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { getAtPath, type JsonValue, toObject } from '../../../../base/common/index.ts';
-import { identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
-import type { Outcome } from '../../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
-import { addTrialWarnings, type Change, narrowChange } from './new-defaults.ts';
+import { type GroupChange, narrowChange, type Trial } from './trial.ts';
 
-/** Creates such services with both versions of the task definition, and warns of the new errors. */
-export async function tryNextDeployment(
-  updated: Outcome,
-  change: Change,
-  create: (stacks: readonly StackTarget[]) => Promise<Outcome>,
-): Promise<Outcome> {
+/** Creates such services with both versions of the task definition. */
+export function planNextDeployment(change: GroupChange): readonly Trial[] {
   const { base, head } = change;
   const isChanged = ({ stackName, template, parameters }: StackTarget) =>
     base.some(
@@ -29,23 +23,15 @@ export async function tryNextDeployment(
         isChanged(stack),
     )
     .map(({ stackName }) => stackName);
-  if (edited.length === 0 || updated.interrupted) return updated;
-  const part = narrowChange(change, edited);
-  const listErrors = ({ result }: Outcome) =>
-    result.diagnosis.filter(
-      ({ severity, stackName }) => severity === 'error' && users.includes(stackName ?? ''),
-    );
-  const after = await create(part.head);
-  const before =
-    listErrors(after).length > 0 && !after.interrupted ? await create(part.base) : after;
-  const old = listErrors(before).map((one) => identifySubject(one, before.result.stacks));
-  const diagnosis = listErrors(after)
-    .filter((one) => !old.includes(identifySubject(one, after.result.stacks)))
-    .map((one) => ({ ...one, introduced: true }));
-  return addTrialWarnings(updated, { ...before, result: { ...after.result, diagnosis } }, change, {
-    condition: 'With the new revision of the task family',
-    explanation: 'The service keeps its revision until it is deployed again.',
-  });
+  if (edited.length === 0) return [];
+  return [
+    {
+      variation: { kind: 'creation', ...narrowChange(change, edited) },
+      conditions: new Map(users.map((name) => [name, 'With the new revision of the task family'])),
+      isRelevant: ({ severity }) => severity === 'error',
+      explanation: 'The service keeps its revision until it is deployed again.',
+    },
+  ];
 }
 
 function namesFamily(stack: StackTarget): boolean {

@@ -1,0 +1,102 @@
+// An update runs without guessed links, because a guess that differs in the base would look like a change.
+
+import { UserError } from '../../../../base/common/index.ts';
+import type { Project, ProjectStack } from '../../../../input/discovery/index.ts';
+import { findOwningStack } from '../../../../output/result/index.ts';
+import { listNeeded } from '../../load/base-revision.ts';
+import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
+import type { CheckedDeployment, Comparison } from '../../simulate/check-deployment.ts';
+import type { Trial } from './trial.ts';
+
+const CODES: readonly string[] = ['TASK-CANNOT-REACH', 'TASK-NOT-ALLOWED'];
+const USES_LINK = /PublicIp|Subnet|SecurityGroup|Role|ValueFrom/;
+
+/** Repeats the update with the links that both versions suggest, to find tasks that then cannot start. */
+export async function planGuessedLinks(
+  { loaded, base, request }: Comparison,
+  { project, parts }: CheckedDeployment,
+): Promise<readonly Trial[]> {
+  if (base.isGiven) return [];
+  const changed = (loaded.project.candidates ?? []).flatMap(
+    ({ stack: { template }, hasService }) => {
+      const lines = listChangedLines(template, base, loaded);
+      return lines.some((line) => !hasService || USES_LINK.test(line)) ? template : [];
+    },
+  );
+  const failing = parts.flatMap(({ result: { diagnosis, stacks } }) => {
+    const roots = stacks.filter(({ parent }) => parent === null);
+    return diagnosis
+      .filter(({ introduced, severity }) => introduced && severity === 'error')
+      .map((error) => findOwningStack(error, roots));
+  });
+  const passing = project.stacks.flatMap(({ name }) => (failing.includes(name) ? [] : name));
+  if (changed.length === 0 || passing.length === 0) return [];
+  const { base: _name, ...guessing } = request;
+  const head = await loadDeployment(loaded, request.environment, guessing);
+  const { stacks } = head.project;
+  const affected = stacks
+    .filter(({ name }) => passing.includes(name))
+    .filter((user) =>
+      listGuessed(user).some((name) =>
+        stacks.some((one) => (one === user || one.name === name) && changed.includes(one.template)),
+      ),
+    );
+  if (affected.length === 0) return [];
+  const old = await loadDeployment(base, request.environment, guessing).catch((error: unknown) => {
+    // The main run reports unusable settings of the base.
+    if (!(error instanceof UserError)) throw error;
+  });
+  if (!old) return [];
+  const conditions = affected
+    .filter(({ name }) => describeLinks(old.project, name) === describeLinks(head.project, name))
+    .map(
+      (user) =>
+        [user.name, `If ${user.name} uses the outputs of ${listGuessed(user).join(', ')}`] as const,
+    );
+  if (conditions.length === 0) return [];
+  const linked = { ...base, project: confirmLinks(old.project), head: confirmLinks(head.project) };
+  return [
+    {
+      variation: { kind: 'project', base: linked, head },
+      conditions: new Map(conditions),
+      isRelevant: ({ code }) => CODES.includes(code),
+    },
+  ];
+}
+
+function listChangedLines(path: string, ...versions: readonly LoadedProject[]): readonly string[] {
+  const [before, after] = versions.map(({ files }) => files.read(path));
+  if (before === undefined || after === undefined || before === after) return [];
+  const counts = new Map<string, number>();
+  for (const [text, step] of [
+    [before, -1],
+    [after, 1],
+  ] as const)
+    for (const line of text.split(/\r?\n/)) counts.set(line, (counts.get(line) ?? 0) + step);
+  return [...counts].flatMap(([line, count]) => (count === 0 ? [] : line));
+}
+
+function listGuessed({ parameterSources = {} }: ProjectStack): readonly string[] {
+  return [
+    ...new Set(Object.values(parameterSources).flatMap((one) => (one.isGuess ? one.stack : []))),
+  ];
+}
+
+/** Covers the stack and all that it needs. */
+function describeLinks({ environment, stacks }: Project, name: string): string {
+  const needed = listNeeded([name], new Map(stacks.map((stack) => [stack.name, stack])));
+  return JSON.stringify([
+    environment,
+    needed.map((one) => [one.name, one.template, one.parameterSources]),
+  ]);
+}
+
+function confirmLinks(project: Project): Project {
+  const stacks = project.stacks.map(({ isOptional, parameterSources = {}, ...stack }) => ({
+    ...stack,
+    parameterSources: Object.fromEntries(
+      Object.entries(parameterSources).map(([name, { isGuess, ...source }]) => [name, source]),
+    ),
+  }));
+  return { ...project, stacks, apps: [], unused: [] };
+}

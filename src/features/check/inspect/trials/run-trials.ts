@@ -1,0 +1,194 @@
+// Runs the conditional trials, and turns the new faults that only they have into warnings.
+
+import { assertNever } from '../../../../base/common/index.ts';
+import { identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
+import { markFindings } from '../../../../deploy/pipeline/new-findings.ts';
+import { type Outcome, omitProgress } from '../../../../deploy/requests/index.ts';
+import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
+import {
+  type FindingResult,
+  findOwningStack,
+  isUpdateCost,
+  type ResultDocument,
+} from '../../../../output/result/index.ts';
+import { toDeployRequest } from '../../load/deploy-request.ts';
+import {
+  type CheckedDeployment,
+  type Comparison,
+  checkDeployment,
+} from '../../simulate/check-deployment.ts';
+import { createGroupDeployer, runGroup } from '../../simulate/run-group.ts';
+import type { Report, SimulatedProject } from '../source.ts';
+import { planGuessedLinks } from './guessed-links.ts';
+import { planNewDefaults } from './new-defaults.ts';
+import { planNewRivals } from './new-rivals.ts';
+import { planNextDeployment } from './next-deployment.ts';
+import type { Trial } from './trial.ts';
+
+/** A trial suppresses nothing, because its warnings are suppressed with those of the other sources. */
+const TRIAL_OPTIONS = { runtime: 'simulation', skipsFixes: true, skipsSuppression: true } as const;
+
+/** The findings of one account. */
+type Run = Pick<ResultDocument, 'diagnosis' | 'stacks' | 'base'>;
+
+interface Runs {
+  readonly runs: readonly Run[];
+  readonly interrupted: boolean;
+}
+
+/** Runs the trials of every environment that was compared with a base. */
+export async function runTrials({
+  workspace,
+  all,
+  interrupted,
+}: SimulatedProject): Promise<readonly Report[]> {
+  if (interrupted) return [];
+  const reports: Report[] = [];
+  for (const checked of all) {
+    const { comparison } = checked;
+    if (comparison === undefined) continue;
+    const known = new Set(checked.parts.flatMap(({ result }) => listNewSubjects(result)));
+    for (const trial of await planTrials(comparison, checked)) {
+      const tried = await runVariation(workspace, comparison, checked, trial);
+      if (tried.interrupted) return [...reports, { findings: [], interrupted: true }];
+      for (const run of tried.runs) {
+        const faults = listFaults(run, trial).filter(
+          (one) => !known.has(identifySubject(one, run.stacks)),
+        );
+        for (const fault of faults) known.add(identifySubject(fault, run.stacks));
+        reports.push(...faults.map((fault) => reportWarning(fault, run, trial, checked)));
+      }
+    }
+  }
+  return reports;
+}
+
+async function planTrials(
+  comparison: Comparison,
+  checked: CheckedDeployment,
+): Promise<readonly Trial[]> {
+  const changes = checked.groups.map((group) => ({
+    group,
+    head: group.stacks,
+    base: checked.getBaseStacks?.(group) ?? [],
+  }));
+  return [
+    ...changes.flatMap(planNewDefaults),
+    ...changes.flatMap(planNextDeployment),
+    ...(await planGuessedLinks(comparison, checked)),
+    ...planNewRivals(comparison),
+  ];
+}
+
+/** @returns runs whose findings say whether the change introduces them */
+async function runVariation(
+  workspace: Workspace,
+  { request, outdir, inputs, update }: Comparison,
+  { project }: CheckedDeployment,
+  { variation, conditions }: Trial,
+): Promise<Runs> {
+  const quiet = omitProgress(request, 'interruptible');
+  const options = { ...toDeployRequest(project, quiet), ...TRIAL_OPTIONS };
+  switch (variation.kind) {
+    case 'update':
+      return toRuns(
+        await runGroup(variation.head, (stacks) => update(variation.group, stacks, options)),
+      );
+    case 'creation': {
+      const create = createGroupDeployer(workspace, options, inputs);
+      const after = toRuns(await runGroup(variation.head, create));
+      const hasErrors = after.runs.some(({ diagnosis }) =>
+        diagnosis.some(({ severity }) => severity === 'error'),
+      );
+      if (after.interrupted || !hasErrors) return after;
+      const before = toRuns(await runGroup(variation.base, create));
+      const runs = after.runs.map((run) => ({ ...run, diagnosis: markFindings(run, before.runs) }));
+      return { runs, interrupted: before.interrupted };
+    }
+    case 'project': {
+      const { parts, interrupted } = await checkDeployment(
+        workspace,
+        variation.head,
+        variation.base,
+        { ...quiet, ...TRIAL_OPTIONS },
+        outdir,
+        { names: [...conditions.keys()], includesUnchanged: false },
+      );
+      return { runs: parts.map(({ result }) => result), interrupted };
+    }
+    default:
+      return assertNever(variation);
+  }
+}
+
+function toRuns(outcomes: readonly Outcome[]): Runs {
+  return {
+    runs: outcomes.map(({ result }) => result),
+    interrupted: outcomes.some(({ interrupted }) => interrupted),
+  };
+}
+
+function isNewFault(finding: FindingResult): boolean {
+  return finding.introduced === true && finding.severity !== 'note' && !isUpdateCost(finding);
+}
+
+function listNewSubjects({
+  diagnosis,
+  suppressed = [],
+  stacks,
+}: ResultDocument): readonly string[] {
+  return [
+    ...diagnosis.filter(isNewFault),
+    ...suppressed.filter(({ introduced }) => introduced),
+  ].map((one) => identifySubject(one, stacks));
+}
+
+/** Without a deployed base, a stack's faults cannot be told from those that it had. */
+function listFaults(run: Run, { conditions, isRelevant }: Trial): readonly FindingResult[] {
+  const undeployed = run.diagnosis
+    .filter(({ code }) => code === 'BASE-FAILED' && !run.base?.deployed)
+    .map((one) => findRoot(one, run));
+  return run.diagnosis
+    .filter((one) => isNewFault(one) && (isRelevant?.(one) ?? true))
+    .filter(
+      (one) => conditions.has(findRoot(one, run)) && !undeployed.includes(findRoot(one, run)),
+    );
+}
+
+function findRoot(finding: FindingResult, { stacks }: Run): string {
+  return findOwningStack(
+    finding,
+    stacks.filter(({ parent }) => parent === null),
+  );
+}
+
+/** Lists the warning with the account that has its stack, and with that account's names of nested stacks. */
+function reportWarning(
+  fault: FindingResult,
+  run: Run,
+  trial: Trial,
+  checked: CheckedDeployment,
+): Report {
+  const root = findRoot(fault, run);
+  const part = checked.parts.find(({ result }) =>
+    result.stacks.some(({ stackName }) => stackName === root),
+  );
+  const stacks = part?.result.stacks ?? [];
+  const rename = (stackName: string) => {
+    const subject = identifySubject({ ...fault, stackName }, run.stacks);
+    return stacks.find(
+      (one) => identifySubject({ ...fault, stackName: one.stackName }, stacks) === subject,
+    )?.stackName;
+  };
+  const { fix, suggestedFix, locatedIn, ...finding } = fault;
+  const warning: FindingResult = {
+    ...finding,
+    severity: 'warning',
+    stackName: rename(fault.stackName) ?? root,
+    ...(locatedIn !== undefined && { locatedIn: rename(locatedIn) ?? locatedIn }),
+    title: `${trial.conditions.get(root)}: ${fault.title}`,
+    ...(trial.explanation && { hint: [trial.explanation, fault.hint].filter(Boolean).join(' ') }),
+    ...trial.replacement,
+  };
+  return { findings: [warning], subject: part ?? checked };
+}
