@@ -24,7 +24,7 @@ export function applyProjectConfig(
   validatePaths(config, discovered);
   const { account, region, scenario, ignore, images, apps } = config.settings;
   const discover = restrictSources(discovered, config, files);
-  const { stacks, unused, choices } = configureStacks(discover, config, files);
+  const { choices, ...linked } = configureStacks(discover, config, files);
   return {
     ...discover(),
     ...(account !== undefined && { account }),
@@ -33,8 +33,7 @@ export function applyProjectConfig(
     ...(ignore !== undefined && { ignore }),
     ...(images !== undefined && { images: images.map((image) => completeImage(files, image)) }),
     apps: configureApps(discovered, config),
-    stacks,
-    unused,
+    ...linked,
     choices: [
       describeConfig(config, files.directory),
       ...choices.filter(({ kind }) => kind !== 'app' || apps === undefined),

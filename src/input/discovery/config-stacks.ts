@@ -34,7 +34,7 @@ export function configureStacks(
   discover: (stackName?: string) => Project,
   config: ProjectConfig,
   files: ProjectFiles,
-): Required<Pick<Project, 'stacks' | 'unused' | 'choices'>> {
+): Required<Pick<Project, 'stacks' | 'unused' | 'choices'>> & Pick<Project, 'linking'> {
   const { stacks: entries, parameters, account, region } = config.settings;
   const discovered = discover();
   const { unused = [] } = discovered;
@@ -82,8 +82,20 @@ export function configureStacks(
   };
   const unlisted = listsStacks(config) ? listUnlisted(discovered, given) : [];
   const choices = [...unlisted, ...discovered.choices.filter(isCurrent), ...linked.choices];
+  // The base can need a template that the work tree no longer links.
+  const spare = (listsStacks(config) ? [] : candidates)
+    .filter(({ stack }) =>
+      given.every((one) => one.name !== stack.name && one.template !== stack.template),
+    )
+    .map((one) => ({
+      ...one,
+      ...configureStack(one.stack, discovered, config, files),
+      template: one.template,
+      isNameDerived: one.isNameDerived,
+    }));
   return {
     stacks: linked.stacks,
+    linking: { ...linked.linking, inputs: [...linked.linking.inputs, ...spare] },
     unused: listsStacks(config) ? [] : unused,
     choices: [...new Map(choices.map((choice) => [JSON.stringify(choice), choice])).values()],
   };
@@ -229,7 +241,7 @@ function linkAll(
     linked = finishSteps(linkStacks(roots, files));
   }
   const malformed = stacks.flatMap(({ template, stack }) => (template ? [] : stack));
-  return { stacks: [...sharePlaces(linked.stacks, parsed), ...malformed], choices: linked.choices };
+  return { ...linked, stacks: [...sharePlaces(linked.stacks, parsed), ...malformed] };
 }
 
 function sortByDependencies(

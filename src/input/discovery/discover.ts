@@ -124,7 +124,11 @@ function* createStacks(
   survey: NamedSurvey,
   files: ProjectFiles,
   guessesOutputs: boolean,
-): Steps<Required<Pick<Project, 'stacks' | 'unused' | 'choices' | 'candidates' | 'exports'>>> {
+): Steps<
+  Required<
+    Pick<Project, 'stacks' | 'unused' | 'choices' | 'candidates' | 'exports' | 'copies' | 'linking'>
+  >
+> {
   const aliases = nameStacks(
     roots.map(({ path, settings }) => ({
       path,

@@ -28,6 +28,7 @@ export { listsStacks } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
 export { findLostTemplates } from './deploy/lost-templates.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
+export { addEarlierLinks } from './earlier-links.ts';
 export { selectBaseStage, selectStages } from './environments/select-stages.ts';
 export { findSurvey } from './environments/survey.ts';
 export { checkEnvironment } from './environments.ts';

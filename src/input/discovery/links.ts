@@ -7,6 +7,7 @@ import { linkNames } from './links/names.ts';
 import { createNestedOpener } from './links/nested.ts';
 import { linkOutputs, type OutputLink } from './links/outputs.ts';
 import { type Bindings, listVariables } from './links/patterns.ts';
+import { findCopies, takesPrecedence } from './links/precedence.ts';
 import { getPath, type SelectedMatch, selectProviders } from './links/providers.ts';
 import { readInterface, type StackInterface } from './links/stack-interface.ts';
 import {
@@ -19,6 +20,7 @@ import {
 import type {
   ParameterSource,
   ParsedStack,
+  Project,
   ProjectChoice,
   ProjectExport,
   ProjectFiles,
@@ -29,6 +31,8 @@ export interface LinkedStacks {
   readonly stacks: ProjectStack[];
   readonly choices: ProjectChoice[];
   readonly exports: ProjectExport[];
+  readonly copies: readonly string[];
+  readonly linking: NonNullable<Project['linking']>;
 }
 
 const PSEUDO_PARAMETERS = ['AWS::AccountId', 'AWS::Partition', 'AWS::Region', 'AWS::URLSuffix'];
@@ -109,14 +113,18 @@ export function* linkStacks(
       ...(rivals.length > 0 && { rivals }),
     };
   });
-  const exports = all.flatMap(({ name: variable, offers, parsed: { stack } }) =>
-    offers
-      .filter(({ kind }) => kind === 'export')
-      .map(({ pattern }) => resolve(pattern).replaceAll(variable, stack.name))
-      .filter((name) => listVariables(name).length === 0)
-      .map((name) => ({ name, template: stack.template })),
-  );
-  return { stacks, choices: [...choices, ...separated.choices], exports };
+  const copies = [...links.copies.keys()].filter((one) => !ordered.includes(one)).map(getPath);
+  const exports = all
+    .filter((one) => !copies.includes(getPath(one)))
+    .flatMap(({ name: variable, offers, parsed: { stack } }) =>
+      offers
+        .filter(({ kind }) => kind === 'export')
+        .map(({ pattern }) => resolve(pattern).replaceAll(variable, stack.name))
+        .filter((name) => listVariables(name).length === 0)
+        .map((name) => ({ name, template: stack.template })),
+    );
+  choices.push(...separated.choices);
+  return { stacks, choices, exports, copies, linking: { inputs: parsed, choices } };
 }
 
 function isRoot({ parsed }: StackInterface): boolean {
@@ -158,28 +166,32 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
   const certain = new Map<StackInterface, readonly StackInterface[]>();
   const passed = new Map<StackInterface, readonly OutputLink[]>();
   const choices: ProjectChoice[] = [];
+  const copies = findCopies(all, variables);
   const pending = new Set(all.filter(isRoot));
   for (const consumer of pending) {
     yield;
     // A stack that depends on the consumer would close a cycle.
     const excluded = new Set(listInOrder([consumer], dependents));
-    const candidates = all.filter((stack) => !excluded.has(stack) && isNearby(stack, consumer));
+    const isUsable = (stack: StackInterface) => isNearby(stack, consumer);
+    const nearby = all.filter(
+      (stack) =>
+        isUsable(stack) &&
+        !copies.get(stack)?.some((one) => isUsable(one) && takesPrecedence(one, consumer)),
+    );
+    const candidates = nearby.filter((stack) => !excluded.has(stack));
     const related = new Set(listInOrder([...excluded], dependencies));
     const selection = selectProviders({ consumer, candidates, related, variables }, bindings);
     const declared = all.filter(({ parsed }) =>
       consumer.parsed.stack.dependsOn?.includes(parsed.stack.name),
     );
-    const outputs = linkOutputs(consumer, candidates);
-    const byName = linkNames(
-      consumer,
-      all.filter((stack) => isNearby(stack, consumer)),
-      (pattern) => resolvePattern(pattern, variables, selection.bindings),
+    const { links: outputs, ambiguities } = linkOutputs(consumer, candidates);
+    const byName = linkNames(consumer, nearby, (pattern) =>
+      resolvePattern(pattern, variables, selection.bindings),
     );
     const matches = selection.matches.map(({ provider, isGuess }) => ({ provider, isGuess }));
-    for (const { provider, noun } of byName) {
+    for (const { provider, reason } of byName.links) {
       if (excluded.has(provider) || matches.some((one) => one.provider === provider)) continue;
       matches.push({ provider, isGuess: false });
-      const reason = `creates the ${noun} that it names`;
       choices.push({
         kind: 'dependency',
         subject: getPath(consumer),
@@ -197,14 +209,38 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
       matches.filter(({ provider }) => !declared.includes(provider)),
     );
     bindings = selection.bindings;
-    choices.push(...selection.choices);
+    choices.push(...selection.choices, ...ambiguities, ...byName.ambiguities);
     dependencies.set(consumer, providers.sort(compareCommands));
     for (const provider of providers) {
       dependents.set(provider, [...(dependents.get(provider) ?? []), consumer]);
       pending.add(provider);
     }
   }
-  return { dependencies, certain, found, passed, bindings, choices };
+  addEarlierDependencies(all, dependencies);
+  return { dependencies, certain, found, passed, bindings, choices, copies };
+}
+
+/** A link that only the base has keeps its direction, unless the work tree states another order. */
+function addEarlierDependencies(
+  all: readonly StackInterface[],
+  dependencies: Map<StackInterface, readonly StackInterface[]>,
+): void {
+  const follows = (later: StackInterface, earlier: StackInterface): boolean =>
+    listInOrder([later], dependencies).includes(earlier);
+  for (const user of all) {
+    const { earlierProviders = [], deployment } = user.parsed;
+    for (const provider of all.filter(({ parsed }) =>
+      earlierProviders.includes(parsed.stack.name),
+    )) {
+      const isReversed =
+        deployment?.entry === provider.parsed.deployment?.entry &&
+        compareCommands(user, provider) < 0;
+      const [first, second] = isReversed ? [user, provider] : [provider, user];
+      if (follows(first, second)) continue;
+      const own = new Set([...(dependencies.get(second) ?? []), first]);
+      dependencies.set(second, [...own].sort(compareCommands));
+    }
+  }
 }
 
 function compareCommands({ parsed: a }: StackInterface, { parsed: b }: StackInterface): number {

@@ -23,6 +23,13 @@ export interface Project {
   readonly choices: readonly ProjectChoice[];
   /** The templates before they were linked, for a configuration that changes their links. */
   readonly candidates?: readonly ParsedStack[];
+  /** What `stacks` were linked from, and the choices of that step, for linking them with a base. */
+  readonly linking?: {
+    readonly inputs: readonly ParsedStack[];
+    readonly choices: readonly ProjectChoice[];
+  };
+  /** The templates that nothing deploys, and that share a name with a deployed one. */
+  readonly copies?: readonly string[];
   /** The export names of all templates, as far as they are known before a deployment. */
   readonly exports?: readonly ProjectExport[];
   /** All environments. Empty if the project has one unnamed deployment. */
@@ -264,6 +271,8 @@ export interface ParsedStack {
   readonly deployment?: StackDeployment | undefined;
   /** Whether it is checked even if no service needs it. */
   readonly isDeployed?: boolean;
+  /** The names of the stacks that it depends on in the base. */
+  readonly earlierProviders?: readonly string[];
   /** Whether it has a service that nothing deploys. `hasService` is then false. */
   readonly isUnused?: boolean;
   /** Whether a parameter without a value may take an output of the same name. */

@@ -22,7 +22,11 @@ export interface StackPairs {
 /** Git's threshold for a rename. */
 const MIN_SIMILARITY = 0.5;
 
-export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPairs {
+/** Maps each stack of the base to the one that updates it. */
+export function findSuccessors(
+  head: ProjectVersion,
+  base: ProjectVersion,
+): ReadonlyMap<ProjectStack, ProjectStack> {
   const [headPaths, basePaths] = [new Set(head.files.paths), new Set(base.files.paths)];
   const successors = new Map<ProjectStack, ProjectStack>();
   const unpaired = new Set(head.project.stacks);
@@ -43,7 +47,13 @@ export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPai
   pair((next, old) => next.template === old.template);
   pair((next, old) => next.name === old.name);
   pair((next, old) => isMove(next, old) && compare(headIds(next.template), baseIds(old.template)));
+  return successors;
+}
 
+export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPairs {
+  const [headPaths, basePaths] = [new Set(head.files.paths), new Set(base.files.paths)];
+  const successors = findSuccessors(head, base);
+  const paired = new Set(successors.values());
   const names = new Map([...successors].map(([old, next]) => [old.name, next.name]));
   const taken = new Set(head.project.stacks.map(({ name }) => name));
   const unmatched = base.project.stacks.filter((old) => !successors.has(old));
@@ -51,8 +61,8 @@ export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPai
     .filter((old) => successors.has(old) || !taken.has(old.name))
     .map((old) => rename(old, names));
   // Discovery skips a template that had no service yet, but its stack is deployed all the same.
-  const undiscovered = [...unpaired]
-    .filter(({ template }) => basePaths.has(template))
+  const undiscovered = head.project.stacks
+    .filter((next) => !paired.has(next) && basePaths.has(next.template))
     .map((stack) => keepExistingFiles(stack, basePaths));
   const emptied = unmatched
     .filter(({ name, template }) => headPaths.has(template) && !taken.has(name))

@@ -27,20 +27,29 @@ export function listUnusedTemplates(
     (path) =>
       !deployed.has(path) &&
       splitWords(path).every((word) => rankEnvironment(word) < 0) &&
-      !isMentioned(path, files),
+      !isMentioned(
+        path,
+        [...deployed].flatMap((one) => one ?? []),
+        files,
+      ),
   );
   // If no service is left, the project deploys its services in a way that is not known.
   return unused.length === checked.length ? [] : unused;
 }
 
 /** A name that several files have needs its directory, except in a file of that directory. */
-function isMentioned(path: string, files: ProjectFiles): boolean {
+function isMentioned(path: string, deployed: readonly string[], files: ProjectFiles): boolean {
   const { base, dir } = posix.parse(path);
   const stem = getStem(path);
   const name = splitWords(stem).length > 1 ? stem : base;
   const isUnique = files.paths.every((other) => other === path || posix.basename(other) !== base);
   return files.paths.some((other) => {
-    const text = other === path ? '' : `${other}\n${files.read(other) ?? ''}`;
+    const whole = other === path ? '' : `${other}\n${files.read(other) ?? ''}`;
+    // The path of a deployed template can contain the name of its copy.
+    const text = deployed
+      .filter((one) => one.includes(stem) && !(path.endsWith(one) && whole.includes(path)))
+      .filter((one) => posix.join(posix.dirname(other), one) !== path)
+      .reduce((rest, one) => rest.replaceAll(one, ''), whole);
     if (isUnique || posix.dirname(other) === (dir || '.')) return text.includes(name);
     return dir === '' ? text.includes(name) : text.includes(`${posix.basename(dir)}/${stem}`);
   });

@@ -7,6 +7,7 @@ import type { TemporaryPath } from '../../../deploy/documents/temporary-paths.ts
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { toDockerfilePath } from '../../../deploy/targets/image-profiles.ts';
 import {
+  addEarlierLinks,
   type BaseInstallation,
   countCommitsBehind,
   findRenamedEnvironment,
@@ -81,7 +82,8 @@ export function readBaseRevision(
   const base = load(request.environment);
   const { environments } = base;
   let installation: Promise<BaseInstallation> | undefined;
-  const pair = (next: LoadedProject, old: typeof base, isNew: boolean): BaseRevision => {
+  const pair = (own: LoadedProject, old: typeof base, isNew: boolean): BaseRevision => {
+    const next = isNew ? own : { ...own, project: addEarlierLinks(own, old) };
     const pairs = isNew ? pairNewEnvironment(next.project, old.project) : pairStacks(next, old);
     const apps = isNew ? listSharedApps(next.project, old.project) : old.project.apps;
     return {

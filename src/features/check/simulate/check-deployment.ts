@@ -144,7 +144,8 @@ export async function checkDeployment(
   const getBaseStacks = (group: StackGroup) => updater?.getBaseStacks(group) ?? [];
   const baseStacks = groups.flatMap(getBaseStacks);
   const outside = base && (await import('../inspect/outside/new-dependencies.ts'));
-  const versions = { head: stacks, base: baseStacks, files: loaded.files, scenario };
+  const { copies: spare = [] } = project;
+  const versions = { head: stacks, base: baseStacks, files: loaded.files, copies: spare, scenario };
   const needs =
     (base && outside?.findNewDependencies({ ...versions, baseFiles: base.files })) ?? [];
   const roots = needs.map(({ need }) => need.root);

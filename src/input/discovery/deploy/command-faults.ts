@@ -27,6 +27,7 @@ import {
   readCliCall,
 } from './cli-rules.ts';
 import { findMissingFile, isWritten, listNamedPaths, type MissingFile } from './named-files.ts';
+import { listMissingOutputs } from './passed-outputs.ts';
 import { redactCommand } from './redact-command.ts';
 
 export interface CommandFault extends CommandProblem {
@@ -152,10 +153,12 @@ function listFaults({ files }: ProjectVersion): readonly Fault[] {
     if (!isJudged(one.command)) return [];
     const own = [...(call ? checkArguments(call) : []), ...one.problems];
     const place = { file, line, entry, template: template?.path, stackName: stackName?.text };
-    return [...own, ...checkTemplate(one, commands, files)].map((problem) => ({
-      ...problem,
-      ...place,
-    }));
+    return [...own, ...checkTemplate(one, commands, files), ...checkOutputs(one, commands)].map(
+      (problem) => ({
+        ...problem,
+        ...place,
+      }),
+    );
   });
   return [...listMissingFiles(files), ...rejected];
 }
@@ -262,6 +265,19 @@ function* checkTemplate(
     )
     .concat(checkCapabilities(call, template.body));
   if (problems.length > 0 && !isWritten(path, command, files)) yield* problems;
+}
+
+/** The query of a missing output succeeds, so the command gets an empty value. */
+function checkOutputs(step: ReadCommand, all: readonly ReadCommand[]): readonly CommandProblem[] {
+  return listMissingOutputs(step, all).flatMap(({ provider, output }) => {
+    const { path, template } = provider.template ?? {};
+    if (template === undefined || hasMacro(template.body)) return [];
+    return {
+      text: `passes the output ${output}, which its stack does not have`,
+      hint: `The parameter gets no usable value. Declare the output in ${path}, or correct the query.`,
+      mayRun: true,
+    };
+  });
 }
 
 function mayShareStack(a: DeployCommand, b: DeployCommand): boolean {

@@ -25,12 +25,27 @@ export function findPassedOutputs(
 ): PassedOutputs | undefined {
   const parts = text.split(',');
   if (parts.length !== origins.length || parts.some((part) => part !== UNKNOWN)) return undefined;
-  const found = origins.flatMap((origin) => findOutput(origin, consumer, all) ?? []);
+  const found = origins
+    .flatMap((origin) => findOutput(origin, consumer, all) ?? [])
+    .filter(({ provider, output }) => listOutputs(provider).includes(output));
   const { template, stackName } = found[0]?.provider ?? {};
   const isOneStack = found.every(({ provider }) => provider.template === template);
   if (template === undefined || found.length < origins.length || !isOneStack) return undefined;
   const outputs = found.map(({ output }) => output);
   return { template: template.path, stackName: stackName?.text, outputs };
+}
+
+/** Lists the outputs that a command passes, and that the template of their stack does not declare. */
+export function listMissingOutputs(
+  consumer: DeployCommand,
+  all: readonly DeployCommand[],
+): readonly ReadOutput[] {
+  return [...consumer.values.values()]
+    .flatMap((value) => value?.origins ?? [])
+    .flatMap((origin) => findOutput(origin, consumer, all) ?? [])
+    .filter(({ provider, output }) =>
+      listOutputs(provider).every((name) => name !== output && !name.startsWith('Fn::')),
+    );
 }
 
 /** Identifies a stack name, also by what its unknown parts come from. */
@@ -73,8 +88,9 @@ function findOutput(
   const outputs = listOutputs(provider);
   const isFirst = outputs.length === 1 && /Outputs\[0\]\.OutputValue/.test(text);
   const [output = '', ...more] = isFirst ? outputs : keys;
-  const isWhole = more.length === 0 && !/split\(|join\(/.test(text);
-  return provider && isWhole && outputs.includes(output) ? { provider, output } : undefined;
+  const isWhole =
+    more.length === 0 && !text.includes(output + UNKNOWN) && !/split\(|join\(/.test(text);
+  return provider && isWhole && output ? { provider, output } : undefined;
 }
 
 /** Lists the commands of a substitution, and those whose output it selects from. */

@@ -1,40 +1,89 @@
 // Links a stack with the one that creates a resource which it only names.
 
-import { findEnvironmentWord, rankEnvironment } from '../path-words.ts';
+import { getMember, toObject } from '../../../base/common/index.ts';
+import type { ProjectChoice } from '../model.ts';
+import { findEnvironmentWord, keepBest, rankEnvironment } from '../path-words.ts';
+import { describeAmbiguity } from './ambiguity.ts';
 import type { Pattern } from './patterns.ts';
+import { isStated, takesPrecedence } from './precedence.ts';
 import type { ResourceName } from './resource-names.ts';
 import type { StackInterface } from './stack-interface.ts';
 
 /** An ARN with a literal account can be that of another one. */
 const OWN_ARN = /^arn:[^:]*:(?:ecs|iam):[^:]*:[^:\d]+:.*\//;
 
-/** Finds, for each name that the consumer uses, the only stack of its environment that defines it. */
+interface NameLink {
+  readonly provider: StackInterface;
+  readonly reason: string;
+}
+
+/**
+ * Finds, for each name that the consumer uses, the only stack of its environment that creates it,
+ * and the deployed stacks that add to it.
+ */
 export function linkNames(
   consumer: StackInterface,
   stacks: readonly StackInterface[],
   resolve: (pattern: Pattern) => Pattern,
-): readonly { readonly provider: StackInterface; readonly noun: string }[] {
-  return consumer.names
-    .filter(({ relation }) => relation === 'uses')
-    .flatMap(({ noun, pattern }) => {
-      const name = resolve(pattern).replace(OWN_ARN, '');
-      const has = ({ names }: StackInterface, relation: ResourceName['relation']) =>
-        names.some(
-          (one) => one.relation === relation && one.noun === noun && resolve(one.pattern) === name,
-        );
-      const [provider, other] = stacks
-        .filter((one) => has(one, 'creates') || (one !== consumer && has(one, 'extends')))
-        .filter((one) => mayShareEnvironment(one, consumer));
-      if (!name || !provider || other || !has(provider, 'creates') || provider.parsed.isUnused)
-        return [];
-      // Templates that claim the same name are alternatives.
-      const listClaims = ({ claims }: StackInterface) =>
-        claims.flatMap((one) =>
-          one.isName && one.pattern ? `${one.what} ${resolve(one.pattern)}` : [],
-        );
-      const taken = listClaims(consumer);
-      return listClaims(provider).some((claim) => taken.includes(claim)) ? [] : { provider, noun };
-    });
+): { readonly links: readonly NameLink[]; readonly ambiguities: readonly ProjectChoice[] } {
+  const links: NameLink[] = [];
+  const ambiguities = new Map<string, ProjectChoice>();
+  const listClaims = ({ claims }: StackInterface): readonly string[] =>
+    claims.flatMap((one) =>
+      one.isName && one.pattern ? `${one.what} ${resolve(one.pattern)}` : [],
+    );
+  for (const { relation, noun, pattern } of consumer.names) {
+    const name = resolve(pattern).replace(OWN_ARN, '');
+    if (relation === 'creates' || !name) continue;
+    const listStacks = (wanted: ResourceName['relation']): readonly StackInterface[] =>
+      stacks.filter(
+        (stack) =>
+          stack.names.some(
+            (one) => one.relation === wanted && one.noun === noun && resolve(one.pattern) === name,
+          ) && mayShareEnvironment(stack, consumer),
+      );
+    const creators = keepBest(
+      listStacks('creates'),
+      (stack) =>
+        2 * Number(stack === consumer || takesPrecedence(stack, consumer)) +
+        Number(consumer.parsed.earlierProviders?.includes(stack.parsed.stack.name) === true),
+    );
+    const [provider] = creators;
+    if (!provider || creators.includes(consumer) || provider.parsed.isUnused) continue;
+    // Templates that claim the same name are alternatives.
+    const taken = listClaims(consumer);
+    if (listClaims(provider).some((claim) => taken.includes(claim))) continue;
+    if (creators.length > 1) {
+      ambiguities.set(noun, describeAmbiguity(consumer, creators, `the ${noun} that it names`));
+      continue;
+    }
+    const all = relation === 'uses' ? listStacks('extends') : [];
+    const extenders = all.filter(
+      (one) =>
+        one !== consumer &&
+        !listStacks('creates').includes(one) &&
+        !all.some((other) => isCopyOf(one, other)),
+    );
+    // The role would lack a policy that somebody can deploy by hand.
+    if (!extenders.every(isStated)) continue;
+    links.push(
+      { provider, reason: `creates the ${noun} that it names` },
+      ...extenders.map((one) => ({ provider: one, reason: `adds to the ${noun} that it names` })),
+    );
+  }
+  return { links, ambiguities: [...ambiguities.values()] };
+}
+
+/** A template that nothing deploys is a copy of a deployed one that has one of its policies. */
+function isCopyOf(copy: StackInterface, original: StackInterface): boolean {
+  const listPolicies = ({ parsed }: StackInterface): readonly string[] =>
+    Object.entries(toObject(parsed.template.body['Resources'])).flatMap(([id, resource]) =>
+      /^AWS::IAM::\w*Policy$/.test(String(getMember(resource, 'Type'))) ? id : [],
+    );
+  const policies = listPolicies(original);
+  return (
+    !isStated(copy) && isStated(original) && listPolicies(copy).some((id) => policies.includes(id))
+  );
 }
 
 function mayShareEnvironment(...stacks: readonly StackInterface[]): boolean {

@@ -2,8 +2,10 @@
 
 import { posix } from 'node:path';
 import { getAtPath, getMember, type JsonValue, toObject } from '../../../base/common/index.ts';
-import type { ParsedStack, StackOutputName } from '../model.ts';
+import type { ParsedStack, ProjectChoice, StackOutputName } from '../model.ts';
 import { countSharedFolders, keepBest } from '../path-words.ts';
+import { describeAmbiguity } from './ambiguity.ts';
+import { takesPrecedence } from './precedence.ts';
 import { getPath, INBOUND_PATH, splitWords } from './providers.ts';
 import type { StackInterface } from './stack-interface.ts';
 
@@ -30,25 +32,31 @@ const NETWORK = /\b(vpc|subnets?)(\d*| \w| ids?|$)/;
 export function linkOutputs(
   consumer: StackInterface,
   candidates: readonly StackInterface[],
-): readonly OutputLink[] {
+): { readonly links: readonly OutputLink[]; readonly ambiguities: readonly ProjectChoice[] } {
   const open = listOpenParameters(consumer);
   const stated = open.flatMap((name) => findStated(name, consumer, candidates) ?? []);
-  const guessed = [
+  const guesses = [
     ...open,
     ...Object.keys(consumer.parsed.parameters).filter((name) => findCopiedRole(name, consumer)),
   ]
     .filter((name) => stated.every(({ parameter }) => parameter !== name))
-    .flatMap((name) => guess(name, consumer, candidates) ?? []);
+    .map((name) => guess(name, consumer, candidates));
+  const guessed = guesses.filter((links) => links.length === 1).flat();
+  const tied = guesses.filter((links) => new Set(links.map((one) => one.provider)).size > 1).flat();
+  const names = [...new Set(tied.map(({ parameter }) => parameter))].join(', ');
+  const providers = tied.map(({ provider }) => provider);
+  const ambiguities = tied.length > 0 ? [describeAmbiguity(consumer, providers, names)] : [];
   // Real resources do not work together with invented ones of the same kind.
   const isKind = (kind: RegExp, name: string) => kind.test(splitWords(name).join(' '));
   const all = [...stated, ...guessed];
   const missing = open.filter((name) => all.every(({ parameter }) => parameter !== name));
   const lacks = (kind: RegExp) => missing.some((name) => isKind(kind, name));
-  return all.filter(({ parameter, isGuess }) => {
+  const links = all.filter(({ parameter, isGuess }) => {
     const isInbound = isKind(INBOUND_PATH, parameter);
     if (isInbound && lacks(INBOUND_PATH)) return false;
     return !(isGuess && (isInbound || isKind(NETWORK, parameter)) && lacks(NETWORK));
   });
+  return { links, ambiguities };
 }
 
 /** Lists the parameters that have neither a value nor a default that is deployed. */
@@ -86,17 +94,16 @@ function findStated(
   return { parameter, provider, outputs: passed.outputs, isGuess: false };
 }
 
-/** Finds the only output with the name of the parameter, or with its role. A stack under `dependsOn` confirms it. */
+/** Lists the closest outputs with the name of the parameter, or with its role. A stack under `dependsOn` confirms it. */
 function guess(
   parameter: string,
   consumer: StackInterface,
   candidates: readonly StackInterface[],
-): OutputLink | undefined {
+): readonly OutputLink[] {
   const { stack, deployment, guessesOutputs, guessedOutputs }: OutputConsumer = consumer.parsed;
   const symbol = consumer.parameters.get(parameter);
   const names = [...consumer.needs, ...consumer.offers];
-  if (symbol !== undefined && names.some(({ pattern }) => pattern.includes(symbol)))
-    return undefined;
+  if (symbol !== undefined && names.some(({ pattern }) => pattern.includes(symbol))) return [];
   const isDeclared = ({ parsed }: StackInterface) =>
     stack.dependsOn?.includes(parsed.stack.name) === true;
   const isEarlier = ({ parsed: { deployment: other } }: StackInterface) =>
@@ -135,13 +142,15 @@ function guess(
         isGuess: role !== undefined || !isDeclared(provider),
       })),
     );
-  const [only, ...others] = keepBest(found, ({ provider }) => {
-    if (isDeclared(provider)) return Number.MAX_SAFE_INTEGER;
-    if (isEarlier(provider)) return Number.MAX_SAFE_INTEGER - 1;
+  const preferred = keepBest(found, ({ provider }) => {
+    if (isDeclared(provider)) return 3;
+    return isEarlier(provider) ? 2 : Number(takesPrecedence(provider, consumer));
+  });
+  return keepBest(preferred, ({ provider }) => {
+    if (isDeclared(provider) || isEarlier(provider)) return 0;
     const [a, b] = [getPath(consumer), getPath(provider)];
     return countSharedFolders(a, b) * 2 + Number(posix.dirname(a) === posix.dirname(b));
   });
-  return others.length === 0 ? only : undefined;
 }
 
 /** `VpcId` and `VPC` name the same, and so do `SubnetIds` and `Subnets`. */

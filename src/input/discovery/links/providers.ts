@@ -2,8 +2,10 @@
 
 import { posix } from 'node:path';
 import type { ProjectChoice } from '../model.ts';
+import { describeAmbiguity } from './ambiguity.ts';
 import { type Match, matchProvider } from './match.ts';
 import { type Bindings, listVariables } from './patterns.ts';
+import { isStated, takesPrecedence } from './precedence.ts';
 import type { SharedName, StackInterface } from './stack-interface.ts';
 import { getDeclaration, keepDefaults, resolvePattern, type Variables } from './variables.ts';
 
@@ -34,6 +36,15 @@ interface Preference {
 /** The first preference that tells the candidates apart decides. */
 const PREFERENCES: readonly Preference[] = [
   {
+    reason: 'is deployed by the project',
+    score: ({ provider }, { consumer }) => Number(takesPrecedence(provider, consumer)),
+  },
+  {
+    reason: 'provides its imports in the base',
+    score: ({ provider }, { consumer }) =>
+      Number(consumer.parsed.earlierProviders?.includes(provider.parsed.stack.name) === true),
+  },
+  {
     reason: 'is in the same directory',
     score: ({ provider, covered }, { consumer }, needs) =>
       Number(
@@ -50,6 +61,7 @@ const PREFERENCES: readonly Preference[] = [
     reason: 'is in the closest directory',
     score: ({ provider }, { consumer }) => scoreDirectory(getPath(consumer), getPath(provider)),
   },
+  { reason: 'is deployed by the project', score: ({ provider }) => Number(isStated(provider)) },
   { reason: 'fits with the fewest chosen values', score: ({ cost }) => -cost },
   { reason: 'has the closest file name', score: scoreFileName },
 ];
@@ -119,8 +131,8 @@ function selectForGroup(
     const choice = { kind: 'dependency', subject: getPath(consumer) } as const;
     const listPaths = (all: readonly Match[]) => all.map(({ provider }) => getPath(provider));
     if (best.length > 1) {
-      const tie = 'several templates provide the same imports, so their values are invented';
-      undecided.push({ ...choice, chosen: null, alternatives: listPaths(best), reason: tie });
+      const providers = best.map(({ provider }) => provider);
+      undecided.push(describeAmbiguity(consumer, providers, 'the same imports'));
       continue;
     }
     const rivals = contenders.filter((other) => other !== match);
@@ -129,7 +141,10 @@ function selectForGroup(
       const why = alternatives ? reason : 'provides its imports';
       choices.push({ ...choice, chosen: getPath(match.provider), ...alternatives, reason: why });
     }
-    matches.push({ ...match, isGuess: rivals.length > 0 || match.cost > 1 });
+    const isContested = rivals.some(
+      ({ provider }) => isStated(provider) || !takesPrecedence(match.provider, consumer),
+    );
+    matches.push({ ...match, isGuess: isContested || match.cost > 1 });
     const patterns = [...match.covered, ...match.provider.offers].map(({ pattern }) => pattern);
     bindings = keepDefaults(patterns, variables, match.bindings);
   }

@@ -21,6 +21,8 @@ export interface Versions {
   readonly base: readonly LinkedTarget[];
   readonly files: ProjectFiles;
   readonly baseFiles: ProjectFiles;
+  /** The templates that create nothing, because a deployed one has their names. */
+  readonly copies: readonly string[];
   readonly scenario: Scenario | undefined;
 }
 
@@ -49,7 +51,8 @@ export function findNewDependencies(versions: Versions): readonly NewDependency[
   if (outside.length === 0) return [];
   const base = readStackNames(versions.base, []);
   const simulated = new Set(head.templates.map(({ file }) => resolve(file)));
-  const isOther = (path: string) => !simulated.has(resolve(files.directory, path));
+  const isOther = (path: string) =>
+    !simulated.has(resolve(files.directory, path)) && !versions.copies.includes(path);
   const edited = listTemplateUses(files)
     .flatMap(({ stack, body }) => (body ? stack.template : []))
     .filter((path) => isOther(path) && files.read(path) !== baseFiles.read(path));

@@ -1,0 +1,38 @@
+// Says what is not checked if several templates could provide a value.
+
+import { getMember, toObject } from '../../../base/common/index.ts';
+import type { ProjectChoice } from '../model.ts';
+import type { StackInterface } from './stack-interface.ts';
+
+/** The checks that need the real resources, by the start of their types. */
+const CHECKS: readonly (readonly [string, RegExp])[] = [
+  ['routes', /^AWS::EC2::(VPC|Subnet|Route|NatGateway)/],
+  ['security group rules', /^AWS::EC2::SecurityGroup/],
+  ['listeners and target groups', /^AWS::ElasticLoadBalancingV2::/],
+  ['permissions', /^AWS::IAM::/],
+  ['cluster capacity', /^AWS::(AutoScaling::|ECS::CapacityProvider)/],
+  ['mount targets', /^AWS::EFS::/],
+  ['secret keys', /^AWS::SecretsManager::/],
+];
+
+/** @param what - The values that the providers have in common, such as `the same imports` */
+export function describeAmbiguity(
+  consumer: StackInterface,
+  providers: readonly StackInterface[],
+  what: string,
+): ProjectChoice {
+  const types = providers
+    .flatMap(({ parsed }) => Object.values(toObject(parsed.template.body['Resources'])))
+    .map((resource) => String(getMember(resource, 'Type')));
+  const checks = CHECKS.flatMap(([name, type]) =>
+    types.some((one) => type.test(one)) ? name : [],
+  );
+  const unchecked = checks.length > 0 ? checks.join(', ') : 'resources';
+  return {
+    kind: 'dependency',
+    subject: consumer.parsed.stack.template,
+    chosen: null,
+    alternatives: [...new Set(providers.map(({ parsed }) => parsed.stack.template))],
+    reason: `several templates provide ${what}, so none is used and these are not checked: their ${unchecked}; list the deployed one under "stacks" in overcast-cfn.yml`,
+  };
+}
