@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { listConclusions } from '../support/finding-writers.ts';
 import {
   AREAS,
   checkAreas,
@@ -191,4 +192,52 @@ test('only output/result writes a verdict or decides the exit code', () => {
     'output/result/judgment.ts verdict',
     'output/result/prediction.ts verdict',
   ]);
+});
+
+const CHECK = 'features/check/';
+
+test('in check, only conclude/ writes findings, compares, suppresses or judges', () => {
+  const uses = FILES.filter(
+    ({ file }) => file.startsWith(CHECK) && !file.endsWith('/earlier-base.ts'),
+  ).flatMap(({ file }) =>
+    listConclusions(readFileSync(join(SOURCE, file), 'utf8')).map(
+      (name) => `${file.slice(CHECK.length)} ${name}`,
+    ),
+  );
+  assert.deepEqual(
+    uses.filter((use) => !use.startsWith('conclude/')),
+    [],
+  );
+  assert.deepEqual(uses.filter((use) => !/ (diagnosis|suppressed)$/.test(use)).sort(), [
+    'conclude/conclude-check.ts applyFailurePolicy',
+    'conclude/conclude-check.ts judgeEnvironment',
+    'conclude/conclude-check.ts judgeResult',
+    'conclude/mark-run.ts markFindings',
+    'conclude/suppress.ts readIgnoredCodes',
+  ]);
+});
+
+for (const [code, ...expected] of [
+  ['return { ...result, diagnosis: [...result.diagnosis, found] };', 'diagnosis'],
+  ['const diagnosis = list(); return { ...result, diagnosis };', 'diagnosis'],
+  ["return { ...result, ['suppressed']: [] };", 'suppressed'],
+  ['result.diagnosis = [];', 'diagnosis'],
+  ["result['diagnosis'][0] = found;", 'diagnosis'],
+  ['result.diagnosis.push(found);', 'diagnosis'],
+  ["import { judgeResult as judge } from '../index.ts';", 'judgeResult'],
+  ['results.applyFailurePolicy(result, {});', 'applyFailurePolicy'],
+  ['const { diagnosis, suppressed = [] } = result; // judgeResult'],
+  ['return result.diagnosis.filter(isNew).sort(compare);'],
+] as const) {
+  test(`outside conclude/, ${code} is ${expected.length > 0 ? 'rejected' : 'allowed'}`, () => {
+    assert.deepEqual(listConclusions(code), expected);
+  });
+}
+
+test('the stages of check are its folders', () => {
+  const text = readFileSync(join(SOURCE, CHECK, 'run-check.ts'), 'utf8');
+  const list = /^const STAGES\b.*?^\}/ms.exec(text)?.[0] ?? '';
+  const stages = [...list.matchAll(/^ {2}(\w+):/gm)].map(([, name]) => name);
+  const folders = readdirSync(join(SOURCE, CHECK)).filter((name) => !name.endsWith('.ts'));
+  assert.deepEqual(stages.sort(), folders.sort());
 });

@@ -1,8 +1,8 @@
 // Marks the findings that `check` makes outside an update, which compares its own.
 
-import { markFindings } from '../../../deploy/pipeline/new-findings.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
 import type { Report, SimulatedProject } from '../inspect/source.ts';
+import { markRun } from './mark-run.ts';
 
 /** Sets `introduced`, and keeps of a validation only the errors that nothing else reports. */
 export function compareWithBase(
@@ -17,7 +17,7 @@ export function compareWithBase(
     const { subject, baseRuns } = report;
     const stacks = subject && 'result' in subject ? subject.result.stacks : [];
     const marked = baseRuns
-      ? markFindings({ diagnosis: report.findings, stacks }, baseRuns, directories)
+      ? markRun({ diagnosis: report.findings, stacks }, baseRuns, directories).diagnosis
       : report.findings;
     if (!report.isValidation) return { ...report, findings: marked };
     const findings = marked.filter(

@@ -16,7 +16,7 @@ import { compareWithBase, isNewError } from './compare-with-base.ts';
 import { describeInputs } from './describe-inputs.ts';
 import { mergeChoices } from './merge-deployments.ts';
 import { mergeReports } from './merge-reports.ts';
-import { markIncompleteBase } from './merge-results.ts';
+import { markIncompleteBase, qualifyUnchanged } from './merge-results.ts';
 import { suppressFindings } from './suppress.ts';
 
 /** Builds the result from those of the deployments and from what the sources found. */
@@ -35,11 +35,11 @@ export async function concludeCheck(
   const inputs = new Map(
     request.describesInputs ? all.flatMap((one) => describeInputs(one, getJudged)) : [],
   );
-  return {
+  return qualifyUnchanged({
     ...markIncompleteBase(result, (await base?.listUnreproduced()) ?? []),
     stacks: result.stacks.map((one) => (inputs.has(one) ? { ...one, ...inputs.get(one) } : one)),
     project: summarizeProject(project, reports, getJudged),
-  };
+  });
 }
 
 function summarizeProject(

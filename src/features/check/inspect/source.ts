@@ -3,8 +3,9 @@
 import type { BaseRun } from '../../../deploy/pipeline/new-findings.ts';
 import type { Project } from '../../../input/discovery/index.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
+import type { Command } from '../load/command.ts';
 import type { PartialResult } from '../open/unchecked.ts';
-import type { Command, SelectedDeployment } from '../select/select-deployments.ts';
+import type { SelectedDeployment } from '../select/select-deployments.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 
 /** A project after the simulation of its environments. */

@@ -5,7 +5,6 @@ import { join } from '../../../base/host/index.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
-import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import {
   isSameName,
   loadAgreements,
@@ -15,6 +14,7 @@ import {
 import type { DeploymentSummary } from '../../../output/result/index.ts';
 import { lacksRuntime } from '../../stacks/index.ts';
 import { type BaseRevision, toBaseDockerfiles } from '../load/base-revision.ts';
+import type { Command } from '../load/command.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { type LoadedProject, loadDeployment } from '../load/load-project.ts';
 import { type PartialResult, reportUnusable } from '../open/unchecked.ts';
@@ -40,14 +40,6 @@ export interface SelectedDeployment {
 }
 
 type Selection = Omit<SelectedDeployment, 'summary'> & Pick<DeploymentSummary, 'state' | 'reason'>;
-
-export interface Command {
-  readonly workspace: Workspace;
-  readonly loaded: LoadedProject;
-  readonly base: BaseRevision | undefined;
-  readonly request: CheckRequest;
-  readonly outdir: string;
-}
 
 /** The inputs of a stack in the work tree and in the base. */
 interface StackInputs {

@@ -1,27 +1,16 @@
-import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
-import { validateWarningOptions } from '../../../deploy/pipeline/warning-policy.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { findUnknownScenarioNames } from '../../../deploy/seeding/unknown-names.ts';
-import { readSecrets } from '../../../deploy/targets/secret-values.ts';
-import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
-import type { Project, ProjectApp, ProjectChoice } from '../../../input/discovery/index.ts';
-import type { Scenario } from '../../../input/scenario/index.ts';
-import { lacksRuntime, receiveSignals, validateOptions } from '../../stacks/index.ts';
+import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
+import { lacksRuntime, receiveSignals } from '../../stacks/index.ts';
 import { type Draft, omitFindings } from '../conclude/finding-list.ts';
 import type { NewDependency } from '../inspect/outside/new-dependencies.ts';
 import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import type { LoadedProject } from '../load/load-project.ts';
-import { matchDeployedStacks, nameAllBases } from '../open/deployed-stacks.ts';
 import type { OpenedPart } from '../open/open-app.ts';
-import { probeBaseApp } from '../open/open-base.ts';
-import { openProject, openTemplates, validateParameterOverrides } from '../open/open-project.ts';
-import { prepareGroups } from '../open/prepare-groups.ts';
+import { type OpenedDeployment, openDeployment, type Scope } from '../open/open-deployment.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { type PartialResult, reportUnchanged } from '../open/unchecked.ts';
 import { describeAssembly } from '../select/deployment-inputs.ts';
-import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
 import {
   type AbsentService,
   describeAbsentServices,
@@ -29,7 +18,7 @@ import {
 } from './absent-services.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { createEarlierBases } from './earlier-base.ts';
-import { omitGuessedLinks, runWithGuesses } from './guessed-links.ts';
+import { runWithGuesses } from './guessed-links.ts';
 import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
 import { createGroupUpdater, type GroupUpdater } from './update-group.ts';
@@ -67,14 +56,6 @@ export interface CheckedDeployment {
   describeAccount(result: Draft): Draft;
 }
 
-/** What to check of a further environment. */
-interface Scope {
-  /** Stacks of templates. Those that are linked to them are included. */
-  readonly names: readonly string[];
-  /** Whether to simulate an assembly that equals that of the base. */
-  readonly includesUnchanged: boolean;
-}
-
 /** Opens and simulates the stacks of one environment. */
 export async function checkDeployment(
   workspace: Workspace,
@@ -84,50 +65,16 @@ export async function checkDeployment(
   outdir: string,
   scope?: Scope,
 ): Promise<CheckedDeployment> {
-  const names = scope?.names;
-  let omissionReason: string | undefined;
-  const project = base?.head ?? loaded.project;
-  const shared = toDeployRequest(project, request);
-  validateOptions(shared);
-  validateWarningOptions(shared);
-  readSecrets(shared.secretsFile); // Otherwise each group of stacks would report an unusable file.
-  const unused = await openTemplates(
-    { ...project, stacks: project.unused ?? [] },
-    request,
-    undefined,
+  return simulateDeployment(
+    await openDeployment({ workspace, loaded, base, request, outdir }, scope),
   );
-  const open = async (given: Scenario | undefined) => {
-    // An app that loses its last service is still an update to check.
-    const hadService =
-      base &&
-      (async (app: ProjectApp) => !!(await probeBaseApp(base, app, request, given))?.groups.length);
-    const part = await openProject(project, request, given, outdir, hadService, !!scope);
-    if (!names && part.groups.length > 0) validateParameterOverrides(part, request, unused);
-    const kept = scope ? await omitFailedApps(part, base, request, given) : part;
-    omissionReason = describeOmission(part, kept);
-    return { opened: kept, scenario: given };
-  };
-  const aws = request.fromAws ? await import('../open/read-account.ts') : undefined;
-  const own = readScenario(shared.scenario);
-  const { opened: found, scenario } = await (aws
-    ? aws.openWithAccount(workspace, project, shared, own, open)
-    : open(own));
-  // A deployed stack has real values.
-  const relevant = describesAccount(scenario)
-    ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
-    : found.groups;
-  const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
+}
+
+export async function simulateDeployment(opened: OpenedDeployment): Promise<CheckedDeployment> {
+  const { workspace, loaded, base, request, outdir } = opened.command;
+  const { project, shared, scenario, groups, unused, scope } = opened;
   const version = { ...loaded, project };
-  const { groups: prepared, choices } = await prepareGroups(
-    opened.groups,
-    version,
-    request,
-    scenario,
-  );
-  const isWanted = ({ stackName }: { readonly stackName: string }) => names?.includes(stackName);
-  const groups = prepared.filter((group) => !names || group.app || group.stacks.some(isWanted));
   const stacks = groups.flatMap((group) => group.stacks);
-  for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
   const inputs = { scenario, runtimeReason };
   const revisions = base && { base, earlier: createEarlierBases(base, loaded, request, outdir) };
@@ -167,9 +114,7 @@ export async function checkDeployment(
         project,
         base && select ? keepEdited(unused, version, base) : unused,
       );
-  const unchecked = opened.unchecked
-    .filter(({ result, app }) => !names || app || result.stacks.some(isWanted))
-    .map((part) => updater?.compareUnchecked(part) ?? part);
+  const unchecked = opened.unchecked.map((part) => updater?.compareUnchecked(part) ?? part);
   const listedParts = [...unchecked, ...omitBorrowedStacks(parts)];
   if (base && listedParts.length === 0 && unaffected.length > 0)
     listedParts.push(reportUnchanged(project, base.revision.name));
@@ -187,20 +132,11 @@ export async function checkDeployment(
     parts: listedParts,
     newDependencies: needs,
     unmatched: opened.unmatched,
-    choices: [
-      ...describeAbsentServices(absent),
-      ...declined,
-      ...listed,
-      ...opened.choices,
-      ...choices,
-    ],
+    choices: [...describeAbsentServices(absent), ...declined, ...listed, ...opened.choices],
     assemblies: [...opened.assemblies, ...copies],
     interrupted,
-    omissionReason,
-    describeAccount(result) {
-      const named = nameAllBases(result, opened.deployed);
-      return aws && scenario ? aws.addReadAssumption(named, scenario) : named;
-    },
+    omissionReason: opened.omissionReason,
+    describeAccount: opened.describeAccount,
   };
 }
 

@@ -1,5 +1,4 @@
 import { UserError } from '../../../base/common/index.ts';
-import { markFindings } from '../../../deploy/pipeline/new-findings.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
@@ -12,6 +11,8 @@ import {
   type OpenedInputs,
   updateBase,
 } from '../../stacks/index.ts';
+import { annotateFindings } from '../conclude/finding-list.ts';
+import { markRun } from '../conclude/mark-run.ts';
 import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
 import { type GroupBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
@@ -128,10 +129,10 @@ export async function createGroupUpdater(
     },
     compareUnchecked({ result, ...part }) {
       const before = bases.unchecked.map((one) => one.result);
-      const diagnosis = markFindings(result, before, listDirectories());
-      const isOld = diagnosis.some(({ introduced }) => !introduced);
+      const marked = markRun(result, before, listDirectories());
+      const isOld = marked.diagnosis.some(({ introduced }) => !introduced);
       const skipped = { target, deployed: false, createdInstead: true } as const;
-      return { ...part, result: { ...result, diagnosis, ...(isOld && { base: skipped }) } };
+      return { ...part, result: { ...marked, ...(isOld && { base: skipped }) } };
     },
   };
 }
@@ -144,11 +145,11 @@ function explainAccess(
 ): Outcome {
   if (access === undefined) return outcome;
   const title = `The app of the base ${target} needs AWS credentials, so the update was not checked`;
-  const diagnosis = outcome.result.diagnosis.map((finding) => {
+  const result = annotateFindings(outcome.result, (finding) => {
     if (finding.code !== 'BASE-FAILED') return finding;
     return access.isCause
       ? { ...finding, title, hint: access.remedy }
       : { ...finding, hint: `${finding.hint} ${access.remedy}` };
   });
-  return { ...outcome, result: { ...outcome.result, diagnosis } };
+  return { ...outcome, result };
 }

@@ -21,6 +21,7 @@ import {
   judgeTrial,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
+import { annotateFindings } from '../../conclude/finding-list.ts';
 import { listNamedInputs } from '../../inspect/review-changes.ts';
 import type { CheckedDeployment } from '../../simulate/check-deployment.ts';
 import { type DescribedEdits, describeEdits, restoresWholeValues } from './describe-edits.ts';
@@ -120,8 +121,8 @@ export async function addCauses(
   }
   for (const cause of causes)
     explained.set(cause.finding, await explainFinding(cause, causes, search));
-  const diagnosis = result.diagnosis.map((one) => explained.get(one) ?? one);
-  return { result: { ...result, diagnosis }, interrupted: trials.interrupted };
+  const annotated = annotateFindings(result, (one) => explained.get(one) ?? one);
+  return { result: annotated, interrupted: trials.interrupted };
 }
 
 /** A fix that keeps the change comes before an undo, even if it is only suggested. */

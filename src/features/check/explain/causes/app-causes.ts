@@ -7,6 +7,7 @@ import {
   findOwningStack,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
+import { annotateInTurn } from '../../conclude/finding-list.ts';
 import { type Change, listSecrets, toFile } from './add-causes.ts';
 import { describeEdits } from './describe-edits.ts';
 import { areAdjacent, type FileEdit, listUndoEdits } from './edits.ts';
@@ -34,16 +35,12 @@ export async function addAppCauses(
   if (paths.length > MAX_CHANGED_FILES || paths.some((path) => isDotenvFile(path))) return result;
   const edits = await listUndoEdits(base, head, paths);
   const groups = checks.flatMap((one) => one.groups);
-  const diagnosis: FindingResult[] = [];
-  for (const finding of result.diagnosis) {
+  return annotateInTurn(result, (finding) => {
     const owner = findOwningStack(finding, result.stacks);
     const app = groups.find(({ stacks }) => stacks.some((one) => one.stackName === owner))?.app;
     const isTraced = app && !app.isAssembly && isNewFault(finding);
-    diagnosis.push(
-      isTraced ? await explainFinding(finding, edits, app.directory, result, change) : finding,
-    );
-  }
-  return { ...result, diagnosis };
+    return isTraced ? explainFinding(finding, edits, app.directory, result, change) : finding;
+  });
 }
 
 /** The only changed place is the cause. Among several, one can only be the likeliest. */

@@ -2,7 +2,6 @@
 
 import { assertNever } from '../../../../base/common/index.ts';
 import { identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
-import { markFindings } from '../../../../deploy/pipeline/new-findings.ts';
 import { type Outcome, omitProgress } from '../../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
 import {
@@ -11,6 +10,7 @@ import {
   isUpdateCost,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
+import { markRun } from '../../conclude/mark-run.ts';
 import { toDeployRequest } from '../../load/deploy-request.ts';
 import {
   type CheckedDeployment,
@@ -102,7 +102,7 @@ async function runVariation(
       );
       if (after.interrupted || !hasErrors) return after;
       const before = toRuns(await runGroup(variation.base, create));
-      const runs = after.runs.map((run) => ({ ...run, diagnosis: markFindings(run, before.runs) }));
+      const runs = after.runs.map((run) => markRun(run, before.runs));
       return { runs, interrupted: before.interrupted };
     }
     case 'project': {

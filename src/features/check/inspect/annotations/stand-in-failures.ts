@@ -1,13 +1,13 @@
 // A stand-in that no property shows can have decided anything that the app wrote.
 
-import { type Origin, parseObject, type StandIn } from '../../../base/common/index.ts';
-import { getPolicy, isFindingCode } from '../../../base/findings/index.ts';
-import { join, readdirSync, readFileSync } from '../../../base/host/index.ts';
-import { locateStandIn } from '../../../deploy/origins/stand-ins.ts';
-import { describeDoubt } from '../../../deploy/pipeline/policy/guesses.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { type FindingResult, findOwningStack } from '../../../output/result/index.ts';
-import type { AccountAnnotator } from './annotate.ts';
+import { type Origin, parseObject, type StandIn } from '../../../../base/common/index.ts';
+import { getPolicy, isFindingCode } from '../../../../base/findings/index.ts';
+import { join, readdirSync, readFileSync } from '../../../../base/host/index.ts';
+import { locateStandIn } from '../../../../deploy/origins/stand-ins.ts';
+import { describeDoubt } from '../../../../deploy/pipeline/policy/guesses.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import { type FindingResult, findOwningStack } from '../../../../output/result/index.ts';
+import type { AccountAnnotator } from '../../conclude/annotate.ts';
 
 const UNSET_INPUTS_MAX = 5;
 

@@ -1,5 +1,5 @@
-import { listChangedFiles } from '../../../input/discovery/index.ts';
-import type { AccountAnnotator } from './annotate.ts';
+import { listChangedFiles } from '../../../../input/discovery/index.ts';
+import type { AccountAnnotator } from '../../conclude/annotate.ts';
 
 const DOCUMENT = /\.(md|rst|adoc)$|(^|\/)(?!requirements|constraints)[^/]*\.txt$/i;
 

@@ -1,0 +1,101 @@
+// The steps that explain a judged result. Each loads its code only if a finding needs it.
+
+import { devNull } from 'node:os';
+import { join } from '../../../base/host/index.ts';
+import { renameTemporaryPaths } from '../../../deploy/documents/temporary-paths.ts';
+import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
+import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
+import { readScenario } from '../../../deploy/targets/targets.ts';
+import type { ResultDocument } from '../../../output/result/index.ts';
+import type { SimulatedProject } from '../inspect/source.ts';
+import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
+import { toDeployRequest } from '../load/deploy-request.ts';
+import { narrowToFaults } from '../select/partial-check.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import { labelStacks } from './label-stacks.ts';
+
+interface JudgedProject extends SimulatedProject {
+  /** The result before any step. */
+  readonly result: ResultDocument;
+  /** Repeats the stages before `explain` on the files as they now appear. */
+  repeat(base: BaseRevision, request: CheckRequest, outdir: string): Promise<ResultDocument>;
+}
+
+type ExplainStep = (outcome: Outcome, project: JudgedProject) => Outcome | Promise<Outcome>;
+
+/** Keeps a fix only if it also works in the other environments of its template. */
+export const verifyFixes: ExplainStep = async (outcome, project) => {
+  const { workspace, loaded, request, first, selected } = project;
+  if (!outcome.result.diagnosis.some(({ fix }) => fix)) return outcome;
+  const describe = ({ groups, project: version }: CheckedDeployment) => ({
+    loaded,
+    request,
+    groups,
+    scenario: toDeployRequest(version, request).scenario,
+  });
+  const others = new Map(
+    selected.flatMap(({ summary, checked }) =>
+      checked ? [[summary.environment, describe(checked)] as const] : [],
+    ),
+  );
+  const { verifyInOtherEnvironments } = await import('./other-environments.ts');
+  const result = await verifyInOtherEnvironments(
+    workspace,
+    outcome.result,
+    describe(first),
+    others,
+  );
+  return { ...outcome, result };
+};
+
+/** Finds the edits that cause the new faults. */
+export const findCauses: ExplainStep = async ({ result, interrupted }, project) => {
+  const { base, loaded, all, request, outdir, repeat } = project;
+  const faults = result.diagnosis.filter((one) => one.introduced && one.severity !== 'note');
+  if (!base?.pairFirst || interrupted || faults.length === 0) return { result, interrupted };
+  const { commit } = base.revision;
+  const change = { commit, base: base.files, head: loaded.files, checks: all, request };
+  const traced =
+    loaded.project.apps.length > 0
+      ? await (await import('./causes/app-causes.ts')).addAppCauses(result, change)
+      : result;
+  if (loaded.project.stacks.length === 0 || faults.every((one) => one.constructPath))
+    return { result: traced, interrupted };
+  const { addCauses } = await import('./causes/add-causes.ts');
+  const narrowed = narrowToFaults(project, request);
+  return addCauses(traced, change, (index, focusedEnvironment) =>
+    repeat(
+      base,
+      { ...narrowed, ...(focusedEnvironment && { focusedEnvironment }) },
+      join(outdir, `trial-${index}`),
+    ),
+  );
+};
+
+/** Deployed stacks keep the names that they have in the account. */
+export const nameStacks: ExplainStep = (outcome, { first, loaded, request }) => {
+  const { scenario } = toDeployRequest(first.project, request);
+  if (request.fromAws || describesAccount(readScenario(scenario))) return outcome;
+  return { ...outcome, result: labelStacks(outcome.result, loaded, request) };
+};
+
+/** Replaces the temporary paths, and reads the source lines that the output quotes. */
+export const showFiles: ExplainStep = async (outcome, { base, all, loaded, request, outdir }) => {
+  const copies = new Map(
+    [...(base ? listTemporaryPaths(base) : []), ...all.flatMap(({ assemblies }) => assemblies)].map(
+      (one) => [one.actual, one],
+    ),
+  );
+  if (outdir !== devNull) copies.set(outdir, { actual: outdir, shown: '(temporary)' });
+  const result = renameTemporaryPaths(outcome.result, [...copies.values()]);
+  if (!request.quotesSources) return { ...outcome, result };
+  const quoting = result.diagnosis.some((one) => one.appSource ?? one.causedBy)
+    ? await import('./causes/quote-sources.ts')
+    : undefined;
+  const lines = quoting?.quoteSources(result, { head: loaded.files, checks: all }, base?.files);
+  // Git still has the files of the base.
+  const temporaryDirectories = [...copies.values()]
+    .map(({ shown }) => shown)
+    .filter((shown) => shown !== `${base?.revision.name}:`);
+  return { ...outcome, result, sources: { lines: lines ?? new Map(), temporaryDirectories } };
+};

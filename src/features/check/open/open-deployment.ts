@@ -1,0 +1,110 @@
+import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
+import { validateWarningOptions } from '../../../deploy/pipeline/warning-policy.ts';
+import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import { findUnknownScenarioNames } from '../../../deploy/seeding/unknown-names.ts';
+import { readSecrets } from '../../../deploy/targets/secret-values.ts';
+import { readScenario } from '../../../deploy/targets/targets.ts';
+import type { Project, ProjectApp } from '../../../input/discovery/index.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
+import { validateOptions } from '../../stacks/index.ts';
+import type { Draft } from '../conclude/finding-list.ts';
+import type { Command } from '../load/command.ts';
+import { toDeployRequest } from '../load/deploy-request.ts';
+import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
+import { omitGuessedLinks } from '../simulate/guessed-links.ts';
+import { type MatchedPart, matchDeployedStacks, nameAllBases } from './deployed-stacks.ts';
+import type { OpenedPart } from './open-app.ts';
+import { probeBaseApp } from './open-base.ts';
+import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
+import { prepareGroups } from './prepare-groups.ts';
+
+/** What to check of a further environment. */
+export interface Scope {
+  /** Stacks of templates. Those that are linked to them are included. */
+  readonly names: readonly string[];
+  /** Whether to simulate an assembly that equals that of the base. */
+  readonly includesUnchanged: boolean;
+}
+
+/** The stacks of one environment, ready to deploy. */
+export interface OpenedDeployment extends MatchedPart {
+  readonly command: Command;
+  readonly scope: Scope | undefined;
+  readonly project: Project;
+  /** What the deployments of all groups have in common. */
+  readonly shared: ResolvedDeploy;
+  readonly scenario: Scenario | undefined;
+  /** The templates that nothing deploys. */
+  readonly unused: OpenedPart;
+  /** Set if an app was left out because it cannot be synthesized in the base either. */
+  readonly omissionReason: string | undefined;
+  /** Says in the merged result which AWS account and deployed stacks were read. */
+  describeAccount(result: Draft): Draft;
+}
+
+export async function openDeployment(command: Command, scope?: Scope): Promise<OpenedDeployment> {
+  const { workspace, loaded, base, request, outdir } = command;
+  const names = scope?.names;
+  let omissionReason: string | undefined;
+  const project = base?.head ?? loaded.project;
+  const shared = toDeployRequest(project, request);
+  validateOptions(shared);
+  validateWarningOptions(shared);
+  readSecrets(shared.secretsFile); // Otherwise each group of stacks would report an unusable file.
+  const unused = await openTemplates(
+    { ...project, stacks: project.unused ?? [] },
+    request,
+    undefined,
+  );
+  const open = async (given: Scenario | undefined) => {
+    // An app that loses its last service is still an update to check.
+    const hadService =
+      base &&
+      (async (app: ProjectApp) => !!(await probeBaseApp(base, app, request, given))?.groups.length);
+    const part = await openProject(project, request, given, outdir, hadService, !!scope);
+    if (!names && part.groups.length > 0) validateParameterOverrides(part, request, unused);
+    const kept = scope ? await omitFailedApps(part, base, request, given) : part;
+    omissionReason = describeOmission(part, kept);
+    return { opened: kept, scenario: given };
+  };
+  const aws = request.fromAws ? await import('./read-account.ts') : undefined;
+  const own = readScenario(shared.scenario);
+  const { opened: found, scenario } = await (aws
+    ? aws.openWithAccount(workspace, project, shared, own, open)
+    : open(own));
+  // A deployed stack has real values.
+  const relevant = describesAccount(scenario)
+    ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
+    : found.groups;
+  const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
+  const version = { ...loaded, project };
+  const { groups: prepared, choices } = await prepareGroups(
+    opened.groups,
+    version,
+    request,
+    scenario,
+  );
+  const isWanted = ({ stackName }: { readonly stackName: string }) => names?.includes(stackName);
+  const groups = prepared.filter((group) => !names || group.app || group.stacks.some(isWanted));
+  const stacks = groups.flatMap((group) => group.stacks);
+  for (const note of findUnknownScenarioNames(shared.scenario, stacks, [])) request.note?.(note);
+  return {
+    ...opened,
+    command,
+    scope,
+    project,
+    shared,
+    scenario,
+    groups,
+    unused,
+    unchecked: opened.unchecked.filter(
+      ({ result, app }) => !names || app || result.stacks.some(isWanted),
+    ),
+    choices: [...opened.choices, ...choices],
+    omissionReason,
+    describeAccount(result) {
+      const named = nameAllBases(result, opened.deployed);
+      return aws && scenario ? aws.addReadAssumption(named, scenario) : named;
+    },
+  };
+}
