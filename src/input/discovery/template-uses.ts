@@ -5,6 +5,7 @@ import type { JsonObject } from '../../base/common/index.ts';
 import { finishSteps } from '../../base/host/index.ts';
 import type { Template } from '../template/index.ts';
 import { chooseSettings } from './choose-settings.ts';
+import { chooseStacks } from './deploy/choose-stacks.ts';
 import { type CommandSettings, listCommandSettings } from './deploy/command-settings.ts';
 import { findUnreadDeployer } from './deploy/unread-deployments.ts';
 import { listDeployCommands, skipMergedParts } from './deploy-commands.ts';
@@ -32,6 +33,8 @@ export interface TemplateUse {
   readonly hasUnknownValues: boolean;
   /** Whether the values are in a file that evidently belongs to the template. */
   readonly isOwnFile?: boolean;
+  /** Whether a command or a SAM configuration deploys it with these values. */
+  readonly isDeployed?: boolean;
   /** Why the project evidently does not deploy the file as it is. */
   readonly skipReason: string | undefined;
 }
@@ -112,7 +115,9 @@ function findUses(files: ProjectFiles): readonly TemplateUse[] {
     const all: readonly (StackSettings & Partial<CommandSettings>)[] = [...commands, ...others];
     if (template === undefined || all.length === 0) return plain;
     return all.map((settings): TemplateUse => {
-      const chosen = chooseSettings(template, [settings], undefined);
+      const command = commands.filter((one) => one === settings);
+      const [deployed] = command.length > 0 ? chooseStacks(template, [], command, undefined) : [];
+      const chosen = deployed ?? chooseSettings(template, [settings], undefined);
       const { match, source, label } = settings;
       const isShared = found.some((one) => one.source === source && one.template !== path);
       // A command can add its own values to those of a file.
@@ -123,6 +128,7 @@ function findUses(files: ProjectFiles): readonly TemplateUse[] {
         isOwnFile:
           match === 'command' ||
           !(isExample(label) || COPY_FOLDER.test(label) || (isShared && match !== 'samconfig')),
+        isDeployed: deployed !== undefined || match === 'samconfig',
         stack: { ...plain.stack, ...chosen.fields },
         settings,
         sources: [settings.source.replace(/ \[.*/, ''), settings.deployment?.file ?? []].flat(),

@@ -52,7 +52,8 @@ function summarizeProject(
     ...all.flatMap(({ parts }) => parts.flatMap(({ result }) => result.diagnosis)),
     ...reports.flatMap(({ subject, findings }) => (subject ? findings : [])),
   ].filter(isNewError);
-  const uncheckedChanges = listUncheckedChanges(project, errors);
+  const updates = reports.flatMap(({ update }) => update ?? []);
+  const uncheckedChanges = listUncheckedChanges(project, errors, updates);
   const unaffectedStacks = all.flatMap((one) =>
     one.unaffected.map(({ stackName }) =>
       one === first ? stackName : `${stackName} (${one.project.environment})`,

@@ -45,14 +45,16 @@ export function mergeReports(
     const merged = mergeResults(
       parts.map((part) => {
         const own = listAbout(part);
-        const result = own[0]?.isValidation ? omitFindings(part.result) : part.result;
+        const { suppressed = [] } = part.result;
+        let result: Draft = own[0]?.isValidation ? omitFindings(part.result) : part.result;
+        if (own[0]?.update) result = { ...omitFindings(part.result), suppressed };
         return { origin: part.origin, result: addReports(result, own) };
       }),
     );
     return checked ? checked.describeAccount(addReports(merged, listAbout(checked))) : merged;
   };
-  const validated = reports.flatMap(({ subject, isValidation, findings }) =>
-    isValidation && findings.length > 0 && subject && 'result' in subject ? subject : [],
+  const validated = reports.flatMap(({ subject, isValidation, update, findings }) =>
+    (update || (isValidation && findings.length > 0)) && subject && 'result' in subject ? subject : [],
   );
   const parts = [...first.parts, ...validated];
   const own = merge(parts.length > 0 ? parts : [reportNoStack(project)], first);

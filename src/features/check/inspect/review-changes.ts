@@ -7,6 +7,8 @@ import {
   type ChangedInput,
   isForOtherEnvironment,
   listChangedInputs,
+  listTemplateUses,
+  mapNestedTree,
   type TemplateUse,
 } from '../../../input/discovery/index.ts';
 import type { FindingResult, ProjectSummary } from '../../../output/result/index.ts';
@@ -17,7 +19,7 @@ import type { SimulatedProject } from './source.ts';
 
 interface ChangeReview {
   readonly changes: readonly (ChangedInput & { readonly coverage: Coverage })[];
-  /** The uses of templates that only a validation checks. */
+  /** The uses of templates that the simulation of the environments does not check. */
   readonly validated: ReadonlySet<TemplateUse>;
   explainSkip(use: TemplateUse): string | undefined;
 }
@@ -63,14 +65,24 @@ export const reviewChanges = memoizeWeakly(
           : [],
       ),
     );
+    const unused = changes.filter(({ kind, coverage }) => kind === 'template' && coverage === 'unused');
+    for (const use of unused.length > 0 ? listTemplateUses(files) : []) {
+      if (!use.isDeployed || explainSkip(use) || isSimulated(use.stack.template, checks)) continue;
+      const tree = mapNestedTree([use.stack.template], files);
+      if (unused.some(({ path }) => tree.has(path))) validated.add(use);
+    }
     return { changes, validated, explainSkip };
   },
 );
 
-/** @param errors - The new errors of stacks. A file that one points to was checked */
+/**
+ * @param errors - The new errors of stacks. A file that one points to was checked
+ * @param updates - The simulations of stacks that no environment has
+ */
 export function listUncheckedChanges(
   project: SimulatedProject,
   errors: readonly FindingResult[],
+  updates: readonly CheckedDeployment[],
 ): NonNullable<ProjectSummary['uncheckedChanges']> {
   const review = reviewChanges(project);
   if (review === undefined) return [];
@@ -84,13 +96,15 @@ export function listUncheckedChanges(
     coverage,
   }: ChangedInput & { coverage: Coverage }) => {
     if (status === 'deleted') return 'it was deleted';
-    if (uses.some((use) => validated.has(use))) return 'static checks only';
+    if (uses.some((use) => validated.has(use) && !isSimulated(use.stack.template, updates)))
+      return 'static checks only';
     if (coverage === 'blocked') return 'no update of its stack was completed';
     if (coverage === 'unchanged') return NO_EFFECT;
     return (uses[0] && explainSkip(uses[0])) ?? files.unread.get(path)?.reason ?? UNUSED[kind];
   };
   const blamed = new Set(errors.map(({ where }) => where && resolve(where.file)));
   return changes
+    .map((one) => (one.coverage === 'unused' ? { ...one, coverage: findCoverage(one, updates) } : one))
     .filter(
       ({ path, coverage }) => coverage !== 'covered' && !blamed.has(resolve(files.directory, path)),
     )

@@ -35,6 +35,8 @@ export interface Report {
   readonly isValidation?: true;
   /** Ctrl-C ended the source, so it can have missed findings. */
   readonly interrupted?: true;
+  /** The subject is from this update of a stack that no environment has. It is listed with only these findings. */
+  readonly update?: CheckedDeployment;
   /** The findings precede those of their subject. */
   readonly isLeading?: true;
   /** The environment's configuration. The default is that of the subject, or of the first. */

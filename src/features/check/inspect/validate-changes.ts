@@ -1,7 +1,6 @@
-// Validates a template that no simulation ran, in the work tree and in the base.
+// Checks the changed templates that no environment has, because no service needs them.
 
-import { isGuess } from '../../../base/common/index.ts';
-import { receiveAbort } from '../../../base/host/index.ts';
+import { join, receiveAbort } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
   listTemplateUses,
@@ -15,17 +14,28 @@ import { validateTargets } from '../../stacks/validate.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { openTemplates } from '../open/open-project.ts';
+import { isSimulated } from './change-coverage.ts';
 import { reviewChanges } from './review-changes.ts';
 import type { FindingSource, Report } from './source.ts';
+import { isCertain, updateAlone } from './update-alone.ts';
 
-/** Reports the errors that a change certainly adds to such a template. */
+/** Reports the errors that a change certainly adds. A valid template that is deployed is also updated. */
 export const validateChanges: FindingSource = async (project) => {
   const { base, loaded, request } = project;
   if (base === undefined) return [];
   const reports: Report[] = [];
+  const updated = new Set<string>();
   for (const use of reviewChanges(project)?.validated ?? []) {
     await receiveAbort();
-    reports.push(await validateChange(use, base, loaded.files, request));
+    const validation = await validateChange(use, base, loaded.files, request);
+    const isValid = validation.findings.length === 0 && !isSimulated(use.stack.template, project.all);
+    const earlier = isValid ? findDeployedUse(use, base.files, loaded.files) : undefined;
+    const key = JSON.stringify([use.settings?.stackName, use.stack.template, use.settings?.source]);
+    if (earlier && updated.has(key)) continue;
+    updated.add(key);
+    const command = { ...project, base, outdir: join(project.outdir, `update-${reports.length}`) };
+    reports.push((earlier && (await updateAlone(use, earlier, command))) ?? validation);
+    if (reports.at(-1)?.update?.interrupted) break;
   }
   return reports;
 };
@@ -37,11 +47,7 @@ async function validateChange(
   request: CheckRequest,
 ): Promise<Report> {
   const result = await validateStack(use.stack, base.head, request);
-  const errors = result.diagnosis.filter(
-    ({ severity, restsOn = [] }) =>
-      severity === 'error' &&
-      !restsOn.some((one) => isGuess(one) || (use.hasUnknownValues && one.kind === 'default')),
-  );
+  const errors = result.diagnosis.filter((one) => one.severity === 'error' && isCertain(one, use));
   let findings = errors;
   const baseRuns: ResultDocument[] = [];
   for (const { stack } of errors.length === 0 ? [] : listEarlierUses(use, base.files, head)) {
@@ -55,6 +61,25 @@ async function validateChange(
     result: { ...result, base: { target: base.revision.name, deployed: true } },
   };
   return { subject, isValidation: true, findings, baseRuns };
+}
+
+/** Finds how the base deploys the same stack. Only its name identifies a stack whose template moved. */
+function findDeployedUse(
+  { stack, settings, isDeployed }: TemplateUse,
+  base: ProjectFiles,
+  head: ProjectFiles,
+): TemplateUse | undefined {
+  const same = (isDeployed ? listTemplateUses(base) : []).filter(
+    (one) =>
+      one.isDeployed &&
+      one.settings?.stackName === settings?.stackName &&
+      one.stack.region === stack.region &&
+      (one.stack.template === stack.template ||
+        (settings?.stackName !== undefined && !head.paths.includes(one.stack.template))),
+  );
+  const own = same.filter((one) => one.settings?.source === settings?.source);
+  const [first, other] = own.length > 0 ? own : same;
+  return other === undefined ? first : undefined;
 }
 
 /** A new template can be one that was moved. */
