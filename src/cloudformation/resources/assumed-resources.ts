@@ -2,10 +2,12 @@
 
 import { type AssumedResources, findResource, putResource } from '../../aws/resources/index.ts';
 import {
+  getAtPath,
   isContainerServiceType,
   isObject,
   type JsonObject,
   type Path,
+  toObject,
 } from '../../base/common/index.ts';
 import { append, createAssumptionEvent } from '../../base/events/index.ts';
 import {
@@ -99,25 +101,56 @@ export function withAssumedResources(
 
 type PropertyGroups = readonly (readonly string[])[];
 
-/** The groups of properties without which a refused resource still shows whether its tasks can run. */
+/**
+ * The groups of properties without which a refused resource still shows whether its tasks can run.
+ * `List/Key` stands for a key of each item.
+ */
 const DISPENSABLE: { readonly [typeName: string]: PropertyGroups } = {
   'AWS::ECS::Cluster': [['ClusterSettings', 'Configuration', 'Tags']],
-  'AWS::ECS::TaskDefinition': [['Cpu', 'Memory', 'EphemeralStorage', 'Tags']],
+  'AWS::ECS::TaskDefinition': [
+    ['Cpu', 'Memory', 'EphemeralStorage', 'Tags'],
+    ...[
+      ['LogConfiguration'],
+      ['HealthCheck', 'DependsOn', 'StartTimeout', 'StopTimeout', 'RestartPolicy'],
+      ['Cpu', 'Memory', 'MemoryReservation', 'Ulimits', 'LinuxParameters', 'Privileged'],
+    ].map((keys) => keys.map((key) => `ContainerDefinitions/${key}`)),
+  ],
   'AWS::ECS::Service': [
     ['ServiceRegistries', 'PlacementStrategies', 'PropagateTags', 'Tags'],
     ['LoadBalancers', 'Role'],
   ],
 };
 
-/** Lists the sets of properties without which to repeat a request, smallest first. */
-function listOmissions(typeName: string, desired: JsonObject, invalid?: Path): PropertyGroups {
+/** Lists the sets of paths without which to repeat a request, smallest first. */
+function listOmissions(
+  typeName: string,
+  desired: JsonObject,
+  invalid?: Path,
+): readonly (readonly Path[])[] {
   // A nested stack can run with a placeholder for a parameter.
   if (typeName === 'AWS::CloudFormation::Stack')
     return invalid?.[0] === 'Parameters' && isObject(desired['Parameters']) ? [[]] : [];
   const groups = DISPENSABLE[typeName] ?? [];
+  const isAffected = (path: Path) => !invalid || path.every((step, at) => invalid[at] === step);
   return (groups.length > 1 ? [...groups, groups.flat()] : groups)
-    .map((names) => names.filter((name) => name in desired))
-    .filter((names) => names.some((name) => invalid === undefined || invalid[0] === name));
+    .map((names) => names.flatMap((name) => listPaths(desired, name)))
+    .filter((paths) => paths.some(isAffected));
+}
+
+function listPaths(desired: JsonObject, property: string): readonly Path[] {
+  const [name = '', key] = property.split('/');
+  const items = desired[name];
+  if (key === undefined) return items === undefined ? [] : [[name]];
+  return Array.isArray(items)
+    ? items.flatMap((item, index) => (isObject(item) && key in item ? [[name, index, key]] : []))
+    : [];
+}
+
+function omitPaths(desired: JsonObject, paths: readonly Path[]): JsonObject {
+  const copy = structuredClone(desired);
+  for (const path of paths)
+    Reflect.deleteProperty(toObject(getAtPath(copy, path.slice(0, -1))), path.at(-1) ?? '');
+  return copy;
 }
 
 /** Returns the progress of the first request without dispensable properties that is accepted. */
@@ -131,10 +164,8 @@ function repeatReduced(
   for (const omitted of listOmissions(provider.typeName, desired, invalid)) {
     const progress = provider[handler]?.({
       ...request,
-      desired: Object.fromEntries(
-        Object.entries(desired).filter(([name]) => !omitted.includes(name)),
-      ),
-      unknownPaths: [...unknownPaths, ...omitted.map((name) => [name])],
+      desired: omitPaths(desired, omitted),
+      unknownPaths: [...unknownPaths, ...omitted],
     });
     if (progress && progress.status !== 'FAILED' && 'model' in progress) return progress;
   }

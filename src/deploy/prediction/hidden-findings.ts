@@ -144,8 +144,23 @@ export function omitConsequences(
       plan && findings.some(isErrorFinding) ? [plan, ...listDeployedNested(context, plan)] : [];
     const linted = templates.flatMap((one) => lintPlannedStack(one)).filter(isErrorFinding);
     const isStatic = (finding: Finding): boolean => linted.some((one) => isRepeat(one, finding));
-    return { ...outcome, findings: findings.filter((one) => !isConsequence(one, isStatic(one))) };
+    const unseen = linted.filter(
+      (one) =>
+        usesAssumed(outcome, one) &&
+        !findings.some((other) => isErrorFinding(other) && isSameResource(one, other)),
+    );
+    const all = [...findings, ...unseen];
+    return { ...outcome, findings: all.filter((one) => !isConsequence(one, isStatic(one))) };
   });
+}
+
+/** A handler cannot compare its request with a resource that is only taken as created. */
+function usesAssumed({ world }: StackOutcome, { stackName, logicalId }: Finding): boolean {
+  return Object.values(world.engine.stacks).some(
+    (stack) =>
+      stack.stackName === stackName &&
+      stack.model.resources[logicalId ?? '']?.dependsOn.some((id) => stack.resources[id]?.isAssumed),
+  );
 }
 
 function mergeFindings(
