@@ -159,7 +159,9 @@ function usesAssumed({ world }: StackOutcome, { stackName, logicalId }: Finding)
   return Object.values(world.engine.stacks).some(
     (stack) =>
       stack.stackName === stackName &&
-      stack.model.resources[logicalId ?? '']?.dependsOn.some((id) => stack.resources[id]?.isAssumed),
+      stack.model.resources[logicalId ?? '']?.dependsOn.some(
+        (id) => stack.resources[id]?.isAssumed,
+      ),
   );
 }
 

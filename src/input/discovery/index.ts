@@ -58,7 +58,12 @@ export { isSameName, namesEnvironment, splitWords } from './path-words.ts';
 export { mapReportedNames } from './reported-stacks.ts';
 export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
 export { listSourcedValues } from './sourced-values.ts';
-export { isForOtherEnvironment, listTemplateUses, mapNestedTree, type TemplateUse } from './template-uses.ts';
+export {
+  isForOtherEnvironment,
+  listTemplateUses,
+  mapNestedTree,
+  type TemplateUse,
+} from './template-uses.ts';
 export { listUnreadFiles, rejectMalformed } from './unread.ts';
 export { writeProjectConfig } from './write-config.ts';
 

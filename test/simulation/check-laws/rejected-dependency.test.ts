@@ -19,7 +19,10 @@ const toCase = (name: string): Case => [getFault(name).code, getFault(name).appl
 /** ECS rejects a part of the task definition that decides nothing about its service. */
 const IN_CONTAINER: readonly Case[] = [
   ['ECS-LOG-CONFIGURATION', set({ [`${CONTAINER}/LogConfiguration/Options`]: {} })],
-  ['ECS-HEALTH-CHECK', set({ [`${CONTAINER}/HealthCheck`]: { Command: ['CMD', 'true'], Interval: 1 } })],
+  [
+    'ECS-HEALTH-CHECK',
+    set({ [`${CONTAINER}/HealthCheck`]: { Command: ['CMD', 'true'], Interval: 1 } }),
+  ],
   ['ECS-TASK-SIZE', set({ [`${CONTAINER}/Memory`]: 4096 })],
 ];
 
@@ -34,7 +37,10 @@ const REJECTED: readonly Case[] = [
 
 /** The properties of the service show these. */
 const IN_SERVICE: readonly Case[] = [
-  ['ECS-NETWORK', ({ resources }) => delete resources['Service']?.Properties['NetworkConfiguration']],
+  [
+    'ECS-NETWORK',
+    ({ resources }) => delete resources['Service']?.Properties['NetworkConfiguration'],
+  ],
   toCase('container name'),
   ['ECS-PLACEMENT', set({ 'Service/PlacementConstraints': [{ Type: 'distinctInstance' }] })],
 ];
@@ -55,7 +61,11 @@ describe('a rejected resource hides no independent fault of those that need it',
       const layout = one([ONE_TEMPLATE, anyLayout(TIERS.slice(1, -1))]);
       const files = generateProject({ name: 'shop', layout, edits: pair.map(([, edit]) => edit) });
       const found = listNewCodes(checkProject(t, files).result);
-      assert.deepEqual(found, pair.map(([code]) => code).sort(), `${found} in ${JSON.stringify(layout)}`);
+      assert.deepEqual(
+        found,
+        pair.map(([code]) => code).sort(),
+        `${found} in ${JSON.stringify(layout)}`,
+      );
     });
   }
 });

@@ -29,7 +29,11 @@ const CHANGES: readonly (readonly [name: string, resources: object, code: number
   ['a new key', { Orders: createTable('sku') }, 6],
   ['a new queue', { Jobs: { Type: 'AWS::SQS::Queue' } }, 0],
   ['a new key for a named table', { Invoices: createTable('sku', NAMED) }, 1],
-  ['a custom resource', { Seed: { Type: 'Custom::Seed', Properties: { ServiceToken: OUTSIDE } } }, 0],
+  [
+    'a custom resource',
+    { Seed: { Type: 'Custom::Seed', Properties: { ServiceToken: OUTSIDE } } },
+    0,
+  ],
   ['a renamed table', { Orders: undefined, Sales: createTable('id') }, 6],
   ['a type of the registry', { Monitor: { Type: 'Example::Monitors::Monitor' } }, 0],
   ['a removed table', { Orders: undefined }, 6],
@@ -60,7 +64,11 @@ const DEPLOYERS: readonly Files[] = [
 const WEB = { 'web.json': JSON.stringify({ Resources: createServiceResources() }) };
 
 const toFiles = (resources: object, Parameters?: object) => ({
-  'data/tables.json': JSON.stringify({ Parameters, Resources: { ...RESOURCES, ...resources } }, null, 1),
+  'data/tables.json': JSON.stringify(
+    { Parameters, Resources: { ...RESOURCES, ...resources } },
+    null,
+    1,
+  ),
 });
 
 describe('a stack without a service', () => {
@@ -69,7 +77,10 @@ describe('a stack without a service', () => {
     test(`is judged by its update with ${name} (SEED=${seed})`, (t) => {
       const { one } = createChooser(seed);
       // A stack that the configuration lists is judged as strictly as one with a service.
-      const rest = { ...one(DEPLOYERS.slice(0, expected === 0 ? -1 : undefined)), ...one([WEB, {}]) };
+      const rest = {
+        ...one(DEPLOYERS.slice(0, expected === 0 ? -1 : undefined)),
+        ...one([WEB, {}]),
+      };
       const [base, head] = [{}, resources].map((it) => ({ ...rest, ...toFiles(it) }));
       const { code, result } = checkPullRequest(t, base ?? {}, head ?? {});
       assert.equal(code, expected, `${Object.keys(rest)}: ${listNewCodes(result)}`);

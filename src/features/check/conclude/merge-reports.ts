@@ -54,7 +54,9 @@ export function mergeReports(
     return checked ? checked.describeAccount(addReports(merged, listAbout(checked))) : merged;
   };
   const validated = reports.flatMap(({ subject, isValidation, update, findings }) =>
-    (update || (isValidation && findings.length > 0)) && subject && 'result' in subject ? subject : [],
+    (update || (isValidation && findings.length > 0)) && subject && 'result' in subject
+      ? subject
+      : [],
   );
   const parts = [...first.parts, ...validated];
   const own = merge(parts.length > 0 ? parts : [reportNoStack(project)], first);

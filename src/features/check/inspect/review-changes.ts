@@ -65,7 +65,9 @@ export const reviewChanges = memoizeWeakly(
           : [],
       ),
     );
-    const unused = changes.filter(({ kind, coverage }) => kind === 'template' && coverage === 'unused');
+    const unused = changes.filter(
+      ({ kind, coverage }) => kind === 'template' && coverage === 'unused',
+    );
     for (const use of unused.length > 0 ? listTemplateUses(files) : []) {
       if (!use.isDeployed || explainSkip(use) || isSimulated(use.stack.template, checks)) continue;
       const tree = mapNestedTree([use.stack.template], files);
@@ -104,7 +106,9 @@ export function listUncheckedChanges(
   };
   const blamed = new Set(errors.map(({ where }) => where && resolve(where.file)));
   return changes
-    .map((one) => (one.coverage === 'unused' ? { ...one, coverage: findCoverage(one, updates) } : one))
+    .map((one) =>
+      one.coverage === 'unused' ? { ...one, coverage: findCoverage(one, updates) } : one,
+    )
     .filter(
       ({ path, coverage }) => coverage !== 'covered' && !blamed.has(resolve(files.directory, path)),
     )

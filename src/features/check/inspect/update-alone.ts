@@ -21,7 +21,11 @@ export async function updateAlone(
   const name = use.settings?.stackName ?? use.stack.name;
   const isolate = (project: Project, { stack }: TemplateUse): Project => ({
     ...project,
-    stacks: [{ ...stack, name }], apps: [], unused: [], images: [], exports: [],
+    stacks: [{ ...stack, name }],
+    apps: [],
+    unused: [],
+    images: [],
+    exports: [],
   });
   const head = isolate(base.head, use);
   const { runFunctions, checkImages, ...options } = omitProgress(request, 'interruptible');
@@ -34,7 +38,7 @@ export async function updateAlone(
     { names: [name], includesUnchanged: true },
   );
   const [subject] = update.parts;
-  if (subject && update.interrupted) return { subject, update, findings: [] };
+  if (update.interrupted) return { findings: [], interrupted: true };
   if (!subject?.result.base?.deployed) return undefined;
   const { diagnosis, verdict } = subject.result;
   const isFault = (one: FindingResult) =>

@@ -28,14 +28,15 @@ export const validateChanges: FindingSource = async (project) => {
   for (const use of reviewChanges(project)?.validated ?? []) {
     await receiveAbort();
     const validation = await validateChange(use, base, loaded.files, request);
-    const isValid = validation.findings.length === 0 && !isSimulated(use.stack.template, project.all);
+    const isValid =
+      validation.findings.length === 0 && !isSimulated(use.stack.template, project.all);
     const earlier = isValid ? findDeployedUse(use, base.files, loaded.files) : undefined;
     const key = JSON.stringify([use.settings?.stackName, use.stack.template, use.settings?.source]);
     if (earlier && updated.has(key)) continue;
     updated.add(key);
     const command = { ...project, base, outdir: join(project.outdir, `update-${reports.length}`) };
     reports.push((earlier && (await updateAlone(use, earlier, command))) ?? validation);
-    if (reports.at(-1)?.update?.interrupted) break;
+    if (reports.at(-1)?.interrupted) break;
   }
   return reports;
 };
