@@ -5,7 +5,7 @@ import { omitProgress } from '../../../deploy/requests/index.ts';
 import type { Project, TemplateUse } from '../../../input/discovery/index.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
-import type { Command } from '../select/select-deployments.ts';
+import type { Command } from '../load/command.ts';
 import { checkDeployment } from '../simulate/check-deployment.ts';
 import type { Report } from './source.ts';
 
