@@ -69,7 +69,9 @@ async function listValues(text: string, file: string): Promise<readonly Span[]> 
   const isTemplate = TEMPLATE.test(text);
   if (!isTemplate && !DATA_FILE.test(file))
     return listWords(text, /\.(ba)?sh$/.test(file) || text.startsWith('#!') ? SHELL_WORD : WORD, 0);
-  const { isCollection, isMap, isScalar, isSeq, parseDocument, visit } = await import('yaml');
+  // The CLI's bundle has only the default export of a CommonJS package.
+  const { isCollection, isMap, isScalar, isSeq, parseDocument, visit } = (await import('yaml'))
+    .default;
   const spans: Span[] = [];
   visit(parseDocument(text, { uniqueKeys: false }), {
     Node(role, node) {
