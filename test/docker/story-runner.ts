@@ -71,11 +71,18 @@ export async function runStoryInDocker(
   try {
     const template = assertDefined(files.get('template.yml'), 'a story has a template');
     const options = parse(files.get('options.yml') ?? '{}') as JsonObject;
+    // The story's images are real here, so only the account is described.
+    const { world: account } = parse(files.get('scenario.yml') ?? '{}') as JsonObject;
+    const described = account === undefined ? {} : { scenario: JSON.stringify({ world: account }) };
     const shorten = createIdShortener();
     const earlier: string[] = [];
     const endings: string[] = [];
     const deploy = async (text: string) => {
-      const ended = await deployText(session, text, { ...options, images: images.names });
+      const ended = await deployText(session, text, {
+        ...options,
+        ...described,
+        images: images.names,
+      });
       earlier.push(...listServiceEvents(world));
       for (const event of world.record.entries)
         if (event.type === 'ecs-service') shorten(event.message);

@@ -15,6 +15,8 @@ import { createSession, deployText, ENV_KEY } from '../support/world.ts';
 
 const read = (name: string) => readFileSync(join(ROOT, 'templates', name), 'utf8');
 
+const ONE_INSTANCE = 'world: { instances: [{ cluster: edge, count: 1 }] }';
+
 /**
  * Deploys the "before" sample, then updates its service to the task definition of the "after"
  * sample.
@@ -22,7 +24,7 @@ const read = (name: string) => readFileSync(join(ROOT, 'templates', name), 'utf8
 async function rollOut(deploymentConfiguration: JsonObject) {
   const session = createSession();
   const { world } = session;
-  await deployText(session, read('host-port-rollout-before.yml'));
+  await deployText(session, read('host-port-rollout-before.yml'), { scenario: ONE_INSTANCE });
   const ecs = createEcs(createEcsContext(world, ENV_KEY));
   const service = assertDefined(ecs.listServices()[0], 'the sample has a service');
   const { family } = assertDefined(ecs.listTaskDefinitions()[0], 'it runs a task definition');
@@ -60,7 +62,7 @@ function formatMessages(
     .join('\n');
 }
 
-test('5.29: the fixed host port samples cannot roll out with a minimum of 100% and a maximum of 200%', async () => {
+test('5.29: the fixed host port samples cannot roll out on one instance with a minimum of 100% and a maximum of 200%', async () => {
   const { states, messages } = await rollOut({});
   assert.deepEqual(states, [
     ['PRIMARY', 'IN_PROGRESS', 0],
@@ -74,7 +76,7 @@ test('10.22: the fixed host port samples roll out with a minimum of 0% and a max
   assert.deepEqual(states, [['PRIMARY', 'COMPLETED', 1]]);
 });
 
-test('a cluster with unknown instances has a host for each desired task, and no spare one', async () => {
+test('a cluster with unknown instances has a host for each task of each service', async () => {
   const deploy = async (...counts: number[]) => {
     const container = { Name: 'web', Image: 'web:1', Memory: 64 };
     const PortMappings = [{ ContainerPort: 80, HostPort: 2000 }];
@@ -92,5 +94,5 @@ test('a cluster with unknown instances has a host for each desired task, and no 
     return (await simulate({ Resources: { Task, ...Object.fromEntries(services) } })).verdict;
   };
   assert.equal(await deploy(3), 'stable');
-  assert.equal(await deploy(3, 1), 'would-hang');
+  assert.equal(await deploy(3, 1), 'stable');
 });

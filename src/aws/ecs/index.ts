@@ -28,6 +28,7 @@ export {
 export { listContainerSettings } from './connections/settings.ts';
 export type { EcsContext } from './context.ts';
 export { recordAlarmState } from './deployments/alarms.ts';
+export { computeTaskBounds } from './deployments/bounds.ts';
 export type { Hang, Rollout, RolloutStatus } from './deployments/rollout.ts';
 export {
   getRolloutCounts,
@@ -57,6 +58,7 @@ export {
 } from './instances/instance-groups.ts';
 export { assumeNoInstances, registerInstances } from './instances/instances.ts';
 export { countNeededInstances, countSpareInstances } from './instances/managed-scaling.ts';
+export { getClusterInstances } from './instances/task-placement.ts';
 export { canLoadBalancerReach, findBlockedTraffic } from './load-balancing/reachability.ts';
 export { getShiftedWeights } from './load-balancing/traffic-weights.ts';
 export type {

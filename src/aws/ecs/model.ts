@@ -70,7 +70,7 @@ export interface EcsState {
   /** Deregistered container instances that can still be described, by ID. */
   readonly formerInstances: { [id: string]: ContainerInstance };
   /**
-   * Whether a cluster with no known instances is assumed to have one host of unlimited capacity.
+   * Whether a cluster with no known instances is assumed to have enough for all tasks.
    */
   assumesInstances: boolean;
   /** The names of clusters that are not assumed to exist. */

@@ -40,7 +40,11 @@ import { validateRebalancingUpdate } from './requests/service-rules-rebalancing.
 import { validateServiceUpdate, validateUpdatedCount } from './requests/service-update-rules.ts';
 import { getRequestLaunchType } from './requests/strategy-items.ts';
 import { assertServiceRegistry } from './service-registries.ts';
-import { requireActiveService, resolveServiceDefinition } from './services.ts';
+import {
+  recordCapacityAssumption,
+  requireActiveService,
+  resolveServiceDefinition,
+} from './services.ts';
 import { findPrimaryDeployment, markDirty, markProgress } from './state.ts';
 import type { TaskDefinition } from './task-definition.ts';
 
@@ -87,6 +91,7 @@ export function updateService(context: EcsContext, request: JsonObject): Service
   if (changesController) changeController(context, service, controller);
   reportExceededQuotas(context, `service ${service.name}`, measureServiceQuotas(request));
   applyCounts(context, service, request);
+  recordCapacityAssumption(context, service);
   if (primary === undefined || definition === undefined) return service;
   if (service.controller !== 'ECS') return service; // Uses task sets instead (ECS rule 2.1).
 

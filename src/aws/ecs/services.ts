@@ -97,7 +97,7 @@ export function createService(context: EcsContext, input: JsonObject): ServiceSt
   context.state.services[arn] = service; // Stored only after validation.
   recordClientToken(context.state, request['clientToken'], arn);
   setTags(context.state, arn, parseEcsTags(request));
-  recordServiceAssumptions(context, service);
+  recordCapacityAssumption(context, service);
   reportExceededQuotas(context, `service ${name}`, measureServiceQuotas(request));
   const services = Object.keys(context.state.services).length;
   reportExceededQuotas(context, `cluster ${cluster}`, measureClusterQuotas({ services }));
@@ -118,17 +118,13 @@ export function applyDefaultStrategy(
   return { ...request, capacityProviderStrategy: defaultStrategy.map((item) => ({ ...item })) };
 }
 
-function recordServiceAssumptions(context: EcsContext, service: ServiceState): void {
-  const onHosts = service.launchType === 'EC2' && service.controller !== 'EXTERNAL';
-  if (onHosts && getClusterInstances(context.state, service.cluster) === undefined) {
-    recordEcsAssumption(
-      context,
-      service.desiredCount > 1
-        ? `Cluster ${service.cluster} has ${service.desiredCount} instances with enough capacity for service ${service.name}`
-        : `EC2 tasks in cluster ${service.cluster} share one host with enough capacity for all of them`,
-      'capacity',
-    );
-  }
+/** Unknown instances never keep a task from being placed. */
+export function recordCapacityAssumption(context: EcsContext, service: ServiceState): void {
+  const { launchType, controller, cluster, name } = service;
+  const onHosts = launchType === 'EC2' && controller !== 'EXTERNAL';
+  if (!onHosts || getClusterInstances(context.state, cluster) !== undefined) return;
+  const text = `Cluster ${cluster} has enough instances that suit the tasks of service ${name}`;
+  recordEcsAssumption(context, text, 'capacity');
 }
 
 function requireSameToken(existing: ServiceState, request: JsonObject): ServiceState {

@@ -1,11 +1,20 @@
-import { isObject, type JsonObject, type JsonValue, type Path } from '../../base/common/index.ts';
+import {
+  canMatchPattern,
+  containsPlaceholder,
+  findLiteralParts,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  measureLiteralParts,
+  type Path,
+} from '../../base/common/index.ts';
 import { isDeferredValue, toKnownNumber, toKnownString } from '../resources/index.ts';
 import { type BrokenConstraint, describeViolation, type ViolationText } from './messages.ts';
 import {
+  compilePattern,
   findInputShape,
   findShape,
   type ModeledService,
-  matchesPattern,
   type Shape,
 } from './shapes.ts';
 
@@ -16,7 +25,8 @@ export interface ModelViolation extends ViolationText {
 
 interface Visit {
   readonly service: ModeledService;
-  readonly isSkipped: (text: string) => boolean;
+  readonly omitsEmpty: boolean;
+  readonly placeholders: readonly string[];
   readonly violations: ModelViolation[];
 }
 
@@ -24,21 +34,17 @@ interface Visit {
  * Checks a request against the API model of its operation. Member names are compared without case,
  * so a resource's properties can stand for the request. Unresolved values are assumed to be valid.
  *
- * @param isUnknown - whether a string or number stands for a value that is not known
+ * @param placeholders - a value that contains one fails only for its literal part
  */
 export function findModelViolations(
   service: ModeledService,
   operation: string,
   request: JsonObject,
-  isUnknown: (text: string) => boolean = () => false,
+  placeholders: readonly string[] = [],
 ): readonly ModelViolation[] {
   // Outside task definitions, ECS takes an empty string as an omitted one.
   const omitsEmpty = service === 'ecs' && !operation.endsWith('TaskDefinition');
-  const visit: Visit = {
-    service,
-    isSkipped: (text) => (omitsEmpty && text === '') || isUnknown(text),
-    violations: [],
-  };
+  const visit: Visit = { service, omitsEmpty, placeholders, violations: [] };
   checkValue(visit, findInputShape(service, operation), request, []);
   return visit.violations;
 }
@@ -47,7 +53,7 @@ function checkValue(visit: Visit, shape: Shape | undefined, value: JsonValue, pa
   if (shape === undefined || isDeferredValue(value)) return;
   const broken = findBrokenConstraint(shape, value);
   const text = toKnownString(value);
-  if (broken !== undefined && (text === undefined || !visit.isSkipped(text))) {
+  if (broken !== undefined && (text === undefined || isCertain(visit, broken, text))) {
     const shown = shape.isSensitive ? undefined : text;
     visit.violations.push({ ...describeViolation(visit.service, broken, shown, path), path });
   }
@@ -74,6 +80,22 @@ function checkValue(visit: Visit, shape: Shape | undefined, value: JsonValue, pa
   }
 }
 
+function isCertain(
+  { omitsEmpty, placeholders }: Visit,
+  broken: BrokenConstraint,
+  text: string,
+): boolean {
+  if (!containsPlaceholder(text, placeholders)) return !(omitsEmpty && text === '');
+  const parts = findLiteralParts(text, placeholders);
+  if (parts === undefined) return false;
+  if (broken.kind === 'pattern') return !canMatchPattern(parts, compilePattern(broken.pattern));
+  return (
+    broken.kind === 'max' &&
+    broken.unit === 'characters' &&
+    measureLiteralParts(parts) > broken.limit
+  );
+}
+
 const memberIndexes = new Map<Shape, ReadonlyMap<string, string>>();
 
 function indexMembers(shape: Shape): ReadonlyMap<string, string> {
@@ -97,7 +119,7 @@ function findBrokenConstraint(shape: Shape, value: JsonValue): BrokenConstraint 
   if (values !== undefined) return values.includes(text) ? undefined : { kind: 'enum', values };
   const length = checkBounds(shape, 'characters', [...text].length);
   if (length !== undefined || pattern === undefined) return length;
-  return matchesPattern(pattern, text) ? undefined : { kind: 'pattern', pattern };
+  return compilePattern(pattern).test(text) ? undefined : { kind: 'pattern', pattern };
 }
 
 function checkBounds(

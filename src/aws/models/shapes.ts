@@ -50,9 +50,9 @@ const patterns = new Map<string, RegExp>();
  * Only patterns with Unicode classes get the `u` flag, which rejects escapes that Java accepts and
  * prevents V8's fallback to linear matching.
  */
-export function matchesPattern(pattern: string, text: string): boolean {
+export function compilePattern(pattern: string): RegExp {
   const compiled =
     patterns.get(pattern) ?? new RegExp(`^(?:${pattern})$`, pattern.includes('\\p{') ? 'u' : '');
   patterns.set(pattern, compiled);
-  return compiled.test(text);
+  return compiled;
 }

@@ -27,7 +27,7 @@ export interface WorkloadSpec {
   readonly sharesHostPorts: boolean;
   /** The scope of host ports: the container instance, or the cluster if no instance is known. */
   readonly host: string;
-  /** How many hosts are assumed in that scope, if more than one. */
+  /** How many hosts are assumed in that scope, if its instances are unknown. */
   readonly hostCount?: number;
   readonly times: TaskTimes;
   readonly refusals: StartRetryTimes;

@@ -77,6 +77,12 @@ export {
   wrapInArray,
 } from './json.ts';
 export { createLimiter, type Limiter } from './limiter.ts';
+export {
+  canMatchPattern,
+  findLiteralParts,
+  isAlwaysRejected,
+  measureLiteralParts,
+} from './literal-parts.ts';
 export { escapeLogCommands } from './log-commands.ts';
 export { memoize, memoizeWeakly } from './memoize.ts';
 export type { NetworkHop } from './network-hop.ts';

@@ -1,8 +1,11 @@
 import {
+  canMatchPattern,
   containsPlaceholder,
+  findLiteralParts,
   isObject,
   type JsonObject,
   type JsonValue,
+  measureLiteralParts,
   type Path,
 } from '../../base/common/index.ts';
 import type { TypeFacts } from '../schemas/index.ts';
@@ -10,6 +13,7 @@ import { findSchemaErrors } from '../schemas/index.ts';
 import { filterSchemaErrors } from './alternatives.ts';
 import { coerceProperties } from './coerce.ts';
 import { matchKeyCase } from './key-case.ts';
+import { findPropertySchemas } from './property-schemas.ts';
 import { isIgnoredViolation } from './reason.ts';
 import { wrapSingleItems } from './single-items.ts';
 import {
@@ -45,7 +49,7 @@ export interface PropertyCheck {
  * Strings with a dynamic reference or a NoEcho value are not validated. If the schema expects
  * another type, they are dropped and the default applies; the caller must report that assumption.
  *
- * @param origin - identifies function results and placeholders, of which only the type is checked
+ * @param origin - identifies function results, of which only the type is checked, and placeholders
  */
 export function checkProperties(
   facts: TypeFacts,
@@ -68,6 +72,7 @@ export function checkProperties(
     // Remove from the end so that the remaining list indexes stay valid.
     properties: omitPaths(properties, paths.toReversed()),
     violations: filterUserViolations(
+      facts,
       violations.filter((violation) => !isUnknown(violation)),
       { ...origin, written: normalize(facts, origin.written ?? input) },
     ),
@@ -83,7 +88,7 @@ export function checkStatic(
 ): Omit<PropertyCheck, 'omittedPaths'> {
   const { properties, violations } = validate(facts, input, isUnresolvedValue);
   const written = normalize(facts, input);
-  return { properties, violations: filterUserViolations(violations, { written, invented }) };
+  return { properties, violations: filterUserViolations(facts, violations, { written, invented }) };
 }
 
 export interface PropertyOrigin {
@@ -104,14 +109,35 @@ const STRUCTURAL_KEYWORDS = new Set([
 ]);
 
 function filterUserViolations(
+  facts: TypeFacts,
   violations: readonly SchemaViolation[],
   { written = {}, invented = [] }: PropertyOrigin,
 ): readonly SchemaViolation[] {
   const isGenerated: UnknownPredicate = (value) =>
     isUnresolvedValue(value) || containsPlaceholder(value, invented);
   return violations.filter(
-    (entry) => STRUCTURAL_KEYWORDS.has(entry.keyword) || isDecidable(entry, written, isGenerated),
+    (entry) =>
+      STRUCTURAL_KEYWORDS.has(entry.keyword) ||
+      isDecidable(entry, written, isGenerated) ||
+      isLiteralFault(facts, entry, getOwnValue(entry.path, written), invented),
   );
+}
+
+/** Whether the text around the placeholders of a value violates the schema whatever they stand for. */
+function isLiteralFault(
+  facts: TypeFacts,
+  { keyword, path, isConditional }: SchemaViolation,
+  value: JsonValue | undefined,
+  invented: readonly string[],
+): boolean {
+  const parts = findLiteralParts(value, invented);
+  if (parts === undefined || isConditional) return false;
+  const limits = findPropertySchemas(facts, path).flatMap((schema) => schema[keyword] ?? []);
+  const isBroken = (limit: JsonValue): boolean =>
+    keyword === 'pattern'
+      ? !canMatchPattern(parts, new RegExp(String(limit), 'u'))
+      : keyword === 'maxLength' && measureLiteralParts(parts) > Number(limit);
+  return limits.length > 0 && limits.every(isBroken);
 }
 
 /** Rewrites forms that AWS tolerates as the schema expects them. */

@@ -18,7 +18,7 @@ export {
   measureLeadSeconds,
 } from './generic/lead-time.ts';
 export { getIdPrefix } from './generic/naming.ts';
-export { hasOnlySchemaCheck } from './generic/request-models.ts';
+export { hasOnlySchemaCheck, listCertainRejections } from './generic/request-models.ts';
 export {
   describeNewerValues,
   findDisputedValues,

@@ -26,6 +26,7 @@ import {
 } from '../../input/language/index.ts';
 import type { PlaceholderImage } from '../documents/proof.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { omitBlamelessGuesses } from './literal-faults.ts';
 import { listReads, type ReadContext } from './reads.ts';
 import {
   findImages,
@@ -70,7 +71,12 @@ export function traceFinding(
   ].filter((one) => !isAppInput(one.origin) || !isNameConflict(finding) || hasTwin(one, images));
   // An input that is read directly is more than a condition.
   const sorted = all.toSorted((a, b) => Number(a.isCondition ?? 0) - Number(b.isCondition ?? 0));
-  return sorted.filter((one) => one === sorted.find((other) => isSameInput(one, other)));
+  const distinct = sorted.filter((one) => one === sorted.find((other) => isSameInput(one, other)));
+  const path = toValuePath(finding.where?.path ?? []);
+  return omitBlamelessGuesses(distinct, models, {
+    stackName: finding.locatedIn ?? stackName,
+    path,
+  });
 }
 
 /** Whether an earlier stack retained the resource, which no placeholder explains. */

@@ -36,6 +36,7 @@ import { getRegistry } from '../workspace/transaction.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';
 import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
 import { omitRejectedParts } from './rejected-parts.ts';
+import { describeUnfilledParameters, isFirstSsmValue } from './ssm-origins.ts';
 
 /** A request that CloudFormation would accept. */
 export interface CheckedStack {
@@ -72,11 +73,56 @@ export function checkRequest(
   pending: PendingOutputs = createPendingOutputs(),
 ): CheckedStack {
   const check = (template: Template): CheckedStack =>
-    compileRequest(world, registry, { ...target, template }, options, pending);
+    checkFirstSsmValues(target.stackName, template, (unfilled) =>
+      compileRequest(world, registry, { ...target, template }, options, pending, unfilled),
+    );
   const accepted = isContinued(world, target)
     ? checkAcceptedParts(world, target, check)
     : undefined;
-  return accepted ?? compileRequest(world, registry, target, options, pending);
+  return accepted ?? check(target.template);
+}
+
+/**
+ * Uses the first value of an earlier stack's SSM parameter, unless validation rejects it. Somebody
+ * must then replace the value, so it is as unknown as that of an outside parameter.
+ */
+function checkFirstSsmValues(
+  stackName: string,
+  template: Template,
+  check: (unfilled: readonly string[]) => CheckedStack,
+  earlier: readonly Finding[] = [],
+): CheckedStack {
+  const listNames = (warnings: readonly Finding[]) =>
+    warnings.flatMap(({ restsOn = [] }) => restsOn.map(({ name }) => name));
+  const unfilled = listNames(earlier);
+  const hasMore = (found: readonly Finding[]) =>
+    listNames(found).some((name) => !unfilled.includes(name));
+  let found: readonly Finding[];
+  try {
+    const checked = check(unfilled);
+    const { model } = checked.compiled;
+    const isGuessed = Object.values(model.origins?.inputs ?? {}).some(isFirstSsmValue);
+    found = isGuessed ? describeUnfilledParameters(lintPlannedStack(checked), model) : [];
+    if (!hasMore(found)) return earlier.length === 0 ? checked : addUnfilled(checked, earlier);
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'ValidationError') throw error;
+    found = describeUnfilledParameters(describeRejection(error, stackName, template).findings);
+    if (!hasMore(found)) throw error;
+  }
+  return checkFirstSsmValues(stackName, template, check, [...earlier, ...found]);
+}
+
+/** The origins keep the engine from resolving a dynamic reference to the first value. */
+function addUnfilled(checked: CheckedStack, warnings: readonly Finding[]): CheckedStack {
+  const { compiled } = checked;
+  const { inputs, reads = [] } = compiled.model.origins ?? {};
+  const unfilled = indexOrigins(warnings.flatMap(({ restsOn = [] }) => restsOn));
+  const model = { ...compiled.model, origins: { inputs: { ...inputs, ...unfilled }, reads } };
+  return {
+    ...checked,
+    compiled: { ...compiled, model },
+    warnings: [...checked.warnings, ...warnings],
+  };
 }
 
 /** Each round of compilation reports the errors of one phase, or a single one. */
@@ -119,6 +165,7 @@ function compileRequest(
   target: StackTarget,
   options: PlanOptions,
   pending: PendingOutputs,
+  unfilledParameters: readonly string[],
 ): CheckedStack {
   const { stackName, place, template, files, pendingParameters = [], annotations = [] } = target;
   validateAnnotations(annotations);
@@ -142,7 +189,16 @@ function compileRequest(
       digest: (name, value) => digestSecret(stackId, name, value),
     },
     createLookups(
-      { world, worlds: options.worlds ?? [world], place, registry, files, pendingParameters },
+      {
+        world,
+        worlds: options.worlds ?? [world],
+        place,
+        registry,
+        files,
+        pendingParameters,
+        unfilledParameters,
+        reader: { stackName, isNested: target.parentResource !== undefined },
+      },
       assumed,
       pending,
     ),

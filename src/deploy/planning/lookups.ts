@@ -31,6 +31,7 @@ import {
   hasPendingExport,
   type PendingOutputs,
 } from './pending-outputs.ts';
+import { findSsmOrigin, type ParameterReader } from './ssm-origins.ts';
 
 /** Collects assumptions during compilation, to be reported if it succeeds. */
 export interface LookupAssumptions {
@@ -50,10 +51,22 @@ export interface LookupScope {
   readonly files: TemplateFiles;
   /** SSM parameters that this stack or a later one creates. */
   readonly pendingParameters?: readonly string[];
+  /** SSM parameters whose first value somebody must replace. */
+  readonly unfilledParameters?: readonly string[];
+  readonly reader?: ParameterReader;
 }
 
 export function createLookups(
-  { world, worlds, place, registry, files, pendingParameters = [] }: LookupScope,
+  {
+    world,
+    worlds,
+    place,
+    registry,
+    files,
+    pendingParameters = [],
+    unfilledParameters = [],
+    reader,
+  }: LookupScope,
   assumed: LookupAssumptions,
   pending: PendingOutputs = createPendingOutputs(),
 ): TemplateLookups {
@@ -65,14 +78,25 @@ export function createLookups(
         return ssm && other && getParameter(ssm, other, name);
       });
       const known = found.find((parameter) => parameter !== undefined);
-      const actor = Object.hasOwn(account?.ssm.parameters ?? {}, name)
+      const isDescribed = Object.hasOwn(account?.ssm.parameters ?? {}, name);
+      const actor = isDescribed
         ? undefined
         : findDeployedActor(world, place, { kind: 'parameter', names: [name] });
       if (actor !== undefined) {
         assumed.texts.push(formatActorAssumption(`SSM parameter ${name} has a valid value`, actor));
         return 'assumed';
       }
-      if (known !== undefined) return known;
+      if (unfilledParameters.includes(name)) return 'assumed';
+      if (known !== undefined) {
+        if (isDescribed || reader === undefined) return known;
+        const origin = findSsmOrigin(
+          [...new Set([world, ...worlds])],
+          place,
+          { name, ...known },
+          reader,
+        );
+        return { ...known, ...(origin && { origin }) };
+      }
       if (name.startsWith(EXPORT_PREFIX)) return 'later';
       if (account !== undefined && !isAssumedParameter(account.ssm, account.other, name)) {
         return undefined;

@@ -10,7 +10,7 @@ import {
   listSecretNameCandidates,
 } from '../../aws/secretsmanager/index.ts';
 import { getParameter, isAssumedParameter } from '../../aws/ssm/index.ts';
-import { suggestChoices, toEnvironmentKey, withDetail } from '../../base/common/index.ts';
+import { isGuess, suggestChoices, toEnvironmentKey, withDetail } from '../../base/common/index.ts';
 import type { DynamicReferenceResult, Stack } from '../../cloudformation/engine/index.ts';
 import { ENGINE_FAILURES } from '../../cloudformation/engine/index.ts';
 import { type DynamicReference, isPublicParameter } from '../../input/language/index.ts';
@@ -34,6 +34,9 @@ export function resolveStackReference(
       ? findCrossRegionExport(world, stack.place, reference.name)
       : undefined;
   if (value !== undefined) return { type: 'value', value };
+  // Compilation has replaced the reference unless it found that the first value cannot be used.
+  if (reference.service === 'ssm' && isGuess(stack.model.origins?.inputs[`ssm ${reference.name}`]))
+    return UNRESOLVED;
   const account = getAccount(world, toEnvironmentKey(stack.place));
   const result = isSecretPending(stack, reference)
     ? NO_SECRET

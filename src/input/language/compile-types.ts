@@ -80,11 +80,15 @@ export interface TemplateLookups {
   /**
    * Looks up `name` or `name:version`. Returns `assumed` if the parameter is assumed to exist with
    * an unknown value, `later` if this or a later stack creates it, and undefined if it does not
-   * exist.
+   * exist. A value that a stack has stored has an origin.
    */
   ssmParameter(
     name: string,
-  ): { readonly type: string; readonly value: string } | 'assumed' | 'later' | undefined;
+  ):
+    | { readonly type: string; readonly value: string; readonly origin?: Origin }
+    | 'assumed'
+    | 'later'
+    | undefined;
   /** Looks up an export in the stack's account and region. */
   exportValue(name: string): string | undefined;
   /** Whether an export is known not to exist, so that no placeholder may stand in for it. */
@@ -164,6 +168,8 @@ export interface InputUse {
   readonly input: Origin['input'] | 'condition';
   readonly name: string;
   readonly at: LinkedPath;
+  /** Set for a dynamic reference to a value that a stack has stored. */
+  readonly origin?: Origin;
 }
 
 /** Information collected as a side effect of evaluation. */
@@ -175,7 +181,7 @@ export interface CompileReport {
   readonly parameterUses: ParameterUse[];
   /** The uses of conditions, and of inputs other than parameters. */
   readonly otherUses: InputUse[];
-  /** The SSM values that were generated, by the name of the template's parameter. */
+  /** The SSM values that were generated or that a stack has stored, by the name of the template's parameter. */
   readonly ssmOrigins: Map<string, Origin>;
   /** See `CompiledTemplate.preflightFailure`. The first failure wins. */
   preflightFailure: string | undefined;

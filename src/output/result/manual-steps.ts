@@ -7,6 +7,8 @@ export function findManualStep(finding: FindingResult): string | undefined {
   if (severity === 'error' || introduced === false) return undefined;
   if (code === 'CERTIFICATE-WAITS') return 'validate a certificate';
   if (awaitsSecret) return 'fill in a secret';
+  if (code === 'TASK-LACKS' && restsOn?.some((one) => one.input === 'ssm' && isGuess(one)))
+    return 'fill in an SSM parameter';
   // Unless it is about a placeholder, such a note expects the image or the value to arrive later.
   const isAwaited = severity === 'note' && !restsOn?.some(isGuess);
   if (code === 'IMAGE-NOT-PULLED' && (isAwaited || firstCreationOnly)) return 'push an image';

@@ -90,8 +90,8 @@ export function describePortInUse(port: number, holder: string | undefined): Loc
 }
 
 /**
- * A conflict is local if the port's holders are on other container instances. That excludes the
- * service's earlier deployments, whose tasks the scheduler can stop to free the port.
+ * A conflict is local if the instances are unknown, or if the port's holders are on others. The latter
+ * excludes the service's earlier deployments, whose tasks the scheduler can stop to free the port.
  */
 export function findSharedHostProblem(
   { spec: { owner, labels, host, hostCount = 1 } }: ContainerTask,
@@ -99,9 +99,9 @@ export function findSharedHostProblem(
   holders: readonly CompetingTask[],
 ): LocalProblem | undefined {
   const isElsewhere = ({ task: { spec } }: CompetingTask): boolean =>
-    spec.owner === owner
-      ? spec.labels['deployment'] === labels['deployment'] && (spec.host !== host || hostCount > 1)
-      : spec.host !== host;
+    hostCount > 1 ||
+    (spec.host !== host &&
+      (spec.owner !== owner || spec.labels['deployment'] === labels['deployment']));
   if (!holders.every(isElsewhere)) return undefined;
   return {
     text: `Tasks on several container instances use host port ${port}, but Docker has only one host`,

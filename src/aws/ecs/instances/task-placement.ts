@@ -52,7 +52,7 @@ import type { TaskDefinition } from '../task-definition.ts';
 import { getEffectiveDefinition } from '../tasks/task-overrides.ts';
 import { findScalingGroup } from './provider-group-rules.ts';
 
-/** Returns undefined if the cluster is assumed to have one host of unlimited capacity. */
+/** Returns undefined if the cluster is assumed to have enough instances for all tasks. */
 export function getClusterInstances(
   { instances, assumesInstances }: EcsState,
   cluster: string,
@@ -118,15 +118,21 @@ export function reservePlacement(
   ) {
     return { capacityProvider, subnet, instance: null, byHostPort: false };
   }
-  const { byHostPort, constraints } = task;
-  const requirements = getCachedRequirements(definition, byHostPort);
+  const { constraints } = task;
+  const withPorts = getCachedRequirements(definition, true);
   const strategies = parsePlacementStrategies(task.request['placementStrategy']);
   const candidates = listCandidates(state, task);
   const rules = { constraints, strategies, group, random };
-  const isConstrained = [...constraints, ...requirements.constraints].some(
+  const isConstrained = [...constraints, ...withPorts.constraints].some(
     ({ type }) => type === 'memberOf',
   );
   if (isConstrained) markActorAttributes(context, cluster, candidates);
+  // Even a runtime that detects port conflicts itself gets an instance that has none, if there is one.
+  const byHostPort =
+    task.byHostPort ||
+    (withPorts.ports.length > 0 &&
+      candidates.some((one) => one.status === 'ACTIVE' && !findShortfall(one, withPorts, rules)));
+  const requirements = getCachedRequirements(definition, byHostPort);
   const placed = placeTask(candidates, requirements, rules);
   if ('failure' in placed) {
     const { failure } = placed;

@@ -12,6 +12,9 @@ import type { TaskDefinition } from '../task-definition.ts';
 import { checkTaskPreconditions, type TaskStartFailure } from '../task-start/index.ts';
 import { getEffectiveDefinition } from './task-overrides.ts';
 
+/** A cluster whose instances are unknown may have as many as its quota allows. */
+const ASSUMED_HOST_COUNT = 5000;
+
 export function createWorkloadSpec(
   context: EcsContext,
   task: TaskState,
@@ -34,7 +37,8 @@ export function createWorkloadSpec(
     networkMode: definition.networkMode,
     sharesHostPorts: sharesHostPorts(task, definition),
     host: task.placement.instance ?? task.cluster,
-    ...assumeHostCount(context, task, definition),
+    ...(task.placement.instance === null &&
+      sharesHostPorts(task, definition) && { hostCount: ASSUMED_HOST_COUNT }),
     times: rules.taskTimes[getTaskHost(task, definition)],
     refusals: rules.refusalTimes,
     platform: definition.platform,
@@ -123,17 +127,6 @@ export function getTaskHost(
 ): TaskHost {
   if (launchType === 'FARGATE') return 'fargate';
   return networkMode === 'awsvpc' ? 'ec2-awsvpc' : 'ec2';
-}
-
-/** A cluster whose instances are unknown is assumed to have one for each task of a service. */
-function assumeHostCount(
-  { state }: EcsContext,
-  task: TaskState,
-  definition: TaskDefinition,
-): Pick<WorkloadSpec, 'hostCount'> {
-  if (task.placement.instance !== null || !sharesHostPorts(task, definition)) return {};
-  const hostCount = (task.service && state.services[task.service]?.desiredCount) || 1;
-  return hostCount > 1 ? { hostCount } : {};
 }
 
 /** A task with its own network interface (awsvpc, Fargate) cannot have port conflicts. */

@@ -1,15 +1,11 @@
 /** Checks a resource against the API model of the requests that its handler makes. */
 import { validateCreateService, validateTaskDefinition } from '../../../aws/ecs/index.ts';
 import { findModelViolations, type ModeledService } from '../../../aws/models/index.ts';
-import {
-  containsPlaceholder,
-  type JsonObject,
-  type Path,
-  toPointer,
-} from '../../../base/common/index.ts';
+import { type JsonObject, type Path, toPointer } from '../../../base/common/index.ts';
 import type { RuleViolation } from '../definition.ts';
 import { toEcsRequest, toEcsTemplatePath } from '../ecs/property-names.ts';
 import { getResourceDefinition } from '../registry.ts';
+import { findCertainViolations } from './literal-faults.ts';
 import { validateResourceRequest } from './validation.ts';
 
 /** An operation that gets all properties, or one property as the given member. */
@@ -94,23 +90,36 @@ export function validateRequestModel(
   const [namespace, type] = splitTypeName(typeName);
   const calls = CALLS[namespace];
   if (calls === undefined) return [];
-  const isUnknown = (text: string) =>
-    containsPlaceholder(text, placeholders) || text.includes('dummy-value-for-');
+  const unknown = [...placeholders, 'dummy-value-for-'];
   // Handlers omit empty lists, such as Tags.
   const sent = Object.fromEntries(
     Object.entries(properties).filter(([, value]) => !Array.isArray(value) || value.length > 0),
   );
   const violations = (calls.types[type] ?? [`Create${type}`]).flatMap((call) => {
-    if (typeof call === 'string') return findModelViolations(calls.service, call, sent, isUnknown);
+    if (typeof call === 'string') return findModelViolations(calls.service, call, sent, unknown);
     const [operation, property, member] = call;
     const request = { [member]: sent[property] ?? null };
-    return findModelViolations(calls.service, operation, request, isUnknown)
+    return findModelViolations(calls.service, operation, request, unknown)
       .map((violation) => ({ ...violation, path: violation.path.with(0, property) }))
       .filter(({ path }) => !UNBOUNDED_LIST.test(toPointer(path)));
   });
   if (violations.length === 0) return [];
   const covered = listRejectedPaths(typeName, properties, placeholders).map(toPointer);
   return violations.filter(({ path }) => !covered.includes(toPointer(path)));
+}
+
+/** Lists the properties that the service rejects whatever the placeholders stand for. */
+export function listCertainRejections(
+  typeName: string,
+  properties: JsonObject,
+  placeholders: readonly string[],
+): readonly Path[] {
+  const validate = (request: JsonObject) =>
+    listRejectedPaths(typeName, request, []).map((path) => ({ path }));
+  return [
+    ...findCertainViolations(validate, properties, placeholders),
+    ...validateRequestModel(typeName, properties, placeholders),
+  ].map(({ path }) => path);
 }
 
 function listRejectedPaths(

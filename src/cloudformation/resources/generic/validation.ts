@@ -15,6 +15,7 @@ import type { HandlerRequest } from '../../schemas/index.ts';
 import type { ResourceFailure, RuleViolation, UnmetPrecondition } from '../definition.ts';
 import { findDisputedEc2Tags } from '../ec2/tags.ts';
 import { getResourceDefinition } from '../registry.ts';
+import { findCertainViolations } from './literal-faults.ts';
 import { listReferrers } from './rules.ts';
 import { selectFailures, selectWarnings } from './sources.ts';
 
@@ -37,7 +38,7 @@ export function findDisputedValues(
   ];
 }
 
-/** Applies a type's request rules. Placeholders are skipped: the user cannot correct them. */
+/** Applies a type's request rules. A value with a placeholder fails only for its literal part. */
 export function validateResourceRequest(
   typeName: string,
   properties: JsonObject,
@@ -45,11 +46,11 @@ export function validateResourceRequest(
   previous?: JsonObject,
 ): readonly RuleViolation[] {
   const { requestRules = [] } = getResourceDefinition(typeName);
-  const masked = maskPlaceholders(properties, placeholders) as JsonObject;
-  return [
-    ...selectFailures(requestRules.flatMap((rule) => rule(masked, previous))),
-    ...validateReferences(typeName, masked),
+  const validate = (request: JsonObject) => [
+    ...selectFailures(requestRules.flatMap((rule) => rule(request, previous))),
+    ...validateReferences(typeName, request),
   ];
+  return findCertainViolations(validate, properties, placeholders);
 }
 
 /** States the assumptions about values that are newer than the bundled lists. */

@@ -1,8 +1,9 @@
 import type { EcsState, ServiceState } from '../../../aws/ecs/index.ts';
-import { filterObjects, type TaskId } from '../../../base/common/index.ts';
+import type { TaskId } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
 import { type DataLock, writesSharedFiles } from '../../../input/images/index.ts';
 import { listTaskLocks } from '../../../runtime/loop/task-locks.ts';
+import { listFixedPorts } from './spare-instances.ts';
 import { createCostWarning, listOwned, type StackTransition } from './transition.ts';
 
 /** Watches for a task that starts on the data directory of a task that ran before the update. */
@@ -59,12 +60,5 @@ export function findExclusiveUse(ecs: EcsState, { request }: ServiceState): stri
   const definition = ecs.taskDefinitions[String(request['taskDefinition'])];
   if (definition === undefined) return undefined;
   if (writesSharedFiles(definition.request)) return 'write to a shared volume';
-  const { networkMode } = definition;
-  const bindsHostPort = filterObjects(definition.request['containerDefinitions'])
-    .flatMap(({ portMappings }) => filterObjects(portMappings))
-    .some(
-      ({ hostPort }) =>
-        networkMode === 'host' || (networkMode === 'bridge' && Number(hostPort) > 0),
-    );
-  return bindsHostPort ? 'bind a fixed host port' : undefined;
+  return listFixedPorts(definition).length > 0 ? 'bind a fixed host port' : undefined;
 }

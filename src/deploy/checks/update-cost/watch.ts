@@ -7,6 +7,7 @@ import { watchAvailability } from './availability.ts';
 import { findDataLoss } from './data-loss.ts';
 import { findEndpointChanges } from './endpoints.ts';
 import { watchOverlap } from './overlap.ts';
+import { watchSpareInstances } from './spare-instances.ts';
 import type { DesiredTemplate, StackTransition } from './transition.ts';
 import { watchStartInputs } from './unapplied-changes.ts';
 
@@ -48,6 +49,7 @@ export function watchUpdateCost(
       .flatMap(({ physicalId }) => account?.ecs.services[physicalId as ServiceArn] ?? []);
   const availability = account && watchAvailability(world, root, account, listServices);
   const overlap = account && watchOverlap(account.ecs, listServices);
+  const spares = account && watchSpareInstances(account.ecs, listServices);
   const startInputs = account && watchStartInputs(world, account);
   const toTransition = (stack: Stack, isComplete: boolean): StackTransition => {
     const before = copies.get(stack) ?? { ...stack, model: withoutResources(stack), resources: {} };
@@ -75,7 +77,9 @@ export function watchUpdateCost(
         ...transitions.flatMap((transition) => findDataLoss(transition, registry)),
         ...(availability?.listFindings(transitions) ?? []),
         ...(isComplete
-          ? [overlap, startInputs].flatMap((watch) => watch?.listFindings(transitions) ?? [])
+          ? [overlap, spares, startInputs].flatMap(
+              (watch) => watch?.listFindings(transitions) ?? [],
+            )
           : []),
         ...(isComplete ? findEndpointChanges(transitions, registry) : []),
         ...(isComplete

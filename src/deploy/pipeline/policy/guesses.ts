@@ -10,6 +10,7 @@ import type { StackReport } from '../../documents/result-document.ts';
 import { createStandInRecorder } from '../../origins/stand-ins.ts';
 import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
 import { findRootName } from '../../planning/placeholder-survey.ts';
+import { isFirstSsmValue } from '../../planning/ssm-origins.ts';
 import type { StackTarget } from '../../targets/targets.ts';
 
 /** Sets `restsOn` for each finding that depends on an input. */
@@ -100,15 +101,16 @@ function weakenFinding(finding: Finding): Finding {
 }
 
 /**
- * A guessed template or Dockerfile is a real file of the project, and probably the right one. A
- * stand-in is often the project's own example.
+ * A guessed template or Dockerfile is a real file of the project, and probably the right one. So
+ * is the first value of an SSM parameter. A stand-in is often the project's own example.
  */
 export function isPlaceholder(origin: Origin): boolean {
   return (
     isGuess(origin) &&
     !isAppInput(origin) &&
     origin.input !== 'link' &&
-    origin.input !== 'dockerfile'
+    origin.input !== 'dockerfile' &&
+    !isFirstSsmValue(origin)
   );
 }
 

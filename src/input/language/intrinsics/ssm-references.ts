@@ -103,6 +103,7 @@ function lookupSsmValue(
       ),
     );
   }
+  if (found.origin) report.otherUses.push({ input: 'ssm', name, at, origin: found.origin });
   if (found.type !== 'SecureString') return found.value;
   const message = `Non-secure ssm prefix was used for secure parameter ${name}`;
   throw toTemplateError(template, message, at, 'Use {{resolve:ssm-secure:name:version}}.');

@@ -166,5 +166,6 @@ function listInputs({ template, inputs, report }: Evaluation): Origins {
     ...inputs.origins,
     ...indexOrigins(invented),
     ...Object.fromEntries(stored),
+    ...indexOrigins(report.otherUses.flatMap(({ origin }) => origin ?? [])),
   };
 }

@@ -5,7 +5,8 @@ import { findLateReferences } from '../intrinsics/late-references.ts';
 import type { InputRead, ResourceModel, StackModel } from '../model.ts';
 
 /** The parts of a stack's model that a trace uses. */
-export interface TracedModel extends Partial<Pick<StackModel, 'outputs' | 'origins' | 'invented'>> {
+export interface TracedModel
+  extends Partial<Pick<StackModel, 'outputs' | 'origins' | 'invented' | 'body'>> {
   readonly resources: { readonly [logicalId: string]: TracedResource };
 }
 

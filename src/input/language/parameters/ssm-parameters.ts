@@ -63,6 +63,11 @@ export function resolveSsmParameter(
     const hint = `The SSM parameter is a ${found.type}, but the template expects ${declaration.type}. Change one of the types.`;
     throw toTemplateError(template, message, declaration.at, hint);
   }
+  if (found.origin !== undefined) {
+    const hidden = { name: MASK, ...(found.origin.value !== undefined && { value: MASK }) };
+    const origin = declaration.noEcho ? { ...found.origin, ...hidden } : found.origin;
+    sources.report.ssmOrigins.set(declaration.name, origin);
+  }
   return found.value;
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatPortInUseError } from '../../../aws/task-runtime/index.ts';
 import type { TrackedTask } from '../context.ts';
-import { isHeldByTask, listStaticHostPorts } from '../host-ports.ts';
+import { findSharedHostProblem, isHeldByTask, listStaticHostPorts } from '../host-ports.ts';
 import { createStartError } from './start-failure.ts';
 
 const POLL_MS = 50;
@@ -42,6 +42,11 @@ export function requireHostPorts(
     if (taken === undefined) continue;
     tracked.refused.push(...ports);
     const reason = formatPortInUseError(definition.name, taken.port);
-    throw createStartError(definition.name, reason, undefined, true);
+    throw createStartError(
+      definition.name,
+      reason,
+      findSharedHostProblem(task, taken.port, neighbors),
+      true,
+    );
   }
 }

@@ -61,8 +61,8 @@ export async function prepareTask(
   tracked: TrackedTask,
   isRetry: boolean,
 ): Promise<void> {
-  const { task, containers, networkMode, hostCount = 1 } = tracked.task.spec;
-  if (networkMode === 'host' && hostCount === 1) requireHostPorts(tracked);
+  const { task, containers, networkMode } = tracked.task.spec;
+  if (networkMode === 'host') requireHostPorts(tracked);
   if (isRetry) await removeTaskContainers(context, tracked);
   const assumed: string[] = [];
   const platforms: { [image: string]: string } = {};

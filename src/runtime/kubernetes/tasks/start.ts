@@ -40,7 +40,7 @@ export async function prepareTask(
   const { cluster, home, pods } = context;
   const { containers } = task.spec;
   const signal = AbortSignal.any([tracked.ending.signal, closing]);
-  requireHostPorts(tracked);
+  if (task.spec.hostCount === undefined) requireHostPorts(tracked);
   for (const definition of containers) requireValues(context, tracked, definition);
   const backing = await prepareBacking(coordinator, tracked);
   if (backing === undefined || signal.aborted) return;

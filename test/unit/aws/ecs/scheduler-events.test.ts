@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { registerInstances } from '../../../../src/aws/ecs/index.ts';
 import { type ServiceMessage, serviceMessages } from '../../../../src/aws/ecs/messages.ts';
 import {
   type DeploymentId,
@@ -12,6 +13,7 @@ import {
   createEcsWorld,
   createWeb,
   getEcs,
+  getEcsContext,
   type Images,
   listEventTexts,
   percents,
@@ -224,8 +226,15 @@ const HOST_PORT = {
 };
 const ON_EC2 = { launchType: 'EC2', taskDefinition: 'web', serviceName: 'web', desiredCount: 1 };
 
-test('5.29: a host port conflict fails the task start, and the event names the port', () => {
+function createOneInstance() {
   const world = createEcsWorld();
+  const instance = { cpuUnits: 1024, memoryMebibytes: 1024, attributes: {} };
+  registerInstances(getEcsContext(world), 'default', [instance]);
+  return world;
+}
+
+test('5.29: a host port conflict fails the task start, and the event names the port', () => {
+  const world = createOneInstance();
   register(world, '', HOST_PORT);
   getEcs(world).createService({ ...ON_EC2, serviceName: 'holder' });
   const { service } = getEcs(world).createService(ON_EC2);
@@ -239,7 +248,7 @@ test('5.29: a host port conflict fails the task start, and the event names the p
 });
 
 test('with minimumHealthyPercent 0, the old task releases its host port and the deployment completes', () => {
-  const world = createEcsWorld();
+  const world = createOneInstance();
   register(world, '', HOST_PORT);
   const deploymentConfiguration = percents(200, 0);
   const { service } = getEcs(world).createService({ ...ON_EC2, deploymentConfiguration });

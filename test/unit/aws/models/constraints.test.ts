@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findModelViolations } from '../../../../src/aws/models/index.ts';
 import {
-  matchesPattern,
+  compilePattern,
   type Shape,
   UNENFORCED_SHAPES,
 } from '../../../../src/aws/models/shapes.ts';
@@ -133,7 +133,7 @@ test('every pattern compiles, and rejects long text that ends in a line break an
     if (pattern === undefined) continue;
     for (const start of ['', 'public.ecr.aws/', 'arn:aws']) {
       const text = `${start}${'a-a/'.repeat(max)}`.slice(0, max);
-      assert.equal(matchesPattern(pattern, `${text}\n\0`), false, name);
+      assert.equal(compilePattern(pattern).test(`${text}\n\0`), false, name);
     }
   }
 });

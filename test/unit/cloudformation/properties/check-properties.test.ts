@@ -310,12 +310,17 @@ test('checks only the type of a function result', () => {
   );
 });
 
-test('checks only the type of a placeholder', () => {
-  const given = { Name: 'Web-invented', Kind: 'invented' };
-  const invented = ['invented'];
+test('checks only the type of a placeholder, and the text around it', () => {
+  const given = { Name: 'INVENTEDweb', Kind: 'INVENTED' };
+  const invented = ['INVENTED'];
   assert.deepEqual(checkProperties(facts, given, { invented }).violations, []);
   assert.deepEqual(checkStatic(facts, given, invented).violations, []);
   assert.equal(checkStatic(facts, given).violations.length, 3);
+  const { violations } = checkStatic(facts, { Name: 'W-INVENTED' }, invented);
+  assert.deepEqual(
+    violations.map(({ keyword }) => keyword),
+    ['pattern'],
+  );
 });
 
 test('a violation points to the unknown key or the parent of a missing key', () => {

@@ -236,7 +236,7 @@ test('an assumption names the cluster, not another resource with the same physic
   const [before = ''] = inShop('').split('  Task:');
   await deployText(session, before);
   const { assumptions } = await deployText(session, inShop(''));
-  assert.match(assumptions.join('\n'), /^EC2 tasks in cluster Shop share one host/m);
+  assert.match(assumptions.join('\n'), /^Cluster Shop has enough instances/m);
 });
 
 test('instances of another stack can join a cluster that was created without any', async () => {

@@ -55,7 +55,6 @@ test('a host port is taken only for a task on the same container instance', asyn
   for (const [spec, isTaken] of [
     [{}, true],
     [{ host: 'other' }, false],
-    [{ hostCount: 2 }, false],
   ] as const) {
     const harness = await createDriverHarness(t, { localImages });
     harness.prepare(createPortTask('1'));
@@ -68,13 +67,22 @@ test('a host port is taken only for a task on the same container instance', asyn
   }
 });
 
+test('a port in the host network is a local problem if the instances are unknown', async (t) => {
+  const harness = await createDriverHarness(t, { localImages });
+  harness.prepare(createPortTask('1'));
+  harness.prepare(createPortTask('2', { hostCount: 2 }));
+  await harness.idle();
+  assert.match(JSON.stringify(harness.events), /only one host/);
+});
+
 test('a port that a task of another container instance has published is a local problem', async (t) => {
   const taken = errorResponse(500, 'Bind for 127.0.0.1:80 failed: port is already allocated');
   for (const [spec, isLocal] of [
     [{}, false],
     [{ host: 'other' }, true],
     [{ hostCount: 2 }, true],
-    [{ hostCount: 2, labels: { deployment: 'next' } }, false],
+    [{ hostCount: 2, labels: { deployment: 'next' } }, true],
+    [{ host: 'other', labels: { deployment: 'next' } }, false],
   ] as const) {
     const harness = await createDriverHarness(t, {
       localImages,
