@@ -4,15 +4,19 @@ import type { FindingResult, ResultDocument } from '../result/index.ts';
 const UNSUPPRESSIBLE = ['SUPPRESSION-INVALID', 'SERVICE-NOT-CHECKED'];
 
 /**
- * Whether `Metadata` is certain to remove a finding. It is not read for a stack on AWS. In an
- * undetermined stack, a warning can be an error that was downgraded after suppression.
+ * Whether `Metadata` is certain to remove a finding. It is not read for a stack on AWS, or for a
+ * resource that a condition removes. In an undetermined stack, a warning can be an error that was
+ * downgraded after suppression.
  */
 export function isSuppressible(
-  { severity, code, stackName }: FindingResult,
+  { severity, code, stackName, logicalId }: FindingResult,
   { runtime, stacks }: ResultDocument,
 ): boolean {
   if (severity === 'error' || UNSUPPRESSIBLE.includes(code) || runtime.kind === 'aws') return false;
-  return !stacks.some((one) => one.stackName === stackName && one.verdict === 'undetermined');
+  const stack = stacks.find((one) => one.stackName === stackName);
+  const resource = stack?.resources.find((one) => one.logicalId === logicalId);
+  const isRemoved = stack?.operation === 'UPDATE' && resource?.status.startsWith('DELETE_');
+  return !isRemoved && stack?.verdict !== 'undetermined';
 }
 
 interface Advice {
@@ -39,8 +43,7 @@ function describeMetadata(finding: FindingResult, result: ResultDocument): Advic
     return undefined;
   if (!isSuppressible(finding, result)) return undefined;
   if (constructPath === undefined) {
-    const file = result.stacks.length > 1 ? ` in ${where?.file}` : '';
-    const lead = `To accept ${code}, add to the Metadata of ${logicalId}${file}:`;
+    const lead = `To accept ${code}, add to the Metadata of ${logicalId} in ${where?.file}:`;
     return { lead, code: `"overcast-cfn": { "ignore": ["${code}"] }` };
   }
   return {

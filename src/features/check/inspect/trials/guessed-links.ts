@@ -1,7 +1,11 @@
 // An update runs without guessed links, because a guess that differs in the base would look like a change.
 
-import { UserError } from '../../../../base/common/index.ts';
-import type { Project, ProjectStack } from '../../../../input/discovery/index.ts';
+import { toObject, UserError } from '../../../../base/common/index.ts';
+import {
+  createNestedOpener,
+  type Project,
+  type ProjectStack,
+} from '../../../../input/discovery/index.ts';
 import { findOwningStack } from '../../../../output/result/index.ts';
 import { listNeeded } from '../../load/base-revision.ts';
 import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
@@ -17,12 +21,15 @@ export async function planGuessedLinks(
   { project, parts }: CheckedDeployment,
 ): Promise<readonly Trial[]> {
   if (base.isGiven) return [];
-  const changed = (loaded.project.candidates ?? []).flatMap(
-    ({ stack: { template }, hasService }) => {
-      const lines = listChangedLines(template, base, loaded);
-      return lines.some((line) => !hasService || USES_LINK.test(line)) ? template : [];
-    },
-  );
+  const openNested = createNestedOpener(loaded.files);
+  const changed = (loaded.project.candidates ?? []).flatMap(({ stack, template, hasService }) => {
+    const templates = new Set([template]);
+    for (const parent of templates)
+      for (const resource of Object.values(toObject(parent.body['Resources'])))
+        templates.add(openNested(parent, toObject(resource)) ?? parent);
+    const lines = [...templates].flatMap(({ file }) => listChangedLines(file, base, loaded));
+    return lines.some((line) => !hasService || USES_LINK.test(line)) ? stack.template : [];
+  });
   const failing = parts.flatMap(({ result: { diagnosis, stacks } }) => {
     const roots = stacks.filter(({ parent }) => parent === null);
     return diagnosis
