@@ -62,7 +62,7 @@ export function locateResource(
 }
 
 export function toCauseFinding(context: DiagnosisContext, cause: ServiceFailureCause): RawFinding {
-  const { code, title, resource, path, hint, because, remedies, facts } = cause;
+  const { code, title, resource, path, hint, because, remedies, facts, key, relation } = cause;
   return {
     code,
     title,
@@ -72,6 +72,8 @@ export function toCauseFinding(context: DiagnosisContext, cause: ServiceFailureC
     evidence: because === undefined ? [] : [{ source: 'inference', atMs: null, text: because }],
     ...(hint === undefined ? {} : { hint }),
     ...(remedies === undefined ? {} : { remedies }),
+    ...(key === undefined ? {} : { key }),
+    ...(relation === undefined ? {} : { relation }),
     ...(facts === undefined ? {} : { facts }),
   };
 }

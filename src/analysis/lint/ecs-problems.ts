@@ -128,6 +128,8 @@ export function toEcsProblem(
   return {
     ...(topic && { code: topic.code }),
     path: toPropertyPath(logicalId, ...path),
+    // A warning has our own words.
+    ...(!('about' in error) && { message: error.message }),
     title: error.message,
     hint: error.hint ?? topic?.hint ?? 'Correct the property named in the message.',
     ...(remedies && { remedies }),

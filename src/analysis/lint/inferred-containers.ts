@@ -162,6 +162,7 @@ export function listTargetContainers(context: LintContext): readonly TargetConta
 export function toInferredProblem(fault: InferredFault, container: Path): LintProblem {
   const { title, hint, evidence, property } = fault;
   return {
+    ...(fault.key !== undefined && { key: fault.key }),
     facts: toFaultFacts(fault),
     path: [...container, ...property],
     title,

@@ -35,6 +35,7 @@ export function toRequestProblem(logicalId: LogicalId, error: RuleViolation): Li
   const problem: LintProblem = {
     code: 'SERVICE-REQUEST',
     path,
+    message,
     title: message,
     hint,
     ...toCreationFacts(error),

@@ -45,7 +45,12 @@ export interface LintRule {
 
 /** A problem reported by a rule. `code` and `severity` default to those of the rule. */
 export interface LintProblem
-  extends Partial<Pick<RawFinding, 'code' | 'severity' | 'evidence' | 'remedies' | 'facts'>> {
+  extends Partial<
+    Pick<
+      RawFinding,
+      'code' | 'severity' | 'evidence' | 'remedies' | 'facts' | 'key' | 'message' | 'relation'
+    >
+  > {
   /** The path from the template root. It determines the finding's resource and location. */
   readonly path?: Path | undefined;
   /** The source location, for a problem without a path. */

@@ -45,6 +45,7 @@ export function toSchemaProblem(
     ...(violation.keyword === 'type' &&
       schemas.some(acceptsScalar) && { facts: { isScalar: true } }),
     path: missing === undefined ? path : [...path, missing],
+    ...(violation.keyword === 'additionalProperties' && { key: violation.keyword }),
     title: `${logicalId} (${type})${pointer === '' ? '' : `, ${pointer}`}: ${summarizeViolation(violation) ?? problem}`,
     hint: `${isUnconfirmed ? caveat : ''}${suggestCorrection(violation, schemas, properties)}`,
   };

@@ -46,6 +46,7 @@ export { createInputSizeError, MAX_INPUT_BYTES } from './input-limit.ts';
 export { isError } from './is-error.ts';
 export type { JsonObject, JsonValue, Path } from './json.ts';
 export {
+  ATTACHMENT,
   asNonEmptyString,
   asNumber,
   asString,
@@ -60,6 +61,7 @@ export {
   isObject,
   isScalar,
   jsonEquals,
+  keepAttachment,
   mapPairs,
   mapStrings,
   parseGoBool,

@@ -115,6 +115,15 @@ export function setMember(object: JsonObject, name: string, value: JsonValue): v
   Object.defineProperty(object, name, descriptor);
 }
 
+/** The key of data that stays with an object through spreads and copies, but is never in JSON. */
+export const ATTACHMENT: unique symbol = Symbol('attachment');
+
+export function keepAttachment<Copy extends object>(original: object, copy: Copy): Copy {
+  return ATTACHMENT in original
+    ? Object.assign(copy, { [ATTACHMENT]: original[ATTACHMENT] })
+    : copy;
+}
+
 /** Copies a value and replaces its strings. Several times faster than `structuredClone`. */
 export function mapStrings(value: JsonValue, replace: (text: string) => JsonValue): JsonValue {
   if (typeof value === 'string') return replace(value);
@@ -124,7 +133,7 @@ export function mapStrings(value: JsonValue, replace: (text: string) => JsonValu
   for (const name of Object.keys(value)) {
     setMember(copy, name, mapStrings(value[name] as JsonValue, replace));
   }
-  return copy;
+  return keepAttachment(value, copy);
 }
 
 export function copyJson<T extends JsonValue>(value: T): T {

@@ -42,12 +42,32 @@ export interface Finding {
   /** The failure that the finding explains. */
   readonly cause?: FailureCause;
   /**
-   * What is wrong, such as a port or an action. It replaces the default, which is the property and
-   * its value. A list has one key for each fault, and an empty one says that the cause is unknown.
+   * What is wrong at `where`, such as a port or an action. The default is the value there. A list
+   * has one key for each fault, and an empty one says that the cause is unknown.
    */
-  readonly key?: string | readonly string[] | undefined;
+  readonly key?: string | readonly string[];
+  /** The message of AWS, a parser or a container, which identifies the finding like a key. */
+  readonly message?: string;
+  /** Set by the pipeline. */
+  readonly site?: FindingSite;
+  /** The findings that this one also stands for. */
+  readonly merged?: readonly RawFinding[];
   /** What the problem is between, if its resource and location can differ from run to run. */
   readonly relation?: string;
+}
+
+/** The names that a stack declares, by scope. A scope is one property of a resource or of a type. */
+export type DeclaredNames = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** What a stack's template has at the location of a finding. */
+export interface FindingSite {
+  /** The path, with the names of list items in place of their indexes. */
+  readonly place: string;
+  /** Empty unless the value is a scalar, a reference or a list of them. */
+  readonly value: string;
+  /** The value is a name that nothing else uses, so another name is another value. */
+  readonly isLoneName: boolean;
+  readonly names: readonly DeclaredNames[];
 }
 
 /** A finding of a rule, which does not know the stack's name. */

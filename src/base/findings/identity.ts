@@ -1,7 +1,7 @@
 // What identifies a finding. Titles and hints never do.
 
-import { toValuePath } from '../common/index.ts';
-import type { Finding } from './finding.ts';
+import { isAppInput, isGuess, toValuePath } from '../common/index.ts';
+import type { DeclaredNames, Finding, RawFinding } from './finding.ts';
 
 /** The random part of a generated name, as opposed to a word of the same length. */
 const NAME_SUFFIX = /-(?![A-Za-z][a-z]*\b)[A-Za-z0-9]{12}\b/g;
@@ -18,4 +18,59 @@ export function omitSuffixes(text: string): string {
 export function identifyProblem({ stackName, code, relation, logicalId, where }: Finding): string {
   const place = relation ?? `${logicalId} ${toValuePath(where?.path ?? [])}`;
   return `${omitSuffixes(stackName)} ${code} ${place}`;
+}
+
+/** One thing that is wrong. A finding that others were merged into has several. */
+export interface Fault {
+  /** The resource or the relation. */
+  readonly owner: string | null;
+  readonly place: string;
+  /** The key, or the value. Null if the cause is unknown. */
+  readonly key: string | null;
+  readonly message: string;
+  /** Set if the key is a rejected name, which no rename excuses. */
+  readonly isVerbatim: boolean;
+  readonly names: readonly DeclaredNames[];
+}
+
+/** Lists what identifies a finding between versions of a template, besides its code and stack. */
+export function listFaults(finding: RawFinding): readonly Fault[] {
+  const faults = [...listOwnFaults(finding), ...(finding.merged ?? []).flatMap(listFaults)];
+  return [...new Map(faults.map((one) => [`${one.owner} ${formatFault(one)}`, one])).values()];
+}
+
+/** Returns the data of a fault as text, for a comparison within one version. */
+export function formatFault({ place, key, message }: Fault): string {
+  return `${place} ${key ?? ''} ${message}`;
+}
+
+/** Whether all the faults are among the known ones, whichever resource they are reported for. */
+export function areFaultsKnown(faults: readonly Fault[], known: readonly Fault[]): boolean {
+  return faults.every((fault) => known.some((one) => formatFault(one) === formatFault(fault)));
+}
+
+/** Whether one of the faults has a word, such as a name or a port, in its key or message. */
+export function mentionsWord(faults: readonly Fault[], word: string): boolean {
+  return faults.some(({ key, message }) => `${key} ${message}`.split(/[\s,"[\]]/).includes(word));
+}
+
+function listOwnFaults(finding: RawFinding): readonly Fault[] {
+  const { code, severity, logicalId, relation, where, site, key, message = '' } = finding;
+  const names = site?.names ?? [];
+  const guesses = code === 'VALUE-INVENTED' ? (finding.restsOn?.filter(isGuess) ?? []) : [];
+  // Such a warning asks for values, whichever errors they caused.
+  if (!guesses.every(isAppInput)) {
+    const general = { owner: null, place: '', message: '', isVerbatim: false, names };
+    return guesses.map(({ input, name }) => ({ ...general, key: `${input} ${name}` }));
+  }
+  const path = toValuePath(where?.path ?? []).filter((step) => typeof step === 'string');
+  const place = relation === undefined ? (site?.place ?? path.join('/')) : '';
+  const common = { owner: relation ?? logicalId, place, message, isVerbatim: false, names };
+  if (key !== undefined) {
+    const keys = [key].flat();
+    return (keys.length > 0 ? keys : [null]).map((one) => ({ ...common, key: one }));
+  }
+  if (relation !== undefined) return [{ ...common, key: '' }];
+  const isVerbatim = severity === 'error' && site?.isLoneName === true;
+  return [{ ...common, key: site?.value ?? '', isVerbatim }];
 }

@@ -10,11 +10,13 @@ export {
 } from './explanations.ts';
 export {
   assignToStack,
+  type DeclaredNames,
   describeEdit,
   describeEdits,
   type Finding,
   type FindingEvidence,
   type FindingFacts,
+  type FindingSite,
   type FindingSubject,
   type FixCandidate,
   hasWarningFix,
@@ -24,7 +26,15 @@ export {
   toFindingTarget,
 } from './finding.ts';
 export { type CdkChange, type Fix, omitDiffHeaders, type SuggestedFix } from './fix.ts';
-export { identifyProblem, omitSuffixes } from './identity.ts';
+export {
+  areFaultsKnown,
+  type Fault,
+  formatFault,
+  identifyProblem,
+  listFaults,
+  mentionsWord,
+  omitSuffixes,
+} from './identity.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';
 export { restoreEdits, withholdEdits } from './withheld-fixes.ts';

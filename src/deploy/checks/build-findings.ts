@@ -20,6 +20,7 @@ export function describeFailedBuild(failed: FailedBuild): readonly Finding[] {
     code: fault === 'project' ? 'IMAGE-BUILD-FAILED' : 'IMAGE-BUILD-UNAVAILABLE',
     severity: 'error',
     logicalId: build.logicalId,
+    key: `${build.name} ${failure.cause} ${lineText.trim()}`,
     title: formatTitle(failed),
     where:
       line === undefined || file === undefined
@@ -80,6 +81,7 @@ export function addStaleImageWarnings(outcome: StackOutcome): readonly Finding[]
       code: 'IMAGE-NOT-DEPLOYED',
       severity: 'warning',
       logicalId: null,
+      key: image,
       title: `Running tasks do not use the new build of ${image}`,
       where: null,
       evidence: [],

@@ -138,6 +138,7 @@ function toWarning(world: World, build: UnpinnedBuild, machine: Architecture): F
     severity: 'warning',
     ...toFindingTarget(source, ['Resources', logicalId]),
     logicalId: build.usedBy ?? logicalId,
+    key: String(architecture),
     title: `This machine would build an ${machine} image for ${logicalId}, which runs on ${architecture}`,
     evidence: [
       {

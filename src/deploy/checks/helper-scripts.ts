@@ -40,6 +40,7 @@ function checkStack(world: World, stack: Stack): readonly Finding[] {
       code: waits ? 'STACK-WAITS' : 'NO-INSTANCES',
       severity: 'warning',
       ...toFindingTarget(source, ['Resources', logicalId]),
+      key: missing,
       title: `The user data of ${logicalId} calls ${missing.join(' and ')}, which the ECS-optimized AMI does not include`,
       evidence: [],
       hint: `${effect}. Run "yum install -y aws-cfn-bootstrap" earlier in the user data.`,

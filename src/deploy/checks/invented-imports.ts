@@ -52,7 +52,7 @@ export function addImportWarnings(
       const path = model.origins?.reads.find(({ input }) => input === key)?.path;
       const target = toFindingTarget(path && template.locate(path), path);
       const code = 'IMPORT-UNMATCHED';
-      return { code, severity: 'warning', key, evidence: [], ...target, ...problem } as const;
+      return { code, severity: 'warning', key: name, evidence: [], ...target, ...problem } as const;
     });
     const added = assignToTarget(warnings, { template, stackName });
     return { ...report, findings: [...report.findings, ...added] };

@@ -63,6 +63,7 @@ export function describeRejection(
     [error, ...error.others].map(({ code, message, hint, span, detail }) => ({
       code: code === 'ValidationError' ? 'TEMPLATE-REFUSED' : 'INPUT-UNUSABLE',
       severity: 'error',
+      message,
       title: message,
       ...toFindingTarget(span, template && span && findEnclosingPath(template, span)),
       evidence: [],

@@ -68,6 +68,15 @@ export interface DocumentParts extends RankedAssumptions, Pick<WarningOptions, '
   readonly inventions: readonly GeneratedPlaceholder[];
 }
 
+/** After a failed update, the deployed stack has its earlier model again. */
+export function listRequestedModels({
+  result,
+  compiled,
+  nestedModels = new Map(),
+}: StackReport): readonly (readonly [string, StackModel])[] {
+  return [...(compiled ? [[result.stackName, compiled.model] as const] : []), ...nestedModels];
+}
+
 export function flattenResults(reports: readonly StackReport[]): readonly StackResult[] {
   return reports.flatMap(({ result, nested = [] }) => [result, ...nested]);
 }

@@ -2,7 +2,7 @@
 
 import { UserError } from '../../base/common/index.ts';
 import { collectInputs, getSeenInputs, type SeenInputs } from '../../base/host/index.ts';
-import type { ResultDocument } from '../../output/result/index.ts';
+import { omitFaults, type ResultDocument } from '../../output/result/index.ts';
 import type { Outcome, Progress } from '../requests/index.ts';
 import { findSecrets, type Secrets } from './find-secrets.ts';
 import { maskData, maskLine, maskText } from './mask-secrets.ts';
@@ -26,7 +26,8 @@ export function runMasked<Request extends object, Result extends object>(
     const find = createFinder(seen, request);
     finders.set(seen, find);
     try {
-      return maskOutcome(await run({ ...request, ...maskProgress(request, find) }), find());
+      const outcome = await run({ ...request, ...maskProgress(request, find) });
+      return maskOutcome(omitAllFaults(outcome), find());
     } catch (error) {
       const secrets = find();
       if (secrets) maskError(error, secrets);
@@ -72,6 +73,12 @@ function maskProgress(request: Progress, find: () => Secrets | undefined): Progr
     }),
     ...(view && { view: (snapshot) => request.view?.(() => mask(snapshot(), find())) }),
   };
+}
+
+function omitAllFaults<Result extends Partial<Outcome>>(outcome: Result): Result {
+  const { result } = outcome;
+  if (result?.diagnosis === undefined) return outcome;
+  return { ...outcome, result: { ...result, diagnosis: result.diagnosis.map(omitFaults) } };
 }
 
 function maskOutcome<Result extends Partial<Outcome>>(outcome: Result, found?: Secrets): Result {

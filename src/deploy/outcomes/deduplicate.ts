@@ -15,7 +15,13 @@ export function deduplicateFindings(findings: readonly Finding[]): readonly Find
     else group.push(finding);
   }
   return [...groups.values()].flatMap(([first, ...others]) =>
-    first === undefined ? [] : [others.length === 0 ? first : mentionOthers(first, others)],
+    first === undefined
+      ? []
+      : [
+          others.length === 0
+            ? first
+            : { ...mentionOthers(first, others), merged: [first, ...others] },
+        ],
   );
 }
 

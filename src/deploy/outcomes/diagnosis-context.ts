@@ -310,7 +310,7 @@ function sortOwnersLast(snapshots: readonly ResourceSnapshot[]): readonly Resour
  * them.
  */
 export function snapshotResources(
-  { stackId, resources }: Stack,
+  { stackId, resources, status }: Stack,
   record: EventRecord,
 ): readonly ResourceSnapshot[] {
   const ids = new Map<string, string>();
@@ -330,7 +330,8 @@ export function snapshotResources(
         logicalId,
         type,
         properties,
-        physicalId: ids.get(logicalId) ?? physicalId,
+        // The first event of a replacement names the old resource.
+        physicalId: status === 'UPDATE_COMPLETE' ? physicalId : (ids.get(logicalId) ?? physicalId),
       },
   );
   return expandExpressServices(snapshots);

@@ -127,7 +127,8 @@ function findRelatedLintFindings(
     logicalId,
     findServiceTaskDefinition(resource, Object.values(resources))?.logicalId,
   ];
-  const isQuoted = ({ title }: Finding) => evidence.some(({ text }) => text.includes(title));
+  const isQuoted = ({ message }: Finding) =>
+    message !== undefined && evidence.some(({ text }) => text.includes(message));
   const related = known.filter(
     (candidate) => candidate.severity !== 'note' && ids.includes(candidate.logicalId),
   );

@@ -1,56 +1,20 @@
+// Says whether two versions of a project have the same fault.
+
+import { type Fault, formatFault, omitSuffixes } from '../../base/findings/index.ts';
 import { listSpellings } from '../../base/host/index.ts';
-import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
+import { type FindingResult, getFaults, type ResultDocument } from '../../output/result/index.ts';
 
-export interface FindingIdentity {
+export interface FoundFault extends Fault {
   readonly finding: FindingResult;
-  /** The code, the stack and the resource. */
+  /** The code, the stack and the owner. */
   readonly subject: string;
-  /** The title, without positions, measurements, directories and generated IDs. */
-  readonly text: string;
-  readonly isInUpdate: boolean;
 }
 
-const POSITION = /\b(line|column) \d+/g;
-const MEASUREMENT = /\bafter [\d.]+ s\b|\b\d+ tasks?(?=\))/g;
+/** A UUID, or the hexadecimal part of an ID, an ARN or an asset's name. */
+const GENERATED_ID = /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{16,32}\b/g;
 const ASSET_HASH = /\b[0-9a-f]{64}\b/g;
-const GENERATED_ID =
-  /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{16,32}\b|(?<=-)(?![A-Za-z][a-z]*\b)[A-Za-z0-9]{12}\b/g;
-const COUNT = /(?<!\b(port|priority|code|status) )\b\d+(?= [a-z])/gi;
-const IMAGE_TAG = /(?<=[a-z]):[\w.-]*\d[\w.-]*(?=[\s,]|$)/g;
-
-/** @param directories - Where the versions are. Paths are compared from there */
-export function createIdentifier(
-  directories: readonly string[],
-): (run: Pick<ResultDocument, 'diagnosis' | 'stacks'>) => readonly FindingIdentity[] {
-  const prefixes = [...new Set(directories)]
-    .flatMap(listSpellings)
-    .sort((a, b) => b.length - a.length)
-    .map((directory) => directory.replace(/[^\w\s]/g, '\\$&'));
-  const prefix = new RegExp(`(?<=^|[\\s"'(])(${prefixes.join('|')})[\\\\/]`, 'g');
-  return ({ diagnosis, stacks }) =>
-    diagnosis.map((finding) => {
-      const { stackName, title, where } = finding;
-      const stack = stacks.find((one) => one.stackName === stackName);
-      const general = title
-        .replace(prefix, '')
-        // On Windows, only an absolute path has backslashes.
-        .replaceAll('\\', '/')
-        .replace(MEASUREMENT, '#')
-        .replace(ASSET_HASH, '#')
-        // An ID that the template states was not generated.
-        .replace(GENERATED_ID, (id) => (where?.lineText.includes(id) ? id : '#'));
-      const text = general.replace(POSITION, '$1');
-      // Apart from its position, one syntax error has the same message as another.
-      const source =
-        text !== general && where?.path === '' ? ` ${where.column} ${where.lineText}` : '';
-      return {
-        finding,
-        subject: identifySubject(finding, stacks),
-        text: `${text}${source}`.trimEnd(),
-        isInUpdate: stack?.operation === 'UPDATE',
-      };
-    });
-}
+/** As in the message of a parser. */
+const POSITION = /\b(line|column) \d+/g;
 
 /** The name of a nested stack has a generated part. */
 export function identifySubject(
@@ -58,26 +22,78 @@ export function identifySubject(
   stacks: ResultDocument['stacks'],
 ): string {
   const isRoot = stacks.some((one) => one.stackName === stackName && one.parent === null);
-  return JSON.stringify([
-    code,
-    isRoot ? stackName : stackName.replace(GENERATED_ID, '#'),
-    logicalId,
-  ]);
+  return JSON.stringify([code, isRoot ? stackName : omitSuffixes(stackName), logicalId]);
 }
 
-/** Whether a title names nothing that the old one does not. Counts and image tags can differ. */
-export function saysNothingNew(old: FindingIdentity, next: FindingIdentity): boolean {
-  // A warning about the next task quotes the error of a first one.
-  if (next.text.toLowerCase().endsWith(`: ${old.text.toLowerCase()}`)) return true;
-  const known = new Set(listWords(old));
-  return listWords(next).every((word) => known.has(word));
+/**
+ * Lists the faults of a run, without what differs between two runs of one version.
+ *
+ * @param directories - Where the versions are. Paths are compared from there
+ */
+export function listFoundFaults(
+  { diagnosis, stacks }: Pick<ResultDocument, 'diagnosis' | 'stacks'>,
+  directories: readonly string[] = [],
+): readonly FoundFault[] {
+  const prefixes = [...new Set(directories)].flatMap(listSpellings);
+  const prefix = new RegExp(`(?<=^|[\\s"'(])(${toPattern(prefixes)})[\\\\/]`, 'g');
+  return diagnosis.flatMap((finding) => {
+    const { column, lineText = '' } = finding.where ?? {};
+    const generalize = (text: string) =>
+      omitSuffixes(text.replace(prefix, ''))
+        // On Windows, only an absolute path has backslashes.
+        .replaceAll('\\', '/')
+        .replace(ASSET_HASH, '#')
+        // An ID that the template states was not generated.
+        .replace(GENERATED_ID, (id) => (lineText.includes(id) ? id : '#'));
+    return getFaults(finding).map((fault) => {
+      const message = fault.message.replace(POSITION, '$1');
+      // Apart from its position, one syntax error has the same message as another.
+      const isSyntax = message !== fault.message && fault.place === '';
+      return {
+        ...fault,
+        key: fault.key && generalize(fault.key),
+        message: generalize(isSyntax ? `${message} ${column} ${lineText}` : message),
+        finding,
+        subject: identifySubject({ ...finding, logicalId: fault.owner }, stacks),
+      };
+    });
+  });
 }
 
-function listWords({ text, finding }: FindingIdentity): readonly string[] {
-  // In an error, the number or the tag can be what is rejected.
-  const general =
-    finding.severity === 'error'
-      ? text
-      : text.replace(IMAGE_TAG, '').replace(COUNT, '').replace(/s\b/g, '');
-  return general.match(/[^\s,[\]]+/g) ?? [];
+/** Whether a fault is one of an earlier version, apart from what the change renames. */
+export function isSameFault(old: FoundFault, next: FoundFault): boolean {
+  if (old.subject !== next.subject || (next.isVerbatim && old.key !== next.key)) return false;
+  // A fault whose cause is unknown can be any of its subject.
+  if (next.key === null || formatFault(old) === formatFault(next)) return true;
+  const renamed = new RegExp(`(?<!\\w)(${toPattern(listRenamed(old, next))})(?!\\w)`, 'g');
+  return formatFault(old).replace(renamed, '#') === formatFault(next).replace(renamed, '#');
+}
+
+/** Whether a message about the same line lists only some of what the old one does. */
+export function isPartOfFault(old: FoundFault, next: FoundFault): boolean {
+  const listWords = ({ message }: Fault): readonly string[] => message.match(/[^\s,[\]]+/g) ?? [];
+  return (
+    next.message !== '' &&
+    old.finding.where?.lineText.trim() === next.finding.where?.lineText.trim() &&
+    listWords(next).every((word) => listWords(old).includes(word)) &&
+    isSameFault(old, { ...next, message: old.message })
+  );
+}
+
+/** A rename removes a name from a scope, and adds another. */
+function listRenamed(old: Fault, next: Fault): readonly string[] {
+  return old.names.flatMap((scopes, index) =>
+    [...scopes].flatMap(([scope, before]) => {
+      const after = next.names[index]?.get(scope) ?? before;
+      const removed = [...before].filter((name) => !after.has(name));
+      const added = [...after].filter((name) => !before.has(name));
+      return removed.length > 0 && added.length > 0 ? [...removed, ...added] : [];
+    }),
+  );
+}
+
+/** Matches the longest of the texts, and nothing if there are none. */
+function toPattern(texts: readonly string[]): string {
+  const sorted = texts.toSorted((a, b) => b.length - a.length);
+  return sorted.map((text) => text.replace(/[^\w\s]/g, '\\$&')).join('|') || '(?!)';
 }

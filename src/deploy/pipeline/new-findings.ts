@@ -2,10 +2,11 @@
 
 import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
 import {
-  createIdentifier,
-  type FindingIdentity,
+  type FoundFault,
   identifySubject,
-  saysNothingNew,
+  isPartOfFault,
+  isSameFault,
+  listFoundFaults,
 } from './finding-identity.ts';
 
 type Findings = readonly FindingResult[];
@@ -13,11 +14,11 @@ type Findings = readonly FindingResult[];
 /** One run of the base. */
 export type BaseRun = Pick<ResultDocument, 'diagnosis' | 'stacks' | 'suppressed'>;
 
-/** From the most to the least certain. An inserted list item changes paths, and a count titles. */
-const MATCHERS: readonly ((old: FindingIdentity, next: FindingIdentity) => boolean)[] = [
-  (old, next) => old.text === next.text && old.finding.where?.path === next.finding.where?.path,
-  (old, next) => old.text === next.text,
-  (old, next) => isSamePlace(old.finding, next.finding) && saysNothingNew(old, next),
+/** From the most to the least certain, so that of two alike findings the added one is new. */
+const MATCHERS: readonly ((old: FoundFault, next: FoundFault) => boolean)[] = [
+  (old, next) => old.finding.where?.path === next.finding.where?.path && isSameFault(old, next),
+  isSameFault,
+  isPartOfFault,
 ];
 
 const RANKS = { note: 0, warning: 1, error: 2 } as const;
@@ -27,30 +28,32 @@ const NOTE_HINT =
 
 /** Turns the errors of creating the base into notes, unless the update reports them too. */
 export function listBaseNotes(result: BaseRun, base: BaseRun): Findings {
-  const identify = createIdentifier([]);
-  const listErrors = (run: BaseRun) =>
-    identify(run).filter(({ finding }) => finding.severity === 'error');
-  const reported = new Set(listErrors(result).map(({ subject }) => subject));
+  const listErrors = (run: BaseRun) => run.diagnosis.filter(({ severity }) => severity === 'error');
+  const reported = new Set(listErrors(result).map((one) => identifySubject(one, result.stacks)));
   return listErrors(base)
-    .filter(({ subject }) => !reported.has(subject))
-    .map(({ finding }) => toBaseNote(finding))
+    .filter((one) => !reported.has(identifySubject(one, base.stacks)))
+    .map(toBaseNote)
     .filter(({ stackName }) => result.stacks.some((stack) => stack.stackName === stackName));
 }
 
 /**
  * Sets `introduced` on every finding.
  *
- * @param directories - Where the two versions are, because a title can name a file
+ * @param directories - Where the two versions are, because a message can name a file
  */
 export function markFindings(
   result: BaseRun,
   before: readonly BaseRun[],
   directories: readonly string[] = [],
 ): Findings {
-  const identify = createIdentifier(directories);
-  const findings = identify(result);
-  const existing = new Set(before.flatMap((base) => listMatches(findings, identify(base))));
-  return findings.map((one) => ({ ...one.finding, introduced: !existing.has(one) }));
+  const faults = listFoundFaults(result, directories);
+  const existing = new Set(
+    before.flatMap((base) =>
+      listMatches(faults, listFoundFaults(base, directories), result.stacks),
+    ),
+  );
+  const added = new Set(faults.filter((one) => !existing.has(one)).map(({ finding }) => finding));
+  return result.diagnosis.map((one) => ({ ...one, introduced: added.has(one) }));
 }
 
 /** Also marks the suppressed findings, because one can leave a stack undetermined. */
@@ -72,16 +75,19 @@ export function markResult(
   return { ...result, diagnosis, ...(suppressed && { suppressed }) };
 }
 
-/** A finding of the base stands for one finding only, so that a second one of its kind is new. */
+/** A fault of the base stands for one fault only, so that a second one of its kind is new. */
 function listMatches(
-  findings: readonly FindingIdentity[],
-  base: readonly FindingIdentity[],
-): readonly FindingIdentity[] {
+  faults: readonly FoundFault[],
+  base: readonly FoundFault[],
+  stacks: BaseRun['stacks'],
+): readonly FoundFault[] {
   const unused = new Set(base);
-  const matched = new Set<FindingIdentity>();
+  const matched = new Set<FoundFault>();
   for (const matches of MATCHERS) {
-    for (const next of findings.filter((finding) => !matched.has(finding))) {
-      const old = [...unused].find((one) => canExcuse(one, next) && matches(one, next));
+    for (const next of faults.filter((fault) => !matched.has(fault))) {
+      const old = [...unused].find(
+        (one) => matches(one, next) && canExcuse(one.finding, next.finding, stacks),
+      );
       if (old === undefined) continue;
       unused.delete(old);
       matched.add(next);
@@ -90,14 +96,11 @@ function listMatches(
   return [...matched];
 }
 
-function canExcuse({ subject, finding: old }: FindingIdentity, next: FindingIdentity): boolean {
+function canExcuse(old: FindingResult, next: FindingResult, stacks: BaseRun['stacks']): boolean {
+  const { operation } = stacks.find(({ stackName }) => stackName === next.stackName) ?? {};
   // An update that repeats the request of a first creation fails where the deployed stack does not.
-  if (next.isInUpdate && old.severity === 'error' && old.firstCreationOnly) return false;
-  return subject === next.subject && RANKS[old.severity] >= RANKS[next.finding.severity];
-}
-
-function isSamePlace({ where: a }: FindingResult, { where: b }: FindingResult): boolean {
-  return a?.path === b?.path && a?.lineText.trim() === b?.lineText.trim();
+  if (operation === 'UPDATE' && old.severity === 'error' && old.firstCreationOnly) return false;
+  return RANKS[old.severity] >= RANKS[next.severity];
 }
 
 /** The note has no location, because the files of the base are not the user's working copy. */

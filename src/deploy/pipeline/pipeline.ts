@@ -31,6 +31,7 @@ import { addCoverage } from './coverage.ts';
 import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
 import { moveToEndangeredStacks } from './endangered-stacks.ts';
 import { locateFindings } from './failure-locations.ts';
+import { addFindingSites } from './finding-sites.ts';
 import { addNestedPlaceholders } from './nested-placeholders.ts';
 import { extendCommand } from './next-step.ts';
 import { markFirstCreation } from './policy/first-creation.ts';
@@ -99,6 +100,7 @@ const PIPELINE = {
   } satisfies Record<string, InspectionStage>,
   // The caller adds the AWS prediction and verified fixes here, because they run deployments.
   report: {
+    sites: (reports, { targets, worlds }) => addFindingSites(reports, targets, worlds),
     'cdk-terms': (reports, { targets }) => toCdkTerms(reports, targets),
     origins: (reports, { targets, worlds }) => addFindingOrigins(reports, targets, worlds),
     guesses: (reports) => reports.map(applyGuessPolicy),

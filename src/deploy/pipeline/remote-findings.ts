@@ -1,6 +1,6 @@
 // Completes the findings that involve a resource of another stack.
 
-import { type Finding, getPolicy } from '../../base/findings/index.ts';
+import { type Finding, formatFault, getPolicy, listFaults } from '../../base/findings/index.ts';
 import { listRemoteParts } from '../../runtime/world/index.ts';
 import { type AccountView, createAccountView } from '../checks/account-view.ts';
 import type { StackReport } from '../documents/result-document.ts';
@@ -78,19 +78,8 @@ function isRemoteWarning(finding: Finding): boolean {
   return locatedIn !== undefined && severity !== 'error' && !getPolicy(finding).leavesOpen;
 }
 
-function toKey({
-  code,
-  severity,
-  stackName,
-  locatedIn = stackName,
-  where,
-  title,
-}: Finding): string {
-  return JSON.stringify([
-    code,
-    severity,
-    locatedIn,
-    where?.path,
-    title.replaceAll(`${locatedIn}/`, ''),
-  ]);
+function toKey(finding: Finding): string {
+  const { code, severity, stackName, locatedIn = stackName, where } = finding;
+  const faults = listFaults(finding).map((one) => formatFault(one).replaceAll(`${locatedIn}/`, ''));
+  return JSON.stringify([code, severity, locatedIn, where?.path, faults]);
 }

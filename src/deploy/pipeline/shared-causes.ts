@@ -103,6 +103,7 @@ function mergeGroup(group: readonly [Finding, ...Finding[]]): readonly Finding[]
   return [
     {
       ...main,
+      merged: group,
       evidence: keepFirst(evidence, (item) => item.text),
       ...(restsOn.length > 0 && { restsOn }),
     },

@@ -120,7 +120,9 @@ function lintSuppressions(models: ModelsByStackName): readonly Finding[] {
   );
 }
 
-function listSuppressionProblems(resource: ResourceModel): { title: string; hint: string }[] {
+function listSuppressionProblems(
+  resource: ResourceModel,
+): Pick<Finding, 'key' | 'title' | 'hint'>[] {
   const codes = readIgnoredCodes(resource);
   const subject = `The Metadata of ${resource.logicalId}`;
   if (codes === undefined) {
@@ -130,6 +132,7 @@ function listSuppressionProblems(resource: ResourceModel): { title: string; hint
   return codes
     .filter((code) => !isFindingCode(code))
     .map((code) => ({
+      key: code,
       title: `${subject} ignores "${code}", which is not a finding code`,
       hint: suggestFindingCode(code),
     }));

@@ -1,6 +1,6 @@
 import { toEnvironmentKey } from '../../base/common/index.ts';
 import type { CompiledTemplate } from '../../input/language/index.ts';
-import { toFindingResult } from '../../output/result/index.ts';
+import { omitFaults, toFindingResult } from '../../output/result/index.ts';
 import {
   type ChangeSet,
   countOperations,
@@ -34,10 +34,12 @@ export function buildChangeSet(
     type: toChangeSetType(step),
     protection: readProtection(request),
     known:
-      compiled.preflightFailure === undefined ? [] : lintPlannedStack(planned).map(toFindingResult),
+      compiled.preflightFailure === undefined
+        ? []
+        : lintPlannedStack(planned).map(toFindingResult).map(omitFaults),
     changeSet: planned.changeSet,
     places: collectLocations(compiled),
-    told: planned.warnings.map(toFindingResult),
+    told: planned.warnings.map(toFindingResult).map(omitFaults),
     origin: { file: target.template.file, ...(target.artifact && { artifact: target.artifact }) },
     madeAfter: countOperations(world, target.place, target.stackName),
   };

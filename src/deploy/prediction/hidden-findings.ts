@@ -1,7 +1,13 @@
 // An operation stops at its first failure. A fork that continues shows the faults behind it.
 
 import { isContainerServiceType } from '../../base/common/index.ts';
-import { type Finding, identifyProblem, isErrorFinding } from '../../base/findings/index.ts';
+import {
+  areFaultsKnown,
+  type Finding,
+  identifyProblem,
+  isErrorFinding,
+  listFaults,
+} from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import { buildUnstartedResult, type StackResult } from '../../output/result/index.ts';
@@ -260,7 +266,10 @@ function isKnown(finding: Finding, known: readonly Finding[]): boolean {
 }
 
 function isRepeat(a: Finding, b: Finding): boolean {
-  const isSameText =
-    a.title === b.title && a.where?.file === b.where?.file && a.where?.line === b.where?.line;
-  return isSameText || identifyProblem(a) === identifyProblem(b);
+  const isSameLine =
+    a.code === b.code && a.where?.file === b.where?.file && a.where?.line === b.where?.line;
+  return (
+    (isSameLine && areFaultsKnown(listFaults(a), listFaults(b))) ||
+    identifyProblem(a) === identifyProblem(b)
+  );
 }

@@ -268,11 +268,12 @@ function toStablePath(
 }
 
 export function localizeFinding(names: ReadonlyMap<string, string>, finding: Finding): Finding {
-  const { stackName, title, evidence, relation } = finding;
+  const { stackName, title, evidence, relation, message } = finding;
   return {
     ...finding,
     stackName: names.get(stackName) ?? stackName,
     title: replaceNames(names, title),
+    ...(message && { message: replaceNames(names, message) }),
     ...(relation && { relation: replaceNames(names, relation) }),
     evidence: evidence.map((item) => ({ ...item, text: replaceNames(names, item.text) })),
   };

@@ -57,6 +57,7 @@ function toFailureFinding(
       // A placeholder from `--invent` can be the cause.
       severity: compiled.inventions.length === 0 ? 'error' : 'warning',
       logicalId,
+      message: reason,
       title: reason,
       evidence: [],
       hint: 'Run "overcast-cfn deploy" with the same arguments for a diagnosis.',

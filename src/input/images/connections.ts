@@ -78,6 +78,7 @@ export function findTargetFault(
     : `${isProven ? '' : 'The port is only inferred, so check the application first. '}Set`;
   return {
     isProven,
+    key: `${port} ${open.join(' ')}`,
     title: `Container ${container.name} receives traffic on port ${port}, but ${isProven ? 'listens' : 'appears to listen'} on ${open.join(' and ')}`,
     evidence,
     hint: `The load balancer marks the target unhealthy if nothing listens on that port. ${doubt} the container port to ${open.join(' or ')} (containerPort in the CDK, default 80), or make the application listen on ${port}.`,
@@ -102,6 +103,7 @@ function findLoopbackFault(
   const isInCommand = value.join() !== command.join();
   return {
     isProven: loopback.basis === 'proven' && ports?.basis === 'proven',
+    key: `${port}`,
     title: `Container ${name} listens on port ${port} only on ${loopback.value}`,
     evidence: loopback.evidence,
     hint: 'A load balancer cannot reach a loopback address, so it marks the target unhealthy. Bind the application to 0.0.0.0.',

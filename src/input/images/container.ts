@@ -37,6 +37,8 @@ export interface ProfiledContainer extends ContainerSpec {
 export interface InferredFault {
   readonly isProven: boolean;
   readonly title: string;
+  /** What is wrong, if that is not the value of `property`. */
+  readonly key?: string;
   /** One sentence that names the input from which the fault follows. */
   readonly evidence: string;
   readonly hint: string;

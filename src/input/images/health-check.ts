@@ -71,6 +71,7 @@ function checkProgram(
     kind: 'program',
     // A start script could install the program.
     isProven: missing === true && container.process.isAlone,
+    key: path,
     title: `The health check of container ${container.name} needs ${path}, which is not in its image`,
     evidence: describeMissingProgram(container, path),
     hint:
@@ -145,6 +146,7 @@ function checkPort(
   return {
     kind: 'port',
     isProven,
+    key: `${port} ${open.join(' ')}`,
     title: `The health check of container ${name} connects to port ${port}, but the container ${isProven ? 'listens' : 'appears to listen'} on ${open.join(' and ')}`,
     evidence,
     hint: `ECS replaces every task if nothing listens on that port. ${listener.ports?.isFromExpose ? `EXPOSE may be out of date. Unless the application listens on ${port}, point` : 'Point'} the check at port ${open.join(' or ')}.`,

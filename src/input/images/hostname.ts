@@ -32,6 +32,7 @@ export function findHostnameFault(
       : "Fargate replaces the image's value with the task's host name";
   return {
     isProven: false,
+    key: 'HOSTNAME',
     title: `The health check of container ${name} connects to ${address}, but its server appears to bind to HOSTNAME`,
     evidence: `${reason}, and ${source}`,
     hint: `The server then listens only on the task's address, so ECS replaces every task. Set the variable in the command, as in CMD ["sh", "-c", "HOSTNAME=0.0.0.0 exec node server.js"], or check $(hostname) with CMD-SHELL instead of the loopback address.`,

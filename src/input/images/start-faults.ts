@@ -122,6 +122,7 @@ function checkProgram(container: ProfiledContainer): StartFault | undefined {
     kind: 'command',
     isProven: missing === true,
     ...(launcher === undefined ? { missingProgram: program } : { exitCode }),
+    key: program,
     title: `Container ${container.name} starts with ${program}, which is not in its image`,
     evidence: describeMissingProgram(container, program),
     hint:
@@ -201,6 +202,7 @@ function checkLineEndings(container: ProfiledContainer): StartFault | undefined 
     isProven: isCertain && isDirect,
     exitCode: launcher === undefined ? 1 : 127,
     script: isLocal ? 'local' : 'shared',
+    key: source,
     title: `Container ${name} starts with ${source}, which has CRLF line endings`,
     evidence: `The image built from ${profile.origin} has that file at ${path}`,
     hint: `${effect} Save it with LF line endings, and add "${source.split('/').at(-1)} text eol=lf" to .gitattributes.`,

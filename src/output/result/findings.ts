@@ -1,12 +1,14 @@
-import { type EpochMs, toRfc3339 } from '../../base/common/index.ts';
-import type { Finding } from '../../base/findings/index.ts';
+import { ATTACHMENT, type EpochMs, toRfc3339 } from '../../base/common/index.ts';
+import { type Fault, type Finding, listFaults } from '../../base/findings/index.ts';
 import type { FindingResult } from './document.ts';
 
 /** Omits untested fix candidates and raw causes. */
 export function toFindingResult(finding: Finding): FindingResult {
   const { code, severity, stackName, logicalId, constructPath, title, where, evidence } = finding;
   const { hint, networkPath, fix, suggestedFix, cdkFix, appSource, command, restsOn } = finding;
+  const faults = { [ATTACHMENT]: listFaults(finding) };
   return {
+    ...faults,
     code,
     severity,
     stackName,
@@ -34,8 +36,21 @@ export function toFindingResult(finding: Finding): FindingResult {
   };
 }
 
+/** Returns what identifies a finding. One that was read from JSON has only its line. */
+export function getFaults(finding: FindingResult): readonly Fault[] {
+  if (ATTACHMENT in finding) return finding[ATTACHMENT] as readonly Fault[];
+  return listFaults({ ...fromFindingResult(finding), key: finding.where?.lineText.trim() ?? '' });
+}
+
+/** Faults can hold secrets, so they do not leave a command. */
+export function omitFaults(finding: FindingResult): FindingResult {
+  const { [ATTACHMENT]: _faults, ...rest }: FindingResult & { [ATTACHMENT]?: unknown } = finding;
+  return rest;
+}
+
 /** Reads a finding of a stored change set, which may include fix candidates. */
-export function fromFindingResult({ where, evidence, ...stored }: FindingResult): Finding {
+export function fromFindingResult(finding: FindingResult): Finding {
+  const { where, evidence, ...stored } = omitFaults(finding);
   const steps = where?.path ? where.path.split('/') : [];
   const path = steps.map((step, index) => (index > 1 && /^\d+$/.test(step) ? Number(step) : step));
   return {

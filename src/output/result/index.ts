@@ -59,7 +59,7 @@ export type {
 } from './document.ts';
 export { formatParameterOverrides } from './document.ts';
 export { applyFailurePolicy, type FailureOptions, isExcusedByBase } from './failure-policy.ts';
-export { fromFindingResult, toFindingResult } from './findings.ts';
+export { fromFindingResult, getFaults, omitFaults, toFindingResult } from './findings.ts';
 export {
   findOwningStack,
   judgeEnvironment,

@@ -47,6 +47,7 @@ export function findAppRunnerCause(snapshot: AppRunnerSnapshot): ServiceFailureC
   const property = hasCommand ? APP_RUNNER_PATHS.command : APP_RUNNER_PATHS.image;
   if (program !== undefined) {
     return toServiceCause(service, code, {
+      key: program,
       title: `${service.logicalId} starts with ${program}, which is not in its image`,
       hint: 'Set StartCommand, or the CMD of the image, to a program that the image contains.',
       property,
@@ -85,6 +86,7 @@ function diagnosePull(
       ? 'The image or tag does not exist. Correct ImageIdentifier, or push the image, and deploy again.'
       : `The image or tag does not exist in ${repository.logicalId}. Push it, and deploy again. A new repository starts empty, so create it in an earlier deployment or a separate stack.`;
   return toServiceCause(snapshot.service, 'IMAGE-NOT-PULLED', {
+    key: image,
     title: `${snapshot.service.logicalId} cannot pull image ${image}`,
     hint: isMissing
       ? missing

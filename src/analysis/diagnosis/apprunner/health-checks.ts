@@ -38,6 +38,7 @@ export function diagnoseFailedCheck(snapshot: AppRunnerSnapshot): ServiceFailure
   }
   const hasCommand = getAtPath(properties, APP_RUNNER_PATHS.command) !== undefined;
   return toServiceCause(service, CODE, {
+    key: `${port}`,
     title: `${logicalId} listens on port ${port} only on localhost`,
     hint: LOOPBACK_HINT,
     property: hasCommand ? APP_RUNNER_PATHS.command : APP_RUNNER_PATHS.image,
@@ -56,6 +57,7 @@ function diagnoseUnknownResponse(
     : `port ${port} does not respond in time`;
   return {
     code: CODE,
+    key: `${path} ${port}`,
     title: `${service.logicalId} health checks fail: ${problem}`,
     resource: service,
     path: [HEALTH_CHECK],
@@ -72,6 +74,7 @@ function diagnoseResponse(
   const served = Object.keys(paths).filter((other) => paths[other] === 200);
   return {
     code: CODE,
+    key: `${checked} ${readAppRunnerPort(service.properties)} ${code}`,
     title: `${service.logicalId} health checks fail: ${checked} on port ${readAppRunnerPort(service.properties)} returns ${code}`,
     resource: service,
     path,
@@ -104,6 +107,7 @@ function diagnoseSlowStart(
   );
   return {
     code: CODE,
+    key: `${port}`,
     title: `${service.logicalId} health checks fail: port ${port} does not respond in time`,
     resource: service,
     path: [HEALTH_CHECK],

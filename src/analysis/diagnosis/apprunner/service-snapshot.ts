@@ -42,6 +42,7 @@ export function toServiceCause(
     remedies: fix
       ? [addCaveat(createPropertyFix(service, path, fix.value, fix.summary), caveat)]
       : [],
+    ...(fault.key !== undefined && { key: fault.key }),
     facts: toFaultFacts(fault),
   };
 }

@@ -13,6 +13,7 @@ export function diagnoseAlarms({
   return [
     {
       code: 'ALARM-DETECTED',
+      key: names.map(String),
       title: `The deployment failed because alarm ${names.map(String).join(' or ')} entered the ALARM state`,
       resource: service,
       path,

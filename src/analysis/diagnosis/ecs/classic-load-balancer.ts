@@ -25,6 +25,7 @@ export function diagnoseClassicHealthCheck(
   const symptom = path === '' ? 'does not accept a connection' : 'does not return 200';
   return {
     code: 'TARGET-UNHEALTHY',
+    key: `${port} ${path}`,
     title: isWrongPort
       ? `${name} checks ${check}, but the task uses host port ${open.join(', ')}`
       : `${name} health checks fail: ${check} ${symptom} in time`,

@@ -48,6 +48,7 @@ export function diagnoseContainerDependencies(
   return [
     {
       code: 'CONTAINER-WAITS',
+      key: `${waiting} ${awaited} ${condition}`,
       title: `Container ${waiting} never starts: it waits for ${awaited} ${CONDITION_PHRASES[condition] ?? 'to start'} (${affected})`,
       resource: target.resource,
       ...rest,

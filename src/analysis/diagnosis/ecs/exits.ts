@@ -76,6 +76,7 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
   return [
     {
       code: 'CONTAINER-EXITED',
+      key: `${exitCode}`,
       title: `Container ${name} stops with exit code ${exitCode}${getEndTimeMs(stopped.task) === null ? '' : ` after ${uptime} s`} (${affected})`,
       ...at,
       ...explained,
@@ -145,6 +146,7 @@ function diagnoseOutOfMemory(
   const allowed = Number.isNaN(mebibytes) ? written : `${mebibytes} MiB`;
   return {
     code: 'OUT-OF-MEMORY',
+    key: 'memory',
     title: `Container ${name} exceeds its memory limit${allowed === undefined ? '' : ` of ${allowed}`} (exit code 137, ${affected})`,
     resource: containerDef?.resource ?? service.service,
     path: declared === undefined ? ['Memory'] : [...(containerDef?.path ?? []), 'Memory'],

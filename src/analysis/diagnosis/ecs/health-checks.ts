@@ -78,6 +78,7 @@ function diagnoseUnhealthyTarget(
     const change = `Set ${settings.pathProperty.at(-1)} to a path that returns 200${isExpressService(service) ? '' : ', or add this status code to Matcher'}.`;
     return {
       code: 'TARGET-UNHEALTHY',
+      key: `${path} ${port} ${codes}`,
       title: `${name} health checks fail: ${path} on port ${port} returns ${codes}`,
       resource,
       path: settings.pathProperty,
@@ -97,6 +98,7 @@ function diagnoseUnhealthyTarget(
   if (codes !== undefined || reason === 'unknown' || reason === '') {
     return {
       code: 'TARGET-UNHEALTHY',
+      key: `${port} ${codes}`,
       title: `${name || 'Load balancer'} health checks fail${codes === undefined ? '' : `: port ${port} returns ${codes}`}`,
       resource: resource ?? service.service,
       path: [],
@@ -127,6 +129,7 @@ function diagnoseUnhealthyTarget(
   if (isExpressService(service)) {
     return {
       code: 'TARGET-UNHEALTHY',
+      key: `${port}`,
       title: `${name} health checks fail: port ${port} does not respond in time`,
       resource: service.service,
       path: ['LoadBalancers'],
@@ -137,6 +140,7 @@ function diagnoseUnhealthyTarget(
   const isUnexplained = service.definition === undefined && !/timed out/i.test(reason);
   return {
     code: 'TARGET-UNHEALTHY',
+    key: `${port}`,
     title: `${name} health checks fail${isUnexplained ? ` on port ${port}` : `: port ${port} does not respond in time`}`,
     resource: service.service,
     path: ['HealthCheckGracePeriodSeconds'],
@@ -198,6 +202,7 @@ function diagnoseListenAddress(
     if (listens.isLocal !== true) return undefined;
     return {
       code: 'TARGET-UNHEALTHY',
+      key: `${port}`,
       title: `Container ${name} listens on port ${port} only on localhost`,
       resource: containerDef.resource,
       path: containerDef.path,
@@ -209,6 +214,7 @@ function diagnoseListenAddress(
     : `${'LoadBalancers' in service.service.properties ? " here and in the service's LoadBalancers" : ''}, and allow that port in the security group`;
   return {
     code: 'TARGET-UNHEALTHY',
+    key: `${listens.port} ${port}`,
     title: `Container ${name} listens on port ${listens.port}, but ${group} checks port ${port}`,
     resource: containerDef.resource,
     path: [...containerDef.path, 'PortMappings'],
@@ -233,6 +239,7 @@ function diagnoseCheckPort(
   const summary = `Set ${portProperty.at(-1)} to ${port}`;
   return {
     code: 'TARGET-UNHEALTHY',
+    key: `${port} ${checked}`,
     title: `Container ${container?.['Name']} listens on port ${port}, but ${name} checks port ${checked}`,
     resource,
     path: portProperty,

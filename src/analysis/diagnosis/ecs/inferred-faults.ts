@@ -64,5 +64,14 @@ export function toInferredCause(
   const remedies = fix
     ? [addCaveat(createPropertyFix(resource, path, fix.value, fix.summary), caveat)]
     : [];
-  return { title, hint, resource, path, because: evidence, remedies, facts: toFaultFacts(fault) };
+  return {
+    title,
+    hint,
+    resource,
+    path,
+    because: evidence,
+    remedies,
+    ...(fault.key !== undefined && { key: fault.key }),
+    facts: toFaultFacts(fault),
+  };
 }

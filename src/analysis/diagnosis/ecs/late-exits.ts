@@ -17,7 +17,7 @@ import {
 } from './service-snapshot.ts';
 import { LOG_LINES_SHOWN } from './task-evidence.ts';
 
-type LateFailure = Pick<RawFinding, 'code' | 'title' | 'evidence' | 'hint'> & {
+type LateFailure = Pick<RawFinding, 'code' | 'key' | 'title' | 'evidence' | 'hint'> & {
   readonly container: string;
   readonly at: readonly string[]; // Relative to the container definition.
 };
@@ -53,6 +53,7 @@ function findLateExit(
     code: 'CONTAINER-EXITED',
     container: name,
     at: [],
+    key: `${exitCode}`,
     title: `Container ${name} stopped with exit code ${exitCode} after ${seconds} s and was replaced`,
     evidence: summarizeOutput(logTail, LOG_LINES_SHOWN).map((text) => ({
       source: 'container-log',

@@ -22,6 +22,14 @@ const GROUP_TYPE = 'AWS::AutoScaling::AutoScalingGroup';
 
 /** Explains why a service's cluster or capacity provider has no container instances. */
 export function diagnoseNoInstances(service: FailedServiceSnapshot): ServiceFailureCause {
+  const cause = findCause(service);
+  const { resource, path } = cause;
+  // Only the operation that created a group shows what is wrong with it. Later ones blame the service.
+  const key = resource === service.service ? [] : `${resource.logicalId} ${path.at(-1)}`;
+  return { ...cause, relation: service.service.logicalId, key };
+}
+
+function findCause(service: FailedServiceSnapshot): ServiceFailureCause {
   const provider = findCapacityProvider(service);
   const group = provider && getGroupName(provider);
   const newest = new Map(service.started.map((item) => [item.startedBy, item]));

@@ -70,6 +70,7 @@ export function diagnosePreconditions(
       code: CODES[kind],
       severity: 'error',
       logicalId: property?.usedBy ?? property?.logicalId ?? logicalId,
+      ...identifyFailure(context, failure, located !== undefined),
       title: title === undefined ? text : replacePhysicalIds(context.names, title),
       where: locateResource(context.findSource(id), id, located?.path),
       evidence: [
@@ -89,6 +90,19 @@ export function diagnosePreconditions(
       ],
     };
   });
+}
+
+/** What is missing has no key: the value of the property names it, or else the message of ECS. */
+function identifyFailure(
+  { names }: DiagnosisContext,
+  { kind, reason, grants, lacks, networkPath, distrusts }: PreconditionFailure,
+  isLocated: boolean,
+): Pick<RawFinding, 'key' | 'message'> {
+  if (grants?.length) return { key: grants.map(({ action }) => action) };
+  if (kind === 'missing') return isLocated ? {} : { message: replacePhysicalIds(names, reason) };
+  const destination = networkPath?.findLast((hop) => hop.kind === 'destination')?.names;
+  const key = [distrusts, lacks?.ports, destination].flat().filter((part) => part !== undefined);
+  return key.length === 0 ? {} : { key: replacePhysicalIds(names, key.join(' ')) };
 }
 
 function findRemoteProperty(context: DiagnosisContext, { statement, at }: PreconditionFailure) {

@@ -30,6 +30,7 @@ export function diagnosePullFailure(
   if (LOGIN_REJECTED.test(reason) && hasCredentials(service, name)) {
     return {
       code: 'IMAGE-NOT-PULLED',
+      key: image,
       title: `Container ${name} is denied image ${image} with its registry credentials (${affected})`,
       ...locateContainer(service, name, 'RepositoryCredentials'),
       hint: 'Store a valid username and password or access token in the secret that RepositoryCredentials names, and make sure that the repository exists and this user may pull it. A deployment in progress reads the secret again on the next attempt.',
@@ -45,7 +46,7 @@ export function diagnosePullFailure(
   if (repository === undefined) {
     const title = `Container ${name} cannot pull image ${image} (${affected})`;
     const open = advice === OTHER_PULL_ERROR && { facts: { openQuestion: NO_REASON } };
-    return { code: 'IMAGE-NOT-PULLED', title, ...at, hint: advice.hint, ...open };
+    return { code: 'IMAGE-NOT-PULLED', key: image, title, ...at, hint: advice.hint, ...open };
   }
   const summary = 'Set DesiredCount to 0 until the image is pushed';
   return {

@@ -17,7 +17,12 @@ import type {
   TaskOccupancy,
   TaskView,
 } from '../../../base/events/index.ts';
-import type { FindingCode, FindingFacts, FixCandidate } from '../../../base/findings/index.ts';
+import type {
+  Finding,
+  FindingCode,
+  FindingFacts,
+  FixCandidate,
+} from '../../../base/findings/index.ts';
 import type { ContainerInference } from '../../../input/images/index.ts';
 import type { ImageBehavior } from '../../../input/scenario/index.ts';
 
@@ -61,7 +66,7 @@ export interface FailedServiceSnapshot {
 export type ServiceResources = Pick<FailedServiceSnapshot, 'service' | 'definition' | 'resources'>;
 
 /** The reason a service is down, and the property to change. */
-export interface ServiceFailureCause {
+export interface ServiceFailureCause extends Pick<Finding, 'key' | 'relation'> {
   readonly code: FindingCode;
   readonly title: string;
   readonly resource: ResourceSnapshot;

@@ -37,6 +37,7 @@ export function diagnoseSharedCause(
   const rest = others.length === 1 ? '1 other service' : `${others.length} other services`;
   const shared = {
     ...finding,
+    merged: others.map(diagnose),
     title: `${name(first.service)} and ${rest} cannot connect to ${name(resource.id)} on port ${port}`,
     evidence: [first, ...others].flatMap((client) =>
       diagnose(client).evidence.map((one) => ({

@@ -41,7 +41,9 @@ export function diagnoseStartFailures(
   if (rejection === undefined) return [];
   const title = `Container ${container.name} cannot start: ${rejection} (${affected})`;
   const at = locateContainer(service, container.name);
-  return [{ code: 'CONTAINER-REFUSED', title, ...at, hint: getRejectionHint(rejection) }];
+  return [
+    { code: 'CONTAINER-REFUSED', key: rejection, title, ...at, hint: getRejectionHint(rejection) },
+  ];
 }
 
 /** Whether a later task of the same deployment started. */
@@ -76,6 +78,7 @@ function diagnoseMissingProgram(
   const summary = `Split ${member} into one item per argument`;
   return {
     code: 'PROGRAM-MISSING',
+    key: program,
     title: `Container ${name} cannot start: its image has no program ${JSON.stringify(program)} (${affected})`,
     resource,
     path,

@@ -38,6 +38,7 @@ export function explainUnusedCheckPort(
       : `the application must serve ${HealthCheckPath} on port ${traffic}`;
   return {
     code: 'PORT-NOT-EXPOSED',
+    key: `${port}`,
     title: `${name} checks port ${port}, which no container maps`,
     resource,
     path,

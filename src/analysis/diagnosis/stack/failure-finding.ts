@@ -32,6 +32,7 @@ export function createFailureFinding(context: DiagnosisContext, event: FailureEv
     code,
     severity: 'error',
     logicalId,
+    message: summarizeReason(cause.reason),
     title: formatTitle(event),
     ...(hint === undefined ? getFallbackAdvice(code, cause, findStartError(service)) : { hint }),
     where:

@@ -1,7 +1,7 @@
 // Warns if a change alters a health path, port or variable name in only the task or the application.
 
 import { memoize, toEnvironmentKey } from '../../../base/common/index.ts';
-import type { Finding } from '../../../base/findings/index.ts';
+import { type Finding, listFaults, mentionsWord } from '../../../base/findings/index.ts';
 import {
   type AgreementCheck,
   type Disagreement,
@@ -107,7 +107,7 @@ function isExplained(
   return (
     isRealTime(outcome.world) ||
     outcome.findings.some(
-      ({ code, title }) => PORT_CODES.includes(code) && title.split(/\W/).includes(next.value),
+      (one) => PORT_CODES.includes(one.code) && mentionsWord(listFaults(one), next.value),
     )
   );
 }
@@ -147,7 +147,7 @@ function toFinding(
     logicalId: service.resource.logicalId,
     ...(owner.stack !== service.stack && { locatedIn: owner.stack.stackName }),
     ...(constructPath && { constructPath }),
-    key: `${id} ${task}`,
+    key: `${id} ${old.kind} ${(next ?? old).value}`,
     title: `Container ${name} ${task}, but ${application}`,
     where: { ...(account.findTemplate(owner.stack)?.locate(path) ?? source), path },
     evidence: [{ source: 'inference', atMs: null, text }],

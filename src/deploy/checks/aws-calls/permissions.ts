@@ -131,6 +131,7 @@ function describeDenials(
     relation: `${client.logicalId} ${denial.by}`,
     logicalId: client.logicalId,
     where: toFindingTarget(stack.model.resources[located]?.source, ['Resources', located]).where,
+    key: calls.map(({ action }) => action ?? ''),
     title: `The ${kind} of ${client.logicalId} does not allow ${formatCall(caller, call)}${more}`,
     evidence: toEvidence(
       denied.map(

@@ -80,7 +80,7 @@ function mergeRepeats(findings: readonly Finding[]): readonly Finding[] {
     const added = others
       .flatMap(({ evidence }) => evidence.slice(0, 1))
       .filter(({ text }) => !first.evidence.some((item) => item.text === text));
-    return { ...first, evidence: [...first.evidence, ...added] };
+    return { ...first, evidence: [...first.evidence, ...added], merged: others };
   });
 }
 

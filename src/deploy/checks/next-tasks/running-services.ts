@@ -1,6 +1,6 @@
 // Finds what a change does to the services that CloudFormation has finished with.
 
-import type { Finding } from '../../../base/findings/index.ts';
+import { areFaultsKnown, type Finding, listFaults } from '../../../base/findings/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
@@ -122,7 +122,10 @@ async function findOutages(
 
 function omitKnown(findings: readonly Finding[], known: readonly Finding[]): readonly Finding[] {
   return findings.filter(
-    ({ code, title }) => !known.some((other) => other.code === code && other.title === title),
+    (one) =>
+      !known.some(
+        (other) => other.code === one.code && areFaultsKnown(listFaults(one), listFaults(other)),
+      ),
   );
 }
 

@@ -36,6 +36,7 @@ export function describeMissingPermission(problem: AccessProblem): RawFinding {
   return {
     ...describeReferences(problem),
     code: 'RESOURCE-NOT-GRANTED',
+    key: resources.map((one) => toName(stack, one)),
     title:
       roleName === undefined
         ? `${logicalId} is configured with ${listNames(problem)}, but has no ${roleKind}`
@@ -71,6 +72,7 @@ export function describeMisappliedActions(
     code: 'RESOURCE-NOT-GRANTED',
     severity: isSerious ? 'warning' : 'note',
     relation: `${relation} ${toName(stack, resource)}`,
+    key: actions,
     title: `The ${client.isAppRunner ? 'instance' : 'task'} role of ${client.logicalId} allows ${actions.join(', ')} on the wrong ARN of ${listNames(problem)}`,
     hint: `If the application needs the ${subject}, it gets AccessDenied. ${advice} to the statement's Resource.`,
   };

@@ -2,11 +2,11 @@
 
 import { describeOrigin, isAppInput, isGuess, type Origin } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
-import type { StackModel, StackModels, TracedInput } from '../../../input/language/index.ts';
+import type { StackModels, TracedInput } from '../../../input/language/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
-import type { StackReport } from '../../documents/result-document.ts';
+import { listRequestedModels, type StackReport } from '../../documents/result-document.ts';
 import { createStandInRecorder } from '../../origins/stand-ins.ts';
 import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
 import { findRootName } from '../../planning/placeholder-survey.ts';
@@ -50,15 +50,6 @@ export function addFindingOrigins(
     });
     return { ...report, findings };
   });
-}
-
-/** After a failed update, the deployed stack has its earlier model again. */
-function listRequestedModels({
-  result,
-  compiled,
-  nestedModels = new Map(),
-}: StackReport): readonly (readonly [string, StackModel])[] {
-  return [...(compiled ? [[result.stackName, compiled.model] as const] : []), ...nestedModels];
 }
 
 function toOrigin({ origin, stackName }: TracedInput, finding: Finding): Origin | undefined {

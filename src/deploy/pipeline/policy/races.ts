@@ -24,6 +24,7 @@ export function addRaceWarnings({ findings, ended, world }: StackOutcome): reado
       code: 'CREATED-TOO-EARLY',
       severity: 'warning',
       logicalId,
+      key: prerequisites,
       title: `${logicalId} may be created before ${names}`,
       where: { ...resource.source, path: ['Resources', logicalId] },
       evidence: [],

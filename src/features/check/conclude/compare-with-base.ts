@@ -1,6 +1,7 @@
 // Marks the findings that `check` makes outside an update, which compares its own.
 
-import type { FindingResult } from '../../../output/result/index.ts';
+import { areFaultsKnown } from '../../../base/findings/index.ts';
+import { type FindingResult, getFaults } from '../../../output/result/index.ts';
 import type { Report, SimulatedProject } from '../inspect/source.ts';
 import { markRun } from './mark-run.ts';
 
@@ -33,5 +34,6 @@ export function isNewError({ severity, introduced }: FindingResult): boolean {
 }
 
 function isSame(a: FindingResult, b: FindingResult): boolean {
-  return a.title === b.title && a.where?.file === b.where?.file && a.where?.line === b.where?.line;
+  const isSameLine = a.where?.file === b.where?.file && a.where?.line === b.where?.line;
+  return a.code === b.code && isSameLine && areFaultsKnown(getFaults(a), getFaults(b));
 }

@@ -1,5 +1,6 @@
+import { formatFault, omitSuffixes } from '../../../base/findings/index.ts';
 import type { ProjectChoice } from '../../../input/discovery/index.ts';
-import { type FindingResult, findOwningStack } from '../../../output/result/index.ts';
+import { type FindingResult, findOwningStack, getFaults } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 import type { Draft } from './finding-list.ts';
 import { listStackNames, mergeResults, renameStacks } from './merge-results.ts';
@@ -22,14 +23,14 @@ export function mergeDeployments(
   const old = new Set(
     all.flatMap(({ environment, result }) =>
       result.diagnosis.flatMap((one) =>
-        one.introduced === false ? identifyFault(one, environment) : [],
+        one.introduced === false ? identifyInAnyEnvironment(one, environment) : [],
       ),
     ),
   );
   const taken = new Set<string>();
   const parts = all.map(({ environment, result, isNew }) => {
     const findings = result.diagnosis.map((found) => {
-      const fault = identifyFault(found, environment);
+      const fault = identifyInAnyEnvironment(found, environment);
       // A new environment inherits the warnings of its templates.
       const isInherited = isNew && found.severity === 'warning' && old.has(fault);
       const finding = isInherited ? { ...found, introduced: false } : found;
@@ -81,10 +82,13 @@ export function mergeChoices(all: readonly CheckedDeployment[]): readonly Projec
 }
 
 /** Resource names often contain the name of the stack or of the environment. */
-function identifyFault(finding: FindingResult, environment: string): string {
-  const { code, severity, logicalId, where, title, stackName } = finding;
+function identifyInAnyEnvironment(finding: FindingResult, environment: string): string {
+  const { code, severity, logicalId, where, stackName } = finding;
   const own = [...stackName.split(/\W/), ...environment.split(/\W/)];
-  const words = title.split(/\W+/).filter((word) => !own.includes(word));
+  const faults = getFaults(finding).map(formatFault).join(' ');
+  const words = omitSuffixes(faults)
+    .split(/\W+/)
+    .filter((word) => !own.includes(word));
   // Each stage of an app has its own assembly.
   const file = finding.constructPath === undefined ? where?.file : undefined;
   return JSON.stringify([code, severity, logicalId, file, where?.path, words]);

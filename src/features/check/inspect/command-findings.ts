@@ -63,6 +63,7 @@ function toFinding(group: readonly [CommandFault, ...CommandFault[]], project: P
     severity: isError ? 'error' : 'warning',
     stackName: (own.find(({ name }) => name === stackName) ?? own[0])?.name ?? file,
     logicalId: null,
+    key: group.map((one) => one.parameter ?? lineText.trim()),
     title: `The deploy command in ${file} ${parameter ? `passes no value for ${names}` : text}`,
     ...(group[0].isBuild && { code: 'IMAGE-BUILD-FAILED', title: text }),
     ...(group[0].isNested && { code: 'INPUT-UNUSABLE', title: text }),

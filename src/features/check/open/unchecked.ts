@@ -57,6 +57,7 @@ export function reportUnsynthesized({ message, hint }: UserError, name: string):
       code: 'APP-NOT-SYNTHESIZED',
       severity: 'error',
       logicalId: null,
+      message,
       title: message,
       where: null,
       evidence: [],

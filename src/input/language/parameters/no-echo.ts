@@ -2,6 +2,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  keepAttachment,
   setMember,
 } from '../../../base/common/index.ts';
 
@@ -142,5 +143,5 @@ function maskValue(value: JsonValue): JsonValue {
   for (const key of Object.keys(value)) {
     setMember(masked, maskNoEcho(key), maskValue(value[key] as JsonValue));
   }
-  return masked;
+  return keepAttachment(value, masked);
 }

@@ -45,6 +45,7 @@ function checkService(
     return {
       code: 'HEAP-EXCEEDS-MEMORY',
       path: [...base, ...MEMORY],
+      key: 'heap',
       title: `The heap of ${logicalId} can grow to ${heap.mebibytes} MiB, but an instance has ${limit} MiB`,
       hint: `If the application uses that much, it is killed. Lower ${heap.setting} to about three quarters of the memory, or raise Memory.`,
     };

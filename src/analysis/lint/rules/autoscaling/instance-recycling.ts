@@ -32,6 +32,7 @@ export const instanceRecyclingRule: LintRule = {
         if (mayRespond(group, hostPorts)) return [];
         return {
           path: toPropertyPath(logicalId, 'TargetGroupARNs', index),
+          key: group.logicalId,
           title: `${logicalId} keeps replacing instances that fail the health check of ${group.logicalId}`,
           hint: `The instances are registered on port ${group.properties['Port']}, where no container listens. ECS registers its tasks with ${group.logicalId} itself, so remove TargetGroupARNs and HealthCheckType.`,
         };

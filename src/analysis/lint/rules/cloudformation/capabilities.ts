@@ -20,11 +20,12 @@ export const capabilitiesRule: LintRule = {
       return [
         {
           severity: 'note',
+          key: missing,
           title: `On AWS, this template requires ${missing.join(' and ')}`,
           hint,
         },
       ];
     const title = `AWS would reject this request: Requires capabilities : [${missing.join(', ')}]`;
-    return [{ title, hint }];
+    return [{ key: missing, title, hint }];
   },
 };

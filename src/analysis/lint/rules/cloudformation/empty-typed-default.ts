@@ -21,6 +21,7 @@ export const emptyTypedDefaultRule: LintRule = {
       if (kind === 'given' || kind === 'discovered') return [];
       return {
         path: ['Parameters', name, 'Type'],
+        key: String(type),
         title: `The empty default of ${name} is not a valid ${type}`,
         hint: `A condition treats ${name} as optional, but CloudFormation requires a value of this type to name an existing resource. Use the type ${String(type).startsWith('List') ? 'CommaDelimitedList' : 'String'}, or always pass a value.`,
       };

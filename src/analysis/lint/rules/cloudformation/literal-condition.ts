@@ -16,6 +16,7 @@ export const literalConditionRule: LintRule = {
     return Object.entries(conditions).flatMap(([name, condition]) =>
       findComparedNames(condition, names).map((parameter) => ({
         path: ['Conditions', name],
+        key: parameter,
         title: `Condition ${name} compares the literal string "${parameter}"`,
         hint: `Use !Ref ${parameter} to compare the value of the parameter.`,
       })),

@@ -31,6 +31,7 @@ export const literalDefaultRule: LintRule = {
       if (user === undefined) return [];
       return {
         path: ['Parameters', name, 'Default'],
+        key: variable,
         title: `${variable} is not substituted in the default of ${name}`,
         hint: `A default cannot refer to other values, so ${user} receives this text unchanged. Pass a value for ${name}, or build the value with !Sub in ${user}.`,
       };

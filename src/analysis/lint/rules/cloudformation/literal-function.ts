@@ -105,6 +105,7 @@ function checkString(
   return {
     code: 'SUB-MISSING',
     path,
+    key: variable,
     title: `${variable} is not substituted because Fn::Sub is missing`,
     hint: 'Put !Sub before the string, or wrap it in {"Fn::Sub": …}.',
   };

@@ -167,10 +167,10 @@ function checkPrerequisite(
     const title = `${logicalId} may be created before ${others}`;
     if (ids.some((id) => collectDependencies(id, model).has(logicalId))) {
       const hint = `${reason} DependsOn alone would create a cycle. Give ${logicalId} an explicit name, use that name instead of the reference in ${others}, and add ${dependsOn} to ${logicalId}.`;
-      return { path, title, hint };
+      return { path, key: ids, title, hint };
     }
     const hint = `${reason} Add ${dependsOn} to ${logicalId}.`;
-    return { path, title, hint, remedies: [suggestDependsOn(logicalId, first)] };
+    return { path, key: ids, title, hint, remedies: [suggestDependsOn(logicalId, first)] };
   });
 }
 

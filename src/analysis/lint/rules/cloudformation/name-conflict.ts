@@ -75,6 +75,7 @@ function describeConflict(
     const value = name.includes('{') ? `the same ${label}` : `${label} ${name}`;
     return {
       path,
+      key: other,
       title: `${other} and ${logicalId} both use ${value}`,
       hint: 'Rename one of them, or omit the name so that CloudFormation generates one.',
     };
@@ -82,12 +83,14 @@ function describeConflict(
   if (type === 'AWS::ElasticLoadBalancingV2::ListenerRule') {
     return {
       path,
+      key: `${other} ${name}`,
       title: `Listener rules ${other} and ${logicalId} both use priority ${stripSubSyntax(name)}`,
       hint: `The second rule fails with "${stripSubSyntax(awsMessage)}". Give each rule of the listener a different Priority.`,
     };
   }
   return {
     path,
+    key: other,
     title: `${logicalId} conflicts with ${other}: ${stripSubSyntax(awsMessage)}`,
     hint: 'Change the conflicting value in one of the resources, or remove the duplicate.',
   };

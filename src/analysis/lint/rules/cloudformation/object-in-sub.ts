@@ -30,6 +30,7 @@ export const objectInSubRule: LintRule = {
           const value = { 'Fn::Sub': text.replaceAll(variable, corrected) };
           return {
             path,
+            key: variable,
             title: `${variable} in ${logicalId} is an object, not a string`,
             hint: `The attribute consists of ${members.join(', ')}. Use ${corrected}.`,
             remedies: [{ summary: `Use ${corrected}`, edits: [{ path, value }] }],

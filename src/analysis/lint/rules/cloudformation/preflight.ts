@@ -18,6 +18,7 @@ export const preflightRule: LintRule = {
   }) {
     if (error !== undefined) {
       return [error, ...error.others].map(({ message, hint, span }) => ({
+        message,
         title: message,
         hint,
         span,
@@ -26,8 +27,9 @@ export const preflightRule: LintRule = {
     if (reason === undefined) return [];
     const advice = preflightHint ?? 'Correct the name, or create the missing dependency first.';
     const hint = `AWS accepts the request, then fails the stack before creating any resource. ${advice}`;
-    if (preflightSpan !== undefined) return [{ span: preflightSpan, title: reason, hint }];
-    return [{ path: parsePath(reason) ?? preflightPath, title: reason, hint }];
+    if (preflightSpan !== undefined)
+      return [{ span: preflightSpan, message: reason, title: reason, hint }];
+    return [{ path: parsePath(reason) ?? preflightPath, message: reason, title: reason, hint }];
   },
 };
 

@@ -14,6 +14,7 @@ export const unlistedTypeRule: LintRule = {
       .filter(({ facts }) => facts.unlisted)
       .map(({ resource: { logicalId, type }, facts }) => ({
         path: ['Resources', logicalId, 'Type'],
+        key: type,
         title: `${logicalId} (${type}) was not checked`,
         hint: `The resource has no schema: ${describeUnlistedType(facts)}. AWS rejects the template if the type does not exist, so check its name.`,
       })),

@@ -63,6 +63,7 @@ export const emptyRepositoryRule: LintRule = {
         if (repository === undefined) return [];
         const problem = {
           path: toPropertyPath(definition.logicalId, 'ContainerDefinitions', index, 'Image'),
+          key: repository.name,
           title: `${service} cannot start tasks until its image is pushed to ${repository.name}`,
           hint: `On AWS, the repository is empty because this stack creates it. Push the image while the stack waits, deploy the repository first in a separate stack, or start with DesiredCount 0.`,
         };
@@ -96,6 +97,7 @@ function summarizeOtherStacks(uses: readonly Use[]): readonly LintProblem[] {
 function describeAppRunnerProblem(service: string, { name }: EmptyRepository): LintProblem {
   return {
     path: toPropertyPath(service, ...APP_RUNNER_PATHS.image),
+    key: name,
     title: `${service} cannot start until its image is pushed to ${name}`,
     hint: `On AWS, the repository is empty because this stack creates it, so App Runner fails to pull the image. Deploy the repository first in a separate stack, and push the image before you create the service.`,
   };

@@ -51,6 +51,7 @@ function compare(
   return [
     {
       path,
+      key: heaps.map(({ name }) => name),
       title: `The ${heaps.length === 1 ? 'heap of container' : 'heaps of containers'} ${names} can grow to ${total} MiB, but ${subject} has ${limit} MiB`,
       evidence: heaps.map(({ name, setting }) => ({
         source: 'inference',

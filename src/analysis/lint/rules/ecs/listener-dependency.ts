@@ -66,11 +66,13 @@ function describeProblem(
   const cause = 'ECS rejects a service whose target group has no load balancer.';
   if (listener === undefined) {
     return {
+      key: group,
       title: `No listener in this template forwards to ${group}`,
       hint: `${cause} Add a listener or listener rule that forwards to ${group}, and make ${logicalId} depend on it.`,
     };
   }
   return {
+    key: `${group} ${listener}`,
     title: `${logicalId} may use ${group} before ${listener} forwards to it`,
     hint: `${cause} Add DependsOn: ${listener} to ${logicalId}.`,
     remedies: [suggestDependsOn(logicalId, listener)],

@@ -37,6 +37,7 @@ export const missingInstancesRule: LintRule = {
         return [];
       return {
         path: toPropertyPath(logicalId, 'Cluster'),
+        relation: logicalId,
         title: `${logicalId} runs on EC2, but the template launches no instances for the new cluster ${cluster.logicalId}`,
         hint: 'The deployment hangs unless instances outside the template join the cluster. Add an Auto Scaling group of ECS instances, or use LaunchType FARGATE.',
       };

@@ -31,6 +31,7 @@ export const namespaceDependencyRule: LintRule = {
       const label = typeof name === 'string' ? `the namespace ${name}` : 'this namespace';
       return {
         path: toPropertyPath(logicalId, ...path),
+        key: namespace,
         title: `${logicalId} may be created before ${namespace}`,
         hint: `ECS would then create ${label} itself, and ${namespace} would fail or become a duplicate. Use !GetAtt ${namespace}.Arn instead of the name.`,
         remedies: [suggestDependsOn(logicalId, namespace)],

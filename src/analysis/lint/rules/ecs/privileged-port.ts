@@ -46,6 +46,7 @@ function checkContainer(
   const alternative = `, or set ${FIRST_PORT_SETTING} to 0 in the container's SystemControls`;
   return {
     path: [...path, ...(index < 0 ? ['Image'] : ['PortMappings', index, 'ContainerPort'])],
+    key: `${port}`,
     title: `Container ${spec.name} runs as user ${user.name}, which cannot listen on port ${port} on Fargate`,
     evidence: [user, low].map(({ evidence }) => ({
       source: 'inference',

@@ -30,6 +30,7 @@ export const rolePolicyRule: LintRule = {
         if (collectDependencies(policy, model).has(logicalId)) return []; // The fix would be a cycle.
         return {
           path: toPropertyPath(logicalId, 'Role'),
+          key: policy,
           title: `${logicalId} does not depend on ${policy}, the policy of ${role}`,
           hint: `ECS needs this policy to create and to delete the service, so either operation may fail. Add DependsOn: ${policy} to ${logicalId}.`,
           remedies: [suggestDependsOn(logicalId, policy)],

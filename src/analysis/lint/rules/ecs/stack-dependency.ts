@@ -58,6 +58,7 @@ export const stackDependencyRule: LintRule = {
         if (service === undefined) return [];
         return {
           path: toPropertyPath(service.logicalId),
+          key: name,
           title: `${service.logicalId} needs ${name}, which stack ${stackName} creates later`,
           hint: `Without a dependency, cdk deploy may deploy this stack first. Add a dependency on ${stackName} with addDependency, or pass the construct instead of its name.`,
         };

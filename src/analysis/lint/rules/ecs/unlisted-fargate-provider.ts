@@ -38,6 +38,7 @@ export const unlistedFargateProviderRule: LintRule = {
       const { logicalId } = association ?? cluster;
       return {
         path: toPropertyPath(logicalId, 'CapacityProviders'),
+        key: missing,
         title: `A service uses ${missing}, which ${logicalId} does not list`,
         hint: `The sources conflict: services like this deploy on AWS, but the API reference requires the association, and RunTask enforces it. To follow the reference, add ${missing} to CapacityProviders.`,
       };

@@ -54,6 +54,7 @@ function checkContainer(
   const undeclared = `No VOLUME instruction in ${spec.profile?.origin} declares ${paths.join(' or ')}`;
   return {
     path: [...path, 'MountPoints', mounts.indexOf(first)],
+    key: paths.map(String),
     title: `Container ${spec.name} runs as user ${user.name}, which cannot write to the volume at ${paths.join(' and ')}`,
     evidence: [user.evidence, undeclared].map((text) => ({
       source: 'inference',

@@ -37,6 +37,7 @@ export const mountTargetRule: LintRule = {
         if (fileSystem === undefined || ids.length === 0) return [];
         return {
           path: toPropertyPath(definition.logicalId, 'Volumes', index),
+          key: ids,
           title: `${service} may be created before ${ids.join(' and ')}`,
           hint: `Tasks cannot mount ${fileSystem} until then, and their failures may trigger the circuit breaker. Add DependsOn: [${ids.join(', ')}] to ${service}.`,
           toleranceSeconds: getRetrySeconds({ properties }),

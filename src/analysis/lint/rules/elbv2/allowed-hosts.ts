@@ -47,6 +47,7 @@ function checkTarget(
   const address = /^HTTP/.test(String(Protocol)) ? "the target's" : "the load balancer's";
   return {
     path: [...path, ...(index < 0 ? ['Image'] : ['Environment', index, 'Value'])],
+    key: variable,
     title: `Container ${spec.name} may reject the load balancer's health checks, because ${variable} lists only names`,
     evidence: [
       {

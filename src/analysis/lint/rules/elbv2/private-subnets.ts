@@ -31,6 +31,7 @@ export const privateSubnetsRule: LintRule = {
       const subnets = ids.join(' and ');
       return {
         path: toPropertyPath(logicalId, 'Subnets'),
+        key: 'private',
         title: `Internet-facing ${logicalId} is unreachable in ${subnets}`,
         hint: 'Its subnets have no route to an internet gateway. Move the load balancer to public subnets (the tasks can stay where they are), or set Scheme to internal.',
       };

@@ -63,6 +63,7 @@ function checkHealthPort({
   if (group.properties['Protocol'] === 'UDP') return undefined;
   return {
     path: toPropertyPath(group.logicalId, 'HealthCheckPort'),
+    key: `${checkPort}`,
     title: `No container of ${definition.logicalId} maps health check port ${checkPort}`,
     hint: `On AWS, the load balancer marks the target unhealthy if nothing listens on that port. Remove HealthCheckPort to check the traffic port (${port}).`,
   };
@@ -77,6 +78,7 @@ function checkHealthPath({ container, group }: TargetContainer): LintProblem | u
   return {
     code: 'PATH-NOT-SERVED',
     path: toPropertyPath(group.logicalId, 'HealthCheckPath'),
+    key: path,
     title: `Container ${container.spec.name} does not serve the health check path ${path}`,
     hint: `The stock image ${container.spec.image} has no such page, so the target is unhealthy on AWS. Set HealthCheckPath to / until you use your own image${group.type === EXPRESS_SERVICE ? '' : ', or add 404 to the Matcher'}.`,
   };

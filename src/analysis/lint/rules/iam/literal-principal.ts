@@ -27,6 +27,7 @@ export const literalPrincipalRule: LintRule = {
         const cause = 'AWS rejects a principal that does not exist.';
         return {
           path: toPropertyPath(logicalId, ...path),
+          key: principal,
           title: `${logicalId} ${isCycle ? 'is' : 'may be'} created before ${principal}, a principal in its policy`,
           hint: isCycle
             ? `${cause} Use !GetAtt ${principal}.Arn here, and move the statements of ${principal} that refer to ${logicalId} into a separate AWS::IAM::Policy.`

@@ -47,6 +47,7 @@ export const secretAttachmentRule: LintRule = {
         if (target.dependsOn.every((id) => dependencies.has(id))) return [];
         return {
           path: use.path,
+          key: attachment,
           title: `${service} may be created before ${attachment}`,
           hint: `${secret} has no ${use.key} key until then, so tasks fail and may trigger a circuit breaker. Add DependsOn: ${attachment} to ${service}.`,
           toleranceSeconds: getRetrySeconds({ properties }),

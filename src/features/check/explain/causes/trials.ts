@@ -2,7 +2,11 @@
 
 import { UserError } from '../../../../base/common/index.ts';
 import { receiveAbort, resolve, runWithOverlays } from '../../../../base/host/index.ts';
-import { createIdentifier, identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
+import {
+  identifySubject,
+  isSameFault,
+  listFoundFaults,
+} from '../../../../deploy/pipeline/finding-identity.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -107,7 +111,7 @@ function findEnvironment(finding: Subject, { stacks }: ResultDocument): string |
   return stacks.find(({ stackName }) => stackName === owner)?.environment;
 }
 
-/** A finding that is only reworded or suppressed is not solved. */
+/** A finding that is only changed or suppressed is not solved. */
 function compareResults(original: ResultDocument, result: ResultDocument, first: string): Trial {
   // Whether a stack's name includes its environment depends on which other stacks were simulated.
   const identify = (finding: Subject, run: ResultDocument): string => {
@@ -115,21 +119,22 @@ function compareResults(original: ResultDocument, result: ResultDocument, first:
     return identifySubject(finding, run.stacks).replace(label, '') + label;
   };
   const [before = [], after = []] = [original, result].map((run) =>
-    createIdentifier([])(run)
+    listFoundFaults(run)
       .filter(({ finding }) => isNewFault(finding))
-      .map((one) => ({ ...one, subject: identify(one.finding, run) })),
+      .map((one) => ({ ...one, subject: identify({ ...one.finding, logicalId: one.owner }, run) })),
   );
   const subtract = (all: typeof before, others: typeof before) =>
-    all.filter((a) => !others.some((b) => a.subject === b.subject && a.text === b.text));
+    all.filter((a) => !others.some((b) => isSameFault(b, a)));
   const added = subtract(after, before);
-  const kept = [
-    ...added.map(({ subject }) => subject),
-    ...(result.suppressed ?? []).map((one) => identify(one, result)),
-  ];
-  const solved = subtract(before, after).filter(({ subject }) => !kept.includes(subject));
+  const kept = [...added.map(({ finding }) => finding), ...(result.suppressed ?? [])].map((one) =>
+    identify(one, result),
+  );
+  const solved = subtract(before, after).filter(
+    ({ finding }) => !kept.includes(identify(finding, original)),
+  );
   return {
     result,
-    solved: solved.map(({ finding }) => finding),
-    added: added.map(({ finding }) => finding),
+    solved: [...new Set(solved.map(({ finding }) => finding))],
+    added: [...new Set(added.map(({ finding }) => finding))],
   };
 }

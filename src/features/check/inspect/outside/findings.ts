@@ -1,10 +1,15 @@
 // Reports each new outside dependency, with the command that confirms it.
 
-import { type Finding, toFindingTarget } from '../../../../base/findings/index.ts';
+import { type Finding, mentionsWord, toFindingTarget } from '../../../../base/findings/index.ts';
 import { assignToTarget } from '../../../../deploy/documents/template-paths.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
-import { type ResultDocument, toFindingResult } from '../../../../output/result/index.ts';
+import {
+  type FindingResult,
+  getFaults,
+  type ResultDocument,
+  toFindingResult,
+} from '../../../../output/result/index.ts';
 import type { CheckedDeployment } from '../../simulate/check-deployment.ts';
 import type { Report } from '../source.ts';
 import { formatCommand, VARIABLE } from './names.ts';
@@ -37,13 +42,15 @@ export function reportDependencies({
   });
 }
 
-function isReported({ name }: Need, result: ResultDocument): boolean {
+function isReported({ name, template, path }: Need, result: ResultDocument): boolean {
+  const isAtNeed = ({ where }: FindingResult) =>
+    where?.file === template.file && where.path === path.join('/');
   return result.diagnosis.some(
-    ({ code, severity, title, introduced }) =>
-      introduced &&
-      severity !== 'note' &&
-      MISSING.test(code) &&
-      title.split(/[\s,"]/).includes(name),
+    (one) =>
+      one.introduced &&
+      one.severity !== 'note' &&
+      MISSING.test(one.code) &&
+      (isAtNeed(one) || mentionsWord(getFaults(one), name)),
   );
 }
 

@@ -1,0 +1,51 @@
+// @slow
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { ResultDocument } from '../../../src/index.ts';
+import { overcastJson } from '../../support/command.ts';
+import { createRepository } from '../check/sample-repository.ts';
+import { buildProject, CASES, isUpdate, TEMPLATE } from './cases.ts';
+
+const NAME = /"(?:Family|(?:Cluster|Service|Repository|Queue|Policy)Name)": "([\w-]+)"/g;
+
+/** Renames the containers, the ports, the physical names and the parameters, wherever they are used. */
+function rename(template: string): string {
+  const { Parameters = {}, Resources } = JSON.parse(template);
+  const items = [Resources.Task?.Properties.ContainerDefinitions ?? []]
+    .flat()
+    .flatMap((container) => [container, ...(container.PortMappings ?? [])]);
+  const names = [
+    ...items.flatMap(({ Name }) => Name ?? []),
+    ...[...template.matchAll(NAME)].map(([, name]) => name),
+    ...Object.keys(Parameters),
+  ];
+  return [...new Set(names)].reduce(
+    (text, name) => text.replace(new RegExp(`(?<=["{])${name}(?=["}])`, 'g'), `${name}2`),
+    template,
+  );
+}
+
+const listFaults = ({ diagnosis }: ResultDocument) =>
+  diagnosis.filter(({ severity }) => severity !== 'note');
+
+describe('a consistent rename introduces no finding', () => {
+  for (const [code, sample] of Object.entries(CASES)) {
+    if (sample.reason || sample.command || sample.calls || isUpdate(sample)) continue;
+    // A deployed stack has a value for the old name only.
+    if (code === 'PARAMETER-NOT-PASSED') continue;
+    test(`in the failing sample of ${code}`, (t) => {
+      const base = buildProject(sample, 'failing');
+      const directory = createRepository(t, base, { [TEMPLATE]: rename(base[TEMPLATE] ?? '') });
+      const argv = ['check', '--base', 'HEAD', '--only-new', '--no-predict'];
+      if ('scenario.yml' in base) argv.push('--scenario', 'scenario.yml');
+      if ('Dockerfile' in base) argv.push('--dockerfile', 'shop/web=Dockerfile');
+      const added = listFaults(overcastJson(argv, directory).result).filter(
+        (one) => one.introduced && one.code === code,
+      );
+      assert.deepEqual(
+        added.map(({ title }) => title),
+        [],
+      );
+    });
+  }
+});
