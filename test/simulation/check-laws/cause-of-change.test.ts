@@ -34,7 +34,7 @@ describe('one breaking edit among harmless ones', () => {
   for (const seed of listSeeds(Math.ceil(SEEDS / 70))) {
     it(`is the cause of each new finding, and all that its fix undoes (SEED=${seed})`, (t) => {
       const choose = createChooser(seed);
-      const part = { name: 'shop', layout: choose.layout(['access', 'balancer', 'task']) };
+      const part = { name: 'shop', layout: choose.anyLayout(['access', 'balancer', 'task']) };
       const harmless = choose.some(HARMLESS, 4);
       const sound = generateProject({ ...part, edits: harmless });
       const head = generateProject({ ...part, edits: [...harmless, choose.one(BREAKING)] });

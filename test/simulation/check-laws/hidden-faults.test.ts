@@ -26,7 +26,7 @@ import { createServiceResources } from '../../support/stack-folder.ts';
 const NEED_CONTAINER = ['closed port', 'other exposed port'];
 
 function choose(seed: number) {
-  const { one, layout } = createChooser(seed);
+  const { one, anyLayout } = createChooser(seed);
   const first = one(FAULTS.filter(({ severity }) => severity === 'error'));
   const isIndependent = ({ name, code }: Fault) => {
     const names = [name, first.name];
@@ -36,7 +36,7 @@ function choose(seed: number) {
   };
   const second = one(FAULTS.filter(isIndependent));
   // An exported task definition blocks its own updates.
-  const chosen = seed % 4 === 0 ? ONE_TEMPLATE : layout(TIERS.slice(1, -1));
+  const chosen = seed % 4 === 0 ? ONE_TEMPLATE : anyLayout(TIERS.slice(1, -1));
   const generate = (...edits: Fault['apply'][]) =>
     generateProject({ name: 'shop', layout: chosen, edits });
   return {

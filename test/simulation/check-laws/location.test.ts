@@ -62,8 +62,8 @@ async function compareLocations(t: TestContext, base: Files, head: Files, option
 describe('no report depends on where the project and the temporary directory are', () => {
   for (const seed of listSeeds(SEEDS / 50)) {
     test(`SEED=${seed}`, async (t) => {
-      const { one, layout } = createChooser(seed);
-      const part = { name: 'shop', layout: layout() };
+      const { one, anyLayout } = createChooser(seed);
+      const part = { name: 'shop', layout: anyLayout() };
       const sound = generateProject(part);
       const faulty = generateProject({ ...part, edits: [one(FAULTS).apply] });
       const options = seed % 2 === 0 ? ['--base', 'HEAD'] : [];

@@ -13,9 +13,9 @@ import { listSeeds, SEEDS } from '../../support/seeds.ts';
 const EDITS = [...FAULTS.map(({ apply }) => apply), set({ 'Logs/LogGroupName': 'shop:web' })];
 
 function generateFaultyProject(seed: number): Files {
-  const { one, some, layout } = createChooser(seed);
+  const { one, some, anyLayout } = createChooser(seed);
   const edits = some(EDITS, one([1, 2, 3, 4]));
-  const files = generateProject({ name: 'shop', layout: layout(), edits });
+  const files = generateProject({ name: 'shop', layout: anyLayout(), edits });
   const templates = Object.keys(files).filter((path) => path.endsWith('.json'));
   for (const path of some(templates, one([0, 0, 1])))
     files[path] = `${files[path]}`.replace('"Properties": {', '"Properties": {,');

@@ -22,7 +22,7 @@ export interface MissingFile {
 
 /** Commands and actions that create no template or parameter file, except through a redirection. */
 const WRITES_NOTHING =
-  /^((echo|printf|cat|jq|grep|cut|tr|head|tail|xargs|date|sleep|ls|pwd|dirname|basename|which|set|cfn-lint|yamllint|git (rev-parse|describe|log|diff)|docker (buildx|build|push|pull|tag|login)|sam (deploy|validate))( |$)|aws (?!.*(\bs3(api)? |--output-template))|aws-actions\/|docker\/|actions\/(checkout$|setup-))/;
+  /^((echo|printf|cat|jq|grep|cut|tr|head|tail|xargs|date|sleep|ls|pwd|dirname|basename|which|set|cfn-lint|yamllint|git (rev-parse|describe|log|diff)|docker (buildx|build|push|pull|tag|login)|sam (deploy|validate))( |$)|aws (?!.*(\bs3(api)? |--output-template))|aws s3 (cp|sync) [^-\s]\S* s3:|aws-actions\/|docker\/|actions\/(checkout$|setup-))/;
 const REDIRECTION = /(?<![-=>2])>>?[ \t]*((?:\$\{\{.*?\}\}|[^\s;&|<>])+)/g;
 const VARIABLE = /\$(\{\{.*?\}\}|\{.*?\}|\(.*?\)|\w+|@)|%\w+%/g;
 export const TESTS_FILE = /(\[|\btest) +(! +)?-[defrs] |hashFiles|wildcard|Test-Path|\bexists?\b/i;
