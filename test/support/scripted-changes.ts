@@ -37,6 +37,9 @@ const copyPlatform = copyFile(PLATFORM, 'infra/platform-v2.yml');
 const inlineQueue = replaceText(WEB, '!ImportValue shop-Queue', 'jobs');
 const removeQueueExport = replaceText(DATA, /.*shop-Queue.*\n/);
 const raiseCount = replaceText(WEB, '!Ref Count', '2');
+const addRegion: FileEdit = (files) => {
+  files['overcast-cfn.yml'] = 'region: eu-west-1\n';
+};
 const nameRole = replaceText(ACCESS, '!ImportValue shop-RoleName', 'shop-execution');
 
 /** An export is the only link of the stack `events`. */
@@ -95,6 +98,16 @@ export const BREAKING_LINK_CHANGES: readonly LinkChange[] = [
     name: 'removing a policy that names its role',
     alone: 'policy',
     setup: [nameRole],
+    edits: [disconnect],
+  },
+  { name: 'deleting the template of a connection', edits: deleteAccess },
+  {
+    name: 'no longer deploying a connection',
+    edits: [replaceText(SCRIPT, formatDeployCommand('access'))],
+  },
+  {
+    name: 'removing a connection that a configuration amends',
+    setup: [addRegion],
     edits: [disconnect],
   },
   {

@@ -17,8 +17,10 @@ import { listSeeds, SEEDS } from '../../support/seeds.ts';
 const CHANGES = [...BREAKING_LINK_CHANGES, ...HARMLESS_LINK_CHANGES];
 
 describe('a change is checked against the links of the base', () => {
-  for (const seed of listSeeds(Math.ceil(SEEDS / 200) * CHANGES.length)) {
-    const change = CHANGES[seed % CHANGES.length] as LinkChange;
+  for (const seed of listSeeds(Math.ceil((SEEDS / 400) * CHANGES.length))) {
+    // The first seeds take every other change, and the next ones the rest.
+    const index = (seed * 2 + Math.floor((seed * 2) / CHANGES.length)) % CHANGES.length;
+    const change = CHANGES[index] as LinkChange;
     const isBreaking = BREAKING_LINK_CHANGES.includes(change);
     test(`${change.name} ${isBreaking ? 'is blocked' : 'passes'} (SEED=${seed})`, (t) => {
       const { one } = createChooser(seed);

@@ -57,12 +57,17 @@ export interface OpenedBase {
   readonly unchecked: readonly PartialResult[];
 }
 
-/** Reads the templates of the base and synthesizes its apps, as far as the groups update them. */
+/**
+ * Reads the templates of the base and synthesizes its apps, as far as the groups update them.
+ *
+ * @param removed - Stacks of templates to include, although no group has them
+ */
 export async function openBaseStacks(
   base: BaseRevision,
   groups: readonly StackGroup[],
   input: CheckRequest,
   scenario: Scenario | undefined,
+  removed: readonly string[] = [],
 ): Promise<OpenedBase> {
   const dockerfiles = toBaseDockerfiles(input.dockerfiles, base);
   const request = { ...input, dockerfiles, note: createBaseNote(base, input) };
@@ -94,7 +99,10 @@ export async function openBaseStacks(
     const part = parts.get(app);
     if (part === undefined) continue;
     const own = { ...part, groups: prepared.groups.filter((one) => one.app === app) };
-    bases.set(group, app ? selectAppStacks(own, stacks, app) : selectTemplates(own, stacks));
+    bases.set(
+      group,
+      app ? selectAppStacks(own, stacks, app) : selectTemplates(own, stacks, removed),
+    );
   }
   return { groups: bases, unchecked: templates.unchecked };
 }
@@ -213,9 +221,15 @@ function findOnlyPlace(stacks: readonly LinkedTarget[]): Pick<Project, 'account'
 function selectTemplates(
   { groups, unchecked }: OpenedPart,
   head: readonly LinkedTarget[],
+  removed: readonly string[],
 ): GroupBase {
   const all = new Map(groups.flatMap(({ stacks }) => stacks.map((one) => [one.stackName, one])));
-  const names = head.map(({ stackName }) => stackName);
+  const updated = head.map(({ stackName }) => stackName);
+  // Only the base knows the position of a removed stack.
+  const names =
+    removed.length === 0
+      ? updated
+      : [...all.keys()].filter((name) => updated.includes(name) || removed.includes(name));
   const stacks = listNeeded(names, all).map((old) => {
     const next = head.find(({ stackName }) => stackName === old.stackName);
     const { place, unsetEnvFields = [] } = next ?? head[0] ?? old;

@@ -33,6 +33,6 @@ export function describeAmbiguity(
     subject: consumer.parsed.stack.template,
     chosen: null,
     alternatives: [...new Set(providers.map(({ parsed }) => parsed.stack.template))],
-    reason: `several templates provide ${what}, so none is used and these are not checked: their ${unchecked}; list the deployed one under "stacks" in overcast-cfn.yml`,
+    reason: `several templates provide ${what}, so none is used and these are not checked: their ${unchecked}; to choose, list all deployed templates under "stacks" in overcast-cfn.yml`,
   };
 }

@@ -135,16 +135,16 @@ function selectForGroup(
       undecided.push(describeAmbiguity(consumer, providers, 'the same imports'));
       continue;
     }
-    const rivals = contenders.filter((other) => other !== match);
+    const isDecided = takesPrecedence(match.provider, consumer);
+    const rivals = contenders.filter(
+      (other) => other !== match && (isStated(other.provider) || !isDecided),
+    );
     if (!used.includes(match.provider)) {
       const alternatives = rivals.length > 0 && { alternatives: listPaths(rivals) };
       const why = alternatives ? reason : 'provides its imports';
       choices.push({ ...choice, chosen: getPath(match.provider), ...alternatives, reason: why });
     }
-    const isContested = rivals.some(
-      ({ provider }) => isStated(provider) || !takesPrecedence(match.provider, consumer),
-    );
-    matches.push({ ...match, isGuess: isContested || match.cost > 1 });
+    matches.push({ ...match, isGuess: rivals.length > 0 || match.cost > 1 });
     const patterns = [...match.covered, ...match.provider.offers].map(({ pattern }) => pattern);
     bindings = keepDefaults(patterns, variables, match.bindings);
   }

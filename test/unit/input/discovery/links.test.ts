@@ -169,6 +169,27 @@ describe('linkStacks: names', () => {
 });
 
 describe('linkStacks: alternatives', () => {
+  test('a deployed template wins over a closer one, and the link is no guess', () => {
+    const { stacks } = link({
+      'base/network': { ...network, name: 'shared' },
+      'app/network': network,
+      'app/service': serviceOn({}, { name: 'web' }),
+    });
+    const links = stacks.at(-1)?.origins?.filter(({ input }) => input === 'link');
+    assert.deepEqual(
+      links?.map(({ kind, source }) => [kind, source]),
+      [['discovered', 'base/network']],
+    );
+  });
+
+  test('a tie names the checks that it turns off', () => {
+    const resources = { Group: { Type: 'AWS::EC2::SecurityGroup' } };
+    const provider = { exports: ['shop-Group'], resources };
+    const { choices } = link({ a: provider, b: provider, service: { imports: ['shop-Group'] } });
+    assert.deepEqual(choices[0]?.alternatives, ['a', 'b']);
+    assert.match(choices[0]?.reason ?? '', /security group rules/);
+  });
+
   test('neither of two equal exporters is used, and both are listed', () => {
     const { names, choices } = link({ public: network, private: network, service: serviceOn({}) });
     assert.deepEqual(names, ['service']);

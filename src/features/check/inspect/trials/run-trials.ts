@@ -23,6 +23,7 @@ import { planGuessedLinks } from './guessed-links.ts';
 import { planNewDefaults } from './new-defaults.ts';
 import { planNewRivals } from './new-rivals.ts';
 import { planNextDeployment } from './next-deployment.ts';
+import { planRemovedStacks } from './removed-stacks.ts';
 import type { Trial } from './trial.ts';
 
 /** A trial suppresses nothing, because its warnings are suppressed with those of the other sources. */
@@ -77,6 +78,7 @@ async function planTrials(
     ...changes.flatMap(planNextDeployment),
     ...(await planGuessedLinks(comparison, checked)),
     ...planNewRivals(comparison),
+    ...(await planRemovedStacks(comparison, checked)),
   ];
 }
 
