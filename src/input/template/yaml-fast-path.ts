@@ -15,7 +15,7 @@ import type { YamlMember, YamlNode, YamlPosition, YamlTree, YamlWarning } from '
 import { detectImplicitConversion, parsePlainScalar } from './yaml-scalars.ts';
 
 /**
- * Parses typical templates about six times faster than `yaml-nodes.ts`.
+ * Parses typical templates about six times faster than `yaml-parser.ts`.
  *
  * @returns undefined for invalid YAML and for rare syntax on which the parsers might disagree. The
  * caller then falls back to `yaml-nodes.ts`, which also produces the error messages.
