@@ -2,6 +2,8 @@ import type { StackId } from '../../base/common/index.ts';
 import type { StackStatus } from '../../base/events/index.ts';
 
 export interface NestedStackRequest {
+  /** The resource that declares the stack. */
+  readonly logicalId: string;
   readonly templateUrl: string;
   readonly parameters: { readonly [name: string]: string };
   /** Parameter values that are placeholders. */

@@ -47,11 +47,13 @@ export function createLateReferences(stack: Stack, registry: Registry): Referenc
       if (refusal !== undefined) throw new ResolutionError({ message: refusal }, alternative);
       if (isIpv6BlockList(type, attribute)) return readIpv6Blocks(stack, getResource(logicalId));
       const facts = getTypeFacts(registry, type);
+      const { Outputs: outputs, Data: data } = model;
+      const invented = stack.model.inventedAttributes?.[`${logicalId}.${attribute}`];
+      if (invented !== undefined && !isObject(outputs) && !isObject(data)) return invented;
       const value =
         getResourceAttribute(facts, model, attribute) ??
         generateServiceDefault(facts, logicalId, attribute);
       if (value !== undefined && !isAttributeUnset(facts, model, attribute)) return value;
-      const { Outputs: outputs, Data: data } = model;
       if (attribute.startsWith('Outputs.') && isObject(outputs)) {
         const name = attribute.slice('Outputs.'.length);
         const missing = ENGINE_FAILURES.outputMissing.create({ name, stackId: physicalId ?? '' });

@@ -18,7 +18,11 @@ export {
   measureLeadSeconds,
 } from './generic/lead-time.ts';
 export { getIdPrefix } from './generic/naming.ts';
-export { hasOnlySchemaCheck, listCertainRejections } from './generic/request-models.ts';
+export {
+  applyRequestRules,
+  hasOnlySchemaCheck,
+  listCertainRejections,
+} from './generic/request-models.ts';
 export {
   describeNewerValues,
   findDisputedValues,

@@ -13,6 +13,7 @@ import { assignToStack, type Finding } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import type { Registry } from '../../cloudformation/schemas/index.ts';
 import {
+  addAttributePlaceholders,
   type CompiledTemplate,
   type CompileInputs,
   compile,
@@ -37,6 +38,7 @@ import { createLookups, type LookupAssumptions } from './lookups.ts';
 import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
 import { omitRejectedParts } from './rejected-parts.ts';
 import { describeUnfilledParameters, isFirstSsmValue } from './ssm-origins.ts';
+import { findUnknownAttributes } from './unknown-attributes.ts';
 
 /** A request that CloudFormation would accept. */
 export interface CheckedStack {
@@ -173,36 +175,39 @@ function compileRequest(
   const isNew = existing === undefined || needsRecreation(existing);
   const stackId = isNew ? generateStackId(world, place, stackName) : existing.stackId;
   const assumed: LookupAssumptions = { texts: [] };
-  const result = compile(
-    template,
+  const inputs: CompileInputs = {
+    ...place,
+    stackName,
+    stackId,
+    parameters: target.parameters,
+    invent: options.invent,
+    invented: target.invented ?? [],
+    origins: { ...target.origins, ...indexOrigins((target.inventions ?? []).map(toOrigin)) },
+    substitutions: files.substitutions,
+    onChoice: options.onChoice,
+    ...(target.parentResource && { parentResource: target.parentResource }),
+    enclosing: files.enclosing,
+    digest: (name, value) => digestSecret(stackId, name, value),
+  };
+  const lookups = createLookups(
     {
-      ...place,
-      stackName,
-      stackId,
-      parameters: target.parameters,
-      invent: options.invent,
-      invented: target.invented ?? [],
-      origins: { ...target.origins, ...indexOrigins((target.inventions ?? []).map(toOrigin)) },
-      substitutions: files.substitutions,
-      onChoice: options.onChoice,
-      ...(target.parentResource && { parentResource: target.parentResource }),
-      digest: (name, value) => digestSecret(stackId, name, value),
+      world,
+      worlds: options.worlds ?? [world],
+      place,
+      registry,
+      files,
+      pendingParameters,
+      unfilledParameters,
+      reader: { stackName, isNested: target.parentResource !== undefined },
     },
-    createLookups(
-      {
-        world,
-        worlds: options.worlds ?? [world],
-        place,
-        registry,
-        files,
-        pendingParameters,
-        unfilledParameters,
-        reader: { stackName, isNested: target.parentResource !== undefined },
-      },
-      assumed,
-      pending,
-    ),
+    assumed,
+    pending,
   );
+  const result = compile(template, inputs, lookups);
+  const unknown = findUnknownAttributes(result.model, files, registry);
+  const model = unknown
+    ? addAttributePlaceholders(result.model, unknown, { template, inputs, lookups })
+    : result.model;
   const inventions = [...(target.inventions ?? []), ...result.inventions];
   const body = {
     original: toStorableText(template),
@@ -210,7 +215,7 @@ function compileRequest(
       processed: JSON.stringify(omitSecrets(result.template.body)),
     }),
   };
-  const compiled = { ...result, model: { ...result.model, body }, inventions };
+  const compiled = { ...result, model: { ...model, body }, inventions };
 
   return {
     target,

@@ -8,9 +8,12 @@ import {
   getOwnMember,
   toArray,
   toEnvironmentKey,
+  toObject,
+  toPointer,
 } from '../../base/common/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
-import { findPropertySchemas } from '../../cloudformation/properties/index.ts';
+import { checkStatic, findPropertySchemas } from '../../cloudformation/properties/index.ts';
+import { applyRequestRules, validateAllowedValues } from '../../cloudformation/resources/index.ts';
 import {
   listAttributeNames,
   type Registry,
@@ -136,7 +139,20 @@ export function createLookups(
     suggestType: (typeName) => suggestTypeName(typeName, registry.typeNames()),
     findPropertySchemas(typeName, path) {
       const facts = registry.facts(typeName);
-      return facts === undefined ? [] : findPropertySchemas(facts, path);
+      if (facts === undefined) return [];
+      const values =
+        facts.values?.[toPointer(path.map((step) => (typeof step === 'number' ? '*' : step)))];
+      return [...findPropertySchemas(facts, path), ...(values ? [{ enum: [...values] }] : [])];
+    },
+    listPropertyErrors(typeName, written) {
+      const facts = registry.facts(typeName);
+      if (facts === undefined) return [];
+      const { properties, violations } = checkStatic(facts, toObject(written));
+      return [
+        ...violations,
+        ...validateAllowedValues(facts, properties),
+        ...applyRequestRules(typeName, properties),
+      ];
     },
     includedFile: (location) => readIncludedFile(location, files),
     listNestedTemplates: (url, parent, isOwn) =>

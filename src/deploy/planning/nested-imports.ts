@@ -81,7 +81,7 @@ function validateImportedStacks(
     );
     if (type !== NESTED_STACK || stack === undefined || resource === undefined) continue;
     const { properties, source: span } = resource;
-    const { tags } = toNestedStackRequest(properties);
+    const { tags } = toNestedStackRequest(logicalId, properties);
     const createMismatchError = (subject: string) => {
       const message = `${subject} of resource [${logicalId}] defined in the template don't match those of the stack`;
       const hint = `Define ${logicalId} to match stack ${stack.stackName}, and make any changes in a later deployment.`;

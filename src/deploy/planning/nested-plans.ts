@@ -99,11 +99,11 @@ export function compileDeployedNested(
   options: PlanOptions,
 ): readonly CompiledStack[] {
   const files = getTemplateFiles(world, stack);
-  return Object.values(stack.resources).flatMap(({ type, physicalId, properties }) => {
+  return Object.values(stack.resources).flatMap(({ logicalId, type, physicalId, properties }) => {
     const nested = world.engine.stacks[physicalId as StackId];
     if (type !== NESTED_STACK || nested === undefined) return [];
     const own = ignoreRejection<readonly CompiledStack[]>([], () => {
-      const request = toNestedStackRequest(properties, stack.model.invented);
+      const request = toNestedStackRequest(logicalId, properties, stack.model.invented);
       const target = openNestedTarget(stack, files, nested.stackName, request);
       return target && [checkRequest(world, registry, target, options)];
     });

@@ -127,11 +127,11 @@ function listChangedNested(
   options: PlanOptions,
   { resources, model }: Stack,
 ): readonly LogicalId[] {
-  const isChanged = ({ physicalId, properties }: StackResource): boolean => {
+  const isChanged = ({ logicalId, physicalId, properties }: StackResource): boolean => {
     const nested = world.engine.stacks[physicalId as StackId];
     if (nested === undefined) return false;
     try {
-      const request = toNestedStackRequest(properties);
+      const request = toNestedStackRequest(logicalId, properties);
       const target = openNestedTarget({ place, tags, model }, files, nested.stackName, request);
       return (
         target !== undefined && planDeploy(world, registry, target, options).step !== 'nothing'

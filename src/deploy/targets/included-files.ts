@@ -6,7 +6,7 @@ import {
   UserError,
 } from '../../base/common/index.ts';
 import { existsSync, join, readFileSync, relative, requireInside } from '../../base/host/index.ts';
-import type { IncludedFile, Substitutions } from '../../input/language/index.ts';
+import type { EnclosingStack, IncludedFile, Substitutions } from '../../input/language/index.ts';
 import { listClosestFiles } from '../../input/template/index.ts';
 import type { StackSettings } from '../../runtime/world/index.ts';
 
@@ -14,6 +14,8 @@ import type { StackSettings } from '../../runtime/world/index.ts';
 export interface TemplateFiles {
   /** Replacements in the values of every template of the stack. */
   readonly substitutions?: Substitutions;
+  /** Set for a nested stack. */
+  readonly enclosing?: readonly EnclosingStack[];
   /** The template's directory, relative to the working directory. */
   readonly folder: string;
   /** Files that the assembly would upload. */

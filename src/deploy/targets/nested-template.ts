@@ -16,6 +16,7 @@ import { NESTED_STACK, toNestedStackRequest } from '../../cloudformation/resourc
 import {
   type CompiledTemplate,
   createPendingToken,
+  type EnclosingStack,
   listInventedValues,
   type ResourceModel,
 } from '../../input/language/index.ts';
@@ -161,13 +162,15 @@ export function getTemplateFiles(
   const { scenario, assets = {}, changedTemplates: changed, substitutions } = settings ?? {};
   if (settings?.readsS3) return { ...getS3Files(world), ...(changed && { changed }) };
   const { invents } = settings ?? {};
-  const projectTemplates = omitTemplates(settings?.projectTemplates, listAncestors(world, stack));
+  const enclosing = listEnclosing(world, stack);
+  const projectTemplates = omitTemplates(settings?.projectTemplates, enclosing);
   const [first] = Object.values(stack.model.resources);
   const folder = first === undefined ? '.' : dirname(first.source.file);
   return {
     folder,
     assets,
     world: scenario?.world ?? {},
+    ...(enclosing.length > 0 && { enclosing }),
     ...(substitutions && { substitutions }),
     ...(projectTemplates && { projectTemplates }),
     ...(invents && { invents }),
@@ -175,10 +178,16 @@ export function getTemplateFiles(
   };
 }
 
-function listAncestors(world: World, { stackId }: Pick<Stack, 'stackId'>): readonly Stack[] {
+function listEnclosing(
+  world: World,
+  { stackId }: Pick<Stack, 'stackId'>,
+): readonly EnclosingStack[] {
   const parentId = world.engine.stacks[stackId]?.parentId;
   const parent = parentId && world.engine.stacks[parentId];
-  return parent ? [parent, ...listAncestors(world, parent)] : [];
+  if (!parent) return [];
+  const { logicalId = '' } =
+    Object.values(parent.resources).find(({ physicalId }) => physicalId === stackId) ?? {};
+  return [...listEnclosing(world, parent), { model: parent.model, logicalId }];
 }
 
 /** A URL that resembles an enclosing template means another file, because nesting must end. */
@@ -202,7 +211,7 @@ export function openNestedTarget(
   { place, tags, model }: Pick<Stack, 'place' | 'tags' | 'model'>,
   files: TemplateFiles,
   stackName: string,
-  { templateUrl, parameters, invented = [], tags: ownTags }: NestedStackRequest,
+  { logicalId, templateUrl, parameters, invented = [], tags: ownTags }: NestedStackRequest,
 ): StackTarget | undefined {
   const named = findNestedTemplate(templateUrl, files);
   const reference = { url: templateUrl, parameters: Object.keys(parameters), parent: model };
@@ -217,7 +226,12 @@ export function openNestedTarget(
     template,
     parameters,
     invented,
-    files: { ...files, folder: dirname(file), ...(projectTemplates && { projectTemplates }) },
+    files: {
+      ...files,
+      folder: dirname(file),
+      enclosing: [...(files.enclosing ?? []), { model, logicalId }],
+      ...(projectTemplates && { projectTemplates }),
+    },
     tags: { ...tags, ...ownTags },
     fromAssembly: true, // The command's capabilities cover nested stacks.
     parentResource: {},
@@ -280,6 +294,7 @@ export function previewNestedTarget(
     isObject(value) || Array.isArray(value) ? createPendingToken(`${stackName}.${name}`) : value,
   ]);
   const request = toNestedStackRequest(
+    resource.logicalId,
     { TemplateURL: url, Parameters: Object.fromEntries(known) },
     parent.compiled.model.invented,
   );

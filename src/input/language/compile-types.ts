@@ -1,6 +1,7 @@
 import type {
   Environment,
   JsonObject,
+  JsonValue,
   LogicalId,
   Origin,
   Origins,
@@ -32,6 +33,14 @@ export interface CompileInputs extends Environment {
   readonly onChoice?: ((choice: PlaceholderChoice) => void) | undefined;
   /** For a nested stack, the resource that supplies all of its parameters. */
   readonly parentResource?: ParentStackResource;
+  /** For a nested stack, the stacks that can read its outputs, from the root inward. */
+  readonly enclosing?: readonly EnclosingStack[] | undefined;
+}
+
+export interface EnclosingStack {
+  readonly model: StackModel;
+  /** The resource that declares the next stack. */
+  readonly logicalId: string;
 }
 
 /** The AWS::CloudFormation::Stack resource that declares a nested stack. */
@@ -108,6 +117,11 @@ export interface TemplateLookups {
   suggestType(typeName: string): string | undefined;
   /** Returns the JSON Schemas of a property, one per alternative. */
   findPropertySchemas(typeName: string, path: Path): readonly JsonObject[];
+  /** Lists the errors that the schema or the service's request rules find in the properties. */
+  listPropertyErrors?(
+    typeName: string,
+    properties: JsonValue,
+  ): readonly { readonly path: Path; readonly message: string }[];
   /** Reads an AWS::Include location: `s3://bucket/key`, or a path relative to the template. */
   includedFile(location: string): IncludedFile;
   /**

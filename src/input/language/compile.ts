@@ -34,7 +34,7 @@ import { createRuleContext, enforceAssertions, evaluateAssertions } from './sect
 import { readSections } from './sections/sections.ts';
 import { toSourcePath } from './source-path.ts';
 import { LANGUAGE_EXTENSIONS, readTransformSection } from './transforms/declarations.ts';
-import { findParameterUses } from './transforms/parameter-uses.ts';
+import { findNameUses } from './transforms/parameter-uses.ts';
 import { applyTransforms, hasTransforms, needsAutoExpand } from './transforms/process.ts';
 
 type CompileRequest = Pick<Scope, 'template' | 'inputs' | 'lookups' | 'report'>;
@@ -103,7 +103,7 @@ function compileTransformed(request: CompileRequest): CompiledTemplate {
   const sources = {
     ...request,
     declarations,
-    uses: findParameterUses(request.template, declarations),
+    uses: findNameUses(request.template),
   };
   const initial = resolveParameterValues(sources);
   const expands = needsAutoExpand(request.template, transforms);

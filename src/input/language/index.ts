@@ -8,6 +8,7 @@ export { compile } from './compile.ts';
 export type {
   CompiledTemplate,
   CompileInputs,
+  EnclosingStack,
   GeneratedPlaceholder,
   IncludedFile,
   ParentStackResource,
@@ -74,6 +75,7 @@ export {
   type PartialText,
   toUnknownText,
 } from './partial.ts';
+export { type AttributeDefault, addAttributePlaceholders } from './placeholders/attributes.ts';
 export { generateCandidates } from './placeholders/candidates.ts';
 export { inferEnvironmentFromMappings } from './placeholders/environment.ts';
 export { createFakeArn } from './placeholders/ids.ts';

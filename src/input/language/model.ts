@@ -26,6 +26,8 @@ export interface StackModel {
   readonly capabilities: readonly string[];
   /** Placeholders that their text identifies. They are exempt from format validation. */
   readonly invented?: readonly string[];
+  /** Placeholders for attributes that may be unknown, by a name such as `Lookup.Port`. */
+  readonly inventedAttributes?: { readonly [name: string]: string };
   /** Absent if the template reads no input, and in earlier releases. */
   readonly origins?: StackOrigins;
   /** The template's text, for GetTemplate. Earlier releases did not store it. */

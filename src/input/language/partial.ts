@@ -3,6 +3,7 @@
 import {
   getMember,
   getOwnMember,
+  isObject,
   isScalar,
   type JsonObject,
   type JsonValue,
@@ -82,7 +83,9 @@ export function createPartialEvaluator(
     switch (name) {
       case 'Ref':
       case 'Fn::GetAtt':
-        return resolve([argument].flat().join('.'));
+        return [argument].flat().some(isObject)
+          ? toUnknownText()
+          : resolve([argument].flat().join('.'));
       case 'Fn::ImportValue':
         return (options.resolveImport ?? toUnknownText)(evaluate(argument).text);
       case 'Fn::Sub':

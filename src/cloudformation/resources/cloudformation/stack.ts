@@ -46,7 +46,7 @@ function createNestedStackProvider(
           progress === undefined
             ? stacks.create(
                 generatePhysicalName(request, random, STACK_NAME_MAX),
-                toNestedStackRequest(request.desired, request.placeholders),
+                toNestedStackRequest(request.logicalId, request.desired, request.placeholders),
               )
             : (progress['stackId'] as StackId);
         return stackId === undefined
@@ -68,7 +68,10 @@ function createNestedStackProvider(
       return catchUserError(() => {
         const direction =
           request.callbackContext?.['way'] ??
-          stacks.update(stackId, toNestedStackRequest(request.desired, request.placeholders));
+          stacks.update(
+            stackId,
+            toNestedStackRequest(request.logicalId, request.desired, request.placeholders),
+          );
         return getUpdateProgress(stackId, request, String(direction), stacks.describe(stackId));
       });
     },
@@ -160,6 +163,7 @@ function buildModel(StackId: StackId, properties: JsonObject, stack?: NestedStac
 
 /** Converts the resolved properties of a nested stack to a stack request. */
 export function toNestedStackRequest(
+  logicalId: string,
   properties: JsonObject,
   placeholders: readonly string[] = [],
 ): NestedStackRequest {
@@ -169,6 +173,7 @@ export function toNestedStackRequest(
   const texts = entries.flatMap(([, value]) => toParameterValue(value).split(','));
   const pairs = filterObjects(tags);
   return {
+    logicalId,
     templateUrl: String(url),
     parameters: Object.fromEntries(entries.map(([name, value]) => [name, toParameterValue(value)])),
     invented: texts.filter((text) => containsPlaceholder(text, placeholders)),

@@ -104,7 +104,9 @@ export function validateRequestModel(
       .filter(({ path }) => !UNBOUNDED_LIST.test(toPointer(path)));
   });
   if (violations.length === 0) return [];
-  const covered = listRejectedPaths(typeName, properties, placeholders).map(toPointer);
+  const covered = applyRequestRules(typeName, properties, placeholders).map(({ path }) =>
+    toPointer(path),
+  );
   return violations.filter(({ path }) => !covered.includes(toPointer(path)));
 }
 
@@ -115,25 +117,29 @@ export function listCertainRejections(
   placeholders: readonly string[],
 ): readonly Path[] {
   const validate = (request: JsonObject) =>
-    listRejectedPaths(typeName, request, []).map((path) => ({ path }));
+    applyRequestRules(typeName, request).map(({ path }) => ({ path }));
   return [
     ...findCertainViolations(validate, properties, placeholders),
     ...validateRequestModel(typeName, properties, placeholders),
   ].map(({ path }) => path);
 }
 
-function listRejectedPaths(
+/** Applies the type's own rules, including those of the ECS API. */
+export function applyRequestRules(
   typeName: string,
   properties: JsonObject,
-  placeholders: readonly string[],
-): readonly Path[] {
+  placeholders: readonly string[] = [],
+): readonly Pick<RuleViolation, 'path' | 'message'>[] {
   const validate = {
     'AWS::ECS::Service': validateCreateService,
     'AWS::ECS::TaskDefinition': validateTaskDefinition,
   }[typeName];
   return validate === undefined
-    ? validateResourceRequest(typeName, properties, placeholders).map(({ path }) => path)
-    : validate(toEcsRequest(properties)).map(({ path }) => toEcsTemplatePath(path));
+    ? validateResourceRequest(typeName, properties, placeholders)
+    : validate(toEcsRequest(properties)).map(({ path, message }) => ({
+        path: toEcsTemplatePath(path),
+        message,
+      }));
 }
 
 function splitTypeName(typeName: string): readonly [namespace: string, type: string] {

@@ -58,7 +58,7 @@ function planNested(
             { ...parent.target, model: parent.compiled.model },
             parent.target.files,
             stackName,
-            toNestedStackRequest({ ...deployed.properties, TemplateURL }),
+            toNestedStackRequest(logicalId, { ...deployed.properties, TemplateURL }),
           )
         : previewNestedTarget(parent, resource, stackName);
     const options = { invent: false, capabilities: [], rollbackDisabled: true };

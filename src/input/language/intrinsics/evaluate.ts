@@ -172,7 +172,7 @@ function hideNoEcho(scope: Scope): Scope {
 }
 
 function applyFunction(name: string, argument: JsonValue, at: LinkedPath, scope: Scope): JsonValue {
-  const isFixed = name === 'Fn::Select' && isFixedList(argument);
+  const isFixed = name === 'Fn::Select' && isFixedList(argument, scope);
   const apply = isFixed ? applyFixedSelect : PURE_FUNCTIONS[name];
   const evaluated = evaluate(argument, at, scope);
   const known = evaluated === NO_VALUE ? null : evaluated;
@@ -196,10 +196,14 @@ function applyFunction(name: string, argument: JsonValue, at: LinkedPath, scope:
   );
 }
 
-/** Whether Fn::Select's list is a literal or a Ref, rather than a split string. */
-function isFixedList(argument: JsonValue): boolean {
+/**
+ * Whether each token in Fn::Select's list is one item: the list is a literal or the template's own
+ * NoEcho parameter. A token from a split string or from the parent stack can stand for several.
+ */
+function isFixedList(argument: JsonValue, { parameters }: Scope): boolean {
   const list = Array.isArray(argument) ? argument[1] : undefined;
-  return Array.isArray(list) || (list !== undefined && parseIntrinsic(list)?.name === 'Ref');
+  const name = getOwnMember(list, 'Ref');
+  return Array.isArray(list) || parameters.get(String(name))?.tokenName !== undefined;
 }
 
 /** The index of Fn::Select is the only argument that appears in CloudFormation's messages. */

@@ -11,6 +11,7 @@ import { descend, flattenPath } from '../linked-path.ts';
 import type { ParameterModel } from '../model.ts';
 import {
   chooseDefault,
+  collectParameterDemands,
   createParameterPlaceholder,
   type ParameterContext,
   recordPlaceholder,
@@ -71,11 +72,7 @@ function resolveParameter(
     reportNonexistentValue('', declaration, hint, sources.report);
   }
   const { invent, parameters } = sources.inputs;
-  if (
-    input === undefined ||
-    (isEmptyId && invent) ||
-    isUnfitAttribute(input, declaration, sources)
-  ) {
+  if (input === undefined || (isEmptyId && invent) || isUnfitStandIn(input, declaration, sources)) {
     return createParameter(createParameterPlaceholder(declaration, sources), declaration, sources);
   }
   const isDefault = !Object.hasOwn(parameters, declaration.name);
@@ -92,19 +89,23 @@ function resolveParameter(
 /** The placeholder for an attribute that is not simulated: `<LogicalId>-<Attribute>`. */
 const ATTRIBUTE_PLACEHOLDER = /^[A-Za-z][\w-]*-[A-Z][A-Za-z0-9]*$/;
 
-/** Whether the parent stack passes an attribute's placeholder that the constraints reject. */
-function isUnfitAttribute(
+const DYNAMIC_REFERENCE = /\{\{resolve:(ssm|secretsmanager):/;
+
+/**
+ * Whether the parent stack passes a text that stands for an unknown value, and that does not suit
+ * the parameter: an attribute's placeholder, or a dynamic reference, which the parent would resolve.
+ */
+function isUnfitStandIn(
   input: string,
   declaration: ParameterDeclaration,
-  { inputs: { invent, invented = [], parentResource } }: ParameterSources,
+  sources: ParameterSources,
 ): boolean {
-  return (
-    invent &&
-    parentResource !== undefined &&
-    invented.includes(input) &&
-    ATTRIBUTE_PLACEHOLDER.test(input) &&
-    findConstraintViolation(input, declaration) !== undefined
-  );
+  const { invent, invented = [], parentResource } = sources.inputs;
+  if (!invent || parentResource === undefined || declaration.kind.fromSsm) return false;
+  const isUnknown =
+    DYNAMIC_REFERENCE.test(input) ||
+    (invented.includes(input) && ATTRIBUTE_PLACEHOLDER.test(input));
+  return isUnknown && collectParameterDemands(declaration, sources).fit(input) !== input;
 }
 
 /** No account contains a resource whose ID is empty or JSON (CloudFormation rule P11). */

@@ -65,6 +65,7 @@ const BY_SUFFIX: readonly (readonly [RegExp, CandidateGenerator])[] = [
   [/memory(size|reservation)?$/i, () => '512'],
   [/max(capacity|size|count)$/i, () => '2'],
   [/(desired|min)(capacity|size|count)$|count$/i, () => '1'],
+  [/max(imum)?percent$/i, () => '200'],
   [/httpsport$/i, () => '443'],
   [/port$/i, () => '80'],
   [/(days|retention)$/i, () => '7'],

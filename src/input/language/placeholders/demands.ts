@@ -1,8 +1,9 @@
 import { findConstraintViolation } from '../parameters/constraints.ts';
 import type { ParameterDeclaration } from '../parameters/declarations.ts';
+import { fitValue } from './fit.ts';
 import { type FittingValues, findFittingValues } from './fitting.ts';
-import { addNestedUses, findPassedName, type ValueUses } from './nested-parameters.ts';
-import type { FittingContext } from './property-use.ts';
+import { followValue, type ValueUses } from './flows.ts';
+import { type FittingContext, toPropertyUse } from './property-use.ts';
 import { inferUsage, type PlaceholderUsage } from './usage.ts';
 
 /** What a template and its nested templates require of one value. */
@@ -14,10 +15,18 @@ export interface Demands {
   /** Set if a declaration lists its values. */
   readonly allowedValues: readonly string[] | undefined;
   isValid(value: string): boolean;
+  /** Returns the value if all uses accept it, or else the closest one that they accept. */
+  fit(value: string): string;
 }
 
-export function collectDemands(own: ValueUses, context: FittingContext): Demands {
-  const all = addNestedUses(own, context);
+const NESTED_STACK = 'AWS::CloudFormation::Stack';
+
+export function collectDemands(
+  own: ValueUses,
+  context: FittingContext,
+  seed: string = own.name,
+): Demands {
+  const { whole: all, flows } = followValue(own, context);
   const declarations = all.flatMap(({ declaration }) => declaration ?? []);
   const isValid = (value: string): boolean =>
     declarations.every((one) => findConstraintViolation(value, one) === undefined);
@@ -26,7 +35,7 @@ export function collectDemands(own: ValueUses, context: FittingContext): Demands
   const usages = [false, true].flatMap((isPassed) =>
     all.flatMap((uses) =>
       uses.paths
-        .filter((at) => (findPassedName(uses, at) !== undefined) === isPassed)
+        .filter((at) => (toPropertyUse(uses.template, at)?.type === NESTED_STACK) === isPassed)
         .map((at) => inferUsage(uses.template, uses.name, at)),
     ),
   );
@@ -43,5 +52,8 @@ export function collectDemands(own: ValueUses, context: FittingContext): Demands
   const allowedValues = listed?.some(isValid)
     ? listed.filter(isValid)
     : own.declaration?.allowedValues;
-  return { all, declarations, usages, fitting, allowedValues, isValid };
+  // Any other value would not be found in the mapping.
+  const isKey = usages.some(({ keys }) => keys.length > 0);
+  const fit = (value: string) => (isKey ? value : fitValue(value, flows, seed, context));
+  return { all, declarations, usages, fitting, allowedValues, isValid, fit };
 }

@@ -146,7 +146,7 @@ function startsWithPlaceholder({ joined }: PropertyUse, name: string): boolean {
 }
 
 /** Returns what the other side of a reference between a service and its task definition says. */
-function listCounterparts(
+export function listCounterparts(
   { type, property, joined }: PropertyUse,
   template: Template,
 ): readonly string[] {
@@ -155,12 +155,13 @@ function listCounterparts(
   const targets = ['LoadBalancers', 'ServiceRegistries'].flatMap((key) =>
     listItems(template, 'AWS::ECS::Service', key),
   );
+  const dependencies = containers.flatMap(({ DependsOn: others }) => filterObjects(others));
   const mapped = containers.filter(({ PortMappings: ports }) => ports !== undefined);
   const mappings = mapped.flatMap(({ PortMappings: ports }) => filterObjects(ports));
   switch (property.filter((step) => typeof step === 'string').join('.')) {
     case 'ContainerDefinitions.Name':
       return listUnmatched(
-        listLiterals(targets, 'ContainerName'),
+        listLiterals([...targets, ...dependencies], 'ContainerName'),
         listLiterals(containers, 'Name'),
       );
     case 'ContainerDefinitions.PortMappings.ContainerPort':

@@ -1,11 +1,5 @@
 import { extractName, type Path } from '../../../base/common/index.ts';
-import type { Template } from '../../template/index.ts';
-import type {
-  CompileInputs,
-  CompileReport,
-  GeneratedPlaceholder,
-  TemplateLookups,
-} from '../compile-types.ts';
+import type { CompileReport, GeneratedPlaceholder } from '../compile-types.ts';
 import { descend, flattenPath } from '../linked-path.ts';
 import { assumeSsmParameter } from '../parameters/assumed-ssm.ts';
 import { findConstraintViolation } from '../parameters/constraints.ts';
@@ -17,21 +11,23 @@ import { generateCandidates } from './candidates.ts';
 import { chooseValue } from './choices.ts';
 import { collectDemands, type Demands } from './demands.ts';
 import type { FittingValues } from './fitting.ts';
+import type { ValueUses } from './flows.ts';
 import { toShortSlug } from './ids.ts';
-import { generatePatternSample } from './pattern-sample.ts';
+import type { FittingContext } from './property-use.ts';
 import { fitName } from './property-values.ts';
 import { hasSelectedParts, listSelectableValues } from './selections.ts';
 import { isStandInDefault } from './stand-ins.ts';
-import { inferUsage, listRepeatedCalls, mergeUsages, type PlaceholderUsage } from './usage.ts';
+import { listRepeatedCalls, mergeUsages, type PlaceholderUsage } from './usage.ts';
 
-interface PlaceholderContext {
-  readonly template: Template;
-  readonly inputs: CompileInputs;
-  readonly lookups: TemplateLookups;
+interface PlaceholderContext extends FittingContext {
+  readonly report: Pick<CompileReport, 'inventions'>;
+}
+
+interface CompileContext extends FittingContext {
   readonly report: CompileReport;
 }
 
-export type ParameterContext = PlaceholderContext & { readonly uses: ParameterUses };
+export type ParameterContext = CompileContext & { readonly uses: ParameterUses };
 
 /**
  * Generates and records a deterministic value that suits the parameter's type, its constraints (if
@@ -44,7 +40,12 @@ export function createParameterPlaceholder(
 ): string {
   const { name, kind } = declaration;
   const value = chooseValue(
-    { kind: 'parameter', name, isClosed: declaration.allowedValues !== undefined },
+    {
+      kind: 'parameter',
+      name,
+      isClosed: declaration.allowedValues !== undefined,
+      fit: (other) => collectParameterDemands(declaration, context).fit(other),
+    },
     generateParameterValue(declaration, context),
     () => (kind.fromSsm ? [] : listParameterAlternatives(declaration, context)),
     context.inputs,
@@ -125,7 +126,7 @@ function listAlternatives(
 export function createTokenPlaceholder(
   token: string,
   at: Path,
-  context: PlaceholderContext,
+  context: CompileContext,
   isPartOfName = false,
 ): string {
   const { inventions, otherUses } = context.report;
@@ -139,7 +140,7 @@ export function createTokenPlaceholder(
     () =>
       isPartOfName
         ? [name]
-        : [generateForUse(name, token, at, context), ...listAlternatives(name, [at], context)],
+        : [generateForUses(name, token, [at], context), ...listAlternatives(name, [at], context)],
     context.inputs,
   );
   if (value !== token) inventions.push({ kind: 'token', name: token, value });
@@ -215,7 +216,7 @@ function generateSsmValue(
   const { at, type, kind, name, noEcho } = declaration;
   const stored = { at, type, kind, name, noEcho };
   return chooseValue(
-    { kind: 'ssm', name },
+    { kind: 'ssm', name, fit: (other) => collectParameterDemands(stored, context).fit(other) },
     generateForDeclaration(stored, ssmName, context),
     () => listParameterAlternatives(stored, context),
     context.inputs,
@@ -233,25 +234,57 @@ export function createCrossStackPlaceholder(
   const existing = inventions.find((entry) => entry.kind === kind && entry.name === name);
   if (existing !== undefined) return existing.value;
   const shortName = kind === 'output' ? extractName(name) : name; // strip the account and region
+  const { template } = context;
+  const others = listRepeatedCalls(template, at).filter((path) => `${path}` !== `${at}`);
+  const paths = [at, ...others];
+  const demands = collectDemands({ template, name: shortName, paths }, context, name);
   const value = chooseValue(
-    { kind, name },
-    generateForUse(shortName, name, at, context),
-    () => listAlternatives(shortName, [at], context),
+    { kind, name, fit: demands.fit },
+    generateForDemands(shortName, name, demands, context),
+    () => listAlternatives(shortName, paths, context),
     context.inputs,
   );
   inventions.push({ kind, name, value });
   return value;
 }
 
-/** Generates a value that has no constraints of its own. */
-function generateForUse(name: string, seed: string, at: Path, context: PlaceholderContext): string {
-  const { template } = context;
-  const selections = listRepeatedCalls(template, at).flatMap(
-    (path) => inferUsage(template, name, path).selections,
+/**
+ * Keeps the default text of an unknown attribute if its uses accept it.
+ *
+ * @param output - Names the output of a nested stack, for which other values can be tried
+ */
+export function createAttributePlaceholder(
+  uses: ValueUses,
+  usual: string,
+  output: string | undefined,
+  own: FittingContext,
+): string {
+  const { name, paths } = uses;
+  const context = { ...own, report: { inventions: [] } };
+  const demands = collectDemands(uses, context);
+  const isRequired = output !== undefined && demands.fitting.required.length > 0;
+  const first =
+    !isRequired && demands.fit(usual) === usual
+      ? usual
+      : generateForDemands(name, name, demands, context);
+  if (output === undefined) return first;
+  return chooseValue(
+    { kind: 'output', name: output, fit: demands.fit },
+    first,
+    () => listAlternatives(name, paths, context),
+    context.inputs,
   );
-  const demands = collectDemands({ template, name, paths: [at] }, context);
-  const usages = [...demands.usages, { ...mergeUsages(name, []), selections }];
-  return generateForDemands(name, seed, { ...demands, usages }, context);
+}
+
+/** Generates a value that has no constraints of its own. */
+function generateForUses(
+  name: string,
+  seed: string,
+  paths: readonly Path[],
+  context: PlaceholderContext,
+): string {
+  const demands = collectDemands({ template: context.template, name, paths }, context, seed);
+  return generateForDemands(name, seed, demands, context);
 }
 
 function generateForDeclaration(
@@ -259,28 +292,33 @@ function generateForDeclaration(
   seed: string,
   context: ParameterContext,
 ): string {
+  const demands = collectParameterDemands(declaration, context);
+  return generateForDemands(declaration.name, seed, demands, context);
+}
+
+export function collectParameterDemands(
+  declaration: ParameterDeclaration,
+  context: ParameterContext,
+): Demands {
   const { name } = declaration;
   const paths = (context.uses.get(name) ?? []).map((at) => flattenPath(at));
-  const demands = collectDemands({ template: context.template, name, paths, declaration }, context);
-  return generateForDemands(name, seed, demands, context);
+  return collectDemands({ template: context.template, name, paths, declaration }, context);
 }
 
 function generateForDemands(
   name: string,
   seed: string,
-  { declarations, usages, fitting, allowedValues, isValid }: Demands,
+  { declarations, usages, fitting, allowedValues, isValid, fit }: Demands,
   context: PlaceholderContext,
 ): string {
   if (allowedValues?.[0] !== undefined) {
-    return fitting.required.find((value) => allowedValues.includes(value)) ?? allowedValues[0];
+    return fit(fitting.required.find((value) => allowedValues.includes(value)) ?? allowedValues[0]);
   }
   const type =
     declarations.map(({ kind }) => kind.element).find((one) => one !== 'String') ?? 'String';
   const isList = declarations.some(({ kind }) => kind.list);
-  const derive = (candidates: readonly string[]) =>
-    declarations.flatMap((one) => deriveFromConstraints(candidates, one, isValid) ?? [])[0];
   const usage = mergeUsages(name, usages);
-  return generateValue({ type, usage, fitting, isList, seed, isValid, derive }, context);
+  return fit(generateValue({ type, usage, fitting, isList, seed, isValid }, context));
 }
 
 interface ValueRequest {
@@ -290,8 +328,6 @@ interface ValueRequest {
   readonly isList: boolean;
   readonly seed: string;
   isValid(value: string): boolean;
-  /** Derives a valid value if no candidate is valid. */
-  derive?(candidates: readonly string[]): string | undefined;
 }
 
 /** Joins several items if the value is a list or will be split. */
@@ -349,32 +385,5 @@ function generateItem(request: ValueRequest, item: number, context: PlaceholderC
   const best = candidates.find((value) => hasEnoughParts(value) && request.isValid(value));
   if (best !== undefined) return best;
   const valid = candidates.find((value) => request.isValid(value));
-  return valid ?? request.derive?.(candidates) ?? candidates[0] ?? '';
-}
-
-/** Tries resized candidates, then the numeric bounds, then samples of the pattern. */
-function deriveFromConstraints(
-  candidates: readonly string[],
-  declaration: ParameterDeclaration,
-  isValid: (value: string) => boolean,
-): string | undefined {
-  const { allowedPattern, minValue, maxValue } = declaration;
-  const bounds = [minValue, maxValue].flatMap((bound) => (bound === undefined ? [] : [`${bound}`]));
-  const sized = candidates.map((value) => fitLength(value, declaration));
-  const found = [...sized, ...bounds].find(isValid);
-  if (found !== undefined || allowedPattern === undefined) return found;
-  for (const repeats of REPEATS) {
-    const text = generatePatternSample(allowedPattern, repeats);
-    if (isValid(text)) return text;
-  }
-  return undefined;
-}
-
-const REPEATS: readonly number[] = [0, 1, 2, 4, 8, 12, 16, 32, 64];
-
-function fitLength(value: string, { minLength = 0, maxLength }: ParameterDeclaration): string {
-  const filler = value === '' ? 'a' : value;
-  const repeated = filler.repeat(Math.ceil(Math.min(minLength, 4096) / filler.length));
-  const padded = value.length < minLength ? repeated.slice(0, minLength) : value;
-  return maxLength === undefined ? padded : padded.slice(0, maxLength);
+  return valid ?? candidates[0] ?? '';
 }

@@ -19,6 +19,9 @@ export interface PropertyUse {
   readonly joined: { readonly name: string; readonly argument: JsonValue | undefined } | undefined;
 }
 
+/** The functions that read a value which can be a placeholder. */
+export const REFERENCES: Path = ['Ref', 'Fn::GetAtt', 'Fn::ImportValue', 'Fn::GetStackOutput'];
+
 export function toPropertyUse({ body }: Template, path: Path): PropertyUse | undefined {
   const type = getAtPath(body, [...path.slice(0, 2), 'Type']);
   if (path[0] !== 'Resources' || path[2] !== 'Properties' || typeof type !== 'string')
@@ -27,7 +30,7 @@ export function toPropertyUse({ body }: Template, path: Path): PropertyUse | und
   let owner: JsonValue | undefined;
   for (let index = 3; index < path.length; index += 1) {
     const step = path[index] ?? '';
-    if (step === 'Ref' || step === 'Fn::ImportValue' || step === 'Fn::GetStackOutput') {
+    if (REFERENCES.includes(step)) {
       // A parameter in the name of an export is not the property's value.
       const isName = step !== 'Ref' && index < path.length - 1;
       return isName ? undefined : { type, property, owner, joined: undefined };

@@ -29,8 +29,16 @@ export function listPropertyValues(
   }
   if (/^(Alarm|OK|InsufficientData)Actions$|^Topics$/.test(key))
     return [createFakeArn(['topic'], name, context.inputs)];
+  // A narrower range would cut tasks off from the services that they need.
+  const isOutbound = key === 'CidrIp' && `${use.type} ${use.property[0]}`.includes('Egress');
+  if (isOutbound || (key === 'DestinationCidrBlock' && isToInternet(use.owner)))
+    return ['0.0.0.0/0'];
   if (key === 'GroupId' && use.type.startsWith('AWS::EC2::')) return [createFakeId('sg', name)];
   return key === 'HttpCode' ? ['200'] : [];
+}
+
+function isToInternet(route: JsonValue | undefined): boolean {
+  return isObject(route) && ('GatewayId' in route || 'NatGatewayId' in route);
 }
 
 /** Properties that accept little more than letters, digits and hyphens, with their lengths. */

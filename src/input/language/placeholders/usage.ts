@@ -48,6 +48,7 @@ export function inferUsage(template: Template, name: string, path: Path): Placeh
     const args = (): JsonValue[] => toArray(getAtPath(template.body, path.slice(0, index + 1)));
     switch (step) {
       case 'Ref':
+      case 'Fn::GetAtt':
       case 'Fn::GetStackOutput':
       case 'Fn::If':
       case 'Fn::ImportValue':

@@ -5,14 +5,17 @@ import { parseSub, parseSubArgument } from '../intrinsics/sub-parser.ts';
 import { descend, type LinkedPath } from '../linked-path.ts';
 import type { ParameterUses } from '../parameters/references.ts';
 
-/** Scans an untransformed template, without validating it, to guide placeholder generation. */
-export function findParameterUses(
-  { body }: Template,
-  names: ReadonlyMap<string, unknown>,
-): ParameterUses {
+const scanned = new WeakMap<Template, ParameterUses>();
+
+/**
+ * Scans a template for references, without validating it, to guide placeholder generation. An
+ * attribute has a name such as `Queue.Arn`.
+ */
+export function findNameUses(template: Template): ParameterUses {
+  const known = scanned.get(template);
+  if (known !== undefined) return known;
   const uses = new Map<string, LinkedPath[]>();
   const recordUse = (name: string, at: LinkedPath) => {
-    if (!names.has(name)) return;
     const paths = uses.get(name);
     if (paths === undefined) uses.set(name, [at]);
     else paths.push(at);
@@ -27,9 +30,13 @@ export function findParameterUses(
     if (!isObject(value)) return;
     for (const name of getReferencedNames(value))
       recordUse(name, descend(at, Object.keys(value)[0] ?? ''));
+    const parts = [value['Fn::GetAtt']].flat();
+    if (parts.every((part) => typeof part === 'string'))
+      recordUse(parts.join('.'), descend(at, 'Fn::GetAtt'));
     for (const [key, member] of Object.entries(value)) visit(member, descend(at, key));
   };
-  visit(body, undefined);
+  visit(template.body, undefined);
+  scanned.set(template, uses);
   return uses;
 }
 
