@@ -12,6 +12,7 @@ import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import { toChangeSetType } from '../planning/plan-deploy.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
+import { isFirstSsmValue } from '../planning/ssm-origins.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import { type AccountView, createAccountView } from './account-view.ts';
@@ -79,7 +80,7 @@ function lintPlannedTree(
     );
   const { builds, profiles } = plan.target;
   const images = { ...(builds && { builds }), ...(profiles && { profiles }) };
-  const nested = account.listNested(plan).flatMap(({ compiled, target }) => {
+  const nested = account.listNested(plan).flatMap(({ compiled, target, warnings }) => {
     const planned = { compiled, target: { ...target, ...images } };
     const isCreated =
       toChangeSetType(plan.step) === 'CREATE' ||
@@ -92,7 +93,10 @@ function lintPlannedTree(
       : outcome.ended?.nested
           .find(({ stackName }) => stackName === target.stackName)
           ?.resources.map(({ logicalId }) => logicalId);
-    return isCreated ? lint(planned) : lint(planned, [], updatedIds).filter(isLasting);
+    return [
+      ...warnings.filter(({ restsOn = [] }) => restsOn.some(isFirstSsmValue)),
+      ...(isCreated ? lint(planned) : lint(planned, [], updatedIds).filter(isLasting)),
+    ];
   });
   // An unchanged stack keeps its warnings, so that repeating a command does not clear them.
   if (plan.step === 'nothing') return [...lint(plan).filter(isLasting), ...nested];

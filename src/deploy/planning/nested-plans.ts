@@ -97,12 +97,12 @@ export function compileDeployedNested(
   registry: Registry,
   stack: Stack,
   options: PlanOptions,
-): readonly CompiledStack[] {
+): readonly CheckedStack[] {
   const files = getTemplateFiles(world, stack);
   return Object.values(stack.resources).flatMap(({ logicalId, type, physicalId, properties }) => {
     const nested = world.engine.stacks[physicalId as StackId];
     if (type !== NESTED_STACK || nested === undefined) return [];
-    const own = ignoreRejection<readonly CompiledStack[]>([], () => {
+    const own = ignoreRejection<readonly CheckedStack[]>([], () => {
       const request = toNestedStackRequest(logicalId, properties, stack.model.invented);
       const target = openNestedTarget(stack, files, nested.stackName, request);
       return target && [checkRequest(world, registry, target, options)];

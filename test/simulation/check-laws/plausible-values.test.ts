@@ -163,8 +163,9 @@ describe('instances fail a deployment only if they are known', () => {
         listNewCodes(unknown).includes('PORT-TAKEN'),
         container === FIXED_PORT && minimum === 100,
       );
-      if (minimum === 100 && names.length === 1)
-        assert.equal(update('--scenario', 'full.yml').verdict, 'would-hang');
+      if (names.length > 1) return;
+      const full = update('--scenario', 'full.yml');
+      assert.equal(full.verdict, minimum === 100 ? 'would-hang' : 'stable');
     });
   }
 });

@@ -10,6 +10,7 @@ import {
 } from '../../../base/common/index.ts';
 import type { EcsContext } from '../context.ts';
 import { recordEcsAssumption } from '../context.ts';
+import { computeTaskBounds } from '../deployments/bounds.ts';
 import { serviceMessages } from '../messages.ts';
 import type {
   DeploymentState,
@@ -80,8 +81,14 @@ export function placeServiceTask(
       service.shares.providers,
     ),
     subnet: chooseNextSubnet(service),
-    byHostPort: context.getRules(service).placesByHostPort,
+    byHostPort: context.getRules(service).placesByHostPort || canStopOldTask(service),
   });
+}
+
+/** Such a rollout frees a host port by itself, so a failed start must not trip its circuit breaker. */
+function canStopOldTask({ deployments, desiredCount, configuration }: ServiceState): boolean {
+  const { healthyMin } = computeTaskBounds(desiredCount, configuration);
+  return deployments.length > 1 && healthyMin < desiredCount;
 }
 
 export interface PlacementRequest {
