@@ -2,11 +2,24 @@ import { ATTACHMENT, type EpochMs, toRfc3339 } from '../../base/common/index.ts'
 import { type Fault, type Finding, listFaults } from '../../base/findings/index.ts';
 import type { FindingResult } from './document.ts';
 
+/** A private field keeps the faults out of logs and out of comparisons of results. */
+class HiddenFaults {
+  readonly #faults: readonly Fault[];
+
+  constructor(faults: readonly Fault[]) {
+    this.#faults = faults;
+  }
+
+  list(): readonly Fault[] {
+    return this.#faults;
+  }
+}
+
 /** Omits untested fix candidates and raw causes. */
 export function toFindingResult(finding: Finding): FindingResult {
   const { code, severity, stackName, logicalId, constructPath, title, where, evidence } = finding;
   const { hint, networkPath, fix, suggestedFix, cdkFix, appSource, command, restsOn } = finding;
-  const faults = { [ATTACHMENT]: listFaults(finding) };
+  const faults = { [ATTACHMENT]: new HiddenFaults(listFaults(finding)) };
   return {
     ...faults,
     code,
@@ -38,7 +51,7 @@ export function toFindingResult(finding: Finding): FindingResult {
 
 /** Returns what identifies a finding. One that was read from JSON has only its line. */
 export function getFaults(finding: FindingResult): readonly Fault[] {
-  if (ATTACHMENT in finding) return finding[ATTACHMENT] as readonly Fault[];
+  if (ATTACHMENT in finding) return (finding[ATTACHMENT] as HiddenFaults).list();
   return listFaults({ ...fromFindingResult(finding), key: finding.where?.lineText.trim() ?? '' });
 }
 

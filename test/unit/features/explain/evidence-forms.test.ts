@@ -14,7 +14,7 @@ import {
 import { parseEvidence } from '../../../../src/deploy/targets/evidence-files.ts';
 import { explainResponses } from '../../../../src/features/explain/explain-responses.ts';
 import { deploy, explainEvidence } from '../../../../src/features/index.ts';
-import type { ResultDocument } from '../../../../src/output/result/index.ts';
+import { omitFaults, type ResultDocument } from '../../../../src/output/result/index.ts';
 import { createAwsResponses, GROUP, SERVICE } from '../../../support/aws-responses.ts';
 import { createTempDir } from '../../../support/command.ts';
 import { getFindingText } from '../../../support/finding-text.ts';
@@ -235,7 +235,7 @@ test('key casing, numbers in strings and page breaks do not change the diagnosis
     const actual = await explainText(json(...documents.slice(shift), ...documents.slice(0, shift)));
     assert.deepEqual(
       [actual.diagnosis, actual.stacks],
-      [expected.diagnosis, expected.stacks],
+      [expected.diagnosis.map(omitFaults), expected.stacks],
       `run ${run}`,
     );
   }
