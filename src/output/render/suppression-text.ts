@@ -43,7 +43,12 @@ function describeMetadata(finding: FindingResult, result: ResultDocument): Advic
     return undefined;
   if (!isSuppressible(finding, result)) return undefined;
   if (constructPath === undefined) {
-    const lead = `To accept ${code}, add to the Metadata of ${logicalId} in ${where?.file}:`;
+    // Nobody edits a synthesized template.
+    const isSynthesized = result.stacks
+      .find(({ stackName }) => stackName === finding.stackName)
+      ?.resources.some((resource) => resource.constructPath !== null);
+    const place = isSynthesized ? logicalId : `${logicalId} in ${where?.file}`;
+    const lead = `To accept ${code}, add to the Metadata of ${place}:`;
     return { lead, code: `"overcast-cfn": { "ignore": ["${code}"] }` };
   }
   return {
