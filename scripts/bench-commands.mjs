@@ -15,7 +15,7 @@ export function measureCommand(command, options, exitCodes = [0]) {
   return { wallMs, cpuMs: userMs + systemMs };
 }
 
-/** Makes the directory a repository with one commit. */
+/** Commits the files of a directory, which becomes a repository if it is none. */
 export function commitDirectory(cwd) {
   const env = { PATH: process.env.PATH, GIT_CONFIG_NOSYSTEM: '1' };
   const git = (...args) => execFileSync('git', args, { cwd, env, stdio: 'pipe' });

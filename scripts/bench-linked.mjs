@@ -75,12 +75,29 @@ function writeProject(name, count, create) {
     writeFileSync(join(root, name, `web${index}.yml`), create(index));
 }
 
+const breakReference = (text) => text.replace('TaskDefinition: !Ref ', '$&Missing');
+
+/** Commits five linked templates, and then each edit of one of them, which the change edits too. */
+function writeChange(name, history, change) {
+  writeProject(name, 4, createWebService);
+  commitDirectory(join(root, name));
+  const file = join(root, name, 'web0.yml');
+  for (const edit of history) {
+    writeFileSync(file, edit(createWebService(0)));
+    commitDirectory(join(root, name));
+  }
+  writeFileSync(file, change(createWebService(0)));
+}
+
 function writeProjects() {
   for (const name of ['sound', 'faulty', 'edited']) writeProject(name, 49, createWebService);
   commitDirectory(join(root, 'edited'));
   const text = createWebService(25);
   writeFileSync(join(root, 'faulty/web25.yml'), removeAddress(text));
   writeFileSync(join(root, 'edited/web25.yml'), text.replace('-prefix: web', '-prefix: shop'));
+  writeChange('passing', [], (one) => one.replace('-prefix: web', '-prefix: shop'));
+  writeChange('blocked', [], removeAddress);
+  writeChange('invalid-base', [breakReference], removeAddress);
   writeProject('workers', 100, () => WORKER);
   writeProject('hanging', 100, () => removeAddress(WORKER));
 }
@@ -92,6 +109,9 @@ const toCommand = (args, build = PACKAGE) => [
   resolve(build, 'bin/overcast-cfn.js'),
   ...args,
 ];
+
+const toGate = (name) =>
+  toCommand(['check', name, '--base', 'HEAD', '--only-new', '--fail-on', 'warning']);
 
 /** Each has its command line and its exit codes. */
 const COMMANDS = {
@@ -105,6 +125,9 @@ const COMMANDS = {
   }),
   'one fault': [toCommand(['check', 'faulty']), [FAILED]],
   'one edit with --only-new': [toCommand(['check', 'edited', '--base', 'HEAD', '--only-new'])],
+  'a passing change': [toGate('passing')],
+  'a blocked change': [toGate('blocked'), [FAILED]],
+  'the same on an invalid base': [toGate('invalid-base'), [FAILED]],
   '100 sound services': [toCommand(['check', 'workers'])],
   '100 hanging services': [toCommand(['check', 'hanging']), [WOULD_HANG]],
   ...(BASELINE && {
@@ -116,6 +139,8 @@ const COMMANDS = {
 const RATIOS = [
   ['one fault', '50 templates', 1.3],
   ['one edit with --only-new', '50 templates', 0.35],
+  ['a blocked change', 'a passing change', 2],
+  ['the same on an invalid base', 'a blocked change', 2],
   ['100 hanging services', '100 sound services', 3],
   ...(BASELINE ? [['deploy', 'deploy, baseline', 1]] : []),
 ];

@@ -197,9 +197,7 @@ test('only output/result writes a verdict or decides the exit code', () => {
 const CHECK = 'features/check/';
 
 test('in check, only conclude/ writes findings, compares, suppresses or judges', () => {
-  const uses = FILES.filter(
-    ({ file }) => file.startsWith(CHECK) && !file.endsWith('/earlier-base.ts'),
-  ).flatMap(({ file }) =>
+  const uses = FILES.filter(({ file }) => file.startsWith(CHECK)).flatMap(({ file }) =>
     listConclusions(readFileSync(join(SOURCE, file), 'utf8')).map(
       (name) => `${file.slice(CHECK.length)} ${name}`,
     ),

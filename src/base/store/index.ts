@@ -8,6 +8,6 @@ export { type ChangeTracker, formatCheckpoint, trackChanges } from './change-tra
 export { openFileStore } from './file-store.ts';
 export type { Journal } from './journal.ts';
 export type { LockHolder, LockRequest, Unlock } from './lock.ts';
-export { createMemoryStore } from './memory-store.ts';
+export { createMemoryStore, forkMemoryStore } from './memory-store.ts';
 export type { ObjectHead, ObjectStore, StoredObject } from './object-store.ts';
 export type { Store, WorldName } from './store.ts';

@@ -1,15 +1,35 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assert, UserError } from '../common/index.ts';
-import { createMemoryObjectStore } from './object-store.ts';
+import { assert, assertDefined, UserError } from '../common/index.ts';
+import { createMemoryObjectStore, type ObjectFolders } from './object-store.ts';
 import type { Store } from './store.ts';
 
 const POLL_MS = 5;
 
+interface Contents {
+  readonly worlds: Map<string, string>;
+  readonly records: Map<string, string>;
+  readonly results: Map<string, string>;
+  readonly folders: ObjectFolders;
+}
+
+const contents = new WeakMap<object, Contents>();
+
 /** Creates a store without files. Values pass through JSON, so they behave as they do on disk. */
 export function createMemoryStore<W extends object>(): Store<W> {
-  const worlds = new Map<string, string>();
-  const records = new Map<string, string>();
-  const results = new Map<string, string>();
+  return copyStore(undefined);
+}
+
+/** Copies a store in memory without reading its values. Neither sees the other's later changes. */
+export function forkMemoryStore<W extends object>(store: Store<W>): Store<W> {
+  return copyStore(assertDefined(contents.get(store), 'the store is in memory'));
+}
+
+function copyStore<W extends object>(original: Contents | undefined): Store<W> {
+  const worlds = new Map(original?.worlds);
+  const records = new Map(original?.records);
+  const results = new Map(original?.results);
+  const folders: ObjectFolders = new Map();
+  for (const [name, objects] of original?.folders ?? []) folders.set(name, new Map(objects));
   const journal: string[] = [];
   let commits = 0;
   let holder: { readonly command: string } | undefined;
@@ -32,13 +52,13 @@ export function createMemoryStore<W extends object>(): Store<W> {
       for (const id of entries.keys()) if (!keep.has(id)) entries.delete(id);
     }
   };
-  return {
+  const store: Store<W> = {
     journal: {
       append: (entry) => journal.push(JSON.stringify(entry)),
       entries: () => journal.map((line): unknown => JSON.parse(line)),
       clear: () => journal.splice(0),
     },
-    objects: createMemoryObjectStore(),
+    objects: createMemoryObjectStore(folders),
     readWorld: (name) => read<W>(worlds, name),
     getRevision: () => String(commits),
     readRecord: (id) => read(records, id),
@@ -65,4 +85,6 @@ export function createMemoryStore<W extends object>(): Store<W> {
       };
     },
   };
+  contents.set(store, { worlds, records, results, folders });
+  return store;
 }

@@ -30,8 +30,9 @@ export interface ObjectStore {
   removeFolder(folder: string): void;
 }
 
-export function createMemoryObjectStore(): ObjectStore {
-  const folders = new Map<string, Map<string, StoredObject>>();
+export type ObjectFolders = Map<string, Map<string, StoredObject>>;
+
+export function createMemoryObjectStore(folders: ObjectFolders = new Map()): ObjectStore {
   return {
     put: (folder, object) =>
       folders.set(folder, (folders.get(folder) ?? new Map()).set(object.key, object)),

@@ -1,6 +1,7 @@
 import { assignToStack } from '../../base/findings/index.ts';
 import {
   type FindingResult,
+  findOwningStack,
   getCombinedVerdict,
   judgeResult,
   type ResultDocument,
@@ -26,6 +27,25 @@ export function listInvalidStacks({ stacks }: ResultDocument): readonly string[]
 
 function exists(stack: StackResult): boolean {
   return stack.status === 'CREATE_COMPLETE' || isDeployed(stack);
+}
+
+/** Lists the root stacks that keep their earlier version on AWS, each with its own findings. */
+export function listFailedUpdates(result: ResultDocument): readonly InvalidBase[] {
+  const roots = result.stacks.filter(({ parent }) => parent === null);
+  return roots.filter(isLeftUnchanged).map(({ stackName }) => ({
+    stackNames: [stackName],
+    result: {
+      ...result,
+      diagnosis: result.diagnosis.filter((one) => findOwningStack(one, roots) === stackName),
+    },
+  }));
+}
+
+/** An error can also be about a stack that was updated, and then does not work. */
+function isLeftUnchanged(stack: StackResult): boolean {
+  if (!['invalid', 'failed', 'would-hang'].includes(getCombinedVerdict(stack))) return false;
+  if (stack.operation === null) return stack.failure !== null;
+  return !/^(CREATE|UPDATE)_COMPLETE/.test((stack.onAws ?? stack).status ?? '');
 }
 
 /** Turns the outcome of the base into that of an update that was never tried. */
@@ -92,6 +112,20 @@ export function createBaseWarning(
     stackName,
   );
   return { ...toFindingResult(finding), introduced: false };
+}
+
+/** Says that a stack was updated from an earlier commit, because the base could not be deployed. */
+export function createAncestorWarning(
+  stackName: string,
+  invalid: readonly InvalidBase[],
+  target: string,
+  commit: string,
+): FindingResult {
+  return {
+    ...createBaseWarning(stackName, invalid, target),
+    title: `The base ${target} did not deploy, so the change was compared with its ancestor ${commit.slice(0, 12)}`,
+    hint: 'The change includes the commits since then. If another version is deployed, use that as the base. If the base was deployed in another way, check without --only-new.',
+  };
 }
 
 function formatTarget(target: string): string {

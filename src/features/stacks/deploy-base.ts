@@ -23,12 +23,16 @@ export interface BaseAccount {
  * @param revise - Returns the stacks to try next. Without it, the first invalid stack ends the work
  */
 export async function deployBase(
-  { workspace, stacks, invalid }: BaseAccount,
-  deploy: (workspace: Workspace, stacks: Stacks) => Promise<Outcome>,
+  empty: BaseAccount,
+  deploy: (
+    workspace: Workspace,
+    stacks: Stacks,
+  ) => Promise<{ readonly workspace: Workspace; readonly outcome: Outcome }>,
   revise: ((stacks: Stacks, invalidNames: readonly string[]) => Stacks) | undefined,
 ): Promise<BaseAccount> {
-  if (stacks.length === 0) return { workspace, stacks, invalid };
-  const outcome = await deploy(workspace, stacks);
+  const { stacks, invalid } = empty;
+  if (stacks.length === 0) return empty;
+  const { workspace, outcome } = await deploy(empty.workspace, stacks);
   const failed = listInvalidStacks(outcome.result);
   if (failed.length === 0) return { workspace, stacks, invalid, outcome };
   const all = listNames(stacks);

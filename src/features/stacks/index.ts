@@ -1,5 +1,6 @@
 /** What other features use of the commands that change stacks. */
 
+export type { BaseMemory } from './base-memory.ts';
 export { deployOnce, runDeploy, validateOptions } from './deploy.ts';
 export { listWithDependencies, omitInvalid } from './deploy-base.ts';
 export {

@@ -19,10 +19,11 @@ import type { Targets } from '../../deploy/targets/targets.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import type { ResultDocument } from '../../output/result/index.ts';
-import { applyFailurePolicy } from '../../output/result/index.ts';
+import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
+import { applyFailurePolicy, findOwningStack, isUpdateCost } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { createEcsContext, listTaskFaults } from '../../runtime/world/index.ts';
+import { type BaseMemory, recallBase } from './base-memory.ts';
 import {
   type BaseAccount,
   deployBase,
@@ -60,9 +61,19 @@ interface Versions {
   /** Options that apply to the base only. */
   readonly baseOptions?: Partial<ResolvedDeploy>;
   readonly assumptions: readonly string[];
+  readonly memory?: BaseMemory | undefined;
+  /** The base that `target` names, if `base` has earlier versions of stacks that it did not deploy. */
+  readonly undeployed?: {
+    readonly stacks: OpenedInputs['stacks'];
+    readonly unreadable: readonly InvalidBase[];
+    readonly warnings: readonly FindingResult[];
+  };
+  /** Says whether to go on and create the invalid stacks of the base, if `onlyNew` allows that. */
+  acceptInvalid?(invalid: readonly InvalidBase[]): boolean;
 }
 
-interface Comparison extends Required<Omit<Versions, 'instruction' | 'baseOptions'>> {
+interface Comparison extends Versions {
+  readonly unreadable: readonly InvalidBase[];
   readonly request: ResolvedDeploy;
   readonly baseRequest: ResolvedDeploy;
   readonly deploy: Deploy;
@@ -78,28 +89,45 @@ export async function updateBase(
   versions: Versions,
   deploy: Deploy,
 ): Promise<Outcome> {
-  const { head, base, target, instruction, unreadable = [] } = versions;
-  const folders = [...base.stacks, ...head.stacks].map(({ files }) => files.folder);
+  const { head, base, target, instruction, undeployed, unreadable = [] } = versions;
+  const folders = [...base.stacks, ...head.stacks, ...(undeployed?.stacks ?? [])].map(
+    ({ files }) => files.folder,
+  );
   const directories = [...(versions.directories ?? []), ...folders];
   const baseRequest = { ...toBaseRequest(request), ...versions.baseOptions };
-  const comparison = { ...versions, unreadable, directories, request, baseRequest, deploy };
+  const memory = isSlow(request) ? undefined : versions.memory;
+  const known = memory?.size;
+  const comparison = { ...versions, unreadable, memory, request, baseRequest, deploy };
   const mayCreate = request.onlyNew && !isSlow(request);
   if (unreadable[0] && !mayCreate)
     return buildBaseFailure({ ...unreadable[0], interrupted: false }, target, instruction);
   const account = await prepareAccount(workspace, comparison, mayCreate ? omitInvalid : undefined);
   const { outcome, invalid } = account;
-  if (outcome && (outcome.interrupted || (invalid.length > 0 && !mayCreate)))
-    return buildBaseFailure(outcome, target, instruction);
+  if (outcome?.interrupted) return buildBaseFailure(outcome, target, instruction);
+  const failure = invalid.at(-1);
+  if (failure && !(mayCreate && (versions.acceptInvalid?.(invalid) ?? true)))
+    return buildBaseFailure({ result: failure.result, interrupted: false }, target, instruction);
   const first = await updateAccount(account, comparison);
   const before: BaseRun[] = [...unreadable, ...(outcome ? [outcome] : [])].map((one) => one.result);
   const mark = (result: ResultDocument) => markResult(result, before, directories);
-  const { diagnosis, suppressed = [] } = mark(first.result);
+  const listNew = () => {
+    const { diagnosis, suppressed = [] } = mark(first.result);
+    return [...diagnosis, ...suppressed].filter((one) => one.introduced);
+  };
   // The first run neither predicts nor shows what it waived. Most updates need no more than that.
+  const found = listNew();
   const isInDoubt =
-    first.hasFaults ||
-    invalid.length > 0 ||
-    [...diagnosis, ...suppressed].some((one) => one.introduced);
-  if (isInDoubt && !first.interrupted) before.push(await examineBase(workspace, comparison));
+    first.hasFaults || invalid.length > 0 || !found.every((one) => isSurelyNew(one, first.result));
+  if (isInDoubt && !first.interrupted)
+    before.push(await examineBase(workspace, base.stacks, comparison));
+  // What the named base has stays old, even if it was not deployed.
+  if (undeployed && !first.interrupted && !listNew().every(isUpdateCost)) {
+    const run = await examineBase(workspace, undeployed.stacks, comparison);
+    before.unshift(run, ...undeployed.unreadable.map((one) => one.result));
+  }
+  // An update that passes is rarely repeated, and an account can be large.
+  if (!isInDoubt && found.length === 0)
+    for (const key of [...(memory?.keys() ?? [])].slice(known)) memory?.delete(key);
   const marked = { ...first, result: mark(first.result) };
   const { result, interrupted, created } = await updateDependents(marked, account, comparison);
   const updated = omitStacks(
@@ -114,6 +142,7 @@ export async function updateBase(
       ...final.diagnosis,
       ...before.slice(-1).flatMap((run) => listBaseNotes(updated, run)),
       ...created.map((stackName) => createBaseWarning(stackName, invalid, target)),
+      ...(undeployed?.warnings ?? []),
     ],
     base: {
       target,
@@ -122,6 +151,22 @@ export async function updateBase(
     },
   };
   return { interrupted, result: applyFailurePolicy(compared, request) };
+}
+
+/**
+ * Whether a base that needed no waiver cannot have a finding. A creation has no cost of an update,
+ * and the error that stops the update locally would have stopped the base.
+ */
+function isSurelyNew(
+  finding: Pick<FindingResult, 'code' | 'stackName' | 'logicalId'> & { readonly severity?: string },
+  { stacks }: ResultDocument,
+): boolean {
+  if (finding.severity !== 'error') return isUpdateCost(finding);
+  const owner = findOwningStack(finding, stacks);
+  return stacks.some(
+    ({ stackName, failure }) =>
+      stackName === owner && failure?.logicalId.split('/').at(-1) === finding.logicalId,
+  );
 }
 
 /** Like `updateBase`, but goes on to the stacks that an excused failure stopped. */
@@ -148,16 +193,31 @@ export async function updateEachStack(
 
 function prepareAccount(
   workspace: Workspace,
-  { base, head, unreadable, baseRequest, deploy }: Comparison,
+  comparison: Comparison,
   revise: typeof omitInvalid | undefined,
 ): Promise<BaseAccount> {
+  const { base, head, unreadable, baseRequest } = comparison;
   const request = { ...baseRequest, baseRole: 'deployed', predict: false } as const;
   const unread = unreadable.flatMap(({ stackNames }) => stackNames);
   const readable = revise?.(base.stacks, unread, head.stacks) ?? base.stacks;
   return deployBase(
     { workspace, stacks: readable, invalid: unreadable },
-    (account, stacks) => deploy(account, request, { ...base, stacks, notes: [] }),
+    (account, stacks) => deployVersion(account, request, stacks, comparison),
     revise && ((stacks, names) => revise(stacks, names, head.stacks)),
+  );
+}
+
+function deployVersion(
+  workspace: Workspace,
+  request: ResolvedDeploy,
+  stacks: OpenedInputs['stacks'],
+  { base: { scenario }, head, memory, deploy }: Comparison,
+): ReturnType<typeof recallBase> {
+  const inputs = { stacks, scenario, notes: [] };
+  // A trial edits the files that a new version reads.
+  const isOld = !stacks.some((stack) => head.stacks.includes(stack));
+  return recallBase(isOld ? memory : undefined, workspace, request, inputs, () =>
+    deploy(workspace, request, inputs),
   );
 }
 
@@ -177,14 +237,15 @@ async function updateAccount(
 /** Collects the findings that `check` reports for the base alone. */
 async function examineBase(
   { clock }: Workspace,
-  { base, baseRequest, deploy }: Comparison,
+  all: OpenedInputs['stacks'],
+  comparison: Comparison,
 ): Promise<BaseRun> {
-  const quiet = omitProgress(baseRequest, 'interruptible');
-  const outcomes = await deployEachStack(base.stacks, (stacks) => {
+  const quiet = omitProgress(comparison.baseRequest, 'interruptible');
+  const outcomes = await deployEachStack(all, async (stacks) => {
     // The exports of a stack that is left out are not missing in the base.
-    const invent = quiet.invent || stacks.length < base.stacks.length;
+    const invent = quiet.invent || stacks.length < all.length;
     const request = { ...quiet, invent, runtime: 'simulation', baseRole: 'examined' } as const;
-    return deploy(createWorkspace({ clock }), request, { ...base, stacks, notes: [] });
+    return (await deployVersion(createWorkspace({ clock }), request, stacks, comparison)).outcome;
   });
   return {
     stacks: outcomes.flatMap(({ result }) => result.stacks),

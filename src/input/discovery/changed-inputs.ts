@@ -72,8 +72,13 @@ export function listChangedInputs(
   });
 }
 
-function mayBeInput(path: string): boolean {
-  if (DOCUMENT.test(path)) return false;
+export function isDocument(path: string): boolean {
+  return DOCUMENT.test(path);
+}
+
+/** Whether a file can affect the deployment of a template, to judge by its path. */
+export function mayBeInput(path: string): boolean {
+  if (isDocument(path)) return false;
   if (DATA_FILE.test(path) || SETTINGS_EXTENSION.test(path) || SCRIPT.test(path)) return true;
   return isDeployInput(path) || (PROGRAM.test(path) && PROGRAM_PLACE.test(path));
 }

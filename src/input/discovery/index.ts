@@ -20,7 +20,7 @@ export { applyProjectConfig } from './apply-config.ts';
 export { type BaseInstallation, installBase } from './base-installation.ts';
 export { loadBaseProject } from './base-project.ts';
 export { listChangedFiles } from './changed-files.ts';
-export { type ChangedInput, listChangedInputs } from './changed-inputs.ts';
+export { type ChangedInput, isDocument, listChangedInputs, mayBeInput } from './changed-inputs.ts';
 export { listProjectCommands } from './commands/index.ts';
 export { readBuildSpec } from './commands/read-build.ts';
 export { type ProjectConfig, readProjectConfig } from './config.ts';
@@ -33,7 +33,12 @@ export { selectBaseStage, selectStages } from './environments/select-stages.ts';
 export { findSurvey } from './environments/survey.ts';
 export { checkEnvironment } from './environments.ts';
 export { listProjectFiles } from './files.ts';
-export { listAncestors } from './git-ancestors.ts';
+export {
+  type History,
+  listAncestors,
+  listRevertedAncestors,
+  readHistory,
+} from './git-ancestors.ts';
 export { isCheckedOutWithLf } from './git-line-endings.ts';
 export {
   countCommitsBehind,

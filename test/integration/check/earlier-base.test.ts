@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
-import { overcastJson } from '../../support/command.ts';
+import { pathToFileURL } from 'node:url';
+import { createTempDir, listLastOperations, overcastJson } from '../../support/command.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { writeFiles } from './sample-project.ts';
 import { check, createApp, createRepository, git } from './sample-repository.ts';
@@ -15,6 +16,7 @@ const createFunction = (Runtime: string) => ({
   },
 });
 const RETIRED = { ...createServiceResources(), Function: createFunction('nodejs4.3') };
+const TOPIC = { Type: 'AWS::SNS::Topic' };
 const BROKEN = {
   ...RETIRED,
   Queue: { Type: 'AWS::SQS::Queue', Properties: { QueueName: { Ref: 'Missing' } } },
@@ -24,24 +26,75 @@ const toFiles = (version: object | string) => ({
   'web.json': typeof version === 'string' ? version : JSON.stringify({ Resources: version }),
 });
 
-/** Commits each version of the history, and checks the change against the last one. */
-function checkChange(t: TestContext, history: readonly (object | string)[], change: object) {
-  const directory = createRepository(t, toFiles(history[0] ?? {}));
+type Version = object | string;
+
+/** Commits each version of the history, and leaves the change in the work tree. */
+function createHistory(
+  t: TestContext,
+  history: readonly Version[],
+  change: Version,
+  write: (version: Version) => Record<string, string> = toFiles,
+) {
+  const directory = createRepository(t, write(history[0] ?? {}));
   for (const version of history.slice(1)) {
-    writeFiles(directory, toFiles(version));
+    writeFiles(directory, write(version));
     git(directory, 'commit', '--quiet', '--all', '--allow-empty', '--message', 'Change the stack');
   }
-  writeFiles(directory, toFiles(change));
-  const args = ['check', '--base', 'HEAD', '--only-new', '--fail-on', 'warning'];
-  const { result } = overcastJson(args, directory);
-  const introduced = result.diagnosis.filter((one) => one.introduced && one.severity !== 'note');
-  return { ...result, introduced: introduced.map(({ code, logicalId }) => `${code} ${logicalId}`) };
+  return writeFiles(directory, write(change));
 }
+
+function checkDirectory(directory: string) {
+  const args = ['check', '--base', 'HEAD', '--only-new', '--fail-on', 'warning'];
+  const { result, code, stderr } = overcastJson(args, directory);
+  const introduced = result.diagnosis
+    .filter((one) => one.introduced && one.severity !== 'note')
+    .map(({ code, logicalId }) => `${code} ${logicalId}`);
+  return { ...result, introduced, code, stderr, operations: listLastOperations().length };
+}
+
+const checkChange = (...args: Parameters<typeof createHistory>) =>
+  checkDirectory(createHistory(...args));
+
+/** A new key replaces the table, which fails if it has a name. */
+const withTable = (key: string, TableName?: string) => ({
+  ...createServiceResources(),
+  Orders: {
+    Type: 'AWS::DynamoDB::Table',
+    Properties: {
+      TableName,
+      BillingMode: 'PAY_PER_REQUEST',
+      AttributeDefinitions: [{ AttributeName: key, AttributeType: 'S' }],
+      KeySchema: [{ AttributeName: key, KeyType: 'HASH' }],
+    },
+  },
+});
+const [FIRST, FAILING] = [withTable('id', 'orders'), withTable('sku', 'orders')];
+
+/** Takes the resources of each stack by its name. */
+const toStacks = (version: Version) => ({
+  'overcast-cfn.yml': JSON.stringify({
+    stacks: { web: { template: 'web.json' }, jobs: { template: 'jobs.json' } },
+  }),
+  ...Object.fromEntries(
+    Object.entries(version).map(([name, Resources]) => [
+      `${name}.json`,
+      JSON.stringify({ Resources }),
+    ]),
+  ),
+});
+
+const toEnvironments = (version: Version) => ({
+  ...toFiles(version),
+  'overcast-cfn.yml': JSON.stringify({
+    stacks: { web: { template: 'web.json' } },
+    environments: { dev: {}, test: { region: 'eu-west-1' }, prod: { region: 'us-west-2' } },
+  }),
+});
 
 describe('check --only-new with an invalid base', () => {
   test('passes a repair of a stack that could not be created today', (t) => {
     const malformed = `${toFiles(RETIRED)['web.json']}}`;
-    for (const invalid of [[BROKEN], [BROKEN, malformed]]) {
+    for (const invalid of [[BROKEN], [BROKEN, malformed], Array(6).fill(BROKEN)]) {
       const result = checkChange(t, [RETIRED, ...invalid], RETIRED);
       assert.deepEqual(
         [result.verdict, result.introduced, result.failedOnWarnings],
@@ -76,12 +129,95 @@ describe('check --only-new with an invalid base', () => {
   });
 
   test('creates the new version if none of the five ancestors is valid', (t) => {
-    for (const history of [[BROKEN], [RETIRED, ...Array(6).fill(BROKEN)]]) {
+    const invalid = [1, 2, 3, 4, 5, 6].map((at) => ({ ...BROKEN, [`Topic${at}`]: TOPIC }));
+    for (const history of [[BROKEN], [RETIRED, ...invalid]]) {
       const result = checkChange(t, history, RETIRED);
       assert.deepEqual(
         [result.base?.createdInstead, result.verdict, result.introduced],
         [true, 'failed', []],
       );
     }
+  });
+});
+
+describe('check --only-new after a failed update', () => {
+  test('compares a revert with the version to which the stack rolled back', (t) => {
+    const { code, diagnosis } = checkChange(t, [FIRST, FAILING], { ...FIRST, Topic: TOPIC });
+    const warning = diagnosis.find((one) => one.code === 'BASE-FAILED');
+    assert.equal(code, 0);
+    assert.match(warning?.title ?? '', /compared with its ancestor [0-9a-f]{12}$/);
+    assert.equal(warning?.evidence.length, 1);
+  });
+
+  test('passes the revert in every environment', (t) => {
+    const { code, stacks } = checkChange(t, [FIRST, FAILING], FIRST, toEnvironments);
+    assert.deepEqual([code, stacks.length], [0, 4]);
+  });
+
+  test('passes the revert of a CDK app', (t) => {
+    const toApp = (key: Version) => {
+      const files = createApp(`'${key}'`);
+      const named = files['web.in'].replace(/( +)BillingMode/, '$1TableName: orders\n$&');
+      return { ...files, 'web.in': named };
+    };
+    const { code, diagnosis } = checkChange(t, ['id', 'sku'], 'id', toApp);
+    assert.deepEqual([code, diagnosis.some((one) => one.code === 'BASE-FAILED')], [0, true]);
+  });
+
+  test('blocks the failed change if it is made again after its revert', (t) => {
+    assert.equal(checkChange(t, [FIRST, FAILING, FIRST], FAILING).code, 1);
+  });
+
+  test('blocks the revert of two steps that succeed only one after the other', (t) => {
+    assert.equal(checkChange(t, [FIRST, withTable('id', 'other'), FAILING], FIRST).code, 1);
+  });
+
+  test('checks the revert of another stack, which was deployed, as an update', (t) => {
+    const first = { web: FIRST, jobs: withTable('id') };
+    const history = [first, { web: FAILING, jobs: withTable('sku') }];
+    const { diagnosis } = checkChange(t, history, first, toStacks);
+    const found = diagnosis.filter(({ severity }) => severity !== 'note');
+    assert.deepEqual(found.map(({ stackName, code }) => `${stackName} ${code}`).sort(), [
+      'jobs DATA-LOSS',
+      'web BASE-FAILED',
+    ]);
+  });
+
+  test('says what a shallow clone cannot show, and how to fetch it', (t) => {
+    const origin = pathToFileURL(createHistory(t, [FIRST, FAILING], FAILING)).href;
+    const clone = createTempDir(t);
+    git(clone, 'clone', '--quiet', '--depth=1', origin, '.');
+    const { code, stderr, assumptions } = checkDirectory(writeFiles(clone, toFiles(FIRST)));
+    assert.equal(code, 1);
+    assert.ok(assumptions.some((text) => text.includes('shallow clone')));
+    git(clone, ...(/run "git (.*?)"/.exec(stderr)?.[1] ?? '').split(' '));
+    assert.equal(checkDirectory(clone).code, 0);
+  });
+});
+
+describe('the operations of check --only-new', () => {
+  const faulty = { ...FIRST, Function: RETIRED.Function };
+
+  test('a blocked change needs at most twice as many as a passing one', (t) => {
+    const passing = checkChange(t, [FIRST], { ...FIRST, Topic: TOPIC });
+    const blocked = checkChange(t, [FIRST], faulty);
+    assert.deepEqual([passing.code, blocked.code], [0, 1]);
+    assert.ok(blocked.operations <= 2 * passing.operations, `${blocked.operations} operations`);
+  });
+
+  test('a trial of the cause search only updates the base', (t) => {
+    const write = (Resources: Version) => toFiles(JSON.stringify({ Resources }, null, 2));
+    const alone = checkChange(t, [FIRST], faulty, write);
+    const searched = checkChange(t, [FIRST], { Topic: TOPIC, ...faulty }, write);
+    assert.equal(searched.operations - alone.operations, 2);
+  });
+
+  test('invalid ancestors are tried in one environment only', (t) => {
+    const invalid = [1, 2, 3].map((at) => ({ ...BROKEN, ...FIRST, [`Topic${at}`]: TOPIC }));
+    const change = { ...FIRST, Other: createFunction('python2.7') };
+    const valid = checkChange(t, [FIRST], change, toEnvironments);
+    const searched = checkChange(t, [FIRST, ...invalid], change, toEnvironments);
+    assert.deepEqual(searched.introduced, valid.introduced);
+    assert.ok(searched.operations <= 2 * valid.operations, `${searched.operations} operations`);
   });
 });

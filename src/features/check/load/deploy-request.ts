@@ -17,6 +17,8 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     environment,
     allEnvironments,
     onlyAffected,
+    requiredStacks,
+    focusedEnvironment,
     context,
     base,
     baseAssembly,

@@ -16,8 +16,8 @@ import {
   describeAbsentServices,
   listAbsentServices,
 } from './absent-services.ts';
+import { createAncestors } from './ancestors.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
-import { createEarlierBases } from './earlier-base.ts';
 import { runWithGuesses } from './guessed-links.ts';
 import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
@@ -77,7 +77,7 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const stacks = groups.flatMap((group) => group.stacks);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
   const inputs = { scenario, runtimeReason };
-  const revisions = base && { base, earlier: createEarlierBases(base, loaded, request, outdir) };
+  const revisions = base && { base, earlier: createAncestors(base, loaded, request, outdir) };
   const updater =
     revisions &&
     (await createGroupUpdater(workspace, shared, inputs, { ...revisions, groups, request }));

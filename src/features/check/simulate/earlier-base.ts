@@ -1,127 +1,244 @@
-// An invalid base was never deployed, so the deployed version is one of its ancestors.
+// A stack that is invalid in the base, or whose update to it failed, is deployed as in an earlier commit.
 
-import { mkdirSync } from 'node:fs';
 import { UserError } from '../../../base/common/index.ts';
-import { join } from '../../../base/host/index.ts';
-import { markFindings } from '../../../deploy/pipeline/new-findings.ts';
-import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
+import {
+  createAncestorWarning,
+  type InvalidBase,
+  listFailedUpdates,
+} from '../../../deploy/pipeline/base-failure.ts';
+import type { Outcome } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { listAncestors } from '../../../input/discovery/index.ts';
 import type { FindingResult, ResultDocument } from '../../../output/result/index.ts';
-import { listWithDependencies, omitInvalid, omitStacks } from '../../stacks/index.ts';
-import { type BaseRevision, readBaseRevision } from '../load/base-revision.ts';
-import type { LoadedProject } from '../load/load-project.ts';
+import {
+  deployEachStack,
+  listWithDependencies,
+  omitInvalid,
+  omitStacks,
+} from '../../stacks/index.ts';
+import type { BaseRevision } from '../load/base-revision.ts';
 import type { GroupBase } from '../open/open-base.ts';
+import type { Ancestors } from './ancestors.ts';
 
-/** Each attempt copies the revision, and synthesizes its app if it has one. */
-const MAX_ANCESTORS = 5;
-
-export interface EarlierBases {
-  /** The ancestors that were read so far. */
-  readonly opened: readonly BaseRevision[];
-  /** Reads the ancestors on demand, the latest first, until one cannot be read. */
-  list(): Iterable<BaseRevision>;
+/** The versions of a group's stacks that are taken as deployed. */
+export interface DeployedVersions {
+  readonly base: GroupBase;
+  /** One for each stack that differs from the named base. */
+  readonly warnings: readonly FindingResult[];
 }
 
-export function createEarlierBases(
-  { revision, isGiven }: BaseRevision,
-  head: LoadedProject,
-  { note, ...quiet }: CheckRequest,
-  outdir: string,
-): EarlierBases {
-  const opened: BaseRevision[] = [];
-  function* list(): Iterable<BaseRevision> {
-    if (isGiven) return;
-    for (const [index, commit] of listAncestors(revision, MAX_ANCESTORS).entries()) {
-      const directory = join(outdir, commit);
-      // A failed attempt leaves its directory.
-      if (!opened[index] && mkdirSync(directory, { recursive: true }) === undefined) return;
-      try {
-        opened[index] ??= readBaseRevision(commit, head, quiet, directory);
-      } catch (error) {
-        if (!(error instanceof UserError)) throw error;
-        note?.(`base: An earlier commit cannot be used. ${error.message}`);
-        return;
-      }
-      yield opened[index];
-    }
-  }
-  return { opened, list };
+export interface Attempt extends DeployedVersions {
+  readonly outcome: Outcome;
+  readonly invalid: readonly InvalidBase[];
+  /** The ancestor that stood in for the invalid stacks. */
+  readonly commit?: string;
+}
+
+/** The change of one group of stacks. */
+export interface GroupChange {
+  /** The name of the base. */
+  readonly target: string;
+  readonly base: GroupBase;
+  readonly head: readonly StackTarget[];
+  readonly hasApp: boolean;
+  readonly ancestors: Ancestors;
+  note(text: string): void;
+  open(ancestor: BaseRevision): Promise<GroupBase>;
+  /** @param needsValid - Stops at an invalid base, instead of creating its stacks */
+  update(deployed: DeployedVersions, needsValid?: boolean): Promise<Attempt>;
+  /** Simulates an update between two earlier versions. */
+  replay(from: GroupBase, to: readonly StackTarget[]): Promise<Outcome>;
+}
+
+/** A stack that still has the version of a commit, and the update that it did not get. */
+interface FailedUpdate extends InvalidBase {
+  readonly commit: string;
+}
+
+interface Replay {
+  readonly deployed: GroupBase;
+  /** The stacks that lack the latest version. */
+  readonly failed: readonly FailedUpdate[];
+}
+
+/** Updates what is deployed, as far as the history shows. The history is read only in doubt. */
+export async function updateDeployed(change: GroupChange): Promise<Outcome> {
+  const { ancestors, target, hasApp } = change;
+  const attempt = await updateValidBase(change);
+  const { result, interrupted } = attempt.outcome;
+  const isBlocked = result.diagnosis.some(isNewFault) && attempt.base.stacks.length > 0;
+  if (interrupted || !(isBlocked || result.base?.createdInstead)) return attempt.outcome;
+  const reverted = ancestors.listReverted(hasApp);
+  const isOldest =
+    attempt.commit === reverted.at(-1) && attempt.warnings.length === change.head.length;
+  if (reverted.length > 0)
+    return isOldest ? attempt.outcome : updateRevertedBase(attempt, reverted, change);
+  if (!isBlocked || !ancestors.isCut()) return attempt.outcome;
+  const assumption = `The base ${target} is deployed. This shallow clone cannot show whether the change reverts an update that failed`;
+  change.note(
+    `${assumption}. If it does, run "git fetch --deepen=20" first. With actions/checkout, set fetch-depth: 20.`,
+  );
+  return { interrupted, result: { ...result, assumptions: [...result.assumptions, assumption] } };
 }
 
 /**
  * A creation in place of an update repeats requests that the change does not, and an invalid base
  * shows few of its findings. If that creation is in doubt, the latest valid ancestor is updated.
- *
- * @returns `created` if no valid ancestor can be reproduced
  */
-export async function updateEarlierBase(
-  created: Outcome,
-  earlier: EarlierBases,
-  update: (base: BaseRevision, invalidNames: readonly string[]) => Promise<Outcome>,
-): Promise<Outcome> {
-  const { base, diagnosis, stacks } = created.result;
+async function updateValidBase(change: GroupChange): Promise<Attempt> {
+  const { base, head, ancestors } = change;
+  const named = { base, warnings: [] };
+  // If another environment needed an ancestor, this one skips the creation.
+  const skipsCreation = head.some(({ template }) => ancestors.replaced.has(template.file));
+  const first = await change.update(named, skipsCreation);
+  if (first.outcome.interrupted || first.invalid.length === 0) return first;
+  if (skipsCreation) return (await updateValidAncestor(first, change)) ?? change.update(named);
+  if (!mayDifferInUpdate(first.outcome.result)) return first;
+  return (await updateValidAncestor(first, change)) ?? first;
+}
+
+function mayDifferInUpdate(created: ResultDocument): boolean {
+  const { diagnosis, stacks } = created;
   const invalid = diagnosis.flatMap((one) => (one.code === 'BASE-FAILED' ? one.stackName : []));
   const others = stacks.filter((one) => one.parent === null && !invalid.includes(one.stackName));
-  const { diagnosis: own } = omitStacks(created.result, others);
-  if (created.interrupted || !base?.createdInstead || !mayDifferInUpdate(own)) return created;
-  for (const ancestor of earlier.list()) {
-    const { result, interrupted } = await update(ancestor, invalid);
-    if (interrupted) return { ...created, interrupted };
-    if (result.base?.createdInstead) continue;
-    const isUsable = result.base?.deployed && (await ancestor.listUnreproduced()).length === 0;
-    if (!isUsable) break;
-    return { interrupted, result: replaceCreation(created.result, result, base.target, ancestor) };
+  const { diagnosis: own } = omitStacks(created, others);
+  const errors = own.filter(({ severity }) => severity === 'error');
+  return (
+    own.some(isNewFault) || (errors.length > 0 && errors.every((one) => one.firstCreationOnly))
+  );
+}
+
+/** @returns undefined if no valid ancestor can be reproduced */
+async function updateValidAncestor(
+  { invalid }: Attempt,
+  change: GroupChange,
+): Promise<Attempt | undefined> {
+  const { base, head, ancestors, target, hasApp } = change;
+  const stacks = head.filter(({ stackName }) => listNames(invalid).includes(stackName));
+  const templates = stacks.map(({ template }) => template.file);
+  for (const commit of ancestors.list(hasApp)) {
+    const key = JSON.stringify([commit, ...templates]);
+    if (ancestors.unusable.has(key)) continue;
+    const older = await openAncestor(commit, change);
+    if (older === undefined) return undefined;
+    const warnings = stacks.map((one) =>
+      createAncestorWarning(one.stackName, invalid, target, commit),
+    );
+    const mixed = mixBases(base, older, listNames(invalid), head);
+    const attempt = await change.update({ base: mixed, warnings }, true);
+    if (attempt.outcome.interrupted || attempt.invalid.length === 0) {
+      for (const template of templates) ancestors.replaced.add(template);
+      return { ...attempt, commit };
+    }
+    ancestors.unusable.add(key);
   }
-  return created;
+  return undefined;
 }
 
-function mayDifferInUpdate(findings: readonly FindingResult[]): boolean {
-  const errors = findings.filter(({ severity }) => severity === 'error');
-  const failsOnlyAtFirst = errors.length > 0 && errors.every((one) => one.firstCreationOnly);
-  return failsOnlyAtFirst || findings.some((one) => one.introduced && one.severity !== 'note');
+/** Takes a stack from before its failed update only if the change can be deployed from there. */
+async function updateRevertedBase(
+  { outcome, base, warnings: others }: Attempt,
+  commits: readonly string[],
+  change: GroupChange,
+): Promise<Outcome> {
+  const { head, target } = change;
+  const replayed = await replayCommits(commits, change);
+  if (replayed === 'interrupted') return { ...outcome, interrupted: true };
+  if (replayed === undefined) return outcome;
+  let failed = replayed.failed.filter((one) => head.some((stack) => isAbout(one, stack)));
+  while (failed.length > 0) {
+    const names = listNames(failed);
+    const warnings = [
+      ...others.filter(({ stackName }) => !names.includes(stackName)),
+      ...failed.flatMap(({ stackNames, commit }) =>
+        stackNames.map((name) => createAncestorWarning(name, failed, target, commit)),
+      ),
+    ];
+    const mixed = mixBases(base, replayed.deployed, names, head);
+    const { outcome: next } = await change.update({ base: mixed, warnings });
+    const remaining = listNames(listFailedUpdates(next.result));
+    const repaired = failed.filter(({ stackNames }) =>
+      stackNames.every((name) => !remaining.includes(name)),
+    );
+    if (next.interrupted || repaired.length === failed.length) return next;
+    failed = repaired;
+  }
+  return outcome;
 }
 
-/** Takes only the invalid stacks from the ancestor, and those that could not deploy without them. */
-export function mixBases(
+/** Updates the earliest commit to each later one, and then to the base. A failed stack rolls back. */
+async function replayCommits(
+  commits: readonly string[],
+  change: GroupChange,
+): Promise<Replay | 'interrupted' | undefined> {
+  let state: Replay | undefined;
+  for (const [at, commit] of [...commits.entries()].reverse()) {
+    const deployed = state?.deployed ?? (await openAncestor(commit, change));
+    const later = commits[at - 1];
+    const next = deployed && (later ? await openAncestor(later, change) : change.base);
+    if (!deployed || !next) return undefined;
+    const outcomes = await deployEachStack(next.stacks, (to) => change.replay(deployed, to));
+    if (outcomes.some(({ interrupted }) => interrupted)) return 'interrupted';
+    // A failure that the earlier version has too does not stop a check.
+    const blocked = outcomes
+      .flatMap(({ result }) => listFailedUpdates(result))
+      .filter(({ result }) =>
+        result.diagnosis.some((one) => one.severity === 'error' && one.introduced),
+      );
+    const before = state?.failed ?? [];
+    const failed = [...next.unreadable, ...blocked].flatMap(({ stackNames, result }) =>
+      stackNames.map((stackName) => ({
+        stackNames: [stackName],
+        result,
+        commit: before.find((one) => isAbout(one, { stackName }))?.commit ?? commit,
+      })),
+    );
+    const versions = [...next.stacks, ...change.head];
+    state = { failed, deployed: mixBases(next, deployed, listNames(failed), versions) };
+  }
+  return state;
+}
+
+/** @returns undefined if the commit cannot be reproduced */
+async function openAncestor(commit: string, change: GroupChange): Promise<GroupBase | undefined> {
+  const ancestor = change.ancestors.open(commit);
+  if (ancestor === undefined) return undefined;
+  try {
+    const opened = await change.open(ancestor);
+    const isComplete = !opened.access?.isCause && (await ancestor.listUnreproduced()).length === 0;
+    return isComplete ? opened : undefined;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    change.note(`base: An earlier commit cannot be used. ${error.message}`);
+    return undefined;
+  }
+}
+
+/** Takes only the named stacks from the ancestor, and those that could not deploy without them. */
+function mixBases(
   base: GroupBase,
   ancestor: GroupBase,
-  invalidNames: readonly string[],
+  names: readonly string[],
   head: readonly StackTarget[],
 ): GroupBase {
-  const kept = omitInvalid(base.stacks, invalidNames, head);
-  const isOpen = (name: string) => !kept.some(({ stackName }) => stackName === name);
+  const kept = omitInvalid(base.stacks, names, head);
+  const others = base.unreadable.filter((one) => !one.stackNames.some((it) => names.includes(it)));
+  const isOpen = (name: string) =>
+    !kept.some(({ stackName }) => stackName === name) && !listNames(others).includes(name);
   const older = ancestor.stacks.filter(({ stackName }) => isOpen(stackName));
   return {
     stacks: listWithDependencies([...kept, ...older], []),
-    unreadable: ancestor.unreadable.filter(({ stackNames }) => stackNames.some(isOpen)),
+    unreadable: [...others, ...ancestor.unreadable.filter((one) => one.stackNames.some(isOpen))],
   };
 }
 
-/** What the named base has stays old, even if the ancestor does not have it. */
-function replaceCreation(
-  created: ResultDocument,
-  updated: ResultDocument,
-  target: string,
-  { revision }: BaseRevision,
-): ResultDocument {
-  const old = created.diagnosis.filter(({ introduced }) => introduced === false);
-  const marked = markFindings(updated, [{ ...created, diagnosis: old }]);
-  const warnings = old
-    .filter(({ code }) => code === 'BASE-FAILED')
-    .map(
-      (warning): FindingResult => ({
-        ...warning,
-        title: `The base ${target} did not deploy, so the change was compared with its ancestor ${revision.commit.slice(0, 12)}`,
-        hint: 'The change includes the commits since then. If another version is deployed, use that as the base.',
-      }),
-    );
-  const findings = updated.diagnosis.map((finding, index) =>
-    marked[index]?.introduced ? finding : { ...finding, introduced: false },
-  );
-  return {
-    ...updated,
-    diagnosis: [...findings, ...warnings],
-    base: { target, deployed: true },
-  };
+function listNames(bases: readonly InvalidBase[]): readonly string[] {
+  return bases.flatMap(({ stackNames }) => stackNames);
+}
+
+function isAbout({ stackNames }: InvalidBase, { stackName }: { readonly stackName: string }) {
+  return stackNames.includes(stackName);
+}
+
+function isNewFault({ introduced, severity }: FindingResult): boolean {
+  return introduced === true && severity !== 'note';
 }

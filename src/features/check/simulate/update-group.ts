@@ -1,6 +1,12 @@
 import { UserError } from '../../../base/common/index.ts';
+import type { InvalidBase } from '../../../deploy/pipeline/base-failure.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
-import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import {
+  type CheckRequest,
+  type Outcome,
+  omitProgress,
+  type ResolvedDeploy,
+} from '../../../deploy/requests/index.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
@@ -17,13 +23,14 @@ import { type BaseRevision, listVersionDirectories } from '../load/base-revision
 import { type GroupBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
-import { type EarlierBases, mixBases, updateEarlierBase } from './earlier-base.ts';
+import type { Ancestors } from './ancestors.ts';
+import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import type { GroupDeployer } from './run-group.ts';
 
 interface Change {
   readonly base: BaseRevision;
-  readonly earlier: EarlierBases;
+  readonly earlier: Ancestors;
   readonly groups: readonly StackGroup[];
   readonly request: CheckRequest;
 }
@@ -59,29 +66,38 @@ export async function createGroupUpdater(
   const bases = await openBaseStacks(base, groups, request, scenario);
   const { name: target } = base.revision;
   const listDirectories = () => [base, ...earlier.opened].flatMap(listVersionDirectories);
+  const getBase = (group: StackGroup | undefined) => (group && bases.groups.get(group)) ?? NO_BASE;
   const updateOnce = async (
     stacks: readonly StackTarget[],
     group: StackGroup | undefined,
-    { stacks: all, unreadable }: GroupBase,
+    deployed: DeployedVersions,
     options: ResolvedDeploy,
-  ) => {
+    needsValid = false,
+  ): Promise<Attempt> => {
     const names = stacks.map(({ stackName }) => stackName);
-    // A stack that was rejected is left out of the next attempt on both sides.
-    const rejected = group?.stacks.filter(({ stackName }) => !names.includes(stackName)) ?? [];
-    const old: readonly StackTarget[] = all.filter(
-      ({ stackName }) => !rejected.some((one) => one.stackName === stackName),
-    );
-    const head = { stacks, notes: [], scenario, runtimeReason };
+    const { stacks: old, unreadable } = narrowBase(deployed.base, group, stacks);
+    const { warnings } = deployed;
     const assumptions = old
       .filter((one) => one.fromAssembly && !group?.app?.stacks?.length)
       .filter((one) => !stacks.some((next) => isSameStack(one, next)))
       .map(({ stackName }) => describeRemovedStack(stackName));
+    let invalid: readonly InvalidBase[] = [];
     const versions = {
       target,
+      head: { stacks, notes: [], scenario, runtimeReason },
+      base: { stacks: old, scenario },
       assumptions,
       instruction: `Use another ${noun}, or remove ${option} to check the new version alone.`,
-      unreadable: unreadable.filter((one) => one.stackNames.some((name) => names.includes(name))),
+      unreadable,
       directories: listDirectories(),
+      memory: earlier.memory,
+      ...(warnings.length > 0 && {
+        undeployed: { ...narrowBase(getBase(group), group, stacks), warnings },
+      }),
+      acceptInvalid(found: readonly InvalidBase[]) {
+        invalid = found;
+        return !needsValid;
+      },
     };
     const outcome = await deployEphemeral(
       workspace,
@@ -91,37 +107,42 @@ export async function createGroupUpdater(
         stackName: names[0] ?? '',
         agreements: { versions: base.sources, deployed: new Map() },
       },
-      (account, resolved) =>
-        updateBase(
-          account,
-          resolved,
-          { ...versions, base: { stacks: old, scenario }, head },
-          deployOnce,
-        ),
+      (account, resolved) => updateBase(account, resolved, versions, deployOnce),
     );
-    return locateRemovedResources(outcome, stacks);
+    return { ...deployed, invalid, outcome: locateRemovedResources(outcome, stacks) };
   };
   const update = async (
     group: StackGroup | undefined,
     stacks: readonly StackTarget[],
     options: ResolvedDeploy,
   ) => {
-    const own = (group && bases.groups.get(group)) ?? NO_BASE;
-    const outcome = explainAccess(
-      await updateOnce(stacks, group, own, options),
+    const own = getBase(group);
+    // A base that lacks access is not invalid, so no ancestor can stand for it.
+    if (!group || !options.onlyNew || own.access?.isCause) {
+      const { outcome } = await updateOnce(stacks, group, { base: own, warnings: [] }, options);
+      return explainAccess(outcome, target, own.access);
+    }
+    const quiet = { ...omitProgress(options, 'interruptible'), skipsFixes: true } as const;
+    const simulated = { ...quiet, runtime: 'simulation', checkImages: false } as const;
+    const outcome = await updateDeployed({
       target,
-      own.access,
-    );
-    // Such a base is not invalid, so no ancestor can stand for it.
-    if (own.access?.isCause) return outcome;
-    return updateEarlierBase(outcome, earlier, async (ancestor, invalid) => {
-      const opened = await openBaseStacks(ancestor, group ? [group] : [], request, scenario);
-      const older = (group && opened.groups.get(group)) ?? NO_BASE;
-      return updateOnce(stacks, group, mixBases(own, older, invalid, stacks), options);
+      base: narrowBase(own, group, stacks),
+      head: stacks,
+      hasApp: group.app !== undefined,
+      ancestors: earlier,
+      note: (text) => options.note?.(text),
+      async open(ancestor) {
+        const opened = await openBaseStacks(ancestor, [group], request, scenario);
+        return narrowBase(opened.groups.get(group) ?? NO_BASE, group, stacks);
+      },
+      update: (deployed, needsValid) => updateOnce(stacks, group, deployed, options, needsValid),
+      replay: async (from, to) =>
+        (await updateOnce(to, group, { base: from, warnings: [] }, simulated)).outcome,
     });
+    return explainAccess(outcome, target, own.access);
   };
   return {
-    getBaseStacks: (group) => bases.groups.get(group)?.stacks ?? [],
+    getBaseStacks: (group) => getBase(group).stacks,
     update,
     deploy(stacks) {
       const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
@@ -134,6 +155,23 @@ export async function createGroupUpdater(
       const skipped = { target, deployed: false, createdInstead: true } as const;
       return { ...part, result: { ...marked, ...(isOld && { base: skipped }) } };
     },
+  };
+}
+
+/** A stack of the group that is unaffected, or that was rejected, is left out on both sides. */
+function narrowBase(
+  { stacks, unreadable, access }: GroupBase,
+  group: StackGroup | undefined,
+  head: readonly StackTarget[],
+): GroupBase {
+  const has = (all: readonly StackTarget[], name: string) =>
+    all.some(({ stackName }) => stackName === name);
+  return {
+    stacks: stacks.filter(
+      ({ stackName }) => has(head, stackName) || !has(group?.stacks ?? [], stackName),
+    ),
+    unreadable: unreadable.filter(({ stackNames }) => stackNames.some((name) => has(head, name))),
+    access,
   };
 }
 

@@ -104,9 +104,10 @@ export async function addCauses(
   const invalid = result.diagnosis.flatMap((one) =>
     one.code === 'BASE-FAILED' ? one.stackName : [],
   );
+  const roots = result.stacks.filter(({ parent }) => parent === null);
   const faults = result.diagnosis
     .filter((one) => isNewFault(one) && one.constructPath === undefined && !unseen.includes(one))
-    .filter((one) => !invalid.includes(findOwningStack(one, result.stacks)))
+    .filter((one) => !invalid.includes(findOwningStack(one, roots)))
     .sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
   const search = { ...change, trials, faults, edits, sourceEdits };
   const causes: Cause[] = [];
