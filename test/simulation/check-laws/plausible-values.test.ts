@@ -1,3 +1,4 @@
+// @slow
 // Each case is checked with its real value and without it. Only the literal text can fail both.
 
 import assert from 'node:assert/strict';
