@@ -110,8 +110,8 @@ const toCommand = (args, build = PACKAGE) => [
   ...args,
 ];
 
-const toGate = (name) =>
-  toCommand(['check', name, '--base', 'HEAD', '--only-new', '--fail-on', 'warning']);
+const toGate = (name, ...args) =>
+  toCommand(['check', name, '--base', 'HEAD', '--only-new', '--fail-on', 'warning', ...args]);
 
 /** Each has its command line and its exit codes. */
 const COMMANDS = {
@@ -127,7 +127,9 @@ const COMMANDS = {
   'one edit with --only-new': [toCommand(['check', 'edited', '--base', 'HEAD', '--only-new'])],
   'a passing change': [toGate('passing')],
   'a blocked change': [toGate('blocked'), [FAILED]],
-  'the same on an invalid base': [toGate('invalid-base'), [FAILED]],
+  // An invalid base makes every check simulate all stacks.
+  'a valid base': [toGate('blocked', '--all-environments'), [FAILED]],
+  'an invalid base': [toGate('invalid-base', '--all-environments'), [FAILED]],
   '100 sound services': [toCommand(['check', 'workers'])],
   '100 hanging services': [toCommand(['check', 'hanging']), [WOULD_HANG]],
   ...(BASELINE && {
@@ -140,7 +142,7 @@ const RATIOS = [
   ['one fault', '50 templates', 1.3],
   ['one edit with --only-new', '50 templates', 0.35],
   ['a blocked change', 'a passing change', 2],
-  ['the same on an invalid base', 'a blocked change', 2],
+  ['an invalid base', 'a valid base', 2],
   ['100 hanging services', '100 sound services', 3],
   ...(BASELINE ? [['deploy', 'deploy, baseline', 1]] : []),
 ];

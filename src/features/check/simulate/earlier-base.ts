@@ -8,7 +8,11 @@ import {
 } from '../../../deploy/pipeline/base-failure.ts';
 import type { Outcome } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { FindingResult, ResultDocument } from '../../../output/result/index.ts';
+import {
+  type FindingResult,
+  findOwningStack,
+  type ResultDocument,
+} from '../../../output/result/index.ts';
 import {
   deployEachStack,
   listWithDependencies,
@@ -68,8 +72,13 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
   const isBlocked = result.diagnosis.some(isNewFault) && attempt.base.stacks.length > 0;
   if (interrupted || !(isBlocked || result.base?.createdInstead)) return attempt.outcome;
   const reverted = ancestors.listReverted(hasApp);
+  // No replay can take the stacks with new faults further back.
+  const replaced = attempt.warnings.map(({ stackName }) => stackName);
   const isOldest =
-    attempt.commit === reverted.at(-1) && attempt.warnings.length === change.head.length;
+    attempt.commit === reverted.at(-1) &&
+    result.diagnosis
+      .filter(isNewFault)
+      .every((one) => replaced.includes(findOwningStack(one, change.head)));
   if (reverted.length > 0)
     return isOldest ? attempt.outcome : updateRevertedBase(attempt, reverted, change);
   if (!isBlocked || !ancestors.isCut()) return attempt.outcome;
