@@ -13,9 +13,10 @@ const UNBALANCED = {
   service: { LoadBalancers: undefined },
   resources: { Targets: undefined, Rule: { Type: 'AWS::Logs::LogGroup' } },
 };
+/** Only the service rejects the first value, so the search needs a deployment. */
 const OPEN_MODE = {
   sections: { Parameters: { Mode: { Type: 'String', AllowedValues: ['bridge', 'awsvpc'] } } },
-  task: { NetworkMode: { Ref: 'Mode' } },
+  task: { NetworkMode: { Ref: 'Mode' }, RequiresCompatibilities: undefined },
 };
 
 const generateCopies = (count: number, options: LinkedService) =>
