@@ -38,8 +38,8 @@ export const reportCommands: FindingSource = async ({
   const roots = checked.flatMap(({ project }) => project.stacks.map(({ template }) => template));
   const lost = base ? findLostTemplates(roots, head.files, base.files) : [];
   for (const fault of [...findCommandFaults(head, base, environment), ...unbuildable, ...lost]) {
-    const { file, line, parameter, text, isNew, mayRun } = fault;
-    const key = JSON.stringify([file, line, parameter ? '' : text, isNew, mayRun]);
+    const { file, line, parameter, isNew, mayRun } = fault;
+    const key = JSON.stringify([file, line, parameter ? '' : fault.key, isNew, mayRun]);
     groups.set(key, [fault, ...(groups.get(key) ?? [])]);
   }
   const findings = [...groups.values()].map((group) => ({

@@ -15,6 +15,8 @@ export interface CliCall {
 }
 
 export interface CommandProblem {
+  /** Identifies the problem within a command, and between versions. */
+  readonly key: string;
   /** Continues "The deploy command". It never holds a parameter's value. */
   readonly text: string;
   readonly hint: string;
@@ -84,6 +86,7 @@ export function* checkArguments({
   for (const name of unknown) {
     const closest = suggestName(name, known);
     yield {
+      key: `option ${operation} ${name}`,
       text: `has the option --${name}, which "${operation}" does not accept`,
       hint: closest
         ? `Did you mean --${closest}?`
@@ -94,17 +97,22 @@ export function* checkArguments({
   }
   for (const name of isOpenEnded || unknown.length > 0 ? [] : REQUIRED) {
     if (known.includes(name) && !options.has(name))
-      yield { text: `lacks the option --${name}`, hint: 'Add it. The AWS CLI requires it.' };
+      yield {
+        key: `required ${name}`,
+        text: `lacks the option --${name}`,
+        hint: 'Add it. The AWS CLI requires it.',
+      };
   }
   const has = (name: string, test: (word: string) => boolean) =>
     known.includes(name) && options.get(name)?.some(test);
   if (has('capabilities', (word) => /^[\w, ]+$/.test(word) && !CAPABILITY.test(word))) {
     const hint =
       'Use CAPABILITY_IAM, CAPABILITY_NAMED_IAM or CAPABILITY_AUTO_EXPAND, each as an argument of its own.';
-    yield { text: 'has an invalid value for --capabilities', hint };
+    yield { key: 'syntax capabilities', text: 'has an invalid value for --capabilities', hint };
   }
   if (operation !== 'deploy' && /^[\w./-]+$/.test(options.get('template-body')?.[0] ?? ''))
     yield {
+      key: 'syntax template-body',
       text: 'passes a path as the text of the template',
       hint: 'Put file:// before the path.',
     };
@@ -112,13 +120,22 @@ export function* checkArguments({
     /^\w+=/.test(word) && !MEMBER.test(word.replace(/=.*/s, ''));
   if (has('parameters', isOtherMember)) {
     const hint = 'Write each parameter as ParameterKey=<name>,ParameterValue=<value>.';
-    yield { text: 'has the wrong syntax for --parameters', hint };
+    yield { key: 'syntax parameters', text: 'has the wrong syntax for --parameters', hint };
   }
   const hint = 'Write each parameter as <name>=<value>, and quote a value that has spaces.';
   if (has('parameter-overrides', (word) => /^[\w./][\w./-]*$/.test(word)))
-    yield { text: 'has the wrong syntax for --parameter-overrides', hint };
+    yield {
+      key: 'syntax parameter-overrides',
+      text: 'has the wrong syntax for --parameter-overrides',
+      hint,
+    };
   if (has('parameter-overrides', (word) => /^ParameterKey=\w+,ParameterValue=/.test(word)))
-    yield { text: 'passes a value with ParameterKey=, which "deploy" ignores', hint, mayRun: true };
+    yield {
+      key: 'ignored parameter-overrides',
+      text: 'passes a value with ParameterKey=, which "deploy" ignores',
+      hint,
+      mayRun: true,
+    };
 }
 
 /** Checks the JSON of a file that is passed with `file://`. */
@@ -138,5 +155,5 @@ export function checkParameterFile({ operation }: CliCall, body: JsonValue): Com
       (isDeploy ? 'Parameters' in body : isEntry(body));
   const text = `passes a parameter file in a format that "${operation}" does not accept`;
   const hint = 'Use a JSON list of objects that have only ParameterKey and ParameterValue.';
-  return isValid ? [] : [{ text, hint }];
+  return isValid ? [] : [{ key: `format ${operation}`, text, hint }];
 }

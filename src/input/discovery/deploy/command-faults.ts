@@ -123,7 +123,7 @@ function isSameFault(a: Fault, b: Fault): boolean {
   if (a.missing && b.missing)
     return a.missing.paths.some((path) => b.missing?.paths.includes(path));
   return (
-    a.text === b.text &&
+    a.key === b.key &&
     (a.stackName === b.stackName || (a.file === b.file && a.template === b.template))
   );
 }
@@ -179,6 +179,7 @@ function listMissingFiles(files: ProjectFiles): readonly Fault[] {
       const script = readCommandFile(files, file);
       const name = [shown, posix.basename(shown)].find((one) => script.includes(one));
       const kind = index === 0 ? 'template' : 'parameter file';
+      const key = `missing ${index === 0} ${name}`;
       const text = `names ${name ? `the ${kind} ${name}, which` : `a ${kind} that`} does not exist`;
       const spelled =
         name &&
@@ -188,7 +189,7 @@ function listMissingFiles(files: ProjectFiles): readonly Fault[] {
       const hint = spelled
         ? `Did you mean ${spelled}? This file system is case-sensitive.`
         : 'Correct the path, or commit the file. If a build creates it, add it to .gitignore.';
-      return { file, line, entry, text, hint, missing, stackName: stackName?.text };
+      return { file, line, entry, key, text, hint, missing, stackName: stackName?.text };
     }),
   );
 }
@@ -246,6 +247,7 @@ function* checkTemplate(
       : 'Pass one, or give the parameter a default.';
     const hint = `CloudFormation cannot create the stack or add the parameter without a value. ${remedy}`;
     yield {
+      key: `omitted ${parameter}`,
       text: `passes no value for ${parameter}`,
       hint,
       parameter,
@@ -259,6 +261,7 @@ function* checkTemplate(
     .filter((name) => isFixed && /^\w+$/.test(name) && !Object.hasOwn(declared, name))
     .map(
       (name): CommandProblem => ({
+        key: `undeclared ${name}`,
         text: `passes ${name}, which the template does not declare`,
         hint: `CloudFormation rejects the request. Remove the value, or declare the parameter in ${path}.`,
       }),
@@ -273,6 +276,7 @@ function checkOutputs(step: ReadCommand, all: readonly ReadCommand[]): readonly 
     const { path, template } = provider.template ?? {};
     if (template === undefined || hasMacro(template.body)) return [];
     return {
+      key: `output ${output}`,
       text: `passes the output ${output}, which its stack does not have`,
       hint: `The parameter gets no usable value. Declare the output in ${path}, or correct the query.`,
       mayRun: true,
@@ -317,6 +321,7 @@ function checkCapabilities(
   return getRequiredCapabilities(resources, 'Transform' in body && operation.endsWith('-stack'))
     .filter((one) => describeMissingCapabilities([one], given) !== undefined)
     .map((one) => ({
+      key: one,
       text: `does not acknowledge ${one}, which the template requires`,
       hint: `Pass ${one} with --capabilities.`,
     }));

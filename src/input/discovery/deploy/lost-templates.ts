@@ -35,6 +35,7 @@ export function findLostTemplates(
         file: parent,
         line: template?.locate(path).line ?? 1,
         lineText: template?.locate(path).lineText ?? '',
+        key: location,
         text: `The nested template ${location} of ${parent} does not exist`,
         hint: 'The parent cannot be packaged without it. Correct the path, or restore the file. If a build creates it, add it to .gitignore.',
         isNested: true,

@@ -28,7 +28,7 @@ interface BuildVersion extends ProjectVersion {
   readonly builds: readonly StatedBuild[];
 }
 
-interface Fault extends Pick<CommandFault, 'file' | 'line' | 'text' | 'hint'> {
+interface Fault extends Pick<CommandFault, 'file' | 'line' | 'key' | 'text' | 'hint'> {
   readonly command?: ProjectCommand | undefined;
   /** The input that is missing or excluded. */
   readonly path?: string;
@@ -58,18 +58,19 @@ export async function findBuildFaults(
   // A change can move the file that has the fault.
   const isSame = (before: Fault, now: Fault) =>
     (now.path !== undefined && before.path === now.path) ||
-    (before.text === now.text && (before.file === now.file || !hasPath(head.files, before.file)));
+    (before.key === now.key && (before.file === now.file || !hasPath(head.files, before.file)));
   return faults
     .filter(
-      (fault) => faults.find((one) => one.file === fault.file && one.text === fault.text) === fault,
+      (fault) => faults.find((one) => one.file === fault.file && one.key === fault.key) === fault,
     )
     .map((fault) => {
-      const { file, line, text, hint, command } = fault;
+      const { file, line, key, text, hint, command } = fault;
       const source = readLine(head.files, fault);
       const isCommand = file === command?.file;
       return {
         file,
         line,
+        key,
         hint,
         text: `${isCommand ? 'The Docker command in ' : ''}${file} ${text}`,
         lineText: isCommand || source.includes('://') ? redactCommand(source) : source,
@@ -166,6 +167,7 @@ function checkDockerfile({ dockerfile: path, command }: StatedBuild, files: Proj
       line,
       command,
       path,
+      key: `dockerfile ${isShown ? path : ''}`,
       text: `builds ${isShown ? `${path}, which` : 'a Dockerfile that'} does not exist`,
       hint: `Correct the build context or the path of the Dockerfile, or commit the file. ${IF_GENERATED}`,
       isDoubtful: absence === 'likely' && findSimilarPath(path, files) === undefined,
@@ -188,6 +190,7 @@ function checkInstructions(
         file,
         line: instructions[0]?.line ?? 1,
         command,
+        key: 'stage',
         text: 'lacks the stage that its build targets',
         hint,
       },
@@ -209,7 +212,12 @@ function checkInstructions(
       const hint = `The builder does not receive excluded files. Stop copying it, or add !${inner} to the end of ${rules} if it belongs in the image.`;
       return command && isWritten(rules, command, files)
         ? []
-        : { ...place, text: `copies ${source}, which ${rules} excludes`, hint };
+        : {
+            ...place,
+            key: `excluded ${source} ${rules}`,
+            text: `copies ${source}, which ${rules} excludes`,
+            hint,
+          };
     }
     const absence = judgeAbsence(path, context, command, files);
     if (absence === undefined) return [];
@@ -219,6 +227,7 @@ function checkInstructions(
         .find((one) => hasPath(files, one)) ?? findSimilarPath(path, files);
     return {
       ...place,
+      key: `absent ${source}`,
       text: `copies ${source}, which is not in the build context`,
       hint: `The build${builder} looks for ${hasPath(files, context) ? path : inner}${meant ? `, but the project has ${meant}` : ''}. Correct the source or the build context. ${IF_GENERATED}`,
       isDoubtful: absence === 'likely' && meant === undefined,

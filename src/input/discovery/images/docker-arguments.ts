@@ -39,15 +39,17 @@ export function checkDockerArguments(
     /\s(-[tf]|--tag|--file) [^\s\\]+\s*$/.test(written.replace(/\$\{\{.*?\}\}/g, 'x'));
   if (lacksContext || (isCounted && operands.length > count))
     return {
+      key: `operands ${verb} ${operands.length}`,
       text: `passes ${operands.length} arguments to docker ${verb}, which takes ${count}`,
       hint,
     };
   const names = (verb === 'build' ? tags : operands).filter(
     (word) => !isOpen(word) && !/[A-Z]_?[A-Z]{2}/.test(word),
   );
-  const [, flaw] = INVALID_NAMES.find(([pattern]) => names.some((one) => pattern.test(one))) ?? [];
+  const [pattern, flaw] = INVALID_NAMES.find(([one]) => names.some((name) => one.test(name))) ?? [];
   return (
     flaw && {
+      key: `name ${pattern}`,
       text: `names an image with ${flaw}`,
       hint: 'Docker rejects it as an invalid reference. Check the variables in the name, which must expand to <registry>/<repository>:<tag>.',
     }
