@@ -33,8 +33,10 @@ export interface Comparison {
     | 'container';
   /** What could make a fault harmless. A base that agreed despite the same doubts removes them. */
   readonly doubts: readonly string[];
-  /** `text` continues a sentence about the action. */
-  readonly fault?: { readonly text: string; readonly hint: string } | false;
+  /** `names` identify the fault within its aspect. `text` continues a sentence about the action. */
+  readonly fault?:
+    | { readonly names: string[]; readonly text: string; readonly hint: string }
+    | false;
 }
 
 /** Omits the stages and actions whose conditions are false or unknown. */

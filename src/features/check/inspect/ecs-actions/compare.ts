@@ -74,6 +74,7 @@ function compareAction(action: PipelineAction, context: Context): readonly Compa
     getSetting(action, 'ServiceName').sources.includes(service.id) &&
     !cluster.sources.includes(PARAMETER);
   const fault = services.length === 0 && {
+    names: [own?.logicalId ?? cluster.text, service.logicalId],
     text: `names the cluster ${own?.logicalId ?? cluster.text}, but ${service.logicalId} runs in another`,
     hint: `Set ClusterName to the Cluster of ${service.logicalId}.`,
   };
@@ -120,6 +121,7 @@ function findTargets(
     return !used.includes(one) && (isMisspelling(name.text, text) || (!varies && isMeant(one)));
   });
   const fault = {
+    names: [name.text],
     text: `${phrase} ${name.text}, which no stack creates`,
     hint: meant
       ? `No action uses ${meant.logicalId}. If you meant it, pass its name as ${aspect}.`
@@ -179,6 +181,7 @@ function compareContainers(
     ? names.find((name) => versions.length === 1 && !isIn(tasks.flatMap(listContainers), name))
     : names[0];
   const fault = wrong !== undefined && {
+    names: [wrong, ...containers],
     text: `updates the container ${wrong}, but the task has only ${containers.join(', ')}`,
     hint: `Use the same container name in ${contents.source} and in ${own[0]?.[0]?.logicalId}.`,
   };

@@ -48,7 +48,9 @@ export function readSourceFile({
     const text = `needs ${fileName}, but an ECR source provides only imageDetail.json`;
     const hint =
       'Add a build action that writes the image definitions, and use its output artifact.';
-    return { comparisons: [{ aspect: 'FileName', doubts: [], fault: { text, hint } }] };
+    return {
+      comparisons: [{ aspect: 'FileName', doubts: [], fault: { names: [fileName], text, hint } }],
+    };
   }
   const isCommitted =
     /^(CodeStarSourceConnection|CodeCommit|GitHub)$/.test(producer.provider) &&
@@ -85,6 +87,7 @@ export function readBuiltFile(project: DeclaredResource, request: FileRequest): 
     aspect: 'BuildSpec',
     doubts: isInline ? [] : foreign,
     fault: found === undefined && {
+      names: [path],
       text: `needs the build spec ${path}, which does not exist`,
       hint: `Restore the file, or correct the BuildSpec of ${project.logicalId}.`,
     },
@@ -105,6 +108,7 @@ export function readBuiltFile(project: DeclaredResource, request: FileRequest): 
     writes.length > 0 || isEdited || files.paths.some((one) => posix.basename(one) === name);
   const isPassed = isInArtifact(build.body, request);
   const fault = !exists && {
+    names: [fileName, source],
     text: `needs ${fileName}, which ${source} does not write`,
     hint: `Write [{"name":"<container>","imageUri":"<image>"}] to ${fileName} and list the file under artifacts, or correct the action's FileName.`,
   };
@@ -117,6 +121,7 @@ export function readBuiltFile(project: DeclaredResource, request: FileRequest): 
         doubts,
         fault: exists &&
           !isPassed && {
+            names: [fileName, source],
             text: `needs ${fileName}, which is not among the artifacts of ${source}`,
             hint: `Add ${fileName} to the files of the artifact ${request.artifact}.`,
           },

@@ -1,6 +1,6 @@
 // Reports the ECS deploy actions of CodePipeline that disagree with the project.
 
-import { getAtPath, getMember, UNKNOWN_PART } from '../../../../base/common/index.ts';
+import { getAtPath, getMember, jsonEquals, UNKNOWN_PART } from '../../../../base/common/index.ts';
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
@@ -65,7 +65,9 @@ async function findFaults(
     if (doubts.some((doubt) => old?.fault || !old?.doubts.includes(doubt))) return [];
     const isOld = old
       ? old.fault
-      : before.some((one) => one.fault && one.fault.text === fault.text);
+      : before.some(
+          (one) => one.aspect === aspect && one.fault && jsonEquals(one.fault.names, fault.names),
+        );
     const { template, logicalId, root } = action.pipeline;
     const metadata = getAtPath(template.body, ['Resources', logicalId, 'Metadata']);
     const constructPath = getMember(metadata, 'aws:cdk:path');
