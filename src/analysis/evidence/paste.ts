@@ -28,6 +28,8 @@ export interface Paste {
   readonly source: 'stack-events' | 'service-events' | 'tasks' | 'apprunner-log';
   /** The text with each message on one line. */
   readonly restoredText: string;
+  /** What the text shows, if no document has it. */
+  readonly quotes: readonly string[];
   readonly cause: StatedCause | undefined;
   /** The line that says that the deployment completed. */
   readonly completion: string | undefined;
@@ -79,7 +81,7 @@ export function readPaste(input: string, isAlone: boolean): Paste {
     : shortenLog(logs);
   const bare = isUnread && !isAlone && cause ? [{ timestamp: '', message: cause.quote }] : [];
   const notes = [
-    ...quotes,
+    ...quotes.map((quote) => `The text shows: ${quote}`),
     ...(isFragment || isUnread ? [FRAGMENT] : []),
     ...(shortened === text ? [] : [SHORTENED]),
   ];
@@ -93,6 +95,7 @@ export function readPaste(input: string, isAlone: boolean): Paste {
     names,
     source: selectSource(messages, names),
     restoredText,
+    quotes,
     cause: cause && { ...cause, title: redact(cause.title), quote: redact(cause.quote) },
     completion: findCompletion(parts),
     isUnrelated: isUnread && quotes.length === 0 && !cause?.isOutput,
@@ -226,13 +229,13 @@ function listQuotes(
     .filter(({ text }, index, all) => !all[index - 1]?.text.endsWith(text))
     .toSorted((a, b) => isFailure(b) - isFailure(a))
     .slice(0, MAX_QUOTES)
-    .map(({ text }) => `The text shows: ${redact(text).slice(0, MAX_QUOTE_LENGTH)}`);
+    .map(({ text }) => redact(text).slice(0, MAX_QUOTE_LENGTH));
 }
 
 /** The rest of a line is not quoted, because unknown text may hold a secret. */
 function quoteTerms(text: string): readonly string[] {
   const terms = listTerms(text).slice(0, MAX_QUOTES);
-  return terms.length > 0 ? [`The text shows: ${terms.join(', ')}`] : [];
+  return terms.length > 0 ? [terms.join(', ')] : [];
 }
 
 function selectSource(messages: readonly FoundMessage[], names: PastedNames): Paste['source'] {

@@ -19,7 +19,6 @@ const CLI_TEXT_OUTPUT = /^(?:STACKEVENTS|SERVICES|EVENTS)\t/m;
 /** The parts that the reader adds to an event that is cut short. */
 const PLACEHOLDERS =
   /\(service <service>\) |\(port unknown\) | in \(target-group \)| due to \(reason unknown\)/g;
-const QUOTE = 'The text shows: ';
 
 /** Whether a text has neither the start of an operation nor the whole output of a describe call. */
 export function isFragment(
@@ -62,7 +61,7 @@ export function restateFragment(
       ...(status && paste.restoredText.includes(status) && { status }),
       ...(resource && { resource }),
       messages: [
-        ...listMessages(stack, paste, notes),
+        ...listMessages(stack, paste),
         ...(cause && isQuoted ? [cause.quote] : []),
         ...(completion ? [completion] : []),
       ].filter(
@@ -86,8 +85,7 @@ function describeResource({ failure, resources, events }: StackResult, text: str
 /** Returns the message of the failure or, without one, the first messages of the text. */
 function listMessages(
   { failure }: StackResult,
-  { documents, restoredText: text }: PastedText,
-  notes: readonly string[],
+  { documents, quotes, restoredText: text }: PastedText,
 ): readonly string[] {
   const restore = (message: string) => message.replace(PLACEHOLDERS, '');
   if (failure?.reason)
@@ -96,7 +94,6 @@ function listMessages(
       .map(restore)
       .filter((message) => isStated(message, text));
   const redact = createRedactor(documents);
-  const quotes = notes.flatMap((note) => (note.startsWith(QUOTE) ? note.slice(QUOTE.length) : []));
   const read = documents.filter((item) => !('timestamp' in item)).flatMap(readMessages);
   return [...new Set([...quotes, ...read])]
     .filter(Boolean)
