@@ -29,6 +29,8 @@ export interface StackFate {
   readonly isHandedOff: boolean;
   /** Why it is kept. */
   readonly reasons: readonly string[];
+  /** The reasons that are about one resource. */
+  readonly resourceReasons: readonly string[];
   readonly resources: readonly ResourceFate[];
 }
 
@@ -49,7 +51,9 @@ export function listFates(inventory: Subject): readonly StackFate[] {
   const assessed = stacks.map((stack) => {
     if (stack.kind === 'app' && !inventory.isApplicationUnused) return keepShared(stack);
     const resources = stack.resources.map((resource) => assess(resource, stack, leftovers));
-    return { stack, resources, reasons: [...listReasons(stack, resources, inventory)] };
+    const resourceReasons = [...listResourceReasons(resources, inventory)];
+    const reasons = [...listStackReasons(stack, inventory), ...resourceReasons];
+    return { stack, resources, reasons, resourceReasons };
   });
   // A Set also iterates over the members that the loop adds.
   const kept = new Set(assessed.filter(({ reasons }) => reasons.length > 0));
@@ -60,9 +64,10 @@ export function listFates(inventory: Subject): readonly StackFate[] {
       kept.add(other);
     }
   }
-  return assessed.map(({ stack, resources, reasons }) => ({
+  return assessed.map(({ stack, resources, reasons, resourceReasons }) => ({
     stack,
     reasons,
+    resourceReasons,
     isHandedOff: reasons.length === 0,
     resources: resources.map((one) =>
       reasons.length === 0 || one.fate === 'blocked'
@@ -78,7 +83,7 @@ function keepShared(stack: InventoryStack) {
   );
   const reason =
     'It belongs to the application, whose image repositories and roles all environments share.';
-  return { stack, resources, reasons: [reason] };
+  return { stack, resources, reasons: [reason], resourceReasons: [] };
 }
 
 function needs(kept: InventoryStack, other: InventoryStack): boolean {
@@ -87,13 +92,15 @@ function needs(kept: InventoryStack, other: InventoryStack): boolean {
   return kept.kind !== 'app' && kept.parent === undefined && other.kind === 'environment';
 }
 
-function* listReasons(
-  stack: InventoryStack,
-  resources: readonly ResourceFate[],
-  { services, gaps }: Subject,
-): Generator<string> {
+function* listStackReasons(stack: InventoryStack, { gaps }: Subject): Generator<string> {
   if (gaps.length > 0) yield 'The inventory is incomplete.';
   if (!SETTLED.test(stack.status)) yield `Its status is ${stack.status}.`;
+}
+
+function* listResourceReasons(
+  resources: readonly ResourceFate[],
+  { services }: Subject,
+): Generator<string> {
   for (const { resource, reason, hint } of resources) {
     if (reason !== undefined) yield `${resource.logicalId}: ${reason}${hint ? ` ${hint}` : ''}`;
     if (resource.type !== 'AWS::AppRunner::Service') continue;

@@ -67,7 +67,7 @@ async function assessStack(
     stack.resources.some(({ physicalId }) => physicalId === Service.ServiceArn),
   );
   // The reasons that name a resource have blockers of their own.
-  const reasons = fate.reasons.filter((reason) => !/^\w+: /.test(reason));
+  const reasons = fate.reasons.filter((reason) => !fate.resourceReasons.includes(reason));
   const adoption = [
     ...listBlockedResources(fate),
     ...services.flatMap(findServiceBlockers),
