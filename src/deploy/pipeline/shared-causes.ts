@@ -1,6 +1,6 @@
 // Reports each cause once, however many values, containers or resources it affects.
 
-import { type Origin, toInputKey } from '../../base/common/index.ts';
+import { isAppInput, isGuess, type Origin, toInputKey } from '../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
 
 const MAX_LISTED = 5;
@@ -34,9 +34,13 @@ function identifyCause(finding: Finding): string | undefined {
   return cause === undefined ? undefined : JSON.stringify([stackName, code, severity, cause]);
 }
 
-/** The title names the values to supply, whichever errors they caused. */
-function identifyGuess({ code, title }: Finding): unknown {
-  return code === 'VALUE-INVENTED' ? title : undefined;
+/** One warning asks for the values, whichever errors they caused. Errors of stand-ins stay distinct. */
+function identifyGuess({ code, title, restsOn = [] }: Finding): unknown {
+  if (code !== 'VALUE-INVENTED') return undefined;
+  const guesses = restsOn.filter(isGuess);
+  return guesses.every(isAppInput)
+    ? title
+    : guesses.map((one) => [toOriginKey(one), one.kind, one.value, one.source]);
 }
 
 /** One route serves every outbound destination, whereas a rule allows one peer. */
