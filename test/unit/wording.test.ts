@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { ReadError } from '../../src/base/sdk/index.ts';
 import { ROOT } from '../support/root.ts';
 
 const TEXT = String.raw`(title|hint|summary|assumption|([fF]ix|choice)\??\.reason)`;
@@ -11,13 +12,25 @@ const READS = [
   ),
   new RegExp(String.raw`\.(test|exec|includes)\(([\w?]+\.)*${TEXT}\b`),
   new RegExp(String.raw`(?<!typeof \S*)\b${TEXT} [!=]== ['"\x60](?!['"\x60])`),
+  // Two messages are compared, or one is part of a key.
+  /\.(title|hint|summary) [!=]== [\w.?]+\.\1\b|\b(fault|before|a)\.text [!=]== (fault|now|b)\.text/,
+  /JSON\.stringify\(\[[^\]]*\b(title|hint)\b/,
+  /\b(notes|gaps|assumptions|reasons)\.\w+\(\s*\((\w+)\) =>\s*[!(]*(\2\.startsWith\(|\/.*\/\.test\(\2\))/,
 ];
 
 /** The files that may search such a text, and why. */
 const EXCEPTIONS: Record<string, string> = {
+  'analysis/diagnosis/ecs/preconditions.ts': 'merges duplicates',
   'analysis/evidence/cli-table.ts': 'the title of a table that the AWS CLI prints',
   'cdk/violations.ts': 'adds a remark to a hint that names an option',
+  'cli/lsp/code-actions.ts': 'drops duplicates',
+  'cli/lsp/last-edit.ts': 'omits the findings that the previous run has word for word',
   'deploy/pipeline/failure-locations.ts': "the catalog's kind of title",
+  'deploy/prediction/late-check-failures.ts': 'the stop reasons of ECS',
+  'features/check/conclude/merge-reports.ts': 'drops duplicates',
+  'features/check/explain/causes/add-causes.ts': 'duplicates share a search',
+  'features/explain/observed-losses.ts': 'merges duplicates',
+  'features/explain/trail-evidence.ts': 'the notes in saved evidence',
   'input/language/placeholders/alternatives.ts': "a parameter's name",
   'input/language/placeholders/ids.ts': "a parameter's name",
   'output/render/brief/findings.ts': 'omits text that is already printed',
@@ -47,6 +60,17 @@ test('each way to search such a text is recognized', () => {
     '/a/.test(one.title)',
     "title === 'a'",
     'fix?.reason.split(A)',
+    'one.title === other.title',
+    'one.fault.text === fault.text',
+    'before.text === now.text',
+    'JSON.stringify([code, title])',
+    'notes.flatMap((note) => (note.startsWith(QUOTE)',
+    'reasons.filter((reason) => !/^a: /.test(reason))',
   ];
   assert.deepEqual(lines.filter(readsWording), lines);
+});
+
+test('a failed read starts with the words by which saved evidence records it', () => {
+  const error = new ReadError('cloudtrail:LookupEvents', new Error('denied'));
+  assert.match(error.describe('failed calls'), /^Cannot read /);
 });
