@@ -57,6 +57,8 @@ function checkDependency(
   containers: ContainersByName,
   definitions: readonly ContainerDefinition[],
 ): boolean | FailedDependency {
+  // Registration accepts a name without a container only if a dynamic reference hides one of them.
+  if (!definitions.some(({ name }) => name === containerName)) return true;
   const target = containers[containerName];
   if (target === undefined || neverStarted(target)) {
     return { dependency: containerName, why: 'never-starts' };

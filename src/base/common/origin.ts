@@ -12,6 +12,7 @@ export interface Origin {
     | 'parameter'
     | 'export'
     | 'output'
+    | 'attribute'
     | 'ssm'
     | 'image'
     | 'token'

@@ -14,6 +14,8 @@ export type FailureKind =
   | 'name-conflict' // values: name, and stackId if a stack owns the name
   | 'duplicate-resource' // any other uniqueness violation, such as a listener port
   | 'dependency-not-ready' // may be caused by a missing DependsOn
+  | 'duplicate-zone'
+  | 'too-few-zones'
   | 'kms-key-not-allowed'
   | 'kms-key-unusable'
   | 'target-group-shared' // values: targetGroup

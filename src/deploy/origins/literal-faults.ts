@@ -1,17 +1,26 @@
 // An error in the literal part of a value does not rest on the guesses in the rest of it.
 
+import { isDeferredValue } from '../../aws/resources/index.ts';
 import {
   findLiteralParts,
   isGuess,
+  isObject,
   type JsonObject,
-  mapStrings,
   type Path,
   toPointer,
+  UNKNOWN_PART,
 } from '../../base/common/index.ts';
 import { checkStatic } from '../../cloudformation/properties/index.ts';
 import { listCertainRejections } from '../../cloudformation/resources/index.ts';
-import { getModelValue, type StackModels, type TracedInput } from '../../input/language/index.ts';
+import {
+  createPartialEvaluator,
+  getModelValue,
+  type StackModels,
+  type TracedInput,
+  toUnknownText,
+} from '../../input/language/index.ts';
 import { getRegistry } from '../workspace/transaction.ts';
+import { replaceAtPath } from './compared-values.ts';
 import type { ValueLocation } from './related-values.ts';
 
 const MARKER = 'guessedvalue';
@@ -24,7 +33,13 @@ export function omitBlamelessGuesses(
 ): readonly TracedInput[] {
   const model = models.get(stackName);
   const resource = model?.resources[String(path[1])];
-  const value = model && getModelValue(model, path);
+  const written = model && getModelValue(model, path);
+  const isLate = isObject(written) && isDeferredValue(written);
+  const value = isLate
+    ? createPartialEvaluator({}, { resolve: () => toUnknownText() })
+        .evaluate(written)
+        .text.replaceAll(UNKNOWN_PART, MARKER)
+    : written;
   if (resource === undefined || typeof value !== 'string') return inputs;
   // The key of a mapping can occur in the value that it selects, without being a part of it.
   const canBeKey = (text: string): boolean =>
@@ -33,22 +48,20 @@ export function omitBlamelessGuesses(
     ({ origin, isCondition }) =>
       isGuess(origin) &&
       !isCondition &&
-      origin?.value &&
-      value.includes(origin.value) &&
-      !canBeKey(origin.value),
+      (origin?.input === 'attribute'
+        ? isLate
+        : origin?.value && value.includes(origin.value) && !canBeKey(origin.value)),
   );
   if (included.length === 0) return inputs;
   // A guess can be too short to be recognized by its text.
   const marked = included
-    .map(({ origin }) => origin?.value ?? '')
+    .flatMap(({ origin }) => origin?.value ?? [])
     .toSorted((a, b) => b.length - a.length)
     .reduce((text, guess) => text.replaceAll(guess, MARKER), value);
   const placeholders = [MARKER, ...(model?.invented ?? [])];
   const facts = getRegistry().facts(resource.type);
   if (facts === undefined || findLiteralParts(marked, placeholders) === undefined) return inputs;
-  const properties = mapStrings(resource.properties, (text) =>
-    text === value ? marked : text,
-  ) as JsonObject;
+  const properties = replaceAtPath(resource.properties, path.slice(3), marked) as JsonObject;
   const rejected: readonly Path[] = [
     ...checkStatic(facts, properties, placeholders).violations.flatMap((one) =>
       one.keyword === 'type' ? [] : [one.path],

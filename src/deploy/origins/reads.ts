@@ -1,7 +1,8 @@
 // States which values each kind of finding is about. The default is the value that it points to.
 
 import { isGuess, type Path } from '../../base/common/index.ts';
-import type { Finding, FindingCode } from '../../base/findings/index.ts';
+import { isFailureKind } from '../../base/events/index.ts';
+import { type Finding, type FindingCode, isErrorFinding } from '../../base/findings/index.ts';
 import {
   findLateReferences,
   getModelValue,
@@ -10,6 +11,7 @@ import {
   type TracedResource,
   traceValue,
 } from '../../input/language/index.ts';
+import { findCuringGuesses, findSubnetZones } from './compared-values.ts';
 import { findRejectedValues } from './rejected-values.ts';
 import {
   findValues,
@@ -119,7 +121,13 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
 };
 
 export function listReads(context: ReadContext): Reads {
-  return (READERS[context.finding.code] ?? readLocated)(context);
+  const { finding, located, models } = context;
+  const reads = (READERS[finding.code] ?? readLocated)(context);
+  // A rule can point to only one of the values that it compares.
+  const compared = (isErrorFinding(finding) && !reads.mismatch ? located : []).flatMap((at) =>
+    findCuringGuesses(models, at),
+  );
+  return { ...reads, values: [...(reads.values ?? []), ...compared] };
 }
 
 /** An error on a resource or a structure rests only on the values that its message is about. */
@@ -131,8 +139,17 @@ function readRejection(context: ReadContext): Reads {
     path,
   } = context;
   const model = models.get(stackName);
+  const isDuplicate = isFailureKind(cause?.detail, 'duplicate-zone');
+  if (isDuplicate || isFailureKind(cause?.detail, 'too-few-zones')) {
+    const zones = findSubnetZones(
+      models,
+      { stackName, path: [...path.slice(0, 2), 'Properties'] },
+      isDuplicate,
+    );
+    return { values: [...located, ...zones] };
+  }
   if (located.length > 0 || !model || !cause || cause.source === 'engine')
-    return readLocated(context);
+    return readCounterpart(context);
   const at = path.length === 2 ? [...path, 'Properties'] : path;
   const structure = getModelValue(model, at);
   const paths = structure ? findRejectedValues(cause.reason, structure, at) : [];

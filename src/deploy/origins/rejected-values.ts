@@ -47,7 +47,7 @@ export function findRejectedValues(
   return named.filter((member) => locate(member) === first).map(({ path }) => path);
 }
 
-function listMembers(value: JsonValue, path: Path): readonly Member[] {
+export function listMembers(value: JsonValue, path: Path): readonly Member[] {
   if (isPlainValue(value)) return [{ path, value }];
   if (Array.isArray(value))
     return value.flatMap((item, index) => listMembers(item, [...path, index]));

@@ -46,13 +46,13 @@ function validateFargateSize(request: JsonObject): readonly EcsRequestError[] {
     return [{ message, path: [unset], hint: 'Set both Cpu and Memory on the task definition.' }];
   }
   const [cpu, memory] = [asResolvedString(request['cpu']), asResolvedString(request['memory'])];
-  if (cpu === undefined || memory === undefined) return [];
+  if (cpu === undefined) return [];
   const cpuUnits = parseCpuUnits(cpu) ?? Number.NaN;
   const sizes = listFargateMemorySizes(cpuUnits);
   if (sizes.length === 0) {
     const message =
       "Invalid 'cpu' setting for task. For more information, see the Troubleshooting section of the Amazon ECS Developer Guide.";
-    const offered = listFargateCpuSizes(parseMemoryMebibytes(memory));
+    const offered = listFargateCpuSizes(parseMemoryMebibytes(memory ?? ''));
     const hint = `Set Cpu to a value that Fargate supports: ${listFargateCpuSizes().join(', ')} CPU units. Each has its own memory range.`;
     return [
       {
@@ -63,6 +63,7 @@ function validateFargateSize(request: JsonObject): readonly EcsRequestError[] {
       },
     ];
   }
+  if (memory === undefined) return [];
   const requested = parseMemoryMebibytes(memory) ?? Number.NaN;
   const message = `No Fargate configuration exists for given values: ${cpuUnits} CPU, ${Number.isNaN(requested) ? memory : requested} memory. See the Amazon ECS documentation for the valid values.`;
   if (isWindows(request) && !FARGATE_WINDOWS_CPU.includes(cpuUnits)) {

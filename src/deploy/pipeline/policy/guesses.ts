@@ -7,6 +7,7 @@ import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
 import { listRequestedModels, type StackReport } from '../../documents/result-document.ts';
+import { recordUnknownResponses } from '../../origins/responses.ts';
 import { createStandInRecorder } from '../../origins/stand-ins.ts';
 import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
 import { findRootName } from '../../planning/placeholder-survey.ts';
@@ -30,6 +31,9 @@ export function addFindingOrigins(
     const models: StackModels = recordStandIns(
       new Map([...listStackModels(worlds), ...requested, ...listRequestedModels(report)]),
     );
+    const withResponses = report.findings.some(isErrorFinding)
+      ? recordUnknownResponses(models, listAllStacks(worlds))
+      : models;
     const target = targets.find((one) => one.stackName === stackName);
     const root = findRootName(stackName, targets);
     const independent = targets.flatMap(
@@ -37,7 +41,7 @@ export function addFindingOrigins(
     );
     const findings = report.findings.map((finding): Finding => {
       const hasRun = running.includes(stackName) || finding.code === 'IMAGE-BUILD-FAILED';
-      const restsOn = traceFinding(finding, models, {
+      const restsOn = traceFinding(finding, isErrorFinding(finding) ? withResponses : models, {
         ...target,
         targets,
         hasRun,
@@ -148,6 +152,8 @@ function describeRemedy({ input, name }: Origin): string | undefined {
       return `Include the stack that exports ${name}, or set the value under world.exports in a scenario.`;
     case 'output':
       return `Include the stack that has the output ${name}.`;
+    case 'attribute':
+      return `Only the function of the custom resource knows ${name}. If it is a Node.js function of the stack, run deploy with --run-functions.`;
     case 'ssm':
       return `Set the value of ${name} under world.ssm in a scenario.`;
     case 'image':

@@ -26,11 +26,12 @@ export function listPlaceholderTexts(
   const all = Object.entries(origins?.inputs ?? {}).filter(([, { kind }]) => kind === 'invented');
   if (all.length === 0 && supplied.length === 0) return [];
   const isInvented = (name: string, value: string | readonly string[]) =>
-    origins?.inputs[`parameter ${name}`]?.kind === 'invented' || supplied.includes(String(value));
+    origins?.inputs[`parameter ${name}`]?.kind === 'invented' ||
+    [String(value), ...String(value).split(',')].some((text) => supplied.includes(text));
   const [passed, real] = [true, false].map((wanted) =>
     [...parameters]
       .filter(([name, { value }]) => isInvented(name, value) === wanted)
-      .flatMap(([, { value }]) => value),
+      .flatMap(([, { value }]) => [String(value), ...String(value).split(',')]),
   );
   const written = JSON.stringify([body['Resources'], body['Mappings'], real]);
   const isDistinct = (text: string) => Number.isNaN(Number(text)) && !written.includes(text);

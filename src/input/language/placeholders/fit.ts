@@ -4,7 +4,7 @@ import { assertNever, UNKNOWN_PART } from '../../../base/common/index.ts';
 import type { Flow, Step } from './flows.ts';
 import { createFakeId } from './ids.ts';
 import type { FittingContext } from './property-use.ts';
-import { createRequirement, type FlowValue, type Requirement } from './requirements.ts';
+import { ANY_VALUE, createRequirement, type FlowValue, type Requirement } from './requirements.ts';
 
 interface Constraint {
   readonly steps: readonly Step[];
@@ -29,12 +29,16 @@ export function fitValue(
   let kept: readonly Constraint[] = [];
   let best = value;
   for (const flow of flows) {
-    const constraint = { steps: flow.steps, requirement: createRequirement(flow, context) };
-    const all = [constraint, ...kept];
-    const found = accepts(constraint, best) ? best : findReplacement(best, all, seed);
-    if (found === undefined) continue;
-    best = found;
-    kept = all;
+    // A list needs the selected item even if the destination accepts none.
+    for (const requirement of [createRequirement(flow, context), ANY_VALUE]) {
+      const constraint = { steps: flow.steps, requirement };
+      const all = [constraint, ...kept];
+      const found = accepts(constraint, best) ? best : findReplacement(best, all, seed);
+      if (found === undefined) continue;
+      best = found;
+      kept = all;
+      break;
+    }
   }
   return best;
 }

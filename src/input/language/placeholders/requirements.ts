@@ -27,13 +27,15 @@ export interface Requirement {
   suggest(text: string, seed: string): readonly string[];
 }
 
+export const ANY_VALUE: Requirement = { accepts: () => true, suggest: () => [] };
+
 type PropertyDestination = Extract<Destination, { readonly kind: 'property' }>;
 
 export function createRequirement(
   { destination, steps }: Flow,
   context: FittingContext,
 ): Requirement {
-  if (destination.kind === 'other') return { accepts: () => true, suggest: () => [] };
+  if (destination.kind === 'other') return ANY_VALUE;
   if (destination.kind === 'property') {
     const isItem = steps.some(({ kind }) => kind === 'select');
     const isContainer = destination.type === 'AWS::ECS::TaskDefinition';
