@@ -107,7 +107,7 @@ function isIndivisible(keys: readonly string[]): boolean {
   return keys.length === 2 && has(/^(Name|(Parameter)?Key)$/i) && has(/^(Parameter)?Value/i);
 }
 
-/** Whether each value in a document equals that of one of two versions. */
+/** Whether each value in a document equals that of the change (`a`) or of its base (`b`). */
 export function hasWholeValues(
   value: JsonValue | undefined,
   [a, b]: readonly (JsonValue | undefined)[],
@@ -115,10 +115,14 @@ export function hasWholeValues(
 ): boolean {
   if (jsonEquals(value, a) || jsonEquals(value, b)) return true;
   if (isObject(value) && isObject(a) && isObject(b)) {
+    // The undo of a rename keeps the value, as for a resource that gets its logical ID back.
+    const renamed = Object.keys(a).filter((key) => !(key in b || key in value));
+    const isRenamed = (key: string): boolean =>
+      key in b && !(key in a) && renamed.some((other) => jsonEquals(a[other], value[key]));
     return (
       !isIndivisible(Object.keys(value)) &&
-      Object.keys({ ...a, ...b, ...value }).every((key) =>
-        hasWholeValues(value[key], [a[key], b[key]], isTemplate),
+      Object.keys({ ...a, ...b, ...value }).every(
+        (key) => isRenamed(key) || hasWholeValues(value[key], [a[key], b[key]], isTemplate),
       )
     );
   }

@@ -98,6 +98,21 @@ describe('the cause of a new finding', () => {
     });
   }
 
+  it('is undone for a logical ID, and the new properties of the resource stay', (t) => {
+    const addQueue = (text: string) => ({
+      'api.yml': API.replace('Resources:\n', `$&  ${text}\n`),
+    });
+    const properties = ':\n    Type: AWS::SQS::Queue\n    Properties: { VisibilityTimeout: 60 }';
+    const base = addQueue('Jobs:\n    Type: AWS::SQS::Queue');
+    assertApplied(
+      t,
+      'DATA-LOSS',
+      base,
+      addQueue(`Work${properties}`),
+      addQueue(`Jobs${properties}`),
+    );
+  });
+
   it('stays if a verified fix keeps it', (t) => {
     const changed = SOUND.replace('            - ContainerPort: 5000\n', '');
     const expected = { 'api.yml': changed.replace('5000,', '9100,') };
