@@ -76,7 +76,6 @@ export const SOURCES: { readonly [kind: string]: (value: string) => SecretSource
       'web.yml': nest(`      Parameters:\n        Licence: ${value}\n        Memory: '512'\n`),
       'child.yml': buildTemplate(),
     },
-    commands: ['deploy', 'validate'],
   }),
   'a list of parameters': (value) =>
     inJson([

@@ -19,6 +19,7 @@ import {
   type EnclosingStack,
   listInventedValues,
   type ResourceModel,
+  tryOrCollect,
 } from '../../input/language/index.ts';
 import { listNestedCandidates, type Template } from '../../input/template/index.ts';
 import { readObjectText } from '../../runtime/loop/objects.ts';
@@ -269,6 +270,17 @@ type Parent = { readonly compiled: CompiledTemplate; readonly target: StackTarge
 
 export function listNestedResources({ compiled }: Parent): readonly ResourceModel[] {
   return Object.values(compiled.model.resources).filter(({ type }) => type === NESTED_STACK);
+}
+
+/** Reads the nested templates, which say whether a value that the parent passes is a secret. */
+export function noteNestedTemplates(parent: Parent): void {
+  const { template, files } = parent.target;
+  for (const { properties } of listNestedResources(parent)) {
+    const { TemplateURL: url } = properties;
+    // The deployment of the nested stack reports a template that cannot be read.
+    if (typeof url === 'string')
+      tryOrCollect([], () => readNestedCandidates(url, template.file, files));
+  }
 }
 
 /** Names a nested stack until CloudFormation generates its real name. */

@@ -34,6 +34,7 @@ import {
   type WorkspaceRequest,
 } from '../../deploy/requests/index.ts';
 import { seedWorld } from '../../deploy/seeding/seed-world.ts';
+import { noteNestedTemplates } from '../../deploy/targets/nested-template.ts';
 import { openApp } from '../../deploy/targets/open-app.ts';
 import { readScenario, resolveStackName, type StackTarget } from '../../deploy/targets/targets.ts';
 import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
@@ -79,6 +80,7 @@ export async function runDiff(
       const world = own ?? findOrCreateSimulation(worlds);
       seedWorld(world, toEnvironmentKey(target.place), scenario, target.lookedUp);
       const planned = planStack(world, worlds, target, request, pending);
+      noteNestedTemplates(planned);
       reportPlanNotes(planned, request);
       const blocked = findBlockedExports(worlds, planned);
       addPending(pending, target, listOutputNames(planned.compiled));

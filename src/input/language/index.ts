@@ -4,6 +4,7 @@
  */
 
 export { describeMissingCapabilities, getRequiredCapabilities } from './capabilities.ts';
+export { tryOrCollect } from './collect-errors.ts';
 export { compile } from './compile.ts';
 export type {
   CompiledTemplate,

@@ -85,3 +85,10 @@ it('masks a NoEcho value in the command that --apply prints', (t) => {
   const { stdout, stderr } = overcast([...CHECK, '--apply', 'ECS-TASK-SIZE', ...values], directory);
   assert.match(stdout, /Licence=\*{4}/, stderr);
 });
+
+it('masks a value that a new parent passes to a NoEcho parameter, in the changes of diff', (t) => {
+  const { files } = SOURCES['a parent template']?.(`${MARK}-7`) ?? assert.fail();
+  const { stdout } = overcast(['diff', 'web.yml', '--output', 'json'], createRepository(t, files));
+  assert.match(stdout, /Licence\\":\\"\*{4}/);
+  assert.doesNotMatch(stdout, new RegExp(MARK));
+});
