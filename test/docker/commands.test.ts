@@ -179,19 +179,16 @@ describe('the CLI with Docker', { concurrency: 6 }, () => {
     assert.match(JSON.stringify(result.diagnosis), /Docker has only one host/);
   });
 
-  test('a host port conflict with the replaced task on the only instance is not a local problem', async (t) => {
+  test('a host port conflict with the replaced task is a local problem, because a spare instance may exist', async (t) => {
     const cli = createDockerCli(t);
-    cli.write('one.yml', 'world: { instances: [{ cluster: Cluster, count: 1 }] }');
     const text = buildBridgeTemplate(await image(t, KEEP_RUNNING), await findFreePort());
     cli.write('web.yml', text);
-    assert.equal((await cli.json('deploy web.yml --scenario one.yml')).code, 0);
+    assert.equal((await cli.json('deploy web.yml')).code, 0);
     cli.write('web.yml', text.replace('Memory: 64', 'Memory: 96'));
-    const { code, result } = await cli.json(
-      'deploy web.yml --scenario one.yml --stabilize-timeout 60s',
-    );
-    assert.deepEqual([code, result.verdict], [3, 'would-hang']);
-    const codes = result.diagnosis.map((finding) => finding.code);
-    assert(!codes.includes('ONLY-HERE'), codes.join());
+    const { code, result } = await cli.json('deploy web.yml --stabilize-timeout 60s');
+    assert.deepEqual([code, result.verdict], [5, 'undetermined']);
+    const finding = result.diagnosis.find((one) => one.code === 'ONLY-HERE');
+    assert.match(finding?.hint ?? '', /--runtime simulation/);
   });
 
   test('a NoEcho value is redacted from daemon errors', async (t) => {

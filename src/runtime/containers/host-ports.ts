@@ -104,7 +104,7 @@ export function findSharedHostProblem(
       (spec.owner !== owner || spec.labels['deployment'] === labels['deployment']));
   if (!holders.every(isElsewhere)) return undefined;
   return {
-    text: `Tasks on several container instances use host port ${port}, but Docker has only one host`,
-    hint: 'Run one task that uses the port, or use --runtime simulation.',
+    text: `Several tasks use host port ${port}, but Docker has only one host`,
+    hint: 'Run one task that uses the port at a time, or check the container instances with --runtime simulation.',
   };
 }
