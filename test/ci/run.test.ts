@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { createTempDir } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
@@ -40,22 +40,18 @@ describe('.ci/run', () => {
     );
     const suites = Object.keys(scripts).filter((name) => name.startsWith('test:'));
     for (const name of ['check:code', ...suites]) {
-      assert.match(stdout, new RegExp(`npm run ${name}( -- .*)?$`, 'm'));
+      assert.match(stdout, new RegExp(`npm run ${name}$`, 'm'));
     }
     assert.doesNotMatch(stdout, /typecheck:all| audit/);
   });
 
-  test('runs each file of test:full once without root, and then checks the rules of all parts', (t) => {
-    const { stdout } = listStages(t);
-    const stages = stdout.matchAll(/: scripts\/without-root.sh .*npm run test:full -- (.*)/g);
-    const [paths = [], options, ...others] = [...stages].map(([, args = '']) => args.split(' '));
-    assert.deepEqual([options, others], [paths.map((path) => `--except=${path}`), []]);
-    for (const path of paths) assert(existsSync(join(ROOT, path)), path);
-    const titles = ['quick', 'full', `full-${basename(paths[0] ?? '')}`]
-      .map((name) => `dist/test-titles/${name}.txt`)
-      .join(' ');
-    const end = `wait_for full-background\nrules: node scripts/check-rules.mjs ${titles}\nfinish\n`;
-    assert.equal(stdout.slice(-end.length), end);
+  test('runs test:full without root, and then checks the rules of both parts', (t) => {
+    const { lines } = listStages(t);
+    const full = lines.indexOf('full: scripts/without-root.sh npm run test:full');
+    assert.equal(
+      lines[full + 1],
+      'rules: node scripts/check-rules.mjs dist/test-titles/quick.txt dist/test-titles/full.txt',
+    );
   });
 
   test('--quick omits only the Docker, Podman, Kubernetes and Terraform suites and their setup', (t) => {
