@@ -1,3 +1,4 @@
+// @slow
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { writeFiles } from '../../integration/check/sample-project.ts';
