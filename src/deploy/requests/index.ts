@@ -6,3 +6,4 @@ export * from './omit-progress.ts';
 export type * from './operations.ts';
 export type * from './outcomes.ts';
 export type * from './queries.ts';
+export * from './starts.ts';
