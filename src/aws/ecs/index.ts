@@ -13,6 +13,7 @@ export {
   findTaskConnections,
   indexEndpoints,
   isWrittenHost,
+  listCalledResources,
   listClientConnections,
   listConfiguredHosts,
   listConnectRoutes,
@@ -97,7 +98,7 @@ export { getSchedulerDueMs, observeTasks, stepScheduler } from './scheduler.ts';
 export type { HookInvocation, HookResponse, LifecycleHooks } from './scheduler-context.ts';
 export { hasRegisteredTasks } from './service-registries.ts';
 export { switchToAwsTiming } from './services.ts';
-export { createEcsState } from './state.ts';
+export { createEcsState, getTaskDefinition } from './state.ts';
 export { isDaemonDefinition } from './task-definition.ts';
 export { findTaskDefinition } from './task-definition-operations.ts';
 export { parseTaskContents } from './task-definition-registration.ts';

@@ -14,5 +14,6 @@ export {
   describeRemovedStack,
 } from './deploy-ephemeral.ts';
 export { deployOnFacts } from './deploy-on-facts.ts';
+export { createNeedsLookup, type LinkedService, listLinkedServices } from './needed-services.ts';
 export { receiveSignals, withTemporaryDirectory } from './temporary-directory.ts';
-export { type OpenedInputs, updateBase } from './update-base.ts';
+export { type Deploy, type OpenedInputs, updateBase } from './update-base.ts';

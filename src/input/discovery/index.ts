@@ -1,5 +1,7 @@
 /** Finds what a repository deploys. */
 
+import { loadInstructionParser } from '../images/index.ts';
+
 export type {
   AgreementCheck,
   ContainerTerms,
@@ -47,6 +49,7 @@ export {
   resolveRevision,
 } from './git-revision.ts';
 export { findAssetSource } from './images/asset-source.ts';
+export type { BuildChange, ChangedFile, ImageBuild } from './images/build-changes.ts';
 export { findBuildFaults, type StatedBuild } from './images/build-faults.ts';
 export { mayProvideImage, mayProvidePath } from './images/build-inputs.ts';
 export { listStandInImages } from './images/stand-ins.ts';
@@ -76,4 +79,11 @@ export { writeProjectConfig } from './write-config.ts';
 export async function loadAgreements() {
   const { editsSource, findDisagreements, listLostTerms } = await import('./agreements/compare.ts');
   return { editsSource, findDisagreements, listLostTerms };
+}
+
+/** Loads the comparison of two versions of a Docker build. */
+export async function loadBuildComparison() {
+  const { compareBuilds, listChangedSources } = await import('./images/build-changes.ts');
+  const parse = await loadInstructionParser();
+  return { compareBuilds: compareBuilds.bind(undefined, parse), listChangedSources };
 }

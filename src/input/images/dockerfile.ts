@@ -128,7 +128,10 @@ export function listInstructions(text: string): readonly DockerfileInstruction[]
       stage = /\sAS\s+(\S+)$/i.exec(step.text)?.[1]?.toLowerCase() ?? `stage-${count}`;
       count += 1;
     }
-    const flags = [...step.flags].map(([name, value]) => `--${name}${value ? `=${value}` : ''}`);
+    // An instruction can have a flag, such as `--mount`, several times.
+    const flags = (instruction instanceof ModifiableInstruction ? instruction.getFlags() : []).map(
+      (flag) => `--${flag.getName()}${flag.getValue() ? `=${flag.getValue()}` : ''}`,
+    );
     const line = instruction.getRange().start.line + 1;
     return { text: [step.keyword, ...flags, step.text].join(' '), line, stage };
   });

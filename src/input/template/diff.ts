@@ -106,3 +106,30 @@ export function matchesDiff(text: string, diff: string, when: 'before' | 'after'
     );
   });
 }
+
+/** Adjacent changed lines. A removal has no lines, and starts at the line that follows it. */
+export interface ChangedLines {
+  readonly line: number;
+  readonly added: readonly string[];
+}
+
+const EDITS_MAX = 2000;
+
+/** Returns undefined if the texts differ too much. */
+export async function listChangedLines(
+  before: string,
+  after: string,
+): Promise<readonly ChangedLines[] | undefined> {
+  const { diffArrays } = await import('diff');
+  const [old = [], next = []] = [before, after].map((text) =>
+    text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/),
+  );
+  const parts = diffArrays(old, next, { maxEditLength: EDITS_MAX });
+  let line = 1;
+  return parts?.flatMap(({ added, removed, value }, index) => {
+    const start = line;
+    if (!removed) line += value.length;
+    if (added) return { line: start, added: value };
+    return removed && !parts[index + 1]?.added ? { line: start, added: [] } : [];
+  });
+}

@@ -1,6 +1,12 @@
 /** Parses and edits YAML and JSON with source locations, without interpreting the values. */
 export { parseData, parseResponse } from './data-document.ts';
-export { createUnifiedDiff, type DiffTarget, matchesDiff } from './diff.ts';
+export {
+  type ChangedLines,
+  createUnifiedDiff,
+  type DiffTarget,
+  listChangedLines,
+  matchesDiff,
+} from './diff.ts';
 export {
   editTemplate,
   readPatch,

@@ -7,6 +7,7 @@ export {
   type TaskConnection,
 } from './access.ts';
 export { omitUnattempted } from './attempts.ts';
+export { listCalledResources } from './called-resources.ts';
 export { isWrittenHost, listConfiguredHosts } from './configured-hosts.ts';
 export { indexEndpoints, listRecordSets } from './endpoints.ts';
 export { describeConnectionFailures } from './failures.ts';

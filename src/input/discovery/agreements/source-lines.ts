@@ -100,7 +100,10 @@ function subtractLines(all: readonly SourceLine[], others: readonly SourceLine[]
 }
 
 /** Git's index spares reading most files. Asking Git about the work tree could run a filter. */
-function listUntouched({ head: { directory }, revision }: SourceVersions): ReadonlySet<string> {
+export function listUntouched({
+  head: { directory },
+  revision,
+}: SourceVersions): ReadonlySet<string> {
   const untouched = new Set<string>();
   if (revision === undefined) return untouched;
   const query = ['diff-index', '--cached', '--relative', '--name-only', '-z', revision.commit];

@@ -12,15 +12,7 @@ export function listContextSources(
   instructions: readonly DockerfileInstruction[],
   target: string | undefined,
 ): readonly { readonly source: string; readonly line: number }[] {
-  const stages = instructions
-    .filter(({ text }) => text.startsWith('FROM '))
-    .map(({ stage }) => stage);
-  const needed = new Set([target ?? stages.at(-1)]);
-  for (const { text, stage } of instructions.toReversed()) {
-    if (!needed.has(stage)) continue;
-    for (const [, name = ''] of text.matchAll(/(?:^FROM (?:--\S+ )*|[-,]from=)([^\s,]+)/g))
-      needed.add(stages[Number(name)] ?? name.toLowerCase());
-  }
+  const needed = listNeededStages(instructions, target);
   return instructions.flatMap(({ text, line, stage }) => {
     const paths = COPY.exec(text)?.[1];
     if (paths === undefined || !needed.has(stage) || /<<|\\|\s#/.test(paths)) return [];
@@ -31,6 +23,88 @@ export function listContextSources(
       .filter((word) => !/[$*?[\]{}%:'"<]/.test(word))
       .map((source) => ({ source, line }));
   });
+}
+
+function listNeededStages(
+  instructions: readonly DockerfileInstruction[],
+  target: string | undefined,
+): ReadonlySet<string | undefined> {
+  const stages = instructions
+    .filter(({ text }) => text.startsWith('FROM '))
+    .map(({ stage }) => stage);
+  const needed = new Set([target ?? stages.at(-1)]);
+  for (const { text, stage } of instructions.toReversed()) {
+    if (!needed.has(stage)) continue;
+    for (const [, name = ''] of text.matchAll(/(?:^FROM (?:--\S+ )*|[-,]from=)([^\s,]+)/g))
+      needed.add(stages[Number(name)] ?? name.toLowerCase());
+  }
+  return needed;
+}
+
+/** A path or pattern that a build reads from its context. */
+export interface ContextCopy {
+  /** Without a leading or trailing slash. Empty for the whole context. */
+  readonly source: string;
+  /** Undefined if the pattern is not understood, so that it can match any path. */
+  readonly pattern: RegExp | undefined;
+  /** The absolute path in the stage, if it is known. */
+  readonly destination?: string | undefined;
+}
+
+/** Lists all that a build can read. Unlike `listContextSources`, it omits nothing that is in doubt. */
+export function listCopies(
+  instructions: readonly DockerfileInstruction[],
+  target: string | undefined,
+): readonly ContextCopy[] {
+  const needed = listNeededStages(instructions, target?.toLowerCase());
+  const stages = new Set(instructions.map(({ stage }) => stage));
+  // A variable can select any stage.
+  const needsAll = [...needed].some((name) => name?.includes('$')) && stages.size > 1;
+  const directories = new Map<string, string>();
+  const toCopy = (written: string, destination?: string): ContextCopy => {
+    const source = posix.join('/', written).replace(/^\/|\/$/g, '');
+    const pattern = source === '' ? /^/ : toExpression(source);
+    return { source, pattern: source.includes('$') ? undefined : pattern, destination };
+  };
+  return instructions.flatMap(({ text, stage }) => {
+    const [, keyword, flags = '', rest = ''] = /^(\w+)((?: --\S+)*) ?(.*)/.exec(text) ?? [];
+    const directory = directories.get(stage) ?? '/';
+    if (keyword === 'FROM')
+      directories.set(stage, directories.get(rest.split(' ')[0]?.toLowerCase() ?? '') ?? '/');
+    if (keyword === 'WORKDIR')
+      directories.set(stage, posix.resolve(directory, rest.replaceAll('"', '')));
+    if (!needsAll && !needed.has(stage)) return [];
+    if (/^(FROM .*onbuild|ONBUILD (COPY|ADD) )/i.test(text)) return toCopy('.');
+    if (keyword === 'RUN')
+      return (flags.match(/(?<=--mount=)\S+/g) ?? [])
+        .filter((mount) => !/(^|,)(from=|type=(?!bind))/.test(mount))
+        .map((mount) => toCopy(/(?:^|,)(?:source|src)=([^,]+)/.exec(mount)?.[1] ?? '.'));
+    if ((keyword !== 'COPY' && keyword !== 'ADD') || flags.includes('--from=')) return [];
+    if (rest.includes('\\')) return toCopy('.');
+    const words = (rest.match(/^\[\s*"/.test(rest) ? /"[^"]*"/g : /"[^"]*"|\S+/g) ?? []).map(
+      (word) => word.replace(/^(["'])(.*)\1$/, '$2'),
+    );
+    const last = words.pop() ?? '';
+    const destination = posix.resolve(directory, last) + (/(^|\/)\.?$/.test(last) ? '/' : '');
+    return words
+      .filter((word) => !/^(<<|\w+:\/\/|git@)/.test(word))
+      .map((word) => toCopy(word, destination));
+  });
+}
+
+export function isCopied({ pattern }: ContextCopy, path: string): boolean {
+  return pattern?.test(path) ?? true;
+}
+
+/** Returns where an instruction puts a file of the context. */
+export function findImagePath(
+  { pattern, destination }: ContextCopy,
+  path: string,
+): string | undefined {
+  const matched = pattern?.exec(path)?.[0];
+  if (matched === undefined || destination === undefined) return undefined;
+  if (matched !== path) return posix.join(destination, path.slice(matched.length));
+  return destination.endsWith('/') ? posix.join(destination, posix.basename(path)) : destination;
 }
 
 /** Whether nothing at or below a path is sent to the builder. Unlike in Git, every pattern starts at the root. */

@@ -1,0 +1,204 @@
+// Decides which services a change affects. In any doubt, a service is affected.
+
+import { memoize, PLACEHOLDER_REGISTRY, type SourceSpan } from '../../../base/common/index.ts';
+import { resolve } from '../../../base/host/index.ts';
+import { formatServiceId, type ServiceId } from '../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import {
+  type BuildChange,
+  type ImageBuild,
+  isDocument,
+  loadBuildComparison,
+  type SourceVersions,
+} from '../../../input/discovery/index.ts';
+import { findContainerKey } from '../../../input/images/index.ts';
+import { createNeedsLookup } from '../../stacks/index.ts';
+import { findImageBuild } from './changed-builds.ts';
+import type { ContainerVersion, ServiceVersion, UpdateWatch } from './watch-update.ts';
+
+export interface ChangedContainer extends ContainerVersion {
+  readonly old: ContainerVersion | undefined;
+  readonly build: ImageBuild | undefined;
+  /** Undefined unless both versions have a build. */
+  readonly change: BuildChange | undefined;
+  /** Whether only one version has a build. */
+  readonly switchesBuild: boolean;
+  /** Where the task definition has its variables. */
+  readonly where: SourceSpan | undefined;
+}
+
+export interface AffectedService {
+  readonly service: ServiceId;
+  readonly isNew: boolean;
+  /** A clause, such as `api/app.py changed`. */
+  readonly reason: string;
+  readonly hasCircuitBreaker: boolean;
+  readonly containers: readonly ChangedContainer[];
+  /** Whether anything but the files of its images may have changed. */
+  readonly changesSettings: boolean;
+}
+
+export interface AffectedServices {
+  readonly affected: readonly AffectedService[];
+  readonly unaffected: readonly ServiceId[];
+  /** The number of services that the change has. */
+  readonly total: number;
+  /** The direct needs of a service, in the change and in the base. */
+  listNeeded(service: ServiceId): readonly ServiceId[];
+  listNeededInBase(service: ServiceId): readonly ServiceId[];
+}
+
+interface StackVersions {
+  readonly base: readonly StackTarget[];
+  readonly head: readonly StackTarget[];
+}
+
+const PRIVATE_REGISTRY = /\.dkr[.-]ecr[.-]/;
+const PIPELINE_FILE = /(^|\/)(\.[^/]+\/|\.git\w+$|\.?overcast-cfn\.)/;
+
+/** Compares the services of an update that `watchUpdate` recorded. */
+export async function listAffectedServices(
+  { update }: UpdateWatch,
+  stacks: StackVersions,
+): Promise<AffectedServices> {
+  const { before = [], after = [], request, isComplete } = update ?? {};
+  const project = request?.agreements?.versions;
+  const { compareBuilds, listChangedSources } = await loadBuildComparison();
+  const earlier = new Map(before.map((one) => [formatServiceId(one.id), one]));
+  const compared = after
+    .filter(({ id }) => stacks.head.some(({ stackName }) => stackName === id.stackName))
+    .map((next) => {
+      const old = earlier.get(formatServiceId(next.id));
+      const containers = next.containers.map((container): ChangedContainer => {
+        const previous = old?.containers.find(({ name }) => name === container.name);
+        const build = findContainerBuild(stacks.head, next, container);
+        const oldBuild = old && previous && findContainerBuild(stacks.base, old, previous);
+        return {
+          ...container,
+          old: previous,
+          build,
+          change: build && oldBuild && compareBuilds(oldBuild, build, project),
+          switchesBuild: !build !== !oldBuild,
+          where: locateVariables(stacks.head, next, container),
+        };
+      });
+      return { old, next, containers };
+    });
+  const listOthers = memoize((versions: SourceVersions) =>
+    selectPossibleSources(listChangedSources(versions), versions, stacks),
+  );
+  const claimed = new Set(
+    compared.flatMap(({ containers }) =>
+      containers.flatMap(({ change }) => change?.files.map(({ file }) => file) ?? []),
+    ),
+  );
+  const explainDoubt = ({ name, image, build, change }: ChangedContainer): string | undefined => {
+    if (change?.unread) return `${change.unread} may have changed`;
+    const isUnknown =
+      !build && (PRIVATE_REGISTRY.test(image) || image.includes(PLACEHOLDER_REGISTRY));
+    if (!project || !(isUnknown || change?.generated)) return undefined;
+    const path = listOthers(project).find(
+      (one) => change?.generated || !claimed.has(resolve(project.head.directory, one)),
+    );
+    return path && `${path} changed, and may be a source of the image of ${name}`;
+  };
+  const reasons = new Map<string, string>();
+  const services = compared.map(({ old, next, containers }) => {
+    const given = containers.find(({ image }) => Object.hasOwn(request?.images ?? {}, image));
+    const setting =
+      (old ? explainSettings(old, next) : 'it is new') ??
+      (isComplete ? undefined : 'the simulated update did not complete');
+    const reason =
+      containers.map(explainBuild).find(Boolean) ??
+      setting ??
+      (given && `an image was given for ${given.name}`) ??
+      containers.map(explainDoubt).find(Boolean);
+    if (reason) reasons.set(formatServiceId(next.id), reason);
+    return { next, isNew: !old, containers, changesSettings: setting !== undefined };
+  });
+  addCallers(reasons, after);
+  return {
+    affected: services.flatMap(({ next, isNew, containers, ...own }) => {
+      const { id: service, calls, hasCircuitBreaker } = next;
+      const reason = reasons.get(formatServiceId(service));
+      const changesSettings =
+        own.changesSettings || calls.some((other) => reasons.has(formatServiceId(other)));
+      return reason
+        ? { service, isNew, reason, hasCircuitBreaker, containers, changesSettings }
+        : [];
+    }),
+    unaffected: services
+      .map(({ next }) => next.id)
+      .filter((id) => !reasons.has(formatServiceId(id))),
+    total: services.length,
+    listNeeded: createNeedsLookup(after),
+    listNeededInBase: createNeedsLookup(before),
+  };
+}
+
+function explainBuild({ name, old, change, switchesBuild }: ChangedContainer): string | undefined {
+  const [first, ...others] = change?.files ?? [];
+  if (first)
+    return `${first.shown}${others.length > 0 ? ` and ${others.length} more` : ''} changed`;
+  return old && (switchesBuild || change?.changesOptions)
+    ? `the build of ${name} changed`
+    : undefined;
+}
+
+function explainSettings(old: ServiceVersion, next: ServiceVersion): string | undefined {
+  if (old.definitionText !== next.definitionText) return 'its task definition changed';
+  const [had, has] = [old, next].map(
+    ({ uses }) => new Map(uses.map(({ path, text }) => [path, text])),
+  );
+  const changed = [...next.uses, ...old.uses].find(({ path }) => had?.get(path) !== has?.get(path));
+  if (changed === undefined) return undefined;
+  return changed === next.uses[0]
+    ? 'its properties changed'
+    : `it uses ${changed.logicalId}, which changed`;
+}
+
+function addCallers(reasons: Map<string, string>, services: readonly ServiceVersion[]): void {
+  for (const called of reasons.keys())
+    for (const { id, calls } of services) {
+      const key = formatServiceId(id);
+      if (!reasons.has(key) && calls.some((one) => formatServiceId(one) === called))
+        reasons.set(key, `it calls ${called}, which is affected`);
+    }
+}
+
+/** Omits documents, templates and the settings of tools, from which no image is built. */
+function selectPossibleSources(
+  paths: readonly string[],
+  { head }: SourceVersions,
+  stacks: StackVersions,
+): readonly string[] {
+  const templates = new Set(stacks.head.map(({ template }) => resolve(template.file)));
+  return paths.filter(
+    (path) =>
+      !isDocument(path) &&
+      !PIPELINE_FILE.test(path) &&
+      !templates.has(resolve(head.directory, path)),
+  );
+}
+
+function findContainerBuild(
+  stacks: readonly StackTarget[],
+  { id, definedIn }: ServiceVersion,
+  { name, image }: ContainerVersion,
+): ImageBuild | undefined {
+  const stack = [definedIn, id]
+    .map(({ stackName }) => stacks.find((one) => one.stackName === stackName))
+    .find(Boolean);
+  const key = findContainerKey(stack?.profiles, name, image);
+  return stack && key !== undefined ? findImageBuild(stack, key) : undefined;
+}
+
+function locateVariables(
+  stacks: readonly StackTarget[],
+  { definedIn: { logicalId, source }, containers }: ServiceVersion,
+  container: ContainerVersion,
+): SourceSpan | undefined {
+  const template = stacks.find((one) => one.template.file === source?.file)?.template;
+  const path = ['ContainerDefinitions', containers.indexOf(container), 'Environment'];
+  return template?.locate(['Resources', logicalId, 'Properties', ...path]) ?? source;
+}

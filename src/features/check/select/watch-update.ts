@@ -1,0 +1,123 @@
+// Records what each service consists of, before and after a simulated update.
+
+import { CONTAINER_NAME as APP_RUNNER_CONTAINER } from '../../../aws/apprunner/index.ts';
+import { getTaskDefinition } from '../../../aws/ecs/index.ts';
+import {
+  filterObjects,
+  getAtPath,
+  getMember,
+  type JsonValue,
+  type SourceSpan,
+  toEnvironmentKey,
+} from '../../../base/common/index.ts';
+import { findActiveService } from '../../../deploy/outcomes/stack-services.ts';
+import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import { loadWorlds } from '../../../deploy/workspace/transaction.ts';
+import type { Workspace } from '../../../deploy/workspace/workspace.ts';
+import { APP_RUNNER_PATHS } from '../../../input/images/index.ts';
+import type { World } from '../../../runtime/world/index.ts';
+import { type Deploy, type LinkedService, listLinkedServices } from '../../stacks/index.ts';
+import { createUseLookup, type UsedResource } from './used-resources.ts';
+
+export interface ContainerVersion {
+  readonly name: string;
+  readonly image: string;
+  /** The names of its variables and secrets. */
+  readonly variables: readonly string[];
+  readonly hasEnvironmentFiles: boolean;
+}
+
+/** One version of a service. The texts can hold secrets, and are only compared. */
+export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls' | 'needs'> {
+  /** The task definition that its next task would have. Empty for App Runner. */
+  readonly definitionText: string;
+  /** The resource that defines the containers, and its root stack. */
+  readonly definedIn: Pick<UsedResource, 'stackName' | 'logicalId'> & { source?: SourceSpan };
+  readonly containers: readonly ContainerVersion[];
+  readonly hasCircuitBreaker: boolean;
+  /** The service itself comes first. */
+  readonly uses: readonly UsedResource[];
+}
+
+export interface RecordedUpdate {
+  readonly request: ResolvedDeploy;
+  readonly before: readonly ServiceVersion[];
+  readonly after: readonly ServiceVersion[];
+  /** If false, `after` can lack a part of the change. */
+  readonly isComplete: boolean;
+}
+
+export interface UpdateWatch {
+  readonly deploy: Deploy;
+  /** The last deployment that was not one of a base. */
+  update?: RecordedUpdate;
+}
+
+const CIRCUIT_BREAKER = ['DeploymentConfiguration', 'DeploymentCircuitBreaker', 'Enable'];
+
+export function watchUpdate(deploy: Deploy): UpdateWatch {
+  const watch: UpdateWatch = {
+    async deploy(workspace, request, inputs) {
+      if (request.baseRole) return deploy(workspace, request, inputs);
+      const before = describeServices(workspace);
+      const outcome = await deploy(workspace, request, inputs);
+      const { stacks, skippedStacks = [] } = outcome.result;
+      const isComplete =
+        skippedStacks.length === 0 &&
+        stacks.every(
+          ({ operation, status }) => operation && /^(CREATE|UPDATE)_COMPLETE$/.test(status ?? ''),
+        );
+      watch.update = { request, before, after: describeServices(workspace), isComplete };
+      return outcome;
+    },
+  };
+  return watch;
+}
+
+function describeServices({ store }: Workspace): readonly ServiceVersion[] {
+  return loadWorlds(store).flatMap((world) => {
+    const listUses = createUseLookup(world);
+    return listLinkedServices(world).map((service): ServiceVersion => {
+      const { id, calls, needs } = service;
+      const request = findTaskDefinition(world, service);
+      const definitionText = request === undefined ? '' : JSON.stringify(request);
+      const uses = listUses(service, definitionText);
+      const containers = request
+        ? filterObjects(request['containerDefinitions']).map(describeContainer)
+        : listAppRunnerContainers(service);
+      const definedIn = uses.find(({ type }) => type === 'AWS::ECS::TaskDefinition') ?? uses[0];
+      const { properties } = service.stack.resources[service.logicalId] ?? {};
+      const hasCircuitBreaker = String(getAtPath(properties, CIRCUIT_BREAKER)) === 'true';
+      const task = { definitionText, definedIn: definedIn ?? id, containers };
+      return { id, calls, needs, uses, hasCircuitBreaker, ...task };
+    });
+  });
+}
+
+function findTaskDefinition(world: World, service: LinkedService) {
+  const arn = findActiveService(world, service)?.deployments[0]?.revision.taskDefinition;
+  const { ecs } = world.accounts[toEnvironmentKey(service.stack.place)] ?? {};
+  if (ecs === undefined || arn === undefined) return undefined;
+  const { tags: _tags, ...request } = getTaskDefinition(ecs, arn).request;
+  return request;
+}
+
+function describeContainer(container: JsonValue): ContainerVersion {
+  const list = (key: string) => filterObjects(getMember(container, key));
+  return {
+    name: String(getMember(container, 'name')),
+    image: String(getMember(container, 'image')),
+    variables: [...list('environment'), ...list('secrets')].map(({ name }) => String(name)),
+    hasEnvironmentFiles: list('environmentFiles').length > 0,
+  };
+}
+
+function listAppRunnerContainers({ stack, logicalId }: LinkedService): readonly ContainerVersion[] {
+  const read = (key: keyof typeof APP_RUNNER_PATHS) =>
+    getAtPath(stack.resources[logicalId]?.properties, APP_RUNNER_PATHS[key]);
+  const image = read('image');
+  if (typeof image !== 'string') return [];
+  const listed = [read('variables'), read('secrets')].flatMap((list) => filterObjects(list));
+  const variables = ['PORT', ...listed.map(({ Name }) => String(Name))];
+  return [{ name: APP_RUNNER_CONTAINER, image, variables, hasEnvironmentFiles: false }];
+}

@@ -1,0 +1,115 @@
+// Simulates the update of a repository, and lists the services that it affects.
+
+import type { TestContext } from 'node:test';
+import { assertDefined } from '../../src/base/common/index.ts';
+import { runWithHost } from '../../src/base/host/index.ts';
+import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
+import { readBaseRevision } from '../../src/features/check/load/base-revision.ts';
+import { loadProject } from '../../src/features/check/load/load-project.ts';
+import { openBaseStacks } from '../../src/features/check/open/open-base.ts';
+import { openDeployment } from '../../src/features/check/open/open-deployment.ts';
+import { listAffectedServices } from '../../src/features/check/select/affected-services.ts';
+import { watchUpdate } from '../../src/features/check/select/watch-update.ts';
+import { deployEphemeral, deployOnce, updateBase } from '../../src/features/stacks/index.ts';
+import { createTempDir } from './command.ts';
+
+/** The project must have one group of stacks. */
+export function findAffected(t: TestContext, cwd: string, options: object = {}) {
+  return runWithHost({ cwd }, async () => {
+    const [request, outdir] = [{ base: 'HEAD', ...options }, createTempDir(t)];
+    const loaded = await loadProject(request);
+    const base = readBaseRevision('HEAD', loaded, request, outdir);
+    const workspace = createWorkspace();
+    const { groups, shared, scenario } = await openDeployment({
+      workspace,
+      loaded,
+      base,
+      request,
+      outdir,
+    });
+    const group = assertDefined(groups[0], 'the project has stacks');
+    const { stacks } = group;
+    const old =
+      (await openBaseStacks(base, groups, request, scenario)).groups.get(group)?.stacks ?? [];
+    const watch = watchUpdate(deployOnce);
+    const agreements = { versions: base.sources, deployed: new Map() };
+    const versions = {
+      target: 'HEAD',
+      head: { stacks, notes: [], scenario },
+      base: { stacks: old, scenario },
+      assumptions: [],
+    };
+    await deployEphemeral(
+      workspace,
+      { ...shared, agreements, predict: false },
+      (account, resolved) => updateBase(account, resolved, versions, watch.deploy),
+    );
+    return listAffectedServices(watch, { base: old, head: stacks });
+  });
+}
+
+const ref = (Ref: string) => ({ Ref });
+
+/** A service that runs the image of its name, with its own role and log group. */
+export function defineService(
+  name: string,
+  container: object = {},
+  service: object = {},
+  rest = {},
+) {
+  const Statement = [
+    {
+      Effect: 'Allow',
+      Principal: { Service: 'ecs-tasks.amazonaws.com' },
+      Action: 'sts:AssumeRole',
+    },
+  ];
+  return {
+    [`${name}Role`]: {
+      Type: 'AWS::IAM::Role',
+      Properties: {
+        AssumeRolePolicyDocument: { Version: '2012-10-17', Statement },
+        ManagedPolicyArns: [
+          'arn:aws:iam::aws:policy/service-role/AmazonECSTaskExecutionRolePolicy',
+        ],
+      },
+    },
+    [`${name}Task`]: {
+      Type: 'AWS::ECS::TaskDefinition',
+      Properties: {
+        RequiresCompatibilities: ['FARGATE'],
+        NetworkMode: 'awsvpc',
+        Cpu: '256',
+        Memory: '512',
+        ExecutionRoleArn: { 'Fn::GetAtt': [`${name}Role`, 'Arn'] },
+        ContainerDefinitions: [
+          {
+            Name: name,
+            Image: `111122223333.dkr.ecr.us-east-1.amazonaws.com/${name}:latest`,
+            PortMappings: [{ Name: 'http', ContainerPort: 8080 }],
+            ...container,
+          },
+        ],
+      },
+    },
+    [name]: {
+      Type: 'AWS::ECS::Service',
+      ...rest,
+      Properties: {
+        Cluster: ref('Cluster'),
+        LaunchType: 'FARGATE',
+        DesiredCount: 1,
+        TaskDefinition: ref(`${name}Task`),
+        NetworkConfiguration: {
+          AwsvpcConfiguration: { AssignPublicIp: 'ENABLED', Subnets: ['subnet-0123456789abcdef0'] },
+        },
+        ...service,
+      },
+    },
+  };
+}
+
+export function formatTemplate(...parts: readonly object[]): string {
+  const Resources = Object.assign({ Cluster: { Type: 'AWS::ECS::Cluster' } }, ...parts);
+  return JSON.stringify({ Resources }, null, 1);
+}
