@@ -1,4 +1,11 @@
-import { addMs, assertNever, findErrorLines, popDue, pushDue } from '../../base/common/index.ts';
+import {
+  addMs,
+  assertNever,
+  findErrorLines,
+  popDue,
+  pushDue,
+  quoteError,
+} from '../../base/common/index.ts';
 import { append, type ContainerView, type RecordedEvent } from '../../base/events/index.ts';
 import type { TaskObservation, TaskStopCause } from '../task-runtime/index.ts';
 import { recordEcsAssumption } from './context.ts';
@@ -203,9 +210,12 @@ function recordLocalProblem(
   if (record.entries.some(isKnown)) return;
   const hasRun = because.kind !== 'failed-to-start';
   const reason = hasRun ? (stop?.reason ?? '') : because.reason;
-  const errors = containers.flatMap(({ exitCode, logTail }) =>
-    exitCode === 0 ? [] : findErrorLines(logTail).flatMap((index) => logTail[index] ?? []),
-  );
+  const errors = containers.flatMap(({ name, exitCode, logTail, healthOutput }) => {
+    // The last lines of a container that was only stopped with its task say nothing.
+    const isBystander = because.kind === 'essential-exited' && because.container !== name;
+    const isSilent = (isBystander || exitCode === 0) && findErrorLines(logTail).length === 0;
+    return [...(isSilent ? [] : quoteError(logTail)), ...(healthOutput ? [healthOutput] : [])];
+  });
   const event = { atMs: nowMs, service: arn, reason, hasRun, text, hint };
   append(record, { type: 'only-here', ...event, ...(errors.length > 0 && { errors }) });
 }

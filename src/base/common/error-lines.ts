@@ -62,6 +62,24 @@ function isRecent(lines: readonly string[], index: number): boolean {
   return index >= 0 && later.length <= LATER_LINES_MAX;
 }
 
+/** Without a recognized error, this many lines at the end stand for it. */
+const FINAL_LINES = 3;
+const DETAIL_LINES_MAX = 8;
+const DETAIL_END = /^\s+(at |File "|from |\.\.\. )|^\s*$/;
+
+/** Returns the error with the details that follow it, or else the last lines. */
+export function quoteError(lines: readonly string[]): string[] {
+  const errors = findErrorLines(lines);
+  const last = errors.at(-1);
+  if (last === undefined) return lines.filter((line) => line.trim()).slice(-FINAL_LINES);
+  const later = lines.slice(last + 1, last + 1 + DETAIL_LINES_MAX);
+  const end = later.findIndex((line) => DETAIL_END.test(line));
+  return [
+    ...errors.flatMap((index) => lines[index] ?? []),
+    ...(end < 0 ? later : later.slice(0, end)),
+  ];
+}
+
 /** Selects at most `limit` lines for a report: the error, then the last lines that are not frames. */
 export function summarizeOutput(lines: readonly string[], limit: number): string[] {
   const errors = findErrorLines(lines);

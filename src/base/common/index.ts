@@ -5,10 +5,18 @@ export type { CidrBlock } from './cidr-block.ts';
 export { containsBlock, parseCidrBlock, pickAddress } from './cidr-block.ts';
 export type { Clock, ClockWait, WakeSource } from './clock.ts';
 export { systemClock, virtualClock } from './clock.ts';
+export {
+  type ContainerEntries,
+  type ContainerEntry,
+  type ContainerPlace,
+  listContainerKeys,
+  mergeContainerEntries,
+  type PreStartCommand,
+} from './container-entries.ts';
 export { addMarkedColor, escapeControlCharacters } from './control-characters.ts';
 export { computeDigest } from './digest.ts';
 export { isDotenvFile } from './dotenv-file.ts';
-export { findErrorLines, summarizeOutput, truncateOutput } from './error-lines.ts';
+export { findErrorLines, quoteError, summarizeOutput, truncateOutput } from './error-lines.ts';
 export { escapeRegExp } from './escape-regexp.ts';
 export type { DetailedFailure, FailureDetail, FailureFormat, FailureParser } from './failure.ts';
 export { defineFailure, withBlockers, withDetail } from './failure.ts';

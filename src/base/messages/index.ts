@@ -18,6 +18,7 @@ export {
 export { DEPLOYMENT_ERRORS } from './deployment-errors.ts';
 export { EVENT_PATTERNS, parseEventKind, restoreParentheses } from './event-kind.ts';
 export { anyOf, type CauseMessage, findMessage } from './message.ts';
+export { listUnsetVariables, MISSING_FILE, MISSING_TABLE } from './missing-settings.ts';
 export { CHECK_LAUNCHES, EMPTY_PROVIDER, PLACEMENT_REFUSALS } from './placement-refusals.ts';
 export { IMAGE_NOT_FOUND, LOGIN_REJECTED, PULL_ERRORS } from './pull-errors.ts';
 export {

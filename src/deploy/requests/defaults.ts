@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/common/index.ts';
+import type { ContainerEntries, JsonObject } from '../../base/common/index.ts';
 import type { AgreementCheck } from '../../input/discovery/index.ts';
 import type {
   DeleteRequest,
@@ -64,6 +64,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly notesLaterOperations?: true;
   /** Containers get placeholders for the secrets and SSM parameters outside the stacks. */
   readonly inventsSecrets?: true;
+  /** What the configuration gives containers. Set, even if empty, for a command that reads one. */
+  readonly localContainers?: ContainerEntries;
   /** Set for a trial, whose findings need no fixes. */
   readonly skipsFixes?: true;
   /** Set if the caller suppresses the findings that it keeps. */

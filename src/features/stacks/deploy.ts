@@ -96,7 +96,12 @@ export async function deployOnce(
     }
     const invented = new Map<string, InventedSecret>();
     const secrets = readSecrets(request.secretsFile);
-    const known = { hidden: {}, secrets, ...(request.inventsSecrets && { invented }) };
+    const known = {
+      hidden: {},
+      secrets,
+      containers: request.localContainers,
+      ...(request.inventsSecrets && { invented }),
+    };
 
     const { stacks: named, notes: messages } = opened ?? (await openApp(input, scenario));
     const unknown = findUnknownScenarioNames(request.scenario, named, request.stacks);

@@ -22,7 +22,7 @@ export function applyProjectConfig(
 ): Project {
   if (config === undefined) return discovered;
   validatePaths(config, discovered);
-  const { account, region, scenario, ignore, images, apps } = config.settings;
+  const { account, region, scenario, ignore, images, apps, containers } = config.settings;
   const discover = restrictSources(discovered, config, files);
   const { choices, ...linked } = configureStacks(discover, config, files);
   return {
@@ -32,6 +32,12 @@ export function applyProjectConfig(
     ...(scenario !== undefined && { scenario }),
     ...(ignore !== undefined && { ignore }),
     ...(images !== undefined && { images: images.map((image) => completeImage(files, image)) }),
+    ...(containers !== undefined && {
+      containers,
+      containerSpans: Object.fromEntries(
+        Object.keys(containers).map((key) => [key, config.locate(['containers', key])]),
+      ),
+    }),
     apps: configureApps(discovered, config),
     ...linked,
     choices: [

@@ -1,13 +1,22 @@
 // The keys of `overcast-cfn.yml`. The reader and the JSON Schema come from the same definitions.
 
 import { posix } from 'node:path';
-import { isObject, type JsonObject, suggestName, UserError } from '../../base/common/index.ts';
+import {
+  type ContainerEntry,
+  isObject,
+  type JsonObject,
+  MINUTE_MS,
+  type PreStartCommand,
+  suggestName,
+  UserError,
+} from '../../base/common/index.ts';
 import { FINDING_CODES, isFindingCode } from '../../base/findings/index.ts';
 import {
   account,
   createScenarioError,
   defineParser,
   documented,
+  durationMs,
   listOf,
   mapOf,
   oneOf,
@@ -149,6 +158,47 @@ const image = defineParser(
   (node): ProjectImage => ({ image: '', dockerfile: '', ...imageShape(node) }),
 );
 
+const commandLine = stringMatching(/\S/, 'a command', '"npm run migrate"');
+const commandWords = listOf(text);
+const command = defineParser(
+  { anyOf: [commandLine.schema, { ...commandWords.schema, minItems: 1 }] },
+  (node): readonly string[] => {
+    if (!Array.isArray(node.value)) return ['/bin/sh', '-c', commandLine(node)];
+    if (node.value.length > 0) return commandWords(node);
+    throw createScenarioError(node, 'is empty', 'Specify a program and its arguments.');
+  },
+);
+
+const PRE_START_TIMEOUT_MS = 2 * MINUTE_MS;
+const preStartShape = shape(
+  {
+    command: documented('A shell command, or a list of a program and its arguments.', command),
+    timeout: documented('How long the command may run. By default, 2m.', durationMs),
+  },
+  ['command'],
+);
+const preStart = defineParser(preStartShape.schema, (node): PreStartCommand => {
+  const { command: words = [], timeout = PRE_START_TIMEOUT_MS } = preStartShape(node);
+  return { command: words, timeoutMs: timeout };
+});
+
+const containerKey = stringMatching(
+  /^([\w-]+\/){0,2}[\w-]+$/,
+  'the name of a container, which its stack or service can precede',
+  'api or ApiService/api',
+);
+const container: ValueParser<ContainerEntry> = shape({
+  environment: documented(
+    'Test values for variables and secrets that the task definition sets. No real secrets.',
+    orNone(mapByKey(stringMatching(/^[^=\s]+$/, 'a variable name', 'API_KEY'), parameterValue)),
+  ),
+  preStart: documented('Runs once before the first task, such as a migration.', preStart),
+  image: documented(
+    'Runs in place of an image that the project does not build.',
+    stringMatching(/^[\w][\w.:/@-]*$/, 'an image', 'redis:7'),
+  ),
+});
+
 const SETTINGS = {
   account: documented('The 12-digit AWS account ID, in quotes.', account),
   region,
@@ -164,6 +214,10 @@ const SETTINGS = {
     orNone(mapByKey(path, orEmpty(app))),
   ),
   images: documented('How images are built.', orNone(listOf(image))),
+  containers: documented(
+    'What containers get in check --runtime docker, by name.',
+    orNone(mapByKey(containerKey, orEmpty(container))),
+  ),
 };
 
 const settings = shape(SETTINGS);

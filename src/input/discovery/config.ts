@@ -3,6 +3,7 @@
 import {
   CONFIG_FILES,
   decodeText,
+  mergeContainerEntries,
   type Path,
   reportInput,
   type SourceSpan,
@@ -134,12 +135,14 @@ function mergeSettings(top: ProjectSettings, overrides: ProjectSettings): Projec
     ...(first?.variables && { variables: { ...first.variables, ...second?.variables } }),
     parameters: { ...omitShared(first?.parameters), ...second?.parameters },
   }));
+  const containers = mergeEntries(top.containers, overrides.containers, mergeContainerEntries);
   return {
     ...top,
     ...overrides,
     parameters: { ...top.parameters, ...shared },
     ...(stacks && { stacks }),
     ...(apps && { apps }),
+    ...(containers && { containers }),
   };
 }
 

@@ -1,7 +1,7 @@
 // What a repository deploys, as plain data. Discovery and `overcast-cfn.yml` both produce a
 // `Project`, and `check` runs it. Paths are relative to the project's directory and use `/`.
 
-import type { Origin, SourceSpan } from '../../base/common/index.ts';
+import type { ContainerEntries, Origin, SourceSpan } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 
 export type NamedValues = { readonly [name: string]: string };
@@ -15,6 +15,9 @@ export interface Project {
   /** The stacks that nothing deploys, after those that they need. They cannot fail the project. */
   readonly unused?: readonly ProjectStack[];
   readonly images: readonly ProjectImage[];
+  readonly containers?: ContainerEntries;
+  /** Where the configuration has each key of `containers`. */
+  readonly containerSpans?: { readonly [key: string]: SourceSpan };
   readonly scenario?: string;
   readonly account?: string;
   readonly region?: string;

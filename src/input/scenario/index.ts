@@ -7,6 +7,7 @@ export {
   createScenarioError,
   defineParser,
   documented,
+  durationMs,
   listOf,
   mapOf,
   oneOf,

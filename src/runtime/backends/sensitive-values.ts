@@ -1,3 +1,4 @@
+import type { ContainerEntries } from '../../base/common/index.ts';
 import type { NoEchoValues } from '../../input/language/index.ts';
 
 /** Values that exist only for the duration of a command and are never persisted. */
@@ -8,6 +9,8 @@ export interface SensitiveValues {
   readonly secrets: { readonly [name: string]: string };
   /** If set, values that no stack or file defines get placeholders, which are collected here. */
   readonly invented?: Map<string, InventedSecret>;
+  /** The entries of the configuration. Undefined if the command reads none. */
+  readonly containers?: ContainerEntries | undefined;
 }
 
 /** The placeholder of a secret or SSM parameter. */

@@ -10,14 +10,15 @@ export function describeInventedSecrets(
 ): TaskAdditions {
   const holder = owner ?? (taskDefinition as string as ServiceArn); // Selects the account.
   const used = containers.flatMap((container) =>
-    (values.listInvented?.(holder, container) ?? []).map((name) => ({ container, name })),
+    (values.listInvented?.(holder, container) ?? []).map((one) => ({ container, ...one })),
   );
   return {
     assumed: used.map(
       ({ name }) =>
         `The real value of ${name} works like its placeholder (to pass it, use --secrets-file)`,
     ),
-    unavailable: used.map(({ container, name }) => ({
+    unavailable: used.map(({ container, name, ...placeholder }) => ({
+      placeholder: { kind: 'secret', ...placeholder },
       container: container.name,
       name: `the value of ${name}`,
       reason: 'it is outside the project, so the container got a placeholder',

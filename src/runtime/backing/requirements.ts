@@ -11,6 +11,7 @@ import type { BackingService, RequiredDependency } from '../containers/index.ts'
 import { createEcsContext } from '../world/index.ts';
 import type { BackingContext } from './context.ts';
 import { describeInventedSecrets } from './invented-secrets.ts';
+import { listInventedValues } from './invented-values.ts';
 import { findAppRunnerRole, listConnections } from './workloads.ts';
 
 type Dependencies = Pick<BackingContext, 'world' | 'values'>;
@@ -21,7 +22,8 @@ const hint =
 /** Lists what a task's configuration says it needs. It provides nothing itself. */
 export function createRequirementService(context: Dependencies): BackingService {
   return {
-    async prepareTask({ spec }, env) {
+    async prepareTask(task, env) {
+      const { spec } = task;
       const ecs = createEcsContext(context.world, env);
       const required = [
         ...listEndpoints(context, env, ecs, spec),
@@ -29,7 +31,9 @@ export function createRequirementService(context: Dependencies): BackingService 
         ...spec.containers.flatMap((container) => listFiles(spec, container)),
         ...listGrantedServices(context, ecs, spec),
       ];
-      return { required, ...describeInventedSecrets(context, spec) };
+      const { assumed = [], unavailable = [] } = describeInventedSecrets(context, spec);
+      const invented = listInventedValues(context.world, task);
+      return { required, assumed, unavailable: [...unavailable, ...invented] };
     },
     listNeeded: () => [],
   };
@@ -105,7 +109,13 @@ function listFiles(
         : { container, name, reason, hint, volume, path: containerPath };
     },
   );
-  const files = { container, name: 'its environment files', reason: 'they are in Amazon S3', hint };
+  const files = {
+    container,
+    name: 'its environment files',
+    reason: 'they are in Amazon S3',
+    hint,
+    setsVariables: true,
+  } as const;
   return unread.includes('environmentFiles') ? [...mounts, files] : mounts;
 }
 

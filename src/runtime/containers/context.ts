@@ -79,3 +79,11 @@ export interface TargetHistory {
   hasTriedPaths: boolean;
   listens?: DiscoveredImageFacts['listens'];
 }
+
+/** A task with what the configuration gives its containers. */
+export interface ConfiguredTask extends Required<Pick<ContainerTask, 'spec' | 'local'>> {
+  /** Sentences for the result's assumptions. */
+  readonly assumed: readonly string[];
+}
+
+export type TaskConfigurer = (spec: WorkloadSpec, owner: ContainerStackOptions) => ConfiguredTask;

@@ -1,9 +1,21 @@
 /** Decides whether a container's output connects its failure to something that is missing locally. */
 
 import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
-import { findErrorLines } from '../../base/common/index.ts';
-import { anyOf, PROGRAM_FAULT } from '../../base/messages/index.ts';
+import { findErrorLines, quoteError } from '../../base/common/index.ts';
+import {
+  anyOf,
+  listUnsetVariables,
+  MISSING_FILE,
+  PROGRAM_FAULT,
+  WRONG_ARCHITECTURE,
+} from '../../base/messages/index.ts';
 import type { UnavailableDependency } from './state.ts';
+
+type ContainerSettings = Pick<
+  ContainerDefinition,
+  'entryPoint' | 'command' | 'environment' | 'secrets'
+> &
+  Partial<Pick<ContainerDefinition, 'workingDirectory' | 'unread'>>;
 
 /** A request that got no answer, or that lacked credentials. */
 const FAILED_REQUEST = anyOf(
@@ -30,23 +42,27 @@ const MATCHED_LENGTH = 500;
 /**
  * Whether a dependency can be why a container failed. A fault of the program rules out all but the
  * volume that holds the program. A remote service must also show in the output of a container that
- * exited, whereas a running one can wait for it silently. A missing setting can cause any other error.
+ * exited, whereas a running one can wait for it silently. A missing setting can cause any other error,
+ * except that a placeholder leaves no variable unset, and removes no file that it does not name.
  */
 export function explainsOutput(
-  { name, isRemote, path, symptom, canPreventStart }: UnavailableDependency,
+  dependency: UnavailableDependency,
   output: readonly string[],
-  definition: ContainerDefinition | undefined,
+  definition: ContainerSettings | undefined,
   hasExited: boolean,
 ): boolean {
+  const { name, isRemote, path, symptom, canPreventStart, placeholder } = dependency;
+  if (isQuoted(dependency, output)) return true;
   // These have their own test of the output, or can lack any part of the program.
   if (symptom !== undefined || canPreventStart) return true;
   const lines = output.map((line) => line.slice(0, MATCHED_LENGTH)).filter((line) => line.trim());
   const errors = findErrorLines(lines).flatMap((index) => lines[index] ?? []);
   const final = errors.length > 0 || !hasExited ? errors : lines.slice(-FINAL_LINES);
-  const fault = final.findLast((line) => PROGRAM_FAULT.test(line));
+  const fault = final.findLast((line) => PROGRAM_FAULT.test(line) || WRONG_ARCHITECTURE.test(line));
   // A program that went on to make a request has survived the fault.
   if (fault !== undefined && !lines.slice(lines.lastIndexOf(fault) + 1).some(isFailedRequest))
     return path !== undefined && usesPath(path, lines, definition);
+  if ((isRemote || placeholder) && showsOtherCause(lines, definition, hasExited)) return false;
   // Without any output, nothing is ruled out. The program may log to a file.
   if (!isRemote || !hasExited || lines.length === 0) return true;
   if (errors.length === 0 && isInCommand(name, definition)) return true;
@@ -56,18 +72,52 @@ export function explainsOutput(
   );
 }
 
+/** A shorter text, such as a number, can occur by chance. */
+const DISTINCT_LENGTH = 6;
+
+/** Whether the final error contains the text of a placeholder, such as in the name of a module. */
+export function isQuoted(
+  { placeholder }: UnavailableDependency,
+  output: readonly string[],
+): boolean {
+  const { value = '' } = placeholder ?? {};
+  return value.length >= DISTINCT_LENGTH && quoteError(output).some((line) => line.includes(value));
+}
+
+/** ECS and the task's role provide these. */
+const PROVIDED_VARIABLE = /^(AWS|ECS)_/;
+
+/** A program that has failed to download its settings lacks them only here. */
+function showsOtherCause(
+  lines: readonly string[],
+  definition: ContainerSettings | undefined,
+  hasExited: boolean,
+): boolean {
+  if (lines.some(isFailedRequest) || (!hasExited && findErrorLines(lines).length === 0))
+    return false;
+  const error = quoteError(lines);
+  if (hasExited && error.some((line) => MISSING_FILE.test(line))) return true;
+  if (definition === undefined || definition.unread?.includes('environmentFiles')) return false;
+  const set = [...definition.environment, ...definition.secrets].map(({ name }) =>
+    name.toUpperCase(),
+  );
+  // A program can add a prefix to the name that it prints.
+  const isSet = (name: string) => set.some((one) => one === name || one.endsWith(`_${name}`));
+  return listUnsetVariables(error).some((name) => !isSet(name) && !PROVIDED_VARIABLE.test(name));
+}
+
 function isFailedRequest(line: string): boolean {
   return !FRAME.test(line) && FAILED_REQUEST.test(line);
 }
 
-function usesPath(path: string, lines: readonly string[], definition?: ContainerDefinition) {
+function usesPath(path: string, lines: readonly string[], definition?: ContainerSettings) {
   const { entryPoint, command, environment, workingDirectory } = definition ?? {};
   const text = JSON.stringify([lines, entryPoint, command, environment, workingDirectory]);
   return text.includes(path.replace(/\/$/, ''));
 }
 
 /** A command such as `nc -z $HOST 5432` fails without a message. */
-function isInCommand(name: string, definition?: ContainerDefinition): boolean {
+function isInCommand(name: string, definition?: ContainerSettings): boolean {
   const { entryPoint = [], command = [], environment = [], secrets = [] } = definition ?? {};
   const text = [...entryPoint, ...command].join(' ');
   const variables = [

@@ -41,7 +41,13 @@ export {
   type TaskAdditions,
   type TaskBacking,
 } from './backing/service.ts';
-export type { ContainerStepContext, DriverContext, OutputLine, TrackedTask } from './context.ts';
+export type {
+  ConfiguredTask,
+  ContainerStepContext,
+  DriverContext,
+  OutputLine,
+  TrackedTask,
+} from './context.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
 export type { ContainerEngine, TargetAccess } from './engine.ts';
 export {
@@ -68,6 +74,7 @@ export { findLocalCause } from './local-causes.ts';
 export { classifyPullError, NO_SUCH_PLATFORM, UNREACHABLE_REGISTRY } from './pull-errors.ts';
 export { sanitizeLocation } from './redirect-target.ts';
 export { createContainerProbe, createContainerRuntime, stepContainerRuntime } from './runtime.ts';
+export { listStandIns } from './stand-ins.ts';
 export {
   type ApplicationCall,
   type ContainerExit,
@@ -86,6 +93,7 @@ export {
   type UnavailableDependency,
 } from './state.ts';
 export type { CommandStreams } from './streams.ts';
+export { describeUncheckedStart, selectBlamedStandIns, suggestImage } from './suggest-entry.ts';
 export { addHostnameVariable, listHostnameAssumptions, toPrivateDnsName } from './task-address.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
 export { getContainerDefinition, getContainerState } from './tasks/container-views.ts';
@@ -102,6 +110,7 @@ export {
 } from './tasks/start-failure.ts';
 export {
   type ContainerValues,
+  type InventedValue,
   type ResolvedContainerValues,
   resolveContainerValues,
   type SecretResolver,

@@ -1,7 +1,11 @@
 import type { LocalProblem } from '../../aws/task-runtime/index.ts';
+import { quoteError } from '../../base/common/index.ts';
+import { MISSING_TABLE } from '../../base/messages/index.ts';
 import { findServerLimit } from './backing/server-limits.ts';
-import { explainsOutput } from './crash-evidence.ts';
+import { explainsOutput, isQuoted } from './crash-evidence.ts';
+import { listEmptyDatabases, toStandIns } from './stand-ins.ts';
 import type { ContainerExit, ContainerTask, UnavailableDependency } from './state.ts';
+import { describeEmptyDatabase, suggestEntry, suggestMigration } from './suggest-entry.ts';
 import { findAddressRangeProblem } from './tasks/address-range.ts';
 import { findSurroundingsProblem } from './tasks/surroundings.ts';
 
@@ -17,31 +21,46 @@ const NAMES_SHOWN = 3;
 export function findMissingDependency(
   container: string,
   { exitCode, outOfMemory, logTail = [] }: Omit<ContainerExit, 'logTail'> & Partial<ContainerExit>,
-  { dependencies, containers, spec }: Pick<ContainerTask, 'dependencies'> & Partial<ContainerTask>,
+  {
+    dependencies,
+    containers,
+    spec,
+    local,
+  }: Pick<ContainerTask, 'dependencies'> & Partial<ContainerTask>,
   hasExited = false,
 ): LocalProblem | undefined {
   const outputs = [logTail.join('\n'), containers?.[container]?.healthOutput || []].flat();
   const all = [containers?.[container]?.unknownHost ?? [], dependencies?.unavailable ?? []].flat();
   const definition = spec?.containers.find(({ name }) => name === container);
-  const isNamed = ({ name }: UnavailableDependency) =>
-    Number(outputs.some((output) => output.includes(name)));
+  const isNamed = (one: UnavailableDependency) =>
+    Number(
+      isQuoted(one, logTail) ||
+        [one.name, one.placeholder?.variable].some(
+          (name) => name && outputs.some((output) => output.includes(name)),
+        ),
+    );
   const [first, ...rest] = all
     .filter((one) => explainsOutput(one, logTail, definition, hasExited))
     .toSorted((a, b) => isNamed(b) - isNamed(a))
     .filter(
-      ({ container: affected = container, symptom = '', canPreventStart }) =>
-        affected === container &&
-        (canPreventStart || !MISSING_PROGRAM_CODES.includes(exitCode)) &&
-        outputs.some((output) => new RegExp(symptom, 'i').test(output)),
+      (one) =>
+        (one.container ?? container) === container &&
+        (one.canPreventStart ||
+          isQuoted(one, logTail) ||
+          !MISSING_PROGRAM_CODES.includes(exitCode)) &&
+        outputs.some((output) => new RegExp(one.symptom ?? '', 'i').test(output)),
     );
   if (first === undefined || outOfMemory) return undefined;
   const others = [...new Set(rest.map(({ name }) => name))].filter((name) => name !== first.name);
   const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
   const also =
     others.length === 0 ? '' : `. It also lacks ${others.slice(0, NAMES_SHOWN).join(', ')}${more}`;
+  const key = local?.[container]?.key;
+  const entry =
+    key && definition && suggestEntry(key, toStandIns([first, ...rest], definition), logTail);
   return {
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
-    hint: first.hint,
+    hint: entry ? `${first.hint} ${entry}` : first.hint,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };
 }
@@ -59,8 +78,21 @@ export function findLocalCause(
 ): LocalProblem | undefined {
   return (
     findServerLimit(container, exit, task) ??
+    findEmptyDatabase(container, exit, task) ??
     findMissingDependency(container, exit, task, hasExited) ??
     findSurroundingsProblem(task, container, exit) ??
     findAddressRangeProblem(task, container, exit.logTail)
   );
+}
+
+/** A throwaway account lacks the tables that a pipeline creates. A deployed stack can be migrated. */
+function findEmptyDatabase(
+  container: string,
+  { logTail }: ContainerExit,
+  task: ContainerTask,
+): LocalProblem | undefined {
+  const key = task.local?.[container]?.key;
+  if (key === undefined || listEmptyDatabases(task).length === 0) return undefined;
+  if (!quoteError(logTail).some((line) => MISSING_TABLE.test(line))) return undefined;
+  return { text: describeEmptyDatabase(container), hint: suggestMigration(key) };
 }

@@ -1,7 +1,7 @@
 import type { TargetProbe } from '../../aws/elbv2/index.ts';
 import { drainQueue, type TaskRuntime } from '../../aws/task-runtime/index.ts';
 import { popDue } from '../../base/common/index.ts';
-import type { ContainerStepContext } from './context.ts';
+import type { ContainerStepContext, TaskConfigurer } from './context.ts';
 import type { ContainerTaskEvent } from './state.ts';
 import { describeFailure, requestTargetCheck } from './target-checks.ts';
 import { applyTaskEvent } from './tasks/apply-event.ts';
@@ -9,12 +9,15 @@ import { handleDependencyTimeout } from './tasks/container-lifecycle.ts';
 import { isStillUp, startContainerTask, stopContainerTask } from './tasks/lifecycle.ts';
 
 /** Runs tasks as Docker containers in real time. */
-export function createContainerRuntime(context: ContainerStepContext): TaskRuntime {
+export function createContainerRuntime(
+  context: ContainerStepContext,
+  configure?: TaskConfigurer,
+): TaskRuntime {
   const { tasks } = context.state;
   return {
     isOutcomeRepeatable: () => false,
     describeFailure: (id) => tasks[id] && describeFailure(tasks[id]),
-    start: (spec) => startContainerTask(context, spec),
+    start: (spec) => startContainerTask(context, spec, configure),
     stop(id) {
       const task = tasks[id];
       const { activity, evidence } = task === undefined ? {} : describeFailure(task);

@@ -18,6 +18,7 @@ import {
   createQueue,
   type DueHeap,
   type EpochMs,
+  type PreStartCommand,
   type Queue,
   type StackId,
   type TaskId,
@@ -42,6 +43,8 @@ export interface ContainerRuntimeState extends ObservationState {
   images?: { readonly [image: string]: DiscoveredImageFacts };
   /** By the owner of the tasks. Each command starts without any. */
   interruptions?: { readonly [owner: string]: InterruptionStreak };
+  /** What the latest task of each owner got in place of what it gets on AWS. */
+  standIns?: { readonly [owner: string]: readonly TaskStandIn[] };
   loadBalancers?: readonly LocalLoadBalancer[];
   /** The volumes of databases, caches and file systems, by backing key. */
   dataVolumes?: { [key: string]: DataVolume };
@@ -135,6 +138,8 @@ export interface ContainerTask {
   /** Contains secret references and NoEcho placeholders, never their values. */
   readonly spec: WorkloadSpec;
   readonly owner: ContainerStackOptions;
+  /** By container. Set if the command reads a configuration, which only a throwaway account does. */
+  readonly local?: { readonly [container: string]: LocalContainer };
   /**
    * - `preparing`: pulling images and creating the pause container.
    * - `up`: containers start, run and exit.
@@ -169,6 +174,36 @@ export interface ContainerTask {
   awsCalls?: readonly ApplicationCall[];
   /** Set when an `awsvpc` task has been prepared in Docker. */
   address?: TaskAddress;
+}
+
+/** What the configuration gives a container. Its test values are in the task's spec. */
+export interface LocalContainer {
+  /** The key of its entry, or the one that a new entry needs. */
+  readonly key: string;
+  readonly testVariables: readonly string[];
+  readonly preStart?: PreStartCommand;
+  readonly image?: string;
+}
+
+/** Something that a task gets here in place of what it gets on AWS. */
+export interface TaskStandIn {
+  /**
+   * - `secret`: a placeholder for a secret or an SSM parameter.
+   * - `value`: a placeholder for a parameter, an import or an output, or an absent environment file.
+   * - `database`: a local database or cache without data.
+   * - `service`: something that is absent here, such as a host.
+   */
+  readonly kind: 'secret' | 'value' | 'database' | 'service';
+  readonly name: string;
+  readonly container?: string;
+  /** The environment variable that has it. */
+  readonly variable?: string;
+  /** The text of a placeholder. */
+  readonly value?: string;
+  /** The key of the container's entry in the configuration, if that is not its name. */
+  readonly entryKey?: string;
+  /** Decides which failures it can explain. */
+  readonly dependency?: UnavailableDependency;
 }
 
 export interface TaskAddress {
@@ -228,6 +263,14 @@ export interface UnavailableDependency {
   readonly isRemote?: true;
   /** The directory in the container that is empty without it. */
   readonly path?: string;
+  /** Set if the container got a made-up value, in a variable or else in its command. */
+  readonly placeholder?: {
+    readonly kind: 'secret' | 'value';
+    readonly variable?: string;
+    readonly value?: string;
+  };
+  /** Set if it can define any variable, as an environment file does. */
+  readonly setsVariables?: true;
   /** Whether it can also explain a program that is missing or not executable. */
   readonly canPreventStart?: true;
   /** See `LocalProblem`. */

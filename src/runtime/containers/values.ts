@@ -11,8 +11,18 @@ export interface SecretResolver {
   /** Replaces all placeholders in a string, or names one that cannot be resolved. */
   reveal(owner: WorkloadOwner | null, text: string): string | UnresolvedSecret;
   secret(owner: WorkloadOwner | null, valueFrom: string): string | UnresolvedSecret;
-  /** Names the secrets and SSM parameters for which a container gets a made-up value. */
-  listInvented?(owner: WorkloadOwner | null, container: ContainerDefinition): readonly string[];
+  /** Lists the secrets and SSM parameters for which a container gets a made-up value. */
+  listInvented?(
+    owner: WorkloadOwner | null,
+    container: ContainerDefinition,
+  ): readonly InventedValue[];
+}
+
+export interface InventedValue {
+  readonly name: string;
+  /** Omitted if the value is in a command. */
+  readonly variable?: string;
+  readonly value: string;
 }
 
 export interface UnresolvedSecret {
@@ -26,7 +36,7 @@ export interface UnresolvedSecret {
 export interface ResolvedContainerValues extends ContainerValues {
   /** The image reference without secret values. */
   readonly shownImage: string;
-  /** Whether `--image` overrides the image. */
+  /** Whether `--image` or the configuration overrides the image. */
   readonly isReplaced: boolean;
   /** Values to redact from daemon errors. */
   readonly hidden: readonly Redaction[];
@@ -69,7 +79,7 @@ export function resolveContainerValues(
   const entryPoint = definition.entryPoint.map(reveal);
   const command = definition.command.map(reveal);
   const healthCommand = definition.healthCheck?.command.map(reveal) ?? [];
-  const override = task.owner.images[image];
+  const override = task.owner.images[image] ?? task.local?.[definition.name]?.image;
   return (
     unknown[0] ?? {
       image: override ?? built ?? task.owner.built?.[image] ?? image,

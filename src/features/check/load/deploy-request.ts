@@ -40,6 +40,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     capabilities: CAPABILITIES,
     invent: true,
     inventsSecrets: true,
+    ...(runtime === 'docker' && { localContainers: project.containers ?? {} }),
     retriesSkipped: true,
     notesLaterOperations: true,
   };

@@ -33,6 +33,7 @@ import {
   type World,
 } from '../../world/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
+import { configureTask, type TaskConfiguration } from './configure-task.ts';
 import { createValueSource } from './values.ts';
 
 type Effect = Parameters<ContainerStepContext['request']>[0];
@@ -83,13 +84,27 @@ export async function resumeWorld(
     }
     world.isCleanupPending = true;
     options.save(); // Also clears the journal.
-    return createContainerConnection(driver, queued, () =>
-      removeUnneededBacking(options, () => driver.backing, parseOutage),
+    return createContainerConnection(
+      driver,
+      queued,
+      () => removeUnneededBacking(options, () => driver.backing, parseOutage),
+      toTaskConfiguration(options),
     );
   } catch (error) {
     driver.close(); // Its open streams would keep the process alive.
     throw error;
   }
+}
+
+function toTaskConfiguration({ world, worlds, known }: ConnectOptions) {
+  const { hidden, secrets, containers: entries } = known;
+  return (
+    entries && {
+      world,
+      entries,
+      values: createValueSource([world, ...worlds], { hidden, secrets }),
+    }
+  );
 }
 
 export async function removeUnneededBacking(
@@ -121,6 +136,7 @@ export function createContainerConnection(
   driver: ContainerDriver,
   initial: readonly QueuedEffect[] = [],
   cleanUp?: () => Promise<void>,
+  configuration?: TaskConfiguration,
 ): RuntimeConnection {
   let queued = [...initial];
   let lost: string | undefined;
@@ -157,7 +173,10 @@ export function createContainerConnection(
     attach(world, key) {
       const context = createStepContext(world, key, (effect) => queued.push({ key, effect }));
       return {
-        runtime: createContainerRuntime(context),
+        runtime: createContainerRuntime(
+          context,
+          configuration && ((spec, owner) => configureTask(configuration, spec, owner)),
+        ),
         // This machine acts as the load balancer, so security groups do not apply.
         balancing: createLoadBalancerContext(world, key, { probe: createContainerProbe(context) }),
         controller: {

@@ -11,7 +11,7 @@ import {
   revealTokens,
   stripDigest,
 } from '../../../input/language/index.ts';
-import type { SecretResolver, UnresolvedSecret } from '../../containers/index.ts';
+import type { InventedValue, SecretResolver, UnresolvedSecret } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import { inventSecret, toInvention } from './invented-secrets.ts';
@@ -31,25 +31,33 @@ export function createValueSource(
 ): SecretResolver {
   const { invented } = known;
   if (invented === undefined) return createResolver(worlds, known, () => undefined);
-  const create = (report?: (name: string) => void) =>
+  const create = (report?: (name: string, value: string) => void) =>
     createResolver(worlds, known, (secret, accounts) => {
       const value = inventSecret(secret, accounts, worlds);
       if (value === undefined) return undefined;
       const name = describeSecret(secret);
-      invented.set(name, toInvention(secret));
-      report?.(name);
+      const invention = toInvention(secret);
+      invented.set(name, invention);
+      report?.(name, invention.value);
       return value;
     });
   return {
     ...create(),
     listInvented(owner, { environment, secrets, entryPoint, command, healthCheck }) {
-      const names = new Set<string>();
-      const resolver = create((name) => names.add(name));
-      const texts = [environment.map(({ value }) => value), entryPoint, command];
-      for (const text of [...texts.flat(), ...(healthCheck?.command ?? [])])
-        resolver.reveal(owner, text);
-      for (const { valueFrom } of secrets) resolver.secret(owner, valueFrom);
-      return [...names];
+      const list = (read: (resolver: SecretResolver) => unknown, variable?: string) => {
+        const found: InventedValue[] = [];
+        read(create((name, value) => found.push({ name, value, ...(variable && { variable }) })));
+        return found;
+      };
+      return [
+        ...environment.flatMap(({ name, value }) => list((one) => one.reveal(owner, value), name)),
+        ...[...entryPoint, ...command, ...(healthCheck?.command ?? [])].flatMap((text) =>
+          list((one) => one.reveal(owner, text)),
+        ),
+        ...secrets.flatMap(({ name, valueFrom }) =>
+          list((one) => one.secret(owner, valueFrom), name),
+        ),
+      ];
     },
   };
 }

@@ -1,7 +1,7 @@
 import type { LocalProblem } from '../../../aws/task-runtime/index.ts';
 import type { ContainerExit, ContainerTask } from '../state.ts';
 
-const DATA_HOST = /\.(rds|cache)\.amazonaws\./;
+export const DATA_HOST = /\.(rds|cache)\.amazonaws\./;
 /** Messages of OpenSSL, Node.js, Go, Java and .NET. */
 const UNTRUSTED_CERTIFICATE =
   /certificate verify failed|self[- ]signed certificate|SELF_SIGNED_CERT|unable to (verify the first|get local issuer) certificate|signed by unknown authority|PKIX path|trust anchors|UntrustedRoot|remote certificate (is invalid|was rejected)|ERR_TLS_CERT_ALTNAME_INVALID/i;

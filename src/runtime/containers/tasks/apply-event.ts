@@ -1,6 +1,7 @@
 import { reportAssumption } from '../../../aws/task-runtime/index.ts';
 import { assertNever, enqueue } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
+import { recordStandIns } from '../stand-ins.ts';
 import type { ContainerTask, ContainerTaskEvent, DiscoveredImageFacts } from '../state.ts';
 import {
   handleContainerExit,
@@ -24,6 +25,7 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
         recordImageFacts(context, image, { platform });
       }
       if (event.dependencies !== undefined) task.dependencies = event.dependencies;
+      if (task.local !== undefined) recordStandIns(context.state, task);
       if (event.address !== undefined) task.address = event.address;
       if (task.phase !== 'preparing') return;
       task.phase = 'up';

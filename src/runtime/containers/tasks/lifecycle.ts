@@ -6,7 +6,7 @@ import {
   type WorkloadSpec,
 } from '../../../aws/task-runtime/index.ts';
 import { assertDefined, enqueue, type TaskId } from '../../../base/common/index.ts';
-import type { ContainerStepContext } from '../context.ts';
+import type { ContainerStepContext, TaskConfigurer } from '../context.ts';
 import type {
   ContainerExit,
   ContainerStartFailure,
@@ -17,11 +17,18 @@ import { getContainerState, toTaskContainerViews } from './container-views.ts';
 import { countInterruptedRounds } from './interruptions.ts';
 import { listSurroundingsAssumptions } from './surroundings.ts';
 
-export function startContainerTask(context: ContainerStepContext, spec: WorkloadSpec): void {
+export function startContainerTask(
+  context: ContainerStepContext,
+  spec: WorkloadSpec,
+  configure?: TaskConfigurer,
+): void {
   const interruptedRounds = countInterruptedRounds(context, spec);
+  const owner = context.getStackOptions(spec.owner, spec);
+  const { assumed = [], ...configured } = configure?.(spec, owner) ?? {};
   context.state.tasks[spec.task] = {
     spec,
-    owner: context.getStackOptions(spec.owner, spec),
+    ...configured,
+    owner,
     phase: 'preparing',
     containers: Object.fromEntries(
       spec.containers.map(({ name }) => [name, createWaitingContainer()]),
@@ -30,7 +37,7 @@ export function startContainerTask(context: ContainerStepContext, spec: Workload
     because: null,
     ...(interruptedRounds > 0 && { interruptedRounds }),
   };
-  for (const text of listAssumptions(spec, context.runtimeName))
+  for (const text of [...assumed, ...listAssumptions(spec, context.runtimeName)])
     reportAssumption(context.state, text);
   context.request({ type: 'prepare', task: spec.task, isRetry: false });
 }

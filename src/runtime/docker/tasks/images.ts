@@ -4,6 +4,7 @@ import {
   type ContainerTask,
   createStartError,
   type ResolvedContainerValues,
+  suggestImage,
   type TrackedTask,
 } from '../../containers/index.ts';
 import type { DaemonInfo } from '../client/daemon.ts';
@@ -65,14 +66,21 @@ export async function ensureImage(
     const isKnown = platform.startsWith('linux/') && !task.spec.runsAnywhere;
     const failsOnAws = lacksPlatform && isKnown && !isReplaced;
     const problem = failsOnAws ? undefined : findLocalPullProblem(image, failure, isAnonymous);
-    throw createStartError(name, reason, problem).redact(hidden);
+    const key = task.local?.[name]?.key;
+    // The configuration cannot replace what --image names.
+    const canReplace = key !== undefined && !Object.values(task.owner.images).includes(image);
+    const advised =
+      problem && canReplace
+        ? { ...problem, hint: `${problem.hint} ${suggestImage(key)}` }
+        : problem;
+    throw createStartError(name, reason, advised).redact(hidden);
   }
   const reason = `CannotPullContainerError: image ${shown} is absent after it was pulled`;
   throw createStartError(name, reason, describeMissingImage(shown));
 }
 
 export function listImageAssumptions(
-  { spec }: ContainerTask,
+  { spec, local }: ContainerTask,
   definition: ContainerDefinition,
   { isReplaced, shownImage }: ResolvedContainerValues,
   { platform, support, user }: PreparedImage,
@@ -83,7 +91,9 @@ export function listImageAssumptions(
   const foreign = platform !== wanted;
   const emulated = !foreign && platform.split('/')[1] !== architecture;
   return [
-    ...(isReplaced ? [`Image ${declaredImage} is replaced with ${shownImage} (--image)`] : []),
+    ...(isReplaced && shownImage !== local?.[name]?.image
+      ? [`Image ${declaredImage} is replaced with ${shownImage} (--image)`]
+      : []),
     ...(foreign
       ? [`Container ${name} requests ${wanted} but runs the local ${platform} image`]
       : []),

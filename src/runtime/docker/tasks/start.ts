@@ -50,6 +50,7 @@ import {
 } from './create-request.ts';
 import { ensureImage, listImageAssumptions } from './images.ts';
 import { listContainerDefaults, listNetworkDefaults } from './platform-defaults.ts';
+import { runPreStart } from './pre-start.ts';
 import { formatDaemonError } from './start-failure.ts';
 import { findExecFormatFailure, removeTaskContainers } from './stop.ts';
 import { forgetMemoryKill } from './task-memory.ts';
@@ -155,10 +156,19 @@ export async function startContainer(
   const before = tracked.others(); // the port's holder may be gone by the time the start fails
   const defaults = listContainerDefaults(tracked.task.spec, definition);
   forgetMemoryKill(tracked.task, name);
-  await createAndStart(context, tracked, request, defaults, async (error, cause) => {
-    const failed = await classifyStartError(context, tracked, { error, name, cause, before });
-    return failed.redact(values.hidden);
-  });
+  const start = (one: typeof request) =>
+    createAndStart(context, tracked, one, defaults, async (error, cause) => {
+      const failed = await classifyStartError(context, tracked, { error, name, cause, before });
+      return failed.redact(values.hidden);
+    });
+  const first = await runPreStart(context, tracked, name, request, start);
+  if (first === 'canceled') return;
+  if (first !== 'succeeded') {
+    // The command ran as this container, so its failure is that of the container.
+    context.emit(tracked.env, { type: 'container-started', task, container: name, bindings: [] });
+    return context.emit(tracked.env, { type: 'container-ended', task, container: name, ...first });
+  }
+  await start(request);
   const holder = networkMode === 'awsvpc' ? toPauseName(context.home, task) : dockerName;
   const hasPorts = definition.portMappings.length > 0;
   const inspected = hasPorts ? await inspectContainer(context.daemon, holder) : undefined;

@@ -1,0 +1,41 @@
+// The entries under `containers` in the configuration, which apply only to local containers.
+
+export interface ContainerEntry {
+  /** Test values for variables and secrets. */
+  readonly environment?: { readonly [name: string]: string };
+  readonly preStart?: PreStartCommand;
+  /** Replaces an image that the project does not build. */
+  readonly image?: string;
+}
+
+/** Runs to completion before the first container of a service starts. */
+export interface PreStartCommand {
+  /** The program and its arguments. */
+  readonly command: readonly string[];
+  readonly timeoutMs: number;
+}
+
+/** A key is a container's name. Its root stack, the logical ID of its service, or both can precede it. */
+export type ContainerEntries = { readonly [key: string]: ContainerEntry };
+
+export interface ContainerPlace {
+  readonly stackName: string | undefined;
+  /** A logical ID. */
+  readonly service: string | undefined;
+  readonly container: string;
+}
+
+/** Lists the keys that select a container, from the most general to the most specific. */
+export function listContainerKeys({ stackName, service, container }: ContainerPlace): string[] {
+  return [[], [stackName], [service], [stackName, service]]
+    .filter((names) => !names.includes(undefined))
+    .map((names) => [...names, container].join('/'));
+}
+
+/** Variables merge by name. A later entry replaces the other settings. */
+export function mergeContainerEntries(
+  first: ContainerEntry | undefined,
+  second: ContainerEntry | undefined,
+): ContainerEntry {
+  return { ...first, ...second, environment: { ...first?.environment, ...second?.environment } };
+}

@@ -1,0 +1,117 @@
+// Applies the entries under `containers` in the configuration to a task.
+
+import {
+  type ContainerDefinition,
+  findBuiltImage,
+  type WorkloadOwner,
+  type WorkloadSpec,
+} from '../../../aws/task-runtime/index.ts';
+import {
+  type ContainerEntries,
+  type ContainerEntry,
+  listContainerKeys,
+  mergeContainerEntries,
+} from '../../../base/common/index.ts';
+import type {
+  ConfiguredTask,
+  ContainerStackOptions,
+  SecretResolver,
+} from '../../containers/index.ts';
+import { findServiceStack, type World } from '../../world/index.ts';
+
+export interface TaskConfiguration {
+  readonly world: World;
+  readonly entries: ContainerEntries;
+  /** Must not invent secrets. */
+  readonly values: Pick<SecretResolver, 'secret'>;
+}
+
+export function configureTask(
+  { world, entries, values }: TaskConfiguration,
+  spec: WorkloadSpec,
+  owner: ContainerStackOptions,
+): ConfiguredTask {
+  const place = locateService(world, spec);
+  // The owner only selects the account, which a task definition's ARN does as well.
+  const holder = spec.owner ?? (spec.taskDefinition as string as WorkloadOwner);
+  const failsOnAws = (valueFrom: string) => {
+    const value = values.secret(holder, valueFrom);
+    return typeof value !== 'string' && value.isMade === true;
+  };
+  const all = spec.containers.map((definition) => {
+    const { name, image } = definition;
+    const keys = listContainerKeys({ ...place, container: name });
+    const found = keys.filter((key) => Object.hasOwn(entries, key));
+    const entry = found
+      .map((key) => entries[key])
+      .reduce<ContainerEntry>(mergeContainerEntries, {});
+    const isOwn =
+      owner.images[image] ?? findBuiltImage(owner.built, definition) ?? owner.built?.[image];
+    const standIn = isOwn === undefined ? entry.image : undefined;
+    const { used, ...variables } = setTestValues(definition, entry, failsOnAws);
+    return {
+      definition: { ...definition, ...variables },
+      // The most specific entry decides, so a suggestion must extend that one.
+      local: {
+        key: found.at(-1) ?? name,
+        testVariables: used,
+        ...(entry.preStart && { preStart: entry.preStart }),
+        ...(standIn && { image: standIn }),
+      },
+      assumed: describeEntry(definition, entry, used, standIn),
+    };
+  });
+  return {
+    spec: { ...spec, containers: all.map(({ definition }) => definition) },
+    local: Object.fromEntries(all.map(({ definition, local }) => [definition.name, local])),
+    assumed: all.flatMap(({ assumed }) => assumed),
+  };
+}
+
+function locateService(world: World, { owner }: WorkloadSpec) {
+  const stack = owner === null ? undefined : findServiceStack(world, owner);
+  const root = stack && (world.engine.stacks[stack.rootId ?? stack.stackId] ?? stack);
+  const service = Object.values(stack?.resources ?? {}).find((one) => one.physicalId === owner);
+  return { stackName: root?.stackName, service: service?.logicalId };
+}
+
+/** A test value never supplies what the container would lack on AWS. */
+function setTestValues(
+  { environment, secrets, unread }: ContainerDefinition,
+  { environment: given = {} }: ContainerEntry,
+  failsOnAws: (valueFrom: string) => boolean,
+) {
+  const isSet = (name: string) => [...environment, ...secrets].some((one) => one.name === name);
+  const replaced = Object.entries(given)
+    .map(([name, value]) => ({ name, value }))
+    .filter(({ name }) => isSet(name) || unread.includes('environmentFiles'))
+    .filter(({ name }) => !secrets.some((one) => one.name === name && failsOnAws(one.valueFrom)));
+  const used = replaced.map(({ name }) => name);
+  const isKept = ({ name }: { readonly name: string }) => !used.includes(name);
+  return {
+    used,
+    environment: [...environment.filter(isKept), ...replaced],
+    secrets: secrets.filter(isKept),
+  };
+}
+
+function describeEntry(
+  { name, image }: ContainerDefinition,
+  { environment = {}, preStart, image: wanted }: ContainerEntry,
+  used: readonly string[],
+  standIn: string | undefined,
+): readonly string[] {
+  const unused = Object.keys(environment).filter((variable) => !used.includes(variable));
+  return [
+    used.length > 0 &&
+      `Container ${name} works with the real values of ${used.join(', ')} (it got test values from the configuration)`,
+    unused.length > 0 &&
+      `Container ${name} got no test value for ${unused.join(', ')}, which its task definition does not provide on AWS either`,
+    preStart &&
+      `On AWS, the deployment does what the preStart command of container ${name} does, before the service starts`,
+    standIn &&
+      `Image ${image} of container ${name} works like ${standIn}, which the configuration runs in its place`,
+    wanted !== standIn &&
+      `Container ${name} runs its own build or the image of --image, and not the configured ${wanted}`,
+  ].filter((text) => typeof text === 'string');
+}

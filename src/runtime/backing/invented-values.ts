@@ -1,0 +1,97 @@
+// Finds the placeholders for parameters, imports and outputs that reach the containers of a task.
+
+import type { ContainerDefinition, WorkloadSpec } from '../../aws/task-runtime/index.ts';
+import {
+  describeOrigin,
+  isObject,
+  type JsonValue,
+  type Origin,
+  type Path,
+} from '../../base/common/index.ts';
+import { type StackModels, traceValue } from '../../input/language/index.ts';
+import type { ContainerTask, UnavailableDependency } from '../containers/index.ts';
+import { listAllStacks, type World } from '../world/index.ts';
+
+/** A variable or a command in a template. */
+interface Setting {
+  readonly path: Path;
+  /** The index of its container. */
+  readonly index: number;
+  readonly variable?: string;
+}
+
+const VARIABLE_LISTS = ['Environment', 'RuntimeEnvironmentVariables'];
+const COMMANDS = ['Command', 'EntryPoint', 'StartCommand'];
+const INPUTS: readonly Origin['input'][] = ['parameter', 'export', 'output', 'ssm', 'attribute'];
+
+/** Lists them as possible causes of a failure, because a program can reject a made-up value. */
+export function listInventedValues(
+  world: World,
+  { spec, local }: Pick<ContainerTask, 'spec' | 'local'>,
+): readonly UnavailableDependency[] {
+  const stacks = listAllStacks([world]).filter(({ deletedAtMs }) => deletedAtMs === null);
+  const models: StackModels = new Map(stacks.map(({ stackName, model }) => [stackName, model]));
+  return stacks.flatMap(({ stackName, model, resources }) =>
+    Object.values(resources)
+      .filter(({ type, physicalId }) => describesContainers(type, physicalId, spec))
+      .flatMap(({ logicalId }) =>
+        listSettings(model.resources[logicalId]?.properties ?? {}, [
+          'Resources',
+          logicalId,
+          'Properties',
+        ]),
+      )
+      .flatMap(({ path, index, variable }) => {
+        const container = spec.containers[index];
+        if (container === undefined) return [];
+        if (variable && local?.[container.name]?.testVariables.includes(variable)) return [];
+        return traceValue(models, stackName, path).flatMap(({ origin, isCondition }) =>
+          // A condition only selects among values that the template states.
+          origin?.kind === 'invented' && INPUTS.includes(origin.input) && !isCondition
+            ? toDependency(container, origin, variable)
+            : [],
+        );
+      }),
+  );
+}
+
+/** An Express or App Runner service describes its own container. */
+function describesContainers(type: string, id: string | null, spec: WorkloadSpec): boolean {
+  return (
+    id !== null &&
+    (id === spec.taskDefinition || (id === spec.owner && type !== 'AWS::ECS::Service'))
+  );
+}
+
+function listSettings(value: JsonValue, path: Path, index = 0): readonly Setting[] {
+  const member = String(path.at(-1));
+  if (COMMANDS.includes(member)) return [{ path, index }];
+  if (isObject(value))
+    return Object.entries(value).flatMap(([key, item]) =>
+      listSettings(item, [...path, key], index),
+    );
+  if (!Array.isArray(value)) return [];
+  return value.flatMap((item, position) => {
+    const at = [...path, position];
+    if (VARIABLE_LISTS.includes(member) && isObject(item))
+      return { path: [...at, 'Value'], index, variable: String(item['Name']) };
+    return listSettings(item, at, member === 'ContainerDefinitions' ? position : index);
+  });
+}
+
+function toDependency(
+  { name: container }: ContainerDefinition,
+  { value, ...origin }: Origin,
+  variable: string | undefined,
+): UnavailableDependency {
+  const isOption = origin.input === 'parameter' && !origin.name.startsWith('AWS::');
+  return {
+    container,
+    name: `the real value of the ${describeOrigin(origin)}`,
+    reason: `${variable ?? 'its command'} got a placeholder`,
+    hint: isOption
+      ? `Pass the real value with --parameter-overrides ${origin.name}=<value>.`
+      : 'Include the stack that provides it, or pass its value.',
+    placeholder: { kind: 'value', ...(variable && { variable }), ...(value && { value }) },
+  };
+}

@@ -1,0 +1,60 @@
+// Lists what a task gets here in place of what it gets on AWS.
+
+import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
+import { DATA_HOST } from './backing/server-limits.ts';
+import type {
+  ContainerRuntimeState,
+  ContainerTask,
+  TaskStandIn,
+  UnavailableDependency,
+} from './state.ts';
+
+/** Lists the stand-ins of the latest task of a service, even if it has stopped. */
+export function listStandIns(
+  state: ContainerRuntimeState,
+  service: string,
+): readonly TaskStandIn[] {
+  return state.standIns?.[service] ?? [];
+}
+
+export function recordStandIns(state: ContainerRuntimeState, task: ContainerTask): void {
+  const { spec, dependencies, local } = task;
+  if (spec.owner === null || dependencies === undefined) return;
+  const databases = listEmptyDatabases(task);
+  const all = spec.containers.flatMap((definition) => {
+    const { name: container } = definition;
+    const entryKey = local?.[container]?.key ?? container;
+    return [
+      ...toStandIns(dependencies.unavailable, definition),
+      ...databases.map((name) => ({ kind: 'database', name, container }) as const),
+    ].map((one) => ({ ...one, ...(entryKey !== container && { entryKey }) }));
+  });
+  state.standIns = { ...state.standIns, [spec.owner]: all };
+}
+
+/** Returns those that concern a container, one for each variable that leads to them. */
+export function toStandIns(
+  dependencies: readonly UnavailableDependency[],
+  { name: container, environment, secrets }: ContainerDefinition,
+): readonly TaskStandIn[] {
+  return dependencies
+    .filter((one) => (one.container ?? container) === container)
+    .flatMap((dependency): readonly TaskStandIn[] => {
+      const { name, placeholder, setsVariables } = dependency;
+      const common = { name, container, dependency };
+      if (placeholder !== undefined) return [{ ...common, ...placeholder }];
+      const kind = setsVariables ? 'value' : 'service';
+      const variables = [
+        ...environment.filter(({ value }) => String(value).includes(name)),
+        ...[...environment, ...secrets].filter((one) => name.split(' ').includes(one.name)),
+      ];
+      if (variables.length === 0) return [{ ...common, kind }];
+      return variables.map((one) => ({ ...common, kind, variable: one.name }));
+    });
+}
+
+/** After a preStart command, the user has stated what a database holds. */
+export function listEmptyDatabases({ dependencies, local = {} }: ContainerTask): readonly string[] {
+  if (Object.values(local).some(({ preStart }) => preStart)) return [];
+  return dependencies?.provided.filter((host) => DATA_HOST.test(host)) ?? [];
+}

@@ -1,0 +1,126 @@
+// Says what kept a start from being checked, and which entry of the configuration would help.
+
+import { quoteError } from '../../base/common/index.ts';
+import { listUnsetVariables, MISSING_TABLE } from '../../base/messages/index.ts';
+import { explainsOutput, isQuoted } from './crash-evidence.ts';
+import type { TaskStandIn } from './state.ts';
+
+interface ContainerFailure {
+  /** Null if the task failed as a whole. */
+  readonly container: string | null;
+  readonly output: readonly string[];
+  /** Omitted if the container did not exit by itself. */
+  readonly exitCode?: number;
+}
+
+const NAMES_SHOWN = 3;
+
+/** Returns the stand-ins that can have caused a failure. If the output points to some, only those. */
+export function selectBlamedStandIns<StandIn extends TaskStandIn>(
+  { container, output, exitCode }: ContainerFailure,
+  standIns: readonly StandIn[],
+): readonly StandIn[] {
+  const own = standIns.filter(
+    (one) => container === null || (one.container ?? container) === container,
+  );
+  const databases = own.filter(({ kind }) => kind === 'database');
+  if (databases.length > 0 && output.some((line) => MISSING_TABLE.test(line))) return databases;
+  const secrets = own.flatMap(({ variable: name }) => (name ? { name, valueFrom: '' } : []));
+  const unread = own.some((one) => one.dependency?.setsVariables) ? ['environmentFiles'] : [];
+  const definition = { entryPoint: [], command: [], environment: [], secrets, unread };
+  const possible = own.filter(({ kind, name, dependency = { name, reason: '', hint: '' } }) => {
+    return (
+      kind !== 'database' &&
+      new RegExp(dependency.symptom ?? '', 'i').test(output.join('\n')) &&
+      explainsOutput(dependency, output, definition, exitCode !== undefined)
+    );
+  });
+  return selectNamed(possible, output);
+}
+
+/** Returns what stopped a start and how to supply it, or undefined if no stand-in explains the output. */
+export function describeUncheckedStart(
+  failure: ContainerFailure,
+  standIns: readonly TaskStandIn[],
+): string | undefined {
+  const blamed = selectBlamedStandIns(failure, standIns);
+  const [first] = blamed;
+  if (first === undefined) return undefined;
+  const container = first.container ?? failure.container ?? '';
+  const key = first.entryKey ?? container;
+  if (first.kind === 'database')
+    return `${describeEmptyDatabase(container)}. ${suggestMigration(key)}`;
+  const own = blamed.filter((one) => one.container === first.container);
+  const names = [...new Set(own.map(({ name }) => name))];
+  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
+  return [
+    `Here, container ${container} lacks ${names.slice(0, NAMES_SHOWN).join(', ')}${more}.`,
+    first.dependency?.hint,
+    suggestEntry(key, own, failure.output),
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+export function describeEmptyDatabase(container: string): string {
+  return `Container ${container} needs a table, and its local database is empty`;
+}
+
+export function suggestMigration(key: string): string {
+  const entry = formatEntry(key, ['preStart:', '  command: "<migration command>"']);
+  return `If a migration runs before the service starts on AWS, run it here too. ${entry}`;
+}
+
+/** Returns an alternative to the hint of a stand-in, or undefined if no variable leads to one. */
+export function suggestEntry(
+  key: string,
+  standIns: readonly TaskStandIn[],
+  output: readonly string[],
+): string | undefined {
+  const hasFiles = standIns.some(({ dependency }) => dependency?.setsVariables);
+  const unset = hasFiles ? listUnsetVariables(quoteError(output)) : [];
+  const variables =
+    unset.length > 0
+      ? unset
+      : selectNamed(standIns, output).flatMap(({ variable }) => variable ?? []);
+  if (variables.length === 0) return undefined;
+  const lines = [...new Set(variables)].map((name) => `  ${toKey(name)}: "<test value>"`);
+  return `Or give the container test values. ${formatEntry(key, ['environment:', ...lines])}`;
+}
+
+export function suggestImage(key: string): string {
+  return `Or run another image in its place. ${formatEntry(key, ['image: local-image:latest'])}`;
+}
+
+/** An error that names a variable says more than one that quotes a placeholder, which many share. */
+function selectNamed<StandIn extends TaskStandIn>(
+  standIns: readonly StandIn[],
+  output: readonly string[],
+): readonly StandIn[] {
+  const text = quoteError(output).join('\n');
+  const words = text.toUpperCase().split(/\W+/);
+  const named = standIns.filter(
+    ({ name, variable = '' }) =>
+      text.includes(name) ||
+      (variable.includes('_')
+        ? words.includes(variable.toUpperCase())
+        : variable !== '' && text.split(/\W+/).includes(variable)),
+  );
+  const quoted = standIns.filter(({ dependency }) => dependency && isQuoted(dependency, output));
+  return [named, quoted].find(({ length }) => length > 0) ?? standIns;
+}
+
+function formatEntry(key: string, lines: readonly string[]): string {
+  return [
+    'Add this to overcast-cfn.yml:',
+    'containers:',
+    `  ${toKey(key)}:`,
+    ...lines.map((line) => `    ${line}`),
+  ].join('\n');
+}
+
+function toKey(name: string): string {
+  return /^[A-Za-z_][\w/-]*$/.test(name) && !/^(true|false|null)$/i.test(name)
+    ? name
+    : JSON.stringify(name);
+}
