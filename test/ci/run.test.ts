@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { createTempDir } from '../support/command.ts';
@@ -40,9 +40,17 @@ describe('.ci/run', () => {
     );
     const suites = Object.keys(scripts).filter((name) => name.startsWith('test:'));
     for (const name of ['check:code', ...suites]) {
-      assert.match(stdout, new RegExp(`npm run ${name}$`, 'm'));
+      assert.match(stdout, new RegExp(`npm run ${name}( -- --except=.*)?$`, 'm'));
     }
     assert.doesNotMatch(stdout, /typecheck:all| audit/);
+  });
+
+  test('runs the files that the Docker suite omits on a second daemon', (t) => {
+    const { stdout } = listStages(t);
+    const omitted = stdout.match(/(?<=--except=)\S+/g) ?? [];
+    const apart = /^docker-apart: scripts\/with-docker.sh npm test -- (.*)/m.exec(stdout)?.[1];
+    assert.equal(apart, omitted.join(' '));
+    for (const file of omitted) assert(existsSync(join(ROOT, file)), file);
   });
 
   test('runs test:full without root, and then checks the rules of both parts', (t) => {

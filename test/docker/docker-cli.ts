@@ -147,6 +147,16 @@ export async function listContainers(label: string): Promise<readonly ListedCont
   return json as unknown as readonly ListedContainer[];
 }
 
+/** Lists the names of all containers, networks and volumes. */
+export async function listObjects(): Promise<readonly string[]> {
+  const list = async (path: string) => (await callDaemon('GET', path)).json as JsonValue;
+  return [
+    ...filterObjects(await list('/containers/json?all=1')),
+    ...filterObjects(await list('/networks')),
+    ...filterObjects(getMember(await list('/volumes'), 'Volumes')),
+  ].map(({ Name, Names }) => String(Name ?? Names));
+}
+
 /** Removes the containers, networks and volumes with a label. */
 export async function removeLabeled(label: string): Promise<void> {
   for (const { Id } of await listContainers(label))
@@ -171,7 +181,8 @@ export async function image(t: TestContext, line: string): Promise<string> {
   return name;
 }
 
-export const KEEP_RUNNING = "trap 'exit 0' TERM; while :; do sleep 0.1; done";
+/** A signal ends `wait` at once, so the container uses no CPU time. */
+export const KEEP_RUNNING = "trap 'exit 0' TERM; while :; do sleep 600 & wait; done";
 
 interface ServiceOptions {
   readonly desiredCount?: number;

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { filterObjects, getMember, type JsonValue } from '../../src/base/common/index.ts';
-import { buildTemplate, createDockerCli, type DockerCli, image } from './docker-cli.ts';
-import { callDaemon } from './images.ts';
+import {
+  buildTemplate,
+  createDockerCli,
+  type DockerCli,
+  image,
+  listObjects,
+} from './docker-cli.ts';
 
 const ELB = 'AWS::ElasticLoadBalancingV2';
 const REPOSITORY = '000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:1';
@@ -39,16 +43,6 @@ function buildConnectedTemplate(imageName: string): string {
       NetworkConfiguration: { AwsvpcConfiguration: { Subnets: [subnet-0aa1] } },
       ServiceConnectConfiguration: { Enabled: true, Namespace: !GetAtt Namespace.Arn } }`,
   }).replace('  Web:\n', '  Web:\n    DependsOn: Listener\n');
-}
-
-/** Lists the names of all containers, networks and volumes. */
-async function listObjects(): Promise<readonly string[]> {
-  const list = async (path: string) => (await callDaemon('GET', path)).json as JsonValue;
-  return [
-    ...filterObjects(await list('/containers/json?all=1')),
-    ...filterObjects(await list('/networks')),
-    ...filterObjects(getMember(await list('/volumes'), 'Volumes')),
-  ].map(({ Name, Names }) => String(Name ?? Names));
 }
 
 function check(cli: DockerCli, dockerfile: string, container: string) {
