@@ -79,13 +79,22 @@ function listLiveInstances({ instances }: AppRunnerService, { id }: Revision) {
   return instances.filter(({ revision, status }) => revision.id === id && status !== 'stopping');
 }
 
+function getSize(
+  context: ControllerContext,
+  { trial }: AppRunnerService,
+  { settings }: Revision,
+): number {
+  if (trial === undefined) return getMinSize(context, settings);
+  return trial === 'held' ? 0 : 1;
+}
+
 function maintainSize(
   context: ControllerContext,
   service: AppRunnerService,
   revision: Revision,
 ): void {
   if (readImage(revision.settings) === undefined || service.startsAtMs > context.nowMs) return;
-  const size = getMinSize(context, revision.settings);
+  const size = getSize(context, service, revision);
   for (let count = listLiveInstances(service, revision).length; count < size; count += 1) {
     startInstance(context, service, revision);
   }
@@ -141,7 +150,7 @@ function hasFailed(context: ControllerContext, service: AppRunnerService): boole
   const { progress, failures, failureCount, latest, timing } = service;
   const attempts =
     failures.at(-1)?.startedAtMs === null ? START_ATTEMPTS : TIMINGS[timing].attempts;
-  const limit = (attempts - 1) * getMinSize(context, latest.settings);
+  const limit = (attempts - 1) * getSize(context, service, latest);
   return progress?.isFailing === true || failureCount > limit;
 }
 
@@ -153,13 +162,14 @@ function deploy(
 ): boolean {
   const { nowMs, runtime } = context;
   const { latest, timing } = service;
+  if (service.trial === 'held') return true;
   if (readImage(latest.settings) === undefined) {
     progress.endsAtMs ??= addMs(nowMs, TIMINGS[timing].buildMs);
     return progress.endsAtMs <= nowMs;
   }
   maintainSize(context, service, latest);
   const healthy = listLiveInstances(service, latest).filter(({ status }) => status === 'healthy');
-  if (healthy.length < getMinSize(context, latest.settings)) {
+  if (healthy.length < getSize(context, service, latest)) {
     progress.endsAtMs = null;
     return false;
   }

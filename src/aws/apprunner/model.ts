@@ -10,7 +10,7 @@ import type {
   ContainerView,
   InstanceFailure,
 } from '../../base/events/index.ts';
-import type { Timing } from '../ecs/index.ts';
+import type { Timing, TrialPhase } from '../ecs/index.ts';
 import type { DelayedProbeResult } from '../elbv2/index.ts';
 import type { TaskObservation } from '../task-runtime/index.ts';
 
@@ -56,6 +56,8 @@ export interface AppRunnerService extends ServiceIdentity {
   /** When the controller next has work for this service. */
   dueMs: EpochMs | null;
   customDomains: CustomDomain[];
+  /** Set only in a throwaway account. */
+  trial?: TrialPhase;
   /** The newest update that a stack requested. */
   stackUpdate?: { readonly operation: string; readonly request: JsonObject };
 }

@@ -69,6 +69,7 @@ export function addService(
     startsAtMs: nowMs,
     dueMs: null,
     customDomains: [],
+    ...(account.holdsServices && { trial: 'held' }),
   };
   state.services[identity.arn] = service;
   // The log groups outlive the service.

@@ -70,9 +70,15 @@ export type {
   SchedulerTimer,
   ServiceState,
   Timing,
+  TrialPhase,
 } from './model.ts';
 export { listServicesWithInterfaceIn } from './network-interfaces.ts';
-export { replaceOneTask, validateNextDeployment } from './next-task.ts';
+export {
+  findNextDeployment,
+  replaceOneTask,
+  startOneTask,
+  validateNextDeployment,
+} from './next-task.ts';
 export {
   LOCAL_RULES,
   PRESETS,

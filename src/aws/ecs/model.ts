@@ -232,6 +232,12 @@ export interface StoppedTaskGroup {
   readonly last: TaskView[];
 }
 
+/**
+ * - `held`: the service starts no task, and a stack does not wait for it.
+ * - `started`: it keeps one task running, outside any stack operation.
+ */
+export type TrialPhase = 'held' | 'started';
+
 export interface ServiceState {
   /** The time lost to the cluster that runs the tasks. An open delay lasts until the next command. */
   delay?: { readonly totalMs: number; readonly untilMs: EpochMs; readonly isOpen?: true };
@@ -284,6 +290,8 @@ export interface ServiceState {
   /** The newest 100, oldest first. */
   readonly events: ServiceEventItem[];
   isDirty: boolean;
+  /** Set only in a throwaway account. */
+  trial?: TrialPhase;
   /** Set for a service that CreateExpressGatewayService created. */
   express?: ExpressState;
   /** Set for a daemon, which the service operations do not list. */

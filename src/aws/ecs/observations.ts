@@ -204,7 +204,7 @@ function recordLocalProblem(
 ): void {
   const { onlyHere } = because;
   if (onlyHere === undefined) return;
-  const { text, hint } = onlyHere;
+  const { text, hint, isDoubt } = onlyHere;
   const isKnown = (event: RecordedEvent) =>
     event.type === 'only-here' && event.service === arn && event.text === text;
   if (record.entries.some(isKnown)) return;
@@ -216,7 +216,15 @@ function recordLocalProblem(
     const isSilent = (isBystander || exitCode === 0) && findErrorLines(logTail).length === 0;
     return [...(isSilent ? [] : quoteError(logTail)), ...(healthOutput ? [healthOutput] : [])];
   });
-  const event = { atMs: nowMs, service: arn, reason, hasRun, text, hint };
+  const event = {
+    atMs: nowMs,
+    service: arn,
+    reason,
+    hasRun,
+    text,
+    hint,
+    ...(isDoubt && { isDoubt }),
+  };
   append(record, { type: 'only-here', ...event, ...(errors.length > 0 && { errors }) });
 }
 

@@ -111,6 +111,7 @@ function visitService(context: SchedulerContext, service: ServiceState): void {
     removeDrainedDeployments(context, service);
     return drainService(context, service);
   }
+  if (service.trial === 'held') return;
   if (service.controller !== 'ECS') return visitTaskSets(context, service);
   failOnAlarm(context, service);
   applyStopRequest(context, service);
@@ -157,9 +158,11 @@ function createSnapshot(
       (blockedUntilMs !== null && blockedUntilMs > context.nowMs),
     lacksResources: primary.refused,
     userStopped: primary.userStopped,
-    baking: isDaemonBaking(context, service, primary)
-      ? 'under-way'
-      : getBakeStatus(service, primary, context.nowMs),
+    // The rollout of a trial never completes, so a late failure counts like an early one.
+    baking:
+      service.trial === 'started' || isDaemonBaking(context, service, primary)
+        ? 'under-way'
+        : getBakeStatus(service, primary, context.nowMs),
     steady: service.steady,
   };
 }

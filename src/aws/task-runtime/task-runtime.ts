@@ -66,6 +66,8 @@ export interface LocalProblem {
   readonly hint: string;
   /** Whether it also explains a health check that finds no page, program or port. */
   readonly explainsAnyCheck?: true;
+  /** Set if something that the task lacks here may be the cause, but need not be. */
+  readonly isDoubt?: true;
 }
 
 /** A set of identical tasks, such as those of one deployment. */

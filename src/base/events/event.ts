@@ -279,6 +279,8 @@ export interface LocalProblemEvent {
   readonly service: ServiceArn;
   readonly reason: string; // The task's `stoppedReason`.
   readonly hasRun: boolean; // Whether the task started before it failed.
+  /** Set if something that the task lacks here may be the cause, but need not be. */
+  readonly isDoubt?: true;
   /** The containers' error lines, which may show another cause. Omitted if there are none. */
   readonly errors?: readonly string[];
   readonly text: string;

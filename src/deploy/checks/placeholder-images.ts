@@ -24,6 +24,7 @@ import {
   type StackResource,
 } from '../origins/related-values.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
+import type { StackService } from '../outcomes/stack-services.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 
 /** Returns the command of this run with more options, unless it could reveal a secret. */
@@ -40,7 +41,7 @@ export function addPlaceholderImages(
 ): readonly StackOutcome[] {
   return done.map((outcome) => {
     if (!isRealTime(outcome.world) || !request.invent) return outcome;
-    const placeholderImages = listPlaceholderImages(outcome);
+    const placeholderImages = listPlaceholderImages(outcome, isScaledUp);
     // Nobody asked for the containers of a base, or of a runtime that was chosen automatically.
     const reported = request.baseRole || request.runtime === 'auto' ? [] : placeholderImages;
     const findings = reported
@@ -54,15 +55,33 @@ function isSameContainer(a: ContainerImage, b: ContainerImage): boolean {
   return a.stackName === b.stackName && `${a.path}` === `${b.path}`;
 }
 
-function listPlaceholderImages(outcome: StackOutcome): readonly PlaceholderImage[] {
+function isScaledUp({ properties }: StackResource): boolean {
+  return String(properties['DesiredCount']) !== '0';
+}
+
+/** Reports the containers of one service that would run a placeholder, whatever its desired count. */
+export function diagnosePlaceholderImages(
+  { stack, logicalId }: StackService,
+  outcome: StackOutcome,
+  done: readonly StackOutcome[],
+  formatCommand: CommandFormatter,
+): readonly Finding[] {
+  const isOwn = (one: StackResource) =>
+    one.stackName === stack.stackName && one.logicalId === logicalId;
+  return listPlaceholderImages(outcome, isOwn).map((one) =>
+    toFinding(one, outcome, done, formatCommand),
+  );
+}
+
+function listPlaceholderImages(
+  outcome: StackOutcome,
+  isListed: (service: StackResource) => boolean,
+): readonly PlaceholderImage[] {
   const { world } = outcome;
   const models = listStackModels([world]);
   return flattenResults([outcome])
     .flatMap(({ stackName }) => listResources(models, stackName))
-    .filter(
-      ({ type, properties }) =>
-        isContainerServiceType(type) && String(properties['DesiredCount']) !== '0',
-    )
+    .filter((service) => isContainerServiceType(service.type) && isListed(service))
     .flatMap((service) =>
       listContainerImages(world, models, service).flatMap((container) => {
         const { stackName, path } = container;

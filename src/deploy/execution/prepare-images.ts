@@ -25,35 +25,16 @@ export async function prepareImages(
   builds: readonly PlannedBuild[],
   runner: OperationRunner,
 ): Promise<PreparedImages> {
-  const { tx, request } = context;
-  const { server } = requireBackend(tx.workspace.backends, kind);
-  const registry =
-    request.registry ??
-    targets.map((target) => resolveSettings(context, target).containers?.registry).find(Boolean);
-  const results = await runner.runCancelable('canceling the image builds', async (signal) =>
-    server?.build?.(builds, { signal, registry, ...(request.note && { note: request.note }) }),
-  );
+  const { built, failed } = await buildImages(context, kind, targets, builds, runner);
   if (runner.interrupted)
     return { reports: targets.map(({ stackName }) => reportUnbuilt(stackName, [])) };
-  const built: { readonly build: PlannedBuild; readonly image: string }[] = [];
-  const failed: FailedBuild[] = [];
-  for (const build of builds) {
-    const result = results?.get(build.reference);
-    if (result === undefined) continue;
-    if ('image' in result) built.push({ build, image: result.image });
-    else failed.push(await attributeFailure(build, result, request.target));
-  }
   const [first] = failed;
-  const selectBuilt = ({ stackName }: StackTarget): BuiltImages =>
-    Object.fromEntries(
-      built.flatMap(({ build, image }) =>
-        (build.uses ?? [{ stackName, key: build.reference }])
-          .filter((use) => use.stackName === stackName)
-          .map(({ key }) => [key, image]),
-      ),
-    );
   if (first === undefined)
-    return { targets: targets.map((item) => addBuiltImages(context, item, selectBuilt(item))) };
+    return {
+      targets: targets.map((item) =>
+        addBuiltImages(context, item, selectBuilt(built, item.stackName)),
+      ),
+    };
   const reports = [...new Set(failed.map(({ build }) => build.owner.stackName))].map((name) =>
     reportUnbuilt(
       name,
@@ -62,6 +43,50 @@ export async function prepareImages(
   );
   const localProblem = `image ${first.build.name} cannot be built on this machine: ${first.failure.message}`;
   return failed.every(isLocal) ? { reports, localProblem } : { reports };
+}
+
+export interface BuiltImage {
+  readonly build: PlannedBuild;
+  /** Its local name. */
+  readonly image: string;
+}
+
+/** One failed build does not stop the others. After Ctrl-C, both lists are empty. */
+export async function buildImages(
+  context: DeployContext,
+  kind: RuntimeKind,
+  targets: readonly StackTarget[],
+  builds: readonly PlannedBuild[],
+  runner: OperationRunner,
+): Promise<{ readonly built: readonly BuiltImage[]; readonly failed: readonly FailedBuild[] }> {
+  const { tx, request } = context;
+  const { server } = requireBackend(tx.workspace.backends, kind);
+  const registry =
+    request.registry ??
+    targets.map((target) => resolveSettings(context, target).containers?.registry).find(Boolean);
+  const results = await runner.runCancelable('canceling the image builds', async (signal) =>
+    server?.build?.(builds, { signal, registry, ...(request.note && { note: request.note }) }),
+  );
+  const built: BuiltImage[] = [];
+  const failed: FailedBuild[] = [];
+  for (const build of runner.interrupted ? [] : builds) {
+    const result = results?.get(build.reference);
+    if (result === undefined) continue;
+    if ('image' in result) built.push({ build, image: result.image });
+    else failed.push(await attributeFailure(build, result, request.target));
+  }
+  return { built, failed };
+}
+
+/** Returns the images that apply to a root stack. */
+export function selectBuilt(built: readonly BuiltImage[], stackName: string): BuiltImages {
+  return Object.fromEntries(
+    built.flatMap(({ build, image }) =>
+      (build.uses ?? [{ stackName, key: build.reference }])
+        .filter((use) => use.stackName === stackName)
+        .map(({ key }) => [key, image]),
+    ),
+  );
 }
 
 function isLocal({ fault }: FailedBuild): boolean {

@@ -1,4 +1,4 @@
-import { addMs } from '../../base/common/index.ts';
+import { addMs, type EpochMs } from '../../base/common/index.ts';
 import {
   interruptOperation,
   listActiveStacks,
@@ -88,6 +88,10 @@ export interface OperationRunner {
   ): Promise<readonly OperationOutcome[]>;
   /** Keeps a real-time world running until Ctrl-C. */
   follow(session: Session, effect: string): Promise<void>;
+  /** @throws UserError if the world's runtime is not available */
+  connect(session: Session): Promise<void>;
+  /** Runs a world outside a stack operation, until the condition holds or the command is aborted. */
+  advance(session: Session, isOver: () => boolean, wakeAtMs: () => EpochMs): Promise<void>;
   /** Runs work outside a stack operation. Ctrl-C aborts its signal. */
   runCancelable<T>(effect: string, work: (signal: AbortSignal) => Promise<T>): Promise<T>;
   readonly interrupted: boolean;
@@ -258,6 +262,14 @@ export function createRunner(
         until,
         createProgressReporter(progress, [], false, entries.length),
       );
+    },
+    async connect(session) {
+      await createContext(session);
+    },
+    async advance(session, isOver, wakeAtMs) {
+      const context = await createContext(session);
+      const until = () => interrupted || context.connection.lost !== undefined || isOver();
+      await runWorld(session, context, until, () => undefined, wakeAtMs);
     },
     async runCancelable(effect, work) {
       const cancel = new AbortController();

@@ -21,7 +21,7 @@ export interface UnprovenTask {
 }
 
 /**
- * Ignores tasks and App Runner instances that started after `sinceMs`.
+ * Ignores tasks and App Runner instances that started after `sinceMs`, and those of services other than `only`.
  *
  * @param settleMs - The age at which a task without health checks counts as healthy
  */
@@ -30,6 +30,7 @@ export function listUnprovenTasks(
   stack: Stack,
   settleMs: number,
   sinceMs: EpochMs,
+  only?: ServiceArn,
 ): readonly UnprovenTask[] {
   if (!/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) return [];
   const { nowMs } = world;
@@ -38,8 +39,10 @@ export function listUnprovenTasks(
     startedAtMs === null || startedAtMs > sinceMs || startedAtMs + ageMs <= nowMs
       ? []
       : [{ provenAtMs: addMs(startedAtMs, ageMs), why: `${why} ${ageMs / SECOND_MS} s` }];
+  const isListed = (arn: ServiceArn | null) => only === undefined || arn === only;
   const tasks = listRunningTasks(world, stack).flatMap((task): readonly UnprovenTask[] => {
     const { id, health, startedAtMs, unconfirmed } = task;
+    if (!isListed(task.service)) return [];
     if (health === null)
       return waitForAge(
         startedAtMs,
@@ -58,15 +61,17 @@ export function listUnprovenTasks(
       why: `AWS waits for the load balancer's health check, which runs every ${intervalMs / SECOND_MS} s`,
     }));
   });
-  const instances = listDeployedServices(world, stack).flatMap((service) =>
-    listLiveInstances(service).flatMap(({ startedAtMs }) =>
-      waitForAge(
-        startedAtMs,
-        getAwsDeployMs(service),
-        'App Runner completes a deployment when its instances have run for about',
+  const instances = listDeployedServices(world, stack)
+    .filter(({ arn }) => isListed(arn))
+    .flatMap((service) =>
+      listLiveInstances(service).flatMap(({ startedAtMs }) =>
+        waitForAge(
+          startedAtMs,
+          getAwsDeployMs(service),
+          'App Runner completes a deployment when its instances have run for about',
+        ),
       ),
-    ),
-  );
+    );
   return [...tasks, ...instances];
 }
 

@@ -148,6 +148,14 @@ export async function completeFindings(
   return current;
 }
 
+/** Runs only the stages that say where a finding is and what it rests on. */
+export async function traceFindings(reports: Reports, options: StageOptions): Promise<Reports> {
+  let current = reports;
+  for (const name of ['sites', 'cdk-terms', 'origins', 'app-sources'] as const)
+    current = await PIPELINE.report[name](current, options);
+  return current;
+}
+
 function forEachStack(
   revise: (outcome: StackOutcome, context: DeployContext) => readonly Finding[],
 ): InspectionStage {

@@ -1,7 +1,8 @@
 // The start of one task of a service in a container, outside any stack operation.
 
-import type { Origin } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import type { Scenario } from '../../input/scenario/index.ts';
+import type { TaskStandIn } from '../../runtime/containers/index.ts';
 
 /** Identifies an ECS or App Runner service in any version of its stack. */
 export interface ServiceId {
@@ -29,7 +30,14 @@ export interface ServiceStart {
   readonly failure?: StartFailure;
   /** They have their locations and `restsOn`, but no guess has weakened them. */
   readonly findings: readonly Finding[];
-  readonly standIns: readonly StartStandIn[];
+  /**
+   * Replaces `findings` unless another version works in the same conditions. Empty unless a stand-in
+   * or a guessed build can explain the failure.
+   */
+  readonly doubts: readonly Finding[];
+  /** How its containers behaved, as a scenario describes it. */
+  readonly images: Scenario['images'];
+  readonly standIns: readonly TaskStandIn[];
 }
 
 /** Why nothing was learned about a service. */
@@ -57,28 +65,10 @@ export interface StartFailure {
   readonly output: readonly string[];
 }
 
-/** Something that a task gets here in place of what it gets on AWS. */
-export interface StartStandIn {
-  /**
-   * - `secret`: a placeholder for a secret or an SSM parameter.
-   * - `value`: a guess, such as an invented parameter, in a container definition.
-   * - `database`: a local database or cache without data.
-   * - `service`: a host that is absent here.
-   */
-  readonly kind: 'secret' | 'value' | 'database' | 'service';
-  /** The secret, the input or the host. */
-  readonly name: string;
-  readonly container?: string;
-  /** The environment variable that has it. */
-  readonly variable?: string;
-  /** The text of a placeholder. */
-  readonly value?: string;
-  /** Set for a `value`. */
-  readonly origin?: Origin;
-}
-
 export interface ObservedStarts {
   /** One for each selected service, in their order, and then one for each needed service. */
   readonly starts: readonly ServiceStart[];
+  /** What the containers were assumed to do, or were given. */
+  readonly assumptions: readonly string[];
   readonly interrupted: boolean;
 }

@@ -28,25 +28,36 @@ const BASE_ASSEMBLY = 'base.out';
 
 /** Implements `--ephemeral` and `--base`. The store of the given workspace is never opened. */
 export async function deployEphemeral(
-  { clock, backends }: Workspace,
+  parent: Workspace,
   input: ResolvedDeploy,
   deploy: Deploy,
 ): Promise<Outcome> {
   const request = { ...input, ephemeral: true };
   const { base } = request;
+  return withThrowawayAccount(parent, request, async (workspace) => {
+    if (base === undefined) return await deploy(workspace, request);
+    const outcome = await deployOnBase(workspace, { ...request, base }, deploy);
+    const actual = join(workspace.stateDir, BASE_ASSEMBLY);
+    const paths = existsSync(actual) ? [{ actual, shown: join(base, 'cdk.out') }] : [];
+    return { ...outcome, result: renameTemporaryPaths(outcome.result, paths) };
+  });
+}
+
+/** Runs an action in a new account, and then removes its containers and files. */
+export async function withThrowawayAccount<T>(
+  { clock, backends }: Pick<Workspace, 'clock' | 'backends'>,
+  progress: Progress,
+  action: (workspace: Workspace) => Promise<T>,
+): Promise<T> {
   // The directory is only created for certificates and for the assembly of a base.
   const stateDir = join(tmpdir(), `overcast-cfn-${crypto.randomUUID()}`);
   const workspace = createWorkspace({ clock, backends, stateDir });
   try {
-    if (base === undefined) return await deploy(workspace, request);
-    const outcome = await deployOnBase(workspace, { ...request, base }, deploy);
-    const actual = join(stateDir, BASE_ASSEMBLY);
-    const paths = existsSync(actual) ? [{ actual, shown: join(base, 'cdk.out') }] : [];
-    return { ...outcome, result: renameTemporaryPaths(outcome.result, paths) };
+    return await action(workspace);
   } catch (error) {
     throw isWriteError(error, stateDir) ? createTemporaryDirectoryError(error) : error;
   } finally {
-    await discardWorkspace(workspace, request);
+    await discardWorkspace(workspace, progress);
   }
 }
 

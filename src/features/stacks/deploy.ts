@@ -322,7 +322,7 @@ function markFallback(outcome: Outcome, fallback: RuntimeChoice['fallback']): Ou
   return { ...outcome, result: { ...result, runtime: { ...result.runtime, fallback } } };
 }
 
-function seedAndPlan(context: DeployContext, targets: readonly StackTarget[]) {
+export function seedAndPlan(context: DeployContext, targets: readonly StackTarget[]) {
   for (const target of targets) {
     const { world } = getSession(context, target);
     seedWorld(world, toEnvironmentKey(target.place), context.scenario, target.lookedUp);

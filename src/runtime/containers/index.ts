@@ -90,6 +90,7 @@ export {
   type NameRelay,
   type TargetAddress,
   type TaskAddress,
+  type TaskStandIn,
   type UnavailableDependency,
 } from './state.ts';
 export type { CommandStreams } from './streams.ts';

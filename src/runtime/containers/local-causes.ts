@@ -61,6 +61,7 @@ export function findMissingDependency(
   return {
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
     hint: entry ? `${first.hint} ${entry}` : first.hint,
+    isDoubt: true,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };
 }

@@ -4,7 +4,6 @@ import {
   type BuiltImages,
   type NamedContainer,
   toContainerKey,
-  type WorkloadSpec,
 } from '../../aws/task-runtime/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
 import { findContainerKey } from '../../input/images/index.ts';
@@ -28,11 +27,16 @@ export function findProjectImage(
   return built[toContainerKey(container)] ?? (key && built[toDockerfileKey(key)]);
 }
 
+interface TaskContainers {
+  readonly taskDefinition?: string;
+  readonly containers: readonly NamedContainer[];
+}
+
 /** Adds the builds for a task's containers to those of its service's stack. */
 export function selectBuiltImages(
   world: World,
   owner: Stack | undefined,
-  { taskDefinition, containers }: Pick<WorkloadSpec, 'taskDefinition' | 'containers'>,
+  { taskDefinition, containers }: TaskContainers,
 ): BuiltImages | undefined {
   const getBuilt = (stack: Stack) => getStackSettings(world, stack)?.containers?.built;
   const stack =

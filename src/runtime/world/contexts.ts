@@ -95,6 +95,7 @@ export function createEcsContext(
       listPlanned,
       awaitsRoutes,
       waiveTaskFault,
+      holdsServices: world.holdsServices === true,
       // A base records the fault, so that an update of the secret does not bring it back.
       canBeFilled: (arn: string, service: ServiceArn) =>
         !world.base?.isDeploying && isEarlierSecret(world, arn, findServiceStack(world, service)),

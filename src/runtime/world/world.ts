@@ -67,6 +67,8 @@ export interface World {
   readonly seen?: ObservedImages;
   /** Set if the world holds the base of an update. */
   base?: DeployedBase;
+  /** Set in a throwaway world whose services start a task only on request. */
+  holdsServices?: true;
   /** Set in a fork that looks for the faults behind a failure. */
   continuation?: Continuation;
   /** The scenario's images for services and tasks that were created through `serve`, in no stack. */

@@ -89,6 +89,7 @@ export function holdForDaemons(context: SchedulerContext, service: ServiceState)
 function isBlocking(daemon: Daemon, service: ServiceState): boolean {
   const settings = getDaemonSettings(daemon);
   if (daemon.cluster !== service.cluster || settings['critical'] === false) return false;
+  if (daemon.trial !== undefined) return false;
   const isDown = daemon.deployments.every(({ counts }) => counts.counting === 0);
   if (!isDown || daemon.status !== 'ACTIVE' || daemon.desiredCount === 0) return false;
   const primary = findPrimaryDeployment(service);

@@ -122,6 +122,7 @@ function getRolloutState(
   watched: Rollout,
 ): RolloutStatus['state'] {
   if (deployment === undefined) return 'steady'; // ECS rule 8.16
+  if (service.trial === 'held') return 'steady';
   if (deployment.rolloutState === 'FAILED') {
     // The handler reports failure only after the rollback ends (decisions.md#scheduler-details).
     const primary = findPrimaryDeployment(service);

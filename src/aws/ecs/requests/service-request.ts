@@ -35,7 +35,7 @@ export const REVISION_FIELDS: readonly string[] = [
 export function createServiceState(
   request: JsonObject,
   identity: Pick<ServiceState, 'arn' | 'name' | 'cluster' | 'controller'>,
-  { nowMs, timing }: EcsContext,
+  { nowMs, timing, account }: EcsContext,
 ): ServiceState {
   const daemon = request['schedulingStrategy'] === 'DAEMON';
   return {
@@ -66,6 +66,7 @@ export function createServiceState(
     stopped: {},
     events: [],
     isDirty: false,
+    ...(account.holdsServices && { trial: 'held' }),
   };
 }
 

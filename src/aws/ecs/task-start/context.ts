@@ -35,6 +35,8 @@ export interface AccountServices extends RegionalStores {
   readonly findActor?: ActorLookup;
   /** Whether a failure does not count, because the tasks of a deployed base run despite it. */
   readonly waiveTaskFault?: (failure: TaskStartFailure) => boolean;
+  /** Whether new services start no task. */
+  readonly holdsServices?: boolean;
   /** Whether somebody can fill in a secret between its stack and that of a service. */
   readonly canBeFilled?: (secretArn: string, service: ServiceArn) => boolean;
   /** Lists the values that were invented for any stack. */

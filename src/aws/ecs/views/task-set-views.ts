@@ -95,8 +95,9 @@ export function getTaskSetStatus(
   if (service === undefined || set === undefined || set.status === 'DRAINING') {
     return toFailedStatus(`task set ${id} no longer exists`);
   }
+  const isSteady = set.taskSet.stability === 'STEADY_STATE' || service.trial === 'held';
   return {
-    state: set.taskSet.stability === 'STEADY_STATE' ? 'steady' : 'in-progress',
+    state: isSteady ? 'steady' : 'in-progress',
     endedBy: null,
     reason: () => getFailureReason(service, set),
     hang: () => detectFailureLoop(set),

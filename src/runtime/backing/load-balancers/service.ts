@@ -57,7 +57,10 @@ export function createLoadBalancerService(base: BackingContext): BackingService 
     prepareTask: (task, env) => prepareClient(context, task, env),
     drainTask: (task, env) => drainTarget(context, task, env),
     async sync() {
-      const plans = planAll(context);
+      // Where services are only tried, nobody but a task sends requests.
+      const plans = planAll(context).filter(
+        ({ key }) => !context.world.holdsServices || context.proxies.has(key),
+      );
       await Promise.all(plans.map((plan) => updateProxy(context, plan)));
       const keys = new Set(planAll(context).map(({ key }) => key));
       for (const env of Object.keys(context.world.docker) as EnvironmentKey[])

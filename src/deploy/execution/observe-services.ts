@@ -1,0 +1,151 @@
+// Finds out whether the services of deployed stacks can start a task in containers.
+
+import { toEnvironmentKey } from '../../base/common/index.ts';
+import { append, createRecord } from '../../base/events/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import { getTraits } from '../../runtime/backends/backends.ts';
+import { listStandIns } from '../../runtime/containers/index.ts';
+import { createDeployedBase, type World } from '../../runtime/world/index.ts';
+import { diagnosePlaceholderImages } from '../checks/placeholder-images.ts';
+import { listStackAssumptions } from '../outcomes/findings.ts';
+import { inferImages } from '../outcomes/observed-images.ts';
+import { observeStackTree } from '../outcomes/observed-stack-tree.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
+import type { StackService } from '../outcomes/stack-services.ts';
+import { locateFindings } from '../pipeline/failure-locations.ts';
+import { extendCommand } from '../pipeline/next-step.ts';
+import { locateRemoteFindings } from '../pipeline/remote-findings.ts';
+import type { PlannedBuild } from '../planning/image-builds.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
+import type { ObservedStarts, ServiceId, ServiceStart } from '../requests/index.ts';
+import type { OperationRunner } from './run-operation.ts';
+import { assignBuilds, buildStartImages } from './start-images.ts';
+import { type PlannedStart, type StartResult, startServices } from './start-services.ts';
+import { prepareTaskStart } from './task-start.ts';
+
+export interface RequestedStart extends Omit<PlannedStart, 'task'> {
+  readonly id: ServiceId;
+  /** That of its root stack. */
+  readonly outcome: StackOutcome;
+}
+
+/**
+ * Starts one task of each service. This changes the services for good, so the account must be a
+ * throwaway one. The findings are located, and have passed no later stage of the pipeline.
+ *
+ * @param builds - The images that are not built yet
+ */
+export async function observeServices(
+  context: DeployContext,
+  done: readonly StackOutcome[],
+  requested: readonly RequestedStart[],
+  builds: readonly PlannedBuild[],
+  runner: OperationRunner,
+): Promise<ObservedStarts> {
+  const session = context.tx.session(context.defaultRuntime);
+  const { world } = session;
+  const { record, base } = world;
+  world.record = createRecord();
+  // The simulation judges what a task needs from the account. Here, it would hide a crash.
+  world.base ??= createDeployedBase();
+  getTraits(world).resetAssumptions(world);
+  if (builds.length > 0) assignBuilds(done, builds);
+  const results = new Map<StackService, StartResult>();
+  const planned = requested.flatMap((one) => {
+    const task = prepareTaskStart(world, one.service);
+    const obstacle = task ? findPlaceholder(context, done, one) : describeAbsence(world, one);
+    if (obstacle !== undefined) results.set(one.service, obstacle);
+    return task && obstacle === undefined ? { ...one, task } : [];
+  });
+  const unbuilt = await buildStartImages(context, done, planned, builds, runner);
+  for (const [{ service }, result] of unbuilt) results.set(service, result);
+  for (const [service, result] of results) recordAbsence(world, service, result);
+  const ready = planned.filter((one) => !unbuilt.has(one));
+  const started = await startServices(session, ready, context.request, runner);
+  for (const [index, { service }] of ready.entries()) {
+    const result = started[index];
+    if (result !== undefined) results.set(service, result);
+  }
+  const starts = requested.flatMap((one) => {
+    const result = results.get(one.service);
+    return result ? toServiceStart(context, done, one, result) : [];
+  });
+  const [first] = requested;
+  const assumptions = first ? listStackAssumptions(world, first.service.stack) : [];
+  world.record = record;
+  if (base === undefined) delete world.base;
+  return { starts, assumptions, interrupted: runner.interrupted };
+}
+
+function describeAbsence({ base }: World, { service }: RequestedStart): StartResult {
+  const { stack, logicalId } = service;
+  const refusal = base?.resources[`${stack.stackId} ${logicalId}`]?.message;
+  const obstacle =
+    refusal === undefined
+      ? ({ kind: 'absent', reason: 'the stacks do not define its containers' } as const)
+      : ({ kind: 'stack', reason: `it could not be created: ${refusal}` } as const);
+  return { outcome: 'not-started', obstacle };
+}
+
+function findPlaceholder(
+  { request }: DeployContext,
+  done: readonly StackOutcome[],
+  { service, outcome }: RequestedStart,
+): StartResult | undefined {
+  const findings = diagnosePlaceholderImages(service, outcome, done, (options) =>
+    extendCommand(request, done, options),
+  );
+  const obstacle = { kind: 'image', reason: 'its image is a placeholder' } as const;
+  return findings.length > 0 ? { outcome: 'not-started', obstacle, findings } : undefined;
+}
+
+/** A task that cannot reach the service is then not to blame. */
+function recordAbsence(world: World, { arn, logicalId }: StackService, result: StartResult): void {
+  const reason = result.obstacle?.reason ?? result.failure?.reason ?? '';
+  append(world.record, {
+    type: 'only-here',
+    atMs: world.nowMs,
+    service: arn,
+    reason,
+    hasRun: false,
+    text: `${logicalId} was not started`,
+    hint: '',
+  });
+}
+
+function toServiceStart(
+  context: DeployContext,
+  done: readonly StackOutcome[],
+  { id, service, outcome, isSelected }: RequestedStart,
+  { findings = [], doubts = [], ...result }: StartResult,
+): ServiceStart {
+  const { world } = outcome;
+  const state = world.docker[toEnvironmentKey(service.stack.place)];
+  const runs = observeStackTree(world, service.stack).filter((run) => run.service === service.arn);
+  return {
+    service: id,
+    isSelected,
+    ...result,
+    findings: locate(context, done, { ...outcome, findings }),
+    doubts: locate(context, done, { ...outcome, findings: doubts }),
+    images: inferImages(runs),
+    standIns: state ? listStandIns(state, service.arn) : [],
+  };
+}
+
+/** Omits the findings of lint rules that locating adds, because they are not about the start. */
+function locate(
+  context: DeployContext,
+  done: readonly StackOutcome[],
+  outcome: StackOutcome,
+): readonly Finding[] {
+  const findings = outcome.findings.map(
+    (finding) =>
+      locateFindings({ ...outcome, findings: [finding] }, context).find(
+        ({ code }) => code === finding.code,
+      ) ?? finding,
+  );
+  if (findings.length === 0) return [];
+  const others = done.filter(({ result }) => result.stackName !== outcome.result.stackName);
+  return locateRemoteFindings([{ ...outcome, findings }, ...others], context)[0]?.findings ?? [];
+}

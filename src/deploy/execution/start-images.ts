@@ -1,0 +1,81 @@
+// Builds the images of the services that are about to start, and no others.
+
+import { findBuiltImage } from '../../aws/task-runtime/index.ts';
+import { selectBuiltImages } from '../../runtime/loop/built-images.ts';
+import type { World } from '../../runtime/world/index.ts';
+import type { FailedBuild } from '../checks/build-failures.ts';
+import { describeFailedBuild } from '../checks/build-findings.ts';
+import { getLiveStack, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import type { PlannedBuild } from '../planning/image-builds.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
+import { type BuiltImage, buildImages, selectBuilt } from './prepare-images.ts';
+import type { OperationRunner } from './run-operation.ts';
+import type { PlannedStart, StartResult } from './start-services.ts';
+
+/**
+ * Lets each build stand for its image, so that a task selects it by the rules for built images.
+ * `buildStartImages` replaces these names.
+ */
+export function assignBuilds(done: readonly StackOutcome[], builds: readonly PlannedBuild[]): void {
+  assignImages(
+    done,
+    builds.map((build) => ({ build, image: build.reference })),
+  );
+}
+
+/** Returns the result of each start that a failed build prevents. */
+export async function buildStartImages(
+  context: DeployContext,
+  done: readonly StackOutcome[],
+  starts: readonly PlannedStart[],
+  builds: readonly PlannedBuild[],
+  runner: OperationRunner,
+): Promise<ReadonlyMap<PlannedStart, StartResult>> {
+  const { world } = context.tx.session(context.defaultRuntime);
+  const uses = starts.flatMap((start) => listUses(world, start));
+  const used = builds.filter((build) => uses.some((use) => use.reference === build.reference));
+  if (used.length === 0) return new Map();
+  const targets = done.flatMap(({ plan }) => plan?.target ?? []);
+  const { built, failed } = await buildImages(context, world.kind, targets, used, runner);
+  assignImages(done, built);
+  return new Map(
+    uses.toReversed().flatMap(({ start, container, reference }) => {
+      const own = failed.find(({ build }) => build.reference === reference);
+      return own ? [[start, toResult(own, container)] as const] : [];
+    }),
+  );
+}
+
+function assignImages(done: readonly StackOutcome[], images: readonly BuiltImage[]): void {
+  for (const outcome of done) {
+    const { world, settings } = outcome;
+    const stack = getLiveStack(outcome);
+    if (stack === undefined || settings.containers === undefined) continue;
+    const containers = { ...settings.containers, built: selectBuilt(images, stack.stackName) };
+    world.settings[stack.stackId] = { ...(world.settings[stack.stackId] ?? settings), containers };
+  }
+}
+
+function listUses(world: World, start: PlannedStart) {
+  const built = selectBuiltImages(world, start.service.stack, start.task);
+  return start.task.containers.map((one) => ({
+    start,
+    container: one.name,
+    reference: findBuiltImage(built, one),
+  }));
+}
+
+function toResult(failed: FailedBuild, container: string): StartResult {
+  const { build, failure, fault } = failed;
+  if (fault === 'machine') {
+    const reason = `image ${build.name} cannot be built on this machine: ${failure.message}`;
+    const obstacle = { kind: 'image', reason } as const;
+    return { outcome: 'not-started', obstacle, findings: describeFailedBuild(failed) };
+  }
+  return {
+    outcome: 'failed',
+    failure: { container, kind: 'build', reason: failure.message, output: failure.output },
+    findings: describeFailedBuild({ ...failed, fault: 'project' }),
+    doubts: fault === 'project' ? [] : describeFailedBuild(failed),
+  };
+}

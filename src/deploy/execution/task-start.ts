@@ -1,0 +1,148 @@
+// Starts and observes one task of an ECS service, or one instance of an App Runner service.
+
+import { diagnoseAppRunnerOperation } from '../../analysis/diagnosis/index.ts';
+import {
+  type AppRunnerService,
+  CONTAINER_NAME,
+  createAppRunnerContext,
+  readImage,
+  startDeployment,
+} from '../../aws/apprunner/index.ts';
+import {
+  createEcs,
+  findNextDeployment,
+  type ServiceState,
+  startOneTask,
+} from '../../aws/ecs/index.ts';
+import type { NamedContainer } from '../../aws/task-runtime/index.ts';
+import {
+  assertDefined,
+  SECOND_MS,
+  type TaskDefinitionArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
+import { getUptimeMs, isFailedTask } from '../../base/events/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
+import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
+import { toEndedEvent } from '../outcomes/earlier-reverts.ts';
+import { diagnoseOutage, diagnoseStableServices, toStackFinding } from '../outcomes/findings.ts';
+import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
+import { describeInstanceFailure, describeTaskFailure } from '../outcomes/start-failure.ts';
+import type { StartFailure } from '../requests/index.ts';
+
+/** The next task of a service. */
+export interface TaskStart {
+  /** Undefined for App Runner. */
+  readonly taskDefinition?: TaskDefinitionArn;
+  readonly containers: readonly NamedContainer[];
+  begin(): void;
+  /** Whether a task passes its health checks, so that other services can use it. */
+  isReady(): boolean;
+  /** Whether enough tasks have failed to expect the same of the next one. */
+  keepsFailing(): boolean;
+  /** Stops replacing tasks and explains why none is healthy. Undefined if none has run or failed. */
+  end(): { readonly failure: StartFailure; readonly findings: readonly Finding[] } | undefined;
+  /** Warns about the tasks that failed before one became healthy. */
+  listWarnings(): readonly Finding[];
+}
+
+/** One failure proves little, because ECS replaces the task. */
+const FAILURES_MAX = 3;
+/** A failure that takes this long is repeated only once. */
+const SLOW_FAILURE_MS = 2 * SECOND_MS;
+
+/** Returns undefined if the account does not know which containers the service runs. */
+export function prepareTaskStart(world: World, service: StackService): TaskStart | undefined {
+  const { apprunner, ecs } = getAccount(world, toEnvironmentKey(service.stack.place));
+  const appRunner = apprunner?.services[service.arn];
+  if (appRunner !== undefined) return prepareInstance(world, service, appRunner);
+  const state = findActiveService(world, service);
+  const arn = state && findNextDeployment(state)?.revision.taskDefinition;
+  const definition = arn && ecs.taskDefinitions[arn];
+  if (!state || !definition || definition.assumed) return undefined;
+  return {
+    taskDefinition: definition.arn,
+    containers: definition.containerDefinitions,
+    ...prepareTask(world, service, state, definition.arn),
+  };
+}
+
+function prepareTask(
+  world: World,
+  service: StackService,
+  state: ServiceState,
+  taskDefinition: TaskDefinitionArn,
+): Omit<TaskStart, 'containers'> {
+  const { stack, arn } = service;
+  const context = createEcsContext(world, toEnvironmentKey(stack.place));
+  const ecs = createEcs(context);
+  const sinceMs = world.nowMs;
+  const describe = () => assertDefined(ecs.describeService(arn), 'a started service is listed');
+  const listFailed = () =>
+    Object.values(state.stopped)
+      .flatMap(({ first, last }) => [...first, ...last])
+      .filter((task) => task.createdAtMs >= sinceMs && isFailedTask(task));
+  return {
+    begin: () => startOneTask(context, state, taskDefinition),
+    isReady: () => (findNextDeployment(state)?.counts.counting ?? 0) > 0,
+    keepsFailing() {
+      const failed = listFailed();
+      const isSlow = failed.some((task) => getUptimeMs(task) >= SLOW_FAILURE_MS);
+      const isConclusive = findNextDeployment(state)?.alikeFailures.isConclusive === true;
+      return isConclusive || failed.length >= FAILURES_MAX - Number(isSlow);
+    },
+    end() {
+      state.trial = 'held';
+      const tasks = describe().tasks.filter(({ createdAtMs }) => createdAtMs >= sinceMs);
+      const task = tasks.find(isFailedTask) ?? tasks.find(({ startedAtMs }) => startedAtMs);
+      const watched = ecs.getCurrentRollout(arn);
+      if (task === undefined || watched === undefined) return undefined;
+      const rollout = ecs.getRolloutStatus(watched);
+      const [cause, hang] = [rollout.reason(), rollout.hang()];
+      ecs.recordEnd(arn);
+      return {
+        failure: describeTaskFailure(task, cause.reason),
+        findings: diagnoseOutage(world, service, { ...cause, ...(hang && { hang }) }),
+      };
+    },
+    listWarnings: () => diagnoseStableServices(stack, world, [describe()], sinceMs),
+  };
+}
+
+function prepareInstance(
+  world: World,
+  { stack }: StackService,
+  state: AppRunnerService,
+): TaskStart | undefined {
+  const image = readImage(state.active.settings);
+  if (image === undefined || state.status !== 'RUNNING') return undefined;
+  const key = toEnvironmentKey(stack.place);
+  const context = createAppRunnerContext(getAccount(world, key), createEcsContext(world, key));
+  const getStatus = () => state.operations[0]?.status;
+  return {
+    containers: [{ name: CONTAINER_NAME, image }],
+    begin() {
+      state.trial = 'started';
+      startDeployment(context, state);
+    },
+    isReady: () =>
+      getStatus() === 'SUCCEEDED' && state.instances.some(({ status }) => status === 'healthy'),
+    keepsFailing: () =>
+      // The output of an instance is complete once it is gone.
+      !state.instances.some(({ status }) => status === 'stopping') &&
+      (getStatus() === 'ROLLBACK_SUCCEEDED' || state.failureCount >= FAILURES_MAX - 1),
+    end() {
+      state.trial = 'held';
+      const failure = state.failures.at(-1);
+      if (failure === undefined) return undefined;
+      const diagnosis = createDiagnosisContext(stack, world, []);
+      const found = diagnoseAppRunnerOperation(diagnosis, toEndedEvent(world, stack, state));
+      return {
+        failure: describeInstanceFailure(failure),
+        findings: found.map((finding) => toStackFinding(stack, finding)),
+      };
+    },
+    listWarnings: () => [],
+  };
+}
