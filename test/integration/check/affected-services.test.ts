@@ -5,7 +5,7 @@ import { locateChange } from '../../../src/features/check/explain/locate-change.
 import { defineService, findAffected, formatTemplate } from '../../support/changed-services.ts';
 import { createChooser, type Files } from '../../support/generated-project.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
-import { createRepository, git } from './sample-repository.ts';
+import { check, createRepository, git } from './sample-repository.ts';
 
 const FROM = 'FROM example/runtime\nWORKDIR /srv\n';
 const GREETING = { Environment: [{ Name: 'GREETING', Value: 'hello' }] };
@@ -194,5 +194,27 @@ describe('the changed lines of a failed start', () => {
       at: undefined,
       hint: 'The change edits what the image is built from: api/src/.env.',
     });
+  });
+});
+
+describe('a simulation of a changed image', () => {
+  for (const options of [[], ['--only-new', '--fail-on', 'warning']])
+    test(`says that the application was not started, with [${options}]`, (t) => {
+      const command = ['overcast-cfn check --base HEAD', ...options].join(' ');
+      for (const file of ['api/src/main.py', 'api/Dockerfile', 'api/src/yarn.lock']) {
+        const text = `${PROJECT[file] ?? ''}# more\n`;
+        const result = check(createRepository(t, PROJECT, { [file]: text }), ...options);
+        const [entry, ...others] = result.project?.uncheckedChanges ?? [];
+        assert.deepEqual([result.verdict, entry?.file, others], ['stable', file, []]);
+        assert.match(entry?.reason ?? '', /^the changed application was not started/);
+        const advice = result.proof?.next?.command ?? entry?.reason;
+        assert.match(advice ?? '', new RegExp(`${command} .*--runtime docker$`));
+        assert.ok(result.diagnosis.every((one) => !one.introduced));
+      }
+    });
+
+  test('says nothing about a document, or a file that no image has', (t) => {
+    const changes = { 'api/src/notes.md': 'five\n', 'api/tools/seed.py': 'five\n' };
+    assert.equal(check(createRepository(t, PROJECT, changes)).project?.uncheckedChanges, undefined);
   });
 });

@@ -9,6 +9,7 @@ import {
   type ResultDocument,
   type StackResult,
 } from '../../../output/result/index.ts';
+import { addChangedImages } from '../inspect/changed-images.ts';
 import { listUncheckedChanges } from '../inspect/review-changes.ts';
 import type { Report, SimulatedProject } from '../inspect/source.ts';
 import { listOwnParts } from '../select/select-deployments.ts';
@@ -35,11 +36,12 @@ export async function concludeCheck(
   const inputs = new Map(
     request.describesInputs ? all.flatMap((one) => describeInputs(one, getJudged)) : [],
   );
-  return qualifyUnchanged({
+  const summarized = {
     ...markIncompleteBase(result, (await base?.listUnreproduced()) ?? []),
     stacks: result.stacks.map((one) => (inputs.has(one) ? { ...one, ...inputs.get(one) } : one)),
     project: summarizeProject(project, reports, getJudged),
-  });
+  };
+  return qualifyUnchanged(await addChangedImages(summarized, project));
 }
 
 function summarizeProject(

@@ -24,7 +24,8 @@ interface ChangeReview {
   explainSkip(use: TemplateUse): string | undefined;
 }
 
-const NO_EFFECT = 'the edit has no effect on what was simulated';
+const NO_EFFECT = 'the edit changes no simulated resource';
+const NOT_STARTED = 'no container was started from it';
 const UNUSED: { readonly [kind in ChangedInput['kind']]: string } = {
   template: 'no checked deployment uses it',
   settings: 'no checked deployment uses it',
@@ -101,7 +102,7 @@ export function listUncheckedChanges(
     if (uses.some((use) => validated.has(use) && !isSimulated(use.stack.template, updates)))
       return 'static checks only';
     if (coverage === 'blocked') return 'no update of its stack was completed';
-    if (coverage === 'unchanged') return NO_EFFECT;
+    if (coverage === 'unchanged') return kind === 'dockerfile' ? NOT_STARTED : NO_EFFECT;
     return (uses[0] && explainSkip(uses[0])) ?? files.unread.get(path)?.reason ?? UNUSED[kind];
   };
   const blamed = new Set(errors.map(({ where }) => where && resolve(where.file)));

@@ -7,13 +7,12 @@ import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
   type BuildChange,
   type ImageBuild,
-  isDocument,
   loadBuildComparison,
   type SourceVersions,
 } from '../../../input/discovery/index.ts';
 import { findContainerKey } from '../../../input/images/index.ts';
 import { createNeedsLookup } from '../../stacks/index.ts';
-import { findImageBuild } from './changed-builds.ts';
+import { findImageBuild, mayBeApplication } from './changed-builds.ts';
 import type { ContainerVersion, ServiceVersion, UpdateWatch } from './watch-update.ts';
 
 export interface ChangedContainer extends ContainerVersion {
@@ -54,7 +53,6 @@ interface StackVersions {
 }
 
 const PRIVATE_REGISTRY = /\.dkr[.-]ecr[.-]/;
-const PIPELINE_FILE = /(^|\/)(\.[^/]+\/|\.git\w+$|\.?overcast-cfn\.)/;
 
 /** Compares the services of an update that `watchUpdate` recorded. */
 export async function listAffectedServices(
@@ -174,10 +172,7 @@ function selectPossibleSources(
 ): readonly string[] {
   const templates = new Set(stacks.head.map(({ template }) => resolve(template.file)));
   return paths.filter(
-    (path) =>
-      !isDocument(path) &&
-      !PIPELINE_FILE.test(path) &&
-      !templates.has(resolve(head.directory, path)),
+    (path) => mayBeApplication(path) && !templates.has(resolve(head.directory, path)),
   );
 }
 

@@ -127,7 +127,9 @@ export function createIndirectChangeTest(
   { runtime, runFunctions }: CheckRequest,
   isSubdirectory: boolean,
 ): (inputs: Inputs) => boolean {
-  const runsCode = runtime === 'docker' || runFunctions === true;
+  // A build or a given image can differ in any way. Only the services that it affects are started.
+  if (runtime === 'docker') return () => true;
+  const runsCode = runFunctions === true;
   const isData = (path: string) => DATA_FILE.test(path);
   const has = (path: string, text: string) =>
     [head, base].some((files) => files.read(path)?.includes(text));

@@ -84,6 +84,7 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const deploy = updater?.deploy ?? createGroupDeployer(workspace, shared, inputs);
   const isUnaffected = (group: StackGroup) =>
     scope?.includesUnchanged === false &&
+    request.runtime !== 'docker' && // An image that is no asset leaves the assembly as it is.
     group.app &&
     base &&
     describeAssembly(group.stacks, version) ===

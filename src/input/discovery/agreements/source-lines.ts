@@ -100,10 +100,9 @@ function subtractLines(all: readonly SourceLine[], others: readonly SourceLine[]
 }
 
 /** Git's index spares reading most files. Asking Git about the work tree could run a filter. */
-export function listUntouched({
-  head: { directory },
-  revision,
-}: SourceVersions): ReadonlySet<string> {
+export const listUntouched = memoizeWeakly((versions: SourceVersions): ReadonlySet<string> => {
+  const { revision } = versions;
+  const { directory } = versions.head;
   const untouched = new Set<string>();
   if (revision === undefined) return untouched;
   const query = ['diff-index', '--cached', '--relative', '--name-only', '-z', revision.commit];
@@ -117,7 +116,7 @@ export function listUntouched({
       untouched.add(path);
   }
   return untouched;
-}
+});
 
 /** Lists what the edited lines lose that looks like a variable name, a path or a port. */
 export function listLostTerms(versions: SourceVersions): readonly string[] {

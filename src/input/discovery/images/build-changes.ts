@@ -58,7 +58,6 @@ export interface BuildChange {
 
 type Parser = (text: string) => readonly DockerfileInstruction[];
 
-const getUntouched = memoizeWeakly(listUntouched);
 const getCache = memoizeWeakly((_: SourceVersions) => new Map<string, BuildChange>());
 
 /** Lists every changed file of a project, except its `.env` files. */
@@ -66,7 +65,7 @@ export const listChangedSources = memoizeWeakly((project: SourceVersions): reado
   listChangedFiles(
     project.base,
     project.head,
-    (path) => !getUntouched(project).has(path) && !isDotenvFile(path),
+    (path) => !listUntouched(project).has(path) && !isDotenvFile(path),
   ),
 );
 
@@ -101,7 +100,7 @@ function compareContexts(
   const isUntouched = (file: string, earlier: string) => {
     const path = project && relative(project.head.directory, file);
     const isSamePath = project && path === relative(project.base.directory, earlier);
-    return isSamePath && getUntouched(project).has(path ?? '');
+    return isSamePath && listUntouched(project).has(path ?? '');
   };
   const [had, has] = [new Set(before.sources), new Set(after.sources)];
   const pairs = [

@@ -1,0 +1,98 @@
+// Says that a simulation did not start a changed application, and how to start it.
+
+import { relative, resolve } from '../../../base/host/index.ts';
+import { extendCommand } from '../../../deploy/pipeline/next-step.ts';
+import { isSameStack } from '../../../deploy/targets/base-targets.ts';
+import { loadBuildComparison } from '../../../input/discovery/index.ts';
+import type { NextStep, ResultDocument } from '../../../output/result/index.ts';
+import { toDeployRequest } from '../load/deploy-request.ts';
+import { mayBeApplication, pairImageBuilds } from '../select/changed-builds.ts';
+import { listNamedInputs, reviewChanges } from './review-changes.ts';
+import type { SimulatedProject } from './source.ts';
+
+const NOT_STARTED = 'the changed application was not started';
+const OPTIONS = ['--runtime', 'docker'];
+
+/** Lists one file of each changed image as not simulated. With Docker, the starts account for them. */
+export async function addChangedImages(
+  result: ResultDocument,
+  project: SimulatedProject,
+): Promise<ResultDocument> {
+  const images = await listChangedImages(project);
+  if (result.project === undefined || images.length === 0) return result;
+  const { uncheckedChanges: listed = [], ...summary } = result.project;
+  const all = new Set(images.flat());
+  const others = listed.filter(({ file }) => !all.has(file));
+  if (project.request.runtime === 'docker')
+    return { ...result, project: { ...summary, ...(others[0] && { uncheckedChanges: others }) } };
+  const step = suggestDocker(result, project);
+  const proof = result.proof && step && { ...result.proof, next: step };
+  // Only a stable result has a next step.
+  const advice = step && !proof ? `; ${formatAdvice(step)}` : '';
+  const reasons = new Map(
+    images.map(([file = '', ...rest]) => {
+      const count = `${rest.length} more ${rest.length === 1 ? 'file' : 'files'} of its image changed; `;
+      return [file, `${rest.length > 0 ? count : ''}${NOT_STARTED}`];
+    }),
+  );
+  const added = [...reasons].map(([file, reason], index) => ({
+    file,
+    reason: index === 0 ? reason + advice : reason,
+  }));
+  return {
+    ...result,
+    ...(proof && { proof }),
+    project: { ...summary, uncheckedChanges: [...added, ...others] },
+  };
+}
+
+function formatAdvice({ command }: NextStep): string {
+  return command ? `to start it, run: ${command}` : `to start it, add ${OPTIONS.join(' ')}`;
+}
+
+function suggestDocker(
+  { proof }: ResultDocument,
+  { first, request }: SimulatedProject,
+): NextStep | undefined {
+  if (request.synthesize === false || request.scenario !== undefined) return undefined;
+  // A deployment knows which parameters are public, and so can print more commands.
+  const known = proof?.next?.options.join() === OPTIONS.join() ? proof.next.command : undefined;
+  const command = known ?? extendCommand(toDeployRequest(first.project, request), [], OPTIONS);
+  const purpose = 'start the changed application (needs Docker)';
+  return { purpose, options: OPTIONS, ...(command && { command }) };
+}
+
+/** Returns the changed files of each image, relative to the project. */
+async function listChangedImages(
+  project: SimulatedProject,
+): Promise<readonly (readonly string[])[]> {
+  const { all, base, loaded } = project;
+  const review = reviewChanges(project);
+  if (!base || !review) return [];
+  const pairs = all.flatMap(({ groups, getBaseStacks }) =>
+    groups.flatMap((group) =>
+      group.stacks.flatMap((next) => {
+        const old = getBaseStacks?.(group).find((one) => isSameStack(one, next));
+        return old ? pairImageBuilds(old, next) : [];
+      }),
+    ),
+  );
+  if (pairs.length === 0) return [];
+  const { compareBuilds } = await loadBuildComparison();
+  const { directory } = loaded.files;
+  // `COPY . .` also copies the files that deploy the image.
+  const deploying = new Set([
+    ...listNamedInputs(all),
+    ...review.changes.flatMap(({ path, kind }) => (kind === 'dockerfile' ? [] : path)),
+  ]);
+  return pairs.flatMap(([old, next]) => {
+    const paths = compareBuilds(old, next, base.sources)
+      .files.map(({ file }) => relative(directory, file))
+      .filter(
+        (path) =>
+          resolve(directory, path) === resolve(next.dockerfile) ||
+          (mayBeApplication(path) && !deploying.has(path)),
+      );
+    return paths.length > 0 ? [paths] : [];
+  });
+}
