@@ -65,7 +65,7 @@ function isRecent(lines: readonly string[], index: number): boolean {
 /** Without a recognized error, this many lines at the end stand for it. */
 const FINAL_LINES = 3;
 const DETAIL_LINES_MAX = 8;
-const DETAIL_END = /^\s+(at |File "|from |\.\.\. )|^\s*$/;
+const DETAIL_END = /^\s+(at |File "|from |\.\.\. )|^\s*$|^Require stack:/;
 
 /** Returns the error with the details that follow it, or else the last lines. */
 export function quoteError(lines: readonly string[]): string[] {

@@ -136,6 +136,8 @@ export interface ContainerView {
   readonly healthOutput?: string;
   /** The MiB that each container held, if this one was killed because they exceeded the task's memory. */
   readonly taskMemoryUse?: { readonly [container: string]: number };
+  /** Set if the exit code and the output are those of the command that was to run before it. */
+  readonly isPreStart?: true;
   /** Set only for real containers. */
   readonly networkBindings?: readonly NetworkBinding[];
   /** The address of a real `awsvpc` task in the tasks' network. */

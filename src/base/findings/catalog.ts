@@ -175,6 +175,7 @@ const CATALOG = {
   'NAMES-UNRESOLVED': { warning: 'advice', title: 'own', scenario: [] },
   'NOT-SIMULATED': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'success' },
   'SCENARIO-NOT-APPLIED': { warning: 'risk', title: 'own', scenario: [] },
+  'SETTING-NOT-USED': { warning: 'advice', title: 'own', scenario: [] },
   'FACTS-UNREAD': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'success' },
   'VALUE-INVENTED': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'failure' },
   'RESOURCE-FAILED': {

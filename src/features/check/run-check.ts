@@ -19,6 +19,7 @@ import type { Report } from './inspect/source.ts';
 import { runTrials } from './inspect/trials/run-trials.ts';
 import { reportUncheckedServices } from './inspect/unchecked-services.ts';
 import { reportUnmatchedStacks } from './inspect/unmatched-stacks.ts';
+import { reportUnusedEntries } from './inspect/unused-entries.ts';
 import { validateChanges } from './inspect/validate-changes.ts';
 import { type BaseRevision, readBaseRevision } from './load/base-revision.ts';
 import type { Command } from './load/command.ts';
@@ -50,6 +51,7 @@ const STAGES = {
       reportEcsActions,
       reportPriorityConflicts,
       reportCommands,
+      reportUnusedEntries,
     ],
   },
   conclude: concludeCheck,

@@ -1,7 +1,7 @@
 /** Decides whether a container's output connects its failure to something that is missing locally. */
 
 import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
-import { findErrorLines, quoteError } from '../../base/common/index.ts';
+import { escapeRegExp, findErrorLines, quoteError } from '../../base/common/index.ts';
 import {
   anyOf,
   listUnsetVariables,
@@ -52,17 +52,19 @@ export function explainsOutput(
   hasExited: boolean,
 ): boolean {
   const { name, isRemote, path, symptom, canPreventStart, placeholder } = dependency;
-  if (isQuoted(dependency, output)) return true;
   // These have their own test of the output, or can lack any part of the program.
   if (symptom !== undefined || canPreventStart) return true;
   const lines = output.map((line) => line.slice(0, MATCHED_LENGTH)).filter((line) => line.trim());
+  const complaint = isRemote || placeholder ? readComplaint(lines, hasExited) : [];
+  if (lacksVariable(complaint, definition)) return false;
+  if (isQuoted(dependency, lines)) return true;
+  if (hasExited && complaint.some((line) => MISSING_FILE.test(line))) return false;
   const errors = findErrorLines(lines).flatMap((index) => lines[index] ?? []);
   const final = errors.length > 0 || !hasExited ? errors : lines.slice(-FINAL_LINES);
   const fault = final.findLast((line) => PROGRAM_FAULT.test(line) || WRONG_ARCHITECTURE.test(line));
   // A program that went on to make a request has survived the fault.
   if (fault !== undefined && !lines.slice(lines.lastIndexOf(fault) + 1).some(isFailedRequest))
     return path !== undefined && usesPath(path, lines, definition);
-  if ((isRemote || placeholder) && showsOtherCause(lines, definition, hasExited)) return false;
   // Without any output, nothing is ruled out. The program may log to a file.
   if (!isRemote || !hasExited || lines.length === 0) return true;
   if (errors.length === 0 && isInCommand(name, definition)) return true;
@@ -72,31 +74,36 @@ export function explainsOutput(
   );
 }
 
-/** A shorter text, such as a number, can occur by chance. */
-const DISTINCT_LENGTH = 6;
-
-/** Whether the final error contains the text of a placeholder, such as in the name of a module. */
+/**
+ * Whether the final error quotes a placeholder, or has it in the name of a module or a file. Many
+ * placeholders are ordinary words, and a number can occur by chance.
+ */
 export function isQuoted(
   { placeholder }: UnavailableDependency,
   output: readonly string[],
 ): boolean {
   const { value = '' } = placeholder ?? {};
-  return value.length >= DISTINCT_LENGTH && quoteError(output).some((line) => line.includes(value));
+  if (!/[a-z]{3}/i.test(value)) return false;
+  const text = escapeRegExp(value);
+  const quoted = new RegExp(`['"\`/.=_-]${text}(?![a-z\\d])|\\s${text}(:|$)`);
+  return quoteError(output).some((line) => quoted.test(line));
 }
 
 /** ECS and the task's role provide these. */
 const PROVIDED_VARIABLE = /^(AWS|ECS)_/;
 
-/** A program that has failed to download its settings lacks them only here. */
-function showsOtherCause(
-  lines: readonly string[],
+/** Returns the error, unless the program may have failed to download what it says it lacks. */
+function readComplaint(lines: readonly string[], hasExited: boolean): readonly string[] {
+  const hasFailed = lines.some(
+    (line) => isFailedRequest(line) && listUnsetVariables([line]).length === 0,
+  );
+  return hasFailed || (!hasExited && findErrorLines(lines).length === 0) ? [] : quoteError(lines);
+}
+
+function lacksVariable(
+  error: readonly string[],
   definition: ContainerSettings | undefined,
-  hasExited: boolean,
 ): boolean {
-  if (lines.some(isFailedRequest) || (!hasExited && findErrorLines(lines).length === 0))
-    return false;
-  const error = quoteError(lines);
-  if (hasExited && error.some((line) => MISSING_FILE.test(line))) return true;
   if (definition === undefined || definition.unread?.includes('environmentFiles')) return false;
   const set = [...definition.environment, ...definition.secrets].map(({ name }) =>
     name.toUpperCase(),

@@ -95,5 +95,5 @@ function findEmptyDatabase(
   const key = task.local?.[container]?.key;
   if (key === undefined || listEmptyDatabases(task).length === 0) return undefined;
   if (!quoteError(logTail).some((line) => MISSING_TABLE.test(line))) return undefined;
-  return { text: describeEmptyDatabase(container), hint: suggestMigration(key) };
+  return { text: describeEmptyDatabase(container), hint: suggestMigration(key), isDoubt: true };
 }

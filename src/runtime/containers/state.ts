@@ -288,6 +288,7 @@ export interface TaskContainer {
   logTail: readonly string[];
   onlyHere?: LocalProblem;
   taskMemoryUse?: NonNullable<ContainerView['taskMemoryUse']>;
+  isPreStart?: true;
   bindings: readonly NetworkBinding[];
   rejectedHost?: RejectedHost;
   /** Set if the last health check may have failed for lack of the `Host` header that AWS sends. */
@@ -416,6 +417,8 @@ export interface ContainerExit {
   /** See `ContainerView`. */
   readonly taskMemoryUse?: NonNullable<ContainerView['taskMemoryUse']>;
   readonly logTail: readonly string[];
+  /** See `ContainerView`. */
+  readonly isPreStart?: true;
   /** Set if the engine cannot restart the container, whatever its restart policy. */
   readonly isFinal?: true;
   /** Set if the container needed something that exists only on AWS. */

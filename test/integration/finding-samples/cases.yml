@@ -845,6 +845,8 @@ NOT-SIMULATED:
 
 SCENARIO-NOT-APPLIED: { reason: A scenario changed while the template stayed the same }
 
+SETTING-NOT-USED: { reason: It depends on the configuration file }
+
 FACTS-UNREAD: { reason: A call to an AWS account failed }
 
 VALUE-INVENTED:

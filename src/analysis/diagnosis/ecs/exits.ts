@@ -58,6 +58,16 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
   const containerDef = findContainerDefinition(service, name);
   const at = locateContainer(service, name);
   const affected = formatTaskCount(stopped.count);
+  if (container.isPreStart)
+    return [
+      {
+        code: 'CONTAINER-EXITED',
+        key: `preStart ${exitCode}`,
+        title: `The preStart command of container ${name} fails with exit code ${exitCode}`,
+        ...at,
+        hint: 'Correct what its output names, or the command in overcast-cfn.yml.',
+      },
+    ];
   if (reason?.startsWith('OutOfMemoryError'))
     return [
       diagnoseTaskMemory(service, container, affected) ??

@@ -24,10 +24,12 @@ export interface TaskConfiguration {
   readonly entries: ContainerEntries;
   /** Must not invent secrets. */
   readonly values: Pick<SecretResolver, 'secret'>;
+  /** Receives the names of the variables that get a test value, and of those that do not. */
+  note?(text: string): void;
 }
 
 export function configureTask(
-  { world, entries, values }: TaskConfiguration,
+  { world, entries, values, note }: TaskConfiguration,
   spec: WorkloadSpec,
   owner: ContainerStackOptions,
 ): ConfiguredTask {
@@ -49,6 +51,8 @@ export function configureTask(
       owner.images[image] ?? findBuiltImage(owner.built, definition) ?? owner.built?.[image];
     const standIn = isOwn === undefined ? entry.image : undefined;
     const { used, ...variables } = setTestValues(definition, entry, failsOnAws);
+    const sentences = describeValues(name, entry, used);
+    for (const text of sentences) note?.(text);
     return {
       definition: { ...definition, ...variables },
       // The most specific entry decides, so a suggestion must extend that one.
@@ -58,7 +62,7 @@ export function configureTask(
         ...(entry.preStart && { preStart: entry.preStart }),
         ...(standIn && { image: standIn }),
       },
-      assumed: describeEntry(definition, entry, used, standIn),
+      assumed: [...sentences, ...describeEntry(definition, entry, standIn)],
     };
   });
   return {
@@ -95,18 +99,26 @@ function setTestValues(
   };
 }
 
-function describeEntry(
-  { name, image }: ContainerDefinition,
-  { environment = {}, preStart, image: wanted }: ContainerEntry,
+function describeValues(
+  name: string,
+  { environment = {} }: ContainerEntry,
   used: readonly string[],
-  standIn: string | undefined,
-): readonly string[] {
+) {
   const unused = Object.keys(environment).filter((variable) => !used.includes(variable));
   return [
     used.length > 0 &&
-      `Container ${name} works with the real values of ${used.join(', ')} (it got test values from the configuration)`,
+      `Container ${name} gets test values for ${used.join(', ')}, so the real ones are not checked`,
     unused.length > 0 &&
-      `Container ${name} got no test value for ${unused.join(', ')}, which its task definition does not provide on AWS either`,
+      `Container ${name} gets no test value for ${unused.join(', ')}, which its task definition does not provide on AWS either`,
+  ].filter((text) => typeof text === 'string');
+}
+
+function describeEntry(
+  { name, image }: ContainerDefinition,
+  { preStart, image: wanted }: ContainerEntry,
+  standIn: string | undefined,
+): readonly string[] {
+  return [
     preStart &&
       `On AWS, the deployment does what the preStart command of container ${name} does, before the service starts`,
     standIn &&

@@ -96,15 +96,15 @@ export async function resumeWorld(
   }
 }
 
-function toTaskConfiguration({ world, worlds, known }: ConnectOptions) {
+function toTaskConfiguration({ world, worlds, known, progress }: ConnectOptions) {
   const { hidden, secrets, containers: entries } = known;
-  return (
-    entries && {
-      world,
-      entries,
-      values: createValueSource([world, ...worlds], { hidden, secrets }),
-    }
-  );
+  const values = createValueSource([world, ...worlds], { hidden, secrets });
+  const noted = new Set<string>();
+  const note = (text: string) => {
+    if (!noted.has(text)) progress.note?.(text);
+    noted.add(text);
+  };
+  return entries && { world, entries, values, note };
 }
 
 export async function removeUnneededBacking(

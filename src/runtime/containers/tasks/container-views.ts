@@ -33,6 +33,7 @@ export function toTaskContainerViews({
       ...(address?.ipv4 && { privateIpv4Address: address.ipv4 }),
       ...(rejectedHost && { rejectedHost }),
       ...(portsWithoutLoopback && { portsWithoutLoopback }),
+      ...(state.isPreStart && { isPreStart: true }),
       ...(silentPort && { silentPort }),
       ...(state.protocolMismatch && { protocolMismatch: state.protocolMismatch }),
     };

@@ -117,6 +117,7 @@ export function recordExit(task: ContainerTask, name: string, exit: ContainerExi
   container.reason ??= exit.outOfMemory ? OUT_OF_MEMORY : null;
   container.logTail = exit.logTail;
   if (exit.taskMemoryUse !== undefined) container.taskMemoryUse = exit.taskMemoryUse;
+  if (exit.isPreStart) container.isPreStart = true;
   if (exit.onlyHere !== undefined) container.onlyHere = exit.onlyHere;
 }
 

@@ -102,20 +102,18 @@ async function waitForOutcome(
     inspected = await inspectContainer(daemon, name);
   }
   if (inspected?.isRunning === false && inspected.exitCode === 0) return 'succeeded';
-  const output = await readExitLog((lines) => readLogTail(daemon, name, lines));
-  const logTail = [...output, '(end of the output of the preStart command)'];
+  const logTail = await readExitLog((lines) => readLogTail(daemon, name, lines));
+  const common = { logTail, isFinal: true, isPreStart: true } as const;
   if (inspected?.isRunning === false) {
-    const exit = {
-      exitCode: inspected.exitCode,
-      outOfMemory: inspected.outOfMemory,
-      logTail: output,
-    };
-    const onlyHere = findLocalCause(container, exit, task, true);
-    return { ...exit, logTail, isFinal: true, ...(onlyHere && { onlyHere }) };
+    const exit = { ...common, exitCode: inspected.exitCode, outOfMemory: inspected.outOfMemory };
+    const cause = findLocalCause(container, exit, task, true);
+    const onlyHere = cause && { ...cause, text: `A preStart command failed. ${cause.text}` };
+    return { ...exit, ...(onlyHere && { onlyHere }) };
   }
   const onlyHere = {
     text: `The preStart command of container ${container} did not finish within ${timeoutMs / SECOND_MS} s`,
     hint: 'Raise its timeout in overcast-cfn.yml, or correct what it waits for.',
-  };
-  return { exitCode: TIMEOUT_EXIT_CODE, outOfMemory: false, logTail, isFinal: true, onlyHere };
+    isDoubt: true,
+  } as const;
+  return { ...common, exitCode: TIMEOUT_EXIT_CODE, outOfMemory: false, onlyHere };
 }

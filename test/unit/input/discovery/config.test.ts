@@ -96,6 +96,29 @@ describe('readProjectConfig', () => {
     assert.deepEqual([config?.settings.account, config?.environments], [undefined, ['prod']]);
   });
 
+  test('merges the test values of an environment by variable', (t) => {
+    const text = `containers: { api: { environment: { A: 1, B: 1 }, preStart: { command: [migrate] } } }
+environments: { prod: { containers: { api: { environment: { B: 2 } } } } }`;
+    assert.deepEqual(read(t, text, 'prod')?.settings.containers, {
+      api: {
+        environment: { A: '1', B: '2' },
+        preStart: { command: ['migrate'], timeoutMs: 120_000 },
+      },
+    });
+  });
+
+  test('rejects an invalid entry of a container at its position', () => {
+    for (const entry of [
+      'preStart: migrate',
+      'preStart: { command: [] }',
+      'pre_start: {}',
+      'environment: [A=1]',
+    ]) {
+      const error = getError(() => parseConfig(`containers:\n  api:\n    ${entry}`, 'a.yml'));
+      assert.deepEqual([error?.span?.line, typeof error?.hint], [3, 'string'], entry);
+    }
+  });
+
   test('merges an environment by key', (t) => {
     const { account, region, stacks } = read(t, SAMPLE, 'prod')?.settings ?? {};
     assert.deepEqual([account, region], ['111122223333', 'eu-west-1']);

@@ -18,12 +18,13 @@ const describeUnset = (name: string) => [
   `/app/start.sh: line 4: ${name}: parameter not set`,
   `Error: Missing required environment variable: ${name}\n    at load (/app/env.js:3:9)`,
   `panic: ${name} is not set`,
+  `java.lang.IllegalArgumentException: Could not resolve placeholder '${name}' in value`,
   python(`openai.OpenAIError: Pass api_key to the client or set the ${name} environment variable`),
   python(
     `pydantic_core.ValidationError: 1 validation error for Search\n  Value error, Did not find the key, please add an environment variable \`${name}\`, or pass it as a named parameter.`,
   ),
   python(
-    `pydantic_core.ValidationError: 1 validation error for Settings\n${name.toLowerCase()}\n  Field required [type=missing]`,
+    `pydantic_core.ValidationError: 1 validation error for Settings\n${name.toLowerCase()}\n  Field required [type=missing, input_value={'stage': '${PLACEHOLDER}'}]`,
   ),
 ];
 const OTHER_CAUSES = [

@@ -445,6 +445,7 @@ test('a failure names what the container lacks, unless no dependency can explain
   const unavailable = [lacks('db.internal', 'app'), lacks('the queue jobs'), lacks('mq', 'other')];
   const task = { dependencies: resolveDependencies(mergeTaskAdditions([{ unavailable }])) };
   assert.deepEqual(findMissingDependency('app', CRASH, task), {
+    isDoubt: true,
     text: 'Container app depends on db.internal, which is not available locally: it is on AWS. It also lacks the queue jobs',
     hint: 'Use a simulation.',
   });

@@ -1,0 +1,96 @@
+// Reports the entries under `containers` in the configuration that match no container.
+
+import {
+  type ContainerPlace,
+  filterObjects,
+  getAtPath,
+  isEcsServiceType,
+  listContainerKeys,
+  type SourceSpan,
+  suggestName,
+} from '../../../base/common/index.ts';
+import { toFindingTarget } from '../../../base/findings/index.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { type StackResult, toFindingResult } from '../../../output/result/index.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import type { FindingSource } from './source.ts';
+
+const CANDIDATES_SHOWN = 20;
+
+/** An entry is used if any environment that was checked has its container. */
+export const reportUnusedEntries: FindingSource = ({ first, all, interrupted }) => {
+  const spans = Object.entries(first.project.containerSpans ?? {});
+  if (spans.length === 0 || interrupted) return [];
+  const found = all.flatMap(listContainers);
+  const places = found.filter((one) => one !== undefined);
+  if (places.length === 0 || places.length < found.length) return [];
+  const keys = places.flatMap(listContainerKeys);
+  const findings = spans
+    .filter(([key]) => !keys.includes(key))
+    .map(([key, span]) => toFinding(key, span, places));
+  return [{ findings }];
+};
+
+/** Undefined stands for containers whose names are unknown. */
+function listContainers({ parts, unaffected }: CheckedDeployment): (ContainerPlace | undefined)[] {
+  if (unaffected.length > 0) return [undefined];
+  return parts.flatMap(({ result, group }) => {
+    if (result.skippedStacks?.length || result.stacks.some(({ status }) => status === null))
+      return [undefined];
+    return result.stacks.flatMap((stack) => {
+      const { stackName } = findRoot(stack, result.stacks);
+      const target = group?.stacks.find((one) => one.stackName === stack.stackName);
+      const isComplete = stack.verdict === 'stable' || stack.parent !== null;
+      const places = stack.resources.flatMap(({ type, logicalId: service }) =>
+        listNames(type, service, stack, target).map((container) =>
+          container === undefined ? undefined : { stackName, service, container },
+        ),
+      );
+      // A stack that failed may not have reached its services.
+      return isComplete ? places : [undefined];
+    });
+  });
+}
+
+function findRoot(stack: StackResult, all: readonly StackResult[]): StackResult {
+  const parent = all.find(({ stackId }) => stackId !== null && stackId === stack.parent);
+  return parent ? findRoot(parent, all) : stack;
+}
+
+function listNames(
+  type: string,
+  logicalId: string,
+  { services }: StackResult,
+  target: StackTarget | undefined,
+): readonly (string | undefined)[] {
+  if (type === 'AWS::AppRunner::Service') return ['app'];
+  if (!isEcsServiceType(type)) return [];
+  const tasks = services.filter((one) => one.logicalId === logicalId).flatMap((one) => one.tasks);
+  if (tasks.length > 0)
+    return tasks.flatMap(({ containers }) => containers.map(({ name }) => name));
+  const read = (id: string, ...path: string[]) =>
+    getAtPath(target?.template.body ?? {}, ['Resources', id, 'Properties', ...path]);
+  const definition = String(read(logicalId, 'TaskDefinition', 'Ref'));
+  const names = filterObjects(read(definition, 'ContainerDefinitions')).map(({ Name }) =>
+    typeof Name === 'string' ? Name : undefined,
+  );
+  return names.length > 0 ? names : [undefined];
+}
+
+function toFinding(key: string, span: SourceSpan, places: readonly ContainerPlace[]) {
+  const candidates = [
+    ...new Set(places.map(({ service, container }) => `${service}/${container}`)),
+  ];
+  const more = candidates.length - CANDIDATES_SHOWN;
+  const suggestion = suggestName(key, places.flatMap(listContainerKeys));
+  return toFindingResult({
+    code: 'SETTING-NOT-USED',
+    severity: 'warning',
+    stackName: places[0]?.stackName ?? '',
+    ...toFindingTarget(span, ['containers', key]),
+    logicalId: null,
+    title: `The entry containers.${key} matches no container`,
+    evidence: [],
+    hint: `${suggestion ? `Did you mean ${suggestion}? ` : ''}The services have these containers: ${candidates.slice(0, CANDIDATES_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}.`,
+  });
+}
