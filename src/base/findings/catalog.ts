@@ -115,6 +115,7 @@ const CATALOG = {
     leavesOpen: 'success',
     isAcceptable: true,
   },
+  'IMAGE-OPTION-UNUSED': { warning: 'advice', title: 'own', scenario: [] },
   'IMAGE-NOT-DEPLOYED': { warning: 'risk', title: 'own', scenario: [] },
   'PROGRAM-MISSING': { warning: 'risk', title: 'own', scenario: ['images'] },
   'CONTAINER-REFUSED': { warning: 'risk', title: 'own', scenario: [] },

@@ -11,7 +11,7 @@ import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
 import { getModelValue, type StackModels, traceValue } from '../../input/language/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
-import { findProjectImage } from '../../runtime/loop/built-images.ts';
+import { findGivenImage, findProjectImage } from '../../runtime/loop/built-images.ts';
 import { listStackModels } from '../../runtime/loop/known-images.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import type { PlaceholderImage } from '../documents/proof.ts';
@@ -137,6 +137,7 @@ function isReplaced(world: World, stack: Stack, name: string, image: string): bo
   const { images = {}, built = {} } = getStackSettings(world, stack)?.containers ?? {};
   return (
     Object.hasOwn({ ...images, ...built }, image) ||
+    findGivenImage(world, stack, { name, image }) !== undefined ||
     findProjectImage(world, stack, { name, image }) !== undefined
   );
 }

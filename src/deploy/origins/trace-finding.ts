@@ -15,7 +15,7 @@ import {
   omitSuffixes,
 } from '../../base/findings/index.ts';
 import { DUMMY_VALUES } from '../../input/assembly/index.ts';
-import { findContainerKey } from '../../input/images/index.ts';
+import { findContainerKey, fitsPattern } from '../../input/images/index.ts';
 import {
   getModelValue,
   type StackModels,
@@ -43,7 +43,8 @@ import { locateStandIn } from './stand-ins.ts';
 const REJECTIONS = ['TEMPLATE-REFUSED', 'SERVICE-REQUEST', 'ECS-REQUEST', 'RESOURCE-FAILED'];
 
 /** What is known about the images of a finding's stack. */
-export interface ImageSources extends Pick<StackTarget, 'profiles' | 'projectBuilds'> {
+export interface ImageSources
+  extends Pick<StackTarget, 'profiles' | 'projectBuilds' | 'givenImages'> {
   /** All stacks of the command, because another one can have the task definition. */
   readonly targets?: readonly StackTarget[];
   readonly hasRun?: boolean;
@@ -198,7 +199,7 @@ function traceReads(context: ReadContext, sources: ImageSources): readonly Trace
       ({ origin }) => !isGuess(origin) || origin?.input === 'link',
     ),
     ...(sources.hasRun || finding.facts?.isFromDockerfile
-      ? images.flatMap((image) => findDockerfile(models, image, image.name, sources))
+      ? images.flatMap((image) => findDockerfile(context, image, image.name, sources))
       : []),
     // What a placeholder did in a container says nothing about the real image.
     ...(sources.placeholderImages ?? [])
@@ -244,13 +245,22 @@ function isAboutImage(finding: Finding): boolean {
 }
 
 function findDockerfile(
-  models: StackModels,
+  { models, finding }: ReadContext,
   { stackName, path }: ValueLocation,
   name: string,
   sources: ImageSources,
 ): readonly TracedInput[] {
-  const { profiles, projectBuilds } =
-    sources.targets?.find((one) => one.stackName === stackName) ?? sources;
+  const {
+    profiles,
+    projectBuilds,
+    givenImages = [],
+  } = sources.targets?.find((one) => one.stackName === stackName) ?? sources;
+  const isGiven = givenImages.some(
+    ({ local, logicalId, container }) =>
+      local && logicalId === path[1] && fitsPattern(container, name),
+  );
+  // The given image ran, and no build.
+  if (isGiven && !finding.facts?.isFromDockerfile) return [];
   const model = models.get(stackName);
   const key = findContainerKey(profiles, name, String(model && getModelValue(model, path))) ?? '';
   const [match, source] = [profiles?.[key]?.match, projectBuilds?.[key]?.name];

@@ -3,7 +3,7 @@ import { toContainerKey } from '../../aws/task-runtime/index.ts';
 import { UserError } from '../../base/common/index.ts';
 import { join, statSync } from '../../base/host/index.ts';
 import { expandExpressServices } from '../../cloudformation/resources/index.ts';
-import { findContainerKey } from '../../input/images/index.ts';
+import { findContainerKey, findReplacement, fitsPattern } from '../../input/images/index.ts';
 import { hasPendingToken } from '../../input/language/index.ts';
 import type { NamedBuild } from '../../runtime/backends/backend.ts';
 import { toDockerfileKey } from '../../runtime/loop/built-images.ts';
@@ -50,6 +50,7 @@ export function validateBuildDirectories({ builds = {} }: ResolvedDeploy): void 
 export function listImageBuilds(
   context: DeployContext,
   { all, pending }: DeployPlan,
+  targets: readonly StackTarget[] = all.map(({ target }) => target),
 ): readonly PlannedBuild[] {
   const { images: replaced, builds: directories = {} } = context.request;
   const assets = new Map(all.flatMap(({ target }) => Object.entries(target.imageAssets ?? {})));
@@ -94,7 +95,7 @@ export function listImageBuilds(
     ),
   );
   const builds = new Map<string, PlannedBuild>();
-  for (const container of containers.filter(isUsed)) {
+  for (const container of containers.filter((one) => isUsed(one) && !isGiven(one, targets))) {
     const { image, platform, owner, logicalId } = container;
     const own = usesProject ? listProjectBuilds(container, containers) : [];
     const source = own.length === 0 && image !== undefined && findSource(image, platform);
@@ -105,6 +106,23 @@ export function listImageBuilds(
     }
   }
   return [...builds.values()];
+}
+
+/** An image that is not known yet is that of the container with the same place in the template. */
+function isGiven(
+  { root, logicalId, name, image }: PlannedContainer,
+  targets: readonly StackTarget[],
+): boolean {
+  const { givenImages = [] } = targets.find((one) => one.stackName === root.stackName) ?? {};
+  return givenImages.some(
+    (one) =>
+      one.local !== undefined &&
+      one.logicalId === logicalId &&
+      fitsPattern(one.container, name) &&
+      (image === undefined ||
+        hasPendingToken(image) ||
+        findReplacement([{ ...one, local: one.local }], { name, image }) !== undefined),
+  );
 }
 
 function findKey({ root, name, image = '' }: PlannedContainer): string | undefined {

@@ -1,6 +1,7 @@
 import { deriveSeed, UserError } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
+import { UNKNOWN } from '../../input/images/index.ts';
 import type { NoEchoValues } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
@@ -221,7 +222,7 @@ export function aliasAssetImages(
 
 function resolveContainerSettings(
   request: ResolvedDeploy,
-  { builtImages }: StackTarget,
+  { builtImages, givenImages = [] }: StackTarget,
   stored: ContainerSettings | undefined,
 ): ContainerSettings {
   const { publish, images, awsEndpoint, builds = {}, registry = stored?.registry } = request;
@@ -230,11 +231,23 @@ function resolveContainerSettings(
   const earlier = Object.entries(stored?.images ?? {}).filter(
     ([from]) => !Object.hasOwn(builds, from),
   );
+  const replacements = [
+    ...givenImages.flatMap(({ container, image, except, local }) =>
+      local === undefined ? [] : { container, image, except, local },
+    ),
+    // A later command can supply the part of a name that was unknown.
+    ...(stored?.replacements ?? []).filter(
+      ({ container, image }) =>
+        !image.slice(image.lastIndexOf('/') + 1).includes(UNKNOWN) &&
+        !givenImages.some((one) => one.container === container && one.image === image),
+    ),
+  ];
   const endpoint = awsEndpoint === undefined ? stored?.awsEndpoint : parseAwsEndpoint(awsEndpoint);
   return {
     ...(endpoint !== undefined && { awsEndpoint: endpoint }),
     publish: publish ?? stored?.publish ?? '127.0.0.1',
     images: { ...Object.fromEntries(earlier), ...images },
+    ...(replacements.length > 0 && { replacements }),
     ...(built && { built }),
     ...(registry !== undefined && { registry }),
     ...((request.allowPrivileged ?? stored?.allowsPrivileged) && { allowsPrivileged: true }),

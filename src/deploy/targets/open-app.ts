@@ -2,6 +2,7 @@ import { UserError } from '../../base/common/index.ts';
 import { existsSync, join } from '../../base/host/index.ts';
 import { readContextSubnets } from '../../input/assembly/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
+import { addGivenImages, markUnusedImages } from './given-images.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
 import { openTargets, type TargetOptions, type Targets } from './targets.ts';
 
@@ -21,9 +22,12 @@ export async function openApp(
     });
   }
   const opened = hasApp ? await synthesizeApp(options, scenario) : openTargets(options, scenario);
+  // A parameter that names an image matters only with a base or with the project's builds.
+  const named = { ...options, parameterOverrides: {} };
+  const stacks = markUnusedImages(named, await addGivenImages(opened.stacks, named));
   return {
     ...opened,
-    stacks: await addImageProfiles(opened.stacks, options),
+    stacks: await addImageProfiles(stacks, options),
     notes: [...opened.notes, ...describeUnusedDockerfiles(opened.stacks, options)],
   };
 }

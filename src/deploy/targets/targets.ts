@@ -26,7 +26,7 @@ import {
   type StackArtifact,
   selectStacks,
 } from '../../input/assembly/index.ts';
-import type { ImageProfiles } from '../../input/images/index.ts';
+import type { ImageProfiles, ImageReplacement } from '../../input/images/index.ts';
 import {
   type GeneratedPlaceholder,
   inferEnvironmentFromMappings,
@@ -79,6 +79,13 @@ export interface StackTarget {
   readonly dockerfileChoices?: DockerfileChoices;
   /** The local names of the images that were built for the stack. */
   readonly builtImages?: { readonly [image: string]: string };
+  /** The containers whose image the command names, also in nested stacks. */
+  readonly givenImages?: readonly GivenImage[];
+  /** Describes each container, if the command has an image option. */
+  readonly imageCandidates?: readonly string[];
+  readonly unusedImages?: UnusedImages;
+  /** In a base: the parameters whose values were derived from the images of the change. */
+  readonly earlierImageParameters?: readonly string[];
   /** What Dockerfiles and registries say about the stack's images. */
   readonly profiles?: ImageProfiles;
   /** What `--check-images` or the synthesis had to assume. */
@@ -112,6 +119,26 @@ export interface StackTarget {
   readonly settings?: StackSettings;
   /** Environment fields that `--invent` chose. */
   readonly inventions?: readonly GeneratedPlaceholder[];
+}
+
+/** A container whose image an option or a parameter names. `local` is set if that runs as it is. */
+export interface GivenImage extends Omit<ImageReplacement, 'local'> {
+  /** Of the task definition, or of the service that describes the container. */
+  readonly logicalId: string;
+  /** `token` is an `--image` that replaces a text of the template. */
+  readonly kind: 'image' | 'token' | 'build' | 'parameter';
+  /** The name in the option, or that of the parameter. */
+  readonly name: string;
+  readonly given: string;
+  /** Whether `given` is only a tag or a digest. */
+  readonly isVersion?: boolean;
+  readonly local?: string;
+}
+
+/** The image options that select no container, and the containers that they could select. */
+export interface UnusedImages {
+  readonly options: readonly { readonly option: '--image' | '--build'; readonly name: string }[];
+  readonly candidates: readonly string[];
 }
 
 export interface DockerfileChoices {

@@ -20,6 +20,7 @@ import { runTrials } from './inspect/trials/run-trials.ts';
 import { reportUncheckedServices } from './inspect/unchecked-services.ts';
 import { reportUnmatchedStacks } from './inspect/unmatched-stacks.ts';
 import { reportUnusedEntries } from './inspect/unused-entries.ts';
+import { reportUnusedImages } from './inspect/unused-images.ts';
 import { validateChanges } from './inspect/validate-changes.ts';
 import { type BaseRevision, readBaseRevision } from './load/base-revision.ts';
 import type { Command } from './load/command.ts';
@@ -52,6 +53,7 @@ const STAGES = {
       reportPriorityConflicts,
       reportCommands,
       reportUnusedEntries,
+      reportUnusedImages,
     ],
   },
   conclude: concludeCheck,

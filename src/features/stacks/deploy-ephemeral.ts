@@ -10,6 +10,7 @@ import { join } from '../../base/host/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { renameTemporaryPaths } from '../../deploy/documents/temporary-paths.ts';
 import type { Outcome, Progress, ResolvedDeploy } from '../../deploy/requests/index.ts';
+import { addBaseImages, omitGivenImages } from '../../deploy/targets/base-images.ts';
 import {
   type BaseRequest,
   compareNestedTemplates,
@@ -17,6 +18,7 @@ import {
   openBase,
   validateBase,
 } from '../../deploy/targets/base-targets.ts';
+import { addGivenImages, markUnusedImages } from '../../deploy/targets/given-images.ts';
 import { openApp } from '../../deploy/targets/open-app.ts';
 import { readScenario, resolveStackName, type Targets } from '../../deploy/targets/targets.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
@@ -83,7 +85,8 @@ async function deployOnBase(
   let head: OpenedInputs & Targets;
   try {
     const scenario = readScenario(request.scenario);
-    head = { ...(await openApp(request, scenario)), scenario };
+    const opened = await openApp(request, scenario);
+    head = { ...opened, stacks: await addGivenImages(opened.stacks, request), scenario };
   } catch (error) {
     return reject(error);
   }
@@ -91,7 +94,10 @@ async function deployOnBase(
   let stacks: Targets['stacks'];
   let shared: readonly string[];
   try {
-    stacks = await openBase(request, scenario, head, join(workspace.stateDir, BASE_ASSEMBLY));
+    const outdir = join(workspace.stateDir, BASE_ASSEMBLY);
+    const old = await openBase(omitGivenImages(request, head.stacks), scenario, head, outdir);
+    stacks = old.map((stack) => addBaseImages(stack, head.stacks));
+    head = { ...head, stacks: markUnusedImages(request, head.stacks, stacks) };
     shared = stacks.flatMap((stack) => compareNestedTemplates(stack, head.stacks));
   } catch (error) {
     const unreadable = [{ result: reject(error).result, stackNames: listNames(head.stacks) }];

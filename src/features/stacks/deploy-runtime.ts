@@ -1,9 +1,5 @@
 import { UserError } from '../../base/common/index.ts';
-import {
-  chooseRuntime,
-  listServiceImages,
-  type RuntimeChoice,
-} from '../../deploy/planning/choose-runtime.ts';
+import { chooseRuntime, type RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
 import { listImageBuilds } from '../../deploy/planning/image-builds.ts';
 import type { PendingOutputs } from '../../deploy/planning/pending-outputs.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
@@ -137,46 +133,14 @@ export function noteIgnoredTiming(context: DeployContext, target: StackTarget): 
   );
 }
 
-/** The images that stand in for AWS services, which no template names. */
-const BACKING_IMAGE = /^(postgres|mysql|mariadb|redis|valkey\/valkey|haproxy|motoserver\/moto):\d/;
-
-export function noteIgnoredOptions(
-  context: DeployContext,
-  kind: RuntimeKind,
-  { all, pending }: DeployPlan,
-): void {
-  const { request } = context;
-  const replaced = Object.keys(request.images);
-  const images = replaced.filter((image) => !isImageToken(image));
-  for (const token of replaced.filter(isImageToken)) {
-    const stacks = all.flatMap((plan) => listPlannedTree(context, plan, pending));
-    const texts = stacks.map(({ target, compiled }) => [
-      target.template.body,
-      compiled.assumptions,
-    ]);
-    if (!JSON.stringify(texts).includes(token))
-      request.note?.(`note: --image ${token} does not match any image in the template`);
-  }
+export function noteIgnoredOptions({ request }: DeployContext, kind: RuntimeKind): void {
+  const images = Object.keys(request.images).filter((image) => !isImageToken(image));
   const builds = Object.keys(request.builds ?? {});
   if (kind !== 'kubernetes') {
     for (const option of listKubernetesOptions(request))
       request.note?.(`note: ${option} has no effect without --runtime kubernetes`);
   }
-  if (isRealTime({ kind })) {
-    if (images.length + builds.length === 0) return;
-    const named = all
-      .flatMap((plan) => listModels(context, plan, pending))
-      .flatMap(listServiceImages);
-    const references = named.flatMap((image) => ('reference' in image ? [image.reference] : []));
-    for (const image of images.filter((value) => !references.includes(value))) {
-      if (BACKING_IMAGE.test(image)) continue;
-      request.note?.(`note: --image ${image} does not match any image in the template`);
-    }
-    for (const image of builds.filter((value) => !references.includes(value))) {
-      request.note?.(`note: --build ${image} does not match the image of any service`);
-    }
-    return;
-  }
+  if (isRealTime({ kind })) return;
   if (builds.length > 0) request.note?.('note: --build only reads the Dockerfile in simulation');
   const { follow, secretsFile, publish } = request;
   const input = {

@@ -1,6 +1,7 @@
 import { toEnvironmentKey, UserError } from '../../base/common/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { markInterrupted, type StackReport } from '../../deploy/documents/result-document.ts';
+import { useLocalImages } from '../../deploy/execution/local-images.ts';
 import { prepareImages } from '../../deploy/execution/prepare-images.ts';
 import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
@@ -239,7 +240,7 @@ async function deployTargets(
     const cluster = await placeWorld(context, selectContainerRuntime(kinds));
     reportRuntime(choice);
     if (cluster !== undefined) request.note?.(`cluster: ${formatCluster(cluster)}`);
-    noteIgnoredOptions(context, cluster ? 'kubernetes' : choice.kind, first);
+    noteIgnoredOptions(context, cluster ? 'kubernetes' : choice.kind);
     for (const target of targets) noteIgnoredTiming(context, target);
     const mayFallBack = request.runtime === 'auto' && !importRuntime && sessions.length === 0;
     return await buildAndDeploy(
@@ -283,9 +284,12 @@ async function buildAndDeploy(
   const inContainers = first.all.filter((plan) => isRealTime({ kind: getPlanKind(plan) }));
   const [kind = choice.kind] = inContainers.map(getPlanKind);
   for (const plan of inContainers) await validateTasks(context, kind, plan, first.pending);
-  const builds = listImageBuilds(context, { ...first, all: inContainers });
+  const located = inContainers.length > 0 ? await useLocalImages(context, kind, targets) : targets;
+  const builds = listImageBuilds(context, { ...first, all: inContainers }, located);
   const prepared =
-    builds.length === 0 ? { targets } : await prepareImages(context, kind, targets, builds, runner);
+    builds.length === 0
+      ? { targets: located }
+      : await prepareImages(context, kind, located, builds, runner);
   if ('reports' in prepared) {
     const { reports, localProblem: why } = prepared;
     if (why === undefined || !mayFallBack) {

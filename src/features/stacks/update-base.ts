@@ -14,6 +14,7 @@ import {
   type Progress,
   type ResolvedDeploy,
 } from '../../deploy/requests/index.ts';
+import { omitGivenImages } from '../../deploy/targets/base-images.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { Targets } from '../../deploy/targets/targets.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
@@ -94,7 +95,10 @@ export async function updateBase(
     ({ files }) => files.folder,
   );
   const directories = [...(versions.directories ?? []), ...folders];
-  const baseRequest = { ...toBaseRequest(request), ...versions.baseOptions };
+  const baseRequest = {
+    ...toBaseRequest(omitGivenImages(request, head.stacks)),
+    ...versions.baseOptions,
+  };
   const memory = isSlow(request) ? undefined : versions.memory;
   const known = memory?.size;
   const comparison = { ...versions, unreadable, memory, request, baseRequest, deploy };

@@ -31,6 +31,12 @@ export {
   type ImageProfiles,
   toStoredValue,
 } from './profile.ts';
+export {
+  findReplacement,
+  fitsPattern,
+  type ImageReplacement,
+  omitEcrPlace,
+} from './replacements.ts';
 export { UNKNOWN } from './shell.ts';
 export { type ContainerInference, inferContainers, inferTaskDefinition } from './task.ts';
 export { findLowPort, findNonRootUser, isVolumeUndeclared, type NonRootUser } from './users.ts';

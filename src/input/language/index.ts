@@ -69,6 +69,7 @@ export {
   revealTokens,
   stripDigest,
 } from './parameters/no-echo.ts';
+export { compileAllowedPattern } from './parameters/pattern.ts';
 export type { ParameterReference } from './parameters/references.ts';
 export {
   createPartialEvaluator,

@@ -64,6 +64,8 @@ export interface Backend extends RuntimeTraits {
     locate?(world: World, options: KubernetesOptions): Promise<ClusterLocation>;
     /** @throws UserError if it would refuse to run the tasks of these stacks */
     validateTasks?(stacks: readonly CompiledTemplate[], allowsPrivileged: boolean): Promise<void>;
+    /** Lists the tags and digests of the images that it has. */
+    listImages?(): Promise<readonly string[]>;
     /** Builds the images that it lacks, and returns the results by image reference. */
     build?(
       builds: readonly NamedBuild[],

@@ -73,13 +73,15 @@ export function resolveContainerValues(
     ),
   ];
   const built = findBuiltImage(task.owner.built, definition);
-  // A build runs even if the name of its image is stored outside the project.
-  const isNamed = built === undefined || typeof source.reveal(owner, definition.image) === 'string';
+  const given = findBuiltImage(task.owner.images, definition);
+  // A local image runs even if the name of its image is stored outside the project.
+  const isNamed =
+    (given ?? built) === undefined || typeof source.reveal(owner, definition.image) === 'string';
   const image = isNamed ? reveal(definition.image) : definition.image;
   const entryPoint = definition.entryPoint.map(reveal);
   const command = definition.command.map(reveal);
   const healthCommand = definition.healthCheck?.command.map(reveal) ?? [];
-  const override = task.owner.images[image] ?? task.local?.[definition.name]?.image;
+  const override = given ?? task.owner.images[image] ?? task.local?.[definition.name]?.image;
   return (
     unknown[0] ?? {
       image: override ?? built ?? task.owner.built?.[image] ?? image,

@@ -11,7 +11,7 @@ export {
   parseDaemonError,
   parseDaemonOutage,
 } from './client/errors.ts';
-export type { PullProgress } from './client/images.ts';
+export { listLocalImages, type PullProgress } from './client/images.ts';
 export { readLogTail, streamOutput } from './client/output.ts';
 export { checkDockerAvailability } from './client/probe.ts';
 export type { DockerContext, JournalEntry } from './context.ts';

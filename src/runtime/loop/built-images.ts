@@ -6,7 +6,7 @@ import {
   toContainerKey,
 } from '../../aws/task-runtime/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
-import { findContainerKey } from '../../input/images/index.ts';
+import { findContainerKey, findReplacement } from '../../input/images/index.ts';
 import { getStackSettings, type World } from '../world/index.ts';
 
 /** Returns the key in `BuiltImages` for every container that a key of `profiles` selects. */
@@ -51,4 +51,33 @@ export function selectBuiltImages(
   });
   const shared = owner && getBuilt(owner);
   return own.length === 0 ? shared : { ...shared, ...Object.fromEntries(own) };
+}
+
+/** Returns the image that the command gave for a container that the stack defines. */
+export function findGivenImage(
+  world: World,
+  stack: Stack,
+  container: NamedContainer,
+): string | undefined {
+  return findReplacement(getStackSettings(world, stack)?.containers?.replacements ?? [], container);
+}
+
+/** Returns the given images of a task's containers, by the keys of `toContainerKey`. */
+export function selectGivenImages(
+  world: World,
+  owner: Stack | undefined,
+  { taskDefinition, containers }: Pick<WorkloadSpec, 'taskDefinition' | 'containers'>,
+): BuiltImages {
+  const stack =
+    Object.values(world.engine.stacks).find(
+      (one) =>
+        getStackSettings(world, one)?.containers?.replacements &&
+        listPhysicalResources(one).some(({ physicalId }) => physicalId === taskDefinition),
+    ) ?? owner;
+  return Object.fromEntries(
+    containers.flatMap((container) => {
+      const image = stack && findGivenImage(world, stack, container);
+      return image ? [[toContainerKey(container), image]] : [];
+    }),
+  );
 }

@@ -17,7 +17,7 @@ import {
 import { createRecord, type EventRecord, type ValidationError } from '../../base/events/index.ts';
 import type { ResourceChange } from '../../cloudformation/change-sets/index.ts';
 import type { CreateRequest, EngineState, OnFailure } from '../../cloudformation/engine/index.ts';
-import type { ImageProfiles } from '../../input/images/index.ts';
+import type { ImageProfiles, ImageReplacement } from '../../input/images/index.ts';
 import type { GeneratedPlaceholder, Substitutions } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { ClusterLocation, FindingResult } from '../../output/result/index.ts';
@@ -271,6 +271,8 @@ export interface ContainerSettings {
   readonly awsEndpoint?: string;
   /** Image substitutions (`--image`). */
   readonly images: { readonly [from: string]: string };
+  /** The containers that an `--image` or a parameter selects, which precede `images`. */
+  readonly replacements?: readonly ImageReplacement[];
   /** The local names of the template's images that were built on this machine. */
   readonly built?: { readonly [image: string]: string };
   /** The repository prefix to which built images are pushed (`--registry`). */

@@ -381,6 +381,8 @@ IMAGE-PLACEHOLDER:
     Image: <image> #f
     Image: shop/web:1 #c
 
+IMAGE-OPTION-UNUSED: { reason: An option of the command names no image }
+
 IMAGE-NOT-DEPLOYED: { reason: An image was rebuilt while the template stayed the same }
 
 PROGRAM-MISSING:

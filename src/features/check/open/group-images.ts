@@ -1,5 +1,6 @@
 import { join, relative } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { addGivenImages } from '../../../deploy/targets/given-images.ts';
 import {
   addImageProfiles,
   describeUnusedDockerfiles,
@@ -27,15 +28,27 @@ export async function listProjectImages(
   const stacks = groups.flatMap((group) =>
     group.stacks
       .filter(({ stackName }) => !group.borrowed?.includes(stackName))
-      .map(({ stackName: name, template, parameters, parameterSources, files: { assets } }) => ({
-        name,
-        template,
-        parameters,
-        parameterSources,
-        assets,
+      .map((stack) => ({
+        name: stack.stackName,
+        template: stack.template,
+        parameters: omitLocalNames(stack),
+        parameterSources: stack.parameterSources,
+        assets: stack.files.assets,
       })),
   );
   return findImages(files, stacks, given);
+}
+
+/** The name that CI gave to a local image says nothing about the Dockerfile of the base's. */
+function omitLocalNames({
+  parameters,
+  earlierImageParameters = [],
+}: StackTarget): StackTarget['parameters'] {
+  return Object.fromEntries(
+    Object.entries(parameters).filter(
+      ([name, value]) => !earlierImageParameters.includes(name) || value.includes('.dkr.ecr.'),
+    ),
+  );
 }
 
 /** Gives the stacks what the options, their assets and the project say about their images. */
@@ -49,8 +62,15 @@ export async function addProjectImages(
   for (const note of describeUnusedDockerfiles(all, request)) request.note?.(note);
   const isBuilt = request.runtime === 'docker';
   const given = isBuilt ? listGivenImages(loaded, request.dockerfiles) : [];
+  // An option is unused only if no environment has its image, so no deployment reports that.
+  const named = await addGivenImages(
+    all.map(({ unusedImages, ...stack }) => stack),
+    request,
+    loaded.files,
+  );
   const profiled = groups.map(async (group) => {
-    const stacks = await addImageProfiles(group.stacks, request);
+    const own = group.stacks.map((stack) => named[all.indexOf(stack)] ?? stack);
+    const stacks = await addImageProfiles(own, request);
     const applied = await applyImages(stacks, images, loaded.project.directory, given);
     const offer = (stack: StackTarget) => ({
       ...stack,

@@ -13,6 +13,7 @@ import { renameTemporaryPaths } from '../../../deploy/documents/temporary-paths.
 import type { InvalidBase } from '../../../deploy/pipeline/base-failure.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { addBaseImages, omitGivenImages } from '../../../deploy/targets/base-images.ts';
 import {
   isSameStack,
   keepDeclaredParameters,
@@ -70,7 +71,12 @@ export async function openBaseStacks(
   removed: readonly string[] = [],
 ): Promise<OpenedBase> {
   const dockerfiles = toBaseDockerfiles(input.dockerfiles, base);
-  const request = { ...input, dockerfiles, note: createBaseNote(base, input) };
+  const changed = groups.flatMap(({ stacks }) => stacks);
+  const request = {
+    ...omitGivenImages(input, changed),
+    dockerfiles,
+    note: createBaseNote(base, input),
+  };
   const { project, head } = base;
   const templates = await openTemplates(project, request, scenario);
   const parts = new Map<ProjectApp | undefined, OpenedPart>([[undefined, templates]]);
@@ -89,7 +95,11 @@ export async function openBaseStacks(
     parts.set(app, await openBaseApp(base, located, { ...project, ...place }, request, scenario));
   }
   const all = [...parts].flatMap(([app, part]) =>
-    part.groups.map((group) => (app ? { ...group, app } : group)),
+    part.groups.map((group) => ({
+      ...group,
+      ...(app && { app }),
+      stacks: group.stacks.map((stack) => addBaseImages(stack, changed)),
+    })),
   );
   const version = await omitUnusableImages(base, all, request);
   const prepared = await prepareGroups(all, version, request, scenario);

@@ -237,9 +237,12 @@ function openNested(
     name,
     parent.evaluate(value),
   ]);
+  const place = Object.entries(parent.parameters).filter(([name]) =>
+    /^AWS::(AccountId|Region)$/.test(name),
+  );
   const scope = body && {
     body,
-    parameters: Object.fromEntries(parameters),
+    parameters: Object.fromEntries([...place, ...parameters]),
     resolveImport: parent.resolveImport,
   };
   return scope && createVisit(files, stack, scope, [...parent.paths, path]);

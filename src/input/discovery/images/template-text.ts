@@ -39,13 +39,12 @@ function evaluateReference(
     const { text, sources } = given ?? evaluate(fallback);
     return { text, sources: [...sources, name] };
   }
-  if (name === 'AWS::StackName') return parameters[name] ?? toUnknownText();
+  if (name.startsWith('AWS::')) return parameters[name] ?? toUnknownText();
   const [member, output = ''] = attribute;
   if (member === 'Outputs')
     return { text: resolveOutput?.(name, output) ?? UNKNOWN, sources: [output] };
   const resource = toObject(getAtPath(body, ['Resources', name]));
-  if (resource['Type'] !== 'AWS::ECR::Repository')
-    return name.startsWith('AWS::') ? toUnknownText() : toUnknownText(attribute.at(-1) ?? name);
+  if (resource['Type'] !== 'AWS::ECR::Repository') return toUnknownText(attribute.at(-1) ?? name);
   const { text } = evaluate(getAtPath(resource, ['Properties', 'RepositoryName']));
   const registry = attribute.length > 0 ? `${UNKNOWN}.dkr.ecr.${UNKNOWN}/` : '';
   return { text: `${registry}${text}`, sources: [name] };

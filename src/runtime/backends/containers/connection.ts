@@ -22,7 +22,7 @@ import {
   type StateIdentity,
   stepContainerRuntime,
 } from '../../containers/index.ts';
-import { selectBuiltImages } from '../../loop/built-images.ts';
+import { selectBuiltImages, selectGivenImages } from '../../loop/built-images.ts';
 import type { ExternalEvent } from '../../loop/inbox.ts';
 import type { Controller } from '../../loop/loop.ts';
 import {
@@ -232,9 +232,10 @@ function findTaskOwner(
   spec: WorkloadSpec,
 ): ContainerStackOptions {
   const stack = service === null ? undefined : findServiceStack(world, service);
-  const { awsEndpoint, registry, ...options } = getContainerSettings(world, stack);
+  const { awsEndpoint, registry, replacements, ...options } = getContainerSettings(world, stack);
   const built = selectBuiltImages(world, stack, spec);
-  return { stackName: stack?.stackName ?? '', ...options, ...(built && { built }) };
+  const images = { ...options.images, ...selectGivenImages(world, stack, spec) };
+  return { stackName: stack?.stackName ?? '', ...options, images, ...(built && { built }) };
 }
 
 const CLOSE_TIMEOUT_MS = 3_000;

@@ -9,6 +9,7 @@ export const dockerBackend: Backend = {
   server: {
     name: 'Docker daemon',
     probe: async (...request) => (await import('./probe.ts')).probeDocker(...request),
+    listImages: async () => (await load()).listImages(),
     build: async (builds, options) => (await load()).buildImages(builds, options),
     refresh: async (world, options) => (await load()).refreshContainers(world, options),
     openContainers: async (world, stateDir) => (await load()).openContainers(world, stateDir),

@@ -1,14 +1,8 @@
-import {
-  connectToDaemon,
-  createDaemonUnavailableError,
-  type DockerDaemon,
-  isDaemonUnusable,
-  listDockerVolumes,
-  removeDockerVolume,
-} from '../../docker/index.ts';
+import { listDockerVolumes, removeDockerVolume } from '../../docker/index.ts';
 import type { World } from '../../world/index.ts';
 import type { StoredVolume } from '../backend.ts';
 import { toStateIdentity } from '../containers/connection.ts';
+import { withDaemon } from './with-daemon.ts';
 
 export async function listVolumes(world: World): Promise<readonly StoredVolume[]> {
   const volumes = await withDaemon((daemon) =>
@@ -19,13 +13,4 @@ export async function listVolumes(world: World): Promise<readonly StoredVolume[]
     removeCommand: `docker volume rm ${volume.name}`,
     remove: () => withDaemon((daemon) => removeDockerVolume(daemon, volume.name)),
   }));
-}
-
-async function withDaemon<T>(action: (daemon: DockerDaemon) => Promise<T>): Promise<T> {
-  const daemon = await connectToDaemon(process.env);
-  try {
-    return await action(daemon);
-  } catch (error) {
-    throw isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error;
-  }
 }

@@ -43,6 +43,15 @@ export async function findLocalImage(
   }
 }
 
+/** Lists the tags and digests of all images. */
+export async function listLocalImages({ docker }: DockerDaemon): Promise<readonly string[]> {
+  const images = await docker.listImages();
+  return images.flatMap(({ RepoTags, RepoDigests }) => [
+    ...(RepoTags ?? []),
+    ...(RepoDigests ?? []),
+  ]);
+}
+
 /** Lists the paths that an image declares with `VOLUME`. */
 export async function listImageVolumes({ docker }: DockerDaemon, image: string): Promise<string[]> {
   const { Config } = await docker.getImage(image).inspect();

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ContainerDefinition,
+  findBuiltImage,
   groupByStopOrder,
   type LocalProblem,
   SIGKILL_EXIT_CODE,
@@ -69,7 +70,7 @@ export async function findExecFormatFailure(
   const support = await checkPlatform(
     daemon,
     task,
-    images[image] ?? built?.[image] ?? image,
+    findBuiltImage(images, { name: container, image }) ?? built?.[image] ?? image,
     local,
   );
   if (support === 'unsupported') return undefined;

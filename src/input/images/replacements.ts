@@ -1,0 +1,42 @@
+import { UNKNOWN } from './shell.ts';
+
+/** A local image for the containers that fit two patterns, which can contain `UNKNOWN`. Persisted. */
+export interface ImageReplacement {
+  readonly container: string;
+  readonly image: string;
+  /** The images of other containers that `image` would fit too. */
+  readonly except: readonly string[];
+  readonly local: string;
+}
+
+/** Whether a text can be the value of a pattern, in which `UNKNOWN` stands for any text. */
+export function fitsPattern(pattern: string, text: string): boolean {
+  const [first = '', ...rest] = pattern.split(UNKNOWN);
+  const last = rest.pop();
+  if (last === undefined) return text === first;
+  let position = first.length;
+  for (const part of rest) {
+    const index = text.indexOf(part, position);
+    if (index < 0) return false;
+    position = index + part.length;
+  }
+  return text.startsWith(first) && text.slice(position).endsWith(last);
+}
+
+/** Returns the local image of the first replacement that selects a container. */
+export function findReplacement(
+  replacements: readonly ImageReplacement[],
+  { name, image }: { readonly name: string; readonly image: string },
+): string | undefined {
+  return replacements.find(
+    (one) =>
+      fitsPattern(one.container, name) &&
+      fitsPattern(one.image, image) &&
+      !one.except.some((other) => fitsPattern(other, image)),
+  )?.local;
+}
+
+/** Replaces the account and Region in the name of an image in Amazon ECR. */
+export function omitEcrPlace(image: string): string {
+  return image.replace(/^[^/]*\.dkr\.ecr\.[^/]*\//, 'ecr/');
+}
