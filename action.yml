@@ -29,13 +29,14 @@ inputs:
     description: Codes of warnings to suppress, separated by spaces, commas or lines
   parameters:
     description: Template parameter values, one Name=Value per line
+  images:
+    description: Images of the change that this job has built, one name=image per line. The name is a container or an image of the stacks
   capabilities:
     description: Capabilities to acknowledge, separated by spaces, commas or lines. Without a target, all are
   scenario:
     description: Scenario file that describes images, hosts and networks
   runtime:
-    description: Runtime for ECS tasks, "simulation" or "docker"
-    default: simulation
+    description: Runtime for ECS tasks, "simulation" or "docker". The default is "docker" with images, and otherwise "simulation"
   options:
     description: Other options of the check command, or of deploy with a target, one per line, without shell quoting
   working-directory:
@@ -103,6 +104,7 @@ runs:
         INPUT_ONLY_NEW: ${{ inputs.only-new }}
         INPUT_IGNORE: ${{ inputs.ignore }}
         INPUT_PARAMETERS: ${{ inputs.parameters }}
+        INPUT_IMAGES: ${{ inputs.images }}
         INPUT_CAPABILITIES: ${{ inputs.capabilities }}
         INPUT_SCENARIO: ${{ inputs.scenario }}
         INPUT_RUNTIME: ${{ inputs.runtime }}

@@ -15,6 +15,7 @@ const resultFile = join(mkdtempSync(join(env.RUNNER_TEMP, 'overcast-cfn-')), 're
 const [assemblies, baseAssemblies] = [env.INPUT_ASSEMBLIES, env.INPUT_BASE_ASSEMBLIES].map(
   (input = '') => splitLines(input).map((line) => line.trim()),
 );
+const images = splitLines(env.INPUT_IMAGES ?? '').map((line) => line.trim());
 const conflict = findInputConflict();
 const { code, stderr } = conflict
   ? { code: EXIT_INVALID, stderr: conflict }
@@ -78,7 +79,8 @@ function buildSharedOptions() {
     ...toOptions('report', ['github', `json=${resultFile}`]),
     ...toOptions('fail-on', [env.INPUT_FAIL_ON]),
     ...(env.INPUT_ONLY_NEW === 'true' ? ['--only-new'] : []),
-    ...toOptions('runtime', [env.INPUT_RUNTIME]),
+    ...toOptions('runtime', [env.INPUT_RUNTIME || (images.length > 0 ? 'docker' : 'simulation')]),
+    ...toOptions('image', images),
     ...toOptions('scenario', [env.INPUT_SCENARIO]),
     ...toOptions('ignore', splitWords(env.INPUT_IGNORE)),
     ...toOptions('parameter-overrides', splitLines(env.INPUT_PARAMETERS)),

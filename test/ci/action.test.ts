@@ -49,6 +49,18 @@ describe('the GitHub Action', () => {
     assert.deepEqual(readdirSync(job.workspace), ['infra']);
   });
 
+  test('images reach the command as text, and select Docker unless a runtime is set', (t) => {
+    const job = createJob(t);
+    const name = 'other$(touch ran)';
+    const inputs = { target: 'infra/web-service.yml', images: `\n  ${name}=shop:ci\n` };
+    const { outputs } = runAction(job, { ...inputs, runtime: 'simulation' });
+    const unused = readResult(outputs).diagnosis.find(({ code }) => code === 'IMAGE-OPTION-UNUSED');
+    assert(unused?.title.includes(name));
+    assert.deepEqual(readdirSync(job.workspace), ['infra']);
+    const invalid = { ...inputs, options: '--no-synth', target: '' };
+    assert.match(runAction(job, invalid).log, /Cannot use --no-synth with --runtime docker/);
+  });
+
   test('only the input gives credentials to an app with an invented account', (t) => {
     const code = `require('fs').appendFileSync('runs', process.env.CDK_DEFAULT_ACCOUNT + ' ' + (process.env.AWS_CONFIG_FILE === require('os').devNull) + '\\n');`;
     for (const allow of ['false', 'true']) {

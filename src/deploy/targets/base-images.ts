@@ -1,9 +1,8 @@
 // An image that the command names belongs to the change, so the base needs one of its own.
 
-import { getMember, toArray } from '../../base/common/index.ts';
+import { getMember, toArray, toObject } from '../../base/common/index.ts';
 import { omitEcrPlace, parseImageName } from '../../input/images/index.ts';
 import { compileAllowedPattern } from '../../input/language/index.ts';
-import { getDeclarations, getDefault } from '../workspace/stored-parameters.ts';
 import { type ImageOptions, isBackingImage, isGivenName } from './given-images.ts';
 import type { GivenImage, StackTarget } from './targets.ts';
 
@@ -50,11 +49,11 @@ export function addBaseImages<Stack extends StackTarget>(
   stack: Stack,
   head: readonly StackTarget[],
 ): Stack {
-  const declared = getDeclarations(stack);
+  const declared = toObject(stack.template.body['Parameters']);
   const values = listGivenParameters(head).flatMap((one) => {
     const { name, given } = one;
     const isOpen = Object.hasOwn(declared, name) && !Object.hasOwn(stack.parameters, name);
-    if (!isOpen || isEarlierImage(getDefault(declared, name), given)) return [];
+    if (!isOpen || isEarlierImage(String(getMember(declared[name], 'Default') ?? ''), given)) return [];
     const allowed = toArray(getMember(declared[name], 'AllowedValues')).map(String);
     const pattern = compileAllowedPattern(
       String(getMember(declared[name], 'AllowedPattern') ?? '.*'),
@@ -79,7 +78,7 @@ export function addBaseImages<Stack extends StackTarget>(
 }
 
 /** A default in another repository than the one that the pipeline pushes to is only a sample. */
-function isEarlierImage(defaultValue: string | undefined, given: string): boolean {
+function isEarlierImage(defaultValue: string, given: string): boolean {
   if (!defaultValue) return false;
   const toRepository = (image: string) => parseImageName(omitEcrPlace(image)).repository;
   return !given.includes('/') || toRepository(defaultValue) === toRepository(given);

@@ -80,6 +80,8 @@ function weakenFinding(finding: Finding): Finding {
     return finding;
   if (isErrorFinding(finding)) {
     if (guesses.every(isAppInput)) return { ...rest, ...describeDoubt(finding, guesses) };
+    if (guesses.every(({ input }) => input === 'dockerfile'))
+      return { ...rest, ...describeDockerfileDoubt(finding, guesses) };
     return {
       ...rest,
       code: 'VALUE-INVENTED',
@@ -128,6 +130,18 @@ export function describeDoubt(
   } as const;
 }
 
+/** A guessed Dockerfile is usually the right one, so the diagnosis of its container comes first. */
+function describeDockerfileDoubt({ title, hint }: Finding, guesses: readonly Origin[]) {
+  const files = [...new Set(guesses.map(({ source, name }) => source ?? name))].join(' and ');
+  const doubt = `No file of the project says that ${files} builds the image, so this is no failure yet.`;
+  return {
+    code: 'VALUE-INVENTED',
+    severity: 'warning',
+    title: `With the guessed ${files}: ${title}`,
+    hint: `${hint ? `${hint}\n` : ''}${doubt} ${describeRemedies(guesses)}`,
+  } as const;
+}
+
 function describeRemedies(guesses: readonly Origin[]): string {
   const overrides = guesses.flatMap(({ input, name }) =>
     input === 'parameter' && !name.startsWith('AWS::') ? `${name}=<value>` : [],
@@ -171,6 +185,6 @@ function describeRemedy({ input, name }: Origin): string | undefined {
     case 'link':
       return `If ${name} is the right stack, list it under dependsOn in overcast-cfn.yml. Otherwise, list the right one.`;
     case 'dockerfile':
-      return `List the right Dockerfile for ${name} under images in overcast-cfn.yml, without "match: guessed".`;
+      return `To confirm or correct the Dockerfile of ${name}, list it under images in overcast-cfn.yml, without "match: guessed".`;
   }
 }

@@ -1,6 +1,7 @@
 import { UNKNOWN } from '../../images/index.ts';
 import { listCommandPaths, type ProjectCommand } from '../commands/index.ts';
 import type { NamedValues } from '../model.ts';
+import { isKnown, splitImageName } from './names.ts';
 
 /** A build that a file of the project describes. Texts other than paths can contain `UNKNOWN`. */
 export interface DescribedBuild {
@@ -12,6 +13,8 @@ export interface DescribedBuild {
   readonly target?: string;
   readonly buildArgs: NamedValues;
   readonly tags: readonly string[];
+  /** The parameters to which a later command passes one of the tags. */
+  readonly parameters?: readonly string[];
   /** The name of the Compose service. */
   readonly service?: string;
 }
@@ -32,6 +35,7 @@ export function findBuilds(
     byEntry.set(command.entry, builds);
     const [program, first, source, tag] = command.words;
     if (program === 'docker' && first === 'tag') addTag(builds, source, tag);
+    if (program !== 'docker') addParameters(builds, command.words);
     const options = readOptions(command);
     const build = options && locateBuild(options, command, dockerfiles);
     if (build !== undefined) builds.push(build);
@@ -75,6 +79,16 @@ function addTag(builds: DescribedBuild[], source = '', tag = ''): void {
   const build = builds[index];
   if (build !== undefined && (builds.length === 1 || !source.includes(UNKNOWN)))
     builds[index] = { ...build, tags: [...build.tags, tag] };
+}
+
+function addParameters(builds: DescribedBuild[], words: readonly string[]): void {
+  for (const word of builds.length === 0 ? [] : words) {
+    const [, name, image = ''] = /^(?:ParameterKey=)?(\w+)(?:,ParameterValue)?=(.+)$/.exec(word) ?? [];
+    if (name === undefined || !isKnown(splitImageName(image).repository)) continue;
+    const index = builds.findLastIndex(({ tags }) => tags.includes(image));
+    const build = builds[index];
+    if (build) builds[index] = { ...build, parameters: [...(build.parameters ?? []), name] };
+  }
 }
 
 /** A build whose paths are as written. */

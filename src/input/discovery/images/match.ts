@@ -53,12 +53,58 @@ export function matchImage(
   const tagged = matchRepository(container, candidates, evidence);
   // A published image can be older than the Dockerfile.
   if (kind === 'public') return tagged && { ...tagged, isCertain: false };
-  return (
+  const stated =
     tagged ??
-    matchImageDefinition(container, candidates, evidence) ??
-    matchNames(container, candidates, evidence) ??
-    matchOnlyImage(container, candidates, evidence)
+    matchParameter(container, candidates, evidence) ??
+    matchImageDefinition(container, candidates, evidence);
+  if (stated !== undefined) return stated;
+  const match =
+    matchNames(container, candidates, evidence) ?? matchOnlyImage(container, candidates, evidence);
+  return match && { ...match, isCertain: isOnlyBuild(match, container, candidates, evidence) };
+}
+
+/** Whether commands build one image, and only this container can run it. */
+function isOnlyBuild(
+  { candidates: [only, other] }: ImageMatch,
+  container: StackContainer,
+  all: readonly Candidate[],
+  { builds, containers }: ImageEvidence,
+): boolean {
+  if (only === undefined || other !== undefined || hasVariant(only, all)) return false;
+  const commands = builds.filter(({ service }) => service === undefined);
+  const { repository } = splitImageName(container.image.text);
+  return (
+    // A known repository that no build names can be filled from elsewhere.
+    (!isKnown(repository) || isImageToken(repository)) &&
+    commands.some(({ dockerfile }) => dockerfile === only.dockerfile) &&
+    selectCommands(all).every(
+      ({ dockerfile, target }) => dockerfile === only.dockerfile && target === only.target,
+    ) &&
+    containers.every((one) => one === container || !/private|asset/.test(classifyImage(one)))
   );
+}
+
+function hasVariant(own: Pick<Candidate, 'dockerfile'>, all: readonly Candidate[]): boolean {
+  return all.some((one) => one.dockerfile !== own.dockerfile && toLabel(one) === toLabel(own));
+}
+
+/** A command passes the tag of a build as the parameter that is the container's image. */
+function matchParameter(
+  container: StackContainer,
+  all: readonly Candidate[],
+  { containers }: ImageEvidence,
+): ImageMatch | undefined {
+  // Stacks that have a parameter of the same name can get different images.
+  const own = container.image.sources.filter((name) =>
+    containers.every((one) => one === container || !one.image.sources.includes(name)),
+  );
+  const candidates = selectBuilds(all, ({ parameters = [] }) =>
+    parameters.some((name) => own.includes(name)),
+  );
+  const build = candidates[0]?.builds[0];
+  if (build === undefined) return undefined;
+  const reason = `${build.file} builds it, and its name is passed as the image`;
+  return { candidates, reason, isCertain: !hasVariant(build, all) };
 }
 
 /** Every container is compared with every Dockerfile, so each is interpreted only once. */
@@ -155,18 +201,15 @@ function matchRepository(
   const isCertain = candidates.some(({ builds }) =>
     builds.some(({ service, tags }) => service === undefined || tags[0]?.includes('.dkr.ecr.')),
   );
-  const hasVariant = all.some(
-    (other) => other.dockerfile !== build.dockerfile && toLabel(other) === toLabel(build),
-  );
   const reason = `${build.file} builds it under the image's name`;
-  return { candidates, reason, isCertain: isCertain && !hasVariant };
+  return { candidates, reason, isCertain: isCertain && !hasVariant(build, all) };
 }
 
 /** A build spec that writes `imagedefinitions.json` names the container of the image that it builds. */
 function matchImageDefinition(
   { name }: StackContainer,
   all: readonly Candidate[],
-  { files, builds }: ImageEvidence,
+  { files, builds, containers }: ImageEvidence,
 ): ImageMatch | undefined {
   const candidates = selectBuilds(all, ({ file }) => {
     const text = files.read(file) ?? '';
@@ -174,10 +217,11 @@ function matchImageDefinition(
     const isOnly = names.length === 1 && builds.filter((build) => build.file === file).length === 1;
     return isOnly && names[0]?.[1] === name;
   });
-  const file = candidates[0]?.builds[0]?.file;
-  return file === undefined
-    ? undefined
-    : { candidates, reason: `${file} builds it for a container of this name` };
+  const build = candidates[0]?.builds[0];
+  if (build === undefined) return undefined;
+  const isUnique = containers.filter((one) => one.name === name).length === 1;
+  const reason = `${build.file} builds it for a container of this name`;
+  return { candidates, reason, isCertain: isUnique && !hasVariant(build, all) };
 }
 
 function matchNames(

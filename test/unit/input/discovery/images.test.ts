@@ -87,7 +87,7 @@ test('keeps the context, stage and literal arguments of a build, but no secret',
   ]);
 });
 
-test('guesses from names, a Compose service, image definitions, or the only Dockerfile', async () => {
+test('guesses from names, a Compose service or the only Dockerfile, and follows image definitions', async () => {
   const cases: readonly (readonly [Texts, string])[] = [
     [{ ...TWO, 'services/order/Dockerfile': NODE }, 'services/order/Dockerfile'],
     [{ ...TWO, 'Dockerfile.orders': NODE }, 'Dockerfile.orders'],
@@ -104,8 +104,10 @@ test('guesses from names, a Compose service, image definitions, or the only Dock
     ],
     [{ Dockerfile: NODE, 'Dockerfile.dev': NODE }, 'Dockerfile'],
   ];
-  for (const [texts, expected] of cases)
-    assert.deepEqual(await summarize(ORDERS, texts), [`app ${expected} guessed`]);
+  for (const [texts, expected] of cases) {
+    const match = 'buildspec.yml' in texts ? 'stated' : 'guessed';
+    assert.deepEqual(await summarize(ORDERS, texts), [`app ${expected} ${match}`]);
+  }
 });
 
 test('uses neither of two Dockerfiles that fit, and names the flag that decides', async () => {
@@ -215,4 +217,28 @@ test('reads any text in a build file without an exception or a path outside the 
     },
   );
   await fc.assert(property, { seed: 1, numRuns: 300 });
+});
+
+describe('a Dockerfile that the project builds for a container is stated', () => {
+  const GATEWAY = toTask({ gateway: '!Ref ImageUri' }, PARAMETER);
+  const BUILT = { 'app/Dockerfile': NODE, 'deploy.sh': 'docker build -t "$IMAGE" app\n' };
+
+  test('if it is the only built image for the only unknown one', async () => {
+    assert.deepEqual(await summarize(GATEWAY, BUILT), ['gateway app/Dockerfile stated']);
+  });
+
+  test('but not without a build, or for a repository that no build names', async () => {
+    assert.deepEqual(await summarize(GATEWAY, { 'app/Dockerfile': NODE }), ['gateway app/Dockerfile guessed']);
+    assert.deepEqual(await summarize(ORDERS, BUILT), ['app app/Dockerfile guessed']);
+  });
+
+  test('if a command passes its tag as the parameter of the image', async () => {
+    const template = toTask({ one: '!Ref A', two: '!Ref B' }, 'Parameters: { A: { Type: String }, B: { Type: String } }');
+    const script = `docker build -t $R/x:$T one\ndocker build -t $R/y:$T two
+aws cloudformation deploy --template-file shop.yml --stack-name shop --parameter-overrides A=$R/y:$T B=$R/x:$T\n`;
+    assert.deepEqual(await summarize(template, { ...TWO, 'deploy.sh': script }), [
+      'one two/Dockerfile stated',
+      'two one/Dockerfile stated',
+    ]);
+  });
 });
