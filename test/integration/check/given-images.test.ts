@@ -25,7 +25,7 @@ function toTemplate(images: { [name: string]: unknown }, Parameters = {}, more =
 }
 
 function listChanged({ stacks }: ResultDocument): readonly string[] {
-  return stacks.flatMap(({ changes }) => (changes ?? []).map((one) => one.ResourceChange.LogicalResourceId)).sort();
+  return stacks.flatMap(({ changes }) => (changes?.Changes ?? []).map((one) => one.ResourceChange.LogicalResourceId)).sort();
 }
 
 function listUnused({ diagnosis }: ResultDocument) {

@@ -305,6 +305,24 @@ test('an image that the user passes or replaces is not a placeholder', async (t)
     assert.equal((await run(options)).verdict, 'stable');
 });
 
+test('a given image runs in place of the Dockerfile, unless a parameter names one that is absent', async (t) => {
+  const files = {
+    ...dockerfiles('web'),
+    'build.sh': 'docker build -t public.ecr.aws/docker/library/nginx web\n',
+    'stack.json': { Parameters, Resources: web({ Ref: 'Image' }) },
+  };
+  for (const [options, expected] of [
+    [{ images: { web: NGINX } }, NGINX],
+    [{ parameterOverrides: { Image: NGINX } }, NGINX],
+    [{ parameterOverrides: { Image: `${ECR}/web:1` } }, 'web-Dockerfile'],
+  ] as const) {
+    await t.test(JSON.stringify(options), async (t) => {
+      const { run, started } = await createProject(t, files);
+      assert.deepEqual([(await run(options)).verdict, [...started]], ['stable', [expected]]);
+    });
+  }
+});
+
 test('cwd locates the build context, and an abort removes the containers', async (t) => {
   const files = { ...dockerfiles('web'), 'stack.json': { Resources: web(`${ECR}/web:1`) } };
   const { started, directory: cwd, daemon } = await createProject(t, files);

@@ -1,5 +1,6 @@
 // Decides which services a change affects. In any doubt, a service is affected.
 
+import { findReplacement } from '../../../input/images/index.ts';
 import { memoize, PLACEHOLDER_REGISTRY, type SourceSpan } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
 import { formatServiceId, type ServiceId } from '../../../deploy/requests/index.ts';
@@ -100,9 +101,14 @@ export async function listAffectedServices(
     );
     return path && `${path} changed, and may be a source of the image of ${name}`;
   };
+  const givenImages = stacks.head
+    .flatMap((stack) => stack.givenImages ?? [])
+    .map((one) => ({ ...one, local: one.given }));
   const reasons = new Map<string, string>();
   const services = compared.map(({ old, next, containers }) => {
-    const given = containers.find(({ image }) => Object.hasOwn(request?.images ?? {}, image));
+    const given = containers.find(
+      (one) => Object.hasOwn(request?.images ?? {}, one.image) || findReplacement(givenImages, one),
+    );
     const setting =
       (old ? explainSettings(old, next) : 'it is new') ??
       (isComplete ? undefined : 'the simulated update did not complete');
