@@ -53,7 +53,8 @@ export function addBaseImages<Stack extends StackTarget>(
   const values = listGivenParameters(head).flatMap((one) => {
     const { name, given } = one;
     const isOpen = Object.hasOwn(declared, name) && !Object.hasOwn(stack.parameters, name);
-    if (!isOpen || isEarlierImage(String(getMember(declared[name], 'Default') ?? ''), given)) return [];
+    if (!isOpen || isEarlierImage(String(getMember(declared[name], 'Default') ?? ''), given))
+      return [];
     const allowed = toArray(getMember(declared[name], 'AllowedValues')).map(String);
     const pattern = compileAllowedPattern(
       String(getMember(declared[name], 'AllowedPattern') ?? '.*'),

@@ -66,7 +66,7 @@ export function findGivenImage(
 export function selectGivenImages(
   world: World,
   owner: Stack | undefined,
-  { taskDefinition, containers }: Pick<WorkloadSpec, 'taskDefinition' | 'containers'>,
+  { taskDefinition, containers }: TaskContainers,
 ): BuiltImages {
   const stack =
     Object.values(world.engine.stacks).find(

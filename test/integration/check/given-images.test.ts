@@ -10,11 +10,15 @@ import { findReplacement } from '../../../src/input/images/index.ts';
 import { createRepository } from './sample-repository.ts';
 
 const ECR = '111122223333.dkr.ecr.eu-west-1.amazonaws.com';
-const OWN = '${AWS::AccountId}.dkr.ecr.${AWS::Region}.amazonaws.com';
+const OWN = `\${AWS::AccountId}.dkr.ecr.\${AWS::Region}.amazonaws.com`;
 const TEXT = { Type: 'String' };
 
 function toTemplate(images: { [name: string]: unknown }, Parameters = {}, more = {}): string {
-  const ContainerDefinitions = Object.entries(images).map(([Name, Image]) => ({ Name, Image, Memory: 64 }));
+  const ContainerDefinitions = Object.entries(images).map(([Name, Image]) => ({
+    Name,
+    Image,
+    Memory: 64,
+  }));
   const Service = { TaskDefinition: { Ref: 'Task' }, DesiredCount: 0 };
   const Resources = {
     Task: { Type: 'AWS::ECS::TaskDefinition', Properties: { ContainerDefinitions } },
@@ -25,7 +29,10 @@ function toTemplate(images: { [name: string]: unknown }, Parameters = {}, more =
 }
 
 function listChanged({ stacks }: ResultDocument): readonly string[] {
-  return stacks.flatMap(({ changes }) => (changes?.Changes ?? []).map((one) => one.ResourceChange.LogicalResourceId)).sort();
+  return stacks
+    .flatMap(({ resources }) => resources)
+    .flatMap(({ logicalId, status }) => (status === 'UPDATE_COMPLETE' ? logicalId : []))
+    .sort();
 }
 
 function listUnused({ diagnosis }: ResultDocument) {
@@ -35,20 +42,24 @@ function listUnused({ diagnosis }: ResultDocument) {
 describe('an image that a parameter names', () => {
   const table = {
     Type: 'AWS::SQS::Queue',
-    Properties: { QueueName: { 'Fn::Sub': 'jobs-${Stage}' } },
+    Properties: { QueueName: { 'Fn::Sub': `jobs-\${Stage}` } },
   };
   const forms = [
     [{ Ref: 'Build' }, TEXT, 'web-ci:1'],
     [{ Ref: 'Build' }, { ...TEXT, Default: 'example.com/web:1' }, 'example.com/web:2'],
     [{ Ref: 'Build' }, TEXT, `example.com/web@sha256:${'a'.repeat(64)}`],
-    [{ 'Fn::Sub': 'example.com/web:${Build}' }, TEXT, 'abc123'],
-    [{ 'Fn::Sub': 'example.com/web:v${Build}' }, { Type: 'Number' }, '17'],
-    [{ 'Fn::Sub': 'example.com/web:${Build}' }, { ...TEXT, AllowedPattern: '[a-f0-9]{6}' }, 'abc123'],
-    [{ 'Fn::Sub': '${Build}:latest' }, TEXT, 'web-ci'],
+    [{ 'Fn::Sub': `example.com/web:\${Build}` }, TEXT, 'abc123'],
+    [{ 'Fn::Sub': `example.com/web:v\${Build}` }, { Type: 'Number' }, '17'],
+    [
+      { 'Fn::Sub': `example.com/web:\${Build}` },
+      { ...TEXT, AllowedPattern: '[a-f0-9]{6}' },
+      'abc123',
+    ],
+    [{ 'Fn::Sub': `\${Build}:latest` }, TEXT, 'web-ci'],
   ] as const;
   for (const [image, Build, value] of forms) {
     test(`belongs to the change only, as ${JSON.stringify(image)} with ${value}`, async (t) => {
-      const side = { 'Fn::Sub': 'example.com/side:${Stage}' };
+      const side = { 'Fn::Sub': `example.com/side:\${Stage}` };
       const text = toTemplate({ web: image, side }, { Build, Stage: TEXT }, { Queue: table });
       const directory = createRepository(t, { 'web.json': text, 'old.txt': text });
       const options = { parameterOverrides: { Build: value, Stage: 'prod' }, predict: false };
@@ -74,14 +85,21 @@ describe('the name in --image', () => {
 
   test('selects its container, whatever was invented, and no other', async () => {
     const registries = fc.constantFrom(OWN, ECR);
-    const tags = fc.constantFrom('${Tag}', 'v1');
+    const tags = fc.constantFrom(`\${Tag}`, 'v1');
     const names = fc.constantFrom(`${ECR}/shop/api:v1`, 'shop/api:v1', 'shop/api', 'api', 'main');
     await fc.assert(
       fc.asyncProperty(registries, tags, names, async (registry, tag, name) => {
         const toImage = (repository: string) => ({ 'Fn::Sub': `${registry}/${repository}:${tag}` });
-        const images = { main: toImage('shop/api'), side: toImage('shop/web-api'), log: { Ref: 'Uri' } };
+        const images = {
+          main: toImage('shop/api'),
+          side: toImage('shop/web-api'),
+          log: { Ref: 'Uri' },
+        };
         const selected = await select(images, name);
-        assert.deepEqual(selected.map(({ container }) => container), ['main']);
+        assert.deepEqual(
+          selected.map(({ container }) => container),
+          ['main'],
+        );
         const host = registry === ECR ? ECR : '000000000000.dkr.ecr.us-east-1.amazonaws.com';
         const replacements = selected.map((one) => ({ ...one, local: 'local:1' }));
         const image = `${host}/shop/api:${tag === 'v1' ? tag : 'latest'}`;
@@ -110,7 +128,12 @@ describe('the name in --image', () => {
     });
     const options = { images: { api: 'api:ci', wbe: 'web:ci' }, failOn: 'warning' } as const;
     const { result: checked } = await check({ ...options, directory, base: 'HEAD', onlyNew: true });
-    const { result: deployed } = await deploy({ ...options, target: join(directory, 'api.json'), ephemeral: true, runtime: 'simulation' });
+    const { result: deployed } = await deploy({
+      ...options,
+      target: join(directory, 'api.json'),
+      ephemeral: true,
+      runtime: 'simulation',
+    });
     for (const result of [checked, deployed]) {
       const [unused, ...others] = listUnused(result);
       assert.deepEqual(others, []);
@@ -118,7 +141,11 @@ describe('the name in --image', () => {
       assert.match(unused?.hint ?? '', /api \(example.com\/api:1\).*--runtime docker/);
     }
     assert.equal(listUnused(checked)[0]?.introduced, true);
-    const { result: ignored } = await check({ ...options, directory, ignore: ['IMAGE-OPTION-UNUSED'] });
+    const { result: ignored } = await check({
+      ...options,
+      directory,
+      ignore: ['IMAGE-OPTION-UNUSED'],
+    });
     assert.deepEqual(listUnused(ignored), []);
   });
 });

@@ -1,6 +1,5 @@
 // Decides which services a change affects. In any doubt, a service is affected.
 
-import { findReplacement } from '../../../input/images/index.ts';
 import { memoize, PLACEHOLDER_REGISTRY, type SourceSpan } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
 import { formatServiceId, type ServiceId } from '../../../deploy/requests/index.ts';
@@ -11,7 +10,7 @@ import {
   loadBuildComparison,
   type SourceVersions,
 } from '../../../input/discovery/index.ts';
-import { findContainerKey } from '../../../input/images/index.ts';
+import { findContainerKey, findReplacement } from '../../../input/images/index.ts';
 import { createNeedsLookup } from '../../stacks/index.ts';
 import { findImageBuild, mayBeApplication } from './changed-builds.ts';
 import type { ContainerVersion, ServiceVersion, UpdateWatch } from './watch-update.ts';

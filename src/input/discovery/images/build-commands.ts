@@ -83,7 +83,8 @@ function addTag(builds: DescribedBuild[], source = '', tag = ''): void {
 
 function addParameters(builds: DescribedBuild[], words: readonly string[]): void {
   for (const word of builds.length === 0 ? [] : words) {
-    const [, name, image = ''] = /^(?:ParameterKey=)?(\w+)(?:,ParameterValue)?=(.+)$/.exec(word) ?? [];
+    const [, name, image = ''] =
+      /^(?:ParameterKey=)?(\w+)(?:,ParameterValue)?=(.+)$/.exec(word) ?? [];
     if (name === undefined || !isKnown(splitImageName(image).repository)) continue;
     const index = builds.findLastIndex(({ tags }) => tags.includes(image));
     const build = builds[index];

@@ -228,12 +228,17 @@ describe('a Dockerfile that the project builds for a container is stated', () =>
   });
 
   test('but not without a build, or for a repository that no build names', async () => {
-    assert.deepEqual(await summarize(GATEWAY, { 'app/Dockerfile': NODE }), ['gateway app/Dockerfile guessed']);
+    assert.deepEqual(await summarize(GATEWAY, { 'app/Dockerfile': NODE }), [
+      'gateway app/Dockerfile guessed',
+    ]);
     assert.deepEqual(await summarize(ORDERS, BUILT), ['app app/Dockerfile guessed']);
   });
 
   test('if a command passes its tag as the parameter of the image', async () => {
-    const template = toTask({ one: '!Ref A', two: '!Ref B' }, 'Parameters: { A: { Type: String }, B: { Type: String } }');
+    const template = toTask(
+      { one: '!Ref A', two: '!Ref B' },
+      'Parameters: { A: { Type: String }, B: { Type: String } }',
+    );
     const script = `docker build -t $R/x:$T one\ndocker build -t $R/y:$T two
 aws cloudformation deploy --template-file shop.yml --stack-name shop --parameter-overrides A=$R/y:$T B=$R/x:$T\n`;
     assert.deepEqual(await summarize(template, { ...TWO, 'deploy.sh': script }), [

@@ -179,7 +179,8 @@ export async function startContainerDaemon(
     if (method === 'DELETE' && networks.delete(path.slice('/networks/'.length)))
       return { status: 204, body: '' };
     if (path === '/images/create') return createImage(query);
-    if (path === '/images/json') return json([{ RepoTags: Object.keys(images), RepoDigests: null }]);
+    if (path === '/images/json')
+      return json([{ RepoTags: Object.keys(images), RepoDigests: null }]);
     if (path.startsWith('/images/'))
       return inspectImage(path.slice('/images/'.length, -'/json'.length));
     if (path === '/containers/json') {
