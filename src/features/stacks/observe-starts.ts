@@ -3,6 +3,7 @@
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
 import type { StackReport } from '../../deploy/documents/result-document.ts';
 import { deployStacks } from '../../deploy/execution/deploy-stacks.ts';
+import { useLocalImages } from '../../deploy/execution/local-images.ts';
 import { observeServices } from '../../deploy/execution/observe-services.ts';
 import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { findAbort } from '../../deploy/execution/start-services.ts';
@@ -57,7 +58,8 @@ export async function observeStarts(
       const context = { tx, request, scenario, known, defaultRuntime: 'docker' } as const;
       const runner = createRunner(tx, { ...request, predict: false }, known, request);
       try {
-        const created = await createStacks(context, locateTargets(stacks, [], request), runner);
+        const targets = await useLocalImages(context, 'docker', locateTargets(stacks, [], request));
+        const created = await createStacks(context, targets, runner);
         return await startSelected(context, created, selected, runner);
       } finally {
         await runner.close();
