@@ -2,7 +2,7 @@
 import {
   addMs,
   type DetailedFailure,
-  findErrorLines,
+  quoteError,
   nextHex32,
   SECOND_MS,
   type TaskId,
@@ -140,8 +140,7 @@ function applyEnd(
   if (onlyHere === undefined || (isAnswered && !onlyHere.explainsAnyCheck)) return;
   failure.localProblem = { hasRun: because.kind !== 'failed-to-start', ...onlyHere };
   if (isRecorded) return;
-  const output = instance.container?.logTail ?? [];
-  const errors = findErrorLines(output).flatMap((index) => output[index] ?? []);
+  const errors = quoteError(instance.container?.logTail ?? []);
   append(record, {
     type: 'only-here',
     atMs: nowMs,
