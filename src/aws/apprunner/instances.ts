@@ -2,8 +2,8 @@
 import {
   addMs,
   type DetailedFailure,
-  quoteError,
   nextHex32,
+  quoteError,
   SECOND_MS,
   type TaskId,
 } from '../../base/common/index.ts';

@@ -89,7 +89,7 @@ export function suggestEntry(
 }
 
 export function suggestImage(key: string): string {
-  return `Or run another image in its place. ${formatEntry(key, ['image: local-image:latest'])}`;
+  return `If it is not your application, such as a sidecar, another image can run in its place. ${formatEntry(key, ['image: local-image:latest'])}`;
 }
 
 /** An error that names a variable says more than one that quotes a placeholder, which many share. */
