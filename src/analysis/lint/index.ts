@@ -2,6 +2,7 @@
 
 export { OWN_STACK } from './actors.ts';
 export { type CheckedResource, checkResources, type LintResource } from './check-resources.ts';
+export { toEcsProblem } from './ecs-problems.ts';
 export { restateExpressFinding } from './express-findings.ts';
 export { suggestDependsOn } from './problems.ts';
 export {

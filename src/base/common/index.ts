@@ -72,6 +72,7 @@ export {
   keepAttachment,
   mapPairs,
   mapStrings,
+  mapTexts,
   parseGoBool,
   parseObject,
   parsePointer,

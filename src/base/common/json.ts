@@ -221,3 +221,17 @@ export function toValuePath(path: Path): Path {
   if (typeof step === 'string' && step.startsWith('Fn::')) return [];
   return [step, ...toValuePath(rest)];
 }
+
+/** Like `mapStrings`, for a replacement that depends on where the string is. */
+export function mapTexts(
+  value: JsonValue,
+  replace: (text: string, path: Path) => JsonValue,
+  path: Path = [],
+): JsonValue {
+  if (typeof value === 'string') return replace(value, path);
+  if (Array.isArray(value)) return value.map((item, at) => mapTexts(item, replace, [...path, at]));
+  if (!isObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, one]) => [key, mapTexts(one, replace, [...path, key])]),
+  );
+}

@@ -18,6 +18,7 @@ import { locateRemoteFindings } from '../pipeline/remote-findings.ts';
 import type { PlannedBuild } from '../planning/image-builds.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { ObservedStarts, ServiceId, ServiceStart } from '../requests/index.ts';
+import { findPipelineObstacle, locatePipelineFindings } from './pipeline-starts.ts';
 import type { OperationRunner } from './run-operation.ts';
 import { assignBuilds, buildStartImages } from './start-images.ts';
 import { type PlannedStart, type StartResult, startServices } from './start-services.ts';
@@ -52,6 +53,11 @@ export async function observeServices(
   if (builds.length > 0) assignBuilds(done, builds);
   const results = new Map<StackService, StartResult>();
   const planned = requested.flatMap((one) => {
+    const rejection = findPipelineObstacle(one.outcome, one.service);
+    if (rejection !== undefined) {
+      results.set(one.service, { outcome: 'not-started', obstacle: rejection });
+      return [];
+    }
     const task = prepareTaskStart(world, one.service);
     const obstacle = task ? findPlaceholder(context, done, one) : describeAbsence(world, one);
     if (obstacle !== undefined) results.set(one.service, obstacle);
@@ -122,12 +128,14 @@ function toServiceStart(
   const { world } = outcome;
   const state = world.docker[toEnvironmentKey(service.stack.place)];
   const runs = observeStackTree(world, service.stack).filter((run) => run.service === service.arn);
+  const locateAll = (all: readonly Finding[]) =>
+    locate(context, done, { ...outcome, findings: locatePipelineFindings(outcome, service, all) });
   return {
     service: id,
     isSelected,
     ...result,
-    findings: locate(context, done, { ...outcome, findings }),
-    doubts: locate(context, done, { ...outcome, findings: doubts }),
+    findings: locateAll(findings),
+    doubts: locateAll(doubts),
     images: inferImages(runs),
     standIns: state ? listStandIns(state, service.arn) : [],
   };

@@ -28,6 +28,9 @@ export function beginTrial(forked: World, service: TriedService): Diagnosis {
   const context = createEcsContext(forked, key);
   const ecs = createEcs(context);
   const active = findActiveService(forked, service);
+  const rejections = service.deploy?.(forked, service);
+  if (rejections !== undefined)
+    return () => (rejections.length > 0 ? rejections : diagnoseHang(forked, ecs, service, arn));
   if (startsTask && active === undefined) return recreateService(forked, ecs, service);
   if (startsTask && active?.desiredCount === 0) ecs.scaleService(arn, 1);
   else if (startsTask && active) replaceOneTask(context, active);

@@ -6,6 +6,7 @@ import {
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import { getServicePath } from '../../runtime/loop/known-images.ts';
 import type { World } from '../../runtime/world/index.ts';
 
 /** An ECS or App Runner service, and the stack that owns it. */
@@ -26,6 +27,14 @@ export function listStackServices({ engine }: World, root: Stack): readonly Stac
           : [],
       ),
     );
+}
+
+/** Returns the position of a service below its root stack. */
+export function toServicePath(
+  world: World,
+  { stack, logicalId }: StackService,
+): { readonly nestedPath: readonly string[]; readonly logicalId: string } {
+  return { nestedPath: getServicePath(world, stack, logicalId).split('/').slice(0, -1), logicalId };
 }
 
 export function findActiveService(

@@ -87,6 +87,11 @@ const PIPELINE = {
     'aws-calls': addAwsCallWarnings,
     'observed-access': forEachStack(({ findings }) => omitObservedAccess(findings)),
     'idle-services': addIdleServiceWarnings,
+    'pipeline-definitions': async (all, context) => {
+      if (!all.some(({ plan }) => plan?.target.pipelineDefinitions)) return all;
+      const { addPipelineWarnings } = await import('../checks/next-tasks/pipeline-warnings.ts');
+      return addPipelineWarnings(all, context);
+    },
     'later-operations': forEachStack(addLaterOperationNotes),
     agreements: async (all, context) => {
       const { agreements } = context.request;

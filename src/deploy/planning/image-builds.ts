@@ -1,8 +1,8 @@
 import { CONTAINER_NAME as APP_RUNNER_CONTAINER } from '../../aws/apprunner/index.ts';
 import { toContainerKey } from '../../aws/task-runtime/index.ts';
-import { UserError } from '../../base/common/index.ts';
+import { filterObjects, UserError } from '../../base/common/index.ts';
 import { join, statSync } from '../../base/host/index.ts';
-import { expandExpressServices } from '../../cloudformation/resources/index.ts';
+import { expandExpressServices, toEcsTemplateValue } from '../../cloudformation/resources/index.ts';
 import { findContainerKey, findReplacement, fitsPattern } from '../../input/images/index.ts';
 import { hasPendingToken } from '../../input/language/index.ts';
 import type { NamedBuild } from '../../runtime/backends/backend.ts';
@@ -94,8 +94,12 @@ export function listImageBuilds(
       ),
     ),
   );
+  const needed = [
+    ...containers.filter(isUsed),
+    ...all.flatMap(({ target }) => listFileContainers(target)),
+  ];
   const builds = new Map<string, PlannedBuild>();
-  for (const container of containers.filter((one) => isUsed(one) && !isGiven(one, targets))) {
+  for (const container of needed.filter((one) => !isGiven(one, targets))) {
     const { image, platform, owner, logicalId } = container;
     const own = usesProject ? listProjectBuilds(container, containers) : [];
     const source = own.length === 0 && image !== undefined && findSource(image, platform);
@@ -106,6 +110,20 @@ export function listImageBuilds(
     }
   }
   return [...builds.values()];
+}
+
+/** Lists the containers that a pipeline deploys to the services of a stack. */
+function listFileContainers(root: LinkedTarget): readonly PlannedContainer[] {
+  return (root.pipelineDefinitions ?? []).flatMap(({ service: { logicalId }, request }) =>
+    filterObjects(request['containerDefinitions']).map(({ name, image }) => ({
+      owner: { template: root.template, stackName: root.stackName },
+      root,
+      logicalId,
+      name: String(name),
+      image: String(image),
+      platform: formatTaskPlatform(toEcsTemplateValue(request['runtimePlatform'] ?? {})),
+    })),
+  );
 }
 
 /** An image that is not known yet is that of the container with the same place in the template. */

@@ -45,26 +45,37 @@ export async function addGivenImages<Stack extends StackTarget>(
   const everyContainer = listed.flatMap(({ containers }) => containers);
   // A container's name can look like a token, such as `WebApp`.
   const named = tokens.filter((token) => everyContainer.some(({ name }) => name === token));
-  const matches = matchImageNames(
-    [...references.filter((name) => !isExact(name)), ...named],
-    everyContainer,
-    references.filter(isExact),
+  // A task definition file and the definition that it replaces do not compete for a name.
+  const matches = [
+    everyContainer.filter(({ inFile }) => !inFile),
+    everyContainer.filter(({ isReplaced }) => !isReplaced),
+  ].map((rivals) =>
+    matchImageNames(
+      [...references.filter((name) => !isExact(name)), ...named],
+      rivals,
+      references.filter(isExact),
+    ),
   );
   return listed.map(({ stack, view, containers }) => {
     const parameters = listImageParameters(files, view, Object.keys(parameterOverrides));
     const givenImages = containers.flatMap((container, index): readonly GivenImage[] => {
-      const { logicalId, image } = container;
+      const { logicalId, image, inFile } = container;
       const except = containers
         .map((other) => other.image.text)
         .filter((text) => hasRepository(text) && fitsPattern(image.text, text))
         .filter((text) => text !== image.text);
-      const common = { logicalId, container: container.name, image: image.text, except };
+      // The image of a file is deployed with the account and the Region of its stack.
+      const pattern = inFile?.filled.replace(/^[^/]*\.dkr[.-]ecr[^/]*/, UNKNOWN) ?? image.text;
+      const common = { logicalId, container: container.name, image: pattern, except };
+      const written = inFile?.written ?? image.text;
       const options = names
-        .filter((name) => matches.get(name)?.includes(container) || image.text === name)
+        .filter(
+          (name) => matches.some((one) => one.get(name)?.includes(container)) || written === name,
+        )
         .map((name): GivenImage => {
           const given = images[name];
           if (given === undefined) return { ...common, kind: 'build', name, given: name };
-          const isToken = tokens.includes(name) && image.text === name;
+          const isToken = !inFile && tokens.includes(name) && written === name;
           return isToken
             ? { ...common, image: given, kind: 'token', name, given }
             : { ...common, kind: 'image', name, given, local: given };

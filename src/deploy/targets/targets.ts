@@ -42,6 +42,7 @@ import { toDisplayPath } from './display-path.ts';
 import type { TemplateFiles } from './included-files.ts';
 import { readParameters } from './parameters-file.ts';
 import { addPendingParameters } from './pending-parameters.ts';
+import type { PipelineDefinition } from './pipeline-definition.ts';
 import { listProjectTemplates } from './project-templates.ts';
 import { readText } from './read-text.ts';
 import { readResourcesToImport } from './resources-to-import.ts';
@@ -77,6 +78,8 @@ export interface StackTarget {
   readonly projectBuilds?: { readonly [key: string]: ProjectBuild };
   /** The paths of the Dockerfiles that `check` offers for an image without one. */
   readonly dockerfileChoices?: DockerfileChoices;
+  /** The task definitions that a pipeline deploys to the services of the stack and its nested stacks. */
+  readonly pipelineDefinitions?: readonly PipelineDefinition[];
   /** The local names of the images that were built for the stack. */
   readonly builtImages?: { readonly [image: string]: string };
   /** The containers whose image the command names, also in nested stacks. */

@@ -4,6 +4,7 @@ import { withTemporaryDirectory } from '../stacks/index.ts';
 import { discoverFiles, discoverWithoutConfig, type LoadedProject } from './load/load-project.ts';
 import { listProjectImages } from './open/group-images.ts';
 import { openProject } from './open/open-project.ts';
+import { addPipelineDefinitions } from './open/pipeline-definitions.ts';
 import { replaceStandInDefaults } from './open/stand-in-defaults.ts';
 import { createEmptyProjectError } from './open/unchecked.ts';
 
@@ -42,6 +43,7 @@ async function addImages(loaded: LoadedProject, request: CheckRequest): Promise<
     openProject({ ...project, apps: [] }, request, undefined, outdir),
   );
   const replaced = await replaceStandInDefaults(groups, loaded.files);
-  const { images, choices } = await listProjectImages(replaced.groups, loaded);
-  return { ...project, images, choices: [...project.choices, ...choices] };
+  const defined = addPipelineDefinitions(replaced.groups, loaded);
+  const { images, choices } = await listProjectImages(defined.groups, loaded);
+  return { ...project, images, choices: [...project.choices, ...defined.choices, ...choices] };
 }

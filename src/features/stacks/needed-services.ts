@@ -6,9 +6,9 @@ import {
   findActiveService,
   listStackServices,
   type StackService,
+  toServicePath,
 } from '../../deploy/outcomes/stack-services.ts';
 import { formatServiceId, type ServiceId } from '../../deploy/requests/index.ts';
-import { getServicePath } from '../../runtime/loop/known-images.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
 
 export interface LinkedService extends StackService {
@@ -26,11 +26,10 @@ export function listLinkedServices(world: World): readonly LinkedService[] {
   const services = Object.values(world.engine.stacks)
     .filter(({ parentId, deletedAtMs }) => parentId === undefined && deletedAtMs === null)
     .flatMap((root) =>
-      listStackServices(world, root).map((service) => {
-        const { stack, logicalId } = service;
-        const nestedPath = getServicePath(world, stack, logicalId).split('/').slice(0, -1);
-        return { ...service, id: { stackName: root.stackName, nestedPath, logicalId } };
-      }),
+      listStackServices(world, root).map((service) => ({
+        ...service,
+        id: { stackName: root.stackName, ...toServicePath(world, service) },
+      })),
     );
   const open = memoize((key: EnvironmentKey) => {
     const context = createEcsContext(world, key);

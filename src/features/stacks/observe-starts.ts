@@ -5,6 +5,7 @@ import type { StackReport } from '../../deploy/documents/result-document.ts';
 import { deployStacks } from '../../deploy/execution/deploy-stacks.ts';
 import { useLocalImages } from '../../deploy/execution/local-images.ts';
 import { observeServices } from '../../deploy/execution/observe-services.ts';
+import { applyPipelineDefinitions } from '../../deploy/execution/pipeline-starts.ts';
 import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { findAbort } from '../../deploy/execution/start-services.ts';
 import type { StackOutcome } from '../../deploy/outcomes/stack-outcome.ts';
@@ -115,6 +116,7 @@ async function startSelected(
   const abort = findAbort(runner);
   const names = selected.map(formatServiceId);
   const complete = abort ? [] : done.filter(({ result }) => result.status === 'CREATE_COMPLETE');
+  applyPipelineDefinitions(complete);
   const requested = listRequestedStarts(complete, ({ id }) => names.includes(formatServiceId(id)));
   const builds = listImageBuilds(context, plan);
   const observed = await observeServices(context, done, requested, builds, runner);

@@ -22,7 +22,8 @@ export function applyProjectConfig(
 ): Project {
   if (config === undefined) return discovered;
   validatePaths(config, discovered);
-  const { account, region, scenario, ignore, images, apps, containers } = config.settings;
+  const { account, region, scenario, ignore, images, apps, containers, taskDefinitions } =
+    config.settings;
   const discover = restrictSources(discovered, config, files);
   const { choices, ...linked } = configureStacks(discover, config, files);
   return {
@@ -37,6 +38,13 @@ export function applyProjectConfig(
       containerSpans: Object.fromEntries(
         Object.keys(containers).map((key) => [key, config.locate(['containers', key])]),
       ),
+    }),
+    ...(taskDefinitions !== undefined && {
+      taskDefinitions: taskDefinitions.map(({ file = '', service = '' }, index) => ({
+        file,
+        service,
+        span: config.locate(['taskDefinitions', index, 'service']),
+      })),
     }),
     apps: configureApps(discovered, config),
     ...linked,
@@ -101,7 +109,7 @@ export function listConfiguredPaths(
   { settings }: ProjectConfig,
   found: Project,
 ): readonly ConfiguredPath[] {
-  const { scenario, stacks = {}, apps = {}, images = [] } = settings;
+  const { scenario, stacks = {}, apps = {}, images = [], taskDefinitions = [] } = settings;
   const at = (setting: Path, path: string | undefined) =>
     path === undefined ? [] : [{ setting, candidates: [path] }];
   const atSources = (entry: Path, sources: readonly string[] = []) =>
@@ -119,6 +127,7 @@ export function listConfiguredPaths(
         setting: ['apps', directory],
         candidates: ['cdk.json', 'manifest.json'].map((name) => posix.join(directory, name)),
       })),
+    ...taskDefinitions.flatMap(({ file }, index) => at(['taskDefinitions', index, 'file'], file)),
     ...images.flatMap(({ dockerfile, context, valuesFrom }, index) => [
       ...atSources(['images', index], valuesFrom),
       ...at(['images', index, 'dockerfile'], dockerfile),

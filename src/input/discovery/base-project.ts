@@ -90,7 +90,7 @@ function omitMissing(
   found: Project,
   { directory }: ProjectFiles,
 ): ProjectConfig {
-  const { scenario, images, apps, stacks, ...settings } = config.settings;
+  const { scenario, images, apps, stacks, taskDefinitions, ...settings } = config.settings;
   const missing = listConfiguredPaths(config, found)
     .filter(({ candidates }) => !candidates.some((path) => existsSync(join(directory, path))))
     .map(({ setting }) => setting);
@@ -104,6 +104,7 @@ function omitMissing(
     settings: {
       ...settings,
       ...(images && fits('images') && { images }),
+      ...(taskDefinitions && fits('taskDefinitions') && { taskDefinitions }),
       ...(apps && fits('apps') && { apps }),
       ...(stacks && fits('stacks') && hasStacks && { stacks }),
     },

@@ -199,6 +199,14 @@ const container: ValueParser<ContainerEntry> = shape({
   ),
 });
 
+const taskDefinition = shape(
+  {
+    file: documented('A task definition in JSON or YAML, as for register-task-definition.', path),
+    service: documented('The name or logical ID of the service, or <stack>/<logical ID>.', text),
+  },
+  ['file', 'service'],
+);
+
 const SETTINGS = {
   account: documented('The 12-digit AWS account ID, in quotes.', account),
   region,
@@ -217,6 +225,10 @@ const SETTINGS = {
   containers: documented(
     'What containers get in check --runtime docker, by name.',
     orNone(mapByKey(containerKey, orEmpty(container))),
+  ),
+  taskDefinitions: documented(
+    'The task definition files that a pipeline deploys to services.',
+    orNone(listOf(taskDefinition)),
   ),
 };
 

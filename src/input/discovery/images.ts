@@ -33,19 +33,44 @@ export async function findImages(
   stacks: readonly ImageStack[],
   given: { readonly [image: string]: string } = {},
 ): Promise<FoundImages> {
-  const dockerfiles = files.paths.filter(isDockerfile);
-  if (dockerfiles.length === 0) return { images: [], choices: [] };
+  if (!files.paths.some(isDockerfile)) return { images: [], choices: [] };
   const cached = cacheFiles(files);
-  const listed = stacks.map((stack) => ({ ...listStackContainers(cached, stack, stacks), stack }));
+  const all = stacks.map((stack) => ({ ...listStackContainers(cached, stack, stacks), stack }));
+  const select = (isKept: (container: StackContainer) => boolean) =>
+    all.map((one) => ({ ...one, containers: one.containers.filter(isKept) }));
+  const own = matchContainers(
+    cached,
+    select(({ inFile }) => !inFile),
+    given,
+  );
+  if (!stacks.some(({ pipelineDefinitions }) => pipelineDefinitions)) return own;
+  // A file and the task definition that it replaces do not compete for a Dockerfile.
+  const running = select(({ isReplaced }) => !isReplaced);
+  const deployed = matchContainers(cached, running, given, ({ inFile }) => inFile !== undefined);
+  const isNew = ({ subject, chosen }: ProjectChoice) =>
+    !own.choices.some((one) => one.subject === subject && one.chosen === chosen);
+  return {
+    images: [...own.images, ...deployed.images],
+    choices: [...own.choices, ...deployed.choices.filter(isNew)],
+  };
+}
+
+function matchContainers(
+  files: ProjectFiles,
+  listed: readonly (StackContainers & { readonly stack: ImageStack })[],
+  given: { readonly [image: string]: string },
+  isWanted: (container: StackContainer) => boolean = () => true,
+): FoundImages {
+  const dockerfiles = files.paths.filter(isDockerfile);
   const containers = listed.flatMap((item) => item.containers);
   const isOwn = containers.map(classifyImage).some((kind) => /private|public/.test(kind));
   const builds = isOwn ? listDescribedBuilds(files, new Set(dockerfiles)) : [];
-  const evidence = { files: cached, dockerfiles, builds, containers };
+  const evidence = { files, dockerfiles, builds, containers };
   const matches = new Map(containers.map((item) => [item, matchImage(item, evidence)]));
   const images = new Map<string, ProjectImage>();
   const choices = new Map<string, ProjectChoice>();
   for (const { stack, ...own } of listed) {
-    for (const container of own.containers) {
+    for (const container of own.containers.filter(isWanted)) {
       const match = matches.get(container);
       if (match === undefined) continue;
       const key = chooseKey(container, own, matches);
@@ -58,7 +83,7 @@ export async function findImages(
       images.set(`${stack.name} ${key}`, {
         image: key,
         stack: stack.name,
-        ...describeBuild(cached, candidate),
+        ...describeBuild(files, candidate),
         match: match.isCertain ? 'stated' : 'guessed',
       });
     }
@@ -149,6 +174,8 @@ function chooseKey(
   { containers, isComplete }: StackContainers,
   matches: Matches,
 ): string | undefined {
+  // The name can also be that of a container with a bootstrap image.
+  if (container.inFile) return container.inFile.filled.replace(/^[^/]*[.:][^/]*\//, '');
   const toNames = (item: StackContainer) => `${matches.get(item)?.candidates.map(formatCandidate)}`;
   const others = containers.filter((other) => toNames(other) !== toNames(container));
   const { text } = container.image;

@@ -54,6 +54,7 @@ export { findBuildFaults, type StatedBuild } from './images/build-faults.ts';
 export { mayProvideImage, mayProvidePath } from './images/build-inputs.ts';
 export { listStackContainers } from './images/containers.ts';
 export { listImageParameters } from './images/image-parameters.ts';
+export { isSidecarName } from './images/names.ts';
 export { hasRepository, matchImageNames } from './images/option-names.ts';
 export { listStandInImages } from './images/stand-ins.ts';
 export { describeDockerfileBuild, findImages, listDeployableDockerfiles } from './images.ts';
@@ -65,10 +66,21 @@ export {
   type ProjectVersion,
   pairStacks,
 } from './pair-projects.ts';
-export { isSameName, namesEnvironment, splitWords } from './path-words.ts';
+export {
+  findEnvironmentName,
+  isSameName,
+  keepBest,
+  namesEnvironment,
+  splitWords,
+} from './path-words.ts';
 export { mapReportedNames } from './reported-stacks.ts';
 export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
 export { listSourcedValues } from './sourced-values.ts';
+export {
+  listTaskDefinitionUses,
+  readTaskDefinition,
+  type TaskDefinitionUse,
+} from './task-definitions/index.ts';
 export {
   isForOtherEnvironment,
   listTemplateUses,

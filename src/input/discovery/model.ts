@@ -18,6 +18,8 @@ export interface Project {
   readonly containers?: ContainerEntries;
   /** Where the configuration has each key of `containers`. */
   readonly containerSpans?: { readonly [key: string]: SourceSpan };
+  /** If set, no others are searched for. */
+  readonly taskDefinitions?: readonly ProjectTaskDefinition[];
   readonly scenario?: string;
   readonly account?: string;
   readonly region?: string;
@@ -220,6 +222,15 @@ export interface ProjectImage {
   readonly match?: 'stated' | 'guessed';
 }
 
+/** A configured task definition file, which a pipeline deploys to a service. */
+export interface ProjectTaskDefinition {
+  readonly file: string;
+  /** A service name, or the end of `<stack>/<nested stack>/<logical ID>`. */
+  readonly service: string;
+  /** Where the configuration names the service. */
+  readonly span: SourceSpan;
+}
+
 /** A decision that discovery made, or declined to make. It never holds a parameter's value. */
 export interface ProjectChoice {
   readonly kind:
@@ -229,6 +240,7 @@ export interface ProjectChoice {
     | 'parameters'
     | 'dependency'
     | 'dockerfile'
+    | 'task-definition'
     | 'file';
   /** The file, stack, import or container that the decision is about. */
   readonly subject: string;

@@ -27,6 +27,7 @@ const INSTRUCTIONS: { readonly [Kind in ProjectChoice['kind']]?: string } = {
   parameters: 'Add the file to "valuesFrom" in the stack.',
   dependency: 'Set "dependsOn" in the stack.',
   dockerfile: 'Add an entry with "image" and "dockerfile" to "images".',
+  'task-definition': 'List each file with its service under "taskDefinitions".',
 };
 
 /**

@@ -81,7 +81,7 @@ export { type AttributeDefault, addAttributePlaceholders } from './placeholders/
 export { generateCandidates } from './placeholders/candidates.ts';
 export { inferEnvironmentFromMappings } from './placeholders/environment.ts';
 export { createFakeArn } from './placeholders/ids.ts';
-export { isImageToken } from './placeholders/images.ts';
+export { fillImageGaps, GAP, isImageToken } from './placeholders/images.ts';
 export { listReferencedNames } from './placeholders/influence.ts';
 export {
   BLUE_GREEN_TRANSFORM_HINT,

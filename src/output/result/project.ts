@@ -38,6 +38,7 @@ export interface ProjectChoiceResult {
     | 'parameters'
     | 'dependency'
     | 'dockerfile'
+    | 'task-definition'
     | 'file';
   /** The file, stack, import or container that the decision is about. */
   readonly subject: string;

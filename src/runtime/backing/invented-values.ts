@@ -22,7 +22,14 @@ interface Setting {
 
 const VARIABLE_LISTS = ['Environment', 'RuntimeEnvironmentVariables'];
 const COMMANDS = ['Command', 'EntryPoint', 'StartCommand'];
-const INPUTS: readonly Origin['input'][] = ['parameter', 'export', 'output', 'ssm', 'attribute'];
+const INPUTS: readonly Origin['input'][] = [
+  'parameter',
+  'export',
+  'output',
+  'ssm',
+  'attribute',
+  'token',
+];
 
 /** Lists them as possible causes of a failure, because a program can reject a made-up value. */
 export function listInventedValues(

@@ -104,7 +104,7 @@ function toIdleFinding(
 }
 
 /** Services commonly start at 0 because the image, secret values or instances arrive later. */
-function isReasonForZero(
+export function isReasonForZero(
   { code, facts }: Finding,
   { stack }: StackService,
   { accounts }: World,

@@ -6,6 +6,8 @@ import type { DeployContext } from '../../planning/plan-stacks.ts';
 export interface TriedService extends StackService {
   /** If false, the trial only watches the running tasks. */
   readonly startsTask: boolean;
+  /** Deploys another task definition in the copy, instead of replacing a task. */
+  deploy?(world: World, service: StackService): readonly Finding[];
 }
 
 /**

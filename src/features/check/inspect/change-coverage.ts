@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { CONFIG_FILES } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
+import { isDeployed } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { ChangedInput } from '../../../input/discovery/index.ts';
 import type { ResultDocument, StackResult } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
@@ -22,6 +23,7 @@ export function findCoverage(change: ChangedInput, checks: readonly CheckedDeplo
         .map((stack) => rateStack(stack, result, change)),
     ),
   );
+  all.push(...checks.flatMap((check) => rateDefinitions(change, check)));
   const feedsUnaffected = (check: CheckedDeployment) =>
     check.groups.some(({ stacks, app }) =>
       stacks
@@ -30,6 +32,19 @@ export function findCoverage(change: ChangedInput, checks: readonly CheckedDeplo
     );
   if (checks.some(feedsUnaffected)) all.push('unchanged');
   return COVERAGES.find((coverage) => all.includes(coverage)) ?? 'unused';
+}
+
+/** A task definition file is tried once its stack is deployed, with or without changes. */
+function rateDefinitions({ path }: ChangedInput, check: CheckedDeployment): readonly Coverage[] {
+  const file = resolve(check.project.directory, path);
+  const results = check.parts.flatMap(({ result }) => result.stacks);
+  return check.groups
+    .flatMap(({ stacks }) => stacks)
+    .filter(({ pipelineDefinitions = [] }) =>
+      pipelineDefinitions.some((one) => resolve(one.file) === file),
+    )
+    .flatMap(({ stackName }) => results.filter((one) => one.stackName === stackName))
+    .map((result) => (isDeployed(result) ? 'covered' : 'blocked'));
 }
 
 export function isSimulated(template: string, checks: readonly CheckedDeployment[]): boolean {

@@ -34,6 +34,7 @@ export async function listProjectImages(
         parameters: omitLocalNames(stack),
         parameterSources: stack.parameterSources,
         assets: stack.files.assets,
+        pipelineDefinitions: stack.pipelineDefinitions,
       })),
   );
   return findImages(files, stacks, given);

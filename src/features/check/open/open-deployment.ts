@@ -16,6 +16,7 @@ import { type MatchedPart, matchDeployedStacks, nameAllBases } from './deployed-
 import type { OpenedPart } from './open-app.ts';
 import { probeBaseApp } from './open-base.ts';
 import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
+import { validateConfiguredServices } from './pipeline-definitions.ts';
 import { prepareGroups } from './prepare-groups.ts';
 
 /** What to check of a further environment. */
@@ -78,6 +79,7 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     : found.groups;
   const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
   const version = { ...loaded, project };
+  if (!names && found.unchecked.length === 0) validateConfiguredServices(found.groups, version);
   const { groups: prepared, choices } = await prepareGroups(
     opened.groups,
     version,

@@ -3,6 +3,7 @@ import type { ProjectChoice } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import { addProjectImages } from './group-images.ts';
+import { addPipelineDefinitions } from './pipeline-definitions.ts';
 import type { StackGroup } from './stack-groups.ts';
 import { replaceStandInDefaults } from './stand-in-defaults.ts';
 
@@ -20,6 +21,7 @@ export async function prepareGroups(
 ): Promise<{ groups: readonly StackGroup[]; choices: readonly ProjectChoice[] }> {
   const { files, project } = version;
   const replaced = await replaceStandInDefaults(opened, files, scenario?.world, project.stacks);
-  const { groups, choices } = await addProjectImages(replaced.groups, version, request);
-  return { groups, choices: [...replaced.choices, ...choices] };
+  const defined = addPipelineDefinitions(replaced.groups, version);
+  const { groups, choices } = await addProjectImages(defined.groups, version, request);
+  return { groups, choices: [...replaced.choices, ...defined.choices, ...choices] };
 }

@@ -3,6 +3,7 @@
 import { memoize, PLACEHOLDER_REGISTRY, type SourceSpan } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
 import { formatServiceId, type ServiceId } from '../../../deploy/requests/index.ts';
+import { locateInDefinition } from '../../../deploy/targets/pipeline-definition.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
   type BuildChange,
@@ -13,7 +14,12 @@ import {
 import { findContainerKey, findReplacement } from '../../../input/images/index.ts';
 import { createNeedsLookup } from '../../stacks/index.ts';
 import { findImageBuild, mayBeApplication } from './changed-builds.ts';
-import type { ContainerVersion, ServiceVersion, UpdateWatch } from './watch-update.ts';
+import {
+  applyDefinitionFile,
+  type ContainerVersion,
+  type ServiceVersion,
+  type UpdateWatch,
+} from './watch-update.ts';
 
 export interface ChangedContainer extends ContainerVersion {
   readonly old: ContainerVersion | undefined;
@@ -62,8 +68,11 @@ export async function listAffectedServices(
   const { before = [], after = [], request, isComplete } = update ?? {};
   const project = request?.agreements?.versions;
   const { compareBuilds, listChangedSources } = await loadBuildComparison();
-  const earlier = new Map(before.map((one) => [formatServiceId(one.id), one]));
+  const earlier = new Map(
+    before.map((one) => [formatServiceId(one.id), applyDefinitionFile(one, stacks.base)]),
+  );
   const compared = after
+    .map((one) => applyDefinitionFile(one, stacks.head))
     .filter(({ id }) => stacks.head.some(({ stackName }) => stackName === id.stackName))
     .map((next) => {
       const old = earlier.get(formatServiceId(next.id));
@@ -195,9 +204,15 @@ function findContainerBuild(
 
 function locateVariables(
   stacks: readonly StackTarget[],
-  { definedIn: { logicalId, source }, containers }: ServiceVersion,
+  { definedIn: { logicalId, source }, containers, file }: ServiceVersion,
   container: ContainerVersion,
 ): SourceSpan | undefined {
+  if (file)
+    return locateInDefinition(file, [
+      'containerDefinitions',
+      containers.indexOf(container),
+      'environment',
+    ]);
   const template = stacks.find((one) => one.template.file === source?.file)?.template;
   const path = ['ContainerDefinitions', containers.indexOf(container), 'Environment'];
   return template?.locate(['Resources', logicalId, 'Properties', ...path]) ?? source;

@@ -79,6 +79,7 @@ export function describeAssembly(
     one.place,
     one.tags,
     one.profiles,
+    one.pipelineDefinitions ?? [],
     one.lookedUp ?? {},
     one.artifact?.dependsOn,
     one.annotations?.map(({ title }) => title) ?? [],
@@ -112,6 +113,7 @@ function listInputs(stack: LinkedTarget): readonly unknown[] {
   return [
     [stackName, { file: template.file }, template.text, parameters, place, tags, profiles],
     [stack.dependsOn, stack.parameterSources, stack.openParameters, stack.previousParameters],
+    stack.pipelineDefinitions ?? [],
     Object.keys(origins).filter((key) => isGuess(origins[key])),
     stack.annotations?.map(({ title }) => title),
   ];

@@ -12,6 +12,11 @@ import {
 } from '../../../base/common/index.ts';
 import { findActiveService } from '../../../deploy/outcomes/stack-services.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import {
+  findPipelineDefinition,
+  type PipelineDefinition,
+} from '../../../deploy/targets/pipeline-definition.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { loadWorlds } from '../../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import { APP_RUNNER_PATHS } from '../../../input/images/index.ts';
@@ -34,6 +39,8 @@ export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls' | 'ne
   /** The resource that defines the containers, and its root stack. */
   readonly definedIn: Pick<UsedResource, 'stackName' | 'logicalId'> & { source?: SourceSpan };
   readonly containers: readonly ContainerVersion[];
+  /** Set if a pipeline deploys the containers. */
+  readonly file?: PipelineDefinition;
   readonly hasCircuitBreaker: boolean;
   /** The service itself comes first. */
   readonly uses: readonly UsedResource[];
@@ -92,6 +99,27 @@ function describeServices({ store }: Workspace): readonly ServiceVersion[] {
       return { id, calls, needs, uses, hasCircuitBreaker, ...task };
     });
   });
+}
+
+/** A stack operation does not deploy a task definition file, so the account does not have it. */
+export function applyDefinitionFile(
+  service: ServiceVersion,
+  stacks: readonly StackTarget[],
+): ServiceVersion {
+  const { id } = service;
+  const file = findPipelineDefinition(
+    stacks.find((one) => one.stackName === id.stackName),
+    id,
+  );
+  if (file === undefined) return service;
+  return {
+    ...service,
+    file,
+    // The service's own definition gives the values that only the pipeline knows.
+    definitionText: JSON.stringify([file.request, file.listener, service.definitionText]),
+    definedIn: id,
+    containers: filterObjects(file.request['containerDefinitions']).map(describeContainer),
+  };
 }
 
 function findTaskDefinition(world: World, service: LinkedService) {

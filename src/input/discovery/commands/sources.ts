@@ -7,7 +7,7 @@ import type { ProjectFiles, UnreadFile } from '../model.ts';
 import { markUnread, parseSettingsFile, readOrMark } from '../unread.ts';
 
 export const MENTIONS_TOOL =
-  /cloudformation|docker|podman|finch|cdk|put-parameter|create-(secret|log-group|repository)|\b(sam|rain)\b/i;
+  /cloudformation|docker|podman|finch|cdk|put-parameter|create-(secret|log-group|repository)|(register|deploy)-task-definition|\b(sam|rain)\b/i;
 const COMMAND_FILE =
   /\.(ya?ml|template|sh|bash|mk|ps1|bat|cmd)$|[Pp]ipeline[^/]*\.json$|[Mm]akefile$|(^|\/)((bin|scripts?)\/[^./]+|package\.json|deploy)$/;
 const DOTENV_FILE = /(^|\/)\.env(rc|[._-][^/]*)?$|\.env$/;

@@ -1,10 +1,12 @@
 import { posix } from 'node:path';
 import {
+  filterObjects,
   getAtPath,
   type JsonObject,
   type JsonValue,
   memoize,
   memoizeWeakly,
+  replacePipelineTokens,
   toObject,
   UserError,
 } from '../../../base/common/index.ts';
@@ -21,6 +23,7 @@ export interface ImageStack {
   readonly parameters: NamedValues;
   /** The files that a cloud assembly uploads, by object key. They include nested templates. */
   readonly assets?: { readonly [key: string]: { readonly path?: string } };
+  readonly pipelineDefinitions?: readonly DeployedFile[] | undefined;
   /** Parameters that take an output of another stack. */
   readonly parameterSources?:
     | {
@@ -31,6 +34,18 @@ export interface ImageStack {
         };
       }
     | undefined;
+}
+
+/** A task definition file that a pipeline deploys to a service of a stack. */
+interface DeployedFile {
+  readonly service: { readonly nestedPath: readonly string[]; readonly logicalId: string };
+  readonly file: string;
+  /** Its images are filled in. */
+  readonly request: JsonObject;
+  /** The images as they are written. */
+  readonly images: readonly string[];
+  /** The logical ID of the service's own task definition. */
+  readonly replaces?: string | undefined;
 }
 
 /** A container before deployment. Its texts can contain `UNKNOWN`. */
@@ -47,6 +62,10 @@ export interface StackContainer {
   readonly ports?: readonly string[];
   /** Whether App Runner takes its image from a private repository of Amazon ECR. */
   readonly needsEcr?: boolean;
+  /** Set for a container of a task definition file: its image as written, and as simulated. */
+  readonly inFile?: { readonly written: string; readonly filled: string };
+  /** Whether a task definition file replaces its task definition. */
+  readonly isReplaced?: true;
 }
 
 export interface StackContainers {
@@ -100,7 +119,36 @@ export function listStackContainers(
       else isComplete = false;
     }
   }
-  return { containers, isComplete };
+  const { pipelineDefinitions: deployed = [] } = stack;
+  const own = containers.map(
+    (one): StackContainer =>
+      deployed.some(({ replaces }) => replaces === one.logicalId)
+        ? { ...one, isReplaced: true }
+        : one,
+  );
+  return {
+    containers: [...own, ...deployed.flatMap((one) => listFileContainers(files, one))],
+    isComplete,
+  };
+}
+
+function listFileContainers(
+  files: ProjectFiles,
+  { service: { logicalId }, file, request, images }: DeployedFile,
+): readonly StackContainer[] {
+  return filterObjects(request['containerDefinitions']).map(({ name, image }, index) => {
+    const [written = '', filled] = [images[index], String(image)];
+    const marked = replacePipelineTokens(written, () => UNKNOWN);
+    const text = written === filled || marked.includes(UNKNOWN) ? marked : UNKNOWN;
+    return {
+      name: String(name),
+      image: { text, sources: [] },
+      inFile: { written, filled },
+      logicalId,
+      owners: [String(request['family']), logicalId],
+      template: relative(files.directory, resolve(file)),
+    };
+  });
 }
 
 const listRepositoryStacks = memoizeWeakly((all: readonly ImageStack[]) =>
