@@ -44,7 +44,8 @@ export function findAffected(t: TestContext, cwd: string, options: object = {}) 
       { ...shared, agreements, predict: false },
       (account, resolved) => updateBase(account, resolved, versions, watch.deploy),
     );
-    return listAffectedServices(watch, { base: old, head: stacks });
+    const entries = { base: base.project.containers, head: loaded.project.containers };
+    return listAffectedServices(watch, { base: old, head: stacks, entries });
   });
 }
 

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { locateChange } from '../../../src/features/check/explain/locate-change.ts';
 import { defineService, findAffected, formatTemplate } from '../../support/changed-services.ts';
-import { createChooser, type Files } from '../../support/generated-project.ts';
+import { set } from '../../support/generated-application.ts';
+import { createChooser, type Files, generateProject } from '../../support/generated-project.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
 import { check, createRepository, git } from './sample-repository.ts';
 
@@ -86,6 +87,57 @@ describe('the services that a change affects', () => {
     assert.deepEqual(await reasons({ 'stack.json': template }), {
       worker: 'it uses Read, which changed',
     });
+  });
+
+  test('a health check affects its service, however the stacks are divided', async (t) => {
+    for (const seed of listSeeds(Math.ceil(SEEDS / 50))) {
+      const layout = createChooser(seed).layout(['access', 'balancer', 'task']);
+      const base = generateProject({ name: 'shop', layout });
+      const edits = [set({ 'Targets/HealthCheckPath': '/awake' })];
+      const reasons = await listReasons(t, base, generateProject({ name: 'shop', layout, edits }));
+      assert.deepEqual(Object.values(reasons), ['it uses Targets, which changed'], `SEED=${seed}`);
+      assert.deepEqual(await listReasons(t, base, { 'README.md': 'Shop\n' }), {}, `SEED=${seed}`);
+    }
+  });
+
+  test('test values affect the service of their container', async (t) => {
+    const config = 'containers:\n  api:\n    environment: { GREETING: hi }\n';
+    const base = { ...PROJECT, 'overcast-cfn.yml': config };
+    const changes = { 'overcast-cfn.yml': config.replace('hi', 'hey') };
+    assert.deepEqual(await listReasons(t, base, changes), {
+      api: 'the configuration of the container api changed',
+    });
+  });
+
+  test('a CDK asset affects its service, and names the file that it was copied from', async (t) => {
+    const app = `const fs = require('fs');
+      const out = process.env.CDK_OUTDIR + '/';
+      const hash = require('crypto').createHash('sha256').update(fs.readFileSync('api/src/main.py')).digest('hex');
+      fs.cpSync('api', out + 'asset.' + hash, { recursive: true });
+      const write = (name, value) => fs.writeFileSync(out + name, JSON.stringify(value));
+      const destinations = { here: { repositoryName: 'api', imageTag: hash } };
+      write('assets.json', { dockerImages: { [hash]: { source: { directory: 'asset.' + hash }, destinations } } });
+      write('web.json', JSON.parse(fs.readFileSync('stack.in', 'utf8').replace('api:latest', 'api:' + hash)));
+      const Assets = { type: 'cdk:asset-manifest', properties: { file: 'assets.json' } };
+      const Web = { type: 'aws:cloudformation:stack', properties: { templateFile: 'web.json' }, dependencies: ['Assets'] };
+      write('manifest.json', { version: '36.0.0', artifacts: { Assets, Web } });`;
+    const { 'stack.json': template = '', ...sources } = PROJECT;
+    const files = {
+      ...sources,
+      'stack.in': template,
+      'app.js': app,
+      'cdk.json': '{ "app": "node app.js" }',
+    };
+    const directory = createRepository(t, files, { 'api/src/main.py': 'one\nTWO\nthree\nfour\n' });
+    const { affected } = await findAffected(t, directory);
+    assert.deepEqual(
+      affected.map(({ reason }) => reason),
+      ['api/src/main.py changed'],
+    );
+    const located = affected[0] && (await locateChange(affected[0], { output: ['Killed'] }));
+    assert.deepEqual([located?.where?.file, located?.where?.line], ['api/src/main.py', 2]);
+    const named = check(directory).project?.uncheckedChanges?.map(({ file }) => file);
+    assert.deepEqual(named, ['api/src/main.py']);
   });
 
   test('any source can affect an image that copies the output of an earlier step', async (t) => {

@@ -56,7 +56,7 @@ export async function locateChange(
   const [framed] = frames.flatMap(({ file, line }) =>
     added.filter((one) => one.file === file && one.line === line),
   );
-  // The hash of an asset, and so the task definition, changes with each of its files.
+  // The hash of an asset changes with each of its files.
   const isAlone =
     changed.length === 1 &&
     !changesSettings &&
@@ -74,7 +74,8 @@ export async function locateChange(
 }
 
 function isSameEdit(other: ChangedContainer, { change }: ChangedContainer): boolean {
-  return (other.change?.files ?? []).every(({ file }) => file === change?.files[0]?.file);
+  if (other.change === undefined) return other.image === other.old?.image;
+  return other.change.files.every(({ file }) => file === change?.files[0]?.file);
 }
 
 async function readEdits(file: ChangedFile): Promise<EditedFile> {
@@ -98,7 +99,7 @@ function explainVariable(
   );
   if (lost !== undefined) {
     const hint = `The change removes ${lost} from the task definition${place}, and the output names it.`;
-    return { ...(where && { where }), hint };
+    return { ...(where && { where: { ...where, lineText: '' } }), hint };
   }
   if (hasEnvironmentFiles || change === undefined) return undefined;
   const names = [...new Set(output.match(VARIABLE))].filter(

@@ -1,6 +1,12 @@
 // Decides which services a change affects. In any doubt, a service is affected.
 
-import { memoize, PLACEHOLDER_REGISTRY, type SourceSpan } from '../../../base/common/index.ts';
+import {
+  type ContainerEntries,
+  listContainerKeys,
+  memoize,
+  PLACEHOLDER_REGISTRY,
+  type SourceSpan,
+} from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
 import { formatServiceId, type ServiceId } from '../../../deploy/requests/index.ts';
 import { locateInDefinition } from '../../../deploy/targets/pipeline-definition.ts';
@@ -39,7 +45,7 @@ export interface AffectedService {
   readonly reason: string;
   readonly hasCircuitBreaker: boolean;
   readonly containers: readonly ChangedContainer[];
-  /** Whether anything but the files of its images may have changed. */
+  /** Whether anything but its images may have changed. */
   readonly changesSettings: boolean;
 }
 
@@ -56,6 +62,8 @@ export interface AffectedServices {
 interface StackVersions {
   readonly base: readonly StackTarget[];
   readonly head: readonly StackTarget[];
+  /** The `containers` of each version's configuration. */
+  readonly entries?: { readonly [version in 'base' | 'head']: ContainerEntries | undefined };
 }
 
 const PRIVATE_REGISTRY = /\.dkr[.-]ecr[.-]/;
@@ -124,9 +132,11 @@ export async function listAffectedServices(
       containers.map(explainBuild).find(Boolean) ??
       setting ??
       (given && `an image was given for ${given.name}`) ??
+      explainEntries(next, stacks) ??
       containers.map(explainDoubt).find(Boolean);
     if (reason) reasons.set(formatServiceId(next.id), reason);
-    return { next, isNew: !old, containers, changesSettings: setting !== undefined };
+    const changesSettings = !isComplete || !old || changesMoreThanImages(old, next);
+    return { next, isNew: !old, containers, changesSettings };
   });
   addCallers(reasons, after);
   return {
@@ -167,6 +177,30 @@ function explainSettings(old: ServiceVersion, next: ServiceVersion): string | un
   return changed === next.uses[0]
     ? 'its properties changed'
     : `it uses ${changed.logicalId}, which changed`;
+}
+
+/** The name of an image can change with each of its files, and the task definition's ARN with it. */
+function changesMoreThanImages(...versions: readonly [ServiceVersion, ServiceVersion]): boolean {
+  const [old, next] = versions.map(({ definitionText, containers, uses }) =>
+    containers
+      .reduce(
+        (text, { image }) => text.replaceAll(image, ''),
+        [definitionText, ...uses.map(({ text }) => text)].join(),
+      )
+      .replace(/:task-definition\/[\w-]+:\d+/g, ''),
+  );
+  return old !== next;
+}
+
+/** New test values can make a start checkable, or break it. */
+function explainEntries(
+  { id: { stackName, logicalId: service }, containers }: ServiceVersion,
+  { entries }: StackVersions,
+): string | undefined {
+  const key = containers
+    .flatMap(({ name: container }) => listContainerKeys({ stackName, service, container }))
+    .find((one) => JSON.stringify(entries?.base?.[one]) !== JSON.stringify(entries?.head?.[one]));
+  return key && `the configuration of the container ${key} changed`;
 }
 
 function addCallers(reasons: Map<string, string>, services: readonly ServiceVersion[]): void {

@@ -126,7 +126,13 @@ function findTaskDefinition(world: World, service: LinkedService) {
   const arn = findActiveService(world, service)?.deployments[0]?.revision.taskDefinition;
   const { ecs } = world.accounts[toEnvironmentKey(service.stack.place)] ?? {};
   if (ecs === undefined || arn === undefined) return undefined;
-  const { tags: _tags, ...request } = getTaskDefinition(ecs, arn).request;
+  // The token and a generated family change with each revision.
+  const {
+    tags: _tags,
+    family: _family,
+    clientToken: _token,
+    ...request
+  } = getTaskDefinition(ecs, arn).request;
   return request;
 }
 
