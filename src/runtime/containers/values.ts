@@ -4,6 +4,7 @@ import {
   type WorkloadOwner,
 } from '../../aws/task-runtime/index.ts';
 import type { Redaction } from '../../base/common/index.ts';
+import { findUserCredentials, replaceCredentials } from '../../base/host/index.ts';
 import type { ContainerTask } from './state.ts';
 
 /** Resolves secrets and placeholders, whose values are never persisted. */
@@ -55,10 +56,12 @@ export function resolveContainerValues(
   const owner = task.spec.owner ?? (task.spec.taskDefinition as string as WorkloadOwner);
   const unknown: UnresolvedSecret[] = [];
   const hidden: Redaction[] = [];
+  // A CDK app or a parameter can copy them into a task definition.
+  const credentials = findUserCredentials(process.env);
   const track = (shown: string, value: string | UnresolvedSecret): string => {
     if (typeof value !== 'string') unknown.push(value);
     else if (value !== shown) hidden.push({ value, shown });
-    return typeof value === 'string' ? value : '';
+    return typeof value === 'string' ? replaceCredentials(value, credentials) : '';
   };
   const reveal = (text: string) => {
     const parts = text.match(PLACEHOLDER) ?? [];

@@ -2,7 +2,11 @@ import type { ChildProcess, ForkOptions } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createTemporaryDirectory, type JsonObject, SECOND_MS } from '../../base/common/index.ts';
-import { getWorkingDirectory } from '../../base/host/index.ts';
+import {
+  findUserCredentials,
+  getWorkingDirectory,
+  replaceCredentials,
+} from '../../base/host/index.ts';
 import type { ChildInvocation, HandlerLoadFailure } from './invocation.ts';
 import { startResponseServer } from './response-server.ts';
 
@@ -64,12 +68,18 @@ function toForkOptions(
   { code, environment, ...request }: FunctionRequest,
   home: string,
 ): ForkOptions {
+  const credentials = findUserCredentials(process.env);
   return {
     cwd: 'folder' in code ? code.folder : home,
     execArgv: [],
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     env: {
-      ...environment,
+      ...Object.fromEntries(
+        Object.entries(environment).map(([name, value]) => [
+          name,
+          replaceCredentials(value, credentials),
+        ]),
+      ),
       PATH: process.env['PATH'],
       HOME: home, // hides ~/.aws
       ...(process.platform === 'win32' && { USERPROFILE: home }),

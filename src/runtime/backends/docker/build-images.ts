@@ -55,7 +55,10 @@ async function buildWithProgress(
     const result = await buildImage(daemon, build, {
       env: process.env,
       signal,
-      onStart: () => note?.(`Building ${build.name}`),
+      onStart(withheld) {
+        const without = ` without ${withheld.join(' and ')}, to protect your AWS credentials`;
+        note?.(`Building ${build.name}${withheld.length > 0 ? without : ''}`);
+      },
       onStep(text) {
         step = text.length > STEP_LENGTH_MAX ? `${text.slice(0, STEP_LENGTH_MAX)}…` : text;
       },

@@ -11,6 +11,7 @@ import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
 import { type BuildSource, runBuild, toBuildArguments } from './command.ts';
 import { type BuildFailure, parseBuildFailure, parseBuildStep } from './failure.ts';
+import { withholdCredentials } from './withhold-credentials.ts';
 
 export interface ImageBuild extends BuildSource {
   /** The template's name for the image. */
@@ -27,7 +28,8 @@ export type BuildResult =
 interface BuildOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
-  onStart(): void;
+  /** @param withheld - The inputs that the build does not get, because they hold AWS credentials */
+  onStart(withheld: readonly string[]): void;
   onStep(instruction: string): void;
 }
 
@@ -56,8 +58,11 @@ export async function buildImage(
     return createLocalFailure(`The build context ${directory} does not exist`);
   if ([directory, resolve(directory, dockerFile)].some(isOutside))
     return createLocalFailure(`Cannot build ${reference} from ${directory}: ${OUTSIDE_REASON}`);
-  onStart();
-  const run = await runBuild(toBuildArguments(build, tag), {
+  const safe = withholdCredentials(build, env);
+  if (safe === undefined)
+    return createLocalFailure(`A build from ${directory} could read your AWS credentials`);
+  onStart(safe.withheld);
+  const run = await runBuild(toBuildArguments(safe.source, tag), {
     cwd: resolve(directory),
     // The client does not look for every socket that we do.
     env: process.platform === 'win32' ? env : { ...env, DOCKER_HOST: daemon.address },
@@ -72,13 +77,21 @@ export async function buildImage(
     const file = resolve(directory, dockerFile);
     const exists = statSync(file, { throwIfNoEntry: false })?.isFile();
     const text = exists ? readFileSync(file, 'utf8') : '';
-    const failure = parseBuildFailure(run, (await loadInstructionParser())(text), text);
+    const parsed = parseBuildFailure(run, (await loadInstructionParser())(text), text);
+    const failure = blameWithheldInputs(parsed, safe.withheld);
     return { failure, lineText: text.split(/\r?\n/)[(failure.line ?? 1) - 1] ?? '' };
   }
   const built = await findLocalImage(daemon, tag);
   if (built === undefined)
     return createLocalFailure(`The builder did not load the image into ${daemon.address}`);
   return { image: hash === undefined ? built.id : tag, isCached: false };
+}
+
+/** Only a syntax error is certain to occur with those inputs too. */
+function blameWithheldInputs(failure: BuildFailure, withheld: readonly string[]): BuildFailure {
+  if (withheld.length === 0 || failure.cause === 'syntax') return failure;
+  const message = `${failure.message} (to protect your AWS credentials, the build ran without ${withheld.join(' and ')})`;
+  return { ...failure, cause: 'machine', message };
 }
 
 function createLocalFailure(message: string): BuildResult {
