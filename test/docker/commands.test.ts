@@ -53,6 +53,17 @@ function findFreePort(): Promise<number> {
   });
 }
 
+const ONE_INSTANCE = `
+  Instance:
+    Type: AWS::EC2::Instance
+    Properties:
+      ImageId: ami-0123456789abcdef0
+      InstanceType: t3.large
+      IamInstanceProfile: instances
+      UserData:
+        Fn::Base64: !Sub "#!/bin/bash\\necho ECS_CLUSTER=\${Cluster} >> /etc/ecs/ecs.config"
+`;
+
 describe('the CLI with Docker', { concurrency: 6 }, () => {
   test('a service responds on the port that `tasks` shows and outlives the command', async (t) => {
     const cli = createDockerCli(t);
@@ -179,16 +190,16 @@ describe('the CLI with Docker', { concurrency: 6 }, () => {
     assert.match(JSON.stringify(result.diagnosis), /Docker has only one host/);
   });
 
-  test('a host port conflict with the replaced task is a local problem, because a spare instance may exist', async (t) => {
+  test('a host port conflict with the replaced task on the only instance would hang', async (t) => {
     const cli = createDockerCli(t);
-    const text = buildBridgeTemplate(await image(t, KEEP_RUNNING), await findFreePort());
+    const text =
+      buildBridgeTemplate(await image(t, KEEP_RUNNING), await findFreePort()) + ONE_INSTANCE;
     cli.write('web.yml', text);
     assert.equal((await cli.json('deploy web.yml')).code, 0);
     cli.write('web.yml', text.replace('Memory: 64', 'Memory: 96'));
     const { code, result } = await cli.json('deploy web.yml --stabilize-timeout 60s');
-    assert.deepEqual([code, result.verdict], [5, 'undetermined']);
-    const finding = result.diagnosis.find((one) => one.code === 'ONLY-HERE');
-    assert.match(finding?.hint ?? '', /--runtime simulation/);
+    assert.deepEqual([code, result.verdict], [3, 'would-hang']);
+    assert.equal(result.diagnosis[0]?.code, 'PORT-TAKEN');
   });
 
   test('a NoEcho value is redacted from daemon errors', async (t) => {

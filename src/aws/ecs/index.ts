@@ -59,7 +59,7 @@ export {
 } from './instances/instance-groups.ts';
 export { assumeNoInstances, registerInstances } from './instances/instances.ts';
 export { countNeededInstances, countSpareInstances } from './instances/managed-scaling.ts';
-export { getClusterInstances } from './instances/task-placement.ts';
+export { getClusterInstances, placeRunningTasks } from './instances/task-placement.ts';
 export { canLoadBalancerReach, findBlockedTraffic } from './load-balancing/reachability.ts';
 export { getShiftedWeights } from './load-balancing/traffic-weights.ts';
 export type {

@@ -11,6 +11,7 @@ import {
   type ObservedImages,
   type World,
 } from '../../runtime/world/index.ts';
+import { addRunningInstances } from '../seeding/capacity-controller.ts';
 import { ensureEnvironment } from '../workspace/environments.ts';
 
 /**
@@ -32,6 +33,7 @@ export function forkAsSimulatedWorld(world: World, seen?: ObservedImages): World
   };
   for (const key of Object.keys(copy.accounts) as EnvironmentKey[]) {
     const { apprunner } = ensureEnvironment(copy, key);
+    if (isRealTime(world)) addRunningInstances(copy, key);
     const context = createSimulationContext(copy, key);
     const tasks = [...snapshotTasks(createEcsContext(copy, key)), ...snapshotInstances(apprunner)];
     for (const task of tasks) adoptTask(context, task);

@@ -3,7 +3,11 @@ import {
   getAutoScalingDueMs,
   stepAutoScaling,
 } from '../../aws/autoscaling/index.ts';
-import { trackClusterInstances, untrackClusterInstances } from '../../aws/ecs/index.ts';
+import {
+  placeRunningTasks,
+  trackClusterInstances,
+  untrackClusterInstances,
+} from '../../aws/ecs/index.ts';
 import {
   type EnvironmentKey,
   type EpochMs,
@@ -45,6 +49,18 @@ export function createCapacityController(world: World): Controller {
       return due.length === 0 ? undefined : (Math.min(...due) as EpochMs);
     },
   };
+}
+
+/** Gives the copy of a real-time world the instances that its stacks would be running on AWS. */
+export function addRunningInstances(world: World, key: EnvironmentKey): void {
+  const context = createScalingContext(world, key);
+  stepAutoScaling(context);
+  const fleets = Object.values(context.state.fleets);
+  if (fleets.length === 0) return;
+  for (const fleet of fleets)
+    fleet.starting = fleet.starting.map((launch) => ({ ...launch, atMs: world.nowMs }));
+  stepAutoScaling(context);
+  placeRunningTasks(context.ecs);
 }
 
 export function createScalingContext(world: World, key: EnvironmentKey): AutoScalingContext {

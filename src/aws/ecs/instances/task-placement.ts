@@ -85,6 +85,27 @@ export function placeServiceTask(
   });
 }
 
+/** Moves the tasks of services that were started without known instances onto those that have room. */
+export function placeRunningTasks(context: EcsContext): void {
+  const { state } = context;
+  for (const task of Object.values(state.tasks)) {
+    const service = task.service === null ? undefined : state.services[task.service];
+    if (service === undefined || task.placement.instance !== null) continue;
+    const placement = reservePlacement(context, {
+      capacityProvider: task.placement.capacityProvider,
+      subnet: task.placement.subnet,
+      cluster: task.cluster,
+      launchType: task.launchType,
+      group: task.group,
+      request: service.request,
+      definition: getEffectiveDefinition(state, task),
+      constraints: getServiceConstraints(service),
+      byHostPort: true,
+    });
+    if (!isPlacementFailure(placement)) state.tasks[task.id] = { ...task, placement };
+  }
+}
+
 /** Such a rollout frees a host port by itself, so a failed start must not trip its circuit breaker. */
 function canStopOldTask({ deployments, desiredCount, configuration }: ServiceState): boolean {
   const { healthyMin } = computeTaskBounds(desiredCount, configuration);
