@@ -37,7 +37,7 @@ export function applyTaskObservation(
   }
   const task = context.state.tasks[observation.task];
   if (task === undefined) return; // It stopped before the observation arrived.
-  updateDelay(context, task, observation.type === 'delayed');
+  updateDelay(context, task, observation);
   task.containers = observation.containers.map(truncateReason);
   switch (observation.type) {
     case 'changed':

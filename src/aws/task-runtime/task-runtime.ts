@@ -17,8 +17,8 @@ export type TaskObservation =
   | (TaskReport & { readonly type: 'health'; readonly health: HealthStatus })
   | (TaskReport & { readonly type: 'ending'; readonly because: TaskStopCause })
   | (TaskReport & { readonly type: 'stopped'; readonly because: TaskStopCause })
-  /** The task is waiting for the cluster. This time does not count toward a timeout. */
-  | (TaskReport & { readonly type: 'delayed' })
+  /** The task has waited for the cluster or a CPU, by default for 1 s. That counts toward no timeout. */
+  | (TaskReport & { readonly type: 'delayed'; readonly ms?: number })
   /** An assumption that the runtime made in the user's favor. */
   | { readonly type: 'assumed'; readonly text: string; readonly kind?: AssumptionTopic };
 
@@ -105,4 +105,8 @@ export interface FailureSigns {
    * - `container-check`: a container is UNHEALTHY.
    */
   readonly evidence: 'configuration' | 'status' | 'container-check' | undefined;
+  /** The time that it gets back, because it waited for CPU time that it would have on AWS. */
+  readonly lostMs?: number;
+  /** Set if it lost more than it gets back, which makes its failure a local problem. */
+  readonly isStarved?: boolean;
 }

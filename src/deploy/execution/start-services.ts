@@ -1,10 +1,11 @@
 // Starts one task of each service in containers, after the services that it needs.
 
-import { addMs, type EpochMs } from '../../base/common/index.ts';
+import { createEcs } from '../../aws/ecs/index.ts';
+import { addMs, type EpochMs, toEnvironmentKey } from '../../base/common/index.ts';
 import { listEventsOfType } from '../../base/events/index.ts';
 import { getWaitLimitMs } from '../../cloudformation/resources/providers.ts';
 import { getTraits } from '../../runtime/backends/backends.ts';
-import type { World } from '../../runtime/world/index.ts';
+import { createEcsContext, type World } from '../../runtime/world/index.ts';
 import { diagnoseLocalProblems } from '../outcomes/findings.ts';
 import type { StackService } from '../outcomes/stack-services.ts';
 import type { ResolvedDeploy, ServiceStart, StartObstacle } from '../requests/index.ts';
@@ -54,7 +55,8 @@ export async function startServices(
     // Services that need each other start together.
     if (deadlineMs === undefined)
       return all.every((other) => !needs(one, other) || needs(other, one) || isSettled(other));
-    return task.keepsFailing() || world.nowMs >= deadlineMs || (task.isReady() && isProven(one));
+    const isLate = world.nowMs >= deadlineMs && world.nowMs >= deadlineMs + getDelayMs(world, one);
+    return task.keepsFailing() || isLate || (task.isReady() && isProven(one));
   };
   const begin = (one: Progress): void => {
     const { stack, logicalId } = one.service;
@@ -84,6 +86,11 @@ export function findAbort({ interrupted, lost }: OperationRunner): StartObstacle
   if (interrupted) return { kind: 'interrupted', reason: 'the command was interrupted' };
   if (lost === undefined) return undefined;
   return { kind: 'machine', reason: `the container engine stopped responding: ${lost}` };
+}
+
+/** Returns the time that the service's tasks have waited for this machine. */
+function getDelayMs(world: World, { service: { stack, arn } }: PlannedStart): number {
+  return createEcs(createEcsContext(world, toEnvironmentKey(stack.place))).getDelayMs(arn);
 }
 
 function needs(one: PlannedStart, other: PlannedStart): boolean {

@@ -12,6 +12,8 @@ import {
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
 
+const MAX_EXTRA_AGE_MS = 120 * SECOND_MS;
+
 export interface UnprovenTask {
   /** When AWS would stop waiting for it, if all goes well. */
   readonly provenAtMs: EpochMs;
@@ -35,10 +37,11 @@ export function listUnprovenTasks(
   if (!/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) return [];
   const { nowMs } = world;
   const { balancing: state, other: store } = getAccount(world, toEnvironmentKey(stack.place));
-  const waitForAge = (startedAtMs: EpochMs | null, ageMs: number, why: string) =>
-    startedAtMs === null || startedAtMs > sinceMs || startedAtMs + ageMs <= nowMs
+  const containers = world.docker[toEnvironmentKey(stack.place)];
+  const waitForAge = (startedAtMs: EpochMs | null, ageMs: number, why: string, lostMs = 0) =>
+    startedAtMs === null || startedAtMs > sinceMs || startedAtMs + ageMs + lostMs <= nowMs
       ? []
-      : [{ provenAtMs: addMs(startedAtMs, ageMs), why: `${why} ${ageMs / SECOND_MS} s` }];
+      : [{ provenAtMs: addMs(startedAtMs, ageMs + lostMs), why: `${why} ${ageMs / SECOND_MS} s` }];
   const isListed = (arn: ServiceArn | null) => only === undefined || arn === only;
   const tasks = listRunningTasks(world, stack).flatMap((task): readonly UnprovenTask[] => {
     const { id, health, startedAtMs, unconfirmed } = task;
@@ -48,6 +51,8 @@ export function listUnprovenTasks(
         startedAtMs,
         settleMs,
         'AWS counts a task without health checks as healthy after',
+        // A program that waits for CPU time also takes longer to crash.
+        Math.min(containers?.tasks[id]?.cpuWait?.lostMs ?? 0, MAX_EXTRA_AGE_MS),
       );
     if (unconfirmed === undefined || (startedAtMs ?? nowMs) > sinceMs) return [];
     const targets = Object.keys(health.targets).flatMap(

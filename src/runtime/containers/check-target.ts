@@ -68,6 +68,8 @@ async function findListener(
     check.otherPort !== undefined
   )
     return undefined;
+  // The process would take from the little CPU time that the container gets.
+  if (task.cpuWait?.isWaiting) return history.listens;
   if (check.early !== undefined) {
     history.refusals += 1;
     const isNew = history.refusals < SOCKET_READ_INTERVAL && !history.listens?.isLocal;

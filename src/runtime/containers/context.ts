@@ -50,6 +50,8 @@ export interface TrackedTask {
   readonly targets: Map<string, TargetHistory>;
   /** Set while its CPU use is measured. */
   isMeasured?: true;
+  /** Set if one of its images has another architecture than the engine. */
+  isEmulated?: true;
   /** The other tracked tasks of the state directory. */
   others(): readonly TrackedTask[];
 }

@@ -48,6 +48,13 @@ export type {
   OutputLine,
   TrackedTask,
 } from './context.ts';
+export {
+  type CpuReading,
+  computeLostMs,
+  FAIR_SHARE,
+  findCpuShortage,
+  MAX_CPU_WAIT_MS,
+} from './cpu-wait.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
 export type { ContainerEngine, TargetAccess } from './engine.ts';
 export {

@@ -162,6 +162,8 @@ export interface ContainerTask {
   hasTriedPaths?: true;
   /** Measured until the task is first healthy. */
   activity?: FailureSigns['activity'];
+  /** Set once it has waited for CPU time. */
+  cpuWait?: CpuWait;
   /** What the latest check of each target group showed. */
   checkEvidence?: { [targetGroup: string]: TargetEvidence | null };
   /** How many generations of tasks were interrupted just before this one. */
@@ -204,6 +206,14 @@ export interface TaskStandIn {
   readonly entryKey?: string;
   /** Decides which failures it can explain. */
   readonly dependency?: UnavailableDependency;
+}
+
+interface CpuWait {
+  /** How much earlier the task would have come this far on AWS. */
+  readonly lostMs: number;
+  /** Whether it lost time in the latest interval. */
+  readonly isWaiting: boolean;
+  readonly isEmulated?: true;
 }
 
 export interface TaskAddress {
@@ -353,6 +363,7 @@ export type ContainerTaskEvent = {
   | { readonly type: 'interrupted'; readonly problem: Interruption }
   /** Repeated while the task waits for the cluster. */
   | { readonly type: 'delayed' }
+  | { readonly type: 'cpu-wait'; readonly wait: CpuWait }
   | { readonly type: 'activity'; readonly activity: FailureSigns['activity'] }
   | {
       readonly type: 'target-answered';

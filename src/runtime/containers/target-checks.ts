@@ -1,6 +1,7 @@
 import type { ProbeResult, TargetCheck } from '../../aws/elbv2/index.ts';
 import { type FailureSigns, reportAssumption } from '../../aws/task-runtime/index.ts';
 import type { ContainerStepContext } from './context.ts';
+import { describeCpuWait } from './cpu-wait.ts';
 import type { ContainerTask, TargetAddress } from './state.ts';
 
 /** Requests a load balancer health check. An unpublished port is assumed to respond. */
@@ -26,17 +27,15 @@ export function requestTargetCheck(
   return undefined;
 }
 
-export function describeFailure({
-  activity = 'unknown',
-  checkEvidence = {},
-  containers,
-  spec,
-}: ContainerTask): FailureSigns {
+export function describeFailure(task: ContainerTask): FailureSigns {
+  const { activity = 'unknown', checkEvidence = {}, containers, spec } = task;
   const isUnhealthy = spec.containers.some(
     ({ name, essential }) => essential && containers[name]?.healthStatus === 'UNHEALTHY',
   );
-  if (isUnhealthy) return { activity, evidence: 'container-check' };
-  return { activity, evidence: Object.values(checkEvidence).find((one) => one !== null) };
+  const evidence = isUnhealthy
+    ? 'container-check'
+    : Object.values(checkEvidence).find((one) => one !== null);
+  return { activity, evidence, ...describeCpuWait(task) };
 }
 
 function getGroupName(targetGroup: string): string {

@@ -23,6 +23,7 @@ import { checkLiveness } from './tasks/events.ts';
 import { scheduleHealthChecks } from './tasks/podman-health.ts';
 import { followOutput, prepareTask, startContainer } from './tasks/start.ts';
 import { stopAndRemoveTask } from './tasks/stop.ts';
+import { watchTaskCpu } from './tasks/task-cpu.ts';
 import { watchTaskMemory } from './tasks/task-memory.ts';
 import { syncContainers, watchDaemon } from './watch-daemon.ts';
 
@@ -35,6 +36,7 @@ export async function createDockerDriver(
   const backing = createBackingCoordinator(host, createServices(host), tracker.fail);
   await watchDaemon(tracker);
   watchTaskMemory(tracker).catch(tracker.fail);
+  watchTaskCpu(tracker).catch(tracker.fail);
   if (baseContext.daemon.info.isPodman) scheduleHealthChecks(tracker).catch(tracker.fail);
   return createContainerDriver(tracker, createEngine(tracker, backing), backing);
 }

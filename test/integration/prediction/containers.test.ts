@@ -36,6 +36,7 @@ const IMAGES = Object.fromEntries(
     'client:1',
     'no-user:1',
     'secret:1',
+    'starved:1',
   ].map((image) => [image, 'linux/amd64']),
 );
 /** Describes the same behavior that the fake daemon implements. */
@@ -65,6 +66,9 @@ const DATABASE = 'db.c0ffee.us-east-1.rds.amazonaws.com';
  * running.
  */
 const simulateContainer: DaemonOptions['reply'] = ({ path }, daemon) => {
+  const [, measured = '', verb] = /^\/containers\/([^/]+)\/(stats|top)$/.exec(path) ?? [];
+  if (daemon.containers.get(measured)?.body.Image === 'starved:1')
+    return { status: 200, body: JSON.stringify(simulateStarvation(daemon, measured, verb)) };
   const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
   const { Image = '', Env = [], Healthcheck } = daemon.containers.get(name)?.body ?? {};
   if (Image === 'no-user:1') return errorResponse(400, UNKNOWN_USER);
@@ -74,6 +78,7 @@ const simulateContainer: DaemonOptions['reply'] = ({ path }, daemon) => {
   const [oldest] = findContainers(daemon, Image);
   setTimeout(() => {
     if (!daemon.containers.has(name)) return;
+    if (Image === 'starved:1') return;
     if (Image === 'lock:1' && oldest === name) return;
     const container = daemon.containers.get(name);
     if (Image === 'waits:1') container?.output.push(`waiting for ${DATABASE}: connection refused`);
@@ -86,6 +91,15 @@ const simulateContainer: DaemonOptions['reply'] = ({ path }, daemon) => {
   }, afterMs);
   return undefined;
 };
+
+/** The container wants the CPU and gets 5 ms per reading. It fails its check before it passes it. */
+function simulateStarvation(daemon: ContainerDaemon, name: string, verb?: string): object {
+  if (verb === 'top') return { Titles: ['PID', 'STAT'], Processes: [['7', 'Rs']] };
+  const readings = daemon.requests.filter(({ path }) => path.endsWith(`${name}/stats`)).length;
+  if (readings === 5) daemon.setHealth(name, 'unhealthy', 'not ready');
+  if (readings === 9) daemon.setHealth(name, 'healthy', 'ready');
+  return { cpu_stats: { cpu_usage: { total_usage: readings * 5e6 } } };
+}
 
 function findContainers(daemon: ContainerDaemon, image: string): string[] {
   return [...daemon.containers.values()]
@@ -620,6 +634,61 @@ concurrentTest('diff and the update of a stack in containers find the same downt
   };
   const [, result] = await runCommands(t, [deploys(web(running)), previews], { runtime: 'docker' });
   assert.match(result?.diagnosis[0]?.title ?? '', /scales service Web to zero/);
+});
+
+/** The service is in host network mode, in which the runtime itself finds a conflict. */
+const hostPortTemplate = (image: string, instances: number) => `
+Resources:
+  Cluster: { Type: AWS::ECS::Cluster }
+  Launch:
+    Type: AWS::EC2::LaunchTemplate
+    Properties:
+      LaunchTemplateData:
+        ImageId: ami-0123456789abcdef0
+        InstanceType: t3.large
+        IamInstanceProfile: { Name: instances }
+        UserData:
+          Fn::Base64: !Sub "#!/bin/bash\\necho ECS_CLUSTER=\${Cluster} >> /etc/ecs/ecs.config"
+  Group:
+    Type: AWS::AutoScaling::AutoScalingGroup
+    Properties:
+      { MinSize: ${instances}, MaxSize: ${instances}, VPCZoneIdentifier: [subnet-1],
+        LaunchTemplate: { LaunchTemplateId: !Ref Launch, Version: !GetAtt Launch.LatestVersionNumber } }
+  Definition:
+    Type: AWS::ECS::TaskDefinition
+    Properties:
+      { NetworkMode: host, ContainerDefinitions: [{ Name: app, Image: '${image}', Memory: 64, PortMappings: [{ ContainerPort: 8080 }] }] }
+  Web:
+    Type: AWS::ECS::Service
+    Properties: { Cluster: !Ref Cluster, TaskDefinition: !Ref Definition, LaunchType: EC2 }
+`;
+
+for (const [instances, verdict] of [
+  [1, 'would-hang'],
+  [2, 'undetermined'],
+] as const) {
+  concurrentTest(
+    `a rollout onto a fixed host port is ${verdict} with a group of ${instances}`,
+    async (t) => {
+      const commands = ['good:1', 'better:1'].map((image) =>
+        deploys(web(hostPortTemplate(image, instances))),
+      );
+      const results = await runCommands(t, commands, { runtime: 'docker' });
+      assert.deepEqual(
+        results.map((result) => result.verdict),
+        ['stable', verdict],
+      );
+      const codes = results[1]?.diagnosis.map(({ code }) => code);
+      assert.equal(codes?.[0], instances === 1 ? 'PORT-TAKEN' : 'ONLY-HERE');
+    },
+  );
+}
+
+concurrentTest('a container that waits for CPU time gets more time to start', async (t) => {
+  const text = serviceTemplate('starved:1', { container: CHECKED });
+  const [result] = await runCommands(t, [deploys(web(text))], { runtime: 'docker' });
+  assert.equal(result && summarizePrediction(result), 'stable CREATE_COMPLETE');
+  assert.equal(result?.verdict, 'stable');
 });
 
 concurrentTest('6.84: a container that the daemon rejects also fails on AWS', async (t) => {

@@ -64,6 +64,8 @@ export interface TaskState {
   containers: readonly ContainerView[];
   unconfirmed?: UnconfirmedHealth;
   lateStart?: LateStart;
+  /** The age at which a real container became unhealthy. */
+  unhealthyAfterMs?: number;
   /** Set for tasks created by RunTask or StartTask. */
   readonly standalone?: StandaloneTask;
   tags?: readonly EcsTag[];

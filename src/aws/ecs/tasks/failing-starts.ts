@@ -35,7 +35,9 @@ export function judgeFailingStart(
   const start = findFailingStart(context, service, task);
   if (start === undefined) return 'stop';
   const { signs, deployment } = start;
-  const lateStart = measureLateStart(context, task);
+  // The runtime reports a local problem, which further tasks would only repeat.
+  if (signs.isStarved) return 'conclusive';
+  const lateStart = measureLateStart(context, task, signs.lostMs ?? 0);
   if (lateStart !== undefined) task.lateStart = lateStart;
   const isFirst = deployment.failedTasks === 0;
   if (isFirst && lateStart?.passedAfterMs === null) {
@@ -111,10 +113,11 @@ function getOvertimeFactor({ activity, evidence }: FailureSigns): number {
   return evidence === 'status' ? OVERTIME_FACTORS.status : OVERTIME_FACTORS.configuration;
 }
 
-/** Returns undefined unless a target is the reason to stop the task. */
+/** Returns undefined unless a target is the reason to stop the task. The times exclude `lostMs`. */
 function measureLateStart(
   { targets, nowMs }: SchedulerContext,
   { id, health, startedAtMs, lateStart }: TaskState,
+  lostMs: number,
 ): LateStart | undefined {
   if (startedAtMs === null || health === null || health.containers === 'UNHEALTHY')
     return undefined;
@@ -123,7 +126,7 @@ function measureLateStart(
     Object.entries(health.targets).find(([, { status }]) => status === 'UNHEALTHY')?.[0];
   if (targetGroup === undefined) return undefined;
   const progress = targets.describeNewTarget?.(id, targetGroup);
-  const observedMs = nowMs - startedAtMs;
+  const observedMs = nowMs - startedAtMs - lostMs;
   // A scheduled check has passed since the previous call.
   if (progress === undefined)
     return lateStart && { ...lateStart, observedMs, passedAfterMs: observedMs };
@@ -132,7 +135,8 @@ function measureLateStart(
     targetGroup,
     allowedMs: lateStart?.allowedMs ?? observedMs,
     observedMs,
-    passedAfterMs: passingSinceMs === null ? null : passingSinceMs - startedAtMs,
+    passedAfterMs:
+      passingSinceMs === null ? null : Math.max(0, passingSinceMs - startedAtMs - lostMs),
     intervalMs,
     healthyThreshold,
   };

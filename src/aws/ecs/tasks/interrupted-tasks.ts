@@ -1,6 +1,6 @@
 /** What the cluster that runs the tasks does to them is no failure, and does not use up a timeout. */
 import { addMs, type EpochMs, SECOND_MS } from '../../../base/common/index.ts';
-import type { TaskStopCause } from '../../task-runtime/index.ts';
+import type { TaskObservation, TaskStopCause } from '../../task-runtime/index.ts';
 import type { DeploymentState, ServiceState, TaskState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
 import { findOwningService, scheduleVisit } from '../state.ts';
@@ -18,11 +18,17 @@ export function replaceInterruptedTask(
   addDelay(service, task.hasCounted ? context.nowMs : task.createdAtMs, untilMs, isPersistent);
 }
 
-/** Adds the last second if the task is waiting. Any other observation ends an open delay. */
-export function updateDelay(context: SchedulerContext, task: TaskState, isWaiting: boolean): void {
+/** Adds the time that a task has just waited. Any other observation ends an open delay. */
+export function updateDelay(
+  context: SchedulerContext,
+  task: TaskState,
+  seen: TaskObservation,
+): void {
+  const isWaiting = seen.type === 'delayed';
+  const ms = (isWaiting && seen.ms) || SECOND_MS;
   const service = findOwningService(context.state, task);
   if (service !== undefined && (isWaiting || service.delay?.isOpen))
-    addDelay(service, addMs(context.nowMs, -SECOND_MS), context.nowMs);
+    addDelay(service, addMs(context.nowMs, -ms), context.nowMs);
 }
 
 /** Overlapping delays count once. */

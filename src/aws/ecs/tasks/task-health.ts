@@ -16,6 +16,7 @@ import type { SchedulerContext } from '../scheduler-context.ts';
 import { findOwningService, getDeployment, setTaskPhase } from '../state.ts';
 import type { TaskDefinition } from '../task-definition.ts';
 import { judgeFailingStart, judgeInGracePeriod } from './failing-starts.ts';
+import { hasTimeLeft, recordUnhealthyAge } from './starved-tasks.ts';
 import type { TargetObservation } from './target-health.ts';
 
 /** How often a task is examined while it runs for longer than ECS allows. */
@@ -91,6 +92,7 @@ export function evaluateTaskHealth(context: SchedulerContext, task: TaskState): 
     : findFailedCheck(task.health);
   if (reason !== undefined) return handleFailedCheck(context, service, task, reason);
   if (!passesAllChecks(task.health)) return;
+  if (task.unhealthyAfterMs !== undefined) delete task.unhealthyAfterMs;
   if (task.phase === 'running') markTaskHealthy(context, task);
   if (!task.unconfirmed || task.deployment === null) return;
   if (listNewTargets(context, task).length > 0) return;
@@ -109,9 +111,12 @@ function handleFailedCheck(
   const judgeAt = (atMs: EpochMs) =>
     pushDue(state.due, atMs, { type: 'judge-task', task: task.id });
   const graceEndMs = addMs(task.startedAtMs ?? task.createdAtMs, getGraceMs(service));
+  recordUnhealthyAge(context, task);
   const early =
     graceEndMs > nowMs ? judgeInGracePeriod(context, service, task, graceEndMs) : undefined;
   if (typeof early === 'number') return judgeAt(early);
+  if (early === undefined && hasTimeLeft(context, task, getGraceMs(service)))
+    return judgeAt(addMs(nowMs, OVERTIME_POLL_MS));
   const judgment = early ?? judgeFailingStart(context, service, task, reason);
   if (judgment === 'wait') return judgeAt(addMs(nowMs, OVERTIME_POLL_MS));
   const conclusive = judgment === 'conclusive' && { isConclusive: true as const };

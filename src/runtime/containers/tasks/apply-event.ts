@@ -1,6 +1,7 @@
 import { reportAssumption } from '../../../aws/task-runtime/index.ts';
 import { assertNever, enqueue } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
+import { getExtraTimeMs } from '../cpu-wait.ts';
 import { recordStandIns } from '../stand-ins.ts';
 import type { ContainerTask, ContainerTaskEvent, DiscoveredImageFacts } from '../state.ts';
 import {
@@ -48,6 +49,13 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
       return beginTaskShutdown(context, task, recordInterruption(context, task, event.problem));
     case 'delayed':
       return reportDelay(context, task);
+    case 'cpu-wait': {
+      const beforeMs = getExtraTimeMs(task);
+      task.cpuWait = event.wait;
+      const ms = getExtraTimeMs(task) - beforeMs;
+      if (ms > 0 && task.phase === 'up') reportDelay(context, task, ms);
+      return;
+    }
     case 'activity':
       task.activity = event.activity;
       return;

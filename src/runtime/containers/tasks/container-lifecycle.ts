@@ -7,9 +7,10 @@ import {
   iterateUnblocked,
   shouldRestart,
 } from '../../../aws/task-runtime/index.ts';
-import { addMs, enqueue, pushDue, type TaskId } from '../../../base/common/index.ts';
+import { addMs, type EpochMs, enqueue, pushDue, type TaskId } from '../../../base/common/index.ts';
 import type { NetworkBinding } from '../../../base/events/index.ts';
 import type { ContainerStepContext } from '../context.ts';
+import { getExtraTimeMs } from '../cpu-wait.ts';
 import type { ContainerExit, ContainerHealth, ContainerTask } from '../state.ts';
 import {
   getContainerDefinition,
@@ -110,7 +111,10 @@ export function handleDependencyTimeout(
   dependency: string,
 ): void {
   const task = context.state.tasks[id];
-  if (task?.phase !== 'up' || !hasTimedOut(context, task, dependency)) return;
+  const endMs = task?.phase === 'up' ? getTimeoutEndMs(task, dependency) : undefined;
+  if (task === undefined || endMs === undefined) return;
+  if (context.nowMs < endMs)
+    return pushDue(context.state.due, endMs, { task: id, container: dependency });
   const waiting = findWaitingDependents(task.spec.containers, task.containers, dependency);
   if (waiting.length === 0) return;
   for (const container of waiting) {
@@ -119,12 +123,12 @@ export function handleDependencyTimeout(
   advanceTask(context, task);
 }
 
-/** Ignores a stale timeout for a container that restarted after a killed command. */
-function hasTimedOut({ nowMs }: ContainerStepContext, task: ContainerTask, name: string): boolean {
+/** The end moves if the task waits for CPU time, or restarts after a killed command. */
+function getTimeoutEndMs(task: ContainerTask, name: string): EpochMs | undefined {
   const { status, startedAtMs } = getContainerState(task, name);
-  if (status !== 'running' || startedAtMs === null) return false;
+  if (status !== 'running' || startedAtMs === null) return undefined;
   const { startTimeoutSeconds = 0 } = getContainerDefinition(task, name);
-  return nowMs >= addMs(startedAtMs, startTimeoutSeconds * 1000);
+  return addMs(startedAtMs, startTimeoutSeconds * 1000 + getExtraTimeMs(task));
 }
 
 /**

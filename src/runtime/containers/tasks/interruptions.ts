@@ -50,7 +50,11 @@ export function recordInterruption(
   return { ...because, onlyHere: judged };
 }
 
-export function reportDelay({ state }: ContainerStepContext, task: ContainerTask): void {
+export function reportDelay(
+  { state }: ContainerStepContext,
+  task: ContainerTask,
+  ms?: number,
+): void {
   const containers = toTaskContainerViews(task);
-  enqueue(state.seen, { type: 'delayed', task: task.spec.task, containers });
+  enqueue(state.seen, { type: 'delayed', task: task.spec.task, containers, ...(ms && { ms }) });
 }

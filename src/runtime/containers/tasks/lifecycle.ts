@@ -7,6 +7,7 @@ import {
 } from '../../../aws/task-runtime/index.ts';
 import { assertDefined, enqueue, type TaskId } from '../../../base/common/index.ts';
 import type { ContainerStepContext, TaskConfigurer } from '../context.ts';
+import { findCpuShortage } from '../cpu-wait.ts';
 import type {
   ContainerExit,
   ContainerStartFailure,
@@ -182,7 +183,8 @@ function resolveStopCause(context: ContainerStepContext, task: ContainerTask): T
       : createBlockerFilter(context, task);
   const relevant = task.spec.containers.filter(isRelevant);
   const problems = relevant.flatMap(({ name }) => getContainerState(task, name).onlyHere ?? []);
-  const onlyHere = problems.find((one) => one.explainsAnyCheck) ?? problems[0];
+  const onlyHere =
+    findCpuShortage(task) ?? problems.find((one) => one.explainsAnyCheck) ?? problems[0];
   return onlyHere === undefined ? because : { ...because, onlyHere };
 }
 

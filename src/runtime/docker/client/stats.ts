@@ -21,6 +21,31 @@ export async function readCpuTimeMs(
   return total === 0 ? undefined : total / NANOSECONDS_PER_MS;
 }
 
+/**
+ * Counts the threads of a container that run or wait for a CPU. The daemon lists them, so this needs
+ * no program in the image, and no access to the daemon's host.
+ *
+ * @returns undefined if the daemon cannot list them
+ */
+export async function countRunnableThreads(
+  { docker }: DockerDaemon,
+  name: string,
+  abortSignal: AbortSignal,
+): Promise<number | undefined> {
+  try {
+    const listed: {
+      readonly Titles?: readonly string[];
+      readonly Processes?: readonly string[][];
+    } = await docker.getContainer(name).top({ ps_args: '-eL -o pid,stat', abortSignal });
+    if (!listed.Titles?.join(' ').includes('STAT')) return undefined;
+    // Podman can return a whole line as one column.
+    return (listed.Processes ?? []).filter((row) => /(^|\s)R/.test(row.join(' '))).length;
+  } catch (error) {
+    if (parseDaemonError(error).status === undefined) throw error;
+    return undefined;
+  }
+}
+
 /** Control groups v1 have the totals, and v2 the others. */
 type MemoryCounters = { readonly [Name in `${'total_' | ''}${'in' | ''}active_anon`]?: number };
 

@@ -10,11 +10,13 @@ import type { DieEvent } from '../client/events.ts';
 import type { DockerContext } from '../context.ts';
 import { createNetworkLostFailure } from './start-failure.ts';
 import { createExitEvent } from './stop.ts';
+import { waitForCpu } from './task-cpu.ts';
 import { waitForSteadyMemory } from './task-memory.ts';
 
 /** Inspects the running containers and reports missed exits. */
 export async function checkLiveness(context: DockerContext, tracked: TrackedTask): Promise<void> {
   const { containers, spec } = tracked.task;
+  await waitForCpu(tracked);
   await waitForSteadyMemory(context, tracked);
   for (const [container, { status }] of Object.entries(containers)) {
     if (status === 'running') await emitExit(context, tracked, container);

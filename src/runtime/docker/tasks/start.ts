@@ -75,6 +75,8 @@ export async function prepareTask(
     assumed.push(
       ...listImageAssumptions(tracked.task, definition, values, image, context.daemon.info),
     );
+    if (image.platform.split('/')[1] !== context.daemon.info.architecture)
+      tracked.isEmulated = true;
     const isMismatch = !values.isReplaced && image.support === 'unsupported';
     if (isMismatch) platforms[definition.image] = image.platform;
   }

@@ -3,7 +3,6 @@ import {
   type ContainerDefinition,
   findBuiltImage,
   groupByStopOrder,
-  type LocalProblem,
   SIGKILL_EXIT_CODE,
   STOP_TIMEOUT_SECONDS,
 } from '../../../aws/task-runtime/index.ts';
@@ -14,6 +13,7 @@ import {
   type ContainerTaskEvent,
   createExecFormatFailure,
   EXEC_FORMAT,
+  findCpuShortage,
   findLocalCause,
   getContainerDefinition,
   hasMemoryLimit,
@@ -31,8 +31,8 @@ import { settleAll } from '../client/retry.ts';
 import type { ContainerScope, DockerContext } from '../context.ts';
 import { readSocketTable } from '../listeners.ts';
 import { checkPlatform } from '../platforms.ts';
-import { MEBIBYTE } from '../settings.ts';
 import { needsPauseContainer } from './create-request.ts';
+import { findDiskShortage, findMemoryShortage } from './host-shortages.ts';
 import { findMemoryKill } from './task-memory.ts';
 
 /** @param exitCode - used if the container was removed, which by default means it was killed */
@@ -105,29 +105,11 @@ export async function createExitEvent(
   const onlyHere =
     exit.exitCode === 0
       ? undefined
-      : (findMemoryShortage(context.daemon, task, container, exit) ??
+      : ((await findMemoryShortage(context, task, container, exit)) ??
+        findDiskShortage(task, container, exit) ??
+        findCpuShortage(task, exit.logTail) ??
         findLocalCause(container, exit, task, true));
   return { type: 'container-ended', task: id, container, ...exit, ...(onlyHere && { onlyHere }) };
-}
-
-/** A container cannot reach a limit above the memory of the daemon's host. */
-function findMemoryShortage(
-  { info: { memoryBytes = Infinity } }: DockerDaemon,
-  task: ContainerTask,
-  container: string,
-  { exitCode, outOfMemory }: ContainerExit,
-): LocalProblem | undefined {
-  const { memoryMebibytes: limit = task.spec.memoryMebibytes ?? 0 } = getContainerDefinition(
-    task,
-    container,
-  );
-  const available = Math.floor(memoryBytes / MEBIBYTE);
-  const isKilled = outOfMemory || exitCode === SIGKILL_EXIT_CODE;
-  if (!isKilled || limit <= available) return undefined;
-  return {
-    text: `Container ${container} was killed. It may use ${limit} MiB, but the Docker daemon has only ${available} MiB`,
-    hint: "Give Docker's virtual machine or host more memory, or use --runtime simulation.",
-  };
 }
 
 /** The daemon can set OOMKilled shortly after it reports the exit. */
@@ -187,7 +169,9 @@ async function stopIfRunning(
   await stopContainer(context.daemon, dockerName, seconds, closing);
   const end = await inspectExit(context.daemon, dockerName, task);
   const exit = logTail.length > 0 ? { ...end, logTail } : end;
-  const onlyHere = isReady ? undefined : findLocalCause(name, exit, task);
+  const onlyHere = isReady
+    ? undefined
+    : (findDiskShortage(task, name, exit) ?? findLocalCause(name, exit, task));
   return { ...exit, ...(onlyHere && { onlyHere }) };
 }
 

@@ -109,7 +109,7 @@ test('a port that Docker Desktop cannot publish is a local problem', () => {
   assert.match(findLocalStartProblem({ status: 500, message })?.text ?? '', /cannot be published/);
 });
 
-test("a kill is a local problem only if the memory limit is above the daemon's memory", async (t) => {
+test("a kill is a local problem if the memory limit is above the daemon's memory", async (t) => {
   const info = { status: 200, body: JSON.stringify({ NCPU: 2, MemTotal: 2 ** 31 }) };
   for (const [memoryMebibytes, code, isLocal] of [
     [4096, 137, true],
@@ -125,6 +125,40 @@ test("a kill is a local problem only if the memory limit is above the daemon's m
     harness.daemon.exit('-app', code);
     await harness.until(() => harness.events.some(({ type }) => type === 'container-ended'));
     assert.equal(JSON.stringify(harness.events).includes('has only 2048 MiB'), isLocal);
+  }
+});
+
+test('a kill is a local problem if other containers hold the memory', async (t) => {
+  const stats = { memory_stats: { stats: { active_anon: 1800 * 2 ** 20 } } };
+  const harness = await createDriverHarness(t, {
+    localImages,
+    reply({ path }) {
+      const body = path === '/info' ? { NCPU: 2, MemTotal: 2 ** 31 } : stats;
+      return /^\/info$|\/stats$/.test(path)
+        ? { status: 200, body: JSON.stringify(body) }
+        : undefined;
+    },
+  });
+  for (const id of ['1', '2']) {
+    harness.start(createPortTask(id, { memoryMebibytes: 512 }), 'app');
+    await harness.idle();
+  }
+  harness.daemon.exit('-app', 137);
+  await harness.until(() => harness.events.some(({ type }) => type === 'container-ended'));
+  assert.match(JSON.stringify(harness.events), /has only 248 MiB/);
+});
+
+test('a full disk is a local problem, and full shared memory is not', async (t) => {
+  for (const [path, isLocal] of [
+    ['/tmp/cache', true],
+    ['/dev/shm/cache', false],
+  ] as const) {
+    const harness = await createDriverHarness(t, { localImages });
+    harness.start(createPortTask('1', {}), 'app');
+    await harness.idle();
+    harness.daemon.exit('-app', 1, `OSError: [Errno 28] No space left on device: '${path}'`);
+    await harness.until(() => harness.events.some(({ type }) => type === 'container-ended'));
+    assert.equal(JSON.stringify(harness.events).includes('onlyHere'), isLocal);
   }
 });
 
