@@ -8,6 +8,7 @@ import { findContainerKey } from '../../input/images/index.ts';
 import { findToken } from '../../input/language/index.ts';
 import { findImageBehavior } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
+import { findGivenImage } from '../../runtime/loop/built-images.ts';
 import { getKnownImages } from '../../runtime/loop/known-images.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import type { UnknownImage } from '../documents/proof.ts';
@@ -44,7 +45,11 @@ export function assessImages(
   containers: readonly Container[],
 ): ImageCoverage {
   if (isRealTime(world)) {
-    const isReplaced = containers.some(({ image }) => Object.hasOwn(request.images, image));
+    const isReplaced = containers.some(
+      (one) =>
+        Object.hasOwn(request.images, one.image) ||
+        Object.values(request.images).includes(findGivenImage(world, stack, one) ?? ''),
+    );
     const level = isReplaced ? partial('--image replaces an image') : CHECKED;
     return { start: level, health: level, unknownImages: [] };
   }

@@ -17,7 +17,7 @@ import { addPlaceholderImages } from '../checks/placeholder-images.ts';
 import { addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
 import { addSecretWarnings } from '../checks/unfilled-secrets.ts';
-import { addUnusedImageWarnings } from '../checks/unused-images.ts';
+import { addUndeployedImageWarnings, addUnusedImageWarnings } from '../checks/unused-images.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
@@ -78,6 +78,7 @@ const PIPELINE = {
     'untried-scenario': forEachStack(addUntriedScenario),
     'stale-images': forEachStack(addStaleImageWarnings),
     'unused-images': addUnusedImageWarnings,
+    'undeployed-images': forEachStack(addUndeployedImageWarnings),
     'pull-through-cache': forEachStack(addCacheWarnings),
     'unfilled-secrets': forEachStack(addSecretWarnings),
     'helper-scripts': forEachStack(addHelperScriptWarnings),

@@ -142,11 +142,11 @@ export function noteIgnoredOptions({ request }: DeployContext, kind: RuntimeKind
   }
   if (isRealTime({ kind })) return;
   if (builds.length > 0) request.note?.('note: --build only reads the Dockerfile in simulation');
+  if (images.length > 0) request.note?.('note: --image has no effect without --runtime docker');
   const { follow, secretsFile, publish } = request;
   const input = {
     '--follow': follow,
     '--secrets-file': secretsFile !== undefined,
-    '--image': images.length > 0,
     '--publish': publish !== undefined,
     '--aws-endpoint': request.awsEndpoint !== undefined,
   };

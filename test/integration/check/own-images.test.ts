@@ -4,7 +4,7 @@ import { join, relative, sep } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { quoteShellWord } from '../../../src/base/common/index.ts';
 import type { CheckRequest } from '../../../src/deploy/requests/index.ts';
-import { check } from '../../../src/features/index.ts';
+import { check, deploy } from '../../../src/features/index.ts';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { HAPROXY_IMAGE } from '../../../src/runtime/containers/index.ts';
 import { createTempDir } from '../../support/command.ts';
@@ -321,6 +321,22 @@ test('a given image runs in place of the Dockerfile, unless a parameter names on
       assert.deepEqual([(await run(options)).verdict, [...started]], ['stable', [expected]]);
     });
   }
+});
+
+test('the base of deploy keeps its image, and a given one that no task runs causes a warning', async (t) => {
+  const { directory, started } = await createProject(t, {
+    'stack.json': { Resources: web(NGINX) },
+  });
+  const target = join(directory, 'stack.json');
+  const options = {
+    images: { web: SIDECAR },
+    runtime: 'docker',
+    predict: false,
+    watchMs: 0,
+  } as const;
+  const { result } = await deploy({ ...options, target, base: target });
+  assert.deepEqual([...started], [NGINX]);
+  assert(result.diagnosis.some(({ code }) => code === 'IMAGE-NOT-DEPLOYED'));
 });
 
 test('cwd locates the build context, and an abort removes the containers', async (t) => {
