@@ -51,7 +51,7 @@ describe('the GitHub Action', () => {
 
   test('images reach the command as text, and select Docker unless a runtime is set', (t) => {
     const job = createJob(t);
-    const name = 'other$(touch ran)';
+    const name = 'other$(>ran)';
     const inputs = { target: 'infra/web-service.yml', images: `\n  ${name}=shop:ci\n` };
     const { outputs } = runAction(job, { ...inputs, runtime: 'simulation' });
     const unused = readResult(outputs).diagnosis.find(({ code }) => code === 'IMAGE-OPTION-UNUSED');
