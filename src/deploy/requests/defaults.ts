@@ -66,6 +66,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly inventsSecrets?: true;
   /** What the configuration gives containers. Set, even if empty, for a command that reads one. */
   readonly localContainers?: ContainerEntries;
+  /** In a throwaway account with containers, each service without tasks starts one afterward. */
+  readonly startsIdleServices?: true;
   /** Set for a trial, whose findings need no fixes. */
   readonly skipsFixes?: true;
   /** Set if the caller suppresses the findings that it keeps. */

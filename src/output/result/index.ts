@@ -66,6 +66,7 @@ export {
   judgeResult,
   judgeTrial,
   mapCauses,
+  markFailedStart,
 } from './judgment.ts';
 export { buildListenerResults, type LocalDatabase } from './listeners.ts';
 export { findManualStep } from './manual-steps.ts';

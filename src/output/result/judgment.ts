@@ -64,6 +64,23 @@ export function judgeResult({
   return Object.assign({ schemaVersion }, verdicts, fields, verdicts, { stacks });
 }
 
+/**
+ * Records that the new version of a stack's service does not start. CloudFormation can still
+ * complete the update, or have none to make.
+ *
+ * @param otherwise - The verdict if the operation itself did not fail
+ */
+export function markFailedStart(
+  stack: StackResult,
+  otherwise: 'failed' | 'would-hang',
+): StackResult {
+  const { verdict, failure, onAws } = stack;
+  if (verdict !== 'stable' && verdict !== 'undetermined') return stack;
+  if (failure === null) return { ...stack, verdict: otherwise };
+  const observed = failure.hang ? 'would-hang' : 'failed';
+  return { ...stack, verdict: observed, ...(onAws && { onAws: { ...onAws, verdict: observed } }) };
+}
+
 /** Returns the verdict of an environment from its judged stacks. */
 export function judgeEnvironment(stacks: readonly StackResult[]): Pick<ResultDocument, 'verdict'> {
   return { verdict: getWorstVerdict(['stable', ...stacks.map(getCombinedVerdict)]) };

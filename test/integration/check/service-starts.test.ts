@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { DEFAULTS, formatServiceId } from '../../../src/deploy/requests/index.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  DEFAULTS,
+  formatServiceId,
+  type ResolvedDeploy,
+} from '../../../src/deploy/requests/index.ts';
 import { openApp } from '../../../src/deploy/targets/open-app.ts';
 import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { check } from '../../../src/features/index.ts';
 import { observeStarts } from '../../../src/features/stacks/index.ts';
 import { BACKENDS } from '../../../src/runtime/backends/backends.ts';
 import { withEnvironment } from '../../support/environment.ts';
@@ -30,6 +36,8 @@ async function startDaemon(t: TestContext): Promise<ContainerDaemon> {
         setTimeout(() => daemon.containers.has(name) && action(), afterMs);
       const status = Env.includes('DOES=sicken') ? 'unhealthy' : 'healthy';
       if (Env.includes('DOES=crash')) act(10, () => daemon.exit(name, 3, "KeyError: 'HOST'"));
+      else if (Env.includes('DOES=expire'))
+        act(3_500, () => daemon.exit(name, 1, 'Error: expired'));
       else if (Healthcheck) act(10, () => daemon.setHealth(name, status, 'checked'));
       return undefined;
     },
@@ -122,6 +130,7 @@ async function observe(
   daemon: ContainerDaemon,
   templates: { readonly [stack: string]: Resources },
   selected: readonly string[],
+  options: Partial<ResolvedDeploy> = {},
 ) {
   const names = Object.keys(templates);
   const folder = writeProjectFolder(
@@ -130,7 +139,13 @@ async function observe(
       names.map((name) => [`${name}.json`, JSON.stringify({ Resources: templates[name] })]),
     ),
   );
-  const request = { ...DEFAULTS.deploy, target: folder, runtime: 'docker', invent: true } as const;
+  const request = {
+    ...DEFAULTS.deploy,
+    target: folder,
+    runtime: 'docker',
+    invent: true,
+    ...options,
+  } as const;
   const stacks = [];
   for (const stackName of names.filter((name) => !name.startsWith('nested'))) {
     const target = join(folder, `${stackName}.json`);
@@ -231,4 +246,66 @@ test('a fault outside the containers is waived, or else is the reason for no sta
     starts.get('invalid/Lost')?.obstacle?.reason ?? '',
     /Unresolved resource dependencies/,
   );
+});
+
+test('a service starts after those that it needs, even if one of them fails', async (t) => {
+  const daemon = await startDaemon(t);
+  const web = {
+    ...createService('Api', 'work'),
+    ...createService('Auth', 'work'),
+    ...createService('Cache', 'crash'),
+  };
+  Object.assign(web['Api'] ?? {}, { DependsOn: 'Auth' });
+  Object.assign(web['Auth'] ?? {}, { DependsOn: 'Cache' });
+  const starts = await observe(t, daemon, { web }, ['web/Api']);
+  assert.deepEqual(listStarted(daemon), ['Cache', 'Cache', 'Cache', 'Auth', 'Api']);
+  assert.deepEqual(
+    [...starts].map(([id, { isSelected, outcome }]) => `${id} ${isSelected} ${outcome}`).sort(),
+    ['web/Api true healthy', 'web/Auth false healthy', 'web/Cache false failed'],
+  );
+});
+
+test('a task without health checks that exits after it has counted as healthy fails', async (t) => {
+  const web = createService('Api', 'expire', {}, { HealthCheck: undefined });
+  const start = (await observe(t, await startDaemon(t), { web }, ['web/Api'])).get('web/Api');
+  assert.deepEqual(
+    [start?.failure?.output, start?.findings[0]?.code],
+    [['Error: expired'], 'CONTAINER-EXITED'],
+  );
+});
+
+test('Ctrl-C during a start ends it and removes its containers', async (t) => {
+  const daemon = await startDaemon(t);
+  const web = createService('Api', 'work', {}, { HealthCheck: undefined });
+  let interrupt = () => {};
+  const running = observe(t, daemon, { web }, ['web/Api'], {
+    interruptible(handler) {
+      interrupt = handler;
+    },
+  });
+  while (listStarted(daemon).length === 0) await sleep(10);
+  interrupt();
+  assert.equal((await running).get('web/Api')?.obstacle?.kind, 'interrupted');
+});
+
+test('without a base, check starts a service with a count of 0, and its own image must work', async (t) => {
+  const daemon = await startDaemon(t);
+  const Resources = {
+    ...createService('Sound', 'work', { DesiredCount: 0 }, { Image: 'sound:1' }),
+    ...createService('Own', 'crash', { DesiredCount: 0 }, { Image: 'own:1' }),
+    ...createService('Stock', 'crash', { DesiredCount: 0 }),
+  };
+  const directory = writeProjectFolder(t, { 'web.json': JSON.stringify({ Resources }) });
+  const images = { 'sound:1': 'app:1', 'own:1': 'app:1' };
+  const { result } = await withEnvironment({ DOCKER_HOST: toDockerHost(daemon.socketPath) }, () =>
+    check({ directory, runtime: 'docker', images }),
+  );
+  const exits = result.diagnosis.filter(({ code }) => code === 'CONTAINER-EXITED');
+  assert.deepEqual(exits.map(({ logicalId, severity }) => `${logicalId} ${severity}`).sort(), [
+    'OwnTask error',
+    'StockTask warning',
+  ]);
+  assert.ok(exits.every(({ evidence }) => evidence.some(({ text }) => text.includes('KeyError'))));
+  assert.deepEqual([result.verdict, result.stacks[0]?.status], ['failed', 'CREATE_COMPLETE']);
+  assert.equal(listStarted(daemon).filter((name) => name === 'Sound').length, 1);
 });

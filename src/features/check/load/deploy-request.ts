@@ -42,6 +42,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     inventsSecrets: true,
     ...(runtime === 'docker' && { localContainers: project.containers ?? {} }),
     retriesSkipped: true,
+    ...(runtime === 'docker' && { startsIdleServices: true }),
     notesLaterOperations: true,
   };
 }
