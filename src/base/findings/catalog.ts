@@ -116,6 +116,13 @@ const CATALOG = {
     isAcceptable: true,
   },
   'IMAGE-OPTION-UNUSED': { warning: 'advice', title: 'own', scenario: [] },
+  'START-NOT-CHECKED': {
+    warning: 'advice',
+    title: 'own',
+    scenario: [],
+    leavesOpen: 'success',
+    isAcceptable: true,
+  },
   'IMAGE-NOT-DEPLOYED': { warning: 'risk', title: 'own', scenario: [] },
   'PROGRAM-MISSING': { warning: 'risk', title: 'own', scenario: ['images'] },
   'CONTAINER-REFUSED': { warning: 'risk', title: 'own', scenario: [] },

@@ -67,7 +67,11 @@ export function createAccountView(
       return {
         model: other.model,
         template: findTemplate(other)?.template,
-        ...getImageKnowledge(mergeImageSources(target, settings), outcome.settings.scenario),
+        ...getImageKnowledge(
+          mergeImageSources(target, settings),
+          outcome.settings.scenario,
+          outcome.world,
+        ),
       };
     });
     return linkModel({ ...stack, model }, links, describe);

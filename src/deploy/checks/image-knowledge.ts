@@ -1,13 +1,16 @@
 import type { LintInput } from '../../analysis/lint/index.ts';
 import { findImageBehavior, type Scenario } from '../../input/scenario/index.ts';
+import type { World } from '../../runtime/world/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 
-/** Gives lint rules a stack's image profiles, and the images that a scenario describes instead. */
+/** Gives lint rules a stack's image profiles, and the images that a scenario or a start describes instead. */
 export function getImageKnowledge(
   { profiles, builds = {} }: Pick<StackTarget, 'profiles' | 'builds'>,
   scenario: Scenario | null | undefined,
+  { started }: Pick<World, 'started'> = {},
 ): Pick<LintInput, 'profiles' | 'isImageDescribed'> {
-  const images = scenario?.images ?? {};
+  const observed = Object.values(started?.services ?? {}).map(({ images }) => images);
+  const images: Scenario['images'] = Object.assign({}, scenario?.images, ...observed);
   return {
     profiles,
     isImageDescribed(image) {

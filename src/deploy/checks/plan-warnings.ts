@@ -134,7 +134,7 @@ export function runPlanRules(
     {
       ...compiled,
       ...account,
-      ...getImageKnowledge(target, scenario),
+      ...getImageKnowledge(target, scenario, world),
       runsContainers: isRealTime(world) || world.seen !== undefined,
       isNew: ({ logicalId }) => hasChange(logicalId, createsResource),
       ...(changeSet && {

@@ -3,7 +3,8 @@ import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts'
 import { hasOnlySchemaCheck } from '../../cloudformation/resources/index.ts';
 import { type AreaCoverage, type ProofArea, UNCHANGED } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
-import { createEcsContext } from '../../runtime/world/index.ts';
+import { getServicePath } from '../../runtime/loop/known-images.ts';
+import { createEcsContext, type World } from '../../runtime/world/index.ts';
 import type { StackCoverage, UnknownImage } from '../documents/proof.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { findUnsimulatedResources } from '../outcomes/unsimulated-resources.ts';
@@ -26,6 +27,8 @@ interface ServiceCoverage {
 }
 
 const SERVICE_AREAS = ['permissions', 'network', 'capacity', 'container-start', 'health'] as const;
+
+const NO_HEALTH_CHECK = unchecked('a service has no health check');
 
 const PLACEHOLDER_LEVELS: Levels = {
   'container-start': unchecked('placeholder image'),
@@ -54,8 +57,16 @@ function assessStack(
     Object.values(stack.resources).flatMap((resource) => {
       const isEcs = isEcsServiceType(resource.type);
       if (!isEcs && resource.type !== 'AWS::AppRunner::Service') return [];
-      if (ended === undefined) return [withLevel(unchecked(UNCHANGED))];
-      const own = (isEcs ? assessEcsService : assessAppRunner)(outcome, stack, resource, request);
+      const assess = isEcs ? assessEcsService : assessAppRunner;
+      const own = ended
+        ? assess(outcome, stack, resource, request)
+        : withLevel(unchecked(UNCHANGED));
+      const path = `${root.stackName}/${getServicePath(world, stack, resource.logicalId)}`;
+      if (world.started?.services?.[path]?.isHealthy) {
+        const isChecked = !isEcs || hasHealthCheck(world, stack, resource.physicalId);
+        const health = isChecked ? CHECKED : NO_HEALTH_CHECK;
+        return [{ ...own, levels: { ...own.levels, 'container-start': CHECKED, health } }];
+      }
       const hasPlaceholder = outcome.placeholderImages?.some(
         ({ service }) =>
           service.stackName === stack.stackName && service.logicalId === resource.logicalId,
@@ -143,12 +154,6 @@ function assessEcsService(
       isLinux: definition.platform.startsWith('linux'),
     })),
   );
-  const hasHealthCheck =
-    containers.some(({ essential, healthCheck }) => essential && healthCheck !== undefined) ||
-    ['loadBalancers', 'vpcLatticeConfigurations', 'gatewayConnectors'].some((key) => {
-      const targets = revision?.settings[key];
-      return Array.isArray(targets) && targets.length > 0;
-    });
   const { hasExternalTargets, permissions, network, capacity } = account;
   // The registry decides which permissions and which route a pull needs.
   const isRegistryKnown = unknownImages.every(({ source }) => source !== 'invented');
@@ -164,11 +169,24 @@ function assessEcsService(
       network: toPullLevel(network),
       capacity,
       'container-start': start,
-      health: hasHealthCheck ? known : unchecked('a service has no health check'),
+      health: hasHealthCheck(world, stack, physicalId) ? known : NO_HEALTH_CHECK,
     },
     unknownImages,
     usesExternalResources,
   };
+}
+
+function hasHealthCheck(world: World, { place }: Stack, arn: string | null | undefined): boolean {
+  const { services, taskDefinitions } = createEcsContext(world, toEnvironmentKey(place)).state;
+  const revision = services[arn as ServiceArn]?.deployments[0]?.revision;
+  const containers = revision && taskDefinitions[revision.taskDefinition]?.containerDefinitions;
+  return (
+    containers?.some(({ essential, healthCheck }) => essential && healthCheck !== undefined) ||
+    ['loadBalancers', 'vpcLatticeConfigurations', 'gatewayConnectors'].some((key) => {
+      const targets = revision?.settings[key];
+      return Array.isArray(targets) && targets.length > 0;
+    })
+  );
 }
 
 function assessAppRunner(

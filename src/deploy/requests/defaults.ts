@@ -1,5 +1,6 @@
 import type { ContainerEntries, JsonObject } from '../../base/common/index.ts';
 import type { AgreementCheck } from '../../input/discovery/index.ts';
+import type { StartedImages } from '../../runtime/world/index.ts';
 import type {
   DeleteRequest,
   DeployRequest,
@@ -74,6 +75,10 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly skipsSuppression?: true;
   /** Set for the base of an update, which is either taken as `deployed` or `examined` for findings. */
   readonly baseRole?: 'deployed' | 'examined';
+  /** How the new version's images behaved in containers, which outranks what their files suggest. */
+  readonly startedImages?: StartedImages;
+  /** Set if the caller runs the containers. Without `startedImages`, they are assumed to work. */
+  readonly precedesStarts?: true;
   /** Set to compare the containers of an update with their source. */
   readonly agreements?: AgreementCheck;
 };

@@ -14,6 +14,7 @@ import { markUntouchedApp } from './inspect/annotations/untouched-apps.ts';
 import { reportCommands } from './inspect/command-findings.ts';
 import { reportEcsActions } from './inspect/ecs-actions/index.ts';
 import { reportOutsideDependencies } from './inspect/outside/index.ts';
+import { reportStarts } from './inspect/service-starts.ts';
 import { reportPriorityConflicts } from './inspect/shared-listeners.ts';
 import type { Report } from './inspect/source.ts';
 import { runTrials } from './inspect/trials/run-trials.ts';
@@ -44,6 +45,7 @@ const STAGES = {
     annotators: [markUntouchedApp, qualifyFailures, addSettingLines],
     // Findings with the same subject are listed in this order.
     sources: [
+      reportStarts,
       runTrials,
       reportOutsideDependencies,
       reportUnmatchedStacks,

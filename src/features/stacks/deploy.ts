@@ -43,7 +43,7 @@ import {
   validateKubernetesOptions,
 } from '../../runtime/backends/cluster-options.ts';
 import type { InventedSecret } from '../../runtime/backends/sensitive-values.ts';
-import { createDeployedBase, type RuntimeKind } from '../../runtime/world/index.ts';
+import { createDeployedBase, type RuntimeKind, type World } from '../../runtime/world/index.ts';
 import { planWithPlaceholders } from './deploy-placeholders.ts';
 import {
   inferRuntimeFromImports,
@@ -240,7 +240,7 @@ async function deployTargets(
     const cluster = await placeWorld(context, selectContainerRuntime(kinds));
     reportRuntime(choice);
     if (cluster !== undefined) request.note?.(`cluster: ${formatCluster(cluster)}`);
-    noteIgnoredOptions(context, cluster ? 'kubernetes' : choice.kind);
+    if (!request.precedesStarts) noteIgnoredOptions(context, cluster ? 'kubernetes' : choice.kind);
     for (const target of targets) noteIgnoredTiming(context, target);
     const mayFallBack = request.runtime === 'auto' && !importRuntime && sessions.length === 0;
     return await buildAndDeploy(
@@ -331,8 +331,15 @@ export function seedAndPlan(context: DeployContext, targets: readonly StackTarge
     const { world } = getSession(context, target);
     seedWorld(world, toEnvironmentKey(target.place), context.scenario, target.lookedUp);
     if (context.request.baseRole === 'deployed') world.base ??= createDeployedBase();
+    const { startedImages: services, precedesStarts, baseRole } = context.request;
+    if (precedesStarts && !baseRole)
+      world.started ??= { ...(services && { services }), earlier: listTaskDefinitions(world) };
   }
   return planAll(context, targets);
+}
+
+function listTaskDefinitions({ accounts }: World): readonly string[] {
+  return Object.values(accounts).flatMap(({ ecs }) => Object.keys(ecs.taskDefinitions));
 }
 
 async function deployAll(

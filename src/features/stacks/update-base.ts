@@ -342,7 +342,10 @@ function isSlow({ runtime }: ResolvedDeploy): boolean {
 /** The base reports no events, and only shows progress if it takes real time. */
 function toBaseRequest(request: ResolvedDeploy): ResolvedDeploy {
   const { note, view } = request;
-  const { failOn, timeoutInMinutes, ...shared } = omitProgress(request, 'interruptible');
+  const { failOn, timeoutInMinutes, startedImages, ...shared } = omitProgress(
+    request,
+    'interruptible',
+  );
   const progress: Progress = { note: (text) => note?.(`base: ${text}`), ...(view && { view }) };
   return {
     ...shared,

@@ -28,5 +28,6 @@ export function countUncheckedChanges({ project }: ResultDocument): string[] {
 /** Describes a stack that the update left as it was. */
 export function describeUnchanged({ base, project }: ResultDocument): string {
   if (base?.unreproduced) return 'Changes unknown';
-  return project?.uncheckedChanges ? 'Not updated' : 'No changes';
+  const isChanged = project?.uncheckedChanges ?? project?.services?.some((one) => one.affected);
+  return isChanged ? 'Not updated' : 'No changes';
 }

@@ -7,6 +7,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
   ['ONLY-HERE', 'a problem on this machine stopped a task, which says nothing about AWS'],
   ['IMAGE-BUILD-UNAVAILABLE', 'an image cannot be built on this machine'],
   ['IMAGE-PLACEHOLDER', 'a container has a placeholder instead of its image'],
+  ['START-NOT-CHECKED', 'a service does not start here, which may not be due to the change'],
   ['NOT-SIMULATED', 'a resource that can decide the outcome is not simulated'],
   ['FACTS-UNREAD', 'part of the AWS account could not be read'],
   ['STACK-NOT-MATCHED', 'no deployed stack has the guessed name, so no update was checked'],

@@ -15,6 +15,7 @@ import { coversEnvironments, describeEnvironments } from './environment-text.ts'
 import type { Paint } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
 import { isOld } from './severities.ts';
+import { countStarts, explainFailedStart } from './start-text.ts';
 import { fitsWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import { formatIsoDuration, formatMinuteRange, formatShortDuration } from './time-text.ts';
 import { countUncheckedChanges, describeUnchanged } from './unchecked-changes.ts';
@@ -139,6 +140,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
       owners.map(({ stackName }) => stackName),
       result,
     ),
+    ...(stacks.length === result.stacks.length ? countStarts(result) : []),
     ...(isSimulated ? [`containers not run${fallback ? FALLBACKS[fallback] : ''}`] : []),
   ];
 }
@@ -262,7 +264,8 @@ export function isRejected({ verdict, operation, failure }: StackResult): boolea
 export function describeOutcomeOnAws(stack: StackResult): string | undefined {
   const { onAws, operation, changes, failure } = stack;
   if (onAws === undefined || operation === null || changes === 0) return undefined;
-  if (isCollateral(stack)) return undefined;
+  // A nested stack, or a service's next task, can fail although this operation does not.
+  if (failure === null && ['failed', 'would-hang'].includes(stack.verdict)) return undefined;
   const { verdict, status, minutes, risks } = onAws;
   const time = formatMinuteRange(minutes);
   const outcomes: { readonly [V in Verdict]: string } = {
@@ -341,6 +344,8 @@ export function explainVerdict(stack: StackResult, result: ResultDocument): stri
   }
   if (isCollateral(stack))
     return 'No resource of this stack failed. The cause is in another stack.';
+  const failedStart = explainFailedStart(stack, result);
+  if (failedStart !== undefined) return failedStart;
   switch (verdict) {
     case 'would-hang': {
       // The prediction states the timeout.
@@ -356,7 +361,7 @@ export function explainVerdict(stack: StackResult, result: ResultDocument): stri
       if (status?.endsWith('_IN_PROGRESS') && failure === null) {
         return 'The operation is still in progress or was interrupted.';
       }
-      return onAws === undefined || onAws.verdict === 'undetermined'
+      return onAws === undefined || onAws.verdict === 'undetermined' || result.project?.services
         ? explainUndetermined(stack, result)
         : 'The local outcome does not indicate a problem on AWS.';
     case 'stable':
@@ -398,7 +403,9 @@ function summarizeStack(stack: StackResult, result: ResultDocument): string {
   if (stack.duration === null && operation === 'UPDATE')
     return `${describeUnchanged(result)} (${status})`;
   const after = stack.duration === null ? '' : ` after ${formatIsoDuration(stack.duration)}`;
-  return `${sanitizeText(status)}${after} (${describeRuntime(runtime)})`;
+  // Docker then ran single tasks, and no operation.
+  const kind = result.project?.services ? 'simulation' : runtime.kind;
+  return `${sanitizeText(status)}${after} (${describeRuntime({ ...runtime, kind })})`;
 }
 
 function describeRuntime({ kind, timing, cluster }: RuntimeSummary): string {

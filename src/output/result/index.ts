@@ -76,6 +76,7 @@ export type {
   ProjectChoiceResult,
   ProjectSources,
   ProjectSummary,
+  ServiceStartResult,
 } from './project.ts';
 export {
   type AreaCoverage,

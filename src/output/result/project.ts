@@ -11,8 +11,30 @@ export interface ProjectSummary {
   readonly uncheckedChanges?: readonly { readonly file: string; readonly reason: string }[];
   /** With `onlyAffected`: the root stacks that were not simulated, because the change cannot affect them. */
   readonly unaffectedStacks?: readonly string[];
+  /** With a base and Docker: the services of the simulated stacks, and which of them ran. */
+  readonly services?: readonly ServiceStartResult[];
   /** Every environment of the project. Absent if it has none. */
   readonly deployments?: readonly DeploymentSummary[];
+}
+
+/** What `check` did with one service of a change. */
+export interface ServiceStartResult {
+  /** The root stack. */
+  readonly stackName: string;
+  /** Follows the logical IDs of any nested stacks, as in `Tenant/Web`. */
+  readonly logicalId: string;
+  /** Set if `check` simulated several environments. */
+  readonly environment?: string;
+  /** Whether the change can affect how its tasks start. */
+  readonly affected: boolean;
+  /** Whether a task of the change was started. An affected service can need an unaffected one. */
+  readonly started: boolean;
+  /** Absent if no start was needed. */
+  readonly outcome?: 'healthy' | 'failed' | 'not-started';
+  /** The outcome of the base's version, which is tried only if that of the change is not healthy. */
+  readonly baseOutcome?: 'healthy' | 'failed' | 'not-started';
+  /** Why the start of an affected service was not checked. Absent if it was. */
+  readonly uncheckedReason?: string;
 }
 
 /** What `check` did with one environment. */

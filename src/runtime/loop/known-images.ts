@@ -36,7 +36,9 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
     ? mergeImageSources(settings, getStackSettings(world, definition))
     : (settings ?? {});
   const images =
-    scenario?.images ?? toListeningImages(getImageFacts(world, toEnvironmentKey(place)));
+    world.started?.services?.[`${stackName}/${service}`]?.images ??
+    scenario?.images ??
+    toListeningImages(getImageFacts(world, toEnvironmentKey(place)));
   const properties = stack.model.resources[logicalId ?? '']?.properties ?? {};
   const hasProxy = 'ServiceConnectConfiguration' in properties;
   const models = listStackModels(invents ? [world] : [], stack);

@@ -31,6 +31,8 @@ export interface KnownImages extends ServiceImages {
 export interface SimulatedRuntimeContext {
   readonly state: SimulatedRuntimeState;
   readonly nowMs: EpochMs;
+  /** Set if containers will show how the images behave, so that nothing is inferred. */
+  readonly awaitsStarts?: boolean;
   /** Image behavior from the scenario of the owner's stack, or as previously observed. */
   findScenario(
     owner: WorkloadOwner | null,

@@ -51,7 +51,8 @@ export function lookUpBehavior(
   const absence = profile?.exists === false || isUnpushed ? 'not-found' : undefined;
   const refusal = task.deniedImages?.includes(image) ? 'denied' : absence;
   const pull = refusal !== undefined && !match.named && ({ pull: [refusal] } as const);
-  const inferred = match.named ? {} : inferBehavior(context, task, container, scenario);
+  const inferred =
+    match.named || context.awaitsStarts ? {} : inferBehavior(context, task, container, scenario);
   const behavior = { ...platforms, ...pull, ...inferred, ...match.behavior };
   const dependents = findExitDependents(context, task, container);
   // If both containers use the same image, its scenario entry describes the long-running dependent.

@@ -52,6 +52,7 @@ export type {
   StackCall,
   StackProtection,
   StackSettings,
+  StartedImages,
   World,
 } from './world.ts';
 export {

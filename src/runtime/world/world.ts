@@ -69,6 +69,8 @@ export interface World {
   base?: DeployedBase;
   /** Set in a throwaway world whose services start a task only on request. */
   holdsServices?: true;
+  /** Set if services of a simulated update have started in containers. It is never saved. */
+  started?: StartedServices;
   /** Set in a fork that looks for the faults behind a failure. */
   continuation?: Continuation;
   /** The scenario's images for services and tasks that were created through `serve`, in no stack. */
@@ -81,6 +83,18 @@ export interface World {
   served?: { [stack: StackId]: ServedOperation };
   /** The CloudFormation API calls that started or canceled each stack's operations, oldest first. */
   stackCalls?: { [stack: StackId]: StackCall[] };
+}
+
+/** How the images of each service behaved, by `<root stack>/<nested stack>/<logical ID>`. */
+export type StartedImages = {
+  readonly [service: string]: { readonly images: Scenario['images']; readonly isHealthy: boolean };
+};
+
+interface StartedServices {
+  /** Absent until they have started. Until then, nothing is inferred about their images. */
+  readonly services?: StartedImages;
+  /** The task definitions of the base, which is known to work. */
+  readonly earlier: readonly string[];
 }
 
 export interface StackCall {

@@ -383,6 +383,8 @@ IMAGE-PLACEHOLDER:
 
 IMAGE-OPTION-UNUSED: { reason: An option of the command names no image }
 
+START-NOT-CHECKED: { reason: It needs the containers of two revisions }
+
 IMAGE-NOT-DEPLOYED: { reason: An image was rebuilt while the template stayed the same }
 
 PROGRAM-MISSING:

@@ -73,7 +73,7 @@ export function applyGuessPolicy(report: StackReport): StackReport {
 const NAMES_SHOWN = 3;
 const ABOUT_GUESS = ['VALUE-INVENTED', 'IMAGE-PLACEHOLDER'];
 
-function weakenFinding(finding: Finding): Finding {
+export function weakenFinding(finding: Finding): Finding {
   const { fix, suggestedFix, cdkFix, remedies, ...rest } = finding;
   const guesses = finding.restsOn?.filter(isGuess) ?? [];
   if (guesses.length === 0 || finding.severity === 'note' || ABOUT_GUESS.includes(finding.code))

@@ -18,6 +18,7 @@ import { describeInputs } from './describe-inputs.ts';
 import { mergeChoices } from './merge-deployments.ts';
 import { mergeReports } from './merge-reports.ts';
 import { markIncompleteBase, qualifyUnchanged } from './merge-results.ts';
+import { summarizeServices } from './summarize-services.ts';
 import { suppressFindings } from './suppress.ts';
 
 /** Builds the result from those of the deployments and from what the sources found. */
@@ -67,12 +68,14 @@ function summarizeProject(
     const stacks = parts.flatMap(({ result }) => result.stacks.map(getJudged));
     return { ...one.summary, ...judgeEnvironment(stacks) };
   });
+  const services = summarizeServices(all, getJudged);
   return {
     directory: first.project.directory,
     ...(request.environment !== undefined && { environment: request.environment }),
     choices: [...listUnreadFiles(first.project, loaded.files), ...mergeChoices(all)],
     ...(uncheckedChanges.length > 0 && { uncheckedChanges }),
     ...(unaffectedStacks.length > 0 && { unaffectedStacks }),
+    ...(services && { services }),
     ...(deployments.length > 0 && { deployments }),
   };
 }

@@ -67,8 +67,12 @@ export function renameStacks<Result extends Draft>(
     stackName: rename(item.stackName),
   });
   const { stacks, diagnosis, skippedStacks = [], suppressed = [] } = result;
+  const { project } = result;
   return {
     ...result,
+    ...(project?.services && {
+      project: { ...project, services: project.services.map(renameItem) },
+    }),
     stacks: stacks.map((stack) => ({
       ...renameItem(stack),
       parent: stack.parent && rename(stack.parent),
@@ -97,7 +101,8 @@ export function markIncompleteBase(
 /** Keeps the coverage from saying "no changes" if the simulation can have missed some. */
 export function qualifyUnchanged(result: ResultDocument): ResultDocument {
   const { base, proof, project } = result;
-  if (proof === undefined || !(base?.unreproduced || project?.uncheckedChanges)) return result;
+  const isChanged = project?.uncheckedChanges ?? project?.services?.some((one) => one.affected);
+  if (proof === undefined || !(base?.unreproduced || isChanged)) return result;
   const text = base?.unreproduced ? 'changes unknown' : 'not updated';
   const areas = proof.areas.map((area) => ({
     ...area,

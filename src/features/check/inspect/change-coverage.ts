@@ -7,6 +7,7 @@ import { isDeployed } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { ChangedInput } from '../../../input/discovery/index.ts';
 import type { ResultDocument, StackResult } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import type { CheckedService } from '../simulate/checked-service.ts';
 
 /** From the best to the worst. `blocked` means that no update of a stack was completed. */
 const COVERAGES = ['covered', 'blocked', 'unchanged', 'unused'] as const;
@@ -17,10 +18,14 @@ type CheckedStack = Pick<StackResult, 'stackName'> & Partial<Pick<StackResult, '
 
 export function findCoverage(change: ChangedInput, checks: readonly CheckedDeployment[]): Coverage {
   const all = checks.flatMap((check) =>
-    check.parts.flatMap(({ result, app }) =>
+    check.parts.flatMap(({ result, app, services = [] }) =>
       result.stacks
         .filter((stack) => (app ? feedsApp(change, app.directory) : feeds(change, stack, check)))
-        .map((stack) => rateStack(stack, result, change)),
+        .map((stack) =>
+          change.kind === 'dockerfile' && services.some((one) => hasRun(one, stack))
+            ? 'covered'
+            : rateStack(stack, result, change),
+        ),
     ),
   );
   all.push(...checks.flatMap((check) => rateDefinitions(change, check)));
@@ -45,6 +50,10 @@ function rateDefinitions({ path }: ChangedInput, check: CheckedDeployment): read
     )
     .flatMap(({ stackName }) => results.filter((one) => one.stackName === stackName))
     .map((result) => (isDeployed(result) ? 'covered' : 'blocked'));
+}
+
+function hasRun({ service, tried }: CheckedService, { stackName }: StackResult): boolean {
+  return service.stackName === stackName && !!tried && tried.start.outcome !== 'not-started';
 }
 
 export function isSimulated(template: string, checks: readonly CheckedDeployment[]): boolean {

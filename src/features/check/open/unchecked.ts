@@ -4,6 +4,7 @@ import { buildRejectedOutcome } from '../../../deploy/documents/rejection.ts';
 import { buildResultDocument, summarizeRuns } from '../../../deploy/documents/result-document.ts';
 import type { Project } from '../../../input/discovery/index.ts';
 import { buildUndeployedResult, type ResultDocument } from '../../../output/result/index.ts';
+import type { CheckedService } from '../simulate/checked-service.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 const ASSEMBLY_ROUTE =
@@ -21,6 +22,8 @@ export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly result: ResultDocument;
   /** The group that was simulated. Absent if its stacks could not be opened. */
   readonly group?: StackGroup;
+  /** With a base and Docker: the services of its stacks. */
+  readonly services?: readonly CheckedService[];
   /** Set if an app that calls AWS failed in a run without credentials. */
   readonly access?: MissingAccess;
 }

@@ -20,6 +20,7 @@ import { createAncestors } from './ancestors.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { runWithGuesses } from './guessed-links.ts';
 import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
+import type { GroupStarter, StartedOutcome } from './start-services.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
 import { createGroupUpdater, type GroupUpdater } from './update-group.ts';
 
@@ -78,9 +79,15 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
   const inputs = { scenario, runtimeReason };
   const revisions = base && { base, earlier: createAncestors(base, loaded, request, outdir) };
+  const starting =
+    base && shared.runtime === 'docker' ? await import('./start-services.ts') : undefined;
+  // Without a daemon, the update is requested in Docker, and is rejected.
+  const simulated = await starting?.prepareSimulation(workspace, shared);
+  const options = simulated ?? shared;
   const updater =
     revisions &&
-    (await createGroupUpdater(workspace, shared, inputs, { ...revisions, groups, request }));
+    (await createGroupUpdater(workspace, options, inputs, { ...revisions, groups, request }));
+  const start = simulated && updater && starting?.createGroupStarter({ ...opened, updater });
   const deploy = updater?.deploy ?? createGroupDeployer(workspace, shared, inputs);
   const isUnaffected = (group: StackGroup) =>
     scope?.includesUnchanged === false &&
@@ -106,7 +113,11 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   );
   const unaffected = listUnaffected(affected);
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
-  const { parts, interrupted, declined, absent } = await runGroups(affected, deploy, project);
+  const { parts, interrupted, declined, absent } = await runGroups(
+    affected,
+    { deploy, start },
+    project,
+  );
   const listed = interrupted
     ? project.choices
     : await describeUnusedStacks(
@@ -157,17 +168,22 @@ function listUnaffected(selection: Selection): StackGroup['stacks'] {
   );
 }
 
-async function runGroups(selection: Selection, deploy: GroupDeployer, project: Project) {
+async function runGroups(
+  selection: Selection,
+  { deploy, start }: { readonly deploy: GroupDeployer; readonly start: GroupStarter | undefined },
+  project: Project,
+) {
   const groups = [...selection].filter(([, stacks]) => stacks.length > 0);
   const declined: ProjectChoice[] = [];
   const parts: PartialResult[] = [];
   const absent: AbsentService[] = [];
   for (const [index, [whole, stacks]] of groups.entries()) {
     const { stacks: _all, ...group } = whole;
-    const { outcomes, choices } = await runWithGuesses({ ...whole, stacks }, deploy, project);
-    declined.push(...choices);
-    for (const { result, interrupted } of outcomes) {
-      parts.push({ ...group, group: whole, result });
+    const run = await runWithGuesses({ ...whole, stacks }, deploy, project);
+    declined.push(...run.choices);
+    const outcomes: readonly StartedOutcome[] = (await start?.(whole, run)) ?? run.outcomes;
+    for (const { result, interrupted, services } of outcomes) {
+      parts.push({ ...group, group: whole, result, ...(services && { services }) });
       absent.push(...listAbsentServices(stacks, result));
       if (!interrupted && !lacksRuntime(result)) continue;
       const unreached = groups.slice(index + 1).map(([later, rest]) => ({

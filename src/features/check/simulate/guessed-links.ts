@@ -74,7 +74,7 @@ export async function runWithGuesses(
   { stacks }: StackGroup,
   deploy: GroupDeployer,
   project: Project,
-): Promise<Omit<GroupRun, 'stacks'>> {
+): Promise<GroupRun> {
   let run: GroupRun = { stacks, outcomes: await runGroup(stacks, deploy), choices: [] };
   for (const step of [omitBrokenProviders, omitHarmfulLinks]) {
     if (run.stacks.some(hasGuess) && !isInterrupted(run.outcomes))

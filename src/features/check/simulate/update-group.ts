@@ -23,6 +23,7 @@ import { type BaseRevision, listVersionDirectories } from '../load/base-revision
 import { type GroupBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
+import { type UpdateWatch, watchUpdate } from '../select/watch-update.ts';
 import type { Ancestors } from './ancestors.ts';
 import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
@@ -35,8 +36,17 @@ interface Change {
   readonly request: CheckRequest;
 }
 
+/** One simulated update. */
+export interface WatchedUpdate {
+  readonly watch: UpdateWatch;
+  readonly base: readonly StackTarget[];
+  readonly head: readonly StackTarget[];
+}
+
 export interface GroupUpdater {
   readonly deploy: GroupDeployer;
+  /** Returns the latest update of a stack. Only set with `precedesStarts`. */
+  findUpdate(stack: StackTarget): WatchedUpdate | undefined;
   /** Like `deploy`, for other versions of a group's stacks and with other options. */
   update(
     group: StackGroup,
@@ -67,6 +77,7 @@ export async function createGroupUpdater(
   const { name: target } = base.revision;
   const listDirectories = () => [base, ...earlier.opened].flatMap(listVersionDirectories);
   const getBase = (group: StackGroup | undefined) => (group && bases.groups.get(group)) ?? NO_BASE;
+  const updates = new Map<StackTarget, WatchedUpdate>();
   const updateOnce = async (
     stacks: readonly StackTarget[],
     group: StackGroup | undefined,
@@ -99,6 +110,12 @@ export async function createGroupUpdater(
         return !needsValid;
       },
     };
+    const watch =
+      options.precedesStarts && !options.startedImages ? watchUpdate(deployOnce) : undefined;
+    if (watch) {
+      const watched = { watch, base: old, head: stacks };
+      for (const stack of stacks) updates.set(stack, watched);
+    }
     const outcome = await deployEphemeral(
       workspace,
       {
@@ -107,7 +124,7 @@ export async function createGroupUpdater(
         stackName: names[0] ?? '',
         agreements: { versions: base.sources, deployed: new Map() },
       },
-      (account, resolved) => updateBase(account, resolved, versions, deployOnce),
+      (account, resolved) => updateBase(account, resolved, versions, watch?.deploy ?? deployOnce),
     );
     return { ...deployed, invalid, outcome: locateRemovedResources(outcome, stacks) };
   };
@@ -123,7 +140,8 @@ export async function createGroupUpdater(
       return explainAccess(outcome, target, own.access);
     }
     const quiet = { ...omitProgress(options, 'interruptible'), skipsFixes: true } as const;
-    const simulated = { ...quiet, runtime: 'simulation', checkImages: false } as const;
+    const { startedImages, precedesStarts, ...unobserved } = quiet;
+    const simulated = { ...unobserved, checkImages: false };
     const outcome = await updateDeployed({
       target,
       base: narrowBase(own, group, stacks),
@@ -143,6 +161,7 @@ export async function createGroupUpdater(
   };
   return {
     getBaseStacks: (group) => getBase(group).stacks,
+    findUpdate: (stack) => updates.get(stack),
     update,
     deploy(stacks) {
       const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));

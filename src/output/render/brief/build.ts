@@ -8,6 +8,7 @@ import { describeCoverage, describeNextStep } from '../proof-text.ts';
 import { explainStack, outlineStacks, type StackOutline } from '../reports/outline.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from '../severities.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
+import { listUncheckedStarts } from '../start-text.ts';
 import { describeSuppression } from '../suppression-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, truncateText } from '../text.ts';
 import { listChangeMessages } from '../unchecked-changes.ts';
@@ -64,6 +65,7 @@ export function toBriefResult(
     ...(apply !== undefined && { apply }),
     ...(suppression && { suppression: `${shorten(suppression.lead)} ${suppression.code}` }),
     notChecked: [
+      ...take(listUncheckedStarts(result), 'unchecked start'),
       ...take(listChangeMessages(result), 'changed file'),
       ...take(listUnchecked(result), 'unchecked input'),
       ...listUnknowns(result).map(shorten),

@@ -6,6 +6,7 @@ import { listPlaceholders } from '../origin-text.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
 import { describeCoverage } from '../proof-text.ts';
 import { renderList, renderNextStep } from '../result-text.ts';
+import { listUncheckedStarts } from '../start-text.ts';
 import { joinFirst } from '../text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES } from '../unchecked-changes.ts';
 import type { CheckOptions } from './problems.ts';
@@ -20,6 +21,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   const describe = (isWanted: (choice: ProjectChoiceResult) => boolean): string[] =>
     (project?.choices ?? []).filter(isWanted).map((choice) => describeChoice(choice, options));
   const unread = [
+    ...listUncheckedStarts(result),
     ...listUncheckedChanges(result, SHOWN_CHANGES).map((text) => `the change to ${text}`),
     ...(base?.unreproduced ?? []),
     ...take(

@@ -101,14 +101,15 @@ export function renderVerdictLine(result: ResultDocument, options: TextOptions):
   const join = (text: string): string => [text, decision].filter(Boolean).join('. ');
   if (stack === undefined || needsTotals(result))
     return renderLine(colorOverallVerdict(result, paint), join(describeTotals(result)), options);
-  const { length } = result.diagnosis.filter(({ severity }) => severity === 'error');
+  const errors = result.diagnosis.filter(({ severity }) => severity === 'error');
+  const areNew = result.project?.services && errors.every(({ introduced }) => introduced);
   const details = [
     isUnchanged(stack) && describeUnchanged(result),
     stack.operation === null &&
       stack.failure === null &&
       !isRejected(stack) &&
       'static checks only',
-    length > 0 && pluralize(length, 'error'),
+    errors.length > 0 && pluralize(errors.length, areNew ? 'new error' : 'error'),
     ...listCaveats([stack], result),
   ];
   const text = `${stack.stackName}  ${join(details.filter(Boolean).join('; '))}`;

@@ -4,6 +4,7 @@ import { outlineAssumptions } from '../assumption-text.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { describeChoice } from '../project-text.ts';
 import { describeCoverage } from '../proof-text.ts';
+import { listUncheckedStarts } from '../start-text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES, UNCHECKED_CHANGE } from '../unchecked-changes.ts';
 
 export interface LabeledText {
@@ -33,6 +34,7 @@ export function summarizeInputs(result: ResultDocument): readonly LabeledText[] 
       label: UNCHECKED_CHANGE,
       text,
     })),
+    ...listUncheckedStarts(result).map((text) => ({ label: 'Not checked', text })),
     ...summarizeList('Placeholders', describePlaceholders(result)),
     ...summarizeList('Not read', files),
     ...(result.base?.unreproduced ?? []).map((text) => ({ label: 'Base incomplete', text })),

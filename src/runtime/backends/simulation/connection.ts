@@ -84,8 +84,9 @@ export function createSimulationContext(
       if (owner === undefined) return undefined;
       const known = scenarios.get(owner) ?? findOwnerImages(world, ecs.state, owner);
       scenarios.set(owner, known);
-      return known;
+      return isFailureOfSuccessor(world, known, definition) ? { images: {} } : known;
     },
+    awaitsStarts: world.started !== undefined && world.started.services === undefined,
     isObserved: world.seen !== undefined,
     getVariableReader: (definition: TaskDefinitionArn) => createDeployedReader(world, definition),
     findStartFailure: (task: TaskId) =>
@@ -98,6 +99,14 @@ export function createSimulationContext(
     listConnections: (task: TaskId) =>
       findInstanceConnections(account.apprunner, ecs, task) ?? findTaskConnections(ecs, task),
   });
+}
+
+/** The tasks of a base keep working, although the change's version of their image fails. */
+function isFailureOfSuccessor({ started }: World, known: KnownImages, definition = ''): boolean {
+  if (!started?.earlier.includes(definition)) return false;
+  return Object.values(started.services ?? {}).some(
+    (one) => one.images === known.images && !one.isHealthy,
+  );
 }
 
 /** @param owner - A service, or the task definition of a task without one */

@@ -1,0 +1,53 @@
+import { assertNever } from '../../../base/common/index.ts';
+import type { ServiceStartResult, StackResult } from '../../../output/result/index.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import { isProven, type TriedService } from '../simulate/checked-service.ts';
+
+/** Returns undefined unless the check starts services after a simulated update. */
+export function summarizeServices(
+  all: readonly CheckedDeployment[],
+  getJudged: (stack: StackResult) => StackResult,
+): readonly ServiceStartResult[] | undefined {
+  const parts = all.flatMap((one) => one.parts);
+  if (!parts.some(({ services }) => services)) return undefined;
+  return parts.flatMap(({ result, services = [] }) =>
+    services.flatMap(({ service, tried, needed }) => {
+      const stack = result.stacks.find(({ stackName }) => stackName === service.stackName);
+      if (stack === undefined) return [];
+      const { stackName, environment } = getJudged(stack);
+      const { outcome, failure } = tried?.start ?? needed ?? {};
+      const uncheckedReason = tried && explainUnchecked(tried);
+      return {
+        stackName,
+        logicalId: [...service.nestedPath, service.logicalId].join('/'),
+        ...(environment !== undefined && { environment }),
+        affected: tried !== undefined,
+        started: outcome === 'healthy' || (outcome === 'failed' && failure?.kind !== 'build'),
+        ...(outcome && { outcome }),
+        ...(tried?.base && { baseOutcome: tried.base.outcome }),
+        ...(uncheckedReason !== undefined && { uncheckedReason }),
+      };
+    }),
+  );
+}
+
+function explainUnchecked(tried: TriedService): string | undefined {
+  const { judgment, start } = tried;
+  switch (judgment.kind) {
+    case 'healthy':
+    case 'new':
+      return undefined;
+    case 'old':
+      return 'the base fails here in the same way';
+    case 'different':
+      return 'the base fails here too, in another way';
+    case 'stand-in':
+      return 'it needs something new that is not available here';
+    case 'no-control':
+      return isProven(tried) ? undefined : 'it fails here, and no base ran for comparison';
+    case 'not-started':
+      return start.obstacle?.reason ?? 'no task was started';
+    default:
+      return assertNever(judgment);
+  }
+}

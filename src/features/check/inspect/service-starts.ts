@@ -1,0 +1,16 @@
+// Reports the affected services that did not start in Docker.
+
+import type { FindingSource, Report } from './source.ts';
+
+export const reportStarts: FindingSource = async ({ all }) => {
+  const reports: Report[] = [];
+  for (const subject of all.flatMap(({ parts }) => parts)) {
+    for (const tried of subject.services?.flatMap((one) => one.tried ?? []) ?? []) {
+      if (tried.judgment.kind === 'healthy') continue;
+      const { describeStart } = await import('./start-findings.ts');
+      const findings = await describeStart(tried, subject.result.stacks);
+      reports.push({ subject, findings, isLeading: true });
+    }
+  }
+  return reports;
+};

@@ -1,0 +1,199 @@
+// Starts the services that a simulated update affects, and simulates it again with what they did.
+
+import { computeDigest, isObject, UserError } from '../../../base/common/index.ts';
+import { chooseRuntime } from '../../../deploy/planning/choose-runtime.ts';
+import {
+  formatServiceId,
+  type ObservedStarts,
+  type Outcome,
+  omitProgress,
+  type ResolvedDeploy,
+  type ServiceId,
+} from '../../../deploy/requests/index.ts';
+import { omitGivenImages } from '../../../deploy/targets/base-images.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import type { Workspace } from '../../../deploy/workspace/workspace.ts';
+import { observeStarts } from '../../stacks/index.ts';
+import { applyStarts } from '../conclude/apply-starts.ts';
+import { noteStep } from '../load/note-step.ts';
+import type { OpenedDeployment } from '../open/open-deployment.ts';
+import type { StackGroup } from '../open/stack-groups.ts';
+import { reportUnusable } from '../open/unchecked.ts';
+import { listAffectedServices } from '../select/affected-services.ts';
+import { type CheckedService, isProven } from './checked-service.ts';
+import { judgeStart } from './judge-start.ts';
+import { runGroup } from './run-group.ts';
+import type { GroupUpdater, WatchedUpdate } from './update-group.ts';
+
+export interface StartedOutcome extends Outcome {
+  readonly services?: readonly CheckedService[];
+}
+
+export type GroupStarter = (
+  group: StackGroup,
+  run: { readonly stacks: readonly StackTarget[]; readonly outcomes: readonly Outcome[] },
+) => Promise<readonly StartedOutcome[]>;
+
+interface StartContext extends Pick<OpenedDeployment, 'command' | 'shared' | 'scenario'> {
+  readonly updater: GroupUpdater;
+}
+
+interface Starts extends Omit<ObservedStarts, 'starts'> {
+  readonly services: readonly CheckedService[];
+}
+
+const SIMULATED = { runtime: 'simulation', precedesStarts: true, omitsSteps: true } as const;
+const NO_STARTS: ObservedStarts = { starts: [], assumptions: [], interrupted: false };
+
+/** Returns the request of the simulation that finds the affected services, unless Docker is unavailable. */
+export async function prepareSimulation(
+  { backends }: Workspace,
+  shared: ResolvedDeploy,
+): Promise<ResolvedDeploy | undefined> {
+  try {
+    await chooseRuntime(shared, () => [], backends);
+  } catch (error) {
+    if (error instanceof UserError && error.code === 'EngineUnavailable') return undefined;
+    throw error;
+  }
+  return { ...omitProgress(shared, 'interruptible'), ...SIMULATED, skipsFixes: true };
+}
+
+export function createGroupStarter(context: StartContext): GroupStarter {
+  noteStep(context.command.request, 'runtime: docker (as requested)');
+  return async (group, { stacks, outcomes }) => {
+    if (outcomes.some(({ interrupted }) => interrupted)) return outcomes;
+    const all: Starts[] = [];
+    try {
+      for (const [update, names] of groupByUpdate(group, stacks, outcomes, context.updater)) {
+        if (!all.some(({ interrupted }) => interrupted))
+          all.push(await startUpdate(update, names, context));
+      }
+    } catch (error) {
+      return [{ result: reportUnusable(error, stacks[0]?.stackName ?? ''), interrupted: false }];
+    }
+    const services = all.flatMap((one) => one.services);
+    const assumptions = all.flatMap((one) => one.assumptions);
+    const isInterrupted = all.some(({ interrupted }) => interrupted);
+    const replayed = isInterrupted ? undefined : await replay(group, stacks, services, context);
+    return (replayed ?? outcomes).map(({ result, interrupted }, index, { length }) => ({
+      ...applyStarts(result, services, assumptions),
+      interrupted: interrupted || (isInterrupted && index === length - 1),
+    }));
+  };
+}
+
+/** A stack that another one's failure stopped has an update of its own. */
+function groupByUpdate(
+  { borrowed = [] }: StackGroup,
+  stacks: readonly StackTarget[],
+  outcomes: readonly Outcome[],
+  { findUpdate }: GroupUpdater,
+): ReadonlyMap<WatchedUpdate, readonly string[]> {
+  const tried = outcomes
+    .flatMap(({ result }) => result.stacks)
+    .flatMap(({ stackName, baseVerdict }) => (baseVerdict === undefined ? stackName : []));
+  const names = new Map<WatchedUpdate, readonly string[]>();
+  for (const stack of stacks) {
+    const update = findUpdate(stack);
+    if (update && tried.includes(stack.stackName) && !borrowed.includes(stack.stackName))
+      names.set(update, [...(names.get(update) ?? []), stack.stackName]);
+  }
+  return names;
+}
+
+async function startUpdate(
+  { watch, base, head }: WatchedUpdate,
+  stackNames: readonly string[],
+  context: StartContext,
+): Promise<Starts> {
+  const { shared } = context;
+  const isOwn = ({ stackName }: ServiceId) => stackNames.includes(stackName);
+  const found = await listAffectedServices(watch, { base, head });
+  const affected = found.affected.filter(({ service }) => isOwn(service));
+  const selected = affected.map(({ service }) => service);
+  const change = await observeOnce(shared, head, selected, context);
+  const doubted = affected.flatMap(({ service, isNew }) =>
+    !isNew && !change.interrupted && needsControl(findStart(change, service)) ? service : [],
+  );
+  const note = (text: string) => shared.note?.(`base: ${text}`);
+  const baseRequest = { ...omitGivenImages(shared, head), note };
+  const control = await observeOnce(baseRequest, base, doubted, context);
+  const interrupted = change.interrupted || control.interrupted;
+  const services = [...selected, ...found.unaffected.filter(isOwn)].map(
+    (service): CheckedService => {
+      const own = affected.find((one) => isSameService(one.service, service));
+      const start = findStart(change, service);
+      // Without its control, a failure decides nothing.
+      if (start === undefined || interrupted) return { service };
+      if (own === undefined) return { service, needed: start };
+      const old = doubted.includes(own.service) ? findStart(control, service) : undefined;
+      return {
+        service,
+        tried: { affected: own, start, base: old, judgment: judgeStart(start, old) },
+      };
+    },
+  );
+  return { services: interrupted ? [] : services, assumptions: change.assumptions, interrupted };
+}
+
+function needsControl(start: ObservedStarts['starts'][number] | undefined): boolean {
+  return start?.outcome === 'failed' || start?.obstacle?.kind === 'image';
+}
+
+function findStart({ starts }: ObservedStarts, service: ServiceId) {
+  return starts.find((one) => isSameService(one.service, service));
+}
+
+function isSameService(a: ServiceId, b: ServiceId): boolean {
+  return formatServiceId(a) === formatServiceId(b);
+}
+
+/** The starts of each check, by their inputs. Environments can have the same. */
+const OBSERVED = new WeakMap<object, Map<string, ObservedStarts>>();
+
+async function observeOnce(
+  shared: ResolvedDeploy,
+  stacks: readonly StackTarget[],
+  services: readonly ServiceId[],
+  { command: { workspace, loaded }, scenario }: StartContext,
+): Promise<ObservedStarts> {
+  if (services.length === 0) return NO_STARTS;
+  const names = stacks.map(({ stackName }) => stackName);
+  const request = {
+    ...shared,
+    stacks: names,
+    stackName: names[0] ?? '',
+    omitsSteps: true,
+  } as const;
+  const known = OBSERVED.get(loaded.files) ?? new Map<string, ObservedStarts>();
+  OBSERVED.set(loaded.files, known);
+  const text = JSON.stringify([request, stacks, scenario, services], (_key, value: unknown) =>
+    isObject(value) && typeof value['locate'] === 'function'
+      ? [value['file'], value['text']]
+      : value,
+  );
+  const key = computeDigest('sha256', text);
+  const observed =
+    known.get(key) ??
+    (await observeStarts(workspace, request, { stacks, scenario, notes: [] }, services));
+  known.set(key, observed);
+  return observed;
+}
+
+/** A failure that the change may not cause says nothing about the update. */
+function replay(
+  group: StackGroup,
+  stacks: readonly StackTarget[],
+  services: readonly CheckedService[],
+  { shared, updater }: StartContext,
+): Promise<readonly Outcome[]> {
+  const entries = services.flatMap(({ service, tried }) => {
+    if (tried === undefined || !(tried.judgment.kind === 'healthy' || isProven(tried))) return [];
+    const { images, outcome } = tried.start;
+    return [[formatServiceId(service), { images, isHealthy: outcome === 'healthy' }] as const];
+  });
+  const startedImages = Object.fromEntries(entries);
+  const options = { ...shared, ...SIMULATED, startedImages };
+  return runGroup(stacks, (rest) => updater.update(group, rest, options));
+}

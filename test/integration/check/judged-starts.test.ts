@@ -1,0 +1,188 @@
+// @slow
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import type { CheckRequest } from '../../../src/deploy/requests/index.ts';
+import { check } from '../../../src/features/index.ts';
+import { renderCheck } from '../../../src/output/render/check/format.ts';
+import { renderMarkdownReport, toBriefResult } from '../../../src/output/render/index.ts';
+import type { ResultDocument } from '../../../src/output/result/index.ts';
+import { createTempDir } from '../../support/command.ts';
+import { setEnvironment } from '../../support/environment.ts';
+import { toDockerHost } from '../../support/sockets.ts';
+import { createServiceResources } from '../../support/stack-folder.ts';
+import { startContainerDaemon } from '../../unit/runtime/docker/container-daemon.ts';
+import { writeFiles } from './sample-project.ts';
+import { createRepository } from './sample-repository.ts';
+
+/** The ID of an image is the text of its `app.txt`. */
+const BUILDER = `const { copyFileSync } = require('fs');
+const { tag } = require('util').parseArgs({ strict: false }).values;
+copyFileSync('app.txt', require('path').join(__dirname, tag.split(':').pop()));
+process.exit();
+`;
+const Image = '000000000000.dkr.ecr.us-east-1.amazonaws.com/api:latest';
+const SECRET = 'arn:aws:secretsmanager:us-east-1:000000000000:secret:key-AbCdEf';
+const Secrets = [{ Name: 'API_KEY', ValueFrom: SECRET }];
+const ERRORS: Record<string, string> = {
+  crash: "KeyError: 'REDIS_HOST'",
+  picky: 'Error: API_KEY is invalid',
+};
+
+function createTemplate(container: object = {}, service: object = {}): string {
+  const task = { ExecutionRoleArn: 'arn:aws:iam::000000000000:role/execution' };
+  const api = { Image, HealthCheck: { Command: ['CMD', 'true'] }, ...container };
+  const Resources = createServiceResources({ task, container: api, service });
+  return JSON.stringify({ Resources }, null, 1);
+}
+
+async function checkChange(
+  t: TestContext,
+  base: Record<string, string>,
+  change: Record<string, string>,
+  options: CheckRequest = {},
+) {
+  const tools = writeFiles(createTempDir(t), { 'builder.cjs': BUILDER });
+  const started = new Set<string>();
+  const daemon = await startContainerDaemon(t, {
+    reply({ path }, { containers, exit, setHealth }) {
+      const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
+      const { Image: image = '', Env = [] } = containers.get(name)?.body ?? {};
+      const app = /^sha256:(.*)/.exec(image)?.[1];
+      if (app) started.add(app);
+      const error = ERRORS[Env.includes('MODE=crash') ? 'crash' : (app?.split('-')[0] ?? '')];
+      const act = () => (error ? exit(name, 1, error) : setHealth(name, 'healthy', 'checked'));
+      if (app) setTimeout(() => containers.has(name) && act(), 10);
+      const [, kind, id = ''] =
+        /^\/images\/(overcast-cfn-build|sha256):(.+)\/json$/.exec(decodeURIComponent(path)) ?? [];
+      if (kind === undefined) return undefined;
+      const Id = `sha256:${kind === 'sha256' ? id : readFileSync(join(tools, id), 'utf8')}`;
+      return { status: 200, body: JSON.stringify({ Id, Os: 'linux', Architecture: 'amd64' }) };
+    },
+  });
+  const files = {
+    'api.json': createTemplate(),
+    'api/Dockerfile': 'FROM node:22\nCOPY app.txt .\nCMD ["node", "app.txt"]\n',
+    'api/app.txt': 'sound-1',
+  };
+  const directory = createRepository(t, { ...files, ...base }, change);
+  setEnvironment(t, {
+    DOCKER_HOST: toDockerHost(daemon.socketPath),
+    CDK_DOCKER: process.execPath,
+    NODE_OPTIONS: `--require ${JSON.stringify(join(tools, 'builder.cjs'))}`,
+  });
+  const gate = { base: 'HEAD', runtime: 'docker', onlyNew: true, failOn: 'warning' } as const;
+  const { result } = await check({ directory, ...gate, ...options });
+  const text = renderCheck(result, { color: 0, verbose: false, width: undefined });
+  const findings = result.diagnosis
+    .filter(({ severity, introduced }) => introduced && severity !== 'note')
+    .map(({ severity, code }) => `${severity} ${code}`);
+  return { result, text, findings, started: [...started] };
+}
+
+function describeStack({ stacks: [stack] }: ResultDocument): string {
+  return `${stack?.status} ${stack?.changes}`;
+}
+
+test('a sound change to the code starts only the new image', async (t) => {
+  const { result, text, findings, started } = await checkChange(
+    t,
+    {},
+    { 'api/app.txt': 'sound-2' },
+  );
+  assert.deepEqual([result.verdict, result.runtime.kind, findings], ['stable', 'docker', []], text);
+  assert.deepEqual(started, ['sound-2']);
+  assert.deepEqual(result.project?.services, [
+    { stackName: 'api', logicalId: 'Service', affected: true, started: true, outcome: 'healthy' },
+  ]);
+  assert.equal(
+    result.proof?.areas
+      .find(({ area }) => area === 'container-start')
+      ?.reasons.includes('no changes'),
+    false,
+  );
+  assert.match(text, /1 of 1 service was affected and ran/);
+});
+
+test('a change that affects no service starts no container, and says so', async (t) => {
+  const { result, text, started } = await checkChange(t, {}, { 'README.md': 'Hello' });
+  assert.deepEqual([result.verdict, started], ['stable', []], text);
+  assert.match(text, /no service was affected/);
+});
+
+test('a crash of new code is an error beside a placeholder secret, and updates no stack', async (t) => {
+  const base = { 'api.json': createTemplate({ Secrets }) };
+  const { result, text, findings } = await checkChange(t, base, { 'api/app.txt': 'crash' });
+  assert.deepEqual([result.verdict, findings], ['would-hang', ['error CONTAINER-EXITED']], text);
+  assert.equal(describeStack(result), 'CREATE_COMPLETE 0');
+  assert.equal(result.project?.services?.[0]?.baseOutcome, 'healthy');
+  assert.match(text, /api\/app\.txt:1[\s\S]*KeyError: 'REDIS_HOST'[\s\S]*1 new error/);
+});
+
+test('a task definition that crashes rolls the update back, with one finding', async (t) => {
+  const service = {
+    DeploymentConfiguration: { DeploymentCircuitBreaker: { Enable: true, Rollback: true } },
+  };
+  const { result, text, findings } = await checkChange(
+    t,
+    { 'api.json': createTemplate({}, service) },
+    { 'api.json': createTemplate({ Environment: [{ Name: 'MODE', Value: 'crash' }] }, service) },
+  );
+  assert.deepEqual([result.verdict, findings], ['failed', ['error CONTAINER-EXITED']], text);
+  assert.equal(describeStack(result), 'UPDATE_ROLLBACK_COMPLETE 2');
+});
+
+test('a healthy start replaces what the Dockerfile suggests', async (t) => {
+  const change = { 'api/Dockerfile': 'FROM node:22\nCOPY app.txt .\n' };
+  const updated = { ...change, 'api.json': createTemplate({ Cpu: 128 }) };
+  const inferred = await checkChange(t, {}, updated, { runtime: 'simulation' });
+  assert.notDeepEqual(inferred.findings, []);
+  for (const files of [change, updated]) {
+    const { result, text, findings } = await checkChange(t, {}, files);
+    assert.deepEqual([result.verdict, findings], ['stable', []], text);
+    assert.doesNotMatch(text, /starts and keeps running|Changed but|the change to/);
+  }
+});
+
+test('a failure that the base has too passes, and every format says that it was not checked', async (t) => {
+  const base = { 'api.json': createTemplate({ Secrets }), 'api/app.txt': 'picky-1' };
+  const { result, text } = await checkChange(t, base, { 'api/app.txt': 'picky-2' });
+  assert.deepEqual([result.failsLikeBase, result.failedOnWarnings], [true, undefined], text);
+  for (const output of [
+    text,
+    renderMarkdownReport(result),
+    JSON.stringify(toBriefResult(result)),
+  ]) {
+    assert.match(output, /the start of api\/Service/);
+    assert.match(output, /is invalid/);
+  }
+});
+
+test('another failure than that of the base is undetermined, with both errors', async (t) => {
+  const base = { 'api.json': createTemplate({ Secrets }), 'api/app.txt': 'picky' };
+  const { result, text, findings } = await checkChange(t, base, { 'api/app.txt': 'crash' });
+  assert.deepEqual([result.verdict, result.failsLikeBase], ['undetermined', undefined], text);
+  assert.deepEqual(findings, ['warning START-NOT-CHECKED']);
+  assert.match(text, /REDIS_HOST.*API_KEY is invalid/);
+});
+
+test('a failure on a secret that only the change has is undetermined, and names it', async (t) => {
+  const change = { 'api.json': createTemplate({ Secrets }), 'api/app.txt': 'picky' };
+  const { result, text } = await checkChange(t, {}, change);
+  assert.deepEqual([result.verdict, result.failsLikeBase], ['undetermined', undefined], text);
+  assert.match(text, /only the change needs .*API_KEY/);
+  assert.match(describeStack(result), /^UPDATE_COMPLETE/);
+});
+
+test('a new service that crashes fails its creation', async (t) => {
+  const stack = JSON.stringify({ Resources: { Cluster: createServiceResources().Cluster } });
+  const config = `images: [{ image: '${Image}', dockerfile: api/Dockerfile }]\n`;
+  const { result, text, findings, started } = await checkChange(
+    t,
+    { 'api.json': stack, 'overcast-cfn.yml': config },
+    { 'api.json': createTemplate(), 'api/app.txt': 'crash' },
+  );
+  assert.deepEqual([result.verdict, findings], ['would-hang', ['error CONTAINER-EXITED']], text);
+  assert.deepEqual(started, ['crash']);
+});

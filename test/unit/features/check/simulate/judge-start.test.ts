@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { StartFailure } from '../../../../../src/deploy/requests/index.ts';
+import { judgeStart } from '../../../../../src/features/check/simulate/judge-start.ts';
+import type { TaskStandIn } from '../../../../../src/runtime/containers/index.ts';
+
+type Start = Parameters<typeof judgeStart>[0];
+
+const KEY: TaskStandIn = { kind: 'secret', name: 'key', container: 'api', variable: 'API_KEY' };
+const DATABASE: TaskStandIn = { kind: 'database', name: 'Orders' };
+
+const healthy = (...standIns: TaskStandIn[]): Start => ({ outcome: 'healthy', standIns });
+const unpulled: Start = {
+  outcome: 'not-started',
+  obstacle: { kind: 'image', reason: 'its image cannot be pulled' },
+  standIns: [],
+};
+
+function failed(output: string, fields: Partial<StartFailure> = {}, standIns = [KEY]): Start {
+  const failure = { container: 'api', kind: 'exit', exitCode: 1, reason: 'exited' } as const;
+  return {
+    outcome: 'failed',
+    failure: { ...failure, output: output.split('\n'), ...fields },
+    standIns,
+  };
+}
+
+const CRASH = failed('Error: invalid API_KEY');
+const UNBUILT = failed('make: no rule', { kind: 'build' });
+
+describe('a start', () => {
+  const rows: readonly (readonly [string, Start, Start | undefined, string])[] = [
+    ['is healthy', healthy(KEY), undefined, 'healthy'],
+    ['fails with a placeholder that the healthy base has', CRASH, healthy(KEY), 'new'],
+    ['fails with a renamed secret', CRASH, healthy({ ...KEY, name: 'old' }), 'new'],
+    ['fails with a secret that only the change has', CRASH, healthy(), 'stand-in'],
+    [
+      'lacks a table of a new database',
+      failed('ERROR: relation "orders" does not exist', {}, [KEY, DATABASE]),
+      healthy(KEY),
+      'stand-in',
+    ],
+    [
+      'lacks its program beside a new secret',
+      failed('sh: serve: not found', { exitCode: 127 }),
+      healthy(),
+      'new',
+    ],
+    ['fails like the base', CRASH, CRASH, 'old'],
+    ['fails with another error than the base', CRASH, failed('Error: no table'), 'different'],
+    ['fails in a new service', CRASH, undefined, 'no-control'],
+    ['fails, while the base cannot be pulled', CRASH, unpulled, 'no-control'],
+    ['fails, while the base cannot be built', CRASH, UNBUILT, 'no-control'],
+    ['cannot be built, unlike the healthy base', UNBUILT, healthy(), 'new'],
+    ['cannot be built, unlike the base that crashes', UNBUILT, CRASH, 'new'],
+    ['cannot be built, like the base', UNBUILT, UNBUILT, 'old'],
+  ];
+  for (const [condition, change, base, expected] of rows) {
+    test(`that ${condition} is judged as ${expected}`, () => {
+      assert.equal(judgeStart(change, base).kind, expected);
+    });
+  }
+
+  test('that cannot be tried is old only if the base has the same obstacle', () => {
+    assert.deepEqual(judgeStart(unpulled, unpulled), { kind: 'not-started', isOld: true });
+    assert.deepEqual(judgeStart(unpulled, healthy()), { kind: 'not-started', isOld: false });
+  });
+});
+
+describe('two failures', () => {
+  const judge = (a: string, b: string, fields: Partial<StartFailure> = {}) =>
+    judgeStart(failed(a, fields), failed(b, fields)).kind;
+
+  for (const [what, a, b] of [
+    ['times', '2026-01-02T03:04:05.678Z FATAL no key', '2026-01-03T13:14:15.001Z FATAL no key'],
+    ['dates in words', 'Mon Jan  5 03:04:05 no key', 'Tue Jan  6 00:00:01 no key'],
+    ['durations', 'timed out after 3001ms', 'timed out after 2998.5ms'],
+    ['addresses', 'dial 10.0.0.4:41234->10.0.0.9:5432', 'dial 10.1.0.7:50001->10.1.0.2:5432'],
+    [
+      'IDs',
+      'request 0f8fad5b-d9cb-469f-a165-70867728950e',
+      'request 7c9e6679-7425-40de-944b-e07fc1f90ae7',
+    ],
+    ['processes', '{"pid":17,"msg":"no key"}', '{"pid":18,"msg":"no key"}'],
+    [
+      'line numbers',
+      'app.sh: line 4: no key (main.go:10:2)',
+      'app.sh: line 9: no key (main.go:31:7)',
+    ],
+    ['frames', 'Error: no key\n    at load (a.js:1)', 'Error: no key\n    at read (b.js:2)'],
+    ['earlier output', 'starting\nError: no key', 'starting v2\nready\nError: no key'],
+  ] as const) {
+    test(`that differ only in ${what} are the same`, () => assert.equal(judge(a, b), 'old'));
+  }
+
+  for (const [what, a, b] of [
+    ['the name of a variable', "KeyError: 'DB_HOST'", "KeyError: 'REDIS_HOST'"],
+    ['a port', 'refused 127.0.0.1:5432', 'refused 127.0.0.1:6379'],
+    ['a status', 'upstream answered 404', 'upstream answered 500'],
+    ['an error before the last line', 'TypeError: x\nNode.js v22', 'Error: no key\nNode.js v22'],
+    ['the line after a common error', 'error: no cache\nbad key', 'error: no cache\nbad port'],
+  ] as const) {
+    test(`that differ in ${what} are different`, () => assert.equal(judge(a, b), 'different'));
+  }
+
+  test('of a health check do not differ by ordinary output', () => {
+    assert.equal(judge('GET /\nGET /', 'hello', { kind: 'health-check' }), 'old');
+  });
+
+  for (const fields of [
+    { container: 'proxy' },
+    { kind: 'health-check' },
+    { exitCode: 2 },
+  ] as const) {
+    test(`with another ${Object.keys(fields)} are different`, () => {
+      assert.equal(judgeStart(failed('no key'), failed('no key', fields)).kind, 'different');
+    });
+  }
+});
