@@ -3,6 +3,7 @@
 import type { TestContext } from 'node:test';
 import { assertDefined } from '../../src/base/common/index.ts';
 import { runWithHost } from '../../src/base/host/index.ts';
+import { loadWorlds } from '../../src/deploy/workspace/transaction.ts';
 import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
 import { readBaseRevision } from '../../src/features/check/load/base-revision.ts';
 import { loadProject } from '../../src/features/check/load/load-project.ts';
@@ -10,7 +11,12 @@ import { openBaseStacks } from '../../src/features/check/open/open-base.ts';
 import { openDeployment } from '../../src/features/check/open/open-deployment.ts';
 import { listAffectedServices } from '../../src/features/check/select/affected-services.ts';
 import { watchUpdate } from '../../src/features/check/select/watch-update.ts';
-import { deployEphemeral, deployOnce, updateBase } from '../../src/features/stacks/index.ts';
+import {
+  deployEphemeral,
+  deployOnce,
+  listLinkedServices,
+  updateBase,
+} from '../../src/features/stacks/index.ts';
 import { createTempDir } from './command.ts';
 
 /** The project must have one group of stacks. */
@@ -39,13 +45,16 @@ export function findAffected(t: TestContext, cwd: string, options: object = {}) 
       base: { stacks: old, scenario },
       assumptions: [],
     };
-    await deployEphemeral(
-      workspace,
-      { ...shared, agreements, predict: false },
-      (account, resolved) => updateBase(account, resolved, versions, watch.deploy),
-    );
+    const needs: Record<string, readonly string[]> = {};
+    const deployment = { ...shared, agreements, predict: false };
+    await deployEphemeral(workspace, deployment, async (account, resolved) => {
+      const outcome = await updateBase(account, resolved, versions, watch.deploy);
+      for (const one of loadWorlds(account.store).flatMap(listLinkedServices))
+        needs[one.logicalId] = one.needs.map(({ logicalId }) => logicalId);
+      return outcome;
+    });
     const entries = { base: base.project.containers, head: loaded.project.containers };
-    return listAffectedServices(watch, { base: old, head: stacks, entries });
+    return { ...(await listAffectedServices(watch, { base: old, head: stacks, entries })), needs };
   });
 }
 

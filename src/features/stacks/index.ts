@@ -14,7 +14,7 @@ export {
   describeRemovedStack,
 } from './deploy-ephemeral.ts';
 export { deployOnFacts } from './deploy-on-facts.ts';
-export { createNeedsLookup, type LinkedService, listLinkedServices } from './needed-services.ts';
+export { type LinkedService, listLinkedServices } from './needed-services.ts';
 export { observeStarts } from './observe-starts.ts';
 export { receiveSignals, withTemporaryDirectory } from './temporary-directory.ts';
 export { type Deploy, type OpenedInputs, updateBase } from './update-base.ts';

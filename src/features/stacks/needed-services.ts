@@ -71,11 +71,3 @@ function listPredecessors(
   }
   return found;
 }
-
-/** Returns a function that lists the direct needs of a service. */
-export function createNeedsLookup(
-  services: readonly Pick<LinkedService, 'id' | 'needs'>[],
-): (service: ServiceId) => readonly ServiceId[] {
-  const needs = new Map(services.map((one) => [formatServiceId(one.id), one.needs]));
-  return (service) => needs.get(formatServiceId(service)) ?? [];
-}

@@ -52,9 +52,12 @@ describe('the services that a change affects', () => {
       const text = kind === 'remove' ? null : 'one\nTWO\nthree\nfour\n';
       const directory = createRepository(t, base, { [`api/${path}`]: text });
       if (one([true, false])) git(directory, 'add', '.');
-      const { affected, total } = await findAffected(t, directory);
+      const { affected, unaffected } = await findAffected(t, directory);
       assert.deepEqual(
-        [total, affected.map(({ service, reason }) => `${service.logicalId}: ${reason}`)],
+        [
+          affected.length + unaffected.length,
+          affected.map(({ service, reason }) => `${service.logicalId}: ${reason}`),
+        ],
         [2, built.test(path) ? [`api: api/${path} changed`] : []],
         `SEED=${seed}: ${kind} ${path}\n${dockerfile}${ignored}`,
       );
@@ -173,17 +176,46 @@ describe('the services that a change affects', () => {
     );
     const base = { ...PROJECT, 'stack.json': template, 'web/Dockerfile': FROM };
     const directory = createRepository(t, base, { 'api/src/main.py': 'five\n' });
-    const { affected, unaffected, listNeeded } = await findAffected(t, directory);
+    const { affected, needs } = await findAffected(t, directory);
     assert.deepEqual(
       affected.map(({ service }) => service.logicalId),
       ['api', 'web'],
     );
     assert.match(affected[1]?.reason ?? '', /^it calls \S+\/api, /);
-    const needs = [...affected.map(({ service }) => service), ...unaffected].map(listNeeded);
-    assert.deepEqual(
-      needs.map((all) => all.map(({ logicalId }) => logicalId)),
-      [[], ['api'], ['web']],
+    assert.deepEqual(needs, { api: [], web: ['api'], worker: ['web'] });
+  });
+
+  test('a service needs those behind an internal load balancer that it names', async (t) => {
+    const define = (type: string, Properties: object) => ({
+      Type: `AWS::ElasticLoadBalancingV2::${type}`,
+      Properties,
+    });
+    const [TargetGroupArn, listens] = [{ Ref: 'Targets' }, { Port: 80, Protocol: 'HTTP' }];
+    const Subnets = ['subnet-0123456789abcdef0', 'subnet-0123456789abcdef1'];
+    const LoadBalancers = [{ TargetGroupArn, ContainerName: 'api', ContainerPort: 8080 }];
+    const Value = { 'Fn::GetAtt': ['Balancer', 'DNSName'] };
+    const template = formatTemplate(
+      {
+        Balancer: define('LoadBalancer', { Scheme: 'internal', Subnets }),
+        Targets: define('TargetGroup', {
+          ...listens,
+          TargetType: 'ip',
+          VpcId: 'vpc-0123456789abcdef0',
+        }),
+        Listener: define('Listener', {
+          ...listens,
+          LoadBalancerArn: { Ref: 'Balancer' },
+          DefaultActions: [{ Type: 'forward', TargetGroupArn }],
+        }),
+      },
+      defineService('api', {}, { LoadBalancers }, { DependsOn: 'Listener' }),
+      defineService('worker', { Environment: [{ Name: 'API_HOST', Value }] }),
     );
+    const { affected, needs } = await findAffected(
+      t,
+      createRepository(t, { ...PROJECT, 'stack.json': template }),
+    );
+    assert.deepEqual([affected, needs], [[], { api: [], worker: ['api'] }]);
   });
 });
 

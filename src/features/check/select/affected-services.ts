@@ -18,7 +18,6 @@ import {
   type SourceVersions,
 } from '../../../input/discovery/index.ts';
 import { findContainerKey, findReplacement } from '../../../input/images/index.ts';
-import { createNeedsLookup } from '../../stacks/index.ts';
 import { findImageBuild, mayBeApplication } from './changed-builds.ts';
 import {
   applyDefinitionFile,
@@ -52,11 +51,6 @@ export interface AffectedService {
 export interface AffectedServices {
   readonly affected: readonly AffectedService[];
   readonly unaffected: readonly ServiceId[];
-  /** The number of services that the change has. */
-  readonly total: number;
-  /** The direct needs of a service, in the change and in the base. */
-  listNeeded(service: ServiceId): readonly ServiceId[];
-  listNeededInBase(service: ServiceId): readonly ServiceId[];
 }
 
 interface StackVersions {
@@ -152,9 +146,6 @@ export async function listAffectedServices(
     unaffected: services
       .map(({ next }) => next.id)
       .filter((id) => !reasons.has(formatServiceId(id))),
-    total: services.length,
-    listNeeded: createNeedsLookup(after),
-    listNeededInBase: createNeedsLookup(before),
   };
 }
 

@@ -33,7 +33,7 @@ export interface ContainerVersion {
 }
 
 /** One version of a service. The texts can hold secrets, and are only compared. */
-export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls' | 'needs'> {
+export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls'> {
   /** The task definition that its next task would have. Empty for App Runner. */
   readonly definitionText: string;
   /** The resource that defines the containers, and its root stack. */
@@ -85,7 +85,7 @@ function describeServices({ store }: Workspace): readonly ServiceVersion[] {
   return loadWorlds(store).flatMap((world) => {
     const listUses = createUseLookup(world);
     return listLinkedServices(world).map((service): ServiceVersion => {
-      const { id, calls, needs } = service;
+      const { id, calls } = service;
       const request = findTaskDefinition(world, service);
       const definitionText = request === undefined ? '' : JSON.stringify(request);
       const uses = listUses(service, definitionText);
@@ -96,7 +96,7 @@ function describeServices({ store }: Workspace): readonly ServiceVersion[] {
       const { properties } = service.stack.resources[service.logicalId] ?? {};
       const hasCircuitBreaker = String(getAtPath(properties, CIRCUIT_BREAKER)) === 'true';
       const task = { definitionText, definedIn: definedIn ?? id, containers };
-      return { id, calls, needs, uses, hasCircuitBreaker, ...task };
+      return { id, calls, uses, hasCircuitBreaker, ...task };
     });
   });
 }
