@@ -7,6 +7,9 @@
 // interleaved runs, relative to the minimum possible time: starting the task's two containers, plus
 // the settle window. The second compares waits with their limits, and fails if one is exceeded.
 //
+// The third measures the pull request check. With --check before the image, only that runs, and it
+// needs no Compose.
+//
 // With --shop instead of an image, it compares templates/shop with Docker Compose.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,6 +17,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import Docker from 'dockerode';
+import { timeChecks } from './bench-docker-check.mjs';
 import { timeWaits } from './bench-docker-waits.mjs';
 import { timeShop } from './bench-shop.mjs';
 
@@ -25,6 +29,7 @@ const STACK = 'bench';
 const KEEP_RUNNING = ['sh', '-c', "trap 'exit 0' TERM; sleep 600 & wait"];
 const VERDICT_MARGIN_MS = 15_000;
 const COMPOSE_FACTOR = 1.5;
+const BASE_FACTOR = 1.2;
 
 if (process.argv[2] === '--shop') {
   const { composeMs, overcastMs } = timeShop();
@@ -35,12 +40,19 @@ if (process.argv[2] === '--shop') {
   process.exit(0);
 }
 
-const image = process.argv[2] ?? process.env['OVERCAST_BENCH_IMAGE'] ?? (await buildImages());
+const isCheckOnly = process.argv[2] === '--check';
+const image =
+  process.argv[isCheckOnly ? 3 : 2] ?? process.env['OVERCAST_BENCH_IMAGE'] ?? (await buildImages());
 const docker = new Docker(); // DOCKER_HOST or the default socket
 await docker
   .getImage(image)
   .inspect()
   .catch((error) => fail(`image ${image}: ${error.message}`));
+
+if (isCheckOnly) {
+  printChecks(timeChecks(image));
+  process.exit(0);
+}
 
 const scratch = mkdtempSync(join(tmpdir(), 'overcast-bench-'));
 const stateDir = join(scratch, 'state');
@@ -65,6 +77,7 @@ try {
 }
 
 printWaits(timeWaits(image));
+printChecks(timeChecks(image));
 
 /** The private daemon cannot pull images. */
 async function buildImages() {
@@ -102,6 +115,35 @@ function printWaits({ graceMs, plain, balanced, wrongPortMs, failingCheckMs }) {
     ['', 'time', 'limit', 'ratio'],
   );
   if (rows.some(([, ms, limitMs]) => ms > limitMs)) fail('A wait exceeds its limit');
+}
+
+function printChecks(rounds) {
+  const getMedian = (read) => median(rounds.map(read));
+  const plainMs = getMedian((one) => one.plainMs);
+  const toDockerRows = (kind) => [
+    ['  docker build', getMedian((one) => one[kind].buildMs)],
+    ['  docker run', getMedian((one) => one[kind].runMs)],
+  ];
+  const rows = [
+    ['check without a base', plainMs],
+    ['check --base of a sound change', getMedian((one) => one.soundMs), BASE_FACTOR * plainMs],
+    ...toDockerRows('sound'),
+    ['check --base of a crash', getMedian((one) => one.crashMs)],
+    ["  after the change's build", getMedian((one) => one.afterBuildMs), VERDICT_MARGIN_MS],
+    ...toDockerRows('crash'),
+  ];
+  const format = (ms) => (ms === undefined ? '' : `${ms.toFixed(0)} ms`);
+  const baseStarts = Math.max(...rounds.map((one) => one.baseStarts));
+  process.stdout.write('\n');
+  printTable(
+    [
+      ...rows.map(([label, ms, limitMs]) => [label, format(ms), format(limitMs)]),
+      ['containers of the base, for a sound change', `${baseStarts}`, '0'],
+    ],
+    ['', 'median', 'limit'],
+  );
+  if (baseStarts > 0 || rows.some(([, ms, limitMs = Infinity]) => ms > limitMs))
+    fail('The check exceeds a limit');
 }
 
 /** One service with one awsvpc task. */
