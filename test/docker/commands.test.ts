@@ -191,11 +191,11 @@ describe('the CLI with Docker', { concurrency: 6 }, () => {
   });
 
   test('a host port conflict with the replaced task on the only instance would hang', async (t) => {
-    const cli = createDockerCli(t);
+    const cli = createDockerCli(t, { predict: true });
     const text =
       buildBridgeTemplate(await image(t, KEEP_RUNNING), await findFreePort()) + ONE_INSTANCE;
     cli.write('web.yml', text);
-    assert.equal((await cli.json('deploy web.yml')).code, 0);
+    assert.equal((await cli.json('deploy web.yml --no-predict')).code, 0);
     cli.write('web.yml', text.replace('Memory: 64', 'Memory: 96'));
     const { code, result } = await cli.json('deploy web.yml --stabilize-timeout 60s');
     assert.deepEqual([code, result.verdict], [3, 'would-hang']);
