@@ -21,7 +21,7 @@ import {
   type TaskDefinitionArn,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
-import { getUptimeMs, isFailedTask } from '../../base/events/index.ts';
+import { isFailedTask } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
@@ -49,8 +49,8 @@ export interface TaskStart {
 
 /** One failure proves little, because ECS replaces the task. */
 const FAILURES_MAX = 3;
-/** A failure that takes this long is repeated only once. */
-const SLOW_FAILURE_MS = 2 * SECOND_MS;
+/** This long after the first task started, one failure less is enough. */
+const RETRY_WINDOW_MS = 4 * SECOND_MS;
 
 /** Returns undefined if the account does not know which containers the service runs. */
 export function prepareTaskStart(world: World, service: StackService): TaskStart | undefined {
@@ -88,7 +88,9 @@ function prepareTask(
     isReady: () => (findNextDeployment(state)?.counts.counting ?? 0) > 0,
     keepsFailing() {
       const failed = listFailed();
-      const isSlow = failed.some((task) => getUptimeMs(task) >= SLOW_FAILURE_MS);
+      const isSlow = failed.some(
+        ({ startedAtMs }) => startedAtMs !== null && world.nowMs - startedAtMs >= RETRY_WINDOW_MS,
+      );
       const isConclusive = findNextDeployment(state)?.alikeFailures.isConclusive === true;
       return isConclusive || failed.length >= FAILURES_MAX - Number(isSlow);
     },

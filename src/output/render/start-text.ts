@@ -32,10 +32,11 @@ export function countStarts({ project }: ResultDocument): string[] {
 /** Explains a verdict that comes from the start of a service, and not from the stack's operation. */
 export function explainFailedStart(
   { parent, failure, verdict, duration }: StackResult,
-  { project }: ResultDocument,
+  { project, runtime }: ResultDocument,
 ): string | undefined {
+  const hasStarts = project?.services !== undefined || (project && runtime.kind === 'docker');
   const hasFailed = verdict === 'failed' || verdict === 'would-hang';
-  if (!project?.services || !hasFailed || parent !== null || failure !== null) return undefined;
+  if (!hasStarts || !hasFailed || parent !== null || failure !== null) return undefined;
   const operation = duration === null ? 'has nothing to update' : 'completes the operation';
   return `CloudFormation ${operation}, but the next task of a service does not start.`;
 }
