@@ -285,7 +285,7 @@ describe('a simulation of a changed image', () => {
   for (const options of [[], ['--only-new', '--fail-on', 'warning']])
     test(`says that the application was not started, with [${options}]`, (t) => {
       const command = ['overcast-cfn check --base HEAD', ...options].join(' ');
-      for (const file of ['api/src/main.py', 'api/Dockerfile', 'api/src/yarn.lock']) {
+      for (const file of ['api/src/main.py', 'api/Dockerfile', 'api/src/start.sh']) {
         const text = `${PROJECT[file] ?? ''}# more\n`;
         const result = check(createRepository(t, PROJECT, { [file]: text }), ...options);
         const [entry, ...others] = result.project?.uncheckedChanges ?? [];

@@ -11,6 +11,8 @@ import { listNamedInputs, reviewChanges } from './review-changes.ts';
 import type { SimulatedProject } from './source.ts';
 
 const NOT_STARTED = 'the changed application was not started';
+/** Any other script or settings file, such as an entry point, can be part of the application. */
+const DEPLOYING = /deploy|release|buildspec|appspec|samconfig|task[-_]?def|(^|\/)cdk\./i;
 const OPTIONS = ['--runtime', 'docker'];
 
 /** Lists one file of each changed image as not simulated. With Docker, the starts account for them. */
@@ -83,7 +85,9 @@ async function listChangedImages(
   // `COPY . .` also copies the files that deploy the image.
   const deploying = new Set([
     ...listNamedInputs(all),
-    ...review.changes.flatMap(({ path, kind }) => (kind === 'dockerfile' ? [] : path)),
+    ...review.changes.flatMap(({ path, kind, uses }) =>
+      kind === 'template' || uses.length > 0 || DEPLOYING.test(path) ? path : [],
+    ),
   ]);
   return pairs.flatMap(([old, next]) => {
     const paths = compareBuilds(old, next, base.sources)

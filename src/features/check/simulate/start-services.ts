@@ -109,7 +109,8 @@ async function startUpdate(
 ): Promise<Starts> {
   const { shared } = context;
   const isOwn = ({ stackName }: ServiceId) => stackNames.includes(stackName);
-  const found = await listAffectedServices(watch, { base, head });
+  const entries = { base: context.command.base?.project.containers, head: shared.localContainers };
+  const found = await listAffectedServices(watch, { base, head, entries });
   const affected = found.affected.filter(({ service }) => isOwn(service));
   const selected = affected.map(({ service }) => service);
   const change = await observeOnce(shared, head, selected, context);
