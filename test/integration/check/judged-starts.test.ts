@@ -10,7 +10,7 @@ import { renderMarkdownReport, toBriefResult } from '../../../src/output/render/
 import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { setEnvironment } from '../../support/environment.ts';
-import { toDockerHost } from '../../support/sockets.ts';
+import { createSocketPath, toDockerHost } from '../../support/sockets.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { startContainerDaemon } from '../../unit/runtime/docker/container-daemon.ts';
 import { writeFiles } from './sample-project.ts';
@@ -25,9 +25,11 @@ process.exit();
 const Image = '000000000000.dkr.ecr.us-east-1.amazonaws.com/api:latest';
 const SECRET = 'arn:aws:secretsmanager:us-east-1:000000000000:secret:key-AbCdEf';
 const Secrets = [{ Name: 'API_KEY', ValueFrom: SECRET }];
+const PASSWORD = 'correct-horse-battery';
 const ERRORS: Record<string, string> = {
   crash: "KeyError: 'REDIS_HOST'",
   picky: 'Error: API_KEY is invalid',
+  leaky: `Error: cannot use ${PASSWORD}`,
 };
 
 function createTemplate(container: object = {}, service: object = {}): string {
@@ -185,4 +187,37 @@ test('a new service that crashes fails its creation', async (t) => {
   );
   assert.deepEqual([result.verdict, findings], ['would-hang', ['error CONTAINER-EXITED']], text);
   assert.deepEqual(started, ['crash']);
+});
+
+test('a crash in a nested stack is reported for each environment, without its secret', async (t) => {
+  const Parameters = { Stage: { Type: 'String' }, Password: { Type: 'String', NoEcho: true } };
+  const Child = { Type: 'AWS::CloudFormation::Stack', Properties: { TemplateURL: 'child.json' } };
+  const stages = ['dev', 'prod'].map((Stage) => [
+    `parameters/${Stage}.json`,
+    JSON.stringify({ Parameters: { Stage, Password: PASSWORD } }),
+  ]);
+  const base = {
+    ...Object.fromEntries(stages),
+    'api.json': JSON.stringify({ Parameters, Resources: { Child } }),
+    'child.json': createTemplate(),
+  };
+  const { result, text, findings } = await checkChange(t, base, { 'api/app.txt': 'leaky' });
+  assert.equal(result.verdict, 'would-hang', text);
+  assert.deepEqual(findings, ['error CONTAINER-EXITED', 'error CONTAINER-EXITED'], text);
+  assert.deepEqual(
+    result.project?.services?.map((one) => `${one.environment} ${one.logicalId} ${one.outcome}`).sort(),
+    ['dev Child/Service failed', 'prod Child/Service failed'],
+  );
+  assert.match(text, /Error: cannot use/);
+  assert.doesNotMatch(JSON.stringify(result), new RegExp(PASSWORD));
+});
+
+test('without a Docker daemon, the check is undetermined and says why', async (t) => {
+  const directory = createRepository(t, { 'api.json': createTemplate() });
+  setEnvironment(t, { DOCKER_HOST: toDockerHost(createSocketPath()) });
+  const { result } = await check({ directory, base: 'HEAD', runtime: 'docker', onlyNew: true });
+  assert.deepEqual(
+    [result.verdict, result.failsLikeBase, result.stacks[0]?.failure?.code],
+    ['undetermined', undefined, 'EngineUnavailable'],
+  );
 });

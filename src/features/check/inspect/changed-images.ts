@@ -15,17 +15,19 @@ const NOT_STARTED = 'the changed application was not started';
 const DEPLOYING = /deploy|release|buildspec|appspec|samconfig|task[-_]?def|(^|\/)cdk\./i;
 const OPTIONS = ['--runtime', 'docker'];
 
-/** Lists one file of each changed image as not simulated. With Docker, the starts account for them. */
+/** Lists one file of each changed image as not simulated. A service that Docker tried accounts for its own. */
 export async function addChangedImages(
   result: ResultDocument,
   project: SimulatedProject,
 ): Promise<ResultDocument> {
-  const images = await listChangedImages(project);
-  if (result.project === undefined || images.length === 0) return result;
+  const changed = await listChangedImages(project);
+  if (result.project === undefined || changed.length === 0) return result;
   const { uncheckedChanges: listed = [], ...summary } = result.project;
-  const all = new Set(images.flat());
+  const all = new Set(changed.flat());
   const others = listed.filter(({ file }) => !all.has(file));
-  if (project.request.runtime === 'docker')
+  const tried = listTriedFiles(project);
+  const images = changed.filter((files) => !files.some((file) => tried.has(file)));
+  if (images.length === 0)
     return { ...result, project: { ...summary, ...(others[0] && { uncheckedChanges: others }) } };
   const step = suggestDocker(result, project);
   const proof = result.proof && step && { ...result.proof, next: step };
@@ -48,6 +50,14 @@ export async function addChangedImages(
   };
 }
 
+function listTriedFiles({ all, loaded }: SimulatedProject): ReadonlySet<string> {
+  const containers = all
+    .flatMap(({ parts }) => parts.flatMap(({ services = [] }) => services))
+    .flatMap(({ tried }) => tried?.affected.containers ?? []);
+  const files = containers.flatMap(({ change }) => change?.files ?? []);
+  return new Set(files.map(({ file }) => relative(loaded.files.directory, file)));
+}
+
 function formatAdvice({ command }: NextStep): string {
   return command ? `to start it, run: ${command}` : `to start it, add ${OPTIONS.join(' ')}`;
 }
@@ -56,7 +66,8 @@ function suggestDocker(
   { proof }: ResultDocument,
   { first, request }: SimulatedProject,
 ): NextStep | undefined {
-  if (request.synthesize === false || request.scenario !== undefined) return undefined;
+  const { synthesize, scenario, runtime } = request;
+  if (synthesize === false || scenario !== undefined || runtime === 'docker') return undefined;
   // A deployment knows which parameters are public, and so can print more commands.
   const known = proof?.next?.options.join() === OPTIONS.join() ? proof.next.command : undefined;
   const command = known ?? extendCommand(toDeployRequest(first.project, request), [], OPTIONS);
