@@ -1,0 +1,191 @@
+/** The laws of `check --runtime docker` for a pull request. `SEEDS=21` runs more projects. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { nextInt, seedRandom } from '../../src/base/common/index.ts';
+import { connectToDaemon } from '../../src/runtime/docker/index.ts';
+import { writeFiles } from '../integration/check/sample-project.ts';
+import { commitProject, git, hashTree } from '../integration/check/sample-repository.ts';
+import { createTempDir } from '../support/command.ts';
+import { listSeeds } from '../support/seeds.ts';
+import { createCli, image, listObjects, type RunningCommand } from './docker-cli.ts';
+import { removeImage } from './images.ts';
+import { DOCKER_CLI } from './stand-ins.ts';
+import {
+  BASE,
+  COVERING_SEEDS,
+  chooseEdits,
+  chooseProject,
+  deal,
+  describeProject,
+  type Project,
+  type Version,
+} from './started-project.ts';
+import { generateFiles, LABELS, toImageOptions } from './started-project-files.ts';
+
+const CHECK = 'check --runtime docker --base HEAD^ --only-new --fail-on warning';
+const SEEDS = Number(process.env['SEEDS'] ?? COVERING_SEEDS);
+/** The commands mostly wait for their containers. */
+const CONCURRENCY = 9;
+
+const MOMENTS = ['the build', 'the start of the change', 'the start of the base'] as const;
+const INTERRUPT_DELAY_MS_MAX = 1_000;
+
+type Labels = { readonly [name: string]: string };
+
+interface RunningCheck extends RunningCommand {
+  /** The labels of each container of the project that has started so far. */
+  readonly starts: readonly Labels[];
+  assertFilesUnchanged(): void;
+}
+
+/** Commits the base and the change, builds what the project's CI would, and starts the check. */
+async function beginCheck(
+  t: TestContext,
+  project: Project,
+  change: Partial<Version>,
+): Promise<RunningCheck> {
+  t.diagnostic(describeProject(project));
+  const baseImage = await image(t, 'false');
+  const [folder, temporary] = [createTempDir(t), createTempDir(t)];
+  commitProject(writeFiles(folder, generateFiles(project, baseImage, BASE)));
+  writeFiles(folder, generateFiles(project, baseImage, { ...BASE, ...change }));
+  git(folder, 'commit', '--all', '--message', 'Edit a service');
+
+  const built = baseImage.replace(':1', '-ci:1');
+  const options = toImageOptions(project, built);
+  if (options !== undefined) {
+    await promisify(execFile)(DOCKER_CLI, ['build', '-t', built, project.edited], { cwd: folder });
+    t.after(() => removeImage(built));
+  }
+  const starts = await watchStarts(t, `${LABELS.base}=${baseImage}`);
+  const files = hashTree(folder);
+  const cli = createCli(folder, true, { CDK_DOCKER: DOCKER_CLI, TMPDIR: temporary });
+  const command = cli.begin(options === undefined ? CHECK : `${CHECK} ${options}`);
+  t.after(() => command.child.kill('SIGKILL'));
+  return {
+    ...command,
+    starts,
+    assertFilesUnchanged() {
+      assert.deepEqual(readdirSync(temporary), [], 'no temporary file remains');
+      assert.deepEqual(hashTree(folder), files);
+    },
+  };
+}
+
+/** Returns a list that grows with each start of a container that has the label. */
+async function watchStarts(t: TestContext, label: string): Promise<readonly Labels[]> {
+  const { docker } = await connectToDaemon(process.env);
+  const stop = new AbortController();
+  const input = await docker.getEvents({
+    filters: { type: ['container'], event: ['start'], label: [label] },
+    abortSignal: stop.signal,
+  });
+  const starts: Labels[] = [];
+  createInterface({ input })
+    .on('line', (line) => starts.push(JSON.parse(line).Actor.Attributes))
+    .on('error', (error) => assert(stop.signal.aborted, error));
+  t.after(() => stop.abort());
+  return starts;
+}
+
+async function assertHarmlessEditPasses(t: TestContext, seed: number): Promise<void> {
+  const project = chooseProject(seed);
+  const check = await beginCheck(t, project, chooseEdits(seed).harmless.change);
+  const { code, stdout, stderr } = await check.ended;
+  const started = check.starts.map((labels) => labels[LABELS.service]);
+  const output = `Started: ${started.join()}\n${stderr}${stdout}`;
+  assert.equal(code, 0, output);
+  const expected = [project.needed ?? [], project.edited].flat();
+  if (project.secret === 'a rejected placeholder') {
+    assert.deepEqual([...new Set(started)], expected, output);
+    assert.match(stdout, /not checked/, output);
+  } else {
+    // Another container would be one of the base, or of a service that is not affected.
+    assert.deepEqual(started, expected, output);
+  }
+  check.assertFilesUnchanged();
+}
+
+/** An application that rejects its secret would hide a later failure. */
+function acceptSecret(project: Project): Project {
+  return project.secret === 'no secret' ? project : { ...project, secret: 'an outside secret' };
+}
+
+async function assertBreakingEditFails(t: TestContext, seed: number): Promise<void> {
+  const { change, error, isLate } = chooseEdits(seed).breaking;
+  const project = isLate ? acceptSecret(chooseProject(seed)) : chooseProject(seed);
+  const check = await beginCheck(t, project, change);
+  const { code, stdout, stderr } = await check.ended;
+  const output = `Exit code ${code}\n${stderr}${stdout}`;
+  // If the base fails too, but in another way, the result is undetermined.
+  const expected = project.secret === 'a rejected placeholder' ? [5] : [1, 3];
+  assert(expected.includes(code ?? 0), output);
+  assert.match(stdout, error, output);
+  check.assertFilesUnchanged();
+}
+
+async function assertInterruptCleansUp(t: TestContext, seed: number): Promise<void> {
+  const moment = deal(seed, 'moment', MOMENTS);
+  const chosen = acceptSecret(chooseProject(seed));
+  // An image that CI passes is not built by the check.
+  const isGiven = toImageOptions(chosen, '') !== undefined;
+  const project: Project =
+    moment === 'the build' && isGiven ? { ...chosen, delivery: 'the tag latest' } : chosen;
+  const changes = {
+    'the build': { instruction: 'RUN --network=none sleep 600' },
+    'the start of the change': { firstLine: 'sleep 600' },
+    'the start of the base': { firstLine: 'exit 3' },
+  };
+  const check = await beginCheck(t, project, { ...changes[moment], release: 2 });
+  if (moment === 'the build') await check.waitFor(/Building /);
+  else
+    await waitForStart(
+      check,
+      project.edited,
+      moment === 'the start of the base' ? BASE.release : 2,
+    );
+  await sleep(nextInt(seedRandom(`delay ${seed}`), INTERRUPT_DELAY_MS_MAX));
+  check.child.kill('SIGINT');
+  const { code, stdout, stderr } = await check.ended;
+  assert.equal(code, 130, stderr + stdout);
+  check.assertFilesUnchanged();
+}
+
+async function waitForStart(
+  { starts, child, ended }: RunningCheck,
+  service: string,
+  release: number,
+) {
+  const isAwaited = (labels: Labels) =>
+    labels[LABELS.service] === service && labels[LABELS.release] === String(release);
+  while (!starts.some(isAwaited)) {
+    if (child.exitCode !== null)
+      assert.fail(`Release ${release} never started\n${(await ended).stdout}`);
+    await sleep(20);
+  }
+}
+
+test('the check of a pull request in Docker', { concurrency: CONCURRENCY }, async (t) => {
+  const before = await listObjects();
+  const run = (seed: number, law: string, verify: typeof assertHarmlessEditPasses) =>
+    t.test(`SEED=${seed}: ${law}`, (own) => verify(own, seed));
+  const seeds = listSeeds(SEEDS);
+  await Promise.all([
+    ...seeds.map((seed) =>
+      run(seed, `a harmless ${chooseEdits(seed).harmless.name} passes`, assertHarmlessEditPasses),
+    ),
+    ...seeds.map((seed) =>
+      run(seed, `a broken ${chooseEdits(seed).breaking.name} fails`, assertBreakingEditFails),
+    ),
+    ...listSeeds(Math.ceil((SEEDS * MOMENTS.length) / COVERING_SEEDS)).map((seed) =>
+      run(seed, `Ctrl-C ends ${deal(seed, 'moment', MOMENTS)}`, assertInterruptCleansUp),
+    ),
+  ]);
+  const remaining = (await listObjects()).filter((name) => !before.includes(name));
+  assert.deepEqual(remaining, [], 'no container, network or volume remains');
+});
