@@ -120,12 +120,16 @@ function describePlace(
 }
 
 function renderOldProblems(problems: readonly Problem[], options: CheckOptions): string[] {
-  const lines = problems.map((problem) => {
-    const [{ severity, code, title }] = problem;
+  const lines = problems.flatMap((problem) => {
+    const [{ severity, code, title, hint }] = problem;
     const places = new Set(problem.map((one) => describePlace(one, undefined, options)));
     const head = `${severity}[${code}] ${joinFirst([...places], 1)}: `;
     const [line = ''] = wrapText(`${head}${title}`, 2, undefined);
-    return truncateText(line, Math.max(options.width ?? line.length, head.length + 3));
+    const summary = truncateText(line, Math.max(options.width ?? line.length, head.length + 3));
+    // Until it is followed, no change to the service is checked.
+    const advice =
+      code === 'START-NOT-CHECKED' && hint ? wrapText(`help: ${hint}`, 4, options.width) : [];
+    return [summary, ...advice];
   });
   return lines.length === 0 ? [] : [createPaint(options.color).faint('Also in the base'), ...lines];
 }
