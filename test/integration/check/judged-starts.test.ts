@@ -107,6 +107,13 @@ test('a sound change to the code starts only the new image', async (t) => {
   assert.match(text, /1 of 1 service was affected and ran/);
 });
 
+test('a changed script of an image that started healthy is not listed as unchecked', async (t) => {
+  const base = { 'api/Dockerfile': 'FROM node:22\nCOPY . .\nCMD ["sh", "start.sh"]\n' };
+  const script = (word: string) => ({ 'api/start.sh': `#!/bin/sh\nexec serve ${word}\n` });
+  const { result, text } = await checkChange(t, { ...base, ...script('a') }, script('b'));
+  assert.deepEqual([result.verdict, result.project?.uncheckedChanges], ['stable', undefined], text);
+});
+
 test('a change that affects no service starts no container, and says so', async (t) => {
   const { result, text, started } = await checkChange(t, {}, { 'README.md': 'Hello' });
   assert.deepEqual([result.verdict, started], ['stable', []], text);
@@ -205,7 +212,9 @@ test('a crash in a nested stack is reported for each environment, without its se
   assert.equal(result.verdict, 'would-hang', text);
   assert.deepEqual(findings, ['error CONTAINER-EXITED', 'error CONTAINER-EXITED'], text);
   assert.deepEqual(
-    result.project?.services?.map((one) => `${one.environment} ${one.logicalId} ${one.outcome}`).sort(),
+    result.project?.services
+      ?.map((one) => `${one.environment} ${one.logicalId} ${one.outcome}`)
+      .sort(),
     ['dev Child/Service failed', 'prod Child/Service failed'],
   );
   assert.match(text, /Error: cannot use/);

@@ -29,6 +29,8 @@ export function findCoverage(change: ChangedInput, checks: readonly CheckedDeplo
     ),
   );
   all.push(...checks.flatMap((check) => rateDefinitions(change, check)));
+  if (change.kind === 'script' && checks.some((check) => isInStartedImage(change, check)))
+    all.push('covered');
   const feedsUnaffected = (check: CheckedDeployment) =>
     check.groups.some(({ stacks, app }) =>
       stacks
@@ -50,6 +52,15 @@ function rateDefinitions({ path }: ChangedInput, check: CheckedDeployment): read
     )
     .flatMap(({ stackName }) => results.filter((one) => one.stackName === stackName))
     .map((result) => (isDeployed(result) ? 'covered' : 'blocked'));
+}
+
+/** A script that looks like one of the pipeline can be the entry point of an image. */
+function isInStartedImage({ path }: ChangedInput, { parts, project }: CheckedDeployment): boolean {
+  return parts
+    .flatMap(({ services = [] }) => services)
+    .flatMap(({ tried }) => (tried?.judgment.kind === 'healthy' ? tried.affected.containers : []))
+    .flatMap(({ change }) => change?.files ?? [])
+    .some(({ file }) => resolve(file) === resolve(project.directory, path));
 }
 
 function hasRun({ service, tried }: CheckedService, { stackName }: StackResult): boolean {
