@@ -232,6 +232,22 @@ describe('a task definition file that a pipeline deploys', () => {
     });
   }
 
+  test('a file that an option of register-task-definition overrides is listed', (t) => {
+    const files = { [WORKFLOW]: formatWorkflow({ run: `${REGISTER}${DEFINITION_FILE} --cpu 256` }) };
+    const { result } = checkProject(t, createPipelineProject({ task: { cpu: '300' }, files }));
+    assert.deepEqual(listProblems(result), []);
+    assert.deepEqual(describeChoices(result), [`${DEFINITION_FILE}: --cpu replaces a part of it`]);
+  });
+
+  test('a service of a nested stack gets its file', (t) => {
+    const { 'shop.json': child = '', ...files } = createPipelineProject({ task: { cpu: '300' } });
+    const Shop = { Type: 'AWS::CloudFormation::Stack', Properties: { TemplateURL: 'child.json' } };
+    const root = JSON.stringify({ Resources: { Shop } });
+    const { result } = checkProject(t, { ...files, 'child.json': child, 'root.json': root });
+    assert.deepEqual(describeChoices(result), [`${DEFINITION_FILE}: root/Shop/Service`]);
+    assert.equal(listProblems(result)[0]?.where?.file, DEFINITION_FILE);
+  });
+
   test('a file that fits two services is a listed choice', (t) => {
     const { Service: Twin } = createServiceResources();
     const files = {

@@ -54,8 +54,10 @@ export function deployPipelineDefinition(
   if (active === undefined) return [];
   const ecs = createEcs(createEcsContext(world, toEnvironmentKey(service.stack.place)));
   const update = (changes: JsonObject) => ecs.updateService({ service: service.arn, ...changes });
+  let advice = 'Correct the file.';
   try {
     const { arn } = ecs.registerTaskDefinition(request);
+    advice = 'Make the file fit the service, or change the service in its template.';
     // CodeDeploy is not simulated, and a rollback would hide the failure.
     if (active.controller !== 'ECS') update({ deploymentController: { type: 'ECS' } });
     const { alarms, ...configuration } = toObject(active.request['deploymentConfiguration']);
@@ -70,8 +72,7 @@ export function deployPipelineDefinition(
   } catch (error) {
     if (!(error instanceof EcsException)) throw error;
     const { message, detail: { path = [], hint } = {} } = error;
-    const advice = `Make the file fit the service, or change the service in its template. ${hint ?? ''}`;
-    const rejection = { message, path, hint: advice.trim() };
+    const rejection = { message, path, hint: hint ? `${advice} ${hint}` : advice };
     return [describeRejection(service, definition, rejection, ['containerDefinitions'])];
   }
   return [];

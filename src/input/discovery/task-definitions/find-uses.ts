@@ -24,6 +24,8 @@ import { traceFile } from './trace-file.ts';
 const DEPLOY_ACTION = 'aws-actions/amazon-ecs-deploy-task-definition';
 const RENDER_ACTION = 'aws-actions/amazon-ecs-render-task-definition';
 const APP_SPEC = /(^|\/)appspec[^/]*\.(ya?ml|json)$/i;
+const FIELD_OPTION =
+  /^--(family|cpu|memory|volumes|container-definitions|network-mode|requires-compatibilities|runtime-platform|(execution|task)-role-arn)$/;
 const DEFAULT_FILE = 'taskdef.json';
 
 /** @param templates - Those that may define a pipeline */
@@ -58,12 +60,13 @@ const listCommandUses = memoizeWeakly((files: ProjectFiles): readonly TaskDefini
         source: command.file,
         label,
         renders: deployment.renders,
+        obstacle: traced.obstacle ?? deployment.obstacle,
       })),
     );
   });
 });
 
-interface Deployment extends Pick<TaskDefinitionUse, 'renders'> {
+interface Deployment extends Pick<TaskDefinitionUse, 'renders' | 'obstacle'> {
   readonly file: string | undefined;
   readonly services: readonly Pick<TaskDefinitionUse, 'service' | 'cluster'>[];
 }
@@ -108,10 +111,10 @@ function readCommand(command: ProjectCommand, later: readonly ProjectCommand[]):
     .filter((one) => callsEcs(one, 'update-service') && read(one, /^--task-def/) !== undefined)
     .map((one) => ({ service: read(one, /^--service$/), cluster: read(one, /^--cluster$/) }));
   const input = read(command, /^--cli-input-(json|yaml)$/);
-  // Further options replace parts of the file.
-  const isWhole = input?.startsWith('file://') && !read(command, /^--container-definitions$/);
+  const option = listArguments(command).find(({ text }) => FIELD_OPTION.test(text))?.text;
   return {
-    file: isWhole ? input : undefined,
+    file: input?.startsWith('file://') ? input : undefined,
+    obstacle: option && `${option} replaces a part of it`,
     renders: [],
     services: updates.length > 0 ? updates : [{}],
   };

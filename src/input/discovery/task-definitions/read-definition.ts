@@ -132,7 +132,7 @@ function normalize(value: JsonValue, path: Path): JsonValue {
   if (value === null) return value;
   const isText = key === 'value' || /^(options|dockerLabels|command)$/.test(String(path.at(-2)));
   if (isText || (path.length === 1 && NUMBER_FIELD.test(key))) return String(value);
-  if (NUMBER_FIELD.test(key) && /^\d+$/.test(String(value))) return Number(value);
+  if (NUMBER_FIELD.test(key) && /^\d+(\.0+)?$/.test(String(value))) return Number(value);
   return key === 'essential' && /^(true|false)$/.test(String(value))
     ? `${value}` === 'true'
     : value;
