@@ -1,8 +1,10 @@
-// Starts one task of each service that a creation in containers left without any.
+// Starts one task of each service that a creation in containers left without one of its real version.
 
 import { findBuiltImage } from '../../aws/task-runtime/index.ts';
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+import { runsPipelineDefinition } from '../../deploy/checks/next-tasks/pipeline-deployment.ts';
 import { observeServices, type RequestedStart } from '../../deploy/execution/observe-services.ts';
+import { applyPipelineDefinitions } from '../../deploy/execution/pipeline-starts.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { prepareTaskStart } from '../../deploy/execution/task-start.ts';
 import { isDeployed, type StackOutcome } from '../../deploy/outcomes/stack-outcome.ts';
@@ -10,6 +12,7 @@ import { findActiveService, type StackService } from '../../deploy/outcomes/stac
 import { addCoverage } from '../../deploy/pipeline/coverage.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { formatServiceId, type ServiceStart } from '../../deploy/requests/index.ts';
+import { findPipelineDefinition } from '../../deploy/targets/pipeline-definition.ts';
 import { markFailedStart } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { selectBuiltImages } from '../../runtime/loop/built-images.ts';
@@ -28,9 +31,10 @@ export async function addIdleStarts(
   const deployed = done.filter(({ world, result }) => isRealTime(world) && isDeployed(result));
   const world = deployed[0]?.world;
   if (world === undefined) return done;
+  applyPipelineDefinitions(deployed);
   const requested = listRequestedStarts(
     deployed,
-    (service) => isIdle(world, service),
+    (service) => runsPipelineDefinition(service) || isIdle(world, service),
     () => true,
   );
   if (requested.length === 0) return done;
@@ -82,12 +86,14 @@ function listFindings(requested: RequestedStart, start: ServiceStart): readonly 
   const { service, failure, findings, doubts } = start;
   if (failure === undefined) return findings;
   // A stock image often holds the place of the real one, until that has been pushed.
-  const isStock = !runsOwnImage(requested, failure.container);
+  const definition = findPipelineDefinition(requested.outcome.plan?.target, service);
+  const isStock = definition === undefined && !runsOwnImage(requested, failure.container);
+  const step = definition ? `deploy ${definition.file}` : 'scale up from 0';
   const lowered = isStock && failure.exitCode === 0 ? 'note' : 'warning';
   return (doubts.length > 0 ? doubts : findings).map(({ remedies, ...finding }) => ({
     ...finding,
     severity: isStock || doubts.length > 0 ? lowered : finding.severity,
-    title: `${service.logicalId} fails to scale up from 0: ${finding.title}`,
+    title: `${service.logicalId} fails to ${step}: ${finding.title}`,
     facts: { ...finding.facts, isIdle: true },
   }));
 }

@@ -233,7 +233,9 @@ describe('a task definition file that a pipeline deploys', () => {
   }
 
   test('a file that an option of register-task-definition overrides is listed', (t) => {
-    const files = { [WORKFLOW]: formatWorkflow({ run: `${REGISTER}${DEFINITION_FILE} --cpu 256` }) };
+    const files = {
+      [WORKFLOW]: formatWorkflow({ run: `${REGISTER}${DEFINITION_FILE} --cpu 256` }),
+    };
     const { result } = checkProject(t, createPipelineProject({ task: { cpu: '300' }, files }));
     assert.deepEqual(listProblems(result), []);
     assert.deepEqual(describeChoices(result), [`${DEFINITION_FILE}: --cpu replaces a part of it`]);
