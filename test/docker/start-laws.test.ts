@@ -29,6 +29,8 @@ import { generateFiles, LABELS, toImageOptions } from './started-project-files.t
 
 const CHECK = 'check --runtime docker --base HEAD^ --only-new --fail-on warning';
 const SEEDS = Number(process.env['SEEDS'] ?? COVERING_SEEDS);
+/** Its finding points at the source, and has a verified fix for the template. */
+const FIXED_ELSEWHERE_SEED = 9;
 /** The commands mostly wait for their containers. */
 const CONCURRENCY = 9;
 
@@ -179,7 +181,7 @@ test('the check of a pull request in Docker', { concurrency: CONCURRENCY }, asyn
     ...seeds.map((seed) =>
       run(seed, `a harmless ${chooseEdits(seed).harmless.name} passes`, assertHarmlessEditPasses),
     ),
-    ...seeds.map((seed) =>
+    ...[...new Set([...seeds, FIXED_ELSEWHERE_SEED])].map((seed) =>
       run(seed, `a broken ${chooseEdits(seed).breaking.name} fails`, assertBreakingEditFails),
     ),
     ...listSeeds(Math.ceil((SEEDS * MOMENTS.length) / COVERING_SEEDS)).map((seed) =>

@@ -45,11 +45,22 @@ export async function describeStart(
       ...finding,
       stackName: rename(finding.stackName),
       ...(locatedIn !== undefined && !change.where && { locatedIn: rename(locatedIn) }),
-      ...(change.where && { where: { ...change.where, path: '' } }),
+      ...(change.where && { ...nameFixedFiles(finding), where: { ...change.where, path: '' } }),
       ...(change.hint && { hint: [change.hint, finding.hint].filter(Boolean).join(' ') }),
       introduced: !isOld,
     }),
   );
+}
+
+/** A fix without a file changes the file of its finding, which a changed line replaces. */
+function nameFixedFiles({ where, fix, suggestedFix }: FindingResult): Partial<FindingResult> {
+  if (!where) return {};
+  return {
+    ...(fix && { fix: { ...fix, file: fix.file ?? where.file } }),
+    ...(suggestedFix && {
+      suggestedFix: { ...suggestedFix, file: suggestedFix.file ?? where.file },
+    }),
+  };
 }
 
 function listFindings(tried: TriedService): readonly FindingResult[] {
