@@ -118,6 +118,8 @@ export interface FindingFacts {
   readonly volumePath?: string;
   /** The service runs no tasks yet, so the problem cannot stop the operation. */
   readonly isIdle?: true;
+  /** The `preStart` command of the configuration failed, which does not run on AWS. */
+  readonly isPreStart?: true;
   /** The failing tasks belong to a rollback that is in progress, not to the failed update. */
   readonly isDuringRollback?: true;
   /** The fault follows from a Dockerfile, so it holds for any name of the image. */

@@ -239,7 +239,10 @@ export function observeDeployments(
     const all = view.tasks.filter(
       (task) => task.deployment === id && task.stopCode !== 'TerminationNotice',
     );
-    const own = all.filter((task) => !hasLocalProblem(record, view.serviceArn, task));
+    // A preStart command does not run on AWS, and its failure says nothing about the image.
+    const own = all.some((task) => task.containers.some(({ isPreStart }) => isPreStart))
+      ? []
+      : all.filter((task) => !hasLocalProblem(record, view.serviceArn, task));
     const tasks = selectRepresentativeTasks(own, deployment, view.atMs);
     const areChecksRelevant =
       own.length === all.length && (!isCompleted(deployment) || tasks.some(failedUnconfirmed));

@@ -223,6 +223,8 @@ function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): r
 function findUnobserved({ findings }: StackReport, hasContainers: boolean): string | undefined {
   if (findings.some(({ code }) => code === 'ONLY-HERE'))
     return 'the outcome depends on containers that cannot start on this machine';
+  if (findings.some(({ facts }) => facts?.isPreStart))
+    return 'a preStart command failed, so its container did not run';
   const hasTimedOut = findings.some(({ cause }) => cause?.limit !== undefined && !cause.hang);
   return hasContainers && hasTimedOut
     ? 'the local run ended before the containers showed an outcome'

@@ -352,6 +352,8 @@ export function explainVerdict(stack: StackResult, result: ResultDocument): stri
       if (onAws?.verdict === verdict && describePrediction(stack) !== undefined) return undefined;
       if (kind === 'aws' && !status?.endsWith('_IN_PROGRESS'))
         return "This deployment hung until CloudFormation's default timeout.";
+      if (kind === 'docker' && onAws?.verdict === 'undetermined')
+        return 'The deployment does not finish here, which does not show that it hangs on AWS.';
       const hang = failure?.hang === 'likely' ? 'very likely hang' : 'hang';
       return `This deployment would ${hang} until CloudFormation's default timeout (3 h for a rolling service without a bake time).`;
     }

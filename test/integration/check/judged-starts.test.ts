@@ -221,12 +221,39 @@ test('a crash in a nested stack is reported for each environment, without its se
   assert.doesNotMatch(JSON.stringify(result), new RegExp(PASSWORD));
 });
 
-test('without a Docker daemon, the check is undetermined and says why', async (t) => {
-  const directory = createRepository(t, { 'api.json': createTemplate() });
+test('an edit that a test value replaces is named as not checked', async (t) => {
+  const write = (MODE: string, LEVEL: string) => ({
+    'api.json': createTemplate({
+      Name: 'api',
+      Environment: Object.entries({ MODE, LEVEL }).map(([Name, Value]) => ({ Name, Value })),
+    }),
+  });
+  const config = { 'overcast-cfn.yml': 'containers: { api: { environment: { MODE: test } } }' };
+  const base = { ...config, ...write('live', '1') };
+  const hidden = await checkChange(t, base, write('crash', '1'));
+  assert.deepEqual([hidden.result.verdict, hidden.findings], ['stable', []], hidden.text);
+  assert.match(hidden.text, /the change\s+edits:\s+the\s+variable\s+MODE\s+of\s+api/);
+  const other = await checkChange(t, base, write('live', '2'));
+  assert.equal(other.result.project?.services?.[0]?.uncheckedReason, undefined, other.text);
+});
+
+test('without a Docker daemon, the result is that of a check without a base', async (t) => {
   setEnvironment(t, { DOCKER_HOST: toDockerHost(createSocketPath()) });
-  const { result } = await check({ directory, base: 'HEAD', runtime: 'docker', onlyNew: true });
-  assert.deepEqual(
-    [result.verdict, result.failsLikeBase, result.stacks[0]?.failure?.code],
-    ['undetermined', undefined, 'EngineUnavailable'],
-  );
+  const queue = JSON.stringify({ Resources: { Queue: { Type: 'AWS::SQS::Queue' } } });
+  const summarize = ({ verdict, failsLikeBase, stacks, diagnosis }: ResultDocument) => ({
+    verdict,
+    failsLikeBase,
+    failures: stacks.map(({ failure }) => failure?.code),
+    codes: diagnosis.map(({ code }) => code),
+  });
+  for (const files of [{}, { 'queue.json': queue }]) {
+    const directory = createRepository(t, { 'api.json': createTemplate(), ...files });
+    const alone = summarize((await check({ directory, runtime: 'docker' })).result);
+    assert.notEqual(alone.verdict, 'stable');
+    assert.deepEqual([alone.failsLikeBase, alone.failures], [undefined, ['EngineUnavailable']]);
+    for (const options of [{}, { onlyNew: true }]) {
+      const { result } = await check({ directory, base: 'HEAD', runtime: 'docker', ...options });
+      assert.deepEqual(summarize(result), alone);
+    }
+  }
 });

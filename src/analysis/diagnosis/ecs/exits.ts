@@ -66,6 +66,7 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
         title: `The preStart command of container ${name} fails with exit code ${exitCode}`,
         ...at,
         hint: 'Correct what its output names, or the command in overcast-cfn.yml.',
+        facts: { isPreStart: true },
       },
     ];
   if (reason?.startsWith('OutOfMemoryError'))

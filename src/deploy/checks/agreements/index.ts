@@ -15,9 +15,10 @@ import {
   type ResourceLinks,
 } from '../../../runtime/world/index.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
-import { listStackServices } from '../../outcomes/stack-services.ts';
+import { listStackServices, toServicePath } from '../../outcomes/stack-services.ts';
 import type { StackPlan } from '../../planning/plan-deploy.ts';
 import type { DeployContext } from '../../planning/plan-stacks.ts';
+import { formatServiceId } from '../../requests/index.ts';
 import { getDeclarations, getDefault } from '../../workspace/stored-parameters.ts';
 import { type AccountView, createAccountView } from '../account-view.ts';
 import { type LocatedTerm, listContainers, type ServiceContainer } from './terms.ts';
@@ -27,6 +28,8 @@ interface DeployedContainer extends ServiceContainer {
   readonly id: string;
   readonly service: AccountResource;
   readonly outcome: StackOutcome;
+  /** Set if a task of the service ran in a container before this simulation. */
+  readonly start: { readonly isHealthy: boolean } | undefined;
 }
 
 const PORT_CODES = ['PORT-NOT-EXPOSED', 'TARGET-UNHEALTHY', 'CHECK-FAILS'];
@@ -64,7 +67,7 @@ export async function addAgreementWarnings(
 
 function listDeployedContainers(
   done: readonly StackOutcome[],
-  { tx }: DeployContext,
+  { tx, request }: DeployContext,
 ): readonly DeployedContainer[] {
   const outcomes = done.filter(({ result }) => isDeployed(result));
   const targets = new Map(outcomes.map((one) => [getLiveStack(one)?.stackId, one.plan?.target]));
@@ -75,16 +78,19 @@ function listDeployedContainers(
     if (root === undefined) return [];
     const place = toEnvironmentKey(root.place);
     const links = memoize(() => createResourceLinks(tx.worlds, root.place), known)(place);
-    return listStackServices(outcome.world, root).flatMap(({ stack, logicalId }) => {
+    return listStackServices(outcome.world, root).flatMap((own) => {
+      const { stack, logicalId } = own;
       const resource = stack.model.resources[logicalId];
       if (resource === undefined) return [];
       const service = { stack, resource };
       const path = `${place} ${root.stackName} ${getServicePath(outcome.world, stack, logicalId)}`;
+      const id = { stackName: root.stackName, ...toServicePath(outcome.world, own) };
       return listContainers(service, links, findTarget).map((one) => ({
         ...one,
         id: `${path} ${one.name}`,
         service,
         outcome,
+        start: request.startedImages?.[formatServiceId(id)],
       }));
     });
   });
@@ -92,7 +98,7 @@ function listDeployedContainers(
 
 function isExplained(
   { old, next }: Disagreement,
-  { dockerfile, command, outcome }: DeployedContainer,
+  { dockerfile, command, outcome, start, terms }: DeployedContainer,
   all: readonly DeployedContainer[],
 ): boolean {
   // Another program in the same image can be the one that reads a deleted variable.
@@ -104,7 +110,10 @@ function isExplained(
         one.terms.some(({ value }) => value === old.value),
     );
   if (next.kind === 'variable') return false;
+  // A healthy start confirms a port only if a health check sends a request.
+  const isObserved = start && (!start.isHealthy || terms.some(({ kind }) => kind === 'path'));
   return (
+    isObserved ||
     isRealTime(outcome.world) ||
     outcome.findings.some(
       (one) => PORT_CODES.includes(one.code) && mentionsWord(listFaults(one), next.value),

@@ -1,7 +1,7 @@
 import { assertNever } from '../../../base/common/index.ts';
 import type { ServiceStartResult, StackResult } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
-import { isProven, type TriedService } from '../simulate/checked-service.ts';
+import { hasStarted, isProven, type TriedService } from '../simulate/checked-service.ts';
 
 /** Returns undefined unless the check starts services after a simulated update. */
 export function summarizeServices(
@@ -15,15 +15,15 @@ export function summarizeServices(
       const stack = result.stacks.find(({ stackName }) => stackName === service.stackName);
       if (stack === undefined) return [];
       const { stackName, environment } = getJudged(stack);
-      const { outcome, failure } = tried?.start ?? needed ?? {};
+      const start = tried?.start ?? needed;
       const uncheckedReason = tried && explainUnchecked(tried);
       return {
         stackName,
         logicalId: [...service.nestedPath, service.logicalId].join('/'),
         ...(environment !== undefined && { environment }),
         affected: tried !== undefined,
-        started: outcome === 'healthy' || (outcome === 'failed' && failure?.kind !== 'build'),
-        ...(outcome && { outcome }),
+        started: start !== undefined && hasStarted(start),
+        ...(start && { outcome: start.outcome }),
         ...(tried?.base && { baseOutcome: tried.base.outcome }),
         ...(uncheckedReason !== undefined && { uncheckedReason }),
       };
@@ -32,9 +32,12 @@ export function summarizeServices(
 }
 
 function explainUnchecked(tried: TriedService): string | undefined {
-  const { judgment, start } = tried;
+  const { judgment, start, affected } = tried;
   switch (judgment.kind) {
     case 'healthy':
+      return affected.hiddenEdits.length > 0
+        ? `the configuration replaces what the change edits: ${affected.hiddenEdits.join(', ')}`
+        : undefined;
     case 'new':
       return undefined;
     case 'old':

@@ -1,4 +1,4 @@
-// Reports the affected services that did not start in Docker.
+// Reports the affected services that did not start in Docker, or only with a problem.
 
 import type { FindingSource, Report } from './source.ts';
 
@@ -6,10 +6,10 @@ export const reportStarts: FindingSource = async ({ all }) => {
   const reports: Report[] = [];
   for (const subject of all.flatMap(({ parts }) => parts)) {
     for (const tried of subject.services?.flatMap((one) => one.tried ?? []) ?? []) {
-      if (tried.judgment.kind === 'healthy') continue;
+      if (tried.judgment.kind === 'healthy' && tried.start.findings.length === 0) continue;
       const { describeStart } = await import('./start-findings.ts');
       const findings = await describeStart(tried, subject.result.stacks);
-      reports.push({ subject, findings, isLeading: true });
+      reports.push({ subject, findings, isLeading: tried.judgment.kind !== 'healthy' });
     }
   }
   return reports;

@@ -69,7 +69,12 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
   const own = quoteFailure(start);
   switch (judgment.kind) {
     case 'healthy':
-      return [];
+      // No base ran, so it is not known whether the change causes these.
+      return start.findings.map(toFindingResult).map(({ evidence, ...finding }) => ({
+        ...finding,
+        severity: 'note',
+        evidence: evidence.map((one) => ({ ...one, at: null })),
+      }));
     case 'new': {
       const { restsOn, ...error } = describeError(tried);
       const control = start.failure?.kind === 'build' ? 'builds' : 'starts';

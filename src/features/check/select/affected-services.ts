@@ -2,8 +2,10 @@
 
 import {
   type ContainerEntries,
+  type ContainerEntry,
   listContainerKeys,
   memoize,
+  mergeContainerEntries,
   PLACEHOLDER_REGISTRY,
   type SourceSpan,
 } from '../../../base/common/index.ts';
@@ -46,6 +48,8 @@ export interface AffectedService {
   readonly containers: readonly ChangedContainer[];
   /** Whether anything but its images may have changed. */
   readonly changesSettings: boolean;
+  /** The edited values that the configuration replaces in a start, such as `the image of xray`. */
+  readonly hiddenEdits: readonly string[];
 }
 
 export interface AffectedServices {
@@ -114,11 +118,11 @@ export async function listAffectedServices(
   const givenImages = stacks.head
     .flatMap((stack) => stack.givenImages ?? [])
     .map((one) => ({ ...one, local: one.given }));
+  const isGiven = (one: ContainerVersion) =>
+    Object.hasOwn(request?.images ?? {}, one.image) || !!findReplacement(givenImages, one);
   const reasons = new Map<string, string>();
   const services = compared.map(({ old, next, containers }) => {
-    const given = containers.find(
-      (one) => Object.hasOwn(request?.images ?? {}, one.image) || findReplacement(givenImages, one),
-    );
+    const given = containers.find(isGiven);
     const setting =
       (old ? explainSettings(old, next) : 'it is new') ??
       (isComplete ? undefined : 'the simulated update did not complete');
@@ -130,17 +134,20 @@ export async function listAffectedServices(
       containers.map(explainDoubt).find(Boolean);
     if (reason) reasons.set(formatServiceId(next.id), reason);
     const changesSettings = !isComplete || !old || changesMoreThanImages(old, next);
-    return { next, isNew: !old, containers, changesSettings };
+    const hiddenEdits = containers.flatMap((one) =>
+      listHiddenEdits(one, findEntry(next.id, one, stacks), !one.build && !isGiven(one)),
+    );
+    return { next, isNew: !old, containers, changesSettings, hiddenEdits };
   });
   addCallers(reasons, after);
   return {
-    affected: services.flatMap(({ next, isNew, containers, ...own }) => {
+    affected: services.flatMap(({ next, ...own }) => {
       const { id: service, calls, hasCircuitBreaker } = next;
       const reason = reasons.get(formatServiceId(service));
       const changesSettings =
         own.changesSettings || calls.some((other) => reasons.has(formatServiceId(other)));
       return reason
-        ? { service, isNew, reason, hasCircuitBreaker, containers, changesSettings }
+        ? { ...own, service, reason, hasCircuitBreaker, changesSettings }
         : [];
     }),
     unaffected: services
@@ -192,6 +199,30 @@ function explainEntries(
     .flatMap(({ name: container }) => listContainerKeys({ stackName, service, container }))
     .find((one) => JSON.stringify(entries?.base?.[one]) !== JSON.stringify(entries?.head?.[one]));
   return key && `the configuration of the container ${key} changed`;
+}
+
+function findEntry(
+  { stackName, logicalId: service }: ServiceId,
+  { name: container }: ContainerVersion,
+  { entries }: StackVersions,
+): ContainerEntry {
+  return listContainerKeys({ stackName, service, container })
+    .map((key) => entries?.head?.[key])
+    .reduce<ContainerEntry>(mergeContainerEntries, {});
+}
+
+/** @param takesImage - Whether the image of the entry would run */
+function listHiddenEdits(
+  { name, image, values, old }: ChangedContainer,
+  entry: ContainerEntry,
+  takesImage: boolean,
+): readonly string[] {
+  if (old === undefined) return [];
+  const variables = Object.keys(entry.environment ?? {})
+    .filter((key) => values.has(key) && values.get(key) !== old.values.get(key))
+    .map((key) => `the variable ${key} of ${name}`);
+  const hidesImage = takesImage && entry.image !== undefined && image !== old.image;
+  return hidesImage ? [...variables, `the image of ${name}`] : variables;
 }
 
 function addCallers(reasons: Map<string, string>, services: readonly ServiceVersion[]): void {

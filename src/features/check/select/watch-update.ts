@@ -29,6 +29,8 @@ export interface ContainerVersion {
   readonly image: string;
   /** The names of its variables and secrets. */
   readonly variables: readonly string[];
+  /** The values of its variables, which can be secret and are only compared. */
+  readonly values: ReadonlyMap<string, string>;
   readonly hasEnvironmentFiles: boolean;
 }
 
@@ -142,6 +144,7 @@ function describeContainer(container: JsonValue): ContainerVersion {
     name: String(getMember(container, 'name')),
     image: String(getMember(container, 'image')),
     variables: [...list('environment'), ...list('secrets')].map(({ name }) => String(name)),
+    values: new Map(list('environment').map(({ name, value }) => [String(name), String(value)])),
     hasEnvironmentFiles: list('environmentFiles').length > 0,
   };
 }
@@ -153,5 +156,8 @@ function listAppRunnerContainers({ stack, logicalId }: LinkedService): readonly 
   if (typeof image !== 'string') return [];
   const listed = [read('variables'), read('secrets')].flatMap((list) => filterObjects(list));
   const variables = ['PORT', ...listed.map(({ Name }) => String(Name))];
-  return [{ name: APP_RUNNER_CONTAINER, image, variables, hasEnvironmentFiles: false }];
+  const values = new Map(
+    filterObjects(read('variables')).map(({ Name, Value }) => [String(Name), String(Value)]),
+  );
+  return [{ name: APP_RUNNER_CONTAINER, image, variables, values, hasEnvironmentFiles: false }];
 }

@@ -81,14 +81,16 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const revisions = base && { base, earlier: createAncestors(base, loaded, request, outdir) };
   const starting =
     base && shared.runtime === 'docker' ? await import('./start-services.ts') : undefined;
-  // Without a daemon, the update is requested in Docker, and is rejected.
   const simulated = await starting?.prepareSimulation(workspace, shared);
   const options = simulated ?? shared;
   const updater =
     revisions &&
     (await createGroupUpdater(workspace, options, inputs, { ...revisions, groups, request }));
   const start = simulated && updater && starting?.createGroupStarter({ ...opened, updater });
-  const deploy = updater?.deploy ?? createGroupDeployer(workspace, shared, inputs);
+  // Without a daemon, the change is rejected as it is without a base, which is not at fault.
+  const lacksDaemon = starting !== undefined && simulated === undefined;
+  const deploy =
+    updater && !lacksDaemon ? updater.deploy : createGroupDeployer(workspace, shared, inputs);
   const isUnaffected = (group: StackGroup) =>
     scope?.includesUnchanged === false &&
     request.runtime !== 'docker' && // An image that is no asset leaves the assembly as it is.

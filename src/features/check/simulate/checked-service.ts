@@ -22,6 +22,11 @@ export interface TriedService {
   readonly replayed?: readonly FindingResult[];
 }
 
+/** Whether the images of a service were run. */
+export function hasStarted({ outcome, failure }: ServiceStart): boolean {
+  return outcome === 'healthy' || (outcome === 'failed' && failure?.kind !== 'build');
+}
+
 /** Whether a failure is an error. Without a control, nothing here may be able to explain it. */
 export function isProven({ start: { findings, doubts }, judgment }: TriedService): boolean {
   if (judgment.kind !== 'no-control') return judgment.kind === 'new';

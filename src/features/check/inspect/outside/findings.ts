@@ -4,6 +4,7 @@ import { type Finding, mentionsWord, toFindingTarget } from '../../../../base/fi
 import { assignToTarget } from '../../../../deploy/documents/template-paths.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
+import { findReplacement } from '../../../../input/images/index.ts';
 import {
   type FindingResult,
   getFaults,
@@ -11,6 +12,7 @@ import {
   toFindingResult,
 } from '../../../../output/result/index.ts';
 import type { CheckedDeployment } from '../../simulate/check-deployment.ts';
+import { type CheckedService, hasStarted } from '../../simulate/checked-service.ts';
 import type { Report } from '../source.ts';
 import { formatCommand, VARIABLE } from './names.ts';
 import type { NewDependency } from './new-dependencies.ts';
@@ -26,7 +28,7 @@ export function reportDependencies({
   baseStacks,
 }: CheckedDeployment): readonly Report[] {
   return parts.map((subject) => {
-    const { result, group } = subject;
+    const { result, group, services = [] } = subject;
     const own = newDependencies.filter(({ need: { root } }) => {
       const isRoot = ({ stackName }: { readonly stackName: string }) =>
         stackName === root.stackName;
@@ -36,6 +38,7 @@ export function reportDependencies({
     });
     const findings = own
       .filter(({ need }) => !isReported(need, result))
+      .filter(({ need, severity }) => severity !== 'note' || !isStartedImage(need, services))
       .flatMap((one) => toFindings(one, findStackName(one.need, result)))
       .map((one) => ({ ...toFindingResult(one), introduced: true }));
     return { subject, findings };
@@ -52,6 +55,16 @@ function isReported({ name, template, path }: Need, result: ResultDocument): boo
       MISSING.test(one.code) &&
       (isAtNeed(one) || mentionsWord(getFaults(one), name)),
   );
+}
+
+/** Whether the need is an image that the pipeline gave to the check, and that ran. */
+function isStartedImage({ kind, name, root }: Need, services: readonly CheckedService[]): boolean {
+  if (kind !== 'repository') return false;
+  const given = (root.givenImages ?? []).map((one) => ({ ...one, local: one.given }));
+  return services
+    .filter(({ service }) => service.stackName === root.stackName)
+    .flatMap(({ tried }) => (tried && hasStarted(tried.start) ? tried.affected.containers : []))
+    .some((one) => one.image.includes(name) && findReplacement(given, one) !== undefined);
 }
 
 /** A parent answers for a nested stack that was not deployed. */
