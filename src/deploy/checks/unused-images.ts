@@ -1,7 +1,7 @@
 import { findBuiltImage } from '../../aws/task-runtime/index.ts';
 import { toEnvironmentKey } from '../../base/common/index.ts';
 import { type Finding, isErrorFinding, type RawFinding } from '../../base/findings/index.ts';
-import { findReplacement } from '../../input/images/index.ts';
+import { selectsContainer } from '../../input/images/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { listStackModels } from '../../runtime/loop/known-images.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
@@ -45,10 +45,7 @@ export function addUndeployedImageWarnings(
   );
   const idle = givenImages
     .filter(({ kind, name }) => (kind === 'image' || kind === 'build') && !isBackingImage(name))
-    .filter(
-      (one) =>
-        !started.some((container) => findReplacement([{ ...one, local: one.given }], container)),
-    );
+    .filter((one) => !started.some((container) => selectsContainer(one, container)));
   const warnings = [...new Set(idle.map(({ given }) => given))].map(
     (image): RawFinding => ({
       code: 'IMAGE-NOT-DEPLOYED',

@@ -8,7 +8,7 @@ import { listStandIns } from '../../runtime/containers/index.ts';
 import { createDeployedBase, type World } from '../../runtime/world/index.ts';
 import { diagnosePlaceholderImages } from '../checks/placeholder-images.ts';
 import { listStackAssumptions } from '../outcomes/findings.ts';
-import { inferImages } from '../outcomes/observed-images.ts';
+import { inferImages, type ObservedDeployment } from '../outcomes/observed-images.ts';
 import { observeStackTree } from '../outcomes/observed-stack-tree.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackService } from '../outcomes/stack-services.ts';
@@ -136,9 +136,14 @@ function toServiceStart(
     ...result,
     findings: locateAll(findings),
     doubts: locateAll(doubts),
-    images: inferImages(runs),
+    images: inferImages(result.outcome === 'healthy' ? runs.map(omitReplacedTasks) : runs),
     standIns: state ? listStandIns(state, service.arn) : [],
   };
+}
+
+/** The healthy task shows how the images behave, and not one that it replaced. */
+function omitReplacedTasks(run: ObservedDeployment): ObservedDeployment {
+  return { ...run, tasks: run.tasks.filter(({ stopCode }) => !stopCode) };
 }
 
 /** Omits the findings of lint rules that locating adds, because they are not about the start. */

@@ -36,6 +36,7 @@ export {
   fitsPattern,
   type ImageReplacement,
   omitEcrPlace,
+  selectsContainer,
 } from './replacements.ts';
 export { UNKNOWN } from './shell.ts';
 export { type ContainerInference, inferContainers, inferTaskDefinition } from './task.ts';

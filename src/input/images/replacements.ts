@@ -9,6 +9,12 @@ export interface ImageReplacement {
   readonly local: string;
 }
 
+interface NamedImage {
+  /** Of the container. */
+  readonly name: string;
+  readonly image: string;
+}
+
 /** Whether a text can be the value of a pattern, in which `UNKNOWN` stands for any text. */
 export function fitsPattern(pattern: string, text: string): boolean {
   const [first = '', ...rest] = pattern.split(UNKNOWN);
@@ -26,14 +32,20 @@ export function fitsPattern(pattern: string, text: string): boolean {
 /** Returns the local image of the first replacement that selects a container. */
 export function findReplacement(
   replacements: readonly ImageReplacement[],
-  { name, image }: { readonly name: string; readonly image: string },
+  container: NamedImage,
 ): string | undefined {
-  return replacements.find(
-    (one) =>
-      fitsPattern(one.container, name) &&
-      fitsPattern(one.image, image) &&
-      !one.except.some((other) => fitsPattern(other, image)),
-  )?.local;
+  return replacements.find((one) => selectsContainer(one, container))?.local;
+}
+
+export function selectsContainer(
+  patterns: Omit<ImageReplacement, 'local'>,
+  { name, image }: NamedImage,
+): boolean {
+  return (
+    fitsPattern(patterns.container, name) &&
+    fitsPattern(patterns.image, image) &&
+    !patterns.except.some((other) => fitsPattern(other, image))
+  );
 }
 
 /** Replaces the account and Region in the name of an image in Amazon ECR. */

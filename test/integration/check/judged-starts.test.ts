@@ -52,8 +52,9 @@ async function checkChange(
       const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
       const { Image: image = '', Env = [] } = containers.get(name)?.body ?? {};
       const app = /^sha256:(.*)/.exec(image)?.[1];
+      const crashes = Env.includes('MODE=crash') || (app === 'flaky' && !started.has(app));
       if (app) started.add(app);
-      const error = ERRORS[Env.includes('MODE=crash') ? 'crash' : (app?.split('-')[0] ?? '')];
+      const error = ERRORS[crashes ? 'crash' : (app?.split('-')[0] ?? '')];
       const act = () => (error ? exit(name, 1, error) : setHealth(name, 'healthy', 'checked'));
       if (app) setTimeout(() => containers.has(name) && act(), 10);
       const [, kind, id = ''] =
@@ -219,6 +220,43 @@ test('a crash in a nested stack is reported for each environment, without its se
   );
   assert.match(text, /Error: cannot use/);
   assert.doesNotMatch(JSON.stringify(result), new RegExp(PASSWORD));
+});
+
+test('a start replaces the warning about a port that only the source changes', async (t) => {
+  const HealthCheck = { Command: ['CMD-SHELL', 'curl -f http://localhost:3000/health'] };
+  const write = (port: number) => ({
+    'api/server.js': `app.get('/health', reply);\napp.listen(${port});\n`,
+  });
+  const base = {
+    ...write(3000),
+    'api.json': createTemplate({ HealthCheck, PortMappings: [{ ContainerPort: 3000 }] }),
+    'api/Dockerfile': 'FROM node:22\nCOPY . .\nCMD ["node", "server.js"]\n',
+  };
+  const change = { ...write(4000), 'api/app.txt': 'crash' };
+  const inferred = await checkChange(t, base, change, { runtime: 'simulation' });
+  assert.deepEqual(inferred.findings, ['warning SOURCE-MISMATCH'], inferred.text);
+  const { text, findings } = await checkChange(t, base, change);
+  assert.deepEqual(findings, ['error CONTAINER-EXITED'], text);
+});
+
+test('an image that a parameter names is no outside dependency once it has run', async (t) => {
+  const Parameters = { Build: { Type: 'String', Default: Image } };
+  const template = { Parameters, ...JSON.parse(createTemplate({ Image: { Ref: 'Build' } })) };
+  const base = { 'api.json': JSON.stringify(template) };
+  const parameterOverrides = { Build: 'api-ci:abc123' };
+  for (const runtime of ['simulation', 'docker'] as const) {
+    const { result, text } = await checkChange(t, base, {}, { runtime, parameterOverrides });
+    const isNoted = result.diagnosis.some(({ code }) => code === 'OUTSIDE-DEPENDENCY');
+    assert.equal(isNoted, runtime === 'simulation', text);
+  }
+});
+
+test('a crash that the next task does not repeat is a note', async (t) => {
+  const change = { 'api/app.txt': 'flaky', 'api.json': createTemplate({ Cpu: 128 }) };
+  const { result, text, findings } = await checkChange(t, {}, change);
+  assert.deepEqual([result.verdict, findings], ['stable', []], text);
+  const notes = result.diagnosis.filter(({ severity }) => severity === 'note');
+  assert.match(JSON.stringify(notes), /REDIS_HOST/, text);
 });
 
 test('an edit that a test value replaces is named as not checked', async (t) => {

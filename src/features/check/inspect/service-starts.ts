@@ -6,10 +6,11 @@ export const reportStarts: FindingSource = async ({ all }) => {
   const reports: Report[] = [];
   for (const subject of all.flatMap(({ parts }) => parts)) {
     for (const tried of subject.services?.flatMap((one) => one.tried ?? []) ?? []) {
-      if (tried.judgment.kind === 'healthy' && tried.start.findings.length === 0) continue;
+      const isHealthy = tried.judgment.kind === 'healthy';
+      if (isHealthy && tried.start.findings.length === 0) continue;
       const { describeStart } = await import('./start-findings.ts');
       const findings = await describeStart(tried, subject.result.stacks);
-      reports.push({ subject, findings, isLeading: tried.judgment.kind !== 'healthy' });
+      reports.push({ subject, findings, ...(!isHealthy && { isLeading: true }) });
     }
   }
   return reports;

@@ -92,11 +92,11 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
       return [describeUnchecked(start, title, own, suggestValues(start, judgment.standIns))];
     }
     case 'old': {
-      const title = `The start of ${name} was not checked, because the base fails here too: ${quoteError(start)}`;
+      const title = `The start of ${name} was not checked, because the base fails here too: ${findErrorText(start)}`;
       return [describeUnchecked(start, title, own, suggestValues(start, start.standIns))];
     }
     case 'different': {
-      const title = `${name} fails here with "${quoteError(start)}", and the base with "${base && quoteError(base)}"`;
+      const title = `${name} fails here with "${findErrorText(start)}", and the base with "${base && findErrorText(base)}"`;
       const old = (base ? quoteFailure(base) : []).map((one) => ({
         ...one,
         text: `In the base: ${one.text}`,
@@ -188,7 +188,7 @@ function quoteOutput({ kind, reason, output }: StartFailure, others: Evidence): 
 }
 
 /** An old finding is shown only by its title. */
-function quoteError({ failure }: ServiceStart): string {
+function findErrorText({ failure }: ServiceStart): string {
   const { output = [], reason = '', kind } = failure ?? {};
   const [index = kind === 'exit' ? output.length - 1 : -1] = findErrorLines(output);
   return (output[index] ?? reason).trim();

@@ -19,7 +19,7 @@ import {
   loadBuildComparison,
   type SourceVersions,
 } from '../../../input/discovery/index.ts';
-import { findContainerKey, findReplacement } from '../../../input/images/index.ts';
+import { findContainerKey, selectsContainer } from '../../../input/images/index.ts';
 import { findImageBuild, mayBeApplication } from './changed-builds.ts';
 import {
   applyDefinitionFile,
@@ -115,11 +115,10 @@ export async function listAffectedServices(
     );
     return path && `${path} changed, and may be a source of the image of ${name}`;
   };
-  const givenImages = stacks.head
-    .flatMap((stack) => stack.givenImages ?? [])
-    .map((one) => ({ ...one, local: one.given }));
+  const givenImages = stacks.head.flatMap((stack) => stack.givenImages ?? []);
   const isGiven = (one: ContainerVersion) =>
-    Object.hasOwn(request?.images ?? {}, one.image) || !!findReplacement(givenImages, one);
+    Object.hasOwn(request?.images ?? {}, one.image) ||
+    givenImages.some((given) => selectsContainer(given, one));
   const reasons = new Map<string, string>();
   const services = compared.map(({ old, next, containers }) => {
     const given = containers.find(isGiven);
@@ -146,9 +145,7 @@ export async function listAffectedServices(
       const reason = reasons.get(formatServiceId(service));
       const changesSettings =
         own.changesSettings || calls.some((other) => reasons.has(formatServiceId(other)));
-      return reason
-        ? { ...own, service, reason, hasCircuitBreaker, changesSettings }
-        : [];
+      return reason ? { ...own, service, reason, hasCircuitBreaker, changesSettings } : [];
     }),
     unaffected: services
       .map(({ next }) => next.id)

@@ -4,7 +4,7 @@ import { type Finding, mentionsWord, toFindingTarget } from '../../../../base/fi
 import { assignToTarget } from '../../../../deploy/documents/template-paths.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
-import { findReplacement } from '../../../../input/images/index.ts';
+import { selectsContainer } from '../../../../input/images/index.ts';
 import {
   type FindingResult,
   getFaults,
@@ -60,11 +60,11 @@ function isReported({ name, template, path }: Need, result: ResultDocument): boo
 /** Whether the need is an image that the pipeline gave to the check, and that ran. */
 function isStartedImage({ kind, name, root }: Need, services: readonly CheckedService[]): boolean {
   if (kind !== 'repository') return false;
-  const given = (root.givenImages ?? []).map((one) => ({ ...one, local: one.given }));
   return services
     .filter(({ service }) => service.stackName === root.stackName)
     .flatMap(({ tried }) => (tried && hasStarted(tried.start) ? tried.affected.containers : []))
-    .some((one) => one.image.includes(name) && findReplacement(given, one) !== undefined);
+    .filter(({ image }) => image.includes(name))
+    .some((one) => root.givenImages?.some((given) => selectsContainer(given, one)));
 }
 
 /** A parent answers for a nested stack that was not deployed. */
