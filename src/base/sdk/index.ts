@@ -6,6 +6,7 @@ export { loadSdk } from './bundle.ts';
 export type { ReadInput, ReadOutput } from './operations.ts';
 export { ReadError, tryRead, unlessNotFound } from './read-error.ts';
 export { resolveCaBundle } from './request-handler.ts';
-export type { ServiceName } from './services.ts';
+export type { ReadAction, ServiceName } from './services.ts';
 export { SDK_SERVICES } from './services.ts';
 export type * as Aws from './shapes.ts';
+export { restrictReader } from './wrap-reader.ts';

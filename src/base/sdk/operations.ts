@@ -8,6 +8,7 @@ interface Packages {
   acm: typeof import('@aws-sdk/client-acm');
   'application-autoscaling': typeof import('@aws-sdk/client-application-auto-scaling');
   apprunner: typeof import('@aws-sdk/client-apprunner');
+  cloudcontrol: typeof import('@aws-sdk/client-cloudcontrol');
   cloudformation: typeof import('@aws-sdk/client-cloudformation');
   cloudtrail: typeof import('@aws-sdk/client-cloudtrail');
   cloudwatch: typeof import('@aws-sdk/client-cloudwatch');
@@ -17,6 +18,7 @@ interface Packages {
   ecs: typeof import('@aws-sdk/client-ecs');
   elasticloadbalancing: typeof import('@aws-sdk/client-elastic-load-balancing-v2');
   iam: typeof import('@aws-sdk/client-iam');
+  kms: typeof import('@aws-sdk/client-kms');
   logs: typeof import('@aws-sdk/client-cloudwatch-logs');
   route53: typeof import('@aws-sdk/client-route-53');
   secretsmanager: typeof import('@aws-sdk/client-secrets-manager');

@@ -44,6 +44,12 @@ export const SDK_SERVICES = {
     ],
     served: true,
   },
+  cloudcontrol: {
+    package: 'cloudcontrol',
+    client: 'CloudControlClient',
+    reads: ['GetResource'],
+    served: false,
+  },
   cloudformation: {
     package: 'cloudformation',
     client: 'CloudFormationClient',
@@ -53,6 +59,7 @@ export const SDK_SERVICES = {
       'DescribeStacks',
       'GetTemplate',
       'ListExports',
+      'ListImports',
       'ListStackInstances',
       'ListStackResources',
       'ListStackSetOperations',
@@ -77,6 +84,7 @@ export const SDK_SERVICES = {
     reads: [
       'DescribeInternetGateways',
       'DescribeNatGateways',
+      'DescribeNetworkAcls',
       'DescribeRouteTables',
       'DescribeSecurityGroups',
       'DescribeSubnets',
@@ -100,6 +108,7 @@ export const SDK_SERVICES = {
       'BatchGetImage',
       'DescribeImages',
       'DescribePullThroughCacheRules',
+      'DescribeRepositories',
       'GetRepositoryPolicy',
     ],
     served: true,
@@ -114,6 +123,7 @@ export const SDK_SERVICES = {
     package: 'ecs',
     client: 'ECSClient',
     reads: [
+      'DescribeCapacityProviders',
       'DescribeClusters',
       'DescribeContainerInstances',
       'DescribeServiceDeployments',
@@ -157,6 +167,12 @@ export const SDK_SERVICES = {
     ],
     served: false,
   },
+  kms: {
+    package: 'kms',
+    client: 'KMSClient',
+    reads: ['DescribeKey', 'GetKeyPolicy', 'ListGrants'],
+    served: false,
+  },
   logs: {
     package: 'cloudwatch-logs',
     client: 'CloudWatchLogsClient',
@@ -173,7 +189,13 @@ export const SDK_SERVICES = {
   route53: {
     package: 'route-53',
     client: 'Route53Client',
-    reads: ['GetChange', 'GetHostedZone', 'ListHostedZones', 'ListResourceRecordSets'],
+    reads: [
+      'GetChange',
+      'GetHostedZone',
+      'ListHostedZones',
+      'ListHostedZonesByName',
+      'ListResourceRecordSets',
+    ],
     served: false,
   },
   s3: { package: 's3', client: 'S3Client', reads: [], served: true },
@@ -202,3 +224,8 @@ export type ServiceName = keyof typeof SDK_SERVICES;
 
 export type ReadOperation<Service extends ServiceName> =
   (typeof SDK_SERVICES)[Service]['reads'][number];
+
+/** For example, `ecs:DescribeTasks`. */
+export type ReadAction = {
+  [Service in ServiceName]: `${Service}:${ReadOperation<Service>}`;
+}[ServiceName];

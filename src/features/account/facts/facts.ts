@@ -5,7 +5,19 @@ import {
   type JsonValue,
 } from '../../../base/common/index.ts';
 import type { AccountReader } from '../../../base/sdk/index.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
+import type { CompiledStack } from './compile-stacks.ts';
+import { listReferences, type References } from './references.ts';
+
+/** The compiled templates. They are empty while the deployed stacks are read. */
+interface Templates {
+  readonly head: readonly CompiledStack[];
+  readonly base: readonly CompiledStack[];
+  readonly all: readonly CompiledStack[];
+  /** What the new templates refer to. */
+  readonly references: References;
+}
 
 type MissingKind =
   | 'clusters'
@@ -20,7 +32,19 @@ type MissingKind =
 
 /** What has been read so far, in the form of a scenario. */
 export interface Facts {
+  /** Sends only the actions of the `Reader` that is running. */
   readonly reader: AccountReader;
+  readonly account: AccountReader;
+  /** The reads that have begun, by `Reader` and ID. */
+  readonly reads: Map<object, Map<string, Promise<unknown>>>;
+  readonly targets: ReadonlyMap<string, StackTarget>;
+  readonly templates: Templates;
+  /** What was not read, and does not affect the verdict. */
+  readonly unchecked: {
+    readonly subject: string;
+    readonly reason: string;
+    readonly action?: string;
+  }[];
   readonly accountId: string;
   /** The user's scenario. What it describes is not read. */
   readonly own: Scenario;
@@ -40,9 +64,18 @@ export interface Facts {
   readonly unread: { readonly [Kind in 'exports' | 'stacks' | 'resources']: string[] };
 }
 
-export function createFacts(reader: AccountReader, own: Scenario): Facts {
+export function createFacts(
+  reader: AccountReader,
+  own: Scenario,
+  targets: readonly StackTarget[] = [],
+): Facts {
   return {
     reader,
+    account: reader,
+    reads: new Map(),
+    targets: new Map(targets.map((target) => [target.stackName, target])),
+    templates: toTemplates([], []),
+    unchecked: [],
     accountId: String(own.account),
     own,
     owned: new Map(),
@@ -58,6 +91,13 @@ export function createFacts(reader: AccountReader, own: Scenario): Facts {
     stacks: new Map(),
     unread: { exports: [], stacks: [], resources: [] },
   };
+}
+
+export function toTemplates(
+  head: readonly CompiledStack[],
+  base: readonly CompiledStack[],
+): Templates {
+  return { head, base, all: [...base, ...head], references: listReferences(head) };
 }
 
 export function addResource(

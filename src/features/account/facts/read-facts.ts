@@ -1,5 +1,5 @@
 import { getMember, getOwnMember, toStringMap } from '../../../base/common/index.ts';
-import type { AccountReader } from '../../../base/sdk/index.ts';
+import { type AccountReader, restrictReader } from '../../../base/sdk/index.ts';
 import { keepDeclaredParameters } from '../../../deploy/targets/base-targets.ts';
 import {
   addDeployedTemplates,
@@ -10,14 +10,11 @@ import {
 } from '../../../deploy/targets/deployed-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import { readCluster } from './clusters.ts';
 import { type Compilation, compileStacks } from './compile-stacks.ts';
-import { readDeployedStack, readExports } from './deployed-stacks.ts';
-import { addMissing, createFacts, type Facts, isOwned, toScenario } from './facts.ts';
-import { readImage, readLogGroup, readParameter, readSecret } from './named-resources.ts';
-import { readNetwork } from './network.ts';
+import { addMissing, createFacts, type Facts, isOwned, toScenario, toTemplates } from './facts.ts';
+import { readFact, readNamedFacts } from './reader.ts';
+import { exportsReader, parameterValueReader, READERS, stackReader } from './readers.ts';
 import { listReferences } from './references.ts';
-import { readRole } from './roles.ts';
 
 /**
  * Reads the deployed versions of the stacks and what the templates refer to.
@@ -33,34 +30,19 @@ export async function readFacts(
   groups: readonly (readonly StackTarget[])[],
   { listsAbsent = false } = {},
 ): Promise<Scenario> {
-  const facts = createFacts(reader, own);
-  const targets = new Map(groups.flat().map((target) => [target.stackName, target]));
-  const undescribed = [...targets.values()].filter(
-    ({ stackName }) => findDeployedStack(own.world, stackName) === undefined,
+  const facts = { ...createFacts(reader, own, groups.flat()), reader: restrictReader(reader, []) };
+  const undescribed = [...facts.targets.keys()].filter(
+    (name) => findDeployedStack(own.world, name) === undefined,
   );
-  await Promise.all(undescribed.map((target) => readDeployedStack(facts, target)));
+  await Promise.all(undescribed.map((name) => readFact(facts, stackReader, name)));
   omitOwnParameters(facts);
-  const { head, base } = await readValues(facts, groups);
+  const { head } = await readValues(facts, groups);
   facts.unread.resources.push(...head.errors);
   for (const { kind, name } of head.stacks.flatMap(({ compiled }) => compiled.inventions)) {
     if (kind === 'output')
       facts.unread.exports.push(`Cannot read ${name}: Fn::GetStackOutput is not read from AWS`);
   }
-  const all = [...base.stacks, ...head.stacks];
-  const found = listReferences(head.stacks);
-  const readEach = (names: Set<string>, read: (name: string) => Promise<void>) =>
-    [...names].map(read);
-  await Promise.all([
-    readNetwork(facts, [...found.network]),
-    ...readEach(found.parameterNames, (name) => readParameter(facts, all, name, 'name')),
-    ...readEach(found.secrets, (id) => readSecret(facts, all, id)),
-    ...readEach(found.logGroups, (name) => readLogGroup(facts, all, name)),
-    ...readEach(found.images, (image) => readImage(facts, all, image)),
-    ...readEach(found.roles, (role) => readRole(facts, { all, base: base.stacks }, role)),
-    ...readEach(found.clusters, (name) =>
-      readCluster(facts, all, name, found.instanceClusters.has(name)),
-    ),
-  ]);
+  await readNamedFacts(facts, READERS);
   if (!listsAbsent) for (const kind of ['exports', 'stacks'] as const) facts.missing.delete(kind);
   return toScenario(facts);
 }
@@ -88,6 +70,10 @@ async function readValues(
   groups: readonly (readonly StackTarget[])[],
 ): Promise<Versions> {
   const [imports, parameters] = [new Set<string>(), new Set<string>()];
+  const readExports = async () => {
+    const outcome = await readFact(facts, exportsReader, null);
+    return outcome.state === 'present' ? outcome.value : undefined;
+  };
   let exports: ReturnType<typeof readExports> | undefined;
   for (;;) {
     const scenario = toScenario(facts);
@@ -103,7 +89,7 @@ async function readValues(
       );
       for (const name of takeNew(imports, external)) {
         newImports.push(name);
-        exports ??= readExports(facts);
+        exports ??= readExports();
         const found = (await exports)?.find(({ Name }) => Name === name);
         const root = facts.roots.get(found?.ExportingStackId ?? '');
         // The deployment creates the exports of its own stacks.
@@ -116,6 +102,7 @@ async function readValues(
       errors: parts.flatMap((part) => part[side].errors),
     });
     const joined = { base: join('base'), head: join('head') };
+    Object.assign(facts.templates, toTemplates(joined.head.stacks, joined.base.stacks));
     const newParameters = takeNew(
       parameters,
       parts.flatMap((part) => listUsed(part, 'parameterValues')),
@@ -128,8 +115,7 @@ async function readValues(
       for (const name of imports) if (!known.includes(name)) addMissing(facts, 'exports', name);
       return joined;
     }
-    const all = [...joined.base.stacks, ...joined.head.stacks];
-    await Promise.all(newParameters.map((name) => readParameter(facts, all, name, 'value')));
+    await Promise.all(newParameters.map((name) => readFact(facts, parameterValueReader, name)));
   }
 }
 
