@@ -22,17 +22,12 @@ const NOISE: readonly RegExp[] = [
 
 /** The container, the kind and the error are equal, apart from times, addresses, IDs and line numbers. */
 export function isSameFailure(a: StartFailure, b: StartFailure): boolean {
-  return identifyFailure(a) === identifyFailure(b);
+  return identifyFailure(a) === identifyFailure(b) && (a.kind !== 'exit' || endAlike(a, b));
 }
 
-function identifyFailure({ container, kind, exitCode, reason, output }: StartFailure): string {
-  const lines = output.filter((line) => line.trim() !== '');
-  // The frames of a stack trace are indented, and change with any refactoring.
-  const outer = lines.filter((line) => !/^\s/.test(line));
-  const messages = outer.length > 0 ? outer : lines;
-  // The last words of a container that exits are its error, whatever they are.
-  const last = kind === 'exit' ? messages.slice(-1) : [];
-  const errors = [...messages.filter((line) => ERROR_WORD.test(line)), ...last].map(omitNoise);
+function identifyFailure(failure: StartFailure): string {
+  const { container, kind, exitCode, reason } = failure;
+  const errors = listMessages(failure).filter((line) => ERROR_WORD.test(line));
   return JSON.stringify([
     container,
     kind,
@@ -40,6 +35,22 @@ function identifyFailure({ container, kind, exitCode, reason, output }: StartFai
     omitNoise(reason),
     [...new Set(errors)].sort(),
   ]);
+}
+
+/**
+ * The last words of a container that exits are its error, whatever they are. Ordinary output can
+ * still follow an error, because Docker does not keep the order between the two streams.
+ */
+function endAlike(...failures: readonly [StartFailure, StartFailure]): boolean {
+  const [a = '', b = ''] = failures.map((one) => listMessages(one).at(-1));
+  return a === b || ERROR_WORD.test(a) !== ERROR_WORD.test(b);
+}
+
+function listMessages({ output }: StartFailure): readonly string[] {
+  const lines = output.filter((line) => line.trim() !== '');
+  // The frames of a stack trace are indented, and change with any refactoring.
+  const outer = lines.filter((line) => !/^\s/.test(line));
+  return (outer.length > 0 ? outer : lines).map(omitNoise);
 }
 
 function omitNoise(text: string): string {

@@ -48,7 +48,7 @@ function runStart({ busyMs, sleepMs, share, speed }: Start) {
     if (nowMs < ALLOWED_MS && passingSinceMs !== null) return { outcome: 'healthy' };
     if (nowMs < ALLOWED_MS) continue;
     if (nowMs > listensAtMs + 120_000) return { outcome: 'healthy' }; // Five checks have passed.
-    const running = { ...createTask(), cpuWait: { lostMs, isWaiting: true } };
+    const running = { ...createTask({}), cpuWait: { lostMs, isWaiting: true } };
     const context = {
       nowMs,
       state: { tasks: {} },
@@ -90,8 +90,8 @@ test('a container loses time to emulation, but not to its own CPU limit', () => 
 });
 
 test('starvation explains an exit only if the program reports a timeout', () => {
-  const task = { ...createTask(), cpuWait: { lostMs: 20_000, isWaiting: true } };
+  const task = { ...createTask({}), cpuWait: { lostMs: 20_000, isWaiting: true } };
   assert.ok(findCpuShortage(task, ['[CRITICAL] WORKER TIMEOUT (pid:8)']));
   assert.equal(findCpuShortage(task, ["KeyError: 'REQUEST_TIMEOUT'"]), undefined);
-  assert.equal(findCpuShortage(createTask(), ['timed out']), undefined);
+  assert.equal(findCpuShortage(createTask({}), ['timed out']), undefined);
 });

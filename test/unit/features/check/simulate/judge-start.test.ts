@@ -88,6 +88,7 @@ describe('two failures', () => {
       'app.sh: line 9: no key (main.go:31:7)',
     ],
     ['frames', 'Error: no key\n    at load (a.js:1)', 'Error: no key\n    at read (b.js:2)'],
+    ['output that arrives late', 'Error: no key', 'Error: no key\nstarting'],
     ['earlier output', 'starting\nError: no key', 'starting v2\nready\nError: no key'],
   ] as const) {
     test(`that differ only in ${what} are the same`, () => assert.equal(judge(a, b), 'old'));
@@ -98,6 +99,7 @@ describe('two failures', () => {
     ['a port', 'refused 127.0.0.1:5432', 'refused 127.0.0.1:6379'],
     ['a status', 'upstream answered 404', 'upstream answered 500'],
     ['an error before the last line', 'TypeError: x\nNode.js v22', 'Error: no key\nNode.js v22'],
+    ['a further last line', 'starting', 'starting\nbad key'],
     ['the line after a common error', 'error: no cache\nbad key', 'error: no cache\nbad port'],
   ] as const) {
     test(`that differ in ${what} are different`, () => assert.equal(judge(a, b), 'different'));
