@@ -151,6 +151,12 @@ export interface WorldScenario {
   readonly resources?: { readonly [Type in ExternalType]?: ByName<ByName<unknown>> };
   /** What does not exist. With it, `instances`, `log_groups`, `secrets` and `ssm` are partial lists. */
   readonly missing?: { readonly [Kind in MissingKind]?: readonly string[] };
+  /** What `--from-aws` did not check, with any IAM action to grant. It does not affect the verdict. */
+  readonly unchecked?: readonly {
+    readonly subject: string;
+    readonly reason: string;
+    readonly action?: string;
+  }[];
   /** Reads that failed in `deploy --from-aws`. Any entry prevents the verdict `stable`. */
   readonly unread?: { readonly [Kind in 'exports' | 'stacks' | 'resources']?: readonly string[] };
   /** Deployed stacks by name. They are the base of the update. */

@@ -47,6 +47,12 @@ export interface Reading {
   readonly gaps: string[];
 }
 
+interface OpenedService extends ClientModule {
+  readonly client: SdkClient;
+  readonly limit: ReturnType<typeof createLimiter>;
+}
+
+/** For each service, because AWS throttles them separately. */
 const MAX_CONCURRENT_READS = 8;
 const REQUEST_TIMEOUT_MS = 20 * SECOND_MS;
 
@@ -63,12 +69,12 @@ export async function openAccountReader(
   if (endpoint !== undefined) checkEndpoint(endpoint);
   const requestHandler = createRequestHandler(await resolveCaBundle(profile), timeoutMs);
   const credentials = createCredentialProvider(profile, options.mfaCodeProvider, requestHandler);
-  const limit = createLimiter(MAX_CONCURRENT_READS);
-  const opened = new Map<ServiceName, ClientModule & { readonly client: SdkClient }>();
+  const opened = new Map<ServiceName, OpenedService>();
   const open = (service: ServiceName) => {
     const module = assertDefined(loadSdk().clients[service], 'the service has read operations')();
     const entry = opened.get(service) ?? {
       ...module,
+      limit: createLimiter(MAX_CONCURRENT_READS),
       client: new module.Client({ profile, region, endpoint, requestHandler, credentials }),
     };
     opened.set(service, entry);
@@ -77,7 +83,7 @@ export async function openAccountReader(
   return {
     region: await resolveRegion(open('sts').client),
     async read(service, operation, input) {
-      const { client, commands } = open(service);
+      const { client, commands, limit } = open(service);
       const Command = assertDefined(commands[operation], 'the bundle contains each read operation');
       try {
         return toJson(await limit(() => client.send(new Command(input))));
@@ -86,7 +92,7 @@ export async function openAccountReader(
       }
     },
     async *readPages(service, operation, input) {
-      const { client, paginators } = open(service);
+      const { client, paginators, limit } = open(service);
       const paginate = assertDefined(paginators[operation], 'the operation has a paginator');
       try {
         // A paginator stores its token in the input.

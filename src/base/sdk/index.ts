@@ -9,4 +9,4 @@ export { resolveCaBundle } from './request-handler.ts';
 export type { ReadAction, ServiceName } from './services.ts';
 export { SDK_SERVICES } from './services.ts';
 export type * as Aws from './shapes.ts';
-export { restrictReader } from './wrap-reader.ts';
+export { restrictReader, shareReads } from './wrap-reader.ts';

@@ -49,6 +49,11 @@ export class ReadError extends Error {
     return `Cannot read ${subject}: ${this.action} ${outcome} (${this.code}: ${this.message})`;
   }
 
+  /** Records the failure of a read that the command can do without. */
+  addGap(subject: string, gaps: string[]): void {
+    gaps.push(this.describe(subject));
+  }
+
   /** For a read without which the command cannot continue. */
   toUserError(subject: string): UserError {
     const message =
@@ -81,7 +86,7 @@ export async function tryRead<T>(
   } catch (error) {
     if (!(error instanceof ReadError)) throw error;
     if (error.kind === 'credentials') throw error.toUserError(subject);
-    gaps.push(error.describe(subject));
+    error.addGap(subject, gaps);
     return undefined;
   }
 }

@@ -23,6 +23,8 @@ export interface Workspace {
   readonly backends: readonly Backend[];
   /** Replaces the AWS client of `deploy --from-aws`. */
   readonly openAccountReader?: (options: AccountOptions) => Promise<AccountReader>;
+  /** Scales the waits between the attempts of a read from AWS. */
+  readonly pollIntervalMs?: number;
 }
 
 export interface WorkspaceClock {

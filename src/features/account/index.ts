@@ -12,6 +12,7 @@ export { createPatientReader } from './patient-reader.ts';
 export {
   addReadAssumption,
   EMPTY_SCENARIO,
+  openFactsReader,
   readAccountId,
   validateReadOptions,
 } from './read-command.ts';

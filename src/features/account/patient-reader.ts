@@ -15,19 +15,22 @@ const TOKENS = [
   ['nextToken', 'nextToken'],
   ['NextToken', 'NextToken'],
   ['NextMarker', 'Marker'],
+  ['Marker', 'Marker'],
   ['nextBackwardToken', 'nextToken'],
 ] as const;
 
 type Read = (service: string, operation: string, input: JsonObject) => Promise<JsonObject>;
 
 /**
- * Wraps a reader for `explain`. A throttled request is repeated, and so is one that fails to reach
+ * Wraps a reader. A throttled request is repeated, and so is one that fails to reach
  * a service that has answered before. `read` follows a page that is empty or has fewer items than
  * the request's maximum.
  */
 export function createPatientReader(
   reader: AccountReader,
-  options: Pick<AwsExplainRequest, 'watch' | 'note' | 'pollIntervalMs'>,
+  options: {
+    readonly [Key in 'watch' | 'note' | 'pollIntervalMs']?: AwsExplainRequest[Key] | undefined;
+  },
 ): AccountReader {
   const { watch, note, pollIntervalMs = POLL_INTERVAL_MS } = options;
   // The wrapper treats all operations alike, so it does without their types.

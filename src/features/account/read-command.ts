@@ -3,11 +3,19 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
-import { type AccountReader, ReadError } from '../../base/sdk/index.ts';
+import {
+  type AccountOptions,
+  type AccountReader,
+  openAccountReader,
+  ReadError,
+  shareReads,
+} from '../../base/sdk/index.ts';
 import type { ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { isFolder } from '../../deploy/targets/targets.ts';
+import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
+import { createPatientReader } from './patient-reader.ts';
 
 export const EMPTY_SCENARIO: Scenario = { parameters: {}, images: {}, world: {}, notFollowed: [] };
 
@@ -58,6 +66,17 @@ export function validateReadOptions(request: ResolvedDeploy): void {
   const inputs = [request.target, request.scenario, request.parametersFile];
   if (inputs.some((input) => typeof input === 'string' && resolve(input) === resolve(file)))
     reject(`--save-scenario would overwrite the input ${file}`, 'Specify another file.');
+}
+
+/** Opens a reader that outlasts throttling, and sends no request twice. */
+export async function openFactsReader(
+  { openAccountReader: open = openAccountReader, pollIntervalMs }: Workspace,
+  options: AccountOptions & Pick<ResolvedDeploy, 'note'>,
+): Promise<AccountReader> {
+  return createPatientReader(shareReads(await open(options)), {
+    note: options.note,
+    pollIntervalMs,
+  });
 }
 
 export async function readAccountId(reader: AccountReader): Promise<string> {

@@ -1,5 +1,5 @@
 import { getMember, UserError } from '../../base/common/index.ts';
-import { type AccountReader, openAccountReader } from '../../base/sdk/index.ts';
+import type { AccountReader } from '../../base/sdk/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { findDeployedStack } from '../../deploy/targets/deployed-targets.ts';
@@ -10,6 +10,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import {
   addReadAssumption,
   EMPTY_SCENARIO,
+  openFactsReader,
   readAccountId,
   readFacts,
   saveScenario,
@@ -28,8 +29,10 @@ export async function deployFromAws(
   let reader: AccountReader | undefined;
   try {
     const own = readScenario(request.scenario);
-    const open = workspace.openAccountReader ?? openAccountReader;
-    reader = await open({ ...request, region: request.region ?? own?.region });
+    reader = await openFactsReader(workspace, {
+      ...request,
+      region: request.region ?? own?.region,
+    });
     const { region } = reader;
     const account = await readAccountId(reader);
     const targets = await openApp({ account: own?.account ?? account, ...request, region }, own);

@@ -12,6 +12,7 @@ import { addFixes } from '../../deploy/fixes/add-fixes.ts';
 import { addConnectionLoss, type StackOutcome } from '../../deploy/outcomes/stack-outcome.ts';
 import { suggestNextStep } from '../../deploy/pipeline/next-step.ts';
 import { completeFindings, type ReportOptions } from '../../deploy/pipeline/pipeline.ts';
+import { describeUncheckedFacts } from '../../deploy/pipeline/unread-facts.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { explainLateCheckFailures } from '../../deploy/prediction/late-check-failures.ts';
@@ -177,7 +178,8 @@ export async function buildDeployResult(
   const options = { targets, worlds: tx.worlds, scenario, ignore, omit: omitted, reused };
   const summary = summarizeRuns(worlds, await completeFindings(reports, options), defaultRuntime);
   const { seed = 0, timing = 'local' } = settings ?? request;
-  return buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });
+  const result = buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });
+  return { ...result, ...describeUncheckedFacts(scenario) };
 }
 
 function listUnreached(

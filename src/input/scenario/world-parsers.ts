@@ -182,6 +182,10 @@ export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
     'What does not exist. With this key, instances, log_groups, secrets and ssm are not complete lists.',
     missing,
   ),
+  unchecked: documented(
+    'What --from-aws did not check, with any IAM action to grant. It does not affect the verdict.',
+    listOf(shape({ subject: text, reason: text, action: text }, ['subject', 'reason'])),
+  ),
   unread: documented(
     'Reads that failed in deploy --from-aws. Any entry prevents the verdict stable.',
     shape({ exports: names, stacks: names, resources: names }),

@@ -24,6 +24,7 @@ import {
   sanitizeText,
   wrapText,
 } from './text.ts';
+import { listUncheckedFacts } from './unchecked-facts.ts';
 import {
   describeExpressMode,
   describePrediction,
@@ -372,6 +373,10 @@ export function renderFooter(result: ResultDocument, options: TextOptions): stri
     ...(omitted > 0 ? [`and ${omitted} more (--verbose)`] : []),
   ];
   const lines = [
+    ...renderList('Not checked', listUncheckedFacts(result, options), {
+      ...options,
+      verbose: true,
+    }),
     ...describeCoverage(result.proof).flatMap(({ label, items }) =>
       renderList(label, items, { ...options, verbose: true }),
     ),

@@ -11,3 +11,12 @@ export interface DecisiveAssumption {
   /** The option of `deploy` that checks it, if there is one. */
   readonly option?: '--from-aws' | '--run-functions';
 }
+
+/** A part of the AWS account that was not checked. It does not affect the verdict. */
+export interface UncheckedFact {
+  /** For example, `listener <ARN>`. */
+  readonly subject: string;
+  readonly reason: string;
+  /** The IAM action to grant, if a read was denied. */
+  readonly action?: string;
+}

@@ -1,7 +1,7 @@
 import { type NetworkHop, type Origin, quoteShellWord } from '../../base/common/index.ts';
 import type { DetailedStatus, NetworkBinding } from '../../base/events/index.ts';
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../../base/findings/index.ts';
-import type { DecisiveAssumption } from './assumptions.ts';
+import type { DecisiveAssumption, UncheckedFact } from './assumptions.ts';
 import type { ProjectSummary } from './project.ts';
 import type { Proof } from './proof.ts';
 
@@ -23,6 +23,8 @@ export interface ResultDocument {
   readonly assumptions: readonly string[];
   /** The first of the `assumptions`, which name one thing that must exist or work, if any. */
   readonly decisiveAssumptions?: readonly DecisiveAssumption[];
+  /** What was not checked in the AWS account. Present with `--from-aws` or its saved facts. */
+  readonly uncheckedFacts?: readonly UncheckedFact[];
   /** What the run checked. Present if stacks were deployed and the verdict is `stable`. */
   readonly proof?: Proof;
   /** Placeholder values generated for missing inputs. */

@@ -9,7 +9,7 @@ export {
   type Verdict,
 } from '../../base/findings/index.ts';
 export { toAppRunnerResult } from './apprunner-services.ts';
-export type { DecisiveAssumption } from './assumptions.ts';
+export type { DecisiveAssumption, UncheckedFact } from './assumptions.ts';
 export {
   buildFailedCheck,
   buildStackResult,

@@ -7,6 +7,7 @@ import type { CheckRequest } from '../../../src/deploy/requests/index.ts';
 import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
 import { runCheck } from '../../../src/features/check/run-check.ts';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
+import { assertWithinPolicy } from '../../support/check-policy.ts';
 import { createTempDir } from '../../support/command.ts';
 import { writeFiles } from '../check/sample-project.ts';
 import { createTemplate, type Item } from './account-state.ts';
@@ -54,10 +55,11 @@ export async function checkSetup(t: TestContext, setup: Setup): Promise<ResultDo
   const directory = writeFiles(createTempDir(t), { 'web.json': text, ...files });
   const saved = join(createTempDir(t), 'facts.yml');
   const check = async (options: Partial<CheckRequest>) => {
-    const workspace = createWorkspace({ openAccountReader: account.open });
+    const workspace = createWorkspace({ openAccountReader: account.open, pollIntervalMs: 1 });
     return (await runCheck(workspace, { directory, ...request, ...options })).result;
   };
   const result = await check({ fromAws: true, saveScenario: saved });
+  assertWithinPolicy(account.calls);
   const { length } = account.calls;
   const replayed = await check({ scenario: saved });
   assert.equal(account.calls.length, length);

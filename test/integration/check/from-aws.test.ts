@@ -79,9 +79,8 @@ const openReader: typeof openAccountReader = async (options) => {
   const reader = await openAccountReader(options);
   return {
     ...reader,
-    async *readPages(service, operation, input) {
-      if (operation !== 'DescribeVpcEndpoints') yield* reader.readPages(service, operation, input);
-    },
+    read: async (service, operation, input) =>
+      operation === 'DescribeVpcEndpoints' ? ({} as never) : reader.read(service, operation, input),
   };
 };
 const check = (request: CheckRequest) =>

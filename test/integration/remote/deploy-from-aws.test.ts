@@ -95,13 +95,16 @@ async function deploy(template: object, changes: Answers = {}, options: Options 
     throw new ReadError(`${service}:${operation}`, cause);
   };
   const reader = createStubReader(REGION, read);
-  const { result } = await runDeploy(createWorkspace({ openAccountReader: async () => reader }), {
-    target: 'web',
-    templateBody: JSON.stringify(template),
-    fromAws: true,
-    predict: false,
-    ...options,
-  });
+  const { result } = await runDeploy(
+    createWorkspace({ openAccountReader: async () => reader, pollIntervalMs: 1 }),
+    {
+      target: 'web',
+      templateBody: JSON.stringify(template),
+      fromAws: true,
+      predict: false,
+      ...options,
+    },
+  );
   return { result, calls, text: JSON.stringify(result.diagnosis) };
 }
 

@@ -7,6 +7,7 @@ import {
 import type { AccountReader } from '../../../base/sdk/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
+import type { UncheckedFact } from '../../../output/result/index.ts';
 import type { CompiledStack } from './compile-stacks.ts';
 import { listReferences, type References } from './references.ts';
 
@@ -40,11 +41,7 @@ export interface Facts {
   readonly targets: ReadonlyMap<string, StackTarget>;
   readonly templates: Templates;
   /** What was not read, and does not affect the verdict. */
-  readonly unchecked: {
-    readonly subject: string;
-    readonly reason: string;
-    readonly action?: string;
-  }[];
+  readonly unchecked: UncheckedFact[];
   readonly accountId: string;
   /** The user's scenario. What it describes is not read. */
   readonly own: Scenario;
@@ -147,9 +144,10 @@ export function toScenario(facts: Facts): Scenario {
     resources: toSortedObject(
       [...facts.resources].map(([type, all]) => [type, toSortedObject(all)]),
     ),
+    unchecked: toSortedSet(facts.unchecked.map((fact) => ({ ...fact }))),
     unread: omitEmpty(toSortedLists(Object.entries(facts.unread))),
   };
-  const { unread, ...described } = own.world;
+  const { unread, unchecked, ...described } = own.world;
   const world = {
     missing: toSortedLists(facts.missing),
     ...omitEmpty(read),
@@ -179,6 +177,10 @@ function mergeSections(read: JsonObject, own: JsonObject, depth: number): JsonOb
 
 function toSortedObject(entries: Iterable<readonly [string, JsonValue]>): JsonObject {
   return Object.fromEntries([...entries].sort(([a], [b]) => a.localeCompare(b)));
+}
+
+function toSortedSet(items: readonly JsonObject[]): JsonValue[] {
+  return Object.values(toSortedObject(items.map((item) => [JSON.stringify(item), item])));
 }
 
 function toSortedLists(entries: Iterable<readonly [string, readonly string[]]>): JsonObject {

@@ -1,18 +1,13 @@
 import { assertDefined } from '../../../base/common/index.ts';
-import { type ReadAction, restrictReader, tryRead } from '../../../base/sdk/index.ts';
+import { restrictReader, tryRead } from '../../../base/sdk/index.ts';
 import type { Facts } from './facts.ts';
+import { classifyFailure, type Permissions } from './policy.ts';
 
 /** What `read` returns for a resource that does not exist. */
 export const ABSENT: unique symbol = Symbol('absent');
 
 /** How one kind of resource is read. An `Id` is a JSON value. */
-export interface Reader<Id = string, Found = unknown> {
-  /** The only actions that `read` can send. */
-  readonly actions: readonly ReadAction[];
-  /** The further IAM actions that AWS requires for these calls. */
-  readonly impliedActions?: readonly string[];
-  /** Whether a denial leaves the verdict open. Other reads are only listed as not checked. */
-  readonly isRequired?: boolean;
+export interface Reader<Id = string, Found = unknown> extends Permissions {
   /** For example, `role web`. */
   describe(id: Id): string;
   /** Lists the resources that the templates name. */
@@ -69,7 +64,10 @@ async function runReader<Id, Found>(
   reader: Reader<Id, Found>,
   id: Id,
 ): Promise<Outcome<Found>> {
-  const facts = { ...shared, reader: restrictReader(shared.account, reader.actions) };
+  const restricted = restrictReader(shared.account, reader.actions, (error) =>
+    classifyFailure(error, reader, shared.unchecked),
+  );
+  const facts = { ...shared, reader: restricted };
   const value = await tryRead(reader.describe(id), facts.unread.resources, () =>
     reader.read(facts, id),
   );

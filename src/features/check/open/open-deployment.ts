@@ -1,4 +1,4 @@
-import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
+import { describesAccount, describeUncheckedFacts } from '../../../deploy/pipeline/unread-facts.ts';
 import { validateWarningOptions } from '../../../deploy/pipeline/warning-policy.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { findUnknownScenarioNames } from '../../../deploy/seeding/unknown-names.ts';
@@ -105,7 +105,10 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     choices: [...opened.choices, ...choices],
     omissionReason,
     describeAccount(result) {
-      const named = nameAllBases(result, opened.deployed);
+      const named = {
+        ...nameAllBases(result, opened.deployed),
+        ...describeUncheckedFacts(scenario),
+      };
       return aws && scenario ? aws.addReadAssumption(named, scenario) : named;
     },
   };

@@ -2,7 +2,6 @@
 
 import { UserError } from '../../../base/common/index.ts';
 import { existsSync } from '../../../base/host/index.ts';
-import { openAccountReader } from '../../../base/sdk/index.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
@@ -12,6 +11,7 @@ import type { Project } from '../../../input/discovery/index.ts';
 import { SAVED_HEADER, type Scenario } from '../../../input/scenario/index.ts';
 import {
   EMPTY_SCENARIO,
+  openFactsReader,
   readAccountId,
   readFacts,
   saveScenario,
@@ -38,7 +38,7 @@ export async function openWithAccount(
   const { note, saveScenario: file } = request;
   validateReadOptions(request);
   if (file !== undefined) requireReplaceable(file);
-  const reader = await (workspace.openAccountReader ?? openAccountReader)({
+  const reader = await openFactsReader(workspace, {
     ...request,
     region: request.region ?? project.region ?? findCommonRegion(project) ?? own?.region,
   });

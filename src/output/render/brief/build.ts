@@ -12,6 +12,7 @@ import { listUncheckedStarts } from '../start-text.ts';
 import { describeSuppression } from '../suppression-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, truncateText } from '../text.ts';
 import { listChangeMessages } from '../unchecked-changes.ts';
+import { listUncheckedFacts } from '../unchecked-facts.ts';
 import {
   describeDecision,
   describeTotals,
@@ -66,6 +67,7 @@ export function toBriefResult(
     ...(suppression && { suppression: `${shorten(suppression.lead)} ${suppression.code}` }),
     notChecked: [
       ...take(listUncheckedStarts(result), 'unchecked start'),
+      ...take(listUncheckedFacts(result), 'unchecked fact'),
       ...take(listChangeMessages(result), 'changed file'),
       ...take(listUnchecked(result), 'unchecked input'),
       ...listUnknowns(result).map(shorten),

@@ -9,6 +9,7 @@ import { renderList, renderNextStep } from '../result-text.ts';
 import { listUncheckedStarts } from '../start-text.ts';
 import { joinFirst } from '../text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES } from '../unchecked-changes.ts';
+import { listUncheckedFacts } from '../unchecked-facts.ts';
 import type { CheckOptions } from './problems.ts';
 
 const LABEL_WIDTH = 'Not checked'.length;
@@ -22,6 +23,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
     (project?.choices ?? []).filter(isWanted).map((choice) => describeChoice(choice, options));
   const unread = [
     ...listUncheckedStarts(result),
+    ...listUncheckedFacts(result, options),
     ...listUncheckedChanges(result, SHOWN_CHANGES).map((text) => `the change to ${text}`),
     ...(base?.unreproduced ?? []),
     ...take(

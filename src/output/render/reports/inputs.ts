@@ -6,6 +6,7 @@ import { describeChoice } from '../project-text.ts';
 import { describeCoverage } from '../proof-text.ts';
 import { listUncheckedStarts } from '../start-text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES, UNCHECKED_CHANGE } from '../unchecked-changes.ts';
+import { listUncheckedFacts } from '../unchecked-facts.ts';
 
 export interface LabeledText {
   readonly label: string;
@@ -34,7 +35,10 @@ export function summarizeInputs(result: ResultDocument): readonly LabeledText[] 
       label: UNCHECKED_CHANGE,
       text,
     })),
-    ...listUncheckedStarts(result).map((text) => ({ label: 'Not checked', text })),
+    ...[...listUncheckedStarts(result), ...listUncheckedFacts(result)].map((text) => ({
+      label: 'Not checked',
+      text,
+    })),
     ...summarizeList('Placeholders', describePlaceholders(result)),
     ...summarizeList('Not read', files),
     ...(result.base?.unreproduced ?? []).map((text) => ({ label: 'Base incomplete', text })),

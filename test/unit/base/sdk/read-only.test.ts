@@ -4,6 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { loadSdk } from '../../../../src/base/sdk/index.ts';
+import { toIamAction } from '../../../../src/features/account/facts/policy.ts';
+import { READERS } from '../../../../src/features/account/facts/readers.ts';
 import { createTempDir, spawnCli } from '../../../support/command.ts';
 import { ROOT } from '../../../support/root.ts';
 
@@ -54,13 +56,16 @@ describe('access to AWS', () => {
     assert.deepEqual(bundled.sort(), ACTIONS);
   });
 
-  it('matches the IAM policy in the guide', () => {
+  it('matches the IAM policies in the guide', () => {
     const guide = readFileSync(join(ROOT, 'docs/guides/stacks-on-aws.md'), 'utf8');
-    const [, json = ''] = /^## Permissions$.*?^```json$(.*?)^```$/ms.exec(guide) ?? [];
-    const statements: { Action: string[] }[] = JSON.parse(json).Statement;
+    const blocks = guide.slice(guide.indexOf('## Permissions')).matchAll(/^```json$(.*?)^```$/gms);
+    const granted = [...blocks]
+      .flatMap(([, json = '']): { Action: string[] }[] => JSON.parse(json).Statement)
+      .flatMap(({ Action }) => Action);
+    const implied = READERS.flatMap(({ impliedActions = [] }) => impliedActions);
     assert.deepEqual(
-      statements.flatMap(({ Action }) => Action).sort(),
-      [...ACTIONS, ...DEPENDENT_ACTIONS].sort(),
+      new Set(granted),
+      new Set([...ACTIONS.map(toIamAction), ...DEPENDENT_ACTIONS, ...implied]),
     );
   });
 
