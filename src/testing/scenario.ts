@@ -167,5 +167,6 @@ export interface WorldScenario {
     readonly tags?: ByName<string>;
     readonly template: string;
     readonly nested?: ByName<string>;
+    readonly resources?: ByName<string>;
   }>;
 }

@@ -68,6 +68,8 @@ export interface ProviderContext {
   readonly imageParameters: ImageParameters;
   /** Set if the account holds the base of an update. */
   readonly base?: AssumedResources | undefined;
+  /** Returns real physical IDs. Set while a stack that is deployed on AWS is recreated. */
+  readonly findDeployedId?: ((logicalId: string) => string | undefined) | undefined;
   /** Set if the stack continues past its failures, for diagnosis. */
   readonly continues?: boolean;
   /** Runs nested stacks. */

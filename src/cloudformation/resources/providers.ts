@@ -19,6 +19,7 @@ import {
   withRoleCheck,
   withValueCheck,
 } from './generic/checks.ts';
+import { withDeployedIds } from './generic/deployed-ids.ts';
 import {
   type ResourceDurations,
   withCreationTracking,
@@ -45,15 +46,16 @@ const CUSTOM_TYPE = /^(Custom::|AWS::CloudFormation::CustomResource$)/;
 
 /** Returns a function that creates the provider of any known type. */
 export function createProviders(context: ProviderContext): (typeName: string) => ResourceProvider {
-  const { base } = context;
+  const { base, findDeployedId } = context;
   return (typeName) => {
     const provider = createProvider(typeName, context);
     // A nested stack fails only through its own resources, or because its template is invalid.
     const facts = typeName !== 'AWS::CloudFormation::Stack' && context.registry.facts(typeName);
     const outer = base && facts ? withAssumedResources(provider, facts, context, base) : provider;
+    const named = findDeployedId ? withDeployedIds(outer, findDeployedId) : outer;
     return context.continues
-      ? withContinuation(outer, getFacts(typeName, context), context)
-      : outer;
+      ? withContinuation(named, getFacts(typeName, context), context)
+      : named;
   };
 }
 

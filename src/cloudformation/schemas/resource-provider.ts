@@ -81,6 +81,7 @@ export interface HandlerRequest {
   readonly unknownPaths?: readonly Path[]; // omitted from `desired` because the value is unknown
   readonly placeholders?: readonly string[]; // placeholder strings in `desired`
   readonly previous?: JsonObject; // the last reported model, for updates and deletes
+  readonly deployedId?: string; // the real physical ID of a resource that is recreated
   readonly isRollback?: true; // this update rolls back an earlier one
   /** Returns the unresolved properties of stack resources that are not created yet. */
   listPending?(typeName: string): readonly JsonObject[];

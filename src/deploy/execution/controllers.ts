@@ -46,6 +46,7 @@ import { getImageParameters } from '../seeding/launch-facts.ts';
 import { createLifecycleHooks } from '../seeding/lifecycle-hooks.ts';
 import { createLocalFunctions, type FunctionRunner } from '../seeding/run-functions.ts';
 import { createScenarioSignals } from '../seeding/signals.ts';
+import { createDeployedIdLookup } from '../targets/deployed-resources.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { createAppRunnerController, divertInstanceReports } from './apprunner-controller.ts';
 import { createNestedStackRunner } from './nested-stacks.ts';
@@ -192,6 +193,7 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
       ...shared,
       ...others,
       imageParameters: parameters,
+      findDeployedId: createDeployedIdLookup(world, stack),
       continues: isContinued(world, stack),
     });
   }

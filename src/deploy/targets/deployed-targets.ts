@@ -11,6 +11,8 @@ import {
 import type { Scenario } from '../../input/scenario/index.ts';
 import { parseTemplate } from '../../input/template/index.ts';
 import { keepDeclaredParameters } from './base-targets.ts';
+import { pickStackFacts } from './deployed-resources.ts';
+import { restoreCharacters } from './lost-characters.ts';
 import { findNestedTemplate } from './nested-template.ts';
 import type { StackTarget } from './targets.ts';
 
@@ -52,7 +54,7 @@ export function preferDeployedValues<Target extends StackTarget>(
  */
 export function openDeployedTarget(head: StackTarget, deployed: JsonValue): StackTarget {
   const { stackName, place, fromAssembly, lookedUp, artifact } = head;
-  const text = String(getMember(deployed, 'template'));
+  const text = restoreCharacters(String(getMember(deployed, 'template')), head.template);
   return keepDeclaredParameters({
     stackName,
     place,
@@ -113,6 +115,7 @@ export function toBaseScenario(scenario: Scenario, deployed: readonly JsonValue[
     world: {
       exports,
       create_times,
+      recreated: pickStackFacts(scenario.world, ['resources']),
       ...(vpc_cidr !== undefined && { vpc_cidr }),
       ...(instances !== undefined && { instances }),
       ssm: { ...(isObject(ssm) && ssm), ...Object.fromEntries(values) },

@@ -135,6 +135,10 @@ const deployedStack = shape(
     tags: keysAndValues,
     template: documented('The text of the template.', text),
     nested: documented('The text of nested templates by URL.', keysAndValues),
+    resources: documented(
+      'Physical IDs by path, such as Service or Nested/Service.',
+      keysAndValues,
+    ),
   },
   ['template'],
 );

@@ -149,7 +149,11 @@ function handleResponse(
     };
   }
   if (type === 'Delete') return { status: 'SUCCESS' };
-  const model = buildModel(request, response, before ?? generatePhysicalName(request, random, 255));
+  const model = buildModel(
+    request,
+    response,
+    before ?? request.deployedId ?? generatePhysicalName(request, random, 255),
+  );
   const replaced = type === 'Update' && model['PhysicalResourceId'] !== before;
   return { status: 'SUCCESS', model, ...(replaced && { replaced }) }; // CloudFormation rule C24
 }
@@ -187,7 +191,13 @@ function getPartialModel(
 ): { readonly model?: JsonObject } {
   if (type === 'Delete') return {};
   if (type === 'Update') return { model: request.previous ?? {} };
-  return { model: buildModel(request, response, generatePhysicalName(request, random, 255)) };
+  return {
+    model: buildModel(
+      request,
+      response,
+      request.deployedId ?? generatePhysicalName(request, random, 255),
+    ),
+  };
 }
 
 function buildModel(

@@ -10,7 +10,8 @@ import {
 } from '../../../base/common/index.ts';
 import type { TypeFacts } from '../../schemas/index.ts';
 import { getResourceDefinition } from '../registry.ts';
-import { generatePhysicalName } from './physical-name.ts';
+import { findDeployedName } from './deployed-ids.ts';
+import { generatePhysicalName, type NamedResource } from './physical-name.ts';
 import { randomHexId } from './random-values.ts';
 import {
   findNameProperty,
@@ -20,9 +21,7 @@ import {
   toKebabCase,
 } from './schema.ts';
 
-interface NameRequest {
-  readonly stackName: string;
-  readonly logicalId: string;
+interface NameRequest extends NamedResource {
   readonly desired: JsonObject;
 }
 
@@ -57,7 +56,9 @@ export function resolveResourceName(
   const property = findNameProperty(facts);
   const fixed = property === undefined ? undefined : request.desired[property];
   if (typeof fixed === 'string') return fixed;
-  const { logicalId, desired } = request;
+  const { stackName, logicalId, desired, deployedId } = request;
+  const deployed = getIdPrefix(facts) === undefined ? findDeployedName(deployedId) : undefined;
+  if (deployed !== undefined) return deployed;
   const { namePrefix, maxNameLength, lowercaseName } = getResourceDefinition(facts.typeName);
   if (namePrefix !== undefined) {
     return `${namePrefix}${logicalId}-${nextString(random, SUFFIX_LENGTH, ALPHANUMERIC)}`;
@@ -65,7 +66,7 @@ export function resolveResourceName(
   const schema = property === undefined ? undefined : getSchemaProperties(facts)[property];
   const ending = desired['FifoQueue'] === true || desired['FifoTopic'] === true ? '.fifo' : '';
   const lengthMax = (maxNameLength ?? getLengthLimit(schema)) - ending.length;
-  const name = generatePhysicalName(request, random, lengthMax);
+  const name = generatePhysicalName({ stackName, logicalId }, random, lengthMax);
   return fitNameToPattern(lowercaseName ? name.toLowerCase() : name, schema) + ending;
 }
 

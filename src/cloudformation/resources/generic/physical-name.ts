@@ -1,6 +1,13 @@
 import { ALPHANUMERIC, nextString, type RandomState } from '../../../base/common/index.ts';
+import { findDeployedName } from './deployed-ids.ts';
 
 const SUFFIX_LENGTH = 12;
+
+export interface NamedResource {
+  readonly stackName: string;
+  readonly logicalId: string;
+  readonly deployedId?: string;
+}
 
 /**
  * Generates `<stack>-<LogicalId>-<12 letters and digits>`, truncating the first two parts to fit
@@ -8,10 +15,12 @@ const SUFFIX_LENGTH = 12;
  * @param lengthMax - must be greater than 16
  */
 export function generatePhysicalName(
-  { stackName, logicalId }: { readonly stackName: string; readonly logicalId: string },
+  { stackName, logicalId, deployedId }: NamedResource,
   random: RandomState,
   lengthMax: number,
 ): string {
+  const deployed = findDeployedName(deployedId);
+  if (deployed !== undefined) return deployed;
   const available = lengthMax - SUFFIX_LENGTH - 2;
   const [stack, logical] = truncateParts(stackName, logicalId, available);
   return `${stack}-${logical}-${nextString(random, SUFFIX_LENGTH, ALPHANUMERIC)}`;

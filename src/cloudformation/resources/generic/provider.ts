@@ -33,6 +33,7 @@ import type { AttributeContext } from '../context.ts';
 import { getResourceDefinition } from '../registry.ts';
 import { generateAttribute } from './attributes.ts';
 import { findResourceConflict } from './conflicts.ts';
+import { adoptDeployedId } from './deployed-ids.ts';
 import { alreadyExists, notFound, notUpdatable } from './errors.ts';
 import { failAfterRace, failAfterRetry, failValidation, toFailedEvent } from './handlers.ts';
 import { generateId, resolveResourceName } from './naming.ts';
@@ -124,7 +125,7 @@ export function buildModel(
       continue;
     setAt(model, attribute, generateAttribute(inputs, attribute));
   }
-  return model;
+  return adoptDeployedId(facts, model, request, env);
 }
 
 /** Generates the resource's own identifiers if the user omitted them. */

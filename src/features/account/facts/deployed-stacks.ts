@@ -1,10 +1,12 @@
-import { type JsonObject, mapPairs } from '../../../base/common/index.ts';
+import { type JsonObject, mapPairs, toStringMap } from '../../../base/common/index.ts';
 import { readAll, tryRead } from '../../../base/sdk/index.ts';
 import { NESTED_STACK } from '../../../cloudformation/resources/index.ts';
+import { keepDeclaredParameters } from '../../../deploy/targets/base-targets.ts';
 import {
   addDeployedTemplates,
   openDeployedTarget,
 } from '../../../deploy/targets/deployed-targets.ts';
+import { restoreCharacters } from '../../../deploy/targets/lost-characters.ts';
 import { listNestedResources } from '../../../deploy/targets/nested-template.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { findStack, listExistingResources } from '../stack-tree.ts';
@@ -31,7 +33,8 @@ export async function readDeployedStack(facts: Facts, head: StackTarget): Promis
     // Each nested stack is named as in `toProvisionalName`.
     const templates = new Map<string, string>();
     const tree = { root: stackName, templates };
-    const template = await readTree(facts, stack.StackId ?? stackName, stackName, tree);
+    const template = await readTree(facts, stack.StackId ?? stackName, [], tree);
+    const own = facts.deployed.filter(({ root }) => root === stackName);
     const parameters = (stack.Parameters ?? []).filter(
       ({ ParameterValue }) => ParameterValue !== '****',
     );
@@ -41,8 +44,13 @@ export async function readDeployedStack(facts: Facts, head: StackTarget): Promis
       ...toSection('parameters', mapPairs(parameters, 'ParameterKey', 'ParameterValue')),
       ...toSection('ssm', mapPairs(resolved, 'ParameterValue', 'ResolvedValue')),
       ...toSection('tags', mapPairs(stack.Tags, 'Key', 'Value')),
+      ...toSection(
+        'resources',
+        Object.fromEntries(own.map((one) => [one.path, one.physicalId]).sort()),
+      ),
       template,
     };
+    await restoreNestedCharacters(facts, head, entry, templates);
     facts.stacks.set(stackName, await addNestedTemplates(facts, head, entry, templates));
   });
 }
@@ -51,7 +59,7 @@ export async function readDeployedStack(facts: Facts, head: StackTarget): Promis
 async function readTree(
   facts: Facts,
   StackName: string,
-  path: string,
+  parents: readonly string[],
   tree: { readonly root: string; readonly templates: Map<string, string> },
 ): Promise<string> {
   const { reader, owned } = facts;
@@ -67,8 +75,11 @@ async function readTree(
   for (const { type, physicalId: id, logicalId } of listExistingResources({ resources })) {
     if (id === '') continue;
     addOwned(type, id);
-    const name = `${path}-${logicalId}`;
-    if (type === NESTED_STACK) tree.templates.set(name, await readTree(facts, id, name, tree));
+    const [stackName, steps] = [[tree.root, ...parents].join('-'), [...parents, logicalId]];
+    const path = steps.join('/');
+    facts.deployed.push({ root: tree.root, stackName, logicalId, path, type, physicalId: id });
+    if (type === NESTED_STACK)
+      tree.templates.set(`${stackName}-${logicalId}`, await readTree(facts, id, steps, tree));
   }
   const readTemplate = async (TemplateStage: 'Original' | 'Processed') =>
     (await reader.read('cloudformation', 'GetTemplate', { StackName, TemplateStage }))
@@ -76,6 +87,25 @@ async function readTree(
   const original = await readTemplate('Original');
   // Included files and macros are not available locally.
   return /Fn::Transform|!Transform/.test(original) ? readTemplate('Processed') : original;
+}
+
+/** Only here is it known which local template a deployed nested template belongs to. */
+async function restoreNestedCharacters(
+  facts: Facts,
+  head: StackTarget,
+  entry: JsonObject,
+  templates: Map<string, string>,
+): Promise<void> {
+  if (![...templates.values()].some((text) => text.includes('?'))) return;
+  const parameters = { ...toStringMap(entry['parameters']), ...head.parameters };
+  const { stacks } = await compileStacks({
+    stacks: [keepDeclaredParameters({ ...head, parameters })],
+    scenario: facts.own,
+  });
+  for (const { stackName, template } of stacks.map(({ target }) => target)) {
+    const text = templates.get(stackName);
+    if (text !== undefined) templates.set(stackName, restoreCharacters(text, template));
+  }
 }
 
 /** Finds the URL of each nested template, one level of nesting at a time. */

@@ -31,6 +31,17 @@ type MissingKind =
   | 'stacks'
   | 'subnets';
 
+export interface DeployedResource {
+  readonly root: string;
+  /** The name of its stack, as in `toProvisionalName`. */
+  readonly stackName: string;
+  readonly logicalId: string;
+  /** Its logical ID, after those of its nested stacks. */
+  readonly path: string;
+  readonly type: string;
+  readonly physicalId: string;
+}
+
 /** What has been read so far, in the form of a scenario. */
 export interface Facts {
   /** Sends only the actions of the `Reader` that is running. */
@@ -47,6 +58,8 @@ export interface Facts {
   readonly own: Scenario;
   /** The physical IDs of the deployed stacks and their resources, by type. The base creates them. */
   readonly owned: Map<string, Set<string>>;
+  /** The resources of the deployed stacks that were read. */
+  readonly deployed: DeployedResource[];
   /** The name of the root stack, by the ID of each deployed stack that was read. */
   readonly roots: Map<string, string>;
   readonly exports: Map<string, string>;
@@ -76,6 +89,7 @@ export function createFacts(
     accountId: String(own.account),
     own,
     owned: new Map(),
+    deployed: [],
     roots: new Map(),
     exports: new Map(),
     ssm: new Map(),
