@@ -249,10 +249,18 @@ function checkNatGateway(
   const nat = findEc2Resource(topology, 'NatGateway', gateway);
   const viaNat = toReachable(`the NAT gateway ${gateway}`);
   const subnet = asNonEmptyString(nat?.['SubnetId']);
+  const state = asNonEmptyString(nat?.['State']) ?? '';
+  if (/^(failed|deleting|deleted)$/.test(state))
+    return toUnreachable(
+      'NatGateway',
+      gateway,
+      null,
+      `NAT gateway ${gateway} is in the state ${state}`,
+    );
   if (nat === undefined || subnet === undefined) return viaNat;
   if (nat['ConnectivityType'] === 'private') {
-    // It can forward to another network that has internet access.
-    if (hasRouteToOtherNetwork(topology, subnet))
+    // It can forward to another network that has internet access. Outside the stacks, that is unknown.
+    if (nat['NatGatewayId'] === undefined || hasRouteToOtherNetwork(topology, subnet))
       return toReachable(
         gateway,
         `The network behind private NAT gateway ${gateway} provides internet access`,

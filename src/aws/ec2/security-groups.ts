@@ -37,7 +37,8 @@ export function checkSecurityGroups(
 }
 
 /**
- * Checks ingress from an unknown source, which may have any address and any external group.
+ * Checks ingress from an unknown source, which may have any address and any group that existed
+ * before the deployment.
  *
  * @param mayHaveAnyGroup - whether the source may also have a group that a stack created
  */
@@ -50,11 +51,15 @@ export function checkExternalIngress(
   const sourceGroups = resolveSecurityGroups(topology, location)
     .flatMap((id) => listRules(topology, id, 'in') ?? [])
     .flatMap((rule) => asNonEmptyString(rule['SourceSecurityGroupId']) ?? []);
-  const securityGroups = sourceGroups.filter(
-    (id) => mayHaveAnyGroup || findEc2Resource(topology, 'SecurityGroup', id) === undefined,
-  );
+  const securityGroups = sourceGroups.filter((id) => mayHaveAnyGroup || !isNewGroup(topology, id));
   const peer: NetworkPeer = { name: 'external sources', addresses: 'unknown', securityGroups };
   return checkSecurityGroups(topology, location, 'in', peer, port);
+}
+
+/** Only a group that a stack created has generated attributes. */
+function isNewGroup(topology: NetworkTopology, id: string): boolean {
+  const isCreated = findEc2Resource(topology, 'SecurityGroup', id)?.['GroupId'] !== undefined;
+  return isCreated && !topology.external.deployedGroups?.includes(id);
 }
 
 /** Falls back to the VPC's default group. Empty if that VPC is external. */

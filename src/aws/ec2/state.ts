@@ -4,6 +4,8 @@ export interface Ec2State {
   readonly subnets: { [id: string]: SubnetKind };
   /** CIDR block of the external VPC; null if unknown. */
   vpcCidr: string | null;
+  /** The security groups of the stacks that are deployed on AWS. Anything there may use them. */
+  deployedGroups?: readonly string[];
   /** CDK lookup results, used for subnets that the scenario does not list. */
   lookedUp?: { readonly [id: string]: { readonly kind?: SubnetKind; readonly block?: string } };
 }

@@ -3,6 +3,7 @@ import {
   getMember,
   type JsonObject,
   type JsonValue,
+  toStrings,
 } from '../../base/common/index.ts';
 import {
   findResource,
@@ -62,7 +63,16 @@ export function getTargetGroupAttachment(
   targetGroup: string,
 ): 'forwarded' | 'none' | 'outside' {
   if (getForwardingIndex(store)[targetGroup] !== undefined) return 'forwarded';
-  return findResource(store, TARGET_GROUP, targetGroup) === undefined ? 'outside' : 'none';
+  const model = findResource(store, TARGET_GROUP, targetGroup);
+  if (model?.['TargetGroupArn'] !== undefined) return 'none';
+  if (model?.['LoadBalancerArns'] === undefined) return 'outside';
+  return listDescribedBalancers(store, targetGroup).length > 0 ? 'forwarded' : 'none';
+}
+
+/** Lists the load balancers that a scenario gives a group. Only a stack's group has an ARN attribute. */
+export function listDescribedBalancers(store: ResourceStore, group: string): readonly string[] {
+  const { TargetGroupArn, LoadBalancerArns } = findResource(store, TARGET_GROUP, group) ?? {};
+  return TargetGroupArn === undefined ? toStrings(LoadBalancerArns) : [];
 }
 
 /**

@@ -3,7 +3,7 @@ import { isGatewayGroup } from '../../base/events/index.ts';
 import type { NetworkLocation } from '../ec2/index.ts';
 import { findResource, type ResourceStore } from '../resources/index.ts';
 import { isLatticeGroup } from './lattice.ts';
-import { getForwardingIndex, LOAD_BALANCER } from './listeners.ts';
+import { getForwardingIndex, LOAD_BALANCER, listDescribedBalancers } from './listeners.ts';
 
 export const CLASSIC = 'AWS::ElasticLoadBalancing::LoadBalancer';
 
@@ -14,7 +14,8 @@ export function isClassic(group: string): boolean {
 
 /** Returns load balancer ARNs, or the name of a Classic Load Balancer. */
 export function listGroupLoadBalancers(store: ResourceStore, group: string): readonly string[] {
-  return isClassic(group) ? [group] : (getForwardingIndex(store)[group] ?? []);
+  if (isClassic(group)) return [group];
+  return getForwardingIndex(store)[group] ?? listDescribedBalancers(store, group);
 }
 
 /** Takes an ARN or a Classic name. Returns undefined for a load balancer outside the stacks. */

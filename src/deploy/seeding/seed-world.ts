@@ -1,6 +1,11 @@
 import type { Account } from '../../aws/account/index.ts';
 import type { Ec2State, SubnetKind } from '../../aws/ec2/index.ts';
-import { listKnownStrings, markMissing, putResource } from '../../aws/resources/index.ts';
+import {
+  listKnownStrings,
+  listResourcesOfType,
+  markMissing,
+  putResource,
+} from '../../aws/resources/index.ts';
 import type { SsmParameter } from '../../aws/ssm/index.ts';
 import {
   type EnvironmentKey,
@@ -60,16 +65,27 @@ export function seedWorld(
       account.secrets.secrets[name] = keys === true ? 'unknown' : content;
     }
   }
+  // The base has been deployed, and the change has not begun.
+  if (scenario?.world['stacks'] !== undefined)
+    account.ec2.deployedGroups ??= listResourcesOfType(
+      account.other,
+      MISSING_TYPES.security_groups,
+    ).map(([id]) => id);
   seedResources(account, scenario?.world ?? {});
 }
 
 const MISSING_TYPES = {
+  certificates: 'AWS::CertificateManager::Certificate',
+  listener_rules: 'AWS::ElasticLoadBalancingV2::ListenerRule',
+  listeners: 'AWS::ElasticLoadBalancingV2::Listener',
+  load_balancers: 'AWS::ElasticLoadBalancingV2::LoadBalancer',
   log_groups: 'AWS::Logs::LogGroup',
   roles: 'AWS::IAM::Role',
   secrets: 'AWS::SecretsManager::Secret',
   security_groups: 'AWS::EC2::SecurityGroup',
   ssm: 'AWS::SSM::Parameter',
   subnets: 'AWS::EC2::Subnet',
+  target_groups: 'AWS::ElasticLoadBalancingV2::TargetGroup',
 };
 
 function seedResources(account: Account, { exports, resources, missing }: Scenario['world']): void {

@@ -15,6 +15,8 @@ import {
 
 /** The types that `world.resources` can describe. */
 const EXTERNAL_TYPES = [
+  'AWS::CertificateManager::Certificate',
+  'AWS::EC2::NatGateway',
   'AWS::EC2::Route',
   'AWS::EC2::RouteTable',
   'AWS::EC2::SecurityGroup',
@@ -22,6 +24,10 @@ const EXTERNAL_TYPES = [
   'AWS::EC2::SubnetRouteTableAssociation',
   'AWS::EC2::VPCEndpoint',
   'AWS::ECR::Repository',
+  'AWS::ElasticLoadBalancingV2::Listener',
+  'AWS::ElasticLoadBalancingV2::ListenerRule',
+  'AWS::ElasticLoadBalancingV2::LoadBalancer',
+  'AWS::ElasticLoadBalancingV2::TargetGroup',
   'AWS::IAM::ManagedPolicy',
   'AWS::IAM::Role',
   'AWS::SecretsManager::ResourcePolicy',
@@ -116,8 +122,12 @@ const resources = shape(
 );
 
 const missing = shape({
+  certificates: names,
   clusters: names,
   exports: names,
+  listener_rules: names,
+  listeners: names,
+  load_balancers: names,
   log_groups: names,
   roles: names,
   secrets: names,
@@ -125,6 +135,7 @@ const missing = shape({
   ssm: names,
   stacks: names,
   subnets: names,
+  target_groups: names,
 });
 
 const deployedStack = shape(

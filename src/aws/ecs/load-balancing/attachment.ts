@@ -5,7 +5,8 @@ import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { invalidParameter, throwIfInvalid } from '../exception.ts';
 import { ecsFailures } from '../failures.ts';
 import { validateTrafficRoutes } from '../requests/listener-rules.ts';
-import { list } from '../requests/request-values.ts';
+import { errorIf } from '../requests/request-error.ts';
+import { getMember, list } from '../requests/request-values.ts';
 
 /**
  * Requires a listener or rule that forwards to each target group (ECS rule 1.33). A target group
@@ -29,6 +30,7 @@ export function assertLoadBalancersAttached(
   if (deleted !== undefined) {
     throw invalidParameter(ecsFailures.targetGroupNotFound.create({ targetGroup: deleted }));
   }
+  assertRoutesExist(context, request);
   const arn = findUnattachedTargetGroup(context, request);
   if (arn !== undefined) {
     throw invalidParameter(ecsFailures.targetGroupUnattached.create({ targetGroup: arn }));
@@ -45,6 +47,24 @@ export function assertLoadBalancersAttached(
       'network',
     );
   }
+}
+
+/** The message is that of Elastic Load Balancing. The wording of ECS has not been observed. */
+function assertRoutesExist({ account }: EcsContext, { loadBalancers }: JsonObject): void {
+  const errors = list(loadBalancers).flatMap(({ advancedConfiguration }, index) =>
+    ['productionListenerRule', 'testListenerRule'].flatMap((name) => {
+      const arn = asText(getMember(advancedConfiguration, name)) ?? '';
+      const isRule = arn.includes(':listener-rule/');
+      const type = `AWS::ElasticLoadBalancingV2::Listener${isRule ? 'Rule' : ''}`;
+      return errorIf(
+        wasDeleted(account.other, type, (id) => id === arn),
+        `One or more ${isRule ? 'rules' : 'listeners'} not found`,
+        ['loadBalancers', index, 'advancedConfiguration', name],
+        `${arn} does not exist. Specify one that exists in this account and Region.`,
+      );
+    }),
+  );
+  throwIfInvalid(errors);
 }
 
 /**
@@ -77,13 +97,15 @@ export function findUnattachedTargetGroup(
   );
 }
 
-/** Whether a target group is unattached while some load balancer has no listener. */
+/** Whether a target group is unattached while a stack's load balancer has no listener. */
 export function awaitsFirstListener(context: EcsContext, request: JsonObject): boolean {
   if (findUnattachedTargetGroup(context, request) === undefined) return false;
   const listOfType = (name: string) =>
     listResourcesOfType(context.account.other, `AWS::ElasticLoadBalancingV2::${name}`);
   const served = new Set(listOfType('Listener').map(([, model]) => model['LoadBalancerArn']));
-  return listOfType('LoadBalancer').some(([arn]) => !served.has(arn));
+  return listOfType('LoadBalancer').some(
+    ([arn, { LoadBalancerArn }]) => LoadBalancerArn !== undefined && !served.has(arn),
+  );
 }
 
 function getTargetGroupArns({ loadBalancers }: JsonObject): readonly string[] {

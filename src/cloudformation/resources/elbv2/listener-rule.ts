@@ -20,6 +20,7 @@ import { validateActionLimits } from './action-limits.ts';
 import { checkActions, checkConditions } from './documented-rules.ts';
 import { ACTION_CHECKS, ACTION_FAILURES } from './forwarding.ts';
 import { toChildArn } from './load-balancer.ts';
+import { checkReferencesExist, REFERENCE_FAILURES } from './missing-references.ts';
 
 const MAX_CONDITIONS = 5;
 const MAX_CONDITION_VALUES = 5;
@@ -161,11 +162,11 @@ export const elbv2ListenerRule: ResourceDefinition = {
     'Actions.TargetGroupArn': TARGET_GROUP_ARN,
     'Actions.ForwardConfig.TargetGroups.TargetGroupArn': TARGET_GROUP_ARN,
   },
-  preconditions: [...ACTION_CHECKS, checkRedirect],
+  preconditions: [checkReferencesExist, ...ACTION_CHECKS, checkRedirect],
   unique: {
     ...uniqueBy('region', 'ListenerArn', 'Priority'),
     failure: (rule) => DUPLICATE_PRIORITY.create({ priority: formatProperty(rule, 'Priority') }),
   },
   affectsRouting: true,
-  failures: [...ACTION_FAILURES, INSECURE_REDIRECT, DUPLICATE_PRIORITY],
+  failures: [...ACTION_FAILURES, ...REFERENCE_FAILURES, INSECURE_REDIRECT, DUPLICATE_PRIORITY],
 };

@@ -27,6 +27,12 @@ import { validateListenerAttributes } from './attributes.ts';
 import { checkActions, checkListenerSettings } from './documented-rules.ts';
 import { ACTION_CHECKS, ACTION_FAILURES, LOAD_BALANCER_TYPE } from './forwarding.ts';
 import { toChildArn } from './load-balancer.ts';
+import {
+  CERTIFICATE_FAILURES,
+  checkCertificatesIssued,
+  checkReferencesExist,
+  REFERENCE_FAILURES,
+} from './missing-references.ts';
 
 /** Listener protocols by load balancer type. */
 const PROTOCOLS: { readonly [type: string]: readonly string[] } = {
@@ -256,9 +262,11 @@ export const elbv2Listener: ResourceDefinition = {
     'DefaultActions.ForwardConfig.TargetGroups.TargetGroupArn': TARGET_GROUP_ARN,
   },
   preconditions: [
+    checkReferencesExist,
     checkLoadBalancerType,
     ...ACTION_CHECKS,
     checkCertificateRegion,
+    checkCertificatesIssued,
     checkListenerCount,
   ],
   unique: {
@@ -271,6 +279,8 @@ export const elbv2Listener: ResourceDefinition = {
     UNSUPPORTED_PROTOCOL,
     UNSUPPORTED_ACTION,
     ...ACTION_FAILURES,
+    ...REFERENCE_FAILURES,
+    ...CERTIFICATE_FAILURES,
     CERTIFICATE_NOT_IN_REGION,
     TOO_MANY_LISTENERS,
     DUPLICATE_PORT,
@@ -281,6 +291,6 @@ export const elbv2ListenerCertificate: ResourceDefinition = {
   type: 'AWS::ElasticLoadBalancingV2::ListenerCertificate',
   requestRules: [validateAddedCertificates],
   references: { ListenerArn: LISTENER_ARN },
-  preconditions: [checkCertificateRegion],
-  failures: [CERTIFICATE_NOT_IN_REGION],
+  preconditions: [checkReferencesExist, checkCertificateRegion, checkCertificatesIssued],
+  failures: [...REFERENCE_FAILURES, ...CERTIFICATE_FAILURES, CERTIFICATE_NOT_IN_REGION],
 };

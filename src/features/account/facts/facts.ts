@@ -21,15 +21,20 @@ interface Templates {
 }
 
 type MissingKind =
+  | 'certificates'
   | 'clusters'
   | 'exports'
+  | 'listener_rules'
+  | 'listeners'
+  | 'load_balancers'
   | 'log_groups'
   | 'roles'
   | 'secrets'
   | 'security_groups'
   | 'ssm'
   | 'stacks'
-  | 'subnets';
+  | 'subnets'
+  | 'target_groups';
 
 export interface DeployedResource {
   readonly root: string;

@@ -1,4 +1,5 @@
 import {
+  getAtPath,
   type JsonObject,
   parseObject,
   pickMembers,
@@ -13,12 +14,14 @@ import {
 } from '../../../base/sdk/index.ts';
 import { toBatches } from '../stack-services.ts';
 import { addMissing, addResource, type Facts, isDescribed, isOwned } from './facts.ts';
+import { type Reader, refer } from './reader.ts';
 
 // Converts EC2's descriptions to the properties of CloudFormation resources.
 
 const SUBNET = 'AWS::EC2::Subnet';
 const GROUP = 'AWS::EC2::SecurityGroup';
 const ENDPOINT = 'AWS::EC2::VPCEndpoint';
+const NAT_GATEWAY = 'AWS::EC2::NatGateway';
 const MAX_FILTER_VALUES = 200;
 
 const ROUTE_PROPERTIES = [
@@ -37,19 +40,86 @@ const ROUTE_PROPERTIES = [
   'VpcPeeringConnectionId',
 ] as const;
 
+/** What subnets lead to. */
+interface Onward {
+  readonly groups: readonly string[];
+  readonly natGateways: readonly string[];
+}
+
 /** Reads subnets with the routes and endpoints of their VPCs, and security groups. */
+export const networkReader: Reader<readonly string[], Onward> = {
+  actions: [
+    'ec2:DescribeRouteTables',
+    'ec2:DescribeSecurityGroups',
+    'ec2:DescribeSubnets',
+    'ec2:DescribeVpcEndpoints',
+  ],
+  isRequired: true,
+  describe: (ids) => ids.join(', '),
+  find: ({ templates }) => [[...templates.references.network]],
+  async read(facts, ids) {
+    await Promise.all([readSubnets(facts, ids), readGroups(facts, ids)]);
+    return {
+      groups: listUnnamedIds(facts, listRecorded(facts, ENDPOINT, 'SecurityGroupIds')),
+      natGateways: listRecorded(facts, 'AWS::EC2::Route', 'NatGatewayId'),
+    };
+  },
+  follows: ({ groups, natGateways }) => [
+    ...referToNetwork(groups),
+    ...natGateways.map((id) => refer(natGatewayReader, id)),
+  ],
+};
+
+/** Reads subnets, groups and the groups of endpoints, for a caller without the table of readers. */
 export async function readNetwork(facts: Facts, ids: readonly string[]): Promise<void> {
-  const subnets = ids.filter(
-    (id) =>
-      id.startsWith('subnet-') &&
-      !isOwned(facts, SUBNET, id) &&
-      !isDescribed(facts, 'subnets', id, SUBNET),
-  );
-  await readSubnets(facts, subnets);
-  const endpointGroups = [...(facts.resources.get(ENDPOINT)?.values() ?? [])].flatMap(
-    ({ SecurityGroupIds }) => toStrings(SecurityGroupIds),
-  );
-  const groups = [...new Set([...ids, ...endpointGroups])].filter(
+  await readSubnets(facts, ids);
+  await readGroups(facts, [
+    ...new Set([...ids, ...listRecorded(facts, ENDPOINT, 'SecurityGroupIds')]),
+  ]);
+}
+
+function listRecorded({ resources }: Facts, type: string, property: string): readonly string[] {
+  const models = [...(resources.get(type)?.values() ?? [])];
+  return toStrings(models.flatMap((model) => model[property] ?? []));
+}
+
+/** Omits the subnets and groups that the templates name, because these are read together. */
+export function listUnnamedIds({ templates }: Facts, ids: readonly string[]): readonly string[] {
+  return ids.filter((id) => !templates.references.network.has(id));
+}
+
+/** Refers to each ID separately, so that overlapping lists read nothing twice. */
+export function referToNetwork(ids: readonly string[]): readonly ReturnType<typeof refer>[] {
+  return ids.map((id) => refer(networkReader, [id]));
+}
+
+/** A NAT gateway provides only the access that its own subnet has. */
+export const natGatewayReader: Reader<string, readonly string[]> = {
+  actions: ['ec2:DescribeNatGateways'],
+  describe: (id) => `NAT gateway ${id}`,
+  find: ({ templates }) => templates.references.natGateways,
+  async read(facts, id) {
+    const isInScenario = getAtPath(facts.own.world, ['resources', NAT_GATEWAY, id]) !== undefined;
+    if (isInScenario || isOwned(facts, NAT_GATEWAY, id)) return undefined;
+    const { NatGateways = [] } = await readAll(facts.reader, 'ec2', 'DescribeNatGateways', {
+      Filter: [{ Name: 'nat-gateway-id', Values: [id] }],
+    });
+    // The gateway of a VPC that another account shares is not visible.
+    const found = NatGateways.find(({ NatGatewayId }) => NatGatewayId === id);
+    if (found === undefined) return undefined;
+    addResource(
+      facts,
+      NAT_GATEWAY,
+      id,
+      pickMembers(found, ['SubnetId', 'ConnectivityType', 'State']),
+    );
+    return listUnnamedIds(facts, found.SubnetId === undefined ? [] : [found.SubnetId]);
+  },
+  follows: referToNetwork,
+};
+
+async function readGroups(facts: Facts, ids: readonly string[]): Promise<void> {
+  const groups = ids.filter(
     (id) =>
       id.startsWith('sg-') &&
       !isOwned(facts, GROUP, id) &&
@@ -80,7 +150,13 @@ async function describe<
 }
 
 /** Records subnets only with both routes and endpoints, because either can provide access. */
-async function readSubnets(facts: Facts, ids: readonly string[]): Promise<void> {
+async function readSubnets(facts: Facts, all: readonly string[]): Promise<void> {
+  const ids = all.filter(
+    (id) =>
+      id.startsWith('subnet-') &&
+      !isOwned(facts, SUBNET, id) &&
+      !isDescribed(facts, 'subnets', id, SUBNET),
+  );
   await tryRead(`subnets ${ids.join(', ')}`, facts.unread.resources, async () => {
     const found = (await describe(facts, 'DescribeSubnets', 'subnet-id', ids)).flatMap(
       ({ Subnets = [] }) => Subnets,
@@ -91,8 +167,12 @@ async function readSubnets(facts: Facts, ids: readonly string[]): Promise<void> 
     // The endpoints of a VPC that another account shares are not visible.
     const subnets = found.filter(({ OwnerId = facts.accountId }) => OwnerId === facts.accountId);
     const vpcs = [...new Set(subnets.flatMap(({ VpcId }) => VpcId ?? []))];
-    const tables = await describe(facts, 'DescribeRouteTables', 'vpc-id', vpcs);
-    const endpoints = await describe(facts, 'DescribeVpcEndpoints', 'vpc-id', vpcs);
+    // With one VPC to a call, a later subnet repeats a call, which is not sent again.
+    const describeEach = async <Operation extends `Describe${'RouteTables' | 'VpcEndpoints'}`>(
+      operation: Operation,
+    ) => (await Promise.all(vpcs.map((vpc) => describe(facts, operation, 'vpc-id', [vpc])))).flat();
+    const tables = await describeEach('DescribeRouteTables');
+    const endpoints = await describeEach('DescribeVpcEndpoints');
     for (const subnet of subnets)
       addSubnet(
         facts,
@@ -121,8 +201,9 @@ function addSubnet(facts: Facts, subnet: Aws.Subnet, tables: readonly Aws.RouteT
     ...pickMembers(subnet.Ipv6CidrBlockAssociationSet?.[0], ['Ipv6CidrBlock']),
   });
   const RouteTableId = table?.RouteTableId ?? '';
-  if (table === undefined || isOwned(facts, 'AWS::EC2::RouteTable', RouteTableId)) return;
+  if (table === undefined) return;
   addResource(facts, 'AWS::EC2::SubnetRouteTableAssociation', SubnetId, { SubnetId, RouteTableId });
+  if (isOwned(facts, 'AWS::EC2::RouteTable', RouteTableId)) return;
   addResource(facts, 'AWS::EC2::RouteTable', RouteTableId, pickMembers(table, ['VpcId']));
   for (const route of table.Routes ?? []) {
     const {

@@ -1,8 +1,15 @@
 import { assertDefined } from '../../../base/common/index.ts';
+import { certificateReader } from './certificates.ts';
 import { readCluster } from './clusters.ts';
 import { readDeployedStack, readExports } from './deployed-stacks.ts';
+import {
+  balancerReader,
+  listenerReader,
+  listenerRuleReader,
+  targetGroupReader,
+} from './load-balancing.ts';
 import { readImage, readLogGroup, readParameter, readSecret } from './named-resources.ts';
-import { readNetwork } from './network.ts';
+import { natGatewayReader, networkReader } from './network.ts';
 import type { AnyReader, Reader } from './reader.ts';
 import { readRole } from './roles.ts';
 
@@ -96,29 +103,22 @@ const clusterReader: Reader = {
   },
 };
 
-const networkReader: Reader<readonly string[]> = {
-  actions: [
-    'ec2:DescribeRouteTables',
-    'ec2:DescribeSecurityGroups',
-    'ec2:DescribeSubnets',
-    'ec2:DescribeVpcEndpoints',
-  ],
-  isRequired: true,
-  describe: (ids) => ids.join(', '),
-  find: ({ templates }) => [[...templates.references.network]],
-  read: readNetwork,
-};
-
 /** One entry for each kind of resource that `check` and `deploy` read. */
 export const READERS: readonly AnyReader[] = [
+  balancerReader,
+  certificateReader,
   clusterReader,
   exportsReader,
   imageReader,
+  listenerReader,
+  listenerRuleReader,
   logGroupReader,
+  natGatewayReader,
   networkReader,
   parameterNameReader,
   parameterValueReader,
   roleReader,
   secretReader,
   stackReader,
+  targetGroupReader,
 ];

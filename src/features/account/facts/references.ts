@@ -1,5 +1,6 @@
 import { listNetworkIds } from '../../../aws/ec2/index.ts';
 import {
+  collectAtPath,
   containsPlaceholder,
   extractName,
   filterObjects,
@@ -26,6 +27,9 @@ export type References = {
     | 'roles'
     | 'images'
     | 'network'
+    | 'natGateways'
+    | 'balancing'
+    | 'certificates'
     | 'clusters'
     | 'instanceClusters']: Set<string>;
 };
@@ -43,6 +47,9 @@ export function listReferences(stacks: readonly CompiledStack[]): References {
     roles: new Set(),
     images: new Set(),
     network: new Set(),
+    natGateways: new Set(),
+    balancing: new Set(),
+    certificates: new Set(),
     clusters: new Set(),
     instanceClusters: new Set(),
   };
@@ -67,7 +74,7 @@ export function listReferences(stacks: readonly CompiledStack[]): References {
     }
     for (const resource of Object.values(resources)) {
       addDynamicReferences(resource, add);
-      for (const id of listNetworkIds(resource.properties)) add('network', id);
+      addNetworkReferences(resource, add);
     }
     for (const resource of expandExpressServices(Object.values(resources))) {
       if (resource.type === 'AWS::ECS::Service') addCluster(resource, add);
@@ -76,6 +83,30 @@ export function listReferences(stacks: readonly CompiledStack[]): References {
     }
   }
   return found;
+}
+
+const BALANCING_TYPE = /^AWS::(ElasticLoadBalancingV2::|ECS::|AutoScaling::AutoScalingGroup$)/;
+const BALANCING_PATHS = [
+  'ListenerArn',
+  'LoadBalancerArn',
+  'TargetGroupARNs',
+  'LoadBalancers.TargetGroupArn',
+  ...['AlternateTargetGroupArn', 'ProductionListenerRule', 'TestListenerRule'].map(
+    (name) => `LoadBalancers.AdvancedConfiguration.${name}`,
+  ),
+  ...['Actions', 'DefaultActions'].flatMap((actions) => [
+    `${actions}.TargetGroupArn`,
+    `${actions}.ForwardConfig.TargetGroups.TargetGroupArn`,
+  ]),
+];
+
+function addNetworkReferences({ type, properties }: ResourceModel, add: AddReference): void {
+  for (const id of listNetworkIds(properties)) add('network', id);
+  if (type === 'AWS::EC2::Route') add('natGateways', properties['NatGatewayId']);
+  if (!BALANCING_TYPE.test(type)) return;
+  const collect = (path: string) => collectAtPath(properties, path);
+  for (const arn of BALANCING_PATHS.flatMap(collect)) add('balancing', arn);
+  for (const arn of collect('Certificates.CertificateArn')) add('certificates', arn);
 }
 
 function addDynamicReferences({ properties }: ResourceModel, add: AddReference): void {
