@@ -30,6 +30,8 @@ const EXTERNAL_TYPES = [
   'AWS::ElasticLoadBalancingV2::TargetGroup',
   'AWS::IAM::ManagedPolicy',
   'AWS::IAM::Role',
+  'AWS::RDS::DBCluster',
+  'AWS::RDS::DBInstance',
   'AWS::SecretsManager::ResourcePolicy',
 ];
 

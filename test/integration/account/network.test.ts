@@ -33,6 +33,7 @@ const NAT = 'nat-0123456789abcdef0';
 const TARGET_GROUP = toArn('elasticloadbalancing', 'targetgroup/shop/73e2d6bc24d8a067');
 const RULE = `${LISTENER.replace(':listener/', ':listener-rule/')}/9683b2d02a6cabee`;
 const CERTIFICATE = toArn('acm', 'certificate/0f6c7a52-3d1e-4b7a-9c55-1e2f3a4b5c6d');
+const DATABASE = `orders.c9akciq32bqp.${REGION}.rds.amazonaws.com`;
 
 const BLOCKED = { result: 'fails', says: /TASK-CANNOT-REACH: The load balancer/ } as const;
 const NO_ACCESS = { result: 'fails', says: /TASK-CANNOT-REACH: The task cannot reach/ } as const;
@@ -89,6 +90,16 @@ function useCertificate(setup: Setup, Status: string | null, CertificateArn = CE
   addListener(setup, { Protocol: 'HTTPS', Certificates: [{ CertificateArn }] });
   setup.account.handlers['acm:DescribeCertificate'] = () =>
     Status === null ? reject('ResourceNotFoundException') : { Certificate: { Status } };
+}
+
+function useDatabase({ account, container }: Setup, host: string, source: string): void {
+  container.Environment = [{ Name: 'DATABASE_URL', Value: `postgres://${host}:5432/shop` }];
+  account.groups.push(createGroup(OTHER_GROUP, admit(5432, source)));
+  const model = { Endpoint: { Address: DATABASE, Port: '5432' }, VPCSecurityGroups: [OTHER_GROUP] };
+  account.handlers['cloudcontrol:GetResource'] = ({ Identifier }) =>
+    Identifier === 'orders'
+      ? { ResourceDescription: { Properties: JSON.stringify(model) } }
+      : reject('ResourceNotFoundException');
 }
 
 /** Makes the subnets of the tasks private, and adds a public one with a NAT gateway. */
@@ -271,7 +282,7 @@ testScenarios({
   },
   'an existing target group without a load balancer': {
     arrange: (setup, isFaulty) => useTargetGroup(setup, isFaulty ? { LoadBalancerArns: [] } : {}),
-    fault: fails(/load balancer/),
+    fault: fails(/targetGroupArn .* does not have an/),
   },
   'an existing target group that a rule of the stack attaches': {
     arrange(setup) {
@@ -331,7 +342,18 @@ testScenarios({
   },
   'a certificate that awaits validation': {
     arrange: (setup, isFaulty) => useCertificate(setup, isFaulty ? 'PENDING_VALIDATION' : 'ISSUED'),
-    fault: fails(/must have a fully-qualified domain name/),
+    fault: fails(/must have a fully-qualified domain/),
+  },
+  'an expired certificate': {
+    arrange: (setup, isFaulty) => useCertificate(setup, isFaulty ? 'EXPIRED' : 'ISSUED'),
+    fault: { result: 'not checked', says: /its status is EXPIRED/ },
+  },
+  'a database whose group blocks the tasks': {
+    arrange: (setup, isFaulty) => useDatabase(setup, DATABASE, isFaulty ? BALANCER_GROUP : TASK_GROUP),
+    fault: { result: 'warns', says: /CONNECTION-BLOCKED/ },
+  },
+  'a database of another account with the same identifier': {
+    arrange: (setup) => useDatabase(setup, DATABASE.replace('c9ak', 'zzzz'), BALANCER_GROUP),
   },
   'a deleted certificate': {
     arrange: (setup, isFaulty) => useCertificate(setup, isFaulty ? null : 'ISSUED'),

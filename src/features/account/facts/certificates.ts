@@ -4,6 +4,9 @@ import { ABSENT, type Reader } from './reader.ts';
 
 const TYPE = 'AWS::CertificateManager::Certificate';
 
+/** AWS does not document whether a listener rejects these. */
+const UNDECIDED = ['EXPIRED', 'INACTIVE', 'REVOKED'];
+
 /** Reads the status of the certificates that listeners use. */
 export const certificateReader: Reader = {
   actions: ['acm:DescribeCertificate'],
@@ -27,6 +30,11 @@ export const certificateReader: Reader = {
     }
     const Status = reply.Certificate?.Status;
     if (Status !== undefined) addResource(facts, TYPE, arn, { Status });
+    if (Status !== undefined && UNDECIDED.includes(Status))
+      facts.unchecked.push({
+        subject: `whether the load balancer and its clients accept certificate ${arn}`,
+        reason: `its status is ${Status}`,
+      });
     return Status;
   },
 };

@@ -1,6 +1,7 @@
 import { assertDefined } from '../../../base/common/index.ts';
 import { certificateReader } from './certificates.ts';
 import { readCluster } from './clusters.ts';
+import { databaseReader } from './databases.ts';
 import { readDeployedStack, readExports } from './deployed-stacks.ts';
 import {
   balancerReader,
@@ -108,6 +109,7 @@ export const READERS: readonly AnyReader[] = [
   balancerReader,
   certificateReader,
   clusterReader,
+  databaseReader,
   exportsReader,
   imageReader,
   listenerReader,
