@@ -349,7 +349,8 @@ testScenarios({
     fault: { result: 'not checked', says: /its status is EXPIRED/ },
   },
   'a database whose group blocks the tasks': {
-    arrange: (setup, isFaulty) => useDatabase(setup, DATABASE, isFaulty ? BALANCER_GROUP : TASK_GROUP),
+    arrange: (setup, isFaulty) =>
+      useDatabase(setup, DATABASE, isFaulty ? BALANCER_GROUP : TASK_GROUP),
     fault: { result: 'warns', says: /CONNECTION-BLOCKED/ },
   },
   'a database of another account with the same identifier': {

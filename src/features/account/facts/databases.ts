@@ -12,7 +12,8 @@ import type { Reader } from './reader.ts';
 import { isCreatedBy, listResources } from './references.ts';
 
 /** The first label of an endpoint is the identifier of its instance or cluster. */
-const HOST = /[a-z][a-z0-9-]{0,62}\.(?:cluster-(?:ro-)?)?[a-z0-9]{12}\.[a-z0-9-]{1,30}\.rds\.amazonaws\.com/g;
+const HOST =
+  /[a-z][a-z0-9-]{0,62}\.(?:cluster-(?:ro-)?)?[a-z0-9]{12}\.[a-z0-9-]{1,30}\.rds\.amazonaws\.com/g;
 
 const INSTANCE = {
   type: 'AWS::RDS::DBInstance',
