@@ -329,6 +329,13 @@ testScenarios({
     },
     fault: BLOCKED,
   },
+  'an update behind the load balancer of a deployed network stack': {
+    arrange(setup) {
+      addNetworkStack(setup, 8080);
+      setup.account.stacks['web'] = { template: structuredClone(setup.template) };
+      setup.container.Environment = [{ Name: 'RELEASE', Value: '2' }];
+    },
+  },
   'a new group as the only source, if the load balancer cannot be read': {
     arrange(setup, isFaulty) {
       const { Resources } = setup.template;

@@ -66,6 +66,7 @@ const HEALTHY: Answers = {
     Subnets: [{ SubnetId: 'subnet-01', VpcId: 'vpc-01', CidrBlock: '10.0.0.0/24' }],
   },
   DescribeRouteTables: withRoutes(NAT),
+  DescribeNatGateways: {},
   DescribeVpcEndpoints: {},
   DescribeSecurityGroups: withGroup({ IpPermissionsEgress: [ANYWHERE] }),
   GetRole: {
