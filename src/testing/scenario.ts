@@ -7,21 +7,29 @@ type ByName<Value> = { readonly [name: string]: Value };
 type PullResult = 'ok' | 'not-found' | 'denied' | 'timeout';
 type Response = 'success' | 'failed' | 'never';
 type ExternalType =
-  | `AWS::EC2::${'Route' | 'RouteTable' | 'SecurityGroup' | 'VPCEndpoint'}`
+  | 'AWS::CertificateManager::Certificate'
+  | `AWS::EC2::${'NatGateway' | 'Route' | 'RouteTable' | 'SecurityGroup' | 'VPCEndpoint'}`
   | `AWS::EC2::${'Subnet' | 'SubnetRouteTableAssociation'}`
   | 'AWS::ECR::Repository'
+  | `AWS::ElasticLoadBalancingV2::${'Listener' | 'ListenerRule' | 'LoadBalancer' | 'TargetGroup'}`
   | `AWS::IAM::${'ManagedPolicy' | 'Role'}`
+  | `AWS::RDS::${'DBCluster' | 'DBInstance'}`
   | 'AWS::SecretsManager::ResourcePolicy';
 type MissingKind =
+  | 'certificates'
   | 'clusters'
   | 'exports'
+  | 'listener_rules'
+  | 'listeners'
+  | 'load_balancers'
   | 'log_groups'
   | 'roles'
   | 'secrets'
   | 'security_groups'
   | 'ssm'
   | 'stacks'
-  | 'subnets';
+  | 'subnets'
+  | 'target_groups';
 
 export type ParameterValues = ByName<Scalar | readonly Scalar[]>;
 
