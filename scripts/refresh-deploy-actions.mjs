@@ -13,7 +13,8 @@ import {
 } from './refresh-data.mjs';
 
 /** The services that container stacks commonly use. Review the entries of one that you add. */
-const SERVICES = `ApplicationAutoScaling AppRunner AutoScaling CertificateManager CloudFront CloudWatch
+const SERVICES =
+  `ApplicationAutoScaling AppRunner AutoScaling CertificateManager CloudFront CloudWatch
   CodeBuild CodeDeploy CodePipeline DynamoDB EC2 ECR ECS EFS ElastiCache ElasticLoadBalancingV2 Events
   IAM KMS Lambda Logs RDS Route53 S3 Scheduler SecretsManager ServiceDiscovery SNS SQS SSM
   StepFunctions WAFv2`.split(/\s+/);

@@ -91,10 +91,9 @@ export function addCheckCommand(program: Command, context: CliContext): void {
   for (const add of [addVerificationOptions, addTimeoutOption, addEnvironmentOptions]) add(command);
   addContainerOptions(command.optionsGroup('Docker options:'));
   addWarningOptions(command);
-  addAccountOptions(
-    command,
-    'Check the project as an update of its deployed stacks (read-only)',
-  ).option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
+  addAccountOptions(command, 'Check the project as an update of its deployed stacks (read-only)')
+    .option('--role-arn <arn>', 'Check the permissions of the role that deploys')
+    .option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
   command.optionsGroup('Output options:');
   for (const add of [addProgressOption, addResultOptions, addReportOption]) add(command);
   command.action(async (directory: string) => {

@@ -67,6 +67,7 @@ export interface DeployFlags
     KubernetesFlags {
   readonly registry?: string;
   readonly saveScenario?: string;
+  readonly roleArn?: string;
   readonly onFailure?: 'ROLLBACK' | 'DO_NOTHING' | 'DELETE';
   readonly disableRollback?: true;
   readonly timeoutInMinutes?: number;
@@ -98,7 +99,7 @@ export interface CheckFlags
   extends Omit<RunFlags, 'stateDir' | 'lockTimeout' | 'failFast'>,
     Pick<TemplateFlags, 'parameterOverrides' | 'dockerfile' | 'image' | 'tags'>,
     Pick<DeployFlags, 'runFunctions' | 'checkImages' | 'importExistingResources'>,
-    Pick<DeployFlags, 'secretsFile' | 'publish' | 'awsEndpoint' | 'timing'>,
+    Pick<DeployFlags, 'secretsFile' | 'roleArn' | 'publish' | 'awsEndpoint' | 'timing'>,
     AccountFlags,
     WarningFlags {
   readonly saveScenario?: string;

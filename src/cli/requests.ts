@@ -125,6 +125,7 @@ export function toDeployRequest(
       endpointUrl: flags.endpointUrl,
       mfaCodeProvider: flags.mfaCodeProvider,
       saveScenario: flags.saveScenario,
+      roleArn: flags.roleArn,
       app: flags.app,
       context: flags.context,
       allowAppCredentials: flags.allowAppCredentials,

@@ -73,6 +73,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     ...(flags.allEnvironments && { allEnvironments: true }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
     ...omitUndefined({ region, account, scenario, failOn, ignore }),
+    ...omitUndefined({ roleArn: flags.roleArn }),
     ...omitUndefined({ assembly: flags.assembly, baseAssembly: flags.baseAssembly }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),
     ...omitUndefined({ tags, runFunctions, checkImages, importExistingResources }),

@@ -74,10 +74,9 @@ export function addDeployCommand(program: Command, context: CliContext): void {
     .addHelpText('after', DEPLOY_EXAMPLES);
   const groups = [addTemplateOptions, addImportOption, addDeployOptions];
   for (const add of [...groups, addWarningOptions, addRunOptions, addReportOption]) add(command);
-  addAccountOptions(
-    command,
-    'Read the deployed stack and what it refers to; deploy locally',
-  ).option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
+  addAccountOptions(command, 'Read the deployed stack and what it refers to; deploy locally')
+    .option('--role-arn <arn>', 'Check the permissions of the role that deploys')
+    .option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
   addCommonOptions(command, addResultOptions).action(async () => {
     const { runDeploy } = await import('./run-stacks.ts');
     await runDeploy(command.args, command.opts<DeployFlags>(), context);

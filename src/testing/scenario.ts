@@ -165,6 +165,26 @@ export interface WorldScenario {
     readonly reason: string;
     readonly action?: string;
   }[];
+  /** What the roles that deploy may do, by ARN. */
+  readonly deploying_roles?: ByName<{
+    readonly stacks?: readonly string[];
+    readonly kind?: 'service' | 'caller' | 'untrusted' | 'missing';
+    readonly answers?: readonly {
+      readonly action: string;
+      readonly resource: string;
+      readonly passed_to?: string;
+      readonly of?: string;
+      readonly arn?: string;
+      readonly decision:
+        | 'allowed'
+        | 'unknown'
+        | 'ungranted'
+        | 'implicit'
+        | 'explicit'
+        | 'boundary'
+        | 'organization';
+    }[];
+  }>;
   /** Reads that failed in `deploy --from-aws`. Any entry prevents the verdict `stable`. */
   readonly unread?: { readonly [Kind in 'exports' | 'stacks' | 'resources']?: readonly string[] };
   /** Deployed stacks by name. They are the base of the update. */

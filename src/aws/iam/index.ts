@@ -26,4 +26,4 @@ export { evaluateEndpointPolicy, isAllowedByResourcePolicy } from './resource-po
 export type { IamPolicy, IamSnapshot, RegionalStores } from './snapshot.ts';
 export { countStoreChanges, findProfileRole, findRole, getIamSnapshot } from './snapshot.ts';
 export { hasAuthorizationTags } from './tags.ts';
-export { authorizeAssumeRole } from './trust-policies.ts';
+export { authorizeAssumeRole, matchServicePrincipal } from './trust-policies.ts';

@@ -184,6 +184,7 @@ const CATALOG = {
   'NOT-SIMULATED': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'success' },
   'SCENARIO-NOT-APPLIED': { warning: 'risk', title: 'own', scenario: [] },
   'SETTING-NOT-USED': { warning: 'advice', title: 'own', scenario: [] },
+  'DEPLOY-ROLE-DENIED': { warning: 'risk', title: 'own', scenario: [] },
   'FACTS-UNREAD': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'success' },
   'VALUE-INVENTED': { warning: 'risk', title: 'own', scenario: [], leavesOpen: 'failure' },
   'RESOURCE-FAILED': {

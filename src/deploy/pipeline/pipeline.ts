@@ -29,6 +29,7 @@ import { addAppSources } from './app-sources.ts';
 import { restateCandidates } from './candidates/index.ts';
 import { toCdkTerms } from './cdk-terms.ts';
 import { addCoverage } from './coverage.ts';
+import { checkDeployingRole } from './deploying-role.ts';
 import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
 import { moveToEndangeredStacks } from './endangered-stacks.ts';
 import { locateFindings } from './failure-locations.ts';
@@ -105,6 +106,7 @@ const PIPELINE = {
     'placeholder-images': (all, context) =>
       addPlaceholderImages(all, context, (options) => extendCommand(context.request, all, options)),
     coverage: addCoverage,
+    'deploying-role': (all, context) => all.map((outcome) => checkDeployingRole(outcome, context)),
   } satisfies Record<string, InspectionStage>,
   // The caller adds the AWS prediction and verified fixes here, because they run deployments.
   report: {

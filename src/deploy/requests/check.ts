@@ -9,7 +9,7 @@ export interface CheckRequest
     Pick<DeployRequest, 'tags' | 'runFunctions' | 'checkImages' | 'importExistingResources'>,
     Pick<
       DeployRequest,
-      'secretsFile' | 'publish' | 'awsEndpoint' | 'timing' | 'stabilizeTimeoutMs'
+      'secretsFile' | 'roleArn' | 'publish' | 'awsEndpoint' | 'timing' | 'stabilizeTimeoutMs'
     >,
     AwsAccess,
     HostOptions,

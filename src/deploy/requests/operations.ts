@@ -133,6 +133,12 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, K
   readonly fromAws?: boolean;
   /** With `fromAws`: a file that receives what was read, as a scenario. @default - none */
   readonly saveScenario?: string;
+  /**
+   * The ARN of the role that deploys on AWS. `fromAws` checks its permissions.
+   *
+   * @default - the role of the cloud assembly or of the deployed stack
+   */
+  readonly roleArn?: string;
   /** Set to false to only store a change set. @default true */
   readonly execute?: boolean;
   /** The name of the stored change set. @default - generated, and reported through `note` */

@@ -3,6 +3,7 @@ import {
   DEFAULT_ACCOUNT,
   DEFAULT_REGION,
   type Environment,
+  getPartition,
   indexOrigins,
   isObject,
   type JsonObject,
@@ -70,6 +71,8 @@ export interface StackTarget {
   readonly resourcesToImport?: readonly ResourceToImport[];
   /** Capabilities are implied, as with `cdk deploy`. */
   readonly fromAssembly: boolean;
+  /** The ARN of the role that the assembly passes to CloudFormation. */
+  readonly executionRole?: string;
   /** Existing subnets from the CDK app's context lookups. */
   readonly lookedUp?: ContextSubnets;
   readonly builds?: ImageBuilds;
@@ -389,9 +392,15 @@ function toAssemblyTarget(
   const parameters = Object.fromEntries(
     Object.entries(all).filter(([name]) => names.includes(name)),
   );
+  const env = { accountId: accountId ?? place.accountId, region: region ?? place.region };
+  const executionRole = artifact.executionRole
+    ?.replaceAll(/\$\{AWS::Partition\}/g, getPartition(env.region))
+    .replaceAll(/\$\{AWS::AccountId\}/g, env.accountId)
+    .replaceAll(/\$\{AWS::Region\}/g, env.region);
   return {
     stackName,
-    place: { accountId: accountId ?? place.accountId, region: region ?? place.region },
+    place: env,
+    ...(executionRole !== undefined && { executionRole }),
     unsetEnvFields: unsetEnvFields.filter((field) => own[field] === undefined),
     template,
     files: { folder: dirname(templateFile), assets: artifact.files, world },

@@ -37,9 +37,12 @@ export async function deployFromAws(
     const account = await readAccountId(reader);
     const targets = await openApp({ account: own?.account ?? account, ...request, region }, own);
     for (const stack of targets.stacks) validateEnvironment(stack, account, region);
-    const scenario = await readFacts(reader, { ...EMPTY_SCENARIO, ...own, account, region }, [
-      targets.stacks,
-    ]);
+    const scenario = await readFacts(
+      reader,
+      { ...EMPTY_SCENARIO, ...own, account, region },
+      [targets.stacks],
+      { roleArn: request.roleArn },
+    );
     const notes = [
       `Read account ${account} in ${region} with read-only calls`,
       ...targets.stacks.map((stack) => describeBase(stack, scenario)),

@@ -36,6 +36,7 @@ import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
 import { saveResults } from '../../deploy/workspace/stored-results.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import { ROLE_ARN } from '../../input/scenario/index.ts';
 import { buildUndeployedResult } from '../../output/result/index.ts';
 import { isRealTime, selectContainerRuntime } from '../../runtime/backends/backends.ts';
 import {
@@ -167,6 +168,11 @@ export function validateOptions(request: ResolvedDeploy): void {
   if (request.baseParameters !== undefined && request.base === undefined) {
     throw new UserError('InvalidOption', '--base-parameters requires --base', {
       hint: 'Specify the deployed version with --base. It can be the same file as the target.',
+    });
+  }
+  if (request.roleArn !== undefined && !ROLE_ARN.test(request.roleArn)) {
+    throw new UserError('InvalidOption', '--role-arn must be the ARN of an IAM role', {
+      hint: 'Specify an ARN such as arn:aws:iam::123456789012:role/deploy.',
     });
   }
   const { profile, endpointUrl, saveScenario } = request;

@@ -73,6 +73,7 @@ function readStackArtifact(
   const properties = [...artifact, 'properties'];
   const assets = readAssetManifests(id, manifest, notes);
   const metadataFile = getStringAt(document, [...artifact, 'additionalMetadataFile']);
+  const executionRole = getStringAt(document, [...properties, 'cloudFormationExecutionRoleArn']);
   // The metadata file is large, and only the legacy synthesizer stores assets in it.
   const metadata =
     assets.length === 0 && metadataFile !== undefined
@@ -92,6 +93,7 @@ function readStackArtifact(
     assetParameters: legacy.assetParameters,
     tags: { ...legacy.tags, ...getStringMapAt(document, [...properties, 'tags']) },
     ...parseEnvironment(document, [...artifact, 'environment']),
+    ...(executionRole !== undefined && { executionRole }),
     dependencies,
     files: Object.assign({}, legacy.files, ...assets.map(({ files }) => files)),
     images: Object.assign({}, legacy.images, ...assets.map(({ images }) => images)),

@@ -29,6 +29,8 @@ export interface StackArtifact {
   /** Omitted for an environment-agnostic stack (CloudFormation rule K5). */
   readonly account?: string;
   readonly region?: string;
+  /** The role that CloudFormation assumes. It can contain pseudo parameters. */
+  readonly executionRole?: string;
   /** Artifact IDs of direct stack dependencies. */
   readonly dependencies: readonly string[];
   /** Files to upload, including nested templates. */

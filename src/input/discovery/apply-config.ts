@@ -24,6 +24,7 @@ export function applyProjectConfig(
   validatePaths(config, discovered);
   const { account, region, scenario, ignore, images, apps, containers, taskDefinitions } =
     config.settings;
+  const { roleArn } = config.settings;
   const discover = restrictSources(discovered, config, files);
   const { choices, ...linked } = configureStacks(discover, config, files);
   return {
@@ -31,6 +32,7 @@ export function applyProjectConfig(
     ...(account !== undefined && { account }),
     ...(region !== undefined && { region }),
     ...(scenario !== undefined && { scenario }),
+    ...(roleArn !== undefined && { roleArn }),
     ...(ignore !== undefined && { ignore }),
     ...(images !== undefined && { images: images.map((image) => completeImage(files, image)) }),
     ...(containers !== undefined && {

@@ -23,6 +23,7 @@ import {
   orEmpty,
   orNone,
   parameterValue,
+  ROLE_ARN,
   region,
   type ScenarioNode,
   shape,
@@ -210,6 +211,10 @@ const taskDefinition = shape(
 const SETTINGS = {
   account: documented('The 12-digit AWS account ID, in quotes.', account),
   region,
+  roleArn: documented(
+    'The role that deploys, as with --role-arn.',
+    stringMatching(ROLE_ARN, 'the ARN of an IAM role', 'arn:aws:iam::123456789012:role/deploy'),
+  ),
   scenario: documented('A scenario file.', path),
   ignore: documented('The codes of warnings to suppress.', orNone(listOf(findingCode))),
   parameters: documented('Values for every stack that declares the parameter.', values),

@@ -21,6 +21,7 @@ export interface Project {
   /** If set, no others are searched for. */
   readonly taskDefinitions?: readonly ProjectTaskDefinition[];
   readonly scenario?: string;
+  readonly roleArn?: string;
   readonly account?: string;
   readonly region?: string;
   /** The codes of warnings to suppress. */

@@ -24,3 +24,4 @@ export type { ImageBehavior, ProcessBehavior, PullResult, Scenario } from './sce
 export { SAVED_HEADER } from './scenario.ts';
 export { serializeScenario } from './serialize-scenario.ts';
 export { account, parameterValue, region } from './setting-parsers.ts';
+export { ROLE_ARN } from './world-parsers.ts';

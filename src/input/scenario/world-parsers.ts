@@ -156,6 +156,34 @@ const deployedStack = shape(
   ['template'],
 );
 
+export const ROLE_ARN = /^arn:aws[a-z-]*:iam::\d{12}:role\/([!-~]+\/)?[\w+=,.@-]{1,64}$/;
+
+const roleAnswer = shape(
+  {
+    action: text,
+    resource: documented('The ARN, with * for what only the deployment determines.', text),
+    passed_to: documented('The service to which a role is passed.', text),
+    of: documented('A deployed resource, as <stack>/<logical ID>.', text),
+    arn: documented('The ARN of that resource.', text),
+    decision: oneOf(
+      'allowed',
+      'unknown',
+      'ungranted',
+      'implicit',
+      'explicit',
+      'boundary',
+      'organization',
+    ),
+  },
+  ['action', 'resource', 'decision'],
+);
+
+const deployingRole = shape({
+  stacks: documented('The stacks that the role deploys.', names),
+  kind: oneOf('service', 'caller', 'untrusted', 'missing'),
+  answers: documented("The results of IAM's policy simulation.", listOf(roleAnswer)),
+});
+
 /** Validates the sections of `world` without converting their values. */
 export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
   subnets: documented(
@@ -195,6 +223,7 @@ export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
   artifacts: documented('Local files by s3://bucket/key or nested template URL.', mapOf(text)),
   exports: documented('The values of exports from other stacks, by name.', keysAndValues),
   resources: documented('The properties of network and IAM resources, by type and ID.', resources),
+  deploying_roles: documented('What the roles that deploy may do, by ARN.', mapOf(deployingRole)),
   missing: documented(
     'What does not exist. With this key, instances, log_groups, secrets and ssm are not complete lists.',
     missing,

@@ -65,8 +65,8 @@ export function judgeResult({
 }
 
 /**
- * Records that the new version of a stack's service does not start. CloudFormation can still
- * complete the update, or have none to make.
+ * Records a failure that the local operation does not show: the new version of a service does not
+ * start, or the role that deploys is denied.
  *
  * @param otherwise - The verdict if the operation itself did not fail
  */

@@ -851,6 +851,8 @@ SCENARIO-NOT-APPLIED: { reason: A scenario changed while the template stayed the
 
 SETTING-NOT-USED: { reason: It depends on the configuration file }
 
+DEPLOY-ROLE-DENIED: { reason: It depends on the policies of a role in an AWS account }
+
 FACTS-UNREAD: { reason: A call to an AWS account failed }
 
 VALUE-INVENTED:

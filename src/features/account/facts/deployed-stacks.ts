@@ -30,6 +30,7 @@ export async function readDeployedStack(facts: Facts, head: StackTarget): Promis
       facts.unread.resources.push(
         `Stack ${stackName} is in ${status}, so it may not match its template`,
       );
+    if (stack.RoleARN !== undefined) facts.serviceRoles.set(stackName, stack.RoleARN);
     // Each nested stack is named as in `toProvisionalName`.
     const templates = new Map<string, string>();
     const tree = { root: stackName, templates };

@@ -5,6 +5,7 @@ import {
   type JsonValue,
 } from '../../../base/common/index.ts';
 import type { AccountReader } from '../../../base/sdk/index.ts';
+import type { RoleFacts } from '../../../deploy/checks/deploying-role/role-facts.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { UncheckedFact } from '../../../output/result/index.ts';
@@ -67,6 +68,11 @@ export interface Facts {
   readonly deployed: DeployedResource[];
   /** The name of the root stack, by the ID of each deployed stack that was read. */
   readonly roots: Map<string, string>;
+  /** The deploying role that the user names. */
+  readonly roleArn?: string | undefined;
+  /** The service role of each deployed stack that has one. */
+  readonly serviceRoles: Map<string, string>;
+  readonly deployingRoles: Map<string, RoleFacts>;
   readonly exports: Map<string, string>;
   readonly ssm: Map<string, JsonValue>;
   readonly secrets: Map<string, true>;
@@ -96,6 +102,8 @@ export function createFacts(
     owned: new Map(),
     deployed: [],
     roots: new Map(),
+    serviceRoles: new Map(),
+    deployingRoles: new Map(),
     exports: new Map(),
     ssm: new Map(),
     secrets: new Map(),
@@ -156,6 +164,7 @@ export function toScenario(facts: Facts): Scenario {
     exports: toSortedObject(facts.exports),
     ssm: toSortedObject(facts.ssm),
     secrets: toSortedObject(facts.secrets),
+    deploying_roles: toSortedObject(facts.deployingRoles),
     log_groups: facts.logGroups.toSorted(),
     instances: facts.instances.toSorted((a, b) =>
       JSON.stringify(a).localeCompare(JSON.stringify(b)),

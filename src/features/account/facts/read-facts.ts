@@ -22,15 +22,20 @@ import { listReferences } from './references.ts';
  * @param own - The user's scenario, with the account and Region. It takes precedence.
  * @param groups - The stacks of each throwaway account, in deployment order
  * @param listsAbsent - Also lists the stacks and exports that do not exist
+ * @param roleArn - The deploying role that the user names
  * @throws UserError if the credentials or a deployed template are invalid
  */
 export async function readFacts(
   reader: AccountReader,
   own: Scenario,
   groups: readonly (readonly StackTarget[])[],
-  { listsAbsent = false } = {},
+  { listsAbsent = false, roleArn }: { listsAbsent?: boolean; roleArn?: string | undefined } = {},
 ): Promise<Scenario> {
-  const facts = { ...createFacts(reader, own, groups.flat()), reader: restrictReader(reader, []) };
+  const facts = {
+    ...createFacts(reader, own, groups.flat()),
+    reader: restrictReader(reader, []),
+    roleArn,
+  };
   const undescribed = [...facts.targets.keys()].filter(
     (name) => findDeployedStack(own.world, name) === undefined,
   );

@@ -3,6 +3,7 @@ import { certificateReader } from './certificates.ts';
 import { readCluster } from './clusters.ts';
 import { databaseReader } from './databases.ts';
 import { readDeployedStack, readExports } from './deployed-stacks.ts';
+import { deployingRoleReader } from './deploying-role.ts';
 import {
   balancerReader,
   listenerReader,
@@ -110,6 +111,7 @@ export const READERS: readonly AnyReader[] = [
   certificateReader,
   clusterReader,
   databaseReader,
+  deployingRoleReader,
   exportsReader,
   imageReader,
   listenerReader,

@@ -33,6 +33,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
   return {
     ...DEFAULTS.deploy,
     ...(configured !== undefined && { scenario: resolveProjectPath(project, configured) }),
+    ...(project.roleArn !== undefined && { roleArn: project.roleArn }),
     ...options,
     target: project.directory,
     runtime,

@@ -50,7 +50,10 @@ export async function openWithAccount(
     const groups = selectEnvironment(opened.groups, given).map(({ stacks }) => stacks);
     const [first] = all;
     if (first !== undefined && groups.length === 0) throw createEnvironmentError(first, place);
-    const scenario = await readFacts(reader, given, groups, { listsAbsent: true });
+    const scenario = await readFacts(reader, given, groups, {
+      listsAbsent: true,
+      roleArn: request.roleArn,
+    });
     note?.(`Read account ${place.account} in ${place.region} with read-only calls`);
     if (own?.world['stacks'] !== undefined)
       note?.('The stacks under world.stacks of the scenario were not read again');
