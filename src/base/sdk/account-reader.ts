@@ -53,7 +53,7 @@ interface OpenedService extends ClientModule {
 }
 
 /** For each service, because AWS throttles them separately. */
-const MAX_CONCURRENT_READS = 8;
+export const MAX_CONCURRENT_READS = 8;
 const REQUEST_TIMEOUT_MS = 20 * SECOND_MS;
 
 /**

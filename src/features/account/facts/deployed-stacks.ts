@@ -137,11 +137,3 @@ async function addNestedTemplates(
 function toSection(name: string, section: JsonObject): JsonObject {
   return Object.keys(section).length === 0 ? {} : { [name]: section };
 }
-
-/** Returns undefined if the exports cannot be read. */
-export async function readExports({ reader, unread }: Facts) {
-  const all = await tryRead('the exports', unread.exports, () =>
-    readAll(reader, 'cloudformation', 'ListExports', {}),
-  );
-  return all && (all.Exports ?? []);
-}

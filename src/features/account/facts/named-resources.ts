@@ -112,11 +112,12 @@ export async function readLogGroup(
   });
 }
 
+/** AWS sorts log groups by name, so the exact name precedes the longer ones with that prefix. */
 export async function findLogGroup(reader: AccountReader, name: string) {
-  const { logGroups } = await readAll(reader, 'logs', 'DescribeLogGroups', {
-    logGroupNamePrefix: name,
-  });
-  return logGroups?.find(({ logGroupName }) => logGroupName === name);
+  const pages = reader.readPages('logs', 'DescribeLogGroups', { logGroupNamePrefix: name });
+  for await (const { logGroups = [] } of pages)
+    if (logGroups.length > 0) return logGroups.find(({ logGroupName }) => logGroupName === name);
+  return undefined;
 }
 
 const ECR_IMAGE =

@@ -11,9 +11,10 @@ import {
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { type Compilation, compileStacks } from './compile-stacks.ts';
+import { exportReader } from './exports.ts';
 import { addMissing, createFacts, type Facts, isOwned, toScenario, toTemplates } from './facts.ts';
 import { readFact, readNamedFacts } from './reader.ts';
-import { exportsReader, parameterValueReader, READERS, stackReader } from './readers.ts';
+import { parameterValueReader, READERS, stackReader } from './readers.ts';
 import { listReferences } from './references.ts';
 
 /**
@@ -75,11 +76,7 @@ async function readValues(
   groups: readonly (readonly StackTarget[])[],
 ): Promise<Versions> {
   const [imports, parameters] = [new Set<string>(), new Set<string>()];
-  const readExports = async () => {
-    const outcome = await readFact(facts, exportsReader, null);
-    return outcome.state === 'present' ? outcome.value : undefined;
-  };
-  let exports: ReturnType<typeof readExports> | undefined;
+  const absent: string[] = [];
   for (;;) {
     const scenario = toScenario(facts);
     const parts: Versions[] = [];
@@ -94,8 +91,9 @@ async function readValues(
       );
       for (const name of takeNew(imports, external)) {
         newImports.push(name);
-        exports ??= readExports();
-        const found = (await exports)?.find(({ Name }) => Name === name);
+        const outcome = await readFact(facts, exportReader, name);
+        if (outcome.state === 'absent') absent.push(name);
+        const found = outcome.state === 'present' ? outcome.value : undefined;
         const root = facts.roots.get(found?.ExportingStackId ?? '');
         // The deployment creates the exports of its own stacks.
         if (found?.Value !== undefined && !targets.some(({ stackName }) => stackName === root))
@@ -113,11 +111,10 @@ async function readValues(
       parts.flatMap((part) => listUsed(part, 'parameterValues')),
     );
     if (newImports.length + newParameters.length === 0) {
-      const existing = await exports;
       // A stack that could not be compiled may provide any export.
-      if (existing === undefined || joined.head.errors.length > 0) return joined;
-      const known = [...existing.map(({ Name }) => Name), ...listExportNames([joined.head])];
-      for (const name of imports) if (!known.includes(name)) addMissing(facts, 'exports', name);
+      if (joined.head.errors.length > 0) return joined;
+      const known = listExportNames([joined.head]);
+      for (const name of absent) if (!known.includes(name)) addMissing(facts, 'exports', name);
       return joined;
     }
     await Promise.all(newParameters.map((name) => readFact(facts, parameterValueReader, name)));

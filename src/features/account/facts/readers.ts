@@ -2,8 +2,9 @@ import { assertDefined } from '../../../base/common/index.ts';
 import { certificateReader } from './certificates.ts';
 import { readCluster } from './clusters.ts';
 import { databaseReader } from './databases.ts';
-import { readDeployedStack, readExports } from './deployed-stacks.ts';
+import { readDeployedStack } from './deployed-stacks.ts';
 import { deployingRoleReader } from './deploying-role.ts';
+import { exportReader } from './exports.ts';
 import {
   balancerReader,
   listenerReader,
@@ -25,13 +26,6 @@ export const stackReader: Reader = {
   describe: (name) => `the deployed stack ${name}`,
   read: (facts, name) =>
     readDeployedStack(facts, assertDefined(facts.targets.get(name), 'the stack is a target')),
-};
-
-export const exportsReader: Reader<null, NonNullable<Awaited<ReturnType<typeof readExports>>>> = {
-  actions: ['cloudformation:ListExports'],
-  isRequired: true,
-  describe: () => 'the exports',
-  read: readExports,
 };
 
 export const parameterValueReader: Reader = {
@@ -112,7 +106,7 @@ export const READERS: readonly AnyReader[] = [
   clusterReader,
   databaseReader,
   deployingRoleReader,
-  exportsReader,
+  exportReader,
   imageReader,
   listenerReader,
   listenerRuleReader,
