@@ -37,7 +37,14 @@ test('deploy --from-aws reads an account from moto', async (t) => {
   const SubnetId = (await ec2.createSubnet({ VpcId, CidrBlock: '10.0.0.0/24' })).Subnet?.SubnetId;
   const RouteTableId = (await ec2.createRouteTable({ VpcId })).RouteTable?.RouteTableId;
   await ec2.associateRouteTable({ RouteTableId, SubnetId });
-  const { NatGateway } = await ec2.createNatGateway({ SubnetId });
+  const { Subnet: publicSubnet } = await ec2.createSubnet({ VpcId, CidrBlock: '10.0.1.0/24' });
+  const { RouteTable: publicTable } = await ec2.createRouteTable({ VpcId });
+  const GatewayId = (await ec2.createInternetGateway({})).InternetGateway?.InternetGatewayId;
+  const inPublicTable = { RouteTableId: publicTable?.RouteTableId };
+  await ec2.attachInternetGateway({ VpcId, InternetGatewayId: GatewayId });
+  await ec2.associateRouteTable({ ...inPublicTable, SubnetId: publicSubnet?.SubnetId });
+  await ec2.createRoute({ ...inPublicTable, DestinationCidrBlock: '0.0.0.0/0', GatewayId });
+  const { NatGateway } = await ec2.createNatGateway({ SubnetId: publicSubnet?.SubnetId });
   const route = { RouteTableId, DestinationCidrBlock: '0.0.0.0/0' };
   await ec2.createRoute({ ...route, NatGatewayId: NatGateway?.NatGatewayId });
   await ec2.createVpcEndpoint({
@@ -130,7 +137,7 @@ test('deploy --from-aws reads an account from moto', async (t) => {
   assert.doesNotMatch(stable.assumptions.join('\n'), /Subnet|Security group|Role|Log group|SSM/);
   const saved = readFileSync(join(clients.home, 'account.yml'), 'utf8');
   assert.doesNotMatch(saved, /hidden/);
-  assert.equal(Object.keys(parse(saved).world.resources).length, 8);
+  assert.equal(Object.keys(parse(saved).world.resources).length, 9);
 
   await ssm.putParameter({ Name: '/shop/tag', Type: 'String', Value: '2', Overwrite: true });
   assert.match(listTitles(await deploy('--from-aws')), /shop:2/);

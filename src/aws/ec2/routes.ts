@@ -259,8 +259,9 @@ function checkNatGateway(
     );
   if (nat === undefined || subnet === undefined) return viaNat;
   if (nat['ConnectivityType'] === 'private') {
-    // It can forward to another network that has internet access. Outside the stacks, that is unknown.
-    if (nat['NatGatewayId'] === undefined || hasRouteToOtherNetwork(topology, subnet))
+    // It can forward to another network that has internet access.
+    // For an existing gateway, which has a state, that is unknown.
+    if (state !== '' || hasRouteToOtherNetwork(topology, subnet))
       return toReachable(
         gateway,
         `The network behind private NAT gateway ${gateway} provides internet access`,

@@ -64,8 +64,7 @@ export function getTargetGroupAttachment(
 ): 'forwarded' | 'none' | 'outside' {
   if (getForwardingIndex(store)[targetGroup] !== undefined) return 'forwarded';
   const model = findResource(store, TARGET_GROUP, targetGroup);
-  if (model?.['TargetGroupArn'] !== undefined) return 'none';
-  if (model?.['LoadBalancerArns'] === undefined) return 'outside';
+  if (model === undefined || model['LoadBalancerArns'] === null) return 'outside';
   return listDescribedBalancers(store, targetGroup).length > 0 ? 'forwarded' : 'none';
 }
 

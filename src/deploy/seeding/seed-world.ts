@@ -11,6 +11,7 @@ import {
   type EnvironmentKey,
   getMember,
   isObject,
+  type JsonObject,
   type JsonValue,
 } from '../../base/common/index.ts';
 import type { ContextSubnets } from '../../input/assembly/index.ts';
@@ -88,11 +89,16 @@ const MISSING_TYPES = {
   target_groups: 'AWS::ElasticLoadBalancingV2::TargetGroup',
 };
 
+/** The properties that are unknown, not empty, if a scenario omits them. */
+const UNKNOWN: { readonly [type: string]: JsonObject } = {
+  [MISSING_TYPES.target_groups]: { LoadBalancerArns: null },
+};
+
 function seedResources(account: Account, { exports, resources, missing }: Scenario['world']): void {
   if (isObject(exports)) account.exports = { ...account.exports, ...exports };
   for (const [type, models] of Object.entries(isObject(resources) ? resources : {})) {
     for (const [id, model] of Object.entries(isObject(models) ? models : {})) {
-      if (isObject(model)) putResource(account.other, type, id, model);
+      if (isObject(model)) putResource(account.other, type, id, { ...UNKNOWN[type], ...model });
     }
   }
   if (missing === undefined) return;
