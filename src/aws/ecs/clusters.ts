@@ -12,7 +12,7 @@ import { assertDefaultNamespace } from './cluster-namespace.ts';
 import { type EcsContext, recordEcsAssumption } from './context.ts';
 import { EcsException, invalidParameter, throwIfInvalid, toRequestFailure } from './exception.ts';
 import { ecsFailures } from './failures.ts';
-import { parseClusterCapacity } from './instances/capacity-strategy.ts';
+import { findExistingCluster, parseClusterCapacity } from './instances/capacity-strategy.ts';
 import type { Cluster, EcsState } from './model.ts';
 import { measureAccountQuotas, reportExceededQuotas } from './requests/quotas.ts';
 import { isUnresolved } from './requests/request-values.ts';
@@ -109,6 +109,11 @@ export function resolveCluster(context: EcsContext, nameOrArn: string): Cluster 
     throw new EcsException('ClusterNotFoundException', ecsFailures.clusterNotFound.create());
   }
   if (name !== 'default') assertClusterNotDeleted(context, name);
+  const described = findExistingCluster(context.state, name);
+  if (described !== undefined) {
+    const { defaultStrategy } = described;
+    return existing ?? Object.assign(addCluster(context, name, true), { defaultStrategy });
+  }
   const suffix = name === 'default' ? '' : ' (defined outside the template)';
   recordEcsAssumption(context, `ECS cluster ${name} exists${suffix}`, 'readable-dependency');
   return existing ?? addCluster(context, name, true);

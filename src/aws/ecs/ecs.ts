@@ -30,7 +30,7 @@ import {
   updateExpressService,
 } from './express/operations.ts';
 import { getExpressAttributes } from './express/views.ts';
-import { hasUnassociatedProviders } from './instances/capacity-strategy.ts';
+import { hasUnassociatedProviders, toClusterProviders } from './instances/capacity-strategy.ts';
 import { checkManagedScaling } from './instances/managed-scaling.ts';
 import { listOccupants } from './instances/occupancy.ts';
 import { awaitsFirstListener, findUnattachedTargetGroup } from './load-balancing/attachment.ts';
@@ -163,7 +163,10 @@ export function createEcs(context: EcsContext): Ecs {
       const cluster = findActiveCluster(state, asText(name) ?? 'default');
       return (
         cluster !== undefined &&
-        hasUnassociatedProviders(cluster, parseStrategyItems(capacityProviderStrategy))
+        hasUnassociatedProviders(
+          toClusterProviders(state, cluster),
+          parseStrategyItems(capacityProviderStrategy),
+        )
       );
     },
     lacksLoadBalancer: (request) => findUnattachedTargetGroup(context, request) !== undefined,

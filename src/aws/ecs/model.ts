@@ -75,6 +75,13 @@ export interface EcsState {
   assumesInstances: boolean;
   /** The names of clusters that are not assumed to exist. */
   missingClusters?: readonly string[];
+  /** What a scenario says about clusters outside the stacks, by name. */
+  existingClusters?: {
+    readonly [name: string]: {
+      readonly capacityProviders?: readonly string[];
+      readonly defaultStrategy: readonly StrategyItem[];
+    };
+  };
   /** Auto Scaling groups whose instances are known, by name. */
   readonly groups: { [name: string]: InstanceGroup };
   /** Services waiting for instance capacity, by cluster. */

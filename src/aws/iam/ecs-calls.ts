@@ -88,7 +88,9 @@ export function listSecretCalls(
   }
   const parameter = formatArn('ssm', env, `parameter/${valueFrom.replace(/^\//, '')}`);
   const resource = valueFrom.startsWith('arn:') ? valueFrom : parameter;
-  return [{ action: 'ssm:GetParameters', resource }];
+  const context = { 'kms:EncryptionContext:PARAMETER_ARN': resource };
+  const decrypt = listDecryptCalls(env, 'ssm', encryption && { ...encryption, context });
+  return [{ action: 'ssm:GetParameters', resource }, ...decrypt];
 }
 
 /**

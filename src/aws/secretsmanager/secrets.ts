@@ -17,6 +17,21 @@ export interface SecretsState {
   readonly secrets: { [name: string]: readonly string[] | null | 'unknown' };
   /** Whether unlisted secrets are assumed to exist (decisions.md#assumptions). */
   assumesOthers: boolean;
+  /** What DescribeSecret says about secrets outside the stacks, by name. */
+  metadata?: { readonly [name: string]: SecretMetadata };
+}
+
+interface SecretMetadata {
+  /** The ARN of its customer managed key. */
+  readonly key?: string;
+  /** The staging labels of all its versions. */
+  readonly stages?: readonly string[];
+}
+
+/** A staging label and a version ID, each of which may be empty. */
+export interface SecretVersion {
+  readonly stage: string;
+  readonly id: string;
 }
 
 export function createSecretsState(): SecretsState {
@@ -83,14 +98,54 @@ export function getSecretString(store: ResourceStore, id: string): string | unde
   return content === undefined ? text : JSON.stringify({ ...content, ...connection });
 }
 
-/** Returns the full ARN and KMS key of a stack's secret, if it specifies a key. */
+/** Returns the KMS key of a secret that has one, and its full ARN if that is known. */
 export function findSecretEncryption(
+  state: SecretsState,
   store: ResourceStore,
   id: string,
-): { readonly arn: string; readonly key: string } | undefined {
+): { readonly arn: string | undefined; readonly key: string } | undefined {
   const [arn, model] = findSecret(store, id) ?? [];
-  const key = model?.['KmsKeyId'];
-  return arn === undefined || typeof key !== 'string' || key === '' ? undefined : { arn, key };
+  const key = model ? model['KmsKeyId'] : findSecretMetadata(state, id)?.key;
+  return typeof key !== 'string' || key === '' ? undefined : { arn, key };
+}
+
+export function findSecretMetadata(
+  { metadata = {} }: SecretsState,
+  id: string,
+): SecretMetadata | undefined {
+  const name = listSecretNameCandidates(id).find((one) => Object.hasOwn(metadata, one));
+  return name === undefined ? undefined : metadata[name];
+}
+
+/**
+ * Returns the staging label that a reference needs, if an existing secret is known to lack it.
+ * A version without a label is not listed, but can be read by its ID.
+ */
+export function findMissingStage(
+  state: SecretsState,
+  store: ResourceStore,
+  id: string,
+  version: SecretVersion | undefined,
+): string | undefined {
+  const stage = version?.stage || 'AWSCURRENT';
+  const stages = findSecretMetadata(state, id)?.stages;
+  if (stages === undefined || stages.includes(stage) || version?.id) return undefined;
+  const isRotated = listResourcesOfType(store, 'AWS::SecretsManager::RotationSchedule').length > 0;
+  return isRotated || findSecret(store, id) !== undefined ? undefined : stage;
+}
+
+export function describeMissingStage(name: string, stage: string) {
+  return stage === 'AWSCURRENT'
+    ? { summary: `Secret ${name} has no value`, hint: 'Store a value in the secret first.' }
+    : {
+        summary: `Secret ${name} has no version with the staging label ${stage}`,
+        hint: 'Remove the staging label from the reference to use the current version.',
+      };
+}
+
+/** Describes the assumption that an existing secret has a JSON key. */
+export function describeUnreadKey(name: string, key: string): string {
+  return `Secret ${name} has the JSON key ${key} (not checked: the values of secrets are never read)`;
 }
 
 /** An ARN is ambiguous because its six-character suffix is optional. */

@@ -13,6 +13,8 @@ export interface SsmState {
 export interface SsmParameter {
   readonly type: 'String' | 'StringList' | 'SecureString';
   readonly versions: readonly [string, ...string[]]; // oldest first
+  /** The ARN of the customer managed key of a SecureString. */
+  readonly key?: string;
 }
 
 /** The longest value of the standard tier, in characters. */
@@ -45,6 +47,10 @@ export function getParameter(
   const value =
     version === undefined ? parameter.versions.at(-1) : parameter.versions[Number(version) - 1];
   return value === undefined ? undefined : { type: parameter.type, value };
+}
+
+export function findParameterKey({ parameters }: SsmState, name: string): string | undefined {
+  return Object.hasOwn(parameters, name) ? parameters[name]?.key : undefined;
 }
 
 export function getLatestVersion({ parameters, replacedValues }: SsmState, name: string): number {

@@ -6,6 +6,7 @@ import type * as ec2 from '@aws-sdk/client-ec2';
 import type * as ecs from '@aws-sdk/client-ecs';
 import type * as elb from '@aws-sdk/client-elastic-load-balancing-v2';
 import type * as iam from '@aws-sdk/client-iam';
+import type * as kms from '@aws-sdk/client-kms';
 import type * as route53 from '@aws-sdk/client-route-53';
 import type { AsJson } from './operations.ts';
 
@@ -28,6 +29,7 @@ export type Failure = AsJson<ecs.Failure>;
 export type Service = AsJson<ecs.Service>;
 export type Task = AsJson<ecs.Task>;
 export type TaskDefinition = AsJson<ecs.TaskDefinition>;
+export type GrantListEntry = AsJson<kms.GrantListEntry>;
 export type Listener = AsJson<elb.Listener>;
 export type Role = AsJson<iam.Role>;
 export type LoadBalancer = AsJson<elb.LoadBalancer>;

@@ -33,7 +33,6 @@ import { expandExpressServices } from '../../cloudformation/resources/index.ts';
 import { getTaskSetServiceArn } from '../../cloudformation/resources/providers.ts';
 import {
   createVariableReader,
-  findImageProfile,
   inferAppRunnerService,
   inferTaskDefinition,
 } from '../../input/images/index.ts';
@@ -41,14 +40,17 @@ import { findImageBehavior } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { listDeployedSources } from '../../runtime/loop/deployed-variables.ts';
 import { getKnownImages } from '../../runtime/loop/known-images.ts';
+import { findImagePlatforms } from '../../runtime/simulated/index.ts';
 import {
   createResourceLinks,
   findServiceView,
   getImageFacts,
+  getStackSettings,
   listRemoteParts,
   toQualifiedId,
   type World,
 } from '../../runtime/world/index.ts';
+import { listMissingImages } from '../targets/scenario-images.ts';
 import { findFailingClients } from './connection-failures.ts';
 import { referToGroup } from './group-references.ts';
 import { listDependents, listUnfinishedResources } from './unfinished-resources.ts';
@@ -106,7 +108,7 @@ export function createDiagnosisContext(
       const known = getKnownImages(world, stack, logicalId);
       const { image = '', command, name } = container ?? {};
       const { behavior, named } = findImageBehavior(known, image, command, name);
-      const platforms = findImageProfile(known.profiles, image)?.platforms;
+      const platforms = findImagePlatforms(known, image);
       const isKnown = named || isRealTime(world) || world.seen !== undefined;
       return {
         behavior: { ...(platforms && { platforms }), ...behavior },
@@ -219,8 +221,12 @@ export function createServiceSnapshot(
         .map(({ image }) => getImageFacts(world, toEnvironmentKey(stack.place))[image])
         .map((facts) => facts?.redirects?.[targetGroup])
         .find((location) => location !== undefined),
+    isListedAsMissing(image: string) {
+      const scenario = getStackSettings(world, stack)?.scenario;
+      return scenario ? listMissingImages(scenario).includes(image) : false;
+    },
     getBehavior: (image: string, container: string) => {
-      const platforms = findImageProfile(known.profiles, image)?.platforms;
+      const platforms = findImagePlatforms(known, image);
       return {
         ...(platforms && { platforms }),
         ...findImageBehavior(known, image, [], container).behavior,

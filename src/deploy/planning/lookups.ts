@@ -74,6 +74,8 @@ export function createLookups(
   pending: PendingOutputs = createPendingOutputs(),
 ): TemplateLookups {
   const account = world.accounts[toEnvironmentKey(place)];
+  const isMissing = (kind: string) => (name: string) =>
+    toArray(getMember(files.world['missing'], kind)).includes(name);
   return {
     ssmParameter(name) {
       const found = [world, ...worlds].map(({ accounts }) => {
@@ -116,7 +118,8 @@ export function createLookups(
       const external = getOwnMember(account?.exports, name)?.toString();
       return findExport(worlds, place, name) ?? upcoming ?? external;
     },
-    isExportMissing: (name) => toArray(getMember(files.world['missing'], 'exports')).includes(name),
+    isParameterMissing: isMissing('ssm'),
+    isExportMissing: isMissing('exports'),
     listExports: () => [
       ...listLiveStacks(worlds, place).flatMap(({ exports }) => Object.keys(exports)),
       ...Object.keys(account?.exports ?? {}),

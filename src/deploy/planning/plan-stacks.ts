@@ -13,6 +13,7 @@ import type { ReusedReports } from '../documents/reused-reports.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
 import type { FunctionRunner } from '../seeding/run-functions.ts';
 import { parseAwsEndpoint } from '../targets/aws-endpoint.ts';
+import { resolveScenarioImages } from '../targets/scenario-images.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { applyBaseOrigins } from '../workspace/base-parameters.ts';
 import { applyPreviousValues } from '../workspace/stored-parameters.ts';
@@ -192,7 +193,7 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     runtime: kind,
     timing: deployed?.timing ?? request.timing ?? 'local', // Fixed at creation.
     seed: request.seed ?? stored?.seed ?? deriveSeed(stackName),
-    scenario: aliasAssetImages(scenario ?? stored?.scenario ?? null, target.builds),
+    scenario: resolveScenarioImages(scenario ?? stored?.scenario ?? null, target),
     assets: target.files.assets,
     ...(target.files.projectTemplates && { projectTemplates: target.files.projectTemplates }),
     ...(target.files.readObject && { readsS3: true }),
@@ -205,19 +206,6 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
       ? { containers: resolveContainerSettings(request, target, stored?.containers) }
       : {}),
   };
-}
-
-/** Applies scenario entries keyed by asset name to the asset's image tag. */
-export function aliasAssetImages(
-  scenario: Scenario | null,
-  builds: StackTarget['builds'] = {},
-): Scenario | null {
-  if (scenario === null) return null;
-  const named = Object.entries(builds).flatMap(([tag, { name = '' }]) => {
-    const behavior = Object.hasOwn(scenario.images, name) ? scenario.images[name] : undefined;
-    return behavior === undefined ? [] : [[`*:${tag}`, behavior] as const];
-  });
-  return { ...scenario, images: { ...scenario.images, ...Object.fromEntries(named) } };
 }
 
 function resolveContainerSettings(

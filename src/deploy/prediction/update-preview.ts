@@ -33,7 +33,7 @@ import { type ControllerConfig, createEngineContext } from '../execution/control
 import { createForkContext, runWorld } from '../execution/run-world.ts';
 import { tryTasks } from '../execution/try-tasks.ts';
 import { type StackPlan, toUpdateRequest } from '../planning/plan-deploy.ts';
-import { aliasAssetImages } from '../planning/plan-stacks.ts';
+import { resolveScenarioImages } from '../targets/scenario-images.ts';
 import { toStoredScenario } from '../workspace/stored-scenario.ts';
 import { createUnsavedSession } from '../workspace/transaction.ts';
 
@@ -191,7 +191,7 @@ async function simulateUpdate(
     ...settings,
     builds,
     profiles,
-    scenario: aliasAssetImages(described, builds),
+    scenario: resolveScenarioImages(described, planned.target),
   };
   const config = { registry, stabilizing: STABILIZING };
   beginOperation(forked, stack.place, stack.stackName, settings.seed);

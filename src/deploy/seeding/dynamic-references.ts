@@ -5,7 +5,11 @@ import {
   toSecretSubject,
 } from '../../aws/actors/index.ts';
 import {
+  describeMissingStage,
+  describeUnreadKey,
+  findMissingStage,
   findSecretArn,
+  findSecretMetadata,
   getSecretKeys,
   listSecretNameCandidates,
 } from '../../aws/secretsmanager/index.ts';
@@ -138,9 +142,18 @@ function resolveParameter(
 
 function resolveSecret(
   { secrets, other }: Account,
-  { secretId, jsonKey }: Extract<DynamicReference, { readonly secretId: string }>,
+  { secretId, jsonKey, secretVersion }: Extract<DynamicReference, { readonly secretId: string }>,
 ): DynamicReferenceResult {
+  const stage = findMissingStage(secrets, other, secretId, secretVersion);
+  if (stage !== undefined) {
+    const failure = withDetail(SECRET_MISSING, describeMissingStage(secretId, stage));
+    return { type: 'refused', ...failure, message: formatNoVersion(stage) };
+  }
   const keys = getSecretKeys(secrets, other, secretId);
+  if (keys === 'unknown' && findSecretMetadata(secrets, secretId)?.stages) {
+    if (jsonKey === undefined) return UNRESOLVED;
+    return { type: 'assumed', text: describeUnreadKey(secretId, jsonKey), kind: 'dependency' };
+  }
   switch (keys) {
     case 'missing':
       return refuseMissingSecret(secretId);
@@ -151,7 +164,7 @@ function resolveSecret(
           summary: `Secret ${secretId} has no value`,
           hint: 'Store a value in the secret first. In a template, set SecretString or GenerateSecretString.',
         }),
-        message: `${SECRET_MISSING.message} value for staging label: AWSCURRENT`,
+        message: formatNoVersion('AWSCURRENT'),
       };
     case 'unknown':
       return {
@@ -191,6 +204,10 @@ const NO_SECRET = {
   ...SECRET_MISSING,
   message: `${SECRET_MISSING.message}.`,
 } satisfies DynamicReferenceResult;
+
+function formatNoVersion(stage: string): string {
+  return `${SECRET_MISSING.message} value for staging label: ${stage}`;
+}
 
 function refuseMissingSecret(secretId: string): DynamicReferenceResult {
   const summary = `Secret ${secretId} does not exist`;

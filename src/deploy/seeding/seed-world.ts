@@ -9,6 +9,7 @@ import {
 import type { SsmParameter } from '../../aws/ssm/index.ts';
 import {
   type EnvironmentKey,
+  filterObjects,
   getMember,
   isObject,
   type JsonObject,
@@ -72,7 +73,28 @@ export function seedWorld(
       account.other,
       MISSING_TYPES.security_groups,
     ).map(([id]) => id);
+  seedMetadata(account, scenario?.world ?? {});
   seedResources(account, scenario?.world ?? {});
+}
+
+function seedMetadata({ secrets, ecs }: Account, world: Scenario['world']): void {
+  const { secret_metadata: metadata, clusters } = world;
+  // The scenario schema allows no other members.
+  if (isObject(metadata)) secrets.metadata = metadata as NonNullable<typeof secrets.metadata>;
+  if (!isObject(clusters)) return;
+  const entries = Object.entries(clusters).map(([name, cluster]) => {
+    const providers = getMember(cluster, 'capacity_providers');
+    const defaultStrategy = filterObjects(getMember(cluster, 'default_strategy')).map(
+      ({ provider, weight = 0, base = 0 }) => ({
+        capacityProvider: String(provider),
+        weight: Number(weight),
+        base: Number(base),
+      }),
+    );
+    const listed = providers !== undefined && { capacityProviders: listKnownStrings(providers) };
+    return [name, { defaultStrategy, ...listed }] as const;
+  });
+  ecs.existingClusters = Object.fromEntries(entries);
 }
 
 const MISSING_TYPES = {
@@ -129,6 +151,7 @@ function toSsmParameter(entry: JsonValue): SsmParameter {
   return {
     type: type === 'StringList' || type === 'SecureString' ? type : 'String',
     versions: [first, ...rest],
+    ...(typeof entry['key'] === 'string' && { key: entry['key'] }),
   };
 }
 

@@ -116,10 +116,21 @@ export function toBaseScenario(scenario: Scenario, deployed: readonly JsonValue[
       exports,
       create_times,
       recreated: pickStackFacts(scenario.world, ['resources']),
+      ...keepDefaultStrategies(scenario.world),
       ...(vpc_cidr !== undefined && { vpc_cidr }),
       ...(instances !== undefined && { instances }),
       ssm: { ...(isObject(ssm) && ssm), ...Object.fromEntries(values) },
       ...((missing !== undefined || instances === undefined) && { missing: {} }),
     },
   };
+}
+
+/** A deployed service may use a capacity provider that its cluster no longer has. */
+function keepDefaultStrategies({ clusters }: JsonObject): JsonObject {
+  if (!isObject(clusters)) return {};
+  const entries = Object.entries(clusters).map(([name, cluster]) => [
+    name,
+    { default_strategy: getMember(cluster, 'default_strategy') ?? [] },
+  ]);
+  return { clusters: Object.fromEntries(entries) };
 }

@@ -56,6 +56,7 @@ export { listStackContainers } from './images/containers.ts';
 export { listImageParameters } from './images/image-parameters.ts';
 export { isSidecarName } from './images/names.ts';
 export { hasRepository, matchImageNames } from './images/option-names.ts';
+export { findImagePusher } from './images/pushes.ts';
 export { listStandInImages } from './images/stand-ins.ts';
 export { describeDockerfileBuild, findImages, listDeployableDockerfiles } from './images.ts';
 export { createNestedOpener } from './links/nested.ts';

@@ -98,6 +98,8 @@ export interface TemplateLookups {
     | 'assumed'
     | 'later'
     | undefined;
+  /** Whether an SSM parameter is known not to exist, so that no placeholder may stand in for it. */
+  isParameterMissing?(name: string): boolean;
   /** Looks up an export in the stack's account and region. */
   exportValue(name: string): string | undefined;
   /** Whether an export is known not to exist, so that no placeholder may stand in for it. */

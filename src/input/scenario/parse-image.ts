@@ -44,7 +44,7 @@ const pullAnswers: ValueParser<readonly [PullResult, ...PullResult[]]> = defineP
 );
 
 const platformList = listOf(platform);
-const platforms = defineParser({ ...platformList.schema, minItems: 1 }, (node) => {
+export const platforms = defineParser({ ...platformList.schema, minItems: 1 }, (node) => {
   const values = platformList(node);
   if (values.length > 0) return values;
   throw createScenarioError(

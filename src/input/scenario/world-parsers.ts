@@ -1,3 +1,4 @@
+import { platforms } from './parse-image.ts';
 import {
   createScenarioError,
   defineParser,
@@ -30,6 +31,7 @@ const EXTERNAL_TYPES = [
   'AWS::ElasticLoadBalancingV2::TargetGroup',
   'AWS::IAM::ManagedPolicy',
   'AWS::IAM::Role',
+  'AWS::KMS::Key',
   'AWS::RDS::DBCluster',
   'AWS::RDS::DBInstance',
   'AWS::SecretsManager::ResourcePolicy',
@@ -66,8 +68,10 @@ const versions = defineParser({ anyOf: [names.schema, byVersion] }, (node) => {
   }
 });
 
+const key = documented('The ARN of the customer managed KMS key.', text);
+
 const typed = shape(
-  { type: oneOf('String', 'StringList', 'SecureString'), value: text, versions },
+  { type: oneOf('String', 'StringList', 'SecureString'), value: text, versions, key },
   ['value'],
 );
 const ssmParameter = defineParser({ anyOf: [text.schema, typed.schema] }, (node) => {
@@ -88,6 +92,14 @@ const instances = shape(
   },
   ['cluster'],
 );
+
+const cluster = shape({
+  capacity_providers: documented('All capacity providers of the cluster.', names),
+  default_strategy: documented(
+    'The strategy of a service that has neither a launch type nor a strategy.',
+    listOf(shape({ provider: text, weight: count, base: count }, ['provider'])),
+  ),
+});
 
 const runningTasks = shape({ cluster: text, task_definition: text, count, started_by: text }, [
   'cluster',
@@ -127,6 +139,7 @@ const missing = shape({
   certificates: names,
   clusters: names,
   exports: names,
+  images: names,
   listener_rules: names,
   listeners: names,
   load_balancers: names,
@@ -195,11 +208,17 @@ export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
     stringMatching(/^(\d{1,3}\.){3}\d{1,3}\/\d{1,2}$/, 'a CIDR block', '10.20.0.0/16'),
   ),
   instances: documented('The complete list of container instances.', listOf(instances)),
+  clusters: documented('Existing clusters by name.', mapOf(cluster)),
+  image_platforms: documented('The platforms in the registry, by image.', mapOf(platforms)),
   running_tasks: documented('Running tasks that do not belong to a service.', listOf(runningTasks)),
   log_groups: documented('The names of existing log groups.', names),
   secrets: documented(
     'Secrets by name. Each is a string, a mapping of JSON keys to strings, or true if its content is unknown.',
     mapOf(secret),
+  ),
+  secret_metadata: documented(
+    'The key and the staging labels of existing secrets, by name.',
+    mapOf(shape({ key, stages: names })),
   ),
   ssm: documented('SSM parameters by name.', mapOf(ssmParameter)),
   buckets: documented('The names of existing buckets.', names),

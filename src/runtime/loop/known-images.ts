@@ -39,6 +39,7 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
     world.started?.services?.[`${stackName}/${service}`]?.images ??
     scenario?.images ??
     toListeningImages(getImageFacts(world, toEnvironmentKey(place)));
+  const platforms = scenario?.world['image_platforms'];
   const properties = stack.model.resources[logicalId ?? '']?.properties ?? {};
   const hasProxy = 'ServiceConnectConfiguration' in properties;
   const models = listStackModels(invents ? [world] : [], stack);
@@ -57,6 +58,7 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
     inventedPorts: [...inventedPorts, ...(remote?.inventedPorts ?? [])],
     ...(builds && { builds }),
     ...(profiles && { profiles }),
+    ...(platforms && { platforms }),
   };
 }
 

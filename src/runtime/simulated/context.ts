@@ -3,6 +3,7 @@ import type { ContainerDefinition, WorkloadOwner } from '../../aws/task-runtime/
 import {
   assertDefined,
   type EpochMs,
+  type JsonValue,
   type ServiceArn,
   type TaskDefinitionArn,
   type TaskId,
@@ -20,6 +21,8 @@ export interface ImageBuild {
 export interface KnownImages extends ServiceImages {
   readonly builds?: { readonly [tag: string]: ImageBuild };
   readonly profiles?: ImageProfiles;
+  /** The platforms that the account's registry lists, by image. */
+  readonly platforms?: JsonValue;
   /** Placeholders from `--invent`. */
   readonly invented?: readonly string[];
   readonly inventedPorts?: readonly number[];

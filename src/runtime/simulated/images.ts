@@ -4,13 +4,19 @@ import {
   type WorkloadGroup,
   type WorkloadSpec,
 } from '../../aws/task-runtime/index.ts';
+import { getOwnMember, toStrings } from '../../base/common/index.ts';
 import { findImageProfile } from '../../input/images/index.ts';
 import {
   findImageBehavior,
   type ImageBehavior,
   type PullResult,
 } from '../../input/scenario/index.ts';
-import { getTaskContainers, type ImageBuild, type SimulatedRuntimeContext } from './context.ts';
+import {
+  getTaskContainers,
+  type ImageBuild,
+  type KnownImages,
+  type SimulatedRuntimeContext,
+} from './context.ts';
 import { inferBehavior, type SimulatedBehavior } from './inferred-behavior.ts';
 import type { SimulatedTask } from './state.ts';
 
@@ -44,9 +50,10 @@ export function lookUpBehavior(
   const match = findImageBehavior(scenario, image, [...entryPoint, ...command], name);
   const build = scenario?.builds?.[image.slice(image.lastIndexOf(':') + 1)];
   const profile = findImageProfile(scenario?.profiles, image);
+  const listed = findImagePlatforms(scenario, image);
   const platforms = task.runsAnywhere
     ? {}
-    : { ...getBuildPlatforms(build), ...(profile?.platforms && { platforms: profile.platforms }) };
+    : { ...getBuildPlatforms(build), ...(listed && { platforms: listed }) };
   const isUnpushed = task.service !== null && context.isImageUnpushed?.(task.service, image);
   const absence = profile?.exists === false || isUnpushed ? 'not-found' : undefined;
   const refusal = task.deniedImages?.includes(image) ? 'denied' : absence;
@@ -107,6 +114,15 @@ export function findDeniedImages(
     )
     .map(({ image }) => image);
   return deniedImages.length === 0 ? {} : { deniedImages };
+}
+
+/** What the account's registry lists takes precedence over a Dockerfile. */
+export function findImagePlatforms(
+  known: KnownImages | undefined,
+  image: string,
+): readonly string[] | undefined {
+  const listed = getOwnMember(known?.platforms, image);
+  return listed ? toStrings(listed) : findImageProfile(known?.profiles, image)?.platforms;
 }
 
 /** An image asset supports only the platform that it is built for. */

@@ -1,6 +1,7 @@
 /** Simulates tasks in virtual time, with image behavior from a scenario. */
 
 export type { KnownImages, SimulatedRuntimeContext } from './context.ts';
+export { findImagePlatforms } from './images.ts';
 export {
   adoptTask,
   createSimulatedProbe,

@@ -41,8 +41,9 @@ export function diagnosePullFailure(
       ({ pattern, when }) => pattern.test(reason) && (when?.test(`${reason} ${image}`) ?? true),
     ) ?? OTHER_PULL_ERROR;
   const at = locateContainer(service, name, 'Image');
-  const repository =
-    advice.pattern === IMAGE_NOT_FOUND.pattern ? findRepository(service, image) : undefined;
+  const mayBeEmpty =
+    advice.pattern === IMAGE_NOT_FOUND.pattern && !service.isListedAsMissing?.(image);
+  const repository = mayBeEmpty ? findRepository(service, image) : undefined;
   if (repository === undefined) {
     const title = `Container ${name} cannot pull image ${image} (${affected})`;
     const open = advice === OTHER_PULL_ERROR && { facts: { openQuestion: NO_REASON } };

@@ -57,6 +57,8 @@ export interface FailedServiceSnapshot {
   findEssentialExit(task: TaskId): string | undefined;
   /** Returns where a real container redirected the health checks of a target group. */
   findRedirect?(targetGroup: string): string | undefined;
+  /** Whether the facts about the account say that an existing repository lacks the image. */
+  isListedAsMissing?(image: string): boolean;
   /** Returns the behavior that a scenario declares. With Docker, it is not known in advance. */
   getBehavior(image: string, container: string): ImageBehavior | undefined;
   /** Returns what a container's definition and image imply, unless its behavior is known. */

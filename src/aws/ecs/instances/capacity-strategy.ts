@@ -10,7 +10,7 @@ import { wasDeleted } from '../../resources/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { invalidParameter, throwIfInvalid } from '../exception.ts';
 import { ecsFailures } from '../failures.ts';
-import type { CapacityProvider, Cluster, StrategyItem } from '../model.ts';
+import type { CapacityProvider, Cluster, EcsState, StrategyItem } from '../model.ts';
 import { asStringList, isUnresolved } from '../requests/request-values.ts';
 import { validateCapacityStrategy, validatePublicIp } from '../requests/service-rules-capacity.ts';
 import {
@@ -90,6 +90,21 @@ export function formatCapacityProviderArn({ env }: Pick<EcsContext, 'env'>, name
   return formatArn('ecs', env, `capacity-provider/${name}`);
 }
 
+export function findExistingCluster({ existingClusters = {} }: EcsState, name: string) {
+  return Object.hasOwn(existingClusters, name) ? existingClusters[name] : undefined;
+}
+
+/** A cluster outside the stacks has the providers that a scenario lists, and those that a stack adds. */
+export function toClusterProviders(
+  state: EcsState,
+  cluster: Cluster,
+): Pick<Cluster, 'assumed' | 'capacityProviders'> {
+  const listed = cluster.assumed && findExistingCluster(state, cluster.name)?.capacityProviders;
+  if (!listed) return cluster;
+  const capacityProviders = [...new Set([...listed, ...cluster.capacityProviders])];
+  return { assumed: false, capacityProviders };
+}
+
 /** Ignores unresolved names and assumed clusters, whose providers are unknown. */
 export function hasUnassociatedProviders(
   cluster: Pick<Cluster, 'assumed' | 'capacityProviders'>,
@@ -136,8 +151,9 @@ export function assertServiceProviders(
 ): void {
   const strategy = parseStrategyItems(request['capacityProviderStrategy']);
   const isFargate = (item: StrategyItem) => FARGATE_PROVIDERS.includes(item.capacityProvider);
-  if (!strategy.every(isFargate)) assertProvidersAssociated(cluster, strategy);
-  if (!hasUnassociatedProviders(cluster, strategy)) return;
+  const providers = toClusterProviders(context.state, cluster);
+  if (!strategy.every(isFargate)) assertProvidersAssociated(providers, strategy);
+  if (!hasUnassociatedProviders(providers, strategy)) return;
   recordEcsAssumption(
     context,
     `Services can use Fargate capacity providers that cluster ${cluster.name} does not list, although the API reference requires it`,

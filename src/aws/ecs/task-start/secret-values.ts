@@ -4,13 +4,18 @@ import { listSecretCalls } from '../../iam/index.ts';
 import { listResourcesOfType } from '../../resources/index.ts';
 import {
   ANY_SUFFIX,
+  describeMissingStage,
+  describeUnreadKey,
   findAttachedDatabase,
+  findMissingStage,
   findSecretArn,
   findSecretEncryption,
+  findSecretMetadata,
   getSecretKeys,
   hasSecretSuffix,
   isMisreadPartialArn,
   listSecretNameCandidates,
+  type SecretVersion,
 } from '../../secretsmanager/index.ts';
 import {
   assumeActorEffect,
@@ -34,8 +39,7 @@ export interface RequiredSecret {
   readonly container: string;
   /** ARN or name. */
   readonly secret: string;
-  /** The staging label and version ID, each of which may be empty. */
-  readonly version?: { readonly stage: string; readonly id: string };
+  readonly version?: SecretVersion;
   /** Describes the consumer, such as "PASSWORD in container app". */
   readonly use: string;
   /** The property that references the secret. */
@@ -67,8 +71,8 @@ export function checkSecretAccess(
     ? secret
     : (findSecretArn(account.other, secret) ??
       formatArn('secretsmanager', env, `secret:${secret}${suffix}`));
-  const encrypted = findSecretEncryption(account.other, secret);
-  const context = encrypted && { 'kms:EncryptionContext:SecretARN': encrypted.arn };
+  const encrypted = findSecretEncryption(account.secrets, account.other, secret);
+  const context = encrypted?.arn ? { 'kms:EncryptionContext:SecretARN': encrypted.arn } : {};
   const encryption = resolveEncryption(task, encrypted?.key, context);
   const calls = listSecretCalls(env, arn, encryption);
   const failures = omitWaivedFailures(task, [
@@ -156,11 +160,16 @@ interface SecretProblem {
   readonly isMistake?: boolean;
 }
 
-/** Versions are not stored, so this finds only those that no stack can give its secret. */
+/** The versions of a stack's secret are not stored, so only those that no stack can give it are missing. */
 function findVersionProblem(
-  { account: { other } }: TaskStartContext,
+  { account: { secrets, other } }: TaskStartContext,
   { secret, version, formatReason }: RequiredSecret,
 ): SecretProblem | undefined {
+  const missing = findMissingStage(secrets, other, secret, version);
+  if (missing !== undefined) {
+    const { summary: cause, hint } = describeMissingStage(secret.split(':')[6] ?? secret, missing);
+    return { reason: formatReason(`${NO_VERSION} ${missing}`), cause, hint };
+  }
   if (version === undefined || findSecretArn(other, secret) === undefined) return undefined;
   const { stage, id } = version;
   const hint =
@@ -182,6 +191,11 @@ function findProblem(
   const { secret } = required;
   const name = secret.split(':')[6] ?? secret;
   const keys = getSecretKeys(account.secrets, account.other, secret);
+  if (keys === 'unknown' && findSecretMetadata(account.secrets, secret)?.stages) {
+    const key = required.findMissingKey([]);
+    if (key !== undefined) assume(describeUnreadKey(name, key));
+    return undefined;
+  }
   if (keys === 'unknown') {
     const isExternal = findSecretArn(account.other, secret) === undefined;
     assume(

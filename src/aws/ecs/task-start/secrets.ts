@@ -1,5 +1,5 @@
 import { listSecretCalls } from '../../iam/index.ts';
-import { getParameter, isAssumedParameter } from '../../ssm/index.ts';
+import { findParameterKey, getParameter, isAssumedParameter } from '../../ssm/index.ts';
 import { asResolvedString, getMember, list } from '../requests/request-values.ts';
 import {
   assumeActorEffect,
@@ -10,6 +10,7 @@ import {
   type TaskStartContext,
   type TaskStartFailure,
 } from './context.ts';
+import { checkKeyEnabled, resolveEncryption } from './keys.ts';
 import { checkTaskEgress } from './network.ts';
 import { checkExecutionRole } from './permissions.ts';
 import {
@@ -77,7 +78,6 @@ function toRequiredSecret({ valueFrom, ...reference }: SecretUsage): RequiredSec
   };
 }
 
-/** KMS is not checked, because templates cannot create SecureString parameters. */
 function checkParameter(
   task: TaskStartContext,
   reference: SecretUsage,
@@ -91,15 +91,17 @@ function checkParameter(
     formatReason: (error) =>
       `${RETRIEVAL_FAILED} unable to retrieve secrets from ssm: ${RETRIED} ${error}`,
   };
-  const calls = listSecretCalls(task.env, valueFrom);
-  const failures = [
-    ...checkTaskEgress(task, 'ssm', step, calls),
-    ...checkExecutionRole(task, calls, step),
-  ];
   const { account, assume } = task;
   // The ARN always has a slash before the name; the name itself may not.
   const inArn = /:parameter(\/(.+))$/.exec(valueFrom);
   const [name = valueFrom, bareName = name] = inArn?.slice(1) ?? [];
+  const key = findParameterKey(account.ssm, name) ?? findParameterKey(account.ssm, bareName);
+  const calls = listSecretCalls(task.env, valueFrom, resolveEncryption(task, key));
+  const failures = [
+    ...checkTaskEgress(task, 'ssm', step, calls.slice(0, 1)), // KMS is called indirectly.
+    ...checkExecutionRole(task, calls, step),
+    ...checkKeyEnabled(task, key, step, (arn) => `InvalidKeyId: ${arn} is disabled.`),
+  ];
   const exists = [name, bareName].some(
     (candidate) => getParameter(account.ssm, account.other, candidate) !== undefined,
   );

@@ -4,44 +4,76 @@ import {
   type JsonObject,
   mapPairs,
 } from '../../../base/common/index.ts';
-import { type Aws, readAll, tryRead } from '../../../base/sdk/index.ts';
+import { type Aws, readAll } from '../../../base/sdk/index.ts';
 import { LAUNCH_TYPES } from '../../../deploy/seeding/launch-facts.ts';
 import { toBatches } from '../stack-services.ts';
-import type { CompiledStack } from './compile-stacks.ts';
 import { addMissing, type Facts, isDescribed, isOwned } from './facts.ts';
-import { isCreatedBy, listResources } from './references.ts';
+import { ABSENT, type Reader } from './reader.ts';
+import { isCreatedBy, listReferences, listResources } from './references.ts';
 
 const CLUSTER = 'AWS::ECS::Cluster';
+/** These can add a provider to an existing cluster. */
+const PROVIDER_TYPES = /^AWS::ECS::(CapacityProvider|ClusterCapacityProviderAssociations)$/;
 const BATCH_SIZE = 100;
 /** Capability attributes are numerous, and placement does not use them. */
 const CAPABILITY = /^(com\.amazonaws\.)?ecs\.capability\./;
 const VOLUME_PLUGIN = /^ecs\.capability\.docker-plugin\.(?!local$)(.+)/;
 
-/** Checks that a cluster exists, and reads its instances unless more can be launched. */
-export async function readCluster(
-  facts: Facts,
-  stacks: readonly CompiledStack[],
-  cluster: string,
-  usesInstances: boolean,
-): Promise<void> {
+/** Reads a cluster with its strategy and providers, and its instances unless more can be launched. */
+export const clusterReader: Reader = {
+  actions: [
+    'ecs:DescribeClusters',
+    'ecs:DescribeContainerInstances',
+    'ecs:DescribeTasks',
+    'ecs:ListContainerInstances',
+    'ecs:ListTasks',
+  ],
+  isRequired: true,
+  describe: (name) => `cluster ${name}`,
+  find: ({ templates }) => templates.references.clusters,
+  read: readCluster,
+};
+
+async function readCluster(facts: Facts, cluster: string) {
+  const { all, base, references } = facts.templates;
   const isKnown = isDescribed(facts, 'clusters', cluster) || isOwned(facts, CLUSTER, cluster);
   const isListed = filterObjects(facts.own.world['instances']).some(
     (entry) => entry['cluster'] === cluster,
   );
-  if (isKnown || isListed || isCreatedBy(stacks, CLUSTER, 'ClusterName', cluster)) return;
-  await tryRead(`cluster ${cluster}`, facts.unread.resources, async () => {
-    const response = await facts.reader.read('ecs', 'DescribeClusters', { clusters: [cluster] });
-    if (reportFailures(facts, cluster, response.failures)) return;
-    const [found] = response.clusters ?? [];
-    if (found === undefined || found.status === 'INACTIVE')
-      return addMissing(facts, 'clusters', cluster);
-    const canScale =
-      found.capacityProviders?.some((name) => !name.startsWith('FARGATE')) ||
-      listResources(stacks).some(
-        ({ type }) => LAUNCH_TYPES.test(type) || type === 'AWS::ECS::CapacityProvider',
-      );
-    if (usesInstances && !canScale) await readInstances(facts, cluster);
+  if (isKnown || isListed || isCreatedBy(all, CLUSTER, 'ClusterName', cluster)) return undefined;
+  const response = await facts.reader.read('ecs', 'DescribeClusters', { clusters: [cluster] });
+  if (reportFailures(facts, cluster, response.failures)) return undefined;
+  const [found] = response.clusters ?? [];
+  if (found === undefined || found.status === 'INACTIVE') {
+    addMissing(facts, 'clusters', cluster);
+    return ABSENT;
+  }
+  const { capacityProviders = [], defaultCapacityProviderStrategy: strategy = [] } = found;
+  // A service keeps the capacity with which it was created, and the default may be newer.
+  const mayUseInstances =
+    (found.registeredContainerInstancesCount ?? 0) > 0 &&
+    listReferences(base).defaultClusters.has(cluster);
+  const types = listResources(all).map(({ type }) => type);
+  facts.clusters.set(cluster, {
+    ...(!types.some((type) => PROVIDER_TYPES.test(type)) && {
+      capacity_providers: capacityProviders,
+    }),
+    default_strategy: (mayUseInstances ? [] : strategy).map(
+      ({ capacityProvider = '', weight = 0, base = 0 }) => ({
+        provider: capacityProvider,
+        weight,
+        base,
+      }),
+    ),
   });
+  const usesInstances =
+    references.instanceClusters.has(cluster) ||
+    (references.defaultClusters.has(cluster) && strategy.length === 0);
+  const canScale =
+    capacityProviders.some((name) => !name.startsWith('FARGATE')) ||
+    types.some((type) => LAUNCH_TYPES.test(type) || PROVIDER_TYPES.test(type));
+  if (usesInstances && !canScale) await readInstances(facts, cluster);
+  return found;
 }
 
 /** The capacity of an instance is what is free, plus what the deployed stacks use. */

@@ -25,6 +25,7 @@ type MissingKind =
   | 'certificates'
   | 'clusters'
   | 'exports'
+  | 'images'
   | 'listener_rules'
   | 'listeners'
   | 'load_balancers'
@@ -78,7 +79,9 @@ export interface Facts {
   readonly secrets: Map<string, true>;
   readonly logGroups: string[];
   readonly instances: JsonObject[];
-  readonly missingImages: string[];
+  readonly clusters: Map<string, JsonObject>;
+  readonly secretMetadata: Map<string, JsonObject>;
+  readonly imagePlatforms: Map<string, string[]>;
   readonly resources: Map<string, Map<string, JsonObject>>;
   readonly missing: Map<MissingKind, string[]>;
   readonly stacks: Map<string, JsonObject>;
@@ -109,7 +112,9 @@ export function createFacts(
     secrets: new Map(),
     logGroups: [],
     instances: [],
-    missingImages: [],
+    clusters: new Map(),
+    secretMetadata: new Map(),
+    imagePlatforms: new Map(),
     resources: new Map(),
     missing: new Map(),
     stacks: new Map(),
@@ -165,6 +170,9 @@ export function toScenario(facts: Facts): Scenario {
     ssm: toSortedObject(facts.ssm),
     secrets: toSortedObject(facts.secrets),
     deploying_roles: toSortedObject(facts.deployingRoles),
+    secret_metadata: toSortedObject(facts.secretMetadata),
+    clusters: toSortedObject(facts.clusters),
+    image_platforms: toSortedObject(facts.imagePlatforms),
     log_groups: facts.logGroups.toSorted(),
     instances: facts.instances.toSorted((a, b) =>
       JSON.stringify(a).localeCompare(JSON.stringify(b)),
@@ -181,12 +189,8 @@ export function toScenario(facts: Facts): Scenario {
     ...omitEmpty(read),
     stacks: toSortedObject(facts.stacks),
   };
-  const images = facts.missingImages
-    .toSorted()
-    .map((image) => [image, { pull: ['not-found'], output: [] }]);
   return {
     ...own,
-    images: { ...Object.fromEntries(images), ...own.images },
     world: mergeSections(world, described, 2),
   };
 }

@@ -13,8 +13,9 @@ import type { Scenario } from '../../../input/scenario/index.ts';
 import { type Compilation, compileStacks } from './compile-stacks.ts';
 import { exportReader } from './exports.ts';
 import { addMissing, createFacts, type Facts, isOwned, toScenario, toTemplates } from './facts.ts';
+import { parameterValueReader } from './parameters.ts';
 import { readFact, readNamedFacts } from './reader.ts';
-import { parameterValueReader, READERS, stackReader } from './readers.ts';
+import { READERS, stackReader } from './readers.ts';
 import { listReferences } from './references.ts';
 
 /**

@@ -1,20 +1,24 @@
 import { assertDefined } from '../../../base/common/index.ts';
 import { certificateReader } from './certificates.ts';
-import { readCluster } from './clusters.ts';
+import { clusterReader } from './clusters.ts';
 import { databaseReader } from './databases.ts';
 import { readDeployedStack } from './deployed-stacks.ts';
 import { deployingRoleReader } from './deploying-role.ts';
 import { exportReader } from './exports.ts';
+import { imageReader, platformReader } from './images.ts';
+import { keyReader } from './keys.ts';
 import {
   balancerReader,
   listenerReader,
   listenerRuleReader,
   targetGroupReader,
 } from './load-balancing.ts';
-import { readImage, readLogGroup, readParameter, readSecret } from './named-resources.ts';
+import { readLogGroup } from './named-resources.ts';
 import { natGatewayReader, networkReader } from './network.ts';
+import { parameterNameReader, parameterValueReader } from './parameters.ts';
 import type { AnyReader, Reader } from './reader.ts';
 import { readRole } from './roles.ts';
+import { secretReader } from './secrets.ts';
 
 export const stackReader: Reader = {
   actions: [
@@ -28,43 +32,12 @@ export const stackReader: Reader = {
     readDeployedStack(facts, assertDefined(facts.targets.get(name), 'the stack is a target')),
 };
 
-export const parameterValueReader: Reader = {
-  actions: ['ssm:DescribeParameters', 'ssm:GetParameter'],
-  isRequired: true,
-  describe: (name) => `SSM parameter ${name}`,
-  read: (facts, name) => readParameter(facts, facts.templates.all, name, 'value'),
-};
-
-const parameterNameReader: Reader = {
-  actions: ['ssm:DescribeParameters'],
-  isRequired: true,
-  describe: (name) => `SSM parameter ${name}`,
-  find: ({ templates }) => templates.references.parameterNames,
-  read: (facts, name) => readParameter(facts, facts.templates.all, name, 'name'),
-};
-
-const secretReader: Reader = {
-  actions: ['secretsmanager:DescribeSecret', 'secretsmanager:GetResourcePolicy'],
-  isRequired: true,
-  describe: (id) => `secret ${id}`,
-  find: ({ templates }) => templates.references.secrets,
-  read: (facts, id) => readSecret(facts, facts.templates.all, id),
-};
-
 const logGroupReader: Reader = {
   actions: ['logs:DescribeLogGroups'],
   isRequired: true,
   describe: (name) => `log group ${name}`,
   find: ({ templates }) => templates.references.logGroups,
   read: (facts, name) => readLogGroup(facts, facts.templates.all, name),
-};
-
-const imageReader: Reader = {
-  actions: ['ecr:DescribeImages', 'ecr:DescribePullThroughCacheRules', 'ecr:GetRepositoryPolicy'],
-  isRequired: true,
-  describe: (image) => `image ${image}`,
-  find: ({ templates }) => templates.references.images,
-  read: (facts, image) => readImage(facts, facts.templates.all, image),
 };
 
 const roleReader: Reader = {
@@ -82,23 +55,6 @@ const roleReader: Reader = {
   read: (facts, role) => readRole(facts, facts.templates, role),
 };
 
-const clusterReader: Reader = {
-  actions: [
-    'ecs:DescribeClusters',
-    'ecs:DescribeContainerInstances',
-    'ecs:DescribeTasks',
-    'ecs:ListContainerInstances',
-    'ecs:ListTasks',
-  ],
-  isRequired: true,
-  describe: (name) => `cluster ${name}`,
-  find: ({ templates }) => templates.references.clusters,
-  read(facts, name) {
-    const { all, references } = facts.templates;
-    return readCluster(facts, all, name, references.instanceClusters.has(name));
-  },
-};
-
 /** One entry for each kind of resource that `check` and `deploy` read. */
 export const READERS: readonly AnyReader[] = [
   balancerReader,
@@ -108,6 +64,7 @@ export const READERS: readonly AnyReader[] = [
   deployingRoleReader,
   exportReader,
   imageReader,
+  keyReader,
   listenerReader,
   listenerRuleReader,
   logGroupReader,
@@ -115,6 +72,7 @@ export const READERS: readonly AnyReader[] = [
   networkReader,
   parameterNameReader,
   parameterValueReader,
+  platformReader,
   roleReader,
   secretReader,
   stackReader,

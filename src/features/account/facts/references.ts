@@ -5,7 +5,9 @@ import {
   extractName,
   filterObjects,
   getAtPath,
+  isObject,
   type JsonValue,
+  toArray,
 } from '../../../base/common/index.ts';
 import { expandExpressServices } from '../../../cloudformation/resources/index.ts';
 import {
@@ -31,6 +33,7 @@ export type References = {
     | 'balancing'
     | 'certificates'
     | 'clusters'
+    | 'defaultClusters'
     | 'instanceClusters']: Set<string>;
 };
 
@@ -51,26 +54,25 @@ export function listReferences(stacks: readonly CompiledStack[]): References {
     balancing: new Set(),
     certificates: new Set(),
     clusters: new Set(),
+    defaultClusters: new Set(),
     instanceClusters: new Set(),
   };
-  // A parent passes its placeholders to its nested stacks.
-  const invented = stacks.flatMap(({ target, compiled }) => [
-    ...(compiled.model.invented ?? []),
-    ...(target.fromAssembly ? (target.invented ?? []) : []),
-  ]);
-  const add: AddReference = (kind, value) => {
+  const invented = listInvented(stacks);
+  const add = (kind: keyof References, value: JsonValue | undefined, placeholders = invented) => {
     if (typeof value !== 'string' || value === '' || value === MASK) return;
     const isKnown =
       findToken(value) === undefined &&
       !value.includes('{{') &&
-      !containsPlaceholder(value, invented);
+      !containsPlaceholder(value, placeholders);
     if (isKnown) found[kind].add(value);
   };
   for (const { target, compiled } of stacks) {
     const { imports, parameters, resources } = compiled.model;
     for (const name of imports) add('imports', name);
-    for (const { type, shown } of Object.values(parameters)) {
-      if (type.startsWith('AWS::SSM::Parameter::Value')) add('parameterValues', shown);
+    for (const { type, shown, value } of Object.values(parameters)) {
+      // The placeholder for the value of a parameter can be a part of its own name.
+      const others = invented.filter((text) => ![value].flat().includes(text));
+      if (type.startsWith('AWS::SSM::Parameter::Value')) add('parameterValues', shown, others);
     }
     for (const resource of Object.values(resources)) {
       addDynamicReferences(resource, add);
@@ -109,6 +111,14 @@ function addNetworkReferences({ type, properties }: ResourceModel, add: AddRefer
   for (const arn of collect('Certificates.CertificateArn')) add('certificates', arn);
 }
 
+/** Lists the placeholders of all stacks, because a parent passes its own to its nested stacks. */
+export function listInvented(stacks: readonly CompiledStack[]): readonly string[] {
+  return stacks.flatMap(({ target, compiled }) => [
+    ...(compiled.model.invented ?? []),
+    ...(target.fromAssembly ? (target.invented ?? []) : []),
+  ]);
+}
+
 function addDynamicReferences({ properties }: ResourceModel, add: AddReference): void {
   replaceDynamicReferences(properties, (reference) => {
     if (reference.service === 'secretsmanager') add('secrets', reference.secretId);
@@ -127,7 +137,9 @@ function addCluster({ properties }: ResourceModel, add: AddReference): void {
   const { Cluster: cluster, LaunchType: type, CapacityProviderStrategy: strategy } = properties;
   if (typeof cluster !== 'string') return;
   add('clusters', extractName(cluster));
-  if (!JSON.stringify(type ?? strategy ?? '').includes('FARGATE'))
+  if (type === undefined && toArray(strategy).length === 0 && !isObject(strategy))
+    add('defaultClusters', extractName(cluster));
+  else if (!JSON.stringify(type ?? strategy).includes('FARGATE'))
     add('instanceClusters', extractName(cluster));
 }
 

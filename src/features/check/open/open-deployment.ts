@@ -80,8 +80,16 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
   const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
   const version = { ...loaded, project };
   if (!names && found.unchecked.length === 0) validateConfiguredServices(found.groups, version);
+  const supplied =
+    scenario?.world['missing'] === undefined
+      ? undefined
+      : (await import('./supplied-facts.ts')).omitSuppliedFacts(
+          scenario,
+          opened.groups,
+          loaded.files,
+        );
   const { groups: prepared, choices } = await prepareGroups(
-    opened.groups,
+    supplied?.groups ?? opened.groups,
     version,
     request,
     scenario,
@@ -96,7 +104,7 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     scope,
     project,
     shared,
-    scenario,
+    scenario: supplied?.scenario ?? scenario,
     groups,
     unused,
     unchecked: opened.unchecked.filter(

@@ -4,7 +4,12 @@ import { parseIntrinsic } from './functions.ts';
 /** A parsed `{{resolve:…}}` reference (CloudFormation rule D1). */
 export type DynamicReference =
   | { readonly service: 'ssm' | 'ssm-secure'; readonly name: string; readonly version?: string }
-  | { readonly service: 'secretsmanager'; readonly secretId: string; readonly jsonKey?: string }
+  | {
+      readonly service: 'secretsmanager';
+      readonly secretId: string;
+      readonly jsonKey?: string;
+      readonly secretVersion?: { readonly stage: string; readonly id: string };
+    }
   | { readonly service: 'malformed' };
 
 const REFERENCE = /\{\{resolve:((?:ssm|ssm-secure|secretsmanager):[^{}]*)\}\}/g;
@@ -59,7 +64,12 @@ function parseReference(body: string): DynamicReference {
   if (service !== 'secretsmanager') return { service: 'malformed' };
   const idParts = rest[0] === 'arn' ? 7 : 1;
   const secretId = rest.slice(0, idParts).join(':');
-  const [kind = '', jsonKey = ''] = rest.slice(idParts);
+  const [kind = '', jsonKey = '', stage = '', id = ''] = rest.slice(idParts);
   if (secretId === '' || (kind !== '' && kind !== 'SecretString')) return { service: 'malformed' };
-  return { service, secretId, ...(jsonKey === '' ? {} : { jsonKey }) };
+  return {
+    service,
+    secretId,
+    ...(jsonKey === '' ? {} : { jsonKey }),
+    ...(stage + id !== '' && { secretVersion: { stage, id } }),
+  };
 }

@@ -34,14 +34,15 @@ export function resolveSsmParameter(
       `SSM parameter ${displayName} exists and has a valid value`,
     );
   if (found === undefined || typeof found === 'string') {
-    if (inputs.invent) return createSsmPlaceholder(name, declaration, sources);
+    const isMissing = found === undefined && lookups.isParameterMissing?.(name) === true;
+    if (inputs.invent && !isMissing) return createSsmPlaceholder(name, declaration, sources);
     const isListable = name !== '' && !name.startsWith('/cdk-bootstrap/');
     const known = (isListable && lookups.listSsmParameters?.()) || [];
     const hint =
       found === 'later'
         ? CREATED_LATER_HINT
         : appendChoices(
-            formatMissingHint(name, displayName),
+            formatMissingHint(name, displayName, isMissing),
             'Known parameters',
             displayName,
             known,
@@ -95,12 +96,19 @@ function formatMissingMessage(
 const CREATED_LATER_HINT =
   'The SSM parameter is read before it is created. Deploy the stack that creates it first (addDependency in the CDK), or reference the resource directly.';
 
-function formatMissingHint(name: string, displayName: string): string {
+/** Returns the command that creates a parameter, if it is the version of a CDK bootstrap stack. */
+export function findBootstrapCommand(name: string): string | undefined {
+  const qualifier = /^\/cdk-bootstrap\/([\w-]+)\/version$/.exec(name)?.[1];
+  if (qualifier === undefined) return undefined;
+  return `cdk bootstrap${qualifier === DEFAULT_QUALIFIER ? '' : ` --qualifier ${qualifier}`}`;
+}
+
+function formatMissingHint(name: string, displayName: string, isMissing: boolean): string {
   if (name === '') return 'Provide the name of an SSM parameter.';
-  const qualifier = /^\/cdk-bootstrap\/([^/]+)\/version$/.exec(name)?.[1];
-  if (qualifier !== undefined) {
-    const option = qualifier === DEFAULT_QUALIFIER ? '' : ` --qualifier ${qualifier}`;
-    return `The account is not bootstrapped in this region. Run \`cdk bootstrap${option}\` first.`;
-  }
+  const command = findBootstrapCommand(name);
+  if (command !== undefined)
+    return `The account is not bootstrapped in this region. Run \`${command}\` first.`;
+  if (isMissing)
+    return `The account has no SSM parameter ${displayName} in this Region. Correct the name, or create the parameter first.`;
   return `SSM parameter ${displayName} does not exist in the account. Define it in the scenario, or use --invent to generate a placeholder.`;
 }

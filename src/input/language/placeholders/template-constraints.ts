@@ -43,7 +43,12 @@ export function satisfyTemplateConstraints(scope: Scope, options: SolverOptions)
 }
 
 function solveRules(scope: Scope, options: SolverOptions): readonly ParameterAssignment[] {
-  const solver = createSolver(scope, options, () => true);
+  // The known value of an SSM parameter is a fact, although a default names the parameter.
+  const isOpen = ({ kind, defaultValue = '' }: ParameterDeclaration) =>
+    !kind.fromSsm ||
+    defaultValue === '' ||
+    typeof scope.lookups.ssmParameter(defaultValue) !== 'object';
+  const solver = createSolver(scope, options, isOpen);
   return evaluateAssertions(scope, solver.context)
     .filter(({ result }) => result === false)
     .flatMap(

@@ -6,6 +6,7 @@ import { inspectLogic, type LogicInspection } from '../intrinsics/inspect-logic.
 import { evaluateLogic, type LogicContext } from '../intrinsics/logic.ts';
 import { NO_VALUE } from '../intrinsics/no-value.ts';
 import { descend, type LinkedPath } from '../linked-path.ts';
+import { findBootstrapCommand } from '../parameters/ssm-parameters.ts';
 import type { Scope } from '../scope.ts';
 
 /** Validates the structure and functions of a rule. */
@@ -78,7 +79,7 @@ export function evaluateAssertions(
 
 /** Throws for false assertions and assumes that unknown ones pass (CloudFormation rule P20). */
 export function enforceAssertions(
-  { template, report }: Scope,
+  { template, report, sections }: Scope,
   assertions: readonly Assertion[],
 ): void {
   runValidation((errors) => {
@@ -88,7 +89,11 @@ export function enforceAssertions(
       }
       if (result !== false) continue;
       const described = scalarToString(description ?? null) ?? 'an assertion is not met';
-      const hint = `Provide parameter values that satisfy the assertion of rule ${rule}.`;
+      const parameter = sections.parameters.get('BootstrapVersion')?.defaultValue ?? '';
+      const command = rule === 'CheckBootstrapVersion' && findBootstrapCommand(parameter);
+      const hint = command
+        ? `The bootstrap stack of the account is too old. Run \`${command}\` with a recent CDK CLI.`
+        : `Provide parameter values that satisfy the assertion of rule ${rule}.`;
       const message = `Parameter validation failed: assertion error: ${described}`;
       errors.push(toTemplateError(template, message, at, hint));
     }
