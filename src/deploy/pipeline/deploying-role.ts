@@ -19,12 +19,8 @@ import { assignToTarget } from '../documents/template-paths.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import { type DeployContext, listDeployedNested } from '../planning/plan-stacks.ts';
-import { describesAccount } from './unread-facts.ts';
 
 type Planned = Pick<StackPlan, 'compiled' | 'target'>;
-
-const NO_ROLE =
-  'The role that deploys has the permissions that it needs (not checked: name it with --role-arn)';
 
 /** The resource's own policy can allow what the role's policies do not. */
 const WITH_RESOURCE_POLICY = /^(ecr|s3|secretsmanager):/;
@@ -32,9 +28,8 @@ const WITH_RESOURCE_POLICY = /^(ecr|s3|secretsmanager):/;
 export function checkDeployingRole(outcome: StackOutcome, context: DeployContext): StackOutcome {
   const { plan, settings } = outcome;
   const { roleArn: named, baseRole } = context.request;
-  const scenario = settings.scenario ?? undefined;
-  const roles = listRoleFacts(scenario?.world ?? {});
-  const applies = describesAccount(scenario) || roles.size > 0 || named !== undefined;
+  const roles = listRoleFacts(settings.scenario?.world ?? {});
+  const applies = roles.size > 0 || named !== undefined;
   if (plan === undefined || plan.step === 'nothing' || baseRole || !applies) return outcome;
   const add = (findings: readonly Finding[], ...assumptions: readonly string[]) => ({
     ...outcome,
@@ -45,7 +40,7 @@ export function checkDeployingRole(outcome: StackOutcome, context: DeployContext
     assumptions: [...outcome.assumptions, ...assumptions],
   });
   const role = selectRole(roles, plan.target, named);
-  if (role === undefined) return add([], NO_ROLE);
+  if (role === undefined) return outcome;
   const facts = roles.get(role) ?? {};
   const name = extractName(role);
   if (facts.kind === 'missing' || facts.kind === 'untrusted')

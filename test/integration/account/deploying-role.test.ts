@@ -183,6 +183,13 @@ testScenarios({
       says: /Role deploy has the permissions to deploy \(not checked/,
     },
   },
+  'a grant of the deploying role depends on a tag': {
+    arrange(setup, isFaulty) {
+      const Condition = { StringEquals: { 'aws:RequestTag/team': 'shop' } };
+      nameRole(setup, [isFaulty ? { ...ECS, Condition } : ECS, PASS]);
+    },
+    fault: { result: 'not checked', says: /ecs:CreateService for role deploy/ },
+  },
   'the deployment itself grants the deploying role an action': {
     arrange(setup) {
       nameRole(setup, [ECS, allow('iam:PutRolePolicy')]);
@@ -195,7 +202,8 @@ testScenarios({
 test('without a role, nothing is simulated and the result says how to name one', async (t) => {
   const setup = createSetup();
   addRole(setup, []);
-  assert.match((await checkSetup(t, setup)).assumptions.join('\n'), /name it with --role-arn/);
+  const { uncheckedFacts } = await checkSetup(t, setup);
+  assert.match(JSON.stringify(uncheckedFacts), /name it with --role-arn/);
   assert.deepEqual(listSimulations(setup), []);
 });
 

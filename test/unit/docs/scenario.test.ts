@@ -55,7 +55,9 @@ const WORLD = {
   artifacts: {},
   exports: {},
   resources: {},
+  deploying_roles: {},
   missing: {},
+  unchecked: [],
   unread: {},
   stacks: {},
 };

@@ -25,6 +25,7 @@ import type { Reader } from './reader.ts';
 import { listResources } from './references.ts';
 
 const NOT_FOUND = /^NoSuchEntity/;
+const UNDECIDED = 'it depends on a generated name or a condition';
 
 export const deployingRoleReader: Reader = {
   actions: [
@@ -44,15 +45,15 @@ export const deployingRoleReader: Reader = {
 async function readDeployingRole(facts: Facts, stackName: string): Promise<undefined> {
   const { reader } = facts;
   const arn = await selectRole(facts, stackName);
+  const questions = listQuestions(facts, stackName);
+  if (arn === undefined && questions.length > 0)
+    addUnchecked(facts, 'the role that deploys', 'name it with --role-arn');
   if (arn === undefined || listRoleFacts(facts.own.world).has(arn)) return;
   record(facts, arn, { stacks: [stackName] });
-  const questions = listQuestions(facts, stackName);
   if (questions.length === 0) return void record(facts, arn, { answers: [] });
   const reason = await findObstacle(facts, arn);
-  if (reason !== undefined) {
-    facts.unchecked.push({ subject: `the permissions of role ${extractName(arn)}`, reason });
-    return;
-  }
+  if (reason !== undefined)
+    return void addUnchecked(facts, `the permissions of role ${extractName(arn)}`, reason);
   // Without the simulation, nothing else about the role may change the verdict.
   const results = await unlessNotFound(NOT_FOUND, simulateQuestions(reader, arn, questions));
   const role = await findRole(facts, arn);
@@ -65,7 +66,13 @@ async function readDeployingRole(facts: Facts, stackName: string): Promise<undef
     ? { statements: [], boundary: [] }
     : await readRolePolicies(reader, role);
   const answers = results.map((one) => ({ ...one.question, decision: judgeAnswer(one, policies) }));
+  for (const { action } of answers.filter(({ decision }) => decision === 'unknown'))
+    addUnchecked(facts, `${action} for role ${extractName(arn)}`, UNDECIDED);
   return void record(facts, arn, { answers });
+}
+
+function addUnchecked({ unchecked }: Facts, subject: string, reason: string): void {
+  if (!unchecked.some((one) => one.subject === subject)) unchecked.push({ subject, reason });
 }
 
 /** A stack that has a service role uses it, unless the deployment names another service role. */
