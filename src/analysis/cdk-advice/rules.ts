@@ -341,6 +341,8 @@ function removeName(problem: Problem): readonly CdkChange[] {
   const isConflict =
     finding.code === 'NAME-TAKEN' || finding.cause?.detail?.kind === 'name-conflict';
   const name = path[0] ?? `${resource.type.split('::')[2]}Name`;
+  // Without its name, a record would be at the apex of the zone.
+  if (resource.type.startsWith('AWS::Route53::')) return [];
   if (!isConflict || !/(Name|Identifier)$/.test(String(name))) return [];
   const note = ', so that CloudFormation generates a name';
   return setSource({ ...problem, path: [name] }, () => 'undefined', note);

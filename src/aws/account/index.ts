@@ -26,6 +26,8 @@ export interface Account extends AppRunnerAccount {
   readonly other: ResourceStore;
   /** The exports of stacks that only a scenario describes. */
   exports?: JsonObject;
+  /** The `exports` and `resources` outside the stacks that hold a name, as in the scenario. */
+  taken?: JsonObject;
 }
 
 export function createAccount(): Account {

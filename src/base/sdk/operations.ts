@@ -21,6 +21,7 @@ interface Packages {
   kms: typeof import('@aws-sdk/client-kms');
   logs: typeof import('@aws-sdk/client-cloudwatch-logs');
   route53: typeof import('@aws-sdk/client-route-53');
+  s3: typeof import('@aws-sdk/client-s3');
   secretsmanager: typeof import('@aws-sdk/client-secrets-manager');
   ssm: typeof import('@aws-sdk/client-ssm');
   sts: typeof import('@aws-sdk/client-sts');

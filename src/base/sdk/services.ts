@@ -198,7 +198,7 @@ export const SDK_SERVICES = {
     ],
     served: false,
   },
-  s3: { package: 's3', client: 'S3Client', reads: [], served: true },
+  s3: { package: 's3', client: 'S3Client', reads: ['GetBucketLocation'], served: true },
   secretsmanager: {
     package: 'secrets-manager',
     client: 'SecretsManagerClient',

@@ -18,6 +18,8 @@ export interface EngineContext {
   resolveReference(stack: Stack, reference: DynamicReference): DynamicReferenceResult;
   /** Whether an error of pre-deployment validation does not count, because the base has it too. */
   waiveError?(stack: Stack, error: ValidationError): boolean;
+  /** Returns the stack outside the simulation that exports this name, if one is known. */
+  findOutsideExporter?(stack: Stack, exportName: string): string | undefined;
   /** Returns the comma-separated names of the stacks that import an export, if any. */
   formatImporters(stack: Stack, exportName: string): string | undefined;
 }

@@ -25,7 +25,8 @@ export function resolveStackOutputs(
     const isDuplicate = Object.hasOwn(exports, output.exportName);
     const owner = isDuplicate
       ? stack.stackName
-      : findExporter(context.state, stack, output.exportName);
+      : (findExporter(context.state, stack, output.exportName) ??
+        context.findOutsideExporter?.(stack, output.exportName));
     if (owner !== undefined) {
       const failure = ENGINE_FAILURES.exportTaken.create({ name: output.exportName, owner });
       return withDetail(failure, { templatePath: ['Outputs', name, 'Export', 'Name'] });

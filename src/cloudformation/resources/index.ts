@@ -31,3 +31,4 @@ export {
 } from './generic/validation.ts';
 export { getResourceDefinition, NOT_SIMULATED } from './registry.ts';
 export { checkRecordName } from './route53/record-set.ts';
+export { isNameTaken, listNamedItems, listTakenNames, type NamedItem } from './taken-names.ts';

@@ -30,6 +30,7 @@ import { withRaceTolerance } from './generic/races.ts';
 import { withRequestDetails } from './generic/request-details.ts';
 import { withRoutingUpdates } from './generic/routing.ts';
 import { getResourceDefinition } from './registry.ts';
+import { withTakenNameCheck } from './taken-names.ts';
 
 export { getWaitLimitMs, type StabilizationOptions } from './ecs/stabilization.ts';
 export { getTaskSetServiceArn } from './ecs/task-set.ts';
@@ -64,6 +65,7 @@ function createProvider(typeName: string, context: ProviderContext): ResourcePro
   if (CUSTOM_TYPE.test(typeName)) return createCustomProvider(definition, context);
   // Each wrapper runs its checks before those of the provider that it wraps.
   let provider = withValueCheck(createHandlers(definition, context), getFacts(typeName, context));
+  provider = withTakenNameCheck(provider, getFacts(typeName, context), context.account);
   if (context.takesTime && !definition.waitsForTasks) {
     provider = withDurations(provider, getDurations(definition, context));
   }

@@ -2,7 +2,9 @@ import { getSchedulerDueMs, PRESETS, stepScheduler, type Timing } from '../../aw
 import { stepLoadBalancing } from '../../aws/elbv2/index.ts';
 import type { UniquenessScope } from '../../aws/resources/index.ts';
 import {
+  asString,
   type EnvironmentKey,
+  getAtPath,
   getNextWakeMs,
   type LogicalId,
   toEnvironmentKey,
@@ -145,6 +147,10 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     },
     hasResource: (stack: Stack, type: string, identifier: string) =>
       hasResource(getAccount(world, toEnvironmentKey(stack.place)), type, identifier),
+    findOutsideExporter: (stack: Stack, name: string) =>
+      asString(
+        getAtPath(getAccount(world, toEnvironmentKey(stack.place)).taken, ['exports', name]),
+      ),
     formatImporters: (stack: Stack, name: string) => describeImporters([world], stack, name),
     resolveReference: (stack: Stack, reference: DynamicReference) =>
       resolveStackReference(world, stack, reference),

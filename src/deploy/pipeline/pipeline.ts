@@ -42,6 +42,7 @@ import { addRaceWarnings } from './policy/races.ts';
 import { locateRemoteFindings, omitRepeatedWarnings } from './remote-findings.ts';
 import { explainRetainedNames } from './retained-names.ts';
 import { mergeSharedCauses } from './shared-causes.ts';
+import { explainTakenNames } from './taken-names.ts';
 import { markUnreadFacts } from './unread-facts.ts';
 import { suppressWarnings } from './warning-policy.ts';
 
@@ -73,6 +74,7 @@ const PIPELINE = {
     traffic: forEachStack(addTrafficWarnings),
     locate: forEachStack(locateFindings),
     'retained-names': forEachStack(explainRetainedNames),
+    'taken-names': forEachStack(explainTakenNames),
     'nested-placeholders': addNestedPlaceholders,
     'plan-warnings': addPlanWarnings,
     races: forEachStack(addRaceWarnings),

@@ -19,7 +19,7 @@ import {
   type ResourceImports,
   type Stack,
 } from '../../cloudformation/engine/index.ts';
-import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
+import { isNameTaken, NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import { createStandaloneProvider } from '../../cloudformation/resources/providers.ts';
 import {
   getPhysicalId,
@@ -269,7 +269,9 @@ function readFromAccount(
       ? (findInScenario(files.world, type, identifier) ??
         takeLogGroup(account.logs.groups, type, identifier))
       : undefined;
-  return desired === undefined ? found : provider.create({ ...request, desired });
+  if (desired !== undefined) return provider.create({ ...request, desired });
+  const isTaken = isNameTaken(account, type, Object.values(identifier).join('|'));
+  return found.status === 'FAILED' && isTaken ? { status: 'SUCCESS', model: identifier } : found;
 }
 
 /** Moves a group of the API or the scenario among the resources, so that a stack can delete it. */

@@ -46,6 +46,9 @@ export function seedWorld(
       account.ssm.parameters[name] = toSsmParameter(entry);
     }
   }
+  const taken = scenario?.world['taken'];
+  if (isObject(taken)) account.taken = taken;
+  else if (scenario !== undefined) delete account.taken;
   seedNetwork(account.ec2, scenario?.world ?? {});
   // Keep a role that an earlier operation created.
   if (Array.isArray(roles)) account.ecs.hasLinkedRole ??= roles.some(isEcsPrincipal);

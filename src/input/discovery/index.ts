@@ -103,3 +103,4 @@ export async function loadBuildComparison() {
   const parse = await loadInstructionParser();
   return { compareBuilds: compareBuilds.bind(undefined, parse), listChangedSources };
 }
+export { importsExistingResources } from './imports-existing.ts';

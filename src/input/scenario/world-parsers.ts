@@ -251,6 +251,10 @@ export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
     'What --from-aws did not check, with any IAM action to grant. It does not affect the verdict.',
     listOf(shape({ subject: text, reason: text, action: text }, ['subject', 'reason'])),
   ),
+  taken: documented(
+    'Names in use outside the stacks: the exporting stack by export name, and the naming properties of resources by type.',
+    shape({ exports: keysAndValues, resources: mapOf(listOf(keysAndValues)) }),
+  ),
   unread: documented(
     'Reads that failed in deploy --from-aws. Any entry prevents the verdict stable.',
     shape({ exports: names, stacks: names, resources: names }),

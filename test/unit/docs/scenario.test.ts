@@ -58,6 +58,7 @@ const WORLD = {
   deploying_roles: {},
   missing: {},
   unchecked: [],
+  taken: {},
   unread: {},
   stacks: {},
 };

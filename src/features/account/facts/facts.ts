@@ -85,6 +85,11 @@ export interface Facts {
   readonly resources: Map<string, Map<string, JsonObject>>;
   readonly missing: Map<MissingKind, string[]>;
   readonly stacks: Map<string, JsonObject>;
+  /** What holds a name that the deployment needs. */
+  readonly taken: {
+    readonly exports: Map<string, string>;
+    readonly resources: Map<string, JsonObject[]>;
+  };
   readonly unread: { readonly [Kind in 'exports' | 'stacks' | 'resources']: string[] };
 }
 
@@ -118,6 +123,7 @@ export function createFacts(
     resources: new Map(),
     missing: new Map(),
     stacks: new Map(),
+    taken: { exports: new Map(), resources: new Map() },
     unread: { exports: [], stacks: [], resources: [] },
   };
 }
@@ -181,6 +187,10 @@ export function toScenario(facts: Facts): Scenario {
       [...facts.resources].map(([type, all]) => [type, toSortedObject(all)]),
     ),
     unchecked: toSortedSet(facts.unchecked.map((fact) => ({ ...fact }))),
+    taken: omitEmpty({
+      exports: toSortedObject(facts.taken.exports),
+      resources: toSortedObject(facts.taken.resources),
+    }),
     unread: omitEmpty(toSortedLists(Object.entries(facts.unread))),
   };
   const { unread, unchecked, ...described } = own.world;

@@ -19,6 +19,7 @@ import { parameterNameReader, parameterValueReader } from './parameters.ts';
 import type { AnyReader, Reader } from './reader.ts';
 import { readRole } from './roles.ts';
 import { secretReader } from './secrets.ts';
+import { NAME_READERS } from './taken-names.ts';
 
 export const stackReader: Reader = {
   actions: [
@@ -69,6 +70,7 @@ export const READERS: readonly AnyReader[] = [
   listenerRuleReader,
   logGroupReader,
   natGatewayReader,
+  ...NAME_READERS,
   networkReader,
   parameterNameReader,
   parameterValueReader,

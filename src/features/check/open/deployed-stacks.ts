@@ -69,6 +69,11 @@ export function matchDeployedStacks(
   };
 }
 
+/** A stack with a guessed name may be deployed under another one, and hold its names itself. */
+export function omitTakenNames({ world: { taken, ...world }, ...scenario }: Scenario): Scenario {
+  return { ...scenario, world };
+}
+
 /** Omits the stacks for other accounts and Regions, about which the facts say nothing. */
 export function selectEnvironment(
   groups: readonly StackGroup[],

@@ -5,6 +5,7 @@ import { findUnknownScenarioNames } from '../../../deploy/seeding/unknown-names.
 import { readSecrets } from '../../../deploy/targets/secret-values.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { Project, ProjectApp } from '../../../input/discovery/index.ts';
+import { importsExistingResources } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { validateOptions } from '../../stacks/index.ts';
 import type { Draft } from '../conclude/finding-list.ts';
@@ -12,7 +13,12 @@ import type { Command } from '../load/command.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
 import { omitGuessedLinks } from '../simulate/guessed-links.ts';
-import { type MatchedPart, matchDeployedStacks, nameAllBases } from './deployed-stacks.ts';
+import {
+  type MatchedPart,
+  matchDeployedStacks,
+  nameAllBases,
+  omitTakenNames,
+} from './deployed-stacks.ts';
 import type { OpenedPart } from './open-app.ts';
 import { probeBaseApp } from './open-base.ts';
 import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
@@ -70,14 +76,16 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
   };
   const aws = request.fromAws ? await import('./read-account.ts') : undefined;
   const own = readScenario(shared.scenario);
-  const { opened: found, scenario } = await (aws
+  const { opened: found, scenario: facts } = await (aws
     ? aws.openWithAccount(workspace, project, shared, own, open)
     : open(own));
   // A deployed stack has real values.
-  const relevant = describesAccount(scenario)
+  const relevant = describesAccount(facts)
     ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
     : found.groups;
-  const opened = matchDeployedStacks({ ...found, groups: relevant }, scenario, loaded, request);
+  const opened = matchDeployedStacks({ ...found, groups: relevant }, facts, loaded, request);
+  const scenario = opened.unmatched.length > 0 ? facts && omitTakenNames(facts) : facts;
+  const imports = scenario?.world['taken'] !== undefined && importsExistingResources(loaded.files);
   const version = { ...loaded, project };
   if (!names && found.unchecked.length === 0) validateConfiguredServices(found.groups, version);
   const supplied =
@@ -103,7 +111,7 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     command,
     scope,
     project,
-    shared,
+    shared: imports ? { ...shared, importExistingResources: true } : shared,
     scenario: supplied?.scenario ?? scenario,
     groups,
     unused,
