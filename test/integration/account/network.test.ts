@@ -336,6 +336,13 @@ testScenarios({
       setup.container.Environment = [{ Name: 'RELEASE', Value: '2' }];
     },
   },
+  'the group of a deployed network stack as a parameter': {
+    arrange(setup) {
+      addNetworkStack(setup, 8080);
+      setup.template.Parameters = { Source: { Type: 'String', Default: BALANCER_GROUP } };
+      setup.template.Resources.Group = defineGroup(defineRule(8080, { Ref: 'Source' }));
+    },
+  },
   'a new group as the only source, if the load balancer cannot be read': {
     arrange(setup, isFaulty) {
       const { Resources } = setup.template;
