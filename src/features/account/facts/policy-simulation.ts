@@ -13,7 +13,7 @@ import { decodePolicy, readManagedPolicy } from './roles.ts';
 
 export type Question = Omit<RoleAnswer, 'decision'>;
 
-export interface Simulated {
+interface Simulated {
   readonly question: Question;
   readonly decision: string | undefined;
   readonly isAllowedByBoundary: boolean;
@@ -22,7 +22,7 @@ export interface Simulated {
   readonly knownKeys: readonly string[];
 }
 
-export interface RolePolicies {
+interface RolePolicies {
   readonly statements: readonly JsonObject[];
   readonly boundary: readonly JsonObject[];
 }
