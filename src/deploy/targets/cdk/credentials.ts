@@ -1,7 +1,7 @@
 // Decides whether a run of a CDK app gets AWS credentials. An app can write to AWS while it runs.
 
 import { devNull } from 'node:os';
-import type { RequestedEnvironment } from './environment.ts';
+import { type RequestedEnvironment, readProfileRegion } from './environment.ts';
 import { AppError } from './failure.ts';
 import { lacksCredentials } from './missing-input.ts';
 
@@ -57,6 +57,19 @@ export function hideCredentials(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv
     AWS_SDK_LOAD_CONFIG: '1',
     AWS_EC2_METADATA_DISABLED: 'true',
   };
+}
+
+/**
+ * Returns a configuration file with only the name and the Region of the selected profile. An app can
+ * read the variable that selects it, and boto3 opens no session if that profile does not exist.
+ */
+export function describeEmptyProfile(variables: NodeJS.ProcessEnv): string | undefined {
+  const names = new Set([variables['AWS_PROFILE'], variables['AWS_DEFAULT_PROFILE']]);
+  const region = readProfileRegion(variables);
+  const sections = [...names]
+    .filter((name) => name && /^[\w+=,.@/:-]+$/.test(name))
+    .map((name) => `[profile ${name}]\n${region ? `region = ${region}\n` : ''}`);
+  return sections.join('') || undefined;
 }
 
 /**

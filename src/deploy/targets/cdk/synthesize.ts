@@ -11,6 +11,7 @@ import { readSynthesisProblems } from '../../../input/assembly/index.ts';
 import {
   type AppStart,
   type CredentialOptions,
+  describeEmptyProfile,
   hideCredentials,
   runWithAccess,
 } from './credentials.ts';
@@ -211,8 +212,10 @@ async function runApp(
   const observer =
     options.observer ??
     (stopsAt?.length ? { directory: files.locate('observer'), paths: [], kinds: [] } : undefined);
+  const profile = hasCredentials ? undefined : describeEmptyProfile(prepared);
   const variables: NodeJS.ProcessEnv = {
     ...(hasCredentials ? prepared : hideCredentials(prepared)),
+    ...(profile && { AWS_CONFIG_FILE: files.write('aws-config', profile) }),
     ...Object.fromEntries(aliases),
     ...(observer && installObserver({ ...observer, stopsAt }, directory, prepared)),
     ...(options.isOffline && OFFLINE_VARIABLES),

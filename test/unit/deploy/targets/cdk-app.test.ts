@@ -204,6 +204,30 @@ test('the Region comes from the variables and the profile that the CDK CLI reads
   assert.equal((await synthesize()).environment.region, 'eu-north-1');
 });
 
+test('an app without credentials finds its profile, with nothing but the Region', async (t) => {
+  const config = '[profile shop]\nregion = eu-north-1\ncredential_process = print-keys';
+  const copy = `fs.copyFileSync(process.env.AWS_CONFIG_FILE, out + '/config');`;
+  const { root, synthesize, readVariables } = createProject(t, {
+    config,
+    'infra/app.js': APP + copy,
+  });
+  setEnvironment(t, {
+    AWS_CONFIG_FILE: join(root, 'config'),
+    AWS_PROFILE: 'shop',
+    AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: '/credentials',
+  });
+  await synthesize();
+  const { AWS_PROFILE, ...others } = readVariables();
+  assert.deepEqual(
+    [AWS_PROFILE, 'AWS_CONTAINER_CREDENTIALS_RELATIVE_URI' in others],
+    ['shop', false],
+  );
+  assert.equal(
+    readFileSync(join(root, 'out/config'), 'utf8'),
+    '[profile shop]\nregion = eu-north-1\n',
+  );
+});
+
 test('context objects are merged at every depth, and lists are replaced', async (t) => {
   const { synthesize, readVariables } = createProject(t, {
     'infra/cdk.json': { app: 'app.js', context: { web: { size: { cpu: 2 }, zones: ['a'] } } },
