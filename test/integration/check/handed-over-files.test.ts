@@ -71,6 +71,15 @@ describe('a file that another job hands over', () => {
     });
   }
 
+  test('is not missing if a flow list ends with the redirection that writes it', (t) => {
+    const pipeline = `deploy:
+  before_script: ["jq . infra/website.json > rendered.json"]
+  script: ${deploy('rendered.json')}
+`;
+    const { result } = checkPullRequest(t, BASE, { ...BASE, '.gitlab-ci.yml': pipeline });
+    assert.deepEqual(listNewCodes(result), []);
+  });
+
   test('is missing if the job declines the artifacts', (t) => {
     const job = { dependencies: [], script: deploy('rendered.json') };
     const head = { ...BASE, ...gitLab({ artifacts: { paths: ['rendered.json'] } }, job) };

@@ -93,7 +93,7 @@ export function isWritten(
   return [...new Set(scripts)].some((file) =>
     [...readCommandFile(files, file).matchAll(REDIRECTION)]
       .filter(([, target = '']) => !/GITHUB_|BASH_ENV/.test(target))
-      .map(([, target = '']) => target.replace(VARIABLE, '*').replace(/["',)]/g, ''))
+      .map(([, target = '']) => target.replace(VARIABLE, '*').replace(/["',)\]}]/g, ''))
       .some((target) => (user || /\w/.test(posix.basename(target))) && matchesPath(target, path)),
   );
 }
