@@ -34,7 +34,16 @@ inputs:
   capabilities:
     description: Capabilities to acknowledge, separated by spaces, commas or lines. Without a target, all are
   scenario:
-    description: Scenario file that describes images, hosts and networks
+    description: Scenario file that describes images, hosts and networks, or that has the saved facts of an account
+  from-aws:
+    description: With "true", read the account of the job's AWS credentials, and check an update of its stacks. Only read calls are made
+    default: "false"
+  region:
+    description: AWS Region of the stacks that do not name one, and the Region that from-aws reads
+  role-arn:
+    description: Role that deploys the stacks. With from-aws, its permissions are checked. It is not assumed
+  save-scenario:
+    description: File that receives what from-aws read, for the scenario input of a job without credentials
   runtime:
     description: Runtime for ECS tasks, "simulation" or "docker". The default is "docker" with images, and otherwise "simulation"
   options:
@@ -107,6 +116,10 @@ runs:
         INPUT_IMAGES: ${{ inputs.images }}
         INPUT_CAPABILITIES: ${{ inputs.capabilities }}
         INPUT_SCENARIO: ${{ inputs.scenario }}
+        INPUT_FROM_AWS: ${{ inputs.from-aws }}
+        INPUT_REGION: ${{ inputs.region }}
+        INPUT_ROLE_ARN: ${{ inputs.role-arn }}
+        INPUT_SAVE_SCENARIO: ${{ inputs.save-scenario }}
         INPUT_RUNTIME: ${{ inputs.runtime }}
         INPUT_OPTIONS: ${{ inputs.options }}
       run: exec node "$GITHUB_ACTION_PATH/scripts/run-action.mjs"

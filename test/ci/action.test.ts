@@ -61,6 +61,17 @@ describe('the GitHub Action', () => {
     assert.match(runAction(job, invalid).log, /Cannot use --no-synth with --runtime docker/);
   });
 
+  test('the inputs for an account reach the command', (t) => {
+    const job = createJob(t);
+    const inputs = { target: 'infra/web-service.yml', 'save-scenario': 'absent/facts.yml' };
+    assert.match(runAction(job, inputs).log, /require --from-aws/);
+    // The path is rejected before the account is read, and so would the endpoint be.
+    const reading = { ...inputs, 'from-aws': 'true', options: '--endpoint-url none' };
+    assert.match(runAction(job, reading).log, /cannot write to "absent\/facts.yml"/);
+    const { outputs } = runAction(job, { target: inputs.target, region: 'eu-north-1' });
+    assert.match(readResult(outputs).stacks[0]?.stackId ?? '', /:eu-north-1:/);
+  });
+
   test('only the input gives credentials to an app with an invented account', (t) => {
     const code = `require('fs').appendFileSync('runs', process.env.CDK_DEFAULT_ACCOUNT + ' ' + (process.env.AWS_CONFIG_FILE === require('os').devNull) + '\\n');`;
     for (const allow of ['false', 'true']) {

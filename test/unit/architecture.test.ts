@@ -211,6 +211,7 @@ test('in check, only conclude/ writes findings, compares, suppresses or judges',
     'conclude/conclude-check.ts judgeEnvironment',
     'conclude/conclude-check.ts judgeResult',
     'conclude/mark-run.ts markFindings',
+    'conclude/mark-run.ts markResult',
     'conclude/suppress.ts readIgnoredCodes',
   ]);
 });

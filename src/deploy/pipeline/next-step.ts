@@ -120,7 +120,8 @@ function chooseStep(
       source === 'public' ||
       Object.hasOwn(request.images, image) ||
       (isCheck && hasDockerfile));
-  const isSimulationOnly = request.scenario !== undefined || request.fromAws || lacksImages;
+  const isSimulationOnly =
+    request.scenario !== undefined || (request.fromAws && !isCheck) || lacksImages;
   if (images.length > 0 && images.every(canRun) && !isSimulationOnly)
     return { purpose: 'run the containers (needs Docker)', options: ['--runtime', 'docker'] };
   if (isCheck) return undefined;

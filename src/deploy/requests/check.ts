@@ -60,7 +60,7 @@ export interface CheckRequest
   readonly requiredStacks?: readonly string[];
   /** @internal Checks no other environment besides the first. */
   readonly focusedEnvironment?: string;
-  /** Reads the deployed stacks and what they refer to from an AWS account, as the base. @default false */
+  /** Reads the deployed stacks and what they refer to from an AWS account, and checks an update of them. @default false */
   readonly fromAws?: boolean;
   /** With `fromAws`: a file that receives what was read, as a scenario. @default - none */
   readonly saveScenario?: string;

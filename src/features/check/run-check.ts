@@ -1,5 +1,4 @@
 import { devNull } from 'node:os';
-import { UserError } from '../../base/common/index.ts';
 import { join, noteSecrets } from '../../base/host/index.ts';
 import { type CheckRequest, type Outcome, omitProgress } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
@@ -65,12 +64,6 @@ const STAGES = {
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
   const request = { ...input, note: createUniqueNotes(input) };
-  if (request.fromAws && (request.base ?? request.baseAssembly) !== undefined) {
-    const option = request.base === undefined ? '--base-assembly' : '--base';
-    throw new UserError('InvalidOption', `Cannot use ${option} with --from-aws`, {
-      hint: 'The deployed stacks are the base. Remove one of the options.',
-    });
-  }
   validateAssemblies(request);
   const loaded = await STAGES.load(request);
   validateSelection(loaded.project, request);
@@ -99,7 +92,7 @@ async function judgeProject(command: Command) {
 
 /** Reads and simulates the project again, without apps, containers, functions and registries. */
 async function repeatCheck(
-  workspace: Workspace,
+  { workspace, facts }: Pick<Command, 'workspace' | 'facts'>,
   base: BaseRevision,
   { runFunctions, checkImages, ...options }: CheckRequest,
   outdir: string,
@@ -109,7 +102,7 @@ async function repeatCheck(
   const found = await STAGES.load(request);
   const loaded = { ...found, project: { ...found.project, apps: [] } };
   const paired = base.pairFirst?.(loaded);
-  return (await judgeProject({ workspace, loaded, base: paired, request, outdir })).result;
+  return (await judgeProject({ workspace, loaded, base: paired, request, outdir, facts })).result;
 }
 
 async function checkProject(
@@ -125,11 +118,12 @@ async function checkProject(
   noteSecrets([...listHiddenValues(loaded), ...(base ? listHiddenValues(base) : [])]);
   const command = { workspace, loaded, base, request, outdir };
   let judged = await judgeProject(command);
+  const facts = request.fromAws ? judged.first.facts : undefined;
   if (await needsFullCheck(judged, request)) {
     const full = { request: { ...request, onlyAffected: false }, outdir: join(outdir, 'full') };
-    judged = await judgeProject({ ...command, ...full });
+    judged = await judgeProject({ ...command, ...full, facts });
   }
-  const project = { ...judged, outdir, repeat: repeatCheck.bind(undefined, workspace) };
+  const project = { ...judged, outdir, repeat: repeatCheck.bind(undefined, { workspace, facts }) };
   let outcome: Outcome = { result: judged.result, interrupted: judged.interrupted };
   for (const explain of STAGES.explain) outcome = await explain(outcome, project);
   return outcome;

@@ -326,8 +326,6 @@ world: { secrets: { db: { password: hidden-secret } } }`;
   it('rejects conflicting options before it reads', (t) => {
     const directory = writeFiles(createTempDir(t), PROJECT);
     const cases = [
-      ['--from-aws --base main', /Cannot use --base with --from-aws/],
-      ['--from-aws --runtime docker', /Cannot use --runtime docker with --from-aws/],
       ['--from-aws --init', /Cannot use --init with --from-aws/],
       ['--from-aws --watch --save-scenario facts.yml', /Cannot use --watch with --save-scenario/],
       ['--save-scenario facts.yml', /require --from-aws/],

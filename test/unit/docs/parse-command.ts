@@ -56,7 +56,12 @@ const VALIDATORS: { readonly [name: string]: (command: Command) => unknown } = {
     if (requests.toExecuteRequest(command.args, flags) !== undefined) return;
     validateDeployment(requests.toDeployRequest(listTargets(command), flags));
   },
-  check: (command) => validateDeployment(toCheckRequest('.', command.opts())),
+  check(command) {
+    const request = toCheckRequest('.', command.opts());
+    // `check` reads the account for a simulation of the work tree.
+    const { base, ...own } = request;
+    validateDeployment(request.fromAws ? { ...own, runtime: 'simulation' } : request);
+  },
   validate: (command) => requests.toValidateRequest(listTargets(command), command.opts()),
   diff: (command) => requests.toDiffRequest(listTargets(command), command.opts()),
   delete: (command) => requests.toDeleteRequest(command.args, command.opts()),

@@ -56,7 +56,11 @@ export const networkReader: Reader<readonly string[], Onward> = {
   ],
   isRequired: true,
   describe: (ids) => ids.join(', '),
-  find: ({ templates }) => [[...templates.references.network]],
+  find({ templates, reads }) {
+    // A base names mostly the same IDs as its change.
+    const read = [...(reads.get(networkReader)?.keys() ?? [])].join();
+    return [[...templates.references.network].filter((id) => !read.includes(JSON.stringify(id)))];
+  },
   async read(facts, ids) {
     await Promise.all([readSubnets(facts, ids), readGroups(facts, ids)]);
     return {

@@ -25,13 +25,18 @@ import { listReferences } from './references.ts';
  * @param groups - The stacks of each throwaway account, in deployment order
  * @param listsAbsent - Also lists the stacks and exports that do not exist
  * @param roleArn - The deploying role that the user names
+ * @param earlier - Another version of the groups, whose references are read too
  * @throws UserError if the credentials or a deployed template are invalid
  */
 export async function readFacts(
   reader: AccountReader,
   own: Scenario,
   groups: readonly (readonly StackTarget[])[],
-  { listsAbsent = false, roleArn }: { listsAbsent?: boolean; roleArn?: string | undefined } = {},
+  {
+    listsAbsent = false,
+    roleArn,
+    earlier = [],
+  }: { listsAbsent?: boolean; roleArn?: string | undefined; earlier?: typeof groups } = {},
 ): Promise<Scenario> {
   const facts = {
     ...createFacts(reader, own, groups.flat()),
@@ -50,6 +55,10 @@ export async function readFacts(
       facts.unread.exports.push(`Cannot read ${name}: Fn::GetStackOutput is not read from AWS`);
   }
   await readNamedFacts(facts, READERS);
+  if (earlier.flat().length > 0) {
+    await readValues(facts, earlier);
+    await readNamedFacts(facts, READERS);
+  }
   if (!listsAbsent) for (const kind of ['exports', 'stacks'] as const) facts.missing.delete(kind);
   return toScenario(facts);
 }

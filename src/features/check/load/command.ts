@@ -1,5 +1,6 @@
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
 import type { BaseRevision } from './base-revision.ts';
 import type { LoadedProject } from './load-project.ts';
 
@@ -10,4 +11,6 @@ export interface Command {
   readonly base: BaseRevision | undefined;
   readonly request: CheckRequest;
   readonly outdir: string;
+  /** What an earlier pass of the check read from the account. */
+  readonly facts?: Scenario | undefined;
 }

@@ -58,6 +58,9 @@ export interface OpenedBase {
   readonly unchecked: readonly PartialResult[];
 }
 
+/** With `fromAws`, a base is opened to read what it refers to, and again with the facts. */
+const SYNTHESIZED = new WeakMap<BaseRevision, Map<string, OpenedPart>>();
+
 /**
  * Reads the templates of the base and synthesizes its apps, as far as the groups update them.
  *
@@ -92,7 +95,14 @@ export async function openBaseStacks(
     const located = { ...old, supplied, includesAll: () => Promise.resolve(true) };
     const place = findOnlyPlace(own.flatMap(({ stacks }) => stacks));
     if (!old.isAssembly) await (await base.install()).completeAssets(listAssetDirectories(own));
-    parts.set(app, await openBaseApp(base, located, { ...project, ...place }, request, scenario));
+    const known = SYNTHESIZED.get(base) ?? new Map<string, OpenedPart>();
+    if (request.fromAws) SYNTHESIZED.set(base, known);
+    const key = JSON.stringify([old.outdir, place, request.parameterOverrides, request.images]);
+    const part =
+      known.get(key) ??
+      (await openBaseApp(base, located, { ...project, ...place }, request, scenario));
+    known.set(key, part);
+    parts.set(app, part);
   }
   const all = [...parts].flatMap(([app, part]) =>
     part.groups.map((group) => ({

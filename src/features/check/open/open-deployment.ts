@@ -19,6 +19,7 @@ import {
   nameAllBases,
   omitTakenNames,
 } from './deployed-stacks.ts';
+import { omitFacts } from './local-inputs.ts';
 import type { OpenedPart } from './open-app.ts';
 import { probeBaseApp } from './open-base.ts';
 import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
@@ -41,6 +42,10 @@ export interface OpenedDeployment extends MatchedPart {
   /** What the deployments of all groups have in common. */
   readonly shared: ResolvedDeploy;
   readonly scenario: Scenario | undefined;
+  /** The scenario as it was read, if it describes an account. */
+  readonly facts: Scenario | undefined;
+  /** The scenario without the facts of an account. */
+  readonly localScenario: Scenario | undefined;
   /** The templates that nothing deploys. */
   readonly unused: OpenedPart;
   /** Set if an app was left out because it cannot be synthesized in the base either. */
@@ -49,13 +54,25 @@ export interface OpenedDeployment extends MatchedPart {
   describeAccount(result: Draft): Draft;
 }
 
+/** Whether the command has the facts of its first environment, and compares the others with a base. */
+export function readsOnlyFirst({ base, request: { fromAws, scenario } }: Command): boolean {
+  return base !== undefined && (fromAws || describesAccount(readScenario(scenario)));
+}
+
+function omitAccount({ account, region, ...scenario }: Scenario): Scenario {
+  return omitFacts(scenario);
+}
+
 export async function openDeployment(command: Command, scope?: Scope): Promise<OpenedDeployment> {
-  const { workspace, loaded, base, request, outdir } = command;
+  const { loaded, base, request, outdir } = command;
   const names = scope?.names;
   let omissionReason: string | undefined;
   const project = base?.head ?? loaded.project;
   const shared = toDeployRequest(project, request);
-  validateOptions(shared);
+  const own = command.facts ?? readScenario(shared.scenario);
+  // Facts apply to the simulation that precedes the starts.
+  const hasFacts = request.fromAws || describesAccount(own);
+  validateOptions(hasFacts ? { ...shared, runtime: 'simulation' } : shared);
   validateWarningOptions(shared);
   readSecrets(shared.secretsFile); // Otherwise each group of stacks would report an unusable file.
   const unused = await openTemplates(
@@ -74,17 +91,18 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     omissionReason = describeOmission(part, kept);
     return { opened: kept, scenario: given };
   };
-  const aws = request.fromAws ? await import('./read-account.ts') : undefined;
-  const own = readScenario(shared.scenario);
-  const { opened: found, scenario: facts } = await (aws
-    ? aws.openWithAccount(workspace, project, shared, own, open)
-    : open(own));
+  const isUnread = scope !== undefined && readsOnlyFirst(command);
+  const aws = request.fromAws && !isUnread ? await import('./read-account.ts') : undefined;
+  const { opened: found, scenario: read } = await (aws && !command.facts
+    ? aws.openWithAccount(command, project, shared, own, open)
+    : open(own && isUnread ? omitAccount(own) : own));
+  const facts = describesAccount(read) ? read : undefined;
   // A deployed stack has real values.
-  const relevant = describesAccount(facts)
+  const relevant = facts
     ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
     : found.groups;
   const opened = matchDeployedStacks({ ...found, groups: relevant }, facts, loaded, request);
-  const scenario = opened.unmatched.length > 0 ? facts && omitTakenNames(facts) : facts;
+  const scenario = opened.unmatched.length > 0 ? facts && omitTakenNames(facts) : read;
   const imports = scenario?.world['taken'] !== undefined && importsExistingResources(loaded.files);
   const version = { ...loaded, project };
   if (!names && found.unchecked.length === 0) validateConfiguredServices(found.groups, version);
@@ -113,6 +131,8 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     project,
     shared: imports ? { ...shared, importExistingResources: true } : shared,
     scenario: supplied?.scenario ?? scenario,
+    facts,
+    localScenario: facts ? omitFacts(facts) : scenario,
     groups,
     unused,
     unchecked: opened.unchecked.filter(
@@ -122,7 +142,7 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     omissionReason,
     describeAccount(result) {
       const named = {
-        ...nameAllBases(result, opened.deployed),
+        ...(base ? result : nameAllBases(result, opened.deployed)),
         ...describeUncheckedFacts(scenario),
       };
       return aws && scenario ? aws.addReadAssumption(named, scenario) : named;

@@ -6,7 +6,6 @@ import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
-import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { Project } from '../../../input/discovery/index.ts';
 import { SAVED_HEADER, type Scenario } from '../../../input/scenario/index.ts';
 import {
@@ -17,6 +16,8 @@ import {
   saveScenario,
   validateReadOptions,
 } from '../../account/index.ts';
+import type { Command } from '../load/command.ts';
+import { openAccountBase } from './account-base.ts';
 import { formatPlace, selectEnvironment } from './deployed-stacks.ts';
 import type { OpenedPart } from './open-app.ts';
 
@@ -29,14 +30,14 @@ export { addReadAssumption } from '../../account/index.ts';
  * @throws UserError if an option is invalid, or the account cannot be read or has none of the stacks
  */
 export async function openWithAccount(
-  workspace: Workspace,
+  { workspace, base, request: options }: Command,
   project: Project,
   request: ResolvedDeploy,
   own: Scenario | undefined,
   open: (scenario: Scenario) => Promise<{ readonly opened: OpenedPart }>,
 ): Promise<{ readonly opened: OpenedPart; readonly scenario: Scenario }> {
   const { note, saveScenario: file } = request;
-  validateReadOptions(request);
+  validateReadOptions({ ...request, runtime: 'simulation' });
   if (file !== undefined) requireReplaceable(file);
   const reader = await openFactsReader(workspace, {
     ...request,
@@ -47,10 +48,14 @@ export async function openWithAccount(
     const given = { ...EMPTY_SCENARIO, ...own, ...place };
     const { opened } = await open(given);
     const all = opened.groups.flatMap(({ stacks }) => stacks);
-    const groups = selectEnvironment(opened.groups, given).map(({ stacks }) => stacks);
+    const selected = selectEnvironment(opened.groups, given);
+    const groups = selected.map(({ stacks }) => stacks);
     const [first] = all;
     if (first !== undefined && groups.length === 0) throw createEnvironmentError(first, place);
+    const bases = base && (await openAccountBase(base, selected, options, given));
+    const earlier = [...(bases?.groups.values() ?? [])].map(({ stacks }) => stacks);
     const scenario = await readFacts(reader, given, groups, {
+      earlier,
       listsAbsent: true,
       roleArn: request.roleArn,
     });
@@ -58,7 +63,7 @@ export async function openWithAccount(
     if (own?.world['stacks'] !== undefined)
       note?.('The stacks under world.stacks of the scenario were not read again');
     if (file !== undefined && first !== undefined) {
-      await saveScenario(file, keepDeclaredValues(scenario, all), all);
+      await saveScenario(file, keepDeclaredValues(scenario, all), [...all, ...earlier.flat()]);
       note?.(`Saved the facts to ${file}. Use them with --scenario.`);
     }
     return { opened, scenario };

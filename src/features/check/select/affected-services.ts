@@ -60,6 +60,8 @@ export interface AffectedServices {
 interface StackVersions {
   readonly base: readonly StackTarget[];
   readonly head: readonly StackTarget[];
+  /** Whether no revision shows what the images of the base were built from. */
+  readonly isSourceUnknown?: boolean | undefined;
   /** The `containers` of each version's configuration. */
   readonly entries?: { readonly [version in 'base' | 'head']: ContainerEntries | undefined };
 }
@@ -130,7 +132,8 @@ export async function listAffectedServices(
       setting ??
       (given && `an image was given for ${given.name}`) ??
       explainEntries(next, stacks) ??
-      containers.map(explainDoubt).find(Boolean);
+      containers.map(explainDoubt).find(Boolean) ??
+      (stacks.isSourceUnknown ? 'its image may have changed' : undefined);
     if (reason) reasons.set(formatServiceId(next.id), reason);
     const changesSettings = !isComplete || !old || changesMoreThanImages(old, next);
     const hiddenEdits = containers.flatMap((one) =>

@@ -2,9 +2,7 @@
 
 import { UserError } from '../../../base/common/index.ts';
 import { join } from '../../../base/host/index.ts';
-import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { readScenario } from '../../../deploy/targets/targets.ts';
 import {
   isSameName,
   loadAgreements,
@@ -15,8 +13,8 @@ import type { DeploymentSummary } from '../../../output/result/index.ts';
 import { lacksRuntime } from '../../stacks/index.ts';
 import { type BaseRevision, toBaseDockerfiles } from '../load/base-revision.ts';
 import type { Command } from '../load/command.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import { type LoadedProject, loadDeployment } from '../load/load-project.ts';
+import { readsOnlyFirst } from '../open/open-deployment.ts';
 import { type PartialResult, reportUnusable } from '../open/unchecked.ts';
 import { type CheckedDeployment, checkDeployment } from '../simulate/check-deployment.ts';
 import { createIndirectChangeTest, describeInputs, type Inputs } from './deployment-inputs.ts';
@@ -24,6 +22,7 @@ import { listFurtherApps } from './further-apps.ts';
 
 /** The most environments that one command simulates. */
 const MAX_ENVIRONMENTS = 20;
+const NOT_READ = 'its account was not read, so it was compared with the base alone';
 const NO_STACK = 'it has no stack of its own to check';
 
 /** What became of one environment. */
@@ -62,7 +61,7 @@ export function validateSelection(project: Project, request: CheckRequest): void
 
 function findSelectingOption(project: Project, request: CheckRequest): string | undefined {
   if (request.environment !== undefined) return '--environment';
-  if (request.fromAws) return '--from-aws';
+  if (request.fromAws && (request.base ?? request.baseAssembly) === undefined) return '--from-aws';
   if (typeof request.assembly === 'string') return '--assembly';
   const override = findSelectingOverride(project, request);
   return override ? `--parameter-overrides ${override.join('=')}` : project.selectedBy;
@@ -189,8 +188,6 @@ async function createChecker(command: Command, first: CheckedDeployment) {
       : listFurtherApps(found.project, first.project, first.groups);
     const apps = further.filter((app) => app.isAssembly || request.synthesize !== false);
     const unrun = apps.length < further.length && 'its CDK app is not run with --no-synth';
-    if (base && describesAccount(readScenario(toDeployRequest(found.project, request).scenario)))
-      return skip('its scenario has deployed stacks');
     const version = { ...found, project: { ...found.project, apps, unused: [] } };
     const before = base?.select(version, request);
     const inputs = await listStackInputs(version, before, request);
@@ -205,7 +202,8 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     const names = wanted.filter((one) => !sound.has(toKey(one))).map(({ name }) => name);
     const summarize = (reason: string | false, hasResult = false): Selection => {
       if (wanted.length === 0 && !hasResult) return reason ? skip(reason) : { state: 'unaffected' };
-      return { state: 'checked', ...(reason && { reason }) };
+      const gaps = [reason, readsOnlyFirst(command) && NOT_READ].filter(Boolean).join('; ');
+      return { state: 'checked', ...(gaps && { reason: gaps }) };
     };
     if (names.length + apps.length === 0) return summarize(unrun);
     if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);

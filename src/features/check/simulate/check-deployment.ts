@@ -1,6 +1,7 @@
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import type { CheckRequest, ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
 import { lacksRuntime, receiveSignals } from '../../stacks/index.ts';
 import { type Draft, omitFindings } from '../conclude/finding-list.ts';
 import type { NewDependency } from '../inspect/outside/new-dependencies.ts';
@@ -22,7 +23,7 @@ import { runWithGuesses } from './guessed-links.ts';
 import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
 import type { GroupStarter, StartedOutcome } from './start-services.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
-import { createGroupUpdater, type GroupUpdater } from './update-group.ts';
+import { type Change, createGroupUpdater, type GroupUpdater } from './update-group.ts';
 
 /** What a trial needs to repeat the comparison of one deployment with its base. */
 export interface Comparison extends Pick<GroupUpdater, 'update'> {
@@ -40,6 +41,7 @@ export interface CheckedDeployment {
   readonly baseStacks: StackGroup['stacks'];
   readonly getBaseStacks: ((group: StackGroup) => StackGroup['stacks']) | undefined;
   readonly comparison: Comparison | undefined;
+  readonly facts: Scenario | undefined;
   /** The stacks of the groups that `onlyAffected` left out. */
   readonly unaffected: StackGroup['stacks'];
   readonly parts: readonly PartialResult[];
@@ -73,24 +75,26 @@ export async function checkDeployment(
 
 export async function simulateDeployment(opened: OpenedDeployment): Promise<CheckedDeployment> {
   const { workspace, loaded, base, request, outdir } = opened.command;
-  const { project, shared, scenario, groups, unused, scope } = opened;
+  const { project, shared, scenario, facts, localScenario, groups, unused, scope } = opened;
   const version = { ...loaded, project };
   const stacks = groups.flatMap((group) => group.stacks);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
-  const inputs = { scenario, runtimeReason };
+  const inputs = { scenario: localScenario, runtimeReason };
   const revisions = base && { base, earlier: createAncestors(base, loaded, request, outdir) };
   const starting =
-    base && shared.runtime === 'docker' ? await import('./start-services.ts') : undefined;
+    (base ?? facts) && shared.runtime === 'docker'
+      ? await import('./start-services.ts')
+      : undefined;
   const simulated = await starting?.prepareSimulation(workspace, shared);
   const options = simulated ?? shared;
-  const updater =
-    revisions &&
-    (await createGroupUpdater(workspace, options, inputs, { ...revisions, groups, request }));
+  const change = revisions && { ...revisions, groups, request };
+  const updater = await createUpdater(opened, options, inputs, change);
   const start = simulated && updater && starting?.createGroupStarter({ ...opened, updater });
   // Without a daemon, the change is rejected as it is without a base, which is not at fault.
   const lacksDaemon = starting !== undefined && simulated === undefined;
+  const creation = lacksDaemon ? inputs : { ...inputs, scenario };
   const deploy =
-    updater && !lacksDaemon ? updater.deploy : createGroupDeployer(workspace, shared, inputs);
+    updater && !lacksDaemon ? updater.deploy : createGroupDeployer(workspace, shared, creation);
   const isUnaffected = (group: StackGroup) =>
     scope?.includesUnchanged === false &&
     request.runtime !== 'docker' && // An image that is no asset leaves the assembly as it is.
@@ -106,7 +110,9 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const needs =
     (base && outside?.findNewDependencies({ ...versions, baseFiles: base.files })) ?? [];
   const roots = needs.map(({ need }) => need.root);
-  const changes = request.onlyAffected ? await import('../select/changed-stacks.ts') : undefined;
+  // The facts leave out what any stack of the group creates.
+  const changes =
+    request.onlyAffected && !facts ? await import('../select/changed-stacks.ts') : undefined;
   const select = base && (await changes?.createStackSelector(version, base, request, roots));
   const affected = new Map(
     groups
@@ -143,6 +149,7 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
     getBaseStacks: updater?.getBaseStacks,
     comparison: base &&
       updater && { loaded, base, request, outdir, inputs, update: updater.update },
+    facts,
     parts: listedParts,
     newDependencies: needs,
     unmatched: opened.unmatched,
@@ -152,6 +159,21 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
     omissionReason: opened.omissionReason,
     describeAccount: opened.describeAccount,
   };
+}
+
+/** Returns undefined if there is no earlier version to compare with. */
+async function createUpdater(
+  { command: { workspace }, facts, scenario }: OpenedDeployment,
+  options: ResolvedDeploy,
+  inputs: Comparison['inputs'],
+  change: Change | undefined,
+): Promise<GroupUpdater | undefined> {
+  if (!facts || !scenario) return change && createGroupUpdater(workspace, options, inputs, change);
+  if (!change && !options.precedesStarts) return undefined;
+  const { createAccountUpdater, createDeployedUpdater } = await import('./update-account.ts');
+  return change
+    ? createAccountUpdater(workspace, options, scenario, change)
+    : createDeployedUpdater(workspace, options, scenario);
 }
 
 /** The stacks to simulate of each group. */

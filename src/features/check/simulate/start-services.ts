@@ -19,10 +19,11 @@ import { noteStep } from '../load/note-step.ts';
 import type { OpenedDeployment } from '../open/open-deployment.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { reportUnusable } from '../open/unchecked.ts';
-import { listAffectedServices } from '../select/affected-services.ts';
+import { type AffectedService, listAffectedServices } from '../select/affected-services.ts';
 import { type CheckedService, isProven } from './checked-service.ts';
 import { judgeStart } from './judge-start.ts';
 import { runGroup } from './run-group.ts';
+import { isUsableControl, useRunningImages } from './running-images.ts';
 import type { GroupUpdater, WatchedUpdate } from './update-group.ts';
 
 export interface StartedOutcome extends Outcome {
@@ -34,7 +35,8 @@ export type GroupStarter = (
   run: { readonly stacks: readonly StackTarget[]; readonly outcomes: readonly Outcome[] },
 ) => Promise<readonly StartedOutcome[]>;
 
-interface StartContext extends Pick<OpenedDeployment, 'command' | 'shared' | 'scenario'> {
+interface StartContext
+  extends Pick<OpenedDeployment, 'command' | 'shared' | 'facts' | 'localScenario'> {
   readonly updater: GroupUpdater;
 }
 
@@ -103,23 +105,25 @@ function groupByUpdate(
 }
 
 async function startUpdate(
-  { watch, base, head }: WatchedUpdate,
+  update: WatchedUpdate,
   stackNames: readonly string[],
   context: StartContext,
 ): Promise<Starts> {
   const { shared } = context;
+  const { watch, base, head, isSourceUnknown } = update;
   const isOwn = ({ stackName }: ServiceId) => stackNames.includes(stackName);
-  const entries = { base: context.command.base?.project.containers, head: shared.localContainers };
-  const found = await listAffectedServices(watch, { base, head, entries });
+  const { containers = isSourceUnknown ? shared.localContainers : undefined } =
+    context.command.base?.project ?? {};
+  const entries = { base: containers, head: shared.localContainers };
+  const found = await listAffectedServices(watch, { base, head, entries, isSourceUnknown });
   const affected = found.affected.filter(({ service }) => isOwn(service));
   const selected = affected.map(({ service }) => service);
   const change = await observeOnce(shared, head, selected, context);
-  const doubted = affected.flatMap(({ service, isNew }) =>
-    !isNew && !change.interrupted && needsControl(findStart(change, service)) ? service : [],
+  const doubted = affected.filter(
+    ({ service, isNew }) =>
+      !isNew && !change.interrupted && needsControl(findStart(change, service)),
   );
-  const note = (text: string) => shared.note?.(`base: ${text}`);
-  const baseRequest = { ...omitGivenImages(shared, head), note };
-  const control = await observeOnce(baseRequest, base, doubted, context);
+  const control = await observeControls(update, doubted, change, context);
   const interrupted = change.interrupted || control.interrupted;
   const services = [...selected, ...found.unaffected.filter(isOwn)].map(
     (service): CheckedService => {
@@ -128,7 +132,7 @@ async function startUpdate(
       // Without its control, a failure decides nothing.
       if (start === undefined || interrupted) return { service };
       if (own === undefined) return { service, needed: start };
-      const old = doubted.includes(own.service) ? findStart(control, service) : undefined;
+      const old = findStart(control, service);
       return {
         service,
         tried: { affected: own, start, base: old, judgment: judgeStart(start, old) },
@@ -138,11 +142,46 @@ async function startUpdate(
   return { services: interrupted ? [] : services, assumptions: change.assumptions, interrupted };
 }
 
+/**
+ * Starts the images that run on AWS first. Unless they fail like the change, the base starts too,
+ * because it can have a fault that is not deployed yet.
+ */
+async function observeControls(
+  { base, head, isSourceUnknown }: WatchedUpdate,
+  doubted: readonly AffectedService[],
+  change: ObservedStarts,
+  context: StartContext,
+): Promise<Omit<ObservedStarts, 'assumptions'>> {
+  const { shared, facts } = context;
+  const note = (text: string) => shared.note?.(`base: ${text}`);
+  const request = { ...omitGivenImages(shared, head), note };
+  const { stacks, services: known } = useRunningImages(base, doubted, facts);
+  const running = await observeOnce(request, stacks, known, context);
+  if (running.interrupted) return running;
+  const findControl = (observed: ObservedStarts, service: ServiceId) => {
+    const [start, control] = [findStart(change, service), findStart(observed, service)];
+    if (!start || !control) return undefined;
+    const isDeployed = isSourceUnknown || observed === running;
+    if (isDeployed && !isUsableControl(control, start)) return undefined;
+    return { control, kind: judgeStart(start, control).kind };
+  };
+  const services = doubted.map(({ service }) => service);
+  const open = services.filter((one) =>
+    isSourceUnknown ? !known.includes(one) : findControl(running, one)?.kind !== 'old',
+  );
+  const own = await observeOnce(request, base, open, context);
+  const starts = services.flatMap((service) => {
+    const [built, pulled] = [own, running].map((one) => findControl(one, service));
+    return (built?.kind === 'no-control' ? (pulled ?? built) : (built ?? pulled))?.control ?? [];
+  });
+  return { starts, interrupted: own.interrupted };
+}
+
 function needsControl(start: ObservedStarts['starts'][number] | undefined): boolean {
   return start?.outcome === 'failed' || start?.obstacle?.kind === 'image';
 }
 
-function findStart({ starts }: ObservedStarts, service: ServiceId) {
+function findStart({ starts }: Pick<ObservedStarts, 'starts'>, service: ServiceId) {
   return starts.find((one) => isSameService(one.service, service));
 }
 
@@ -157,9 +196,9 @@ async function observeOnce(
   shared: ResolvedDeploy,
   stacks: readonly StackTarget[],
   services: readonly ServiceId[],
-  { command: { workspace, loaded }, scenario }: StartContext,
+  { command: { workspace, loaded }, localScenario: scenario }: StartContext,
 ): Promise<ObservedStarts> {
-  if (services.length === 0) return NO_STARTS;
+  if (services.length === 0 || stacks.length === 0) return NO_STARTS;
   const names = stacks.map(({ stackName }) => stackName);
   const request = {
     ...shared,

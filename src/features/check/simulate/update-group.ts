@@ -1,6 +1,4 @@
-import { UserError } from '../../../base/common/index.ts';
 import type { InvalidBase } from '../../../deploy/pipeline/base-failure.ts';
-import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
 import {
   type CheckRequest,
   type Outcome,
@@ -20,7 +18,7 @@ import {
 import { annotateFindings } from '../conclude/finding-list.ts';
 import { markRun } from '../conclude/mark-run.ts';
 import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
-import { type GroupBase, openBaseStacks } from '../open/open-base.ts';
+import { type GroupBase, type OpenedBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
 import { type UpdateWatch, watchUpdate } from '../select/watch-update.ts';
@@ -29,11 +27,13 @@ import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-b
 import { locateRemovedResources } from './removed-resources.ts';
 import type { GroupDeployer } from './run-group.ts';
 
-interface Change {
+export interface Change {
   readonly base: BaseRevision;
   readonly earlier: Ancestors;
   readonly groups: readonly StackGroup[];
   readonly request: CheckRequest;
+  /** @default - the stacks of `base` */
+  readonly bases?: OpenedBase;
 }
 
 /** One simulated update. */
@@ -41,6 +41,8 @@ export interface WatchedUpdate {
   readonly watch: UpdateWatch;
   readonly base: readonly StackTarget[];
   readonly head: readonly StackTarget[];
+  /** Set if `base` is the deployed version, whose images cannot be compared with the sources. */
+  readonly isSourceUnknown?: boolean;
 }
 
 export interface GroupUpdater {
@@ -65,15 +67,10 @@ export async function createGroupUpdater(
   workspace: Workspace,
   shared: ResolvedDeploy,
   { scenario, runtimeReason }: Required<Pick<OpenedInputs, 'scenario' | 'runtimeReason'>>,
-  { base, earlier, groups, request }: Change,
+  { base, earlier, groups, request, bases: given }: Change,
 ): Promise<GroupUpdater> {
   const [option, noun] = base.isGiven ? ['--base-assembly', 'assembly'] : ['--base', 'revision'];
-  if (describesAccount(scenario)) {
-    throw new UserError('InvalidOption', `Cannot use ${option} with facts from an AWS account`, {
-      hint: `The scenario already has the deployed stacks. Remove ${option}, or use another scenario.`,
-    });
-  }
-  const bases = await openBaseStacks(base, groups, request, scenario);
+  const bases = given ?? (await openBaseStacks(base, groups, request, scenario));
   const { name: target } = base.revision;
   const listDirectories = () => [base, ...earlier.opened].flatMap(listVersionDirectories);
   const getBase = (group: StackGroup | undefined) => (group && bases.groups.get(group)) ?? NO_BASE;
@@ -163,10 +160,7 @@ export async function createGroupUpdater(
     getBaseStacks: (group) => getBase(group).stacks,
     findUpdate: (stack) => updates.get(stack),
     update,
-    deploy(stacks) {
-      const group = groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
-      return update(group, stacks, shared);
-    },
+    deploy: (stacks) => update(findGroup(groups, stacks), stacks, shared),
     compareUnchecked({ result, ...part }) {
       const before = bases.unchecked.map((one) => one.result);
       const marked = markRun(result, before, listDirectories());
@@ -177,8 +171,15 @@ export async function createGroupUpdater(
   };
 }
 
+export function findGroup(
+  groups: readonly StackGroup[],
+  stacks: readonly StackTarget[],
+): StackGroup | undefined {
+  return groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
+}
+
 /** A stack of the group that is unaffected, or that was rejected, is left out on both sides. */
-function narrowBase(
+export function narrowBase(
   { stacks, unreadable, access }: GroupBase,
   group: StackGroup | undefined,
   head: readonly StackTarget[],

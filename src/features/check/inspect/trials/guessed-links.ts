@@ -18,9 +18,9 @@ const USES_LINK = /PublicIp|Subnet|SecurityGroup|Role|ValueFrom/;
 /** Repeats the update with the links that both versions suggest, to find tasks that then cannot start. */
 export async function planGuessedLinks(
   { loaded, base, request }: Comparison,
-  { project, parts }: CheckedDeployment,
+  { project, parts, facts }: CheckedDeployment,
 ): Promise<readonly Trial[]> {
-  if (base.isGiven) return [];
+  if (base.isGiven || facts) return [];
   const openNested = createNestedOpener(loaded.files);
   const changed = (loaded.project.candidates ?? []).flatMap(({ stack, template, hasService }) => {
     const templates = new Set([template]);
