@@ -95,6 +95,19 @@ testScenarios({
     },
     fault: NOT_PULLED,
   },
+  'a tag in the repository that a parent passes to its nested stack': {
+    arrange({ account, files, template, container }, isFaulty) {
+      template.Parameters = { Uri: { Type: 'String' } };
+      container.Image = { 'Fn::Sub': `\${Uri}:${toTag(isFaulty)}` };
+      const Images = createRepository();
+      const Properties = { TemplateURL: 'web.json', Parameters: { Uri: URI } };
+      const Web = { Type: 'AWS::CloudFormation::Stack', Properties };
+      account.stacks['root'] = { template: { Resources: { Images } }, ids: { Images: 'shop' } };
+      files['root.json'] = JSON.stringify({ Resources: { Images, Web } });
+      files['overcast-cfn.yml'] = 'stacks:\n  root: { template: root.json }\n';
+    },
+    fault: NOT_PULLED,
+  },
   "a tag that a custom resource can copy to the stack's repository": {
     arrange(setup) {
       const ServiceToken = 'arn:aws:lambda:eu-west-1:111122223333:function:copy';

@@ -87,6 +87,21 @@ testScenarios({
     },
     fault: { result: 'fails', says: /Unable to fetch parameters/ },
   },
+  'a missing default name that the deploy script replaces, with and without a deployed value': {
+    arrange(setup, isFaulty) {
+      const { account, files, template } = setup;
+      resolveParameter(setup, '/shop/dev/size');
+      delete files['overcast-cfn.yml'];
+      files['deploy.sh'] =
+        'aws cloudformation deploy --stack-name web --template-file web.json --parameter-overrides Size=$1\n';
+      if (isFaulty) return;
+      const Parameters = [{ ParameterKey: 'Size', ParameterValue: '/shop/size' }];
+      account.stacks['web'] = { template, description: { Parameters } };
+      account.services.push({ serviceName: 'Service' });
+      account.parameters.push({ Name: '/shop/size', Type: 'String', Value: '2' });
+    },
+    fault: { result: 'undetermined', says: /VALUE-INVENTED: .*parameter Size/ },
+  },
   'an account without the CDK bootstrap': {
     arrange: (setup, isFaulty) => requireBootstrap(setup, isFaulty ? undefined : '21'),
     fault: { result: 'fails', says: /Unable to fetch parameters \[\/cdk-bootstrap/ },

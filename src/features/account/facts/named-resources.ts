@@ -1,4 +1,4 @@
-import { type AccountReader, readAll, tryRead } from '../../../base/sdk/index.ts';
+import { type AccountReader, tryRead } from '../../../base/sdk/index.ts';
 import type { CompiledStack } from './compile-stacks.ts';
 import { addMissing, type Facts, isDescribed, isOwned } from './facts.ts';
 import { isCreatedBy } from './references.ts';
