@@ -284,6 +284,39 @@ testScenarios({
     },
     fault: FAILS,
   },
+  'a name that an earlier stack of the deployment gives up': {
+    arrange(setup, isFaulty) {
+      const { account, files, template } = setup;
+      KINDS['log group'].declare(setup, 'orders');
+      KINDS['log group'].hold(setup, 'orders');
+      const Topic = { Type: 'AWS::SNS::Topic' };
+      const Resources = isFaulty ? { Topic } : { Topic, Named: template.Resources.Named };
+      account.stacks['logs'] = { template: { Resources }, ids: { Named: 'orders' } };
+      files['logs.json'] = JSON.stringify({ Resources: { Topic } });
+      files['overcast-cfn.yml'] =
+        'stacks:\n  logs: { template: logs.json }\n  web: { template: web.json, dependsOn: [logs] }\n';
+      setup.request.ignore = ['DATA-LOSS'];
+    },
+    fault: FAILS,
+  },
+  'a service in a cluster that a deployed stack of the project exports': {
+    arrange(setup, isFaulty) {
+      const { account, files, service } = setup;
+      const platform = {
+        Resources: { Cluster: { Type: 'AWS::ECS::Cluster' } },
+        Outputs: { Cluster: { Value: { Ref: 'Cluster' }, Export: { Name: 'cluster' } } },
+      };
+      account.stacks['platform'] = { template: platform, ids: { Cluster: 'shared' } };
+      const ExportingStackId = toStackId('platform');
+      account.exports.push({ Name: 'cluster', Value: 'shared', ExportingStackId });
+      files['platform.json'] = JSON.stringify(platform);
+      files['overcast-cfn.yml'] += '  platform: { template: platform.json }\n';
+      service.Cluster = { 'Fn::ImportValue': 'cluster' };
+      KINDS.service.declare(setup, 'orders');
+      KINDS.service.hold(setup, isFaulty ? 'orders' : 'other');
+    },
+    fault: FAILS,
+  },
   'an identical record, which CloudFormation adopts': passes((setup) => {
     declareRecord(setup, {});
     holdRecord(setup, {});

@@ -365,14 +365,14 @@ test('a required NoEcho parameter keeps its unknown value, and a busy stack is r
   assert.match(busy.text, /UPDATE_IN_PROGRESS state and can not be updated/);
 });
 
-test('what a template creates is not read, so removing it from the stack fails', async () => {
+test('what a template creates need not exist, and removing it from the stack fails', async () => {
   const Logs = { Type: 'AWS::Logs::LogGroup', Properties: { LogGroupName: '/shop/web' } };
   const withLogs = createDependentStack('sg-01', {}, { Logs });
-  const created = await deploy(withLogs);
+  const created = await deploy(withLogs, { DescribeLogGroups: {} });
   assert.equal(created.result.verdict, 'stable', created.text);
   const owned = [{ ResourceType: Logs.Type, PhysicalResourceId: '/shop/web' }];
   const removed = await deploy(STACK, toDeployed(withLogs, { Parameters: [OLD_TAG] }, owned));
-  assert.doesNotMatch([...created.calls, ...removed.calls].join(), /DescribeLogGroups/);
+  assert.doesNotMatch(removed.calls.join(), /DescribeLogGroups/);
   assert.match(removed.text, /\/shop\/web/);
 });
 

@@ -30,6 +30,7 @@ const OPERATIONS = {
   kms: 'DescribeKey GetKeyPolicy ListGrants',
   logs: 'DescribeDeliveries DescribeDeliveryDestinations DescribeDeliverySources DescribeLogGroups DescribeLogStreams GetLogEvents',
   route53: 'GetChange GetHostedZone ListHostedZones ListHostedZonesByName ListResourceRecordSets',
+  s3: 'GetBucketLocation',
   secretsmanager: 'DescribeSecret GetResourcePolicy',
   ssm: 'DescribeParameters GetParameter',
   sts: 'GetCallerIdentity',
