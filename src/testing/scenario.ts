@@ -13,12 +13,14 @@ type ExternalType =
   | 'AWS::ECR::Repository'
   | `AWS::ElasticLoadBalancingV2::${'Listener' | 'ListenerRule' | 'LoadBalancer' | 'TargetGroup'}`
   | `AWS::IAM::${'ManagedPolicy' | 'Role'}`
+  | 'AWS::KMS::Key'
   | `AWS::RDS::${'DBCluster' | 'DBInstance'}`
   | 'AWS::SecretsManager::ResourcePolicy';
 type MissingKind =
   | 'certificates'
   | 'clusters'
   | 'exports'
+  | 'images'
   | 'listener_rules'
   | 'listeners'
   | 'load_balancers'
@@ -102,6 +104,17 @@ export interface WorldScenario {
     readonly attributes?: ByName<string>;
     readonly volume_plugins?: readonly string[];
   }[];
+  /** Existing clusters by name. */
+  readonly clusters?: ByName<{
+    readonly capacity_providers?: readonly string[];
+    readonly default_strategy?: readonly {
+      readonly provider: string;
+      readonly weight?: number;
+      readonly base?: number;
+    }[];
+  }>;
+  /** The platforms in the registry, by image. */
+  readonly image_platforms?: ByName<readonly string[]>;
   /** Running tasks that do not belong to a service. */
   readonly running_tasks?: readonly {
     readonly cluster: string;
@@ -113,6 +126,8 @@ export interface WorldScenario {
   readonly log_groups?: readonly string[];
   /** Secrets by name: a string, the keys of a JSON secret, or true if the content is unknown. */
   readonly secrets?: ByName<string | ByName<string> | true>;
+  /** The ARN of the customer managed key and the staging labels of existing secrets, by name. */
+  readonly secret_metadata?: ByName<{ readonly key?: string; readonly stages?: readonly string[] }>;
   /** SSM parameters by name. */
   readonly ssm?: ByName<
     | string
@@ -120,6 +135,7 @@ export interface WorldScenario {
         readonly type?: 'String' | 'StringList' | 'SecureString';
         readonly value: string;
         readonly versions?: readonly string[] | ByName<string>;
+        readonly key?: string;
       }
   >;
   /** The names of existing buckets. */
