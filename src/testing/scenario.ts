@@ -203,6 +203,8 @@ export interface WorldScenario {
   }>;
   /** Reads that failed in `deploy --from-aws`. Any entry prevents the verdict `stable`. */
   readonly unread?: { readonly [Kind in 'exports' | 'stacks' | 'resources']?: readonly string[] };
+  /** The stacks in `ROLLBACK_COMPLETE`. */
+  readonly rolled_back?: readonly string[];
   /** Deployed stacks by name. They are the base of the update. */
   readonly stacks?: ByName<{
     readonly status?: string;
@@ -212,5 +214,19 @@ export interface WorldScenario {
     readonly template: string;
     readonly nested?: ByName<string>;
     readonly resources?: ByName<string>;
+    readonly services?: ByName<{
+      readonly task_definition?: string;
+      readonly desired_count?: number;
+      readonly images?: ByName<string>;
+      readonly digests?: ByName<string>;
+      readonly released?: readonly string[];
+    }>;
+    readonly attached?: ByName<{
+      readonly ingress?: readonly ByName<unknown>[];
+      readonly egress?: readonly ByName<unknown>[];
+      readonly capacity_providers?: readonly string[];
+      readonly default_providers?: readonly string[];
+    }>;
+    readonly deleted?: readonly string[];
   }>;
 }

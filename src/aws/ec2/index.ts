@@ -11,7 +11,7 @@ export { instanceHasPublicIp, isFetchedByFargate } from './platform.ts';
 export type { NetworkBlocker, Reachability } from './reachability.ts';
 export { hasRouteToOtherNetwork, isPublicSubnet } from './routes.ts';
 export { toPortRange } from './rule-matching.ts';
-export { checkExternalIngress, checkSecurityGroups } from './security-groups.ts';
+export { addForeignRules, checkExternalIngress, checkSecurityGroups } from './security-groups.ts';
 export type { Ec2State, SubnetKind } from './state.ts';
 export { createEc2State, enforceIsolatedSubnets } from './state.ts';
 export {

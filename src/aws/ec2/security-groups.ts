@@ -8,6 +8,7 @@ import {
   type NetworkPeer,
   ruleIncludesPort,
 } from './rule-matching.ts';
+import type { GroupRules } from './state.ts';
 import {
   findEc2Resource,
   findVpcId,
@@ -131,14 +132,37 @@ export function listRules(
   const group = findEc2Resource(topology, 'SecurityGroup', id);
   const isDefault = topology.vpcsByDefaultGroup.has(id);
   if (group === undefined && !isDefault) return undefined;
+  const foreign = topology.external.foreignRules?.[id]?.[direction] ?? [];
   const added = (direction === 'in' ? topology.ingress : topology.egress).get(id) ?? [];
   if (direction === 'in') {
     const selfRules = isDefault ? [{ IpProtocol: '-1', SourceSecurityGroupId: id }] : [];
     const byName = topology.ingress.get(asNonEmptyString(group?.['GroupName']) ?? '') ?? [];
     const declared = [...filterObjects(group?.['SecurityGroupIngress']), ...added, ...byName];
-    return [...selfRules, ...declared.filter((rule) => !getRuleRevoker(rule))];
+    return [...selfRules, ...declared.filter((rule) => !getRuleRevoker(rule)), ...foreign];
   }
   // The template's first egress rule replaces the default allow-all rule.
   const rules = [...filterObjects(group?.['SecurityGroupEgress']), ...added];
-  return rules.length === 0 ? [ALL_TRAFFIC, ALL_TRAFFIC_IPV6] : rules;
+  return [...(rules.length === 0 ? [ALL_TRAFFIC, ALL_TRAFFIC_IPV6] : rules), ...foreign];
+}
+
+/** Keeps the real rules of a group that no stack declares, so that an update cannot remove them. */
+export function addForeignRules(topology: NetworkTopology, id: string, real: GroupRules): void {
+  const select = (direction: TrafficDirection) => {
+    const declared = (listRules(topology, id, direction) ?? []).map(identifyRule);
+    return real[direction].filter((rule) => !declared.includes(identifyRule(rule)));
+  };
+  const { external } = topology;
+  external.foreignRules = {
+    ...external.foreignRules,
+    [id]: { in: select('in'), out: select('out') },
+  };
+}
+
+function identifyRule(rule: JsonObject): string {
+  const protocol = String(rule['IpProtocol']).toLowerCase().replace(/^6$/, 'tcp');
+  const ports = protocol === '-1' ? [] : [rule['FromPort'], rule['ToPort']];
+  const peers = Object.keys(rule).filter((key) =>
+    /^Cidr|^(Source|Destination).*(Group|List)Id$/.test(key),
+  );
+  return [protocol, ...ports, ...peers.map((key) => rule[key])].join(' ');
 }

@@ -1,3 +1,7 @@
+import type { JsonObject } from '../../base/common/index.ts';
+
+export type GroupRules = { readonly [Direction in 'in' | 'out']: readonly JsonObject[] };
+
 /** Information about networks outside the stacks. */
 export interface Ec2State {
   /** Egress by subnet ID, from the scenario. Unlisted subnets are assumed to use NAT. */
@@ -8,6 +12,8 @@ export interface Ec2State {
   deployedGroups?: readonly string[];
   /** CDK lookup results, used for subnets that the scenario does not list. */
   lookedUp?: { readonly [id: string]: { readonly kind?: SubnetKind; readonly block?: string } };
+  /** The rules that no stack declares, by the ID of a stack's security group. */
+  foreignRules?: { readonly [id: string]: GroupRules };
 }
 
 /** Egress through an internet gateway, through NAT, or none. */

@@ -89,6 +89,7 @@ const CATALOG = {
   'DATA-LOSS': { warning: 'update-cost', title: 'own', scenario: [] },
   DOWNTIME: { warning: 'update-cost', title: 'own', scenario: [] },
   'VERSIONS-OVERLAP': { warning: 'risk', title: 'own', scenario: [] },
+  'STACK-DRIFTED': { warning: 'update-cost', title: 'own', scenario: [] },
   'CHANGE-NOT-APPLIED': { warning: 'advice', title: 'own', scenario: [] },
   'CONTAINER-EXITED': { warning: 'risk', title: 'own', scenario: ['images'] },
   'ESSENTIAL-ENDED': { warning: 'risk', title: 'own', scenario: ['images'] },

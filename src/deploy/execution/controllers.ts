@@ -48,7 +48,7 @@ import { getImageParameters } from '../seeding/launch-facts.ts';
 import { createLifecycleHooks } from '../seeding/lifecycle-hooks.ts';
 import { createLocalFunctions, type FunctionRunner } from '../seeding/run-functions.ts';
 import { createScenarioSignals } from '../seeding/signals.ts';
-import { createDeployedIdLookup } from '../targets/deployed-resources.ts';
+import { assumeNoImporters, createDeployedIdLookup } from '../targets/deployed-resources.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { createAppRunnerController, divertInstanceReports } from './apprunner-controller.ts';
 import { createNestedStackRunner } from './nested-stacks.ts';
@@ -151,7 +151,10 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
       asString(
         getAtPath(getAccount(world, toEnvironmentKey(stack.place)).taken, ['exports', name]),
       ),
-    formatImporters: (stack: Stack, name: string) => describeImporters([world], stack, name),
+    formatImporters: (stack: Stack, name: string) => {
+      assumeNoImporters(world, stack, name);
+      return describeImporters([world], stack, name);
+    },
     resolveReference: (stack: Stack, reference: DynamicReference) =>
       resolveStackReference(world, stack, reference),
     waiveError: (stack: Stack, { name, path, reason }: ValidationError) =>

@@ -74,6 +74,7 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
   'DATA-LOSS': readReference,
   DOWNTIME: readReference,
   'VERSIONS-OVERLAP': readNothing,
+  'STACK-DRIFTED': readNothing,
   'CHANGE-NOT-APPLIED': readNothing,
   'DELETE-FAILED': readReference,
   'TASK-LACKS': readReference,

@@ -1,9 +1,18 @@
-import { toEnvironmentKey } from '../../base/common/index.ts';
+import { getMember, type JsonValue, toEnvironmentKey } from '../../base/common/index.ts';
 import { listStackTree } from '../../cloudformation/engine/index.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import { findUpdateFacts } from '../targets/deployed-resources.ts';
 
-export const NO_DRIFT =
+const NO_DRIFT =
   'The deployed resources still exist and have not been changed outside CloudFormation (no drift)';
+
+const NO_OTHER_DRIFT =
+  'Nothing was changed outside CloudFormation, apart from what was read: the task definitions and counts of services, whether the resources of their tasks exist, and added rules and policies';
+
+/** @param deployed - What a scenario says about the deployed stack */
+export function describeDrift(deployed: JsonValue | undefined): string {
+  return getMember(deployed, 'services') === undefined ? NO_DRIFT : NO_OTHER_DRIFT;
+}
 
 const LINKED_ROLE =
   "The account has the service-linked role AWSServiceRoleForECS (without it, the account's first cluster fails if it lists capacity providers)";
@@ -14,7 +23,10 @@ export function addAccountAssumptions(outcome: StackOutcome): StackOutcome {
   const root = ended && isDeployed(result) ? getLiveStack(outcome) : undefined;
   if (root === undefined) return outcome;
   if (result.status === 'UPDATE_COMPLETE')
-    return { ...outcome, assumptions: [...assumptions, NO_DRIFT] };
+    return {
+      ...outcome,
+      assumptions: [...assumptions, describeDrift(findUpdateFacts(world, root)?.entry)],
+    };
   const needsRole =
     world.accounts[toEnvironmentKey(root.place)]?.ecs.hasLinkedRole === undefined &&
     listStackTree(world.engine, root)

@@ -10,6 +10,7 @@ import {
   toStringMap,
 } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
+import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 
 /** @param stackName - A root stack, or a nested stack under its provisional name */
@@ -75,4 +76,11 @@ export function createDeployedIdLookup(world: World, stack: Stack) {
   const ids = toStringMap(getMember(facts.entry, 'resources'));
   return (logicalId: string) =>
     Object.hasOwn(ids, facts.prefix + logicalId) ? ids[facts.prefix + logicalId] : undefined;
+}
+
+/** States that the importers of a deployed stack's export are unknown, unless the scenario has them. */
+export function assumeNoImporters(world: World, stack: Stack, exportName: string): void {
+  const importers = getStackSettings(world, stack)?.scenario?.world['importers'];
+  if (findUpdateFacts(world, stack) && getOwnMember(importers, exportName) === undefined)
+    recordAssumptionOnce(world, `No other stack imports export ${exportName}, which changes`);
 }

@@ -73,6 +73,8 @@ export interface StackTarget {
   readonly fromAssembly: boolean;
   /** The ARN of the role that the assembly passes to CloudFormation. */
   readonly executionRole?: string;
+  /** The file with a command that deploys the stack, and never deletes it after a failed creation. */
+  readonly deployScript?: string;
   /** Existing subnets from the CDK app's context lookups. */
   readonly lookedUp?: ContextSubnets;
   readonly builds?: ImageBuilds;

@@ -1,8 +1,9 @@
 import { getMember, isObject, type JsonValue, UserError } from '../../base/common/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
-import { NO_DRIFT } from '../../deploy/pipeline/account-assumptions.ts';
+import { describeDrift } from '../../deploy/pipeline/account-assumptions.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
+import { pickStackFacts } from '../../deploy/targets/deployed-resources.ts';
 import {
   addDeployedTemplates,
   findDeployedStack,
@@ -13,6 +14,7 @@ import {
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
+import { checkRollback, warnOfRollback } from './rolled-back-stacks.ts';
 import { type Deploy, updateBase } from './update-base.ts';
 
 const NOT_UPDATABLE = /_IN_PROGRESS$|^(DELETE|\w*ROLLBACK)_FAILED$/;
@@ -46,8 +48,9 @@ export async function deployOnFacts(
     const deployed = findDeployedStack(world, stack.stackName);
     return deployed === undefined ? [] : [{ stack, deployed }];
   });
-  for (const { stack, deployed } of pairs) {
-    const error = checkStatus(stack, String(getMember(deployed, 'status')));
+  for (const stack of head.stacks) {
+    const status = getMember(findDeployedStack(world, stack.stackName), 'status');
+    const error = checkRollback(stack, world) ?? checkStatus(stack, String(status));
     if (error !== undefined) return buildRejectedOutcome(error, stack.stackName, input.seed ?? 0);
   }
   const entries = pairs.map(({ deployed }) => deployed);
@@ -61,10 +64,13 @@ export async function deployOnFacts(
     },
     entries,
   );
-  // Each prediction copies the scenario, and no longer needs the templates.
-  const scenario = { ...head.scenario, world: { ...world, stacks: {} } };
+  const deployed = pickStackFacts(world, ['resources', 'services', 'attached', 'deleted']);
+  const scenario = { ...head.scenario, world: { ...world, stacks: {}, deployed } };
   const inputs = {
-    ...addDeployedTemplates({ stacks: head.stacks, scenario }, entries),
+    ...addDeployedTemplates(
+      { stacks: head.stacks.map((stack) => warnOfRollback(stack, world)), scenario },
+      entries,
+    ),
     notes: head.notes,
     runtimeReason: 'a local copy of the AWS account; nothing is deployed to AWS',
   };
@@ -113,8 +119,7 @@ function listBaseAssumptions({ stackName, template }: StackTarget, deployed: Jso
     ([, declaration]) => String(getMember(declaration, 'NoEcho')) === 'true',
   );
   return [
-    NO_DRIFT,
-    `No other stack imports an export of stack ${stackName} that changes`,
+    describeDrift(deployed),
     ...hidden.map(([name]) => `NoEcho parameter ${name} has not changed (AWS does not reveal it)`),
     ...(getMember(deployed, 'nested') === undefined
       ? []

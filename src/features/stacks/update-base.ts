@@ -14,6 +14,7 @@ import {
   type Progress,
   type ResolvedDeploy,
 } from '../../deploy/requests/index.ts';
+import { applyDrift } from '../../deploy/seeding/apply-drift.ts';
 import { omitGivenImages } from '../../deploy/targets/base-images.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { Targets } from '../../deploy/targets/targets.ts';
@@ -229,7 +230,7 @@ async function updateAccount(
   { workspace }: BaseAccount,
   { head, base, request, deploy }: Comparison,
 ): Promise<Outcome & { readonly hasFaults: boolean }> {
-  const waived = await finishBase(workspace, request, base.scenario !== undefined);
+  const waived = await finishBase(workspace, request, base.scenario !== undefined, head.scenario);
   const { result, interrupted } = await deploy(workspace, request, {
     ...head,
     stacks: head.stacks.map((stack) => omitBaseParameters(stack, base.stacks)),
@@ -312,12 +313,14 @@ function finishBase(
   workspace: Workspace,
   { lockTimeoutMs }: ResolvedDeploy,
   hasFacts: boolean,
+  scenario: Scenario | undefined,
 ): Promise<{ readonly hasFaults: boolean; readonly assumptions: readonly string[] }> {
   return runTransaction(workspace, { lockTimeoutMs }, 'deploy', async (tx) => {
     for (const world of tx.worlds) {
       const { base, accounts, kind } = world;
       if (base === undefined) continue;
       base.isDeploying = false;
+      applyDrift(world, scenario);
       for (const key of base.hasFaults ? (Object.keys(accounts) as EnvironmentKey[]) : [])
         base.disproved.push(...listTaskFaults(createEcsContext(world, key), hasFacts));
       tx.session(kind).commit();

@@ -87,6 +87,24 @@ export function isComputedByDeployment(
   );
 }
 
+/** Finds a file that deploys a stack with the AWS CLI or the SAM CLI, and does not delete it first. */
+export function findUpdatingScript(
+  files: ProjectFiles,
+  stackName: string,
+  template: string | undefined,
+): string | undefined {
+  const deleting = listProjectCommands(files)
+    .commands.filter(({ words }) => words.some((word) => /^delete(-stack)?$/.test(word)))
+    .map(({ entry }) => entry);
+  return listSteps(files).find(({ role, command, written, stackName: name }) => {
+    const isOwn =
+      name === undefined || name.text.includes(UNKNOWN)
+        ? template !== undefined && written !== UNKNOWN && matchesPath(written, template)
+        : name.text === stackName;
+    return role === 'deploy' && isOwn && !command.action && !deleting.includes(command.entry);
+  })?.command.file;
+}
+
 /** Lists the files of the project that a command deploys as they are. */
 export function listDeployedFiles(files: ProjectFiles): readonly string[] {
   return listSteps(files).flatMap(({ command, written }) => {

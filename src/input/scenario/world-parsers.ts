@@ -153,6 +153,17 @@ const missing = shape({
   target_groups: names,
 });
 
+const runningService = shape({
+  task_definition: text,
+  desired_count: count,
+  images: documented('Images by container.', keysAndValues),
+  digests: documented('Image digests by container.', keysAndValues),
+  released: documented(
+    "The settings that differ from the stack's revision, such as web/image.",
+    names,
+  ),
+});
+
 const deployedStack = shape(
   {
     status: documented('The stack status. Defaults to CREATE_COMPLETE.', text),
@@ -165,6 +176,19 @@ const deployedStack = shape(
       'Physical IDs by path, such as Service or Nested/Service.',
       keysAndValues,
     ),
+    services: documented('What each service runs, by path.', mapOf(runningService)),
+    attached: documented(
+      'The rules of security groups and the capacity providers of clusters, by path.',
+      mapOf(
+        shape({
+          ingress: listOf(properties),
+          egress: listOf(properties),
+          capacity_providers: names,
+          default_providers: names,
+        }),
+      ),
+    ),
+    deleted: documented('The paths of resources that were deleted outside CloudFormation.', names),
   },
   ['template'],
 );
@@ -259,6 +283,7 @@ export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
     'Reads that failed in deploy --from-aws. Any entry prevents the verdict stable.',
     shape({ exports: names, stacks: names, resources: names }),
   ),
+  rolled_back: documented('The stacks in ROLLBACK_COMPLETE.', names),
   stacks: documented(
     'Deployed stacks by name. They are the base of the update.',
     mapOf(deployedStack),

@@ -313,6 +313,8 @@ CHANGE-NOT-APPLIED:
     Secrets: [{ Name: THEME, ValueFrom: !Ref Theme }]
     Environment: [{ Name: SETTINGS_REVISION, Value: '2' }] #c
 
+STACK-DRIFTED: { reason: It compares a template with the resources of an account }
+
 CONTAINER-EXITED:
   files:
     scenario.yml: |

@@ -372,7 +372,7 @@ test('what a template creates need not exist, and removing it from the stack fai
   assert.equal(created.result.verdict, 'stable', created.text);
   const owned = [{ ResourceType: Logs.Type, PhysicalResourceId: '/shop/web' }];
   const removed = await deploy(STACK, toDeployed(withLogs, { Parameters: [OLD_TAG] }, owned));
-  assert.doesNotMatch(removed.calls.join(), /DescribeLogGroups/);
+  assert.match(removed.text, /TASK-LACKS/);
   assert.match(removed.text, /\/shop\/web/);
 });
 
@@ -462,6 +462,7 @@ test('instances offer their free capacity and that of the deployed service, unle
     ...toDeployed(withMemory(1000), {}, [service]),
     ListContainerInstances: { containerInstanceArns: ['i'] },
     DescribeContainerInstances: { containerInstances: [instance] },
+    DescribeServices: { services: [{ serviceName: 'web', status: 'ACTIVE', desiredCount: 1 }] },
     ListTasks: { taskArns: ['t'] },
     DescribeTasks: { tasks: [{ containerInstanceArn: 'i', cpu: '0', memory: '1000' }] },
   };

@@ -5,6 +5,7 @@ import type { Session } from '../../workspace/transaction.ts';
 import { findDeletionRisks } from '../deletion/risks.ts';
 import { watchAvailability } from './availability.ts';
 import { findDataLoss } from './data-loss.ts';
+import { findDrift, isDeleted } from './drift.ts';
 import { findEndpointChanges } from './endpoints.ts';
 import { watchOverlap } from './overlap.ts';
 import { watchSpareInstances } from './spare-instances.ts';
@@ -73,7 +74,7 @@ export function watchUpdateCost(
       const transitions = listTree()
         .filter((stack) => copies.has(stack) || isLive(stack))
         .map((stack) => toTransition(stack, isComplete));
-      return [
+      const costs = [
         ...transitions.flatMap((transition) => findDataLoss(transition, registry)),
         ...(availability?.listFindings(transitions) ?? []),
         ...(isComplete
@@ -85,6 +86,15 @@ export function watchUpdateCost(
         ...(isComplete
           ? findDeletionRisks([...copies.values()], world.record.entries, 'cleanup')
           : []),
+      ];
+      // A resource that no longer exists has nothing to lose.
+      const isGone = ({ stackName, logicalId }: Finding) =>
+        transitions.some(
+          ({ before }) => before.stackName === stackName && isDeleted(world, before, logicalId),
+        );
+      return [
+        ...costs.filter((finding) => !isGone(finding)),
+        ...transitions.flatMap((one) => (account ? findDrift(world, account, one) : [])),
       ];
     },
   };

@@ -13,7 +13,7 @@ import { findStack, listExistingResources } from '../stack-tree.ts';
 import { compileStacks } from './compile-stacks.ts';
 import { addMissing, type Facts } from './facts.ts';
 
-/** A deployment creates such a stack from the start. */
+/** Such a stack is no base for an update. */
 const WITHOUT_RESOURCES = ['REVIEW_IN_PROGRESS', 'ROLLBACK_COMPLETE', 'DELETE_COMPLETE'];
 /** The template of such a stack describes resources that it does not have. */
 const HALF_DEPLOYED = ['CREATE_FAILED', 'UPDATE_FAILED'];
@@ -25,6 +25,7 @@ export async function readDeployedStack(facts: Facts, head: StackTarget): Promis
     const stack = await findStack(facts.reader, stackName);
     const status = stack?.StackStatus ?? '';
     if (stack === undefined) addMissing(facts, 'stacks', stackName);
+    if (status === 'ROLLBACK_COMPLETE') facts.rolledBack.push(stackName);
     if (stack === undefined || WITHOUT_RESOURCES.includes(status)) return;
     if (HALF_DEPLOYED.includes(status))
       facts.unread.resources.push(

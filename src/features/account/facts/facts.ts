@@ -75,6 +75,9 @@ export interface Facts {
   readonly serviceRoles: Map<string, string>;
   readonly deployingRoles: Map<string, RoleFacts>;
   readonly exports: Map<string, string>;
+  readonly importers: Map<string, string[]>;
+  /** The stacks in `ROLLBACK_COMPLETE`. */
+  readonly rolledBack: string[];
   readonly ssm: Map<string, JsonValue>;
   readonly secrets: Map<string, true>;
   readonly logGroups: string[];
@@ -113,6 +116,8 @@ export function createFacts(
     serviceRoles: new Map(),
     deployingRoles: new Map(),
     exports: new Map(),
+    importers: new Map(),
+    rolledBack: [],
     ssm: new Map(),
     secrets: new Map(),
     logGroups: [],
@@ -173,6 +178,8 @@ export function toScenario(facts: Facts): Scenario {
   const { own } = facts;
   const read = {
     exports: toSortedObject(facts.exports),
+    importers: toSortedObject(facts.importers),
+    rolled_back: facts.rolledBack.toSorted(),
     ssm: toSortedObject(facts.ssm),
     secrets: toSortedObject(facts.secrets),
     deploying_roles: toSortedObject(facts.deployingRoles),

@@ -136,7 +136,7 @@ async function readGroups(facts: Facts, ids: readonly string[]): Promise<void> {
     for (const id of groups) {
       const group = found.find(({ GroupId }) => GroupId === id);
       if (group === undefined) addMissing(facts, 'security_groups', id);
-      else addResource(facts, GROUP, id, toGroup(facts, group));
+      else addResource(facts, GROUP, id, toGroup(group));
     }
   });
 }
@@ -249,17 +249,16 @@ function addEndpoint(facts: Facts, endpoint: Aws.VpcEndpoint): void {
 /** In CloudFormation, a group without egress rules would allow all outbound traffic. */
 const NO_TRAFFIC = { IpProtocol: 'icmp', CidrIp: '255.255.255.255/32' };
 
-function toGroup(facts: Facts, group: Aws.SecurityGroup): JsonObject {
-  const egress = toRules(facts, group.IpPermissionsEgress, 'Destination');
+function toGroup(group: Aws.SecurityGroup): JsonObject {
+  const egress = toRules(group.IpPermissionsEgress, 'Destination');
   return {
     ...pickMembers(group, ['VpcId']),
-    SecurityGroupIngress: toRules(facts, group.IpPermissions, 'Source'),
+    SecurityGroupIngress: toRules(group.IpPermissions, 'Source'),
     SecurityGroupEgress: egress.length > 0 ? egress : [NO_TRAFFIC],
   };
 }
 
-function toRules(
-  facts: Facts,
+export function toRules(
   permissions: readonly Aws.IpPermission[] | undefined,
   side: 'Source' | 'Destination',
 ): JsonObject[] {
@@ -274,10 +273,7 @@ function toRules(
       ...IpRanges.map(({ CidrIp = '' }) => ({ CidrIp })),
       ...Ipv6Ranges.map(({ CidrIpv6 = '' }) => ({ CidrIpv6 })),
       ...PrefixListIds.map(({ PrefixListId = '' }) => ({ [`${side}PrefixListId`]: PrefixListId })),
-      // A group of the deployed stack has another ID locally. Like a prefix list, it may match any peer.
-      ...UserIdGroupPairs.map(({ GroupId: id = '' }) => ({
-        [`${side}${isOwned(facts, GROUP, id) ? 'PrefixList' : 'SecurityGroup'}Id`]: id,
-      })),
+      ...UserIdGroupPairs.map(({ GroupId = '' }) => ({ [`${side}SecurityGroupId`]: GroupId })),
     ];
     return peers.map((peer) => ({
       ...pickMembers(permission, ['IpProtocol', 'FromPort', 'ToPort']),

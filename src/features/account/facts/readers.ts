@@ -1,11 +1,13 @@
 import { assertDefined } from '../../../base/common/index.ts';
 import { certificateReader } from './certificates.ts';
+import { CHANGED_RESOURCE_READERS } from './changed-resources.ts';
 import { clusterReader } from './clusters.ts';
 import { databaseReader } from './databases.ts';
 import { readDeployedStack } from './deployed-stacks.ts';
 import { deployingRoleReader } from './deploying-role.ts';
 import { exportReader } from './exports.ts';
 import { imageReader, platformReader } from './images.ts';
+import { importerReader } from './importers.ts';
 import { keyReader } from './keys.ts';
 import {
   balancerReader,
@@ -18,6 +20,11 @@ import { natGatewayReader, networkReader } from './network.ts';
 import { parameterNameReader, parameterValueReader } from './parameters.ts';
 import type { AnyReader, Reader } from './reader.ts';
 import { readRole } from './roles.ts';
+import {
+  ownServiceReader,
+  runningDefinitionReader,
+  runningDigestReader,
+} from './running-services.ts';
 import { secretReader } from './secrets.ts';
 import { NAME_READERS } from './taken-names.ts';
 
@@ -58,6 +65,11 @@ const roleReader: Reader = {
 
 /** One entry for each kind of resource that `check` and `deploy` read. */
 export const READERS: readonly AnyReader[] = [
+  ...CHANGED_RESOURCE_READERS,
+  importerReader,
+  ownServiceReader,
+  runningDefinitionReader,
+  runningDigestReader,
   balancerReader,
   certificateReader,
   clusterReader,

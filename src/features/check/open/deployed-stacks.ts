@@ -8,7 +8,11 @@ import {
   preferDeployedValues,
 } from '../../../deploy/targets/deployed-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { type ProjectChoice, readProjectConfig } from '../../../input/discovery/index.ts';
+import {
+  findUpdatingScript,
+  type ProjectChoice,
+  readProjectConfig,
+} from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { Draft } from '../conclude/finding-list.ts';
 import type { LoadedProject } from '../load/load-project.ts';
@@ -61,7 +65,9 @@ export function matchDeployedStacks(
     ...opened,
     groups: groups.map((group) => ({
       ...group,
-      stacks: group.stacks.map((stack) => preferDeployedValues(stack, world)),
+      stacks: group.stacks.map((stack) =>
+        addDeployScript(preferDeployedValues(stack, world), world, loaded),
+      ),
     })),
     choices: [...listOwnStacks(opened.groups).map(describe), ...opened.choices],
     deployed: stacks.filter(isDeployed).map(({ stackName }) => stackName),
@@ -72,6 +78,19 @@ export function matchDeployedStacks(
 /** A stack with a guessed name may be deployed under another one, and hold its names itself. */
 export function omitTakenNames({ world: { taken, ...world }, ...scenario }: Scenario): Scenario {
   return { ...scenario, world };
+}
+
+/** Only a stack in `ROLLBACK_COMPLETE` depends on the tool that deploys it. */
+function addDeployScript<Target extends StackTarget>(
+  stack: Target,
+  world: Scenario['world'],
+  { project, files }: LoadedProject,
+): Target {
+  const { stackName } = stack;
+  if (!toArray(world['rolled_back']).includes(stackName)) return stack;
+  const template = project.stacks.find(({ name }) => name === stackName)?.template;
+  const deployScript = findUpdatingScript(files, stackName, template);
+  return deployScript === undefined ? stack : { ...stack, deployScript };
 }
 
 /** Omits the stacks for other accounts and Regions, about which the facts say nothing. */
