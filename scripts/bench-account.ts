@@ -23,16 +23,23 @@ async function measure(stacks: number, unrelated = 0) {
     const { read } = reader;
     // The SDK's reader has the same queues.
     const queues = new Map<string, ReturnType<typeof createLimiter>>();
+    let readAt = 0;
     reader.read = async (service, operation, input) => {
       const limit = queues.get(service) ?? createLimiter(MAX_CONCURRENT_READS);
       queues.set(service, limit);
       await limit(() => sleep(LATENCY_MS));
+      readAt = performance.now();
       return read(service, operation, input);
     };
     const startedAt = performance.now();
     assert.equal((await check()).verdict, 'stable');
     const ms = performance.now() - startedAt;
-    return { ms, calls: account.calls.length, repeated: listRepeatedCalls(account).length };
+    return {
+      ms,
+      readMs: readAt - startedAt,
+      calls: account.calls.length,
+      repeated: listRepeatedCalls(account).length,
+    };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -50,6 +57,10 @@ report(
   `One stack: ${oneMs.toFixed(0)} ms. Ten stacks: ${tenMs.toFixed(0)} ms, ${(tenMs / oneMs).toFixed(1)} times as long`,
   tenMs <= 3 * oneMs,
 );
+const [oneReadMs, tenReadMs] = (['one', 'ten'] as const).map((size) =>
+  getMedian(rounds.map((round) => round[size].readMs)).toFixed(0),
+);
+console.log(`Until the last response: ${oneReadMs} ms and ${tenReadMs} ms`);
 report(`Repeated calls: ${crowded.repeated}`, crowded.repeated === 0);
 report(
   `Calls for ten stacks: ${calls}, and ${crowded.calls} beside the resources of ${UNRELATED_STACKS} other stacks`,
