@@ -69,13 +69,16 @@ export async function openAccountReader(
   if (endpoint !== undefined) checkEndpoint(endpoint);
   const requestHandler = createRequestHandler(await resolveCaBundle(profile), timeoutMs);
   const credentials = createCredentialProvider(profile, options.mfaCodeProvider, requestHandler);
+  // A custom endpoint has no host names for buckets.
+  const forcePathStyle = endpoint !== undefined;
+  const config = { profile, region, endpoint, forcePathStyle, requestHandler, credentials };
   const opened = new Map<ServiceName, OpenedService>();
   const open = (service: ServiceName) => {
     const module = assertDefined(loadSdk().clients[service], 'the service has read operations')();
     const entry = opened.get(service) ?? {
       ...module,
       limit: createLimiter(MAX_CONCURRENT_READS),
-      client: new module.Client({ profile, region, endpoint, requestHandler, credentials }),
+      client: new module.Client(config),
     };
     opened.set(service, entry);
     return entry;

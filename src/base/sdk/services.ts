@@ -84,7 +84,6 @@ export const SDK_SERVICES = {
     reads: [
       'DescribeInternetGateways',
       'DescribeNatGateways',
-      'DescribeNetworkAcls',
       'DescribeRouteTables',
       'DescribeSecurityGroups',
       'DescribeSubnets',
@@ -108,7 +107,6 @@ export const SDK_SERVICES = {
       'BatchGetImage',
       'DescribeImages',
       'DescribePullThroughCacheRules',
-      'DescribeRepositories',
       'GetRepositoryPolicy',
     ],
     served: true,
@@ -123,7 +121,6 @@ export const SDK_SERVICES = {
     package: 'ecs',
     client: 'ECSClient',
     reads: [
-      'DescribeCapacityProviders',
       'DescribeClusters',
       'DescribeContainerInstances',
       'DescribeServiceDeployments',

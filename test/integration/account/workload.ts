@@ -26,6 +26,8 @@ export function createWorkload(directory: string, stacks: number, unrelated = 0)
     const name = `app${index}`;
     const template = addStack(account, name, index);
     template.Resources.Task.Properties.ContainerDefinitions[0].Image = `${REPOSITORY}-${name}:v2`;
+    const Properties = { LogGroupName: `/shop/${name}-audit`, RetentionInDays: 7 };
+    template.Resources.Audit = { Type: 'AWS::Logs::LogGroup', Properties };
     files[`${name}.json`] = JSON.stringify(template);
     files['overcast-cfn.yml'] += `  ${name}: { template: ${name}.json }\n`;
   }

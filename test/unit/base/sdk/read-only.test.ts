@@ -20,10 +20,10 @@ const OPERATIONS = {
     'DescribeEvents DescribeStackEvents DescribeStacks GetTemplate ListExports ListImports ListStackInstances ListStackResources ListStackSetOperations',
   cloudtrail: 'LookupEvents',
   cloudwatch: 'DescribeAlarms GetMetricStatistics',
-  ec2: 'DescribeInternetGateways DescribeNatGateways DescribeNetworkAcls DescribeRouteTables DescribeSecurityGroups DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs',
-  ecr: 'BatchGetImage DescribeImages DescribePullThroughCacheRules DescribeRepositories GetRepositoryPolicy',
+  ec2: 'DescribeInternetGateways DescribeNatGateways DescribeRouteTables DescribeSecurityGroups DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs',
+  ecr: 'BatchGetImage DescribeImages DescribePullThroughCacheRules GetRepositoryPolicy',
   'ecr-public': 'DescribeImages',
-  ecs: 'DescribeCapacityProviders DescribeClusters DescribeContainerInstances DescribeServiceDeployments DescribeServiceRevisions DescribeServices DescribeTaskDefinition DescribeTasks ListClusters ListContainerInstances ListServiceDeployments ListServices ListTasks',
+  ecs: 'DescribeClusters DescribeContainerInstances DescribeServiceDeployments DescribeServiceRevisions DescribeServices DescribeTaskDefinition DescribeTasks ListClusters ListContainerInstances ListServiceDeployments ListServices ListTasks',
   elasticloadbalancing:
     'DescribeListenerCertificates DescribeListeners DescribeLoadBalancerAttributes DescribeLoadBalancers DescribeRules DescribeTargetGroups DescribeTargetHealth',
   iam: 'GetPolicy GetPolicyVersion GetRole GetRolePolicy ListAttachedRolePolicies ListRolePolicies SimulatePrincipalPolicy',
