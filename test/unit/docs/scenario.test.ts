@@ -39,9 +39,12 @@ const WORLD = {
   subnets: {},
   vpc_cidr: '10.0.0.0/16',
   instances: [],
+  clusters: {},
+  image_platforms: {},
   running_tasks: [],
   log_groups: [],
   secrets: {},
+  secret_metadata: {},
   ssm: {},
   buckets: [],
   not_empty: [],
@@ -60,6 +63,7 @@ const WORLD = {
   unchecked: [],
   taken: {},
   unread: {},
+  rolled_back: [],
   stacks: {},
 };
 
