@@ -181,6 +181,13 @@ export interface WorldScenario {
     readonly reason: string;
     readonly action?: string;
   }[];
+  /** Names in use outside the stacks. */
+  readonly taken?: {
+    /** The exporting stack by export name. */
+    readonly exports?: ByName<string>;
+    /** The naming properties of resources by type. */
+    readonly resources?: ByName<readonly ByName<string>[]>;
+  };
   /** What the roles that deploy may do, by ARN. */
   readonly deploying_roles?: ByName<{
     readonly stacks?: readonly string[];
