@@ -230,9 +230,15 @@ test('access through a repository or secret policy is enough', async (t) => {
   assert.match((await deploy(STACK, { ...role, ...secret })).text, /ecr:BatchGetImage/);
 });
 
-test('a denied or throttled read is named, and neither fails the stack nor yields stable', async (t) => {
-  const unchecked = Object.keys(HEALTHY).filter((operation) => operation !== 'GetCallerIdentity');
-  for (const operation of unchecked) {
+test('a denied or throttled read is named, and a required one leaves the verdict open', async (t) => {
+  const optional = await deploy(STACK, { DescribeNatGateways: 'AccessDenied' });
+  assert.equal(optional.result.verdict, 'stable');
+  assert.equal(
+    optional.result.uncheckedFacts?.some(({ action }) => action === 'ec2:DescribeNatGateways'),
+    true,
+  );
+  const others = ['GetCallerIdentity', 'DescribeNatGateways'];
+  for (const operation of Object.keys(HEALTHY).filter((one) => !others.includes(one))) {
     const { result, text } = await deploy(STACK, { [operation]: 'AccessDenied' });
     assert.equal(result.verdict, 'undetermined', `${operation} ${text}`);
     assert.match(text, new RegExp(`:${operation} was denied`));
