@@ -8,6 +8,7 @@ import {
   type JsonValue,
   toObject,
   toStringMap,
+  toStrings,
 } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
@@ -42,7 +43,7 @@ export function pickStackFacts(world: JsonObject, sections: readonly string[]): 
 }
 
 /** The facts about a simulated stack's tree, and the start of the paths of its own resources. */
-export interface StackFacts {
+interface StackFacts {
   readonly entry: JsonValue;
   readonly prefix: string;
 }
@@ -66,6 +67,11 @@ export function findStackFacts(
 /** Returns the facts about a stack that is being updated. */
 export function findUpdateFacts(world: World, stack: Stack): StackFacts | undefined {
   return findStackFacts(world, stack, getStackSettings(world, stack)?.scenario?.world['deployed']);
+}
+
+/** Lists the paths of the resources of a stack's tree that were deleted outside CloudFormation. */
+export function listDeleted(world: World, stack: Stack): readonly string[] {
+  return toStrings(getMember(findUpdateFacts(world, stack)?.entry, 'deleted'));
 }
 
 /** Returns the real IDs by logical ID while a deployed stack is recreated. */

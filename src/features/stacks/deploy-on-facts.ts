@@ -90,7 +90,7 @@ export async function deployOnFacts(
 const CAPABILITIES = ['CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
 
 /**
- * Local IDs differ from the real ones. A parameter that takes an output of a deployed stack
+ * Some local attributes differ from the real ones. A parameter that takes an output of a deployed stack
  * therefore takes the local output in the base too, or it would appear to change.
  */
 function listLinks(

@@ -326,7 +326,7 @@ test('a change that starts no tasks passes although their log group was deleted'
   const found = diagnosis.map(({ severity, code }) => `${severity} ${code}`);
   assert.equal(verdict, 'stable');
   assert.deepEqual(
-    found.filter((one) => /DRIFTED/.test(one)),
+    found.filter((one) => /DRIFTED|LACKS/.test(one)),
     ['note STACK-DRIFTED'],
   );
 });

@@ -3,6 +3,7 @@
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
 import { listStackServices } from '../../outcomes/stack-services.ts';
+import { listDeleted } from '../../targets/deployed-resources.ts';
 import { changesImages, changesSharedResources } from './reach.ts';
 import { findNextTaskProblems, type RunningService } from './running-services.ts';
 import type { InspectionContext } from './trial.ts';
@@ -29,7 +30,8 @@ export async function addNextTaskWarnings(
       (service): RunningService & { readonly outcome: StackOutcome } => ({
         ...service,
         outcome,
-        hasOperation: ended !== undefined,
+        // What was deleted before the operation is not its fault.
+        hasOperation: ended !== undefined && listDeleted(world, root).length === 0,
         isReached: isAffected || isUpdated(outcome),
         startsTask: isAffected && !settings.isScenarioUntried,
       }),

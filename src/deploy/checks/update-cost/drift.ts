@@ -16,7 +16,7 @@ import {
 import type { Finding } from '../../../base/findings/index.ts';
 import type { Stack, StackResource } from '../../../cloudformation/engine/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
-import { findUpdateFacts } from '../../targets/deployed-resources.ts';
+import { findUpdateFacts, listDeleted } from '../../targets/deployed-resources.ts';
 import {
   type Account,
   type CostWarning,
@@ -77,8 +77,7 @@ export function findDrift(
 
 /** Whether the resource was deleted outside CloudFormation. */
 export function isDeleted(world: World, stack: Stack, logicalId: string | null): boolean {
-  const facts = findUpdateFacts(world, stack);
-  return toStrings(getMember(facts?.entry, 'deleted')).includes(`${facts?.prefix}${logicalId}`);
+  return listDeleted(world, stack).includes(`${findUpdateFacts(world, stack)?.prefix}${logicalId}`);
 }
 
 function describeDeleted(
