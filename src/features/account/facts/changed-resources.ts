@@ -89,6 +89,7 @@ export const CHANGED_RESOURCE_READERS = [
     'target group',
     ['elasticloadbalancing:DescribeTargetGroups'],
     async ({ reader }, { physicalId }) => {
+      if (!physicalId.startsWith('arn:')) return true; // Only an ARN can be looked up.
       const input = { TargetGroupArns: [physicalId] };
       const read = reader.read('elasticloadbalancing', 'DescribeTargetGroups', input);
       return (await unlessNotFound(/^TargetGroupNotFound/, read)) !== undefined;
