@@ -25,6 +25,12 @@ export function reject(name: string, message = name): never {
   throw Object.assign(new Error(message), { name, $metadata: { httpStatusCode: 400 } });
 }
 
+/** Any other error than that of `reject` is a fault of the test. */
+export function toReadError(action: string, error: unknown): unknown {
+  if (!(error instanceof Error)) return error;
+  return Object.hasOwn(error, '$metadata') ? new ReadError(action, error) : error;
+}
+
 export function createFakeAccount(): FakeAccount {
   const read = async (service: string, operation: string, input: Item) => {
     const action = `${service}:${operation}`;
@@ -33,7 +39,7 @@ export function createFakeAccount(): FakeAccount {
       const handle = account.handlers[action] ?? reject('AccessDenied', `Not allowed: ${action}`);
       return structuredClone(await handle(input));
     } catch (error) {
-      throw error instanceof Error && '$metadata' in error ? new ReadError(action, error) : error;
+      throw toReadError(action, error);
     }
   };
   async function* readPages(service: string, operation: string, input: Item) {
