@@ -1,5 +1,5 @@
 import { type LintInput, lintPlan, type OtherStack } from '../../analysis/lint/index.ts';
-import { type EnvironmentKey, toEnvironmentKey } from '../../base/common/index.ts';
+import { type EnvironmentKey, getOwnMember, toEnvironmentKey } from '../../base/common/index.ts';
 import { type Finding, getPolicy } from '../../base/findings/index.ts';
 import { isDefiniteChange, type ResourceChange } from '../../cloudformation/change-sets/index.ts';
 import type { StackModel } from '../../input/language/index.ts';
@@ -99,7 +99,12 @@ function lintPlannedTree(
     ];
   });
   // An unchanged stack keeps its warnings, so that repeating a command does not clear them.
-  if (plan.step === 'nothing') return [...lint(plan).filter(isLasting), ...nested];
+  // A stack that exists on AWS is past the faults of a first creation.
+  if (plan.step === 'nothing') {
+    const deployed = getOwnMember(session.scenario?.world['deployed'], plan.target.stackName);
+    const all = deployed ? lint(plan, [], Object.keys(plan.compiled.model.resources)) : lint(plan);
+    return [...all.filter(isLasting), ...nested];
+  }
   return [...(plan.hasAllWarnings ? [] : lint(plan, plan.changeSet)), ...nested];
 }
 

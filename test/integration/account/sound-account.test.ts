@@ -7,4 +7,12 @@ testScenarios({
     },
     fault: { result: 'fails', says: /TASK-LACKS: Log group \/shop\/web/ },
   },
+  'an unchanged stack that has its own repository': {
+    arrange({ account, template }) {
+      const Properties = { RepositoryName: 'shop' };
+      template.Resources.Images = { Type: 'AWS::ECR::Repository', Properties };
+      account.stacks['web'] = { template, ids: { Images: 'shop' } };
+      account.services.push({ serviceName: 'Service' });
+    },
+  },
 });
