@@ -246,7 +246,8 @@ async function assertUnchangedProjectPasses(t: TestContext, account: MotoAccount
     assert.ok(result.stacks.every(({ operation }) => operation !== 'CREATE'));
     // A nested stack always counts as a change of its parent.
     const changed = result.stacks.filter(
-      ({ changes, resources }) => changes > resources.filter(({ type }) => type === NESTED_STACK).length,
+      ({ changes, resources }) =>
+        changes > resources.filter(({ type }) => type === NESTED_STACK).length,
     );
     assert.deepEqual({ run, changed: changed.map((one) => one.stackName) }, { run, changed: [] });
   }

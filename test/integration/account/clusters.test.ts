@@ -68,7 +68,15 @@ testScenarios({
       delete setup.service.LaunchType;
       setDefault(setup, isFaulty ? undefined : 'FARGATE');
     },
-    fault: NO_INSTANCES,
+    fault: { result: 'fails', says: /Assign public IP is not supported/ },
+  },
+  'an update of a service with a public address in a cluster that also has instances': {
+    arrange(setup) {
+      delete setup.service.LaunchType;
+      addInstance(setup, 4096);
+      setDefault(setup, 'FARGATE');
+      deployEarlierVersion(setup);
+    },
   },
   'an update of a service that takes the default strategy': {
     arrange(setup) {

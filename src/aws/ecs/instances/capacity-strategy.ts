@@ -169,7 +169,7 @@ export function assertPublicIpSupported(
   const strategy = parseStrategyItems(request['capacityProviderStrategy']);
   const usesAutoScalingGroup = ({ capacityProvider: name }: StrategyItem) =>
     state.capacityProviders[name]?.group !== undefined;
-  if (cluster.assumed || !strategy.every(usesAutoScalingGroup)) return;
+  if (toClusterProviders(state, cluster).assumed || !strategy.every(usesAutoScalingGroup)) return;
   const { networkConfiguration = null } = request;
   throwIfInvalid(
     validatePublicIp({ launchType: getRequestLaunchType(request), networkConfiguration }),

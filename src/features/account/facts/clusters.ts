@@ -54,10 +54,10 @@ async function readCluster(facts: Facts, cluster: string) {
     (found.registeredContainerInstancesCount ?? 0) > 0 &&
     listReferences(base).defaultClusters.has(cluster);
   const types = listResources(all).map(({ type }) => type);
+  // With its providers, the cluster counts as fully known.
+  const isComplete = !mayUseInstances && !types.some((type) => PROVIDER_TYPES.test(type));
   facts.clusters.set(cluster, {
-    ...(!types.some((type) => PROVIDER_TYPES.test(type)) && {
-      capacity_providers: capacityProviders,
-    }),
+    ...(isComplete && { capacity_providers: capacityProviders }),
     default_strategy: (mayUseInstances ? [] : strategy).map(
       ({ capacityProvider = '', weight = 0, base = 0 }) => ({
         provider: capacityProvider,
