@@ -198,6 +198,26 @@ test('a base assembly says what is new', async (t) => {
   }
 });
 
+test("the base's app runs once for the reads and the simulation", async (t) => {
+  const runs = join(createTempDir(t), 'runs');
+  const app = `const fs = require('fs');
+const out = process.env.CDK_OUTDIR;
+const web = { type: 'aws:cloudformation:stack', environment: 'aws://${ACCOUNT}/${REGION}', properties: { templateFile: 'web.json' } };
+fs.appendFileSync(${JSON.stringify(runs)}, 'x');
+fs.mkdirSync(out, { recursive: true });
+fs.writeFileSync(out + '/web.json', fs.readFileSync('stack.txt', 'utf8'), 'base64');
+fs.writeFileSync(out + '/manifest.json', JSON.stringify({ version: '36.0.0', artifacts: { web } }));`;
+  const directory = createRepository(
+    t,
+    { 'cdk.json': '{ "app": "node app.cjs" }', 'app.cjs': app, 'stack.txt': btoa(toText(MISSING)) },
+    { 'stack.txt': btoa(toText({ ...MISSING, ...setVariable('MODE', 'b') })) },
+  );
+  const workspace = createWorkspace({ openAccountReader: createAccount().open });
+  const { result } = await runCheck(workspace, { directory, fromAws: true, ...GATE });
+  assert.deepEqual(summarize(result), { passes: true, findings: ['old TASK-LACKS'] });
+  assert.equal(readFileSync(runs, 'utf8'), 'xx');
+});
+
 /** The ID of a built image is the text of its `app.txt`. */
 const BUILDER = `const { copyFileSync } = require('fs');
 const { tag } = require('util').parseArgs({ strict: false }).values;
@@ -205,12 +225,12 @@ copyFileSync('app.txt', require('path').join(__dirname, tag.split(':').pop()));
 process.exit();
 `;
 
-/** @param registry - The application in each image that can be pulled */
+/** @param registry - The application in each deployed image that the daemon has */
 async function startDaemon(t: TestContext, registry: Files = {}) {
   const tools = writeFiles(createTempDir(t), { 'builder.cjs': BUILDER });
   const started = new Set<string>();
   const daemon = await startContainerDaemon(t, {
-    registry: Object.fromEntries(Object.keys(registry).map((image) => [image, 'linux/amd64'])),
+    localImages: Object.fromEntries(Object.keys(registry).map((image) => [image, 'linux/amd64'])),
     reply({ path }, { containers, exit, setHealth }) {
       const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
       const { Image: image = '', Env = [] } = containers.get(name)?.body ?? {};
@@ -292,6 +312,51 @@ test('without a control, a start is judged alone', async (t) => {
   assert.equal(sound.result.project?.services?.[0]?.outcome, 'healthy');
   const faulty = await checkChange(t, createAccount(), [{}, { 'web/app.txt': 'crash' }], DOCKER);
   assert.deepEqual(faulty.summary.findings, ['new CONTAINER-EXITED'], faulty.text);
+});
+
+/** Starts with saved facts, in which the service runs an application that can be pulled. */
+async function checkAgainstRunning(t: TestContext, app: string, versions: readonly Files[]) {
+  const digest = `sha256:${'b'.repeat(64)}`;
+  const { started } = await startDaemon(t, app ? { [`${REPOSITORY}@${digest}`]: app } : {});
+  const Service = { images: { web: `${REPOSITORY}:v1` }, digests: { web: digest } };
+  const stacks = { web: { status: 'UPDATE_COMPLETE', template: toText(), services: { Service } } };
+  const facts = JSON.stringify({ account: ACCOUNT, region: REGION, world: { stacks } });
+  const scenario = join(writeFiles(createTempDir(t), { 'facts.yml': facts }), 'facts.yml');
+  const [base, change] = versions;
+  const directory = createRepository(t, { ...FILES, ...base }, change);
+  const request = { directory, scenario, ...DOCKER, ...(change && GATE) };
+  const { result } = await runCheck(createWorkspace({ backends: BACKENDS }), request);
+  return [summarize(result).findings.join(), ...started];
+}
+
+for (const [title, running, base, expected] of [
+  [
+    'saves the build of the base',
+    'crash-0',
+    'sound-1',
+    ['old START-NOT-CHECKED', 'crash', 'crash-0'],
+  ],
+  [
+    'does not make a crash of the base new',
+    'sound-0',
+    'crash-1',
+    ['old START-NOT-CHECKED', 'crash', 'sound-0', 'crash-1'],
+  ],
+  ['is not needed', '', 'sound-1', ['new CONTAINER-EXITED', 'crash', 'sound-1']],
+] as const) {
+  test(`the running digest ${title}`, async (t) => {
+    const versions = [{ 'web/app.txt': base }, { 'web/app.txt': 'crash' }];
+    assert.deepEqual(await checkAgainstRunning(t, running, versions), expected);
+  });
+}
+
+test('the running digest does not confirm a guessed Dockerfile', async (t) => {
+  const files = { 'overcast-cfn.yml': STACKS, 'web/app.txt': 'crash' };
+  assert.deepEqual(await checkAgainstRunning(t, 'sound-0', [files]), [
+    'new START-NOT-CHECKED',
+    'crash',
+    'sound-0',
+  ]);
 });
 
 test('without a daemon, the facts do not stand in for the containers', async (t) => {
