@@ -24,6 +24,7 @@ const SCOPED_NAMES: { readonly [type: string]: readonly string[] } = {
   'AWS::ECS::Service': ['Cluster', 'ServiceName'],
   'AWS::ElasticLoadBalancingV2::Listener': ['LoadBalancerArn', 'Port'],
   'AWS::ElasticLoadBalancingV2::ListenerRule': ['ListenerArn', 'Priority'],
+  'AWS::Events::Rule': ['EventBusName', 'Name'],
   [RECORD_SET]: ['HostedZoneId', 'HostedZoneName', 'Name'],
   'AWS::ServiceDiscovery::Service': ['NamespaceId', 'Name'],
 };

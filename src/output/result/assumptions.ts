@@ -17,6 +17,6 @@ export interface UncheckedFact {
   /** For example, `listener <ARN>`. */
   readonly subject: string;
   readonly reason: string;
-  /** The IAM action to grant, if a read was denied. */
+  /** The IAM action to grant, if a read was denied. Several are separated by commas. */
   readonly action?: string;
 }

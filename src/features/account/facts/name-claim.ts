@@ -16,3 +16,7 @@ export interface Holder {
   /** The properties in which it differs from the claim's key. */
   readonly differences?: JsonObject;
 }
+
+export function describeClaim({ type, name }: Claim): string {
+  return `whether ${name} (${type}) is taken`;
+}

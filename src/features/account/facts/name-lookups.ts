@@ -1,6 +1,6 @@
 // How to find out whether a resource of a given name exists. No lookup can return a secret value.
 
-import { extractName, formatArn, getUrlSuffix } from '../../../base/common/index.ts';
+import { extractName, formatArn } from '../../../base/common/index.ts';
 import { readAll, unlessNotFound } from '../../../base/sdk/index.ts';
 import type { Facts } from './facts.ts';
 import type { Claim, Holder } from './name-claim.ts';
@@ -8,7 +8,7 @@ import { findLogGroup } from './named-resources.ts';
 import type { Reader } from './reader.ts';
 import { findBlockingRecord } from './taken-records.ts';
 
-interface NameLookup extends Pick<Reader, 'actions' | 'impliedActions'> {
+interface NameLookup extends Pick<Reader, 'actions'> {
   list(facts: Facts, claim: Claim): Promise<readonly Holder[]>;
 }
 
@@ -26,54 +26,10 @@ function byName(
   };
 }
 
-/**
- * Cloud Control runs the read handler of the type with the caller's permissions. The properties in
- * its response are dropped.
- *
- * @param permissions - `handlers.read.permissions` of the type's registry schema
- */
-function byCloudControl(
-  permissions: string,
-  toIdentifier: (name: string, facts: Facts) => string = (name) => name,
-): NameLookup {
-  const lookup = byName('cloudcontrol:GetResource', async (facts, { type: TypeName, name }) => {
-    const Identifier = toIdentifier(name, facts);
-    await facts.reader.read('cloudcontrol', 'GetResource', { TypeName, Identifier });
-    return Identifier;
-  });
-  const [service, ...actions] = permissions.split(/:? /);
-  return { ...lookup, impliedActions: actions.map((action) => `${service}:${action}`) };
-}
-
 const toPlace = ({ accountId, reader }: Facts) => ({ accountId, region: reader.region });
 
-/**
- * Cloud Control reads a type unless its identifier does not follow from the name, or one narrower
- * action is enough. Add no type whose read handler can return a secret, such as a Lambda function.
- */
+/** The types that Cloud Control cannot read by name, or for which one narrower action is enough. */
 export const NAME_LOOKUPS: { readonly [type: string]: NameLookup } = {
-  'AWS::CloudWatch::Alarm': byCloudControl('cloudwatch: DescribeAlarms ListTagsForResource'),
-  'AWS::CodeDeploy::Application': byCloudControl('codedeploy: GetApplication ListTagsForResource'),
-  'AWS::DynamoDB::Table': byCloudControl(
-    'dynamodb: DescribeContinuousBackups DescribeContributorInsights DescribeKinesisStreamingDestination DescribeTable GetResourcePolicy ListTagsOfResource',
-  ),
-  'AWS::ECS::CapacityProvider': byCloudControl('ecs: DescribeCapacityProviders'),
-  'AWS::ElastiCache::SubnetGroup': byCloudControl(
-    'elasticache: DescribeCacheSubnetGroups ListTagsForResource',
-  ),
-  'AWS::Events::EventBus': byCloudControl('events: DescribeEventBus ListTagsForResource'),
-  'AWS::IAM::InstanceProfile': byCloudControl('iam: GetInstanceProfile'),
-  'AWS::Kinesis::Stream': byCloudControl('kinesis: DescribeStreamSummary ListTagsForStream'),
-  'AWS::KMS::Alias': byCloudControl('kms: ListAliases'),
-  'AWS::RDS::DBCluster': byCloudControl('rds: DescribeDBClusters'),
-  'AWS::RDS::DBInstance': byCloudControl('rds: DescribeDBInstances'),
-  'AWS::RDS::DBSubnetGroup': byCloudControl('rds: DescribeDBSubnetGroups ListTagsForResource'),
-  'AWS::SQS::Queue': byCloudControl(
-    'sqs: GetQueueAttributes ListQueueTags',
-    (name, { accountId, reader: { region } }) =>
-      `https://sqs.${region}.${getUrlSuffix(region)}/${accountId}/${name}`,
-  ),
-
   'AWS::ECR::Repository': byName('ecr:DescribeImages', async ({ reader }, { name }) => {
     const input = { repositoryName: name, imageIds: [{ imageTag: 'latest' }] };
     await unlessNotFound(/^ImageNotFound/, reader.read('ecr', 'DescribeImages', input));

@@ -25,9 +25,10 @@ import {
   type ResourceModel,
   resolve,
 } from '../../../input/language/index.ts';
+import { canReadName, listCommonActions, readHolders } from './cloud-control-names.ts';
 import type { CompiledStack } from './compile-stacks.ts';
 import { type Facts, toScenario } from './facts.ts';
-import type { Claim } from './name-claim.ts';
+import { type Claim, describeClaim } from './name-claim.ts';
 import { NAME_LOOKUPS } from './name-lookups.ts';
 import { ABSENT, type Reader, readFact } from './reader.ts';
 import { normalizeName } from './taken-records.ts';
@@ -54,11 +55,14 @@ const allExportsReader: Reader<null, readonly JsonObject[]> = {
 };
 
 const holderReader: Reader<Claim> = {
-  actions: [...new Set(LOOKUPS.flatMap(({ actions }) => actions))],
-  impliedActions: [...new Set(LOOKUPS.flatMap(({ impliedActions = [] }) => impliedActions))],
-  describe: ({ type, name }) => `whether ${name} (${type}) is taken`,
+  actions: ['cloudcontrol:GetResource', ...new Set(LOOKUPS.flatMap(({ actions }) => actions))],
+  get impliedActions() {
+    return listCommonActions();
+  },
+  describe: describeClaim,
   async read(facts, claim) {
-    const holders = (await NAME_LOOKUPS[claim.type]?.list(facts, claim)) ?? [];
+    const holders = await (NAME_LOOKUPS[claim.type]?.list ?? readHolders)(facts, claim);
+    if (holders === undefined) return undefined;
     const others = holders.filter(({ physicalId }) => !isOwnName(facts, claim.type, physicalId));
     for (const { differences } of others)
       addTaken(facts, claim.type, { ...claim.key, ...differences });
@@ -134,7 +138,7 @@ async function readName(facts: Facts, world: JsonObject, candidate: Candidate): 
   const name = key[parts.at(-1) ?? ''] ?? '';
   if (name === '' || isOwnName(facts, type, name)) return;
   if (!Object.values(key).every((value) => isKnown(facts, value))) return skip('it is not known');
-  if (!Object.hasOwn(NAME_LOOKUPS, type)) {
+  if (!Object.hasOwn(NAME_LOOKUPS, type) && !canReadName(type, key)) {
     if (hasUniqueName(type, parts)) skip(`names of ${type} are not read`);
     return;
   }
