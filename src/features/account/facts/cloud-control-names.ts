@@ -16,9 +16,11 @@ export interface NameRead {
   readonly actions: readonly string[];
 }
 
-/** The types that container stacks commonly have. The documented policy covers only these. */
+/**
+ * The types that container stacks commonly have. The documented policy covers only these. It omits
+ * Auto Scaling groups, whose handler needs an action that can also read user data.
+ */
 export const COMMON_TYPES: readonly string[] = [
-  'AWS::AutoScaling::AutoScalingGroup',
   'AWS::CloudWatch::Alarm',
   'AWS::CodeDeploy::Application',
   'AWS::DynamoDB::Table',
