@@ -11,7 +11,7 @@ test('no page lets npx download a package named overcast-cfn', () => {
     .filter((code) => /\bnpx (?:-\S+ )*overcast-cfn/.test(code));
   assert(commands.length > 0);
   assert.deepEqual(
-    commands.filter((code) => !code.includes('npx --no overcast-cfn')),
+    commands.filter((code) => !/npx --no (-- )?overcast-cfn/.test(code)),
     [],
   );
 });
