@@ -2,6 +2,7 @@ import { CommanderError } from 'commander';
 import { UserError } from '../base/common/index.ts';
 import type { AppLoaders } from './app.ts';
 import { EXIT_INTERNAL_ERROR, EXIT_INVALID } from './exit-codes.ts';
+import { translateForeignOptions } from './foreign-options.ts';
 import { guardTerminal } from './guarded-terminal.ts';
 import { formatInternalError } from './internal-error.ts';
 import { createProgram } from './program.ts';
@@ -10,7 +11,7 @@ import { expandVariadicOptions } from './variadic-options.ts';
 
 /** Runs a command and converts every outcome, including errors, to an exit code. */
 export async function runCli(
-  argv: readonly string[],
+  typed: readonly string[],
   unguarded: Terminal,
   loaders: AppLoaders,
 ): Promise<number> {
@@ -20,6 +21,7 @@ export async function runCli(
     exitCode = code;
   };
   try {
+    const argv = translateForeignOptions(typed, (text) => terminal.stderr.write(`note: ${text}\n`));
     const program = createProgram({ argv, terminal, ...loaders, setExitCode });
     await program.parseAsync(expandVariadicOptions(argv), { from: 'user' });
     return exitCode;

@@ -1,0 +1,85 @@
+// Options that users know from the AWS CLI, the CDK CLI and linters.
+
+import { UserError } from '../base/common/index.ts';
+
+/** The commands that take a template. */
+const COMMANDS = ['deploy', 'check', 'diff', 'validate'];
+
+const PARAMETER = /^(?!ParameterKey=)[A-Za-z0-9]+=/;
+
+/**
+ * Replaces an option of another tool with ours, if the meaning is the same.
+ *
+ * @throws UserError `InvalidOption`, whose hint names the equivalent, if the meaning differs
+ */
+export function translateForeignOptions(
+  argv: readonly string[],
+  note: (text: string) => void,
+): readonly string[] {
+  const [command = '', ...rest] = argv;
+  if (!COMMANDS.includes(command)) return argv;
+  const targets: string[] = [];
+  const others: string[] = [];
+  while (rest.length > 0 && rest[0] !== '--') {
+    const argument = rest.shift() ?? '';
+    const [, option = argument, attached] = /^(--[a-z-]+)=(.*)$/s.exec(argument) ?? [];
+    const takeValue = () => attached ?? rest.shift() ?? '';
+    switch (option) {
+      case '--template-file':
+        targets.push(validateTemplateFile(takeValue(), command));
+        break;
+      case '--parameters':
+        others.push('--parameter-overrides', validateParameter(takeValue()));
+        break;
+      case '--format':
+        others.push('--output', validateFormat(takeValue()));
+        break;
+      case '--require-approval':
+        if (takeValue() !== 'never')
+          throw reject(option, 'Remove it. Nothing changes on AWS, so no approval is asked for.');
+        note(`${option} has no effect, because no approval is asked for`);
+        break;
+      case '--outputs-file':
+        throw reject(
+          option,
+          'After a deployment, run "overcast-cfn outputs --output json". It prints the outputs as a list.',
+        );
+      case '--express':
+        throw reject(
+          option,
+          'Remove it. The simulation always waits for resources to stabilize. If the outcome in Express mode would differ, "overcast-cfn deploy --verbose" prints it.',
+        );
+      default:
+        others.push(argument);
+    }
+  }
+  return [command, ...targets, ...others, ...rest];
+}
+
+function validateTemplateFile(file: string, command: string): string {
+  if (/^(-$|[^-])/.test(file)) return file;
+  throw new UserError('InvalidOption', '--template-file requires a file', {
+    hint: `Specify the template after the option, or as the first argument of ${command}.`,
+  });
+}
+
+/** The value can be a secret, so the error does not quote it. */
+function validateParameter(value: string): string {
+  if (PARAMETER.test(value)) return value;
+  throw new UserError('InvalidOption', '--parameters takes only Name=Value', {
+    hint: value.startsWith('file://')
+      ? 'Pass the path of the file to deploy with --parameters-file.'
+      : 'Use --parameter-overrides Name=Value, without a stack name, ParameterKey or ParameterValue.',
+  });
+}
+
+function validateFormat(format: string): string {
+  if (/^(text|brief|json|jsonl)$/.test(format)) return format;
+  throw new UserError('InvalidOption', `--format: "${format}" is not an output format`, {
+    hint: 'Use --output with text or json. For junit, sarif, markdown or html, use --report <format>=<file>. For annotations, use --report github.',
+  });
+}
+
+function reject(option: string, hint: string): UserError {
+  return new UserError('InvalidOption', `${option} is not supported`, { hint });
+}
