@@ -5,7 +5,7 @@ import { renderError, sanitizeText } from '../../output/render/index.ts';
 import type { CliContext } from '../app.ts';
 import { EXIT_INTERRUPTED } from '../exit-codes.ts';
 import type { DeployFlags } from '../flags.ts';
-import { detectColorLevel } from '../terminal.ts';
+import { detectColorLevel, type Terminal } from '../terminal.ts';
 import { resolveAppSources } from './app-sources.ts';
 import { createChangeDetector } from './change-detector.ts';
 import { isWithin } from './source-filter.ts';
@@ -26,7 +26,7 @@ export interface WatchedRun {
 export async function runWatch(
   given: Pick<DeployRequest, 'target' | 'app' | 'builds'>,
   flags: Pick<DeployFlags, 'report' | 'stateDir' | 'follow'>,
-  { terminal, setExitCode }: CliContext,
+  { argv, terminal, setExitCode }: CliContext,
   run: (watched: WatchedRun) => Promise<void>,
 ): Promise<void> {
   const note = (text: string) => terminal.stderr.write(`${sanitizeText(text)}\n`);
@@ -102,7 +102,11 @@ export async function runWatch(
         });
       }
       wake = undefined;
-      if (!isStopped) note(`\n${describeChanges([...changed])}; deploying again\n`);
+      if (isStopped) break;
+      // A deployment keeps the output of its containers on the screen.
+      const isCheck = argv[0] === 'check';
+      if (isCheck) clearScreen(terminal);
+      note(`\n${describeChanges([...changed])}; ${isCheck ? 'checking' : 'deploying'} again\n`);
     }
     setExitCode(0);
   } finally {
@@ -110,6 +114,12 @@ export async function runWatch(
     for (const remove of removals) remove();
     await sources.close();
   }
+}
+
+/** Keeps the scrollback. */
+function clearScreen({ stdout, stderr, env }: Terminal): void {
+  if (stdout.isTTY && stderr.isTTY && env['TERM'] !== 'dumb')
+    (stderr.unguarded ?? stderr).write('\x1b[2J\x1b[H');
 }
 
 function describeChanges([first = '', ...others]: readonly string[]): string {

@@ -128,3 +128,24 @@ test('the watch settings of cdk.json select the sources', () => {
     '../api/Dockerfile',
   ]);
 });
+
+for (const isTTY of [true, false]) {
+  test(`check --watch ${isTTY ? 'clears a terminal' : 'keeps a log'} before it checks again`, async (t) => {
+    const { folder, write } = createStackFolder(t);
+    const target = write('web.yml', QUEUE);
+    const terminal = fakeTerminal({ isTTY });
+    let runs = 0;
+    const app = fakeApp({
+      async check() {
+        reportInput(target);
+        runs += 1;
+        if (runs === 1) write('web.yml', 'changed');
+        else terminal.signal('SIGINT');
+        return { result: STABLE, interrupted: false };
+      },
+    });
+    await main(['check', folder, '--watch'], terminal, async () => app);
+    assert.match(terminal.written.stderr, /changed; checking again/);
+    assert.equal(terminal.written.stderr.includes('\x1b[2J'), isTTY);
+  });
+}
