@@ -72,7 +72,7 @@ function writeStep(language: Language, step: Step, changes: readonly PastedChang
   });
   const props = changes
     .filter(({ kind, constructPath }) => kind === 'properties' && constructPath === step.path)
-    .reduce((all, { code }) => mergeMembers(all, code.replace(COMMENT, '')), own.join(', '));
+    .reduce((all, { code }) => pasteChange(all, code), own.join(', '));
   const start = convertExpression(language, step.call).slice(0, -1);
   const call = `${start}${start.endsWith('(') ? '' : ', '}`;
   return isPython
@@ -82,6 +82,20 @@ function writeStep(language: Language, step: Step, changes: readonly PastedChang
 
 /** An object literal, a dictionary, or a Python struct. */
 const NESTED = /^(\{|[\w.]+\.[A-Z]\w+\()(.*)([})])$/s;
+
+/** Pastes the printed code where its comment says. */
+function pasteChange(props: string, printed: string): string {
+  const code = printed.replace(COMMENT, '');
+  const parent = /only this member of (\w+):/.exec(printed)?.[1];
+  if (parent === undefined) return mergeMembers(props, code);
+  const paste = (member: string): string => {
+    const { key, value } = parseMember(member);
+    if (key !== parent) return member;
+    const [, open, members = '', close] = NESTED.exec(value) ?? assert.fail(member);
+    return member.slice(0, -value.length) + open + mergeMembers(members, code) + close;
+  };
+  return splitMembers(props).map(paste).join(', ');
+}
 
 /** Keeps the members that a change does not mention, also in nested options. */
 function mergeMembers(old: string, changed: string): string {

@@ -6,6 +6,7 @@ import {
 } from '../result/index.ts';
 import { type CodeLanguage, layOutCode } from './code-layout.ts';
 import { renderDiff } from './diff-text.ts';
+import { selectMember } from './nested-member.ts';
 import { sanitizeText, wrapText } from './text.ts';
 
 /** With the indentation of a fix, and the mark of a comment, these fill 80 columns. */
@@ -117,7 +118,8 @@ function formatCdkFix(
     ...((fix ?? suggestedFix)?.dropsChange && { dropsChange: true }),
   });
   if (fix === undefined) {
-    const reason = suggestedFix?.reason ?? 'no trial deployment confirmed it';
+    const reason =
+      suggestedFix?.reason ?? 'a trial changes only the template, and this needs a new synthesis';
     return { mark: '→', text: describeSuggestion(summary, reason), language, lines };
   }
   const outcome = `With the equivalent template change, the stack is ${fix.tried.verdict} (${fix.tried.status}).`;
@@ -137,12 +139,14 @@ function renderCdkChange(change: CdkChange, language: CodeLanguage): string[] {
     wrapText(text, 0, COMMENT_WIDTH).map((line) => `${mark} ${line}`);
   if (code === undefined) return toComment(summary);
   if (description !== undefined && appCode === undefined) return toComment(description);
-  const source = appCode ?? code;
+  const { source, instructions } = selectMember(change, appCode ?? code, language);
   const start = language === 'python' ? '…(self' : `${language === 'go' ? 'New' : 'new '}…(scope`;
   const lines = sanitizeText(kind === 'id' ? `${start}, ${source}, …)` : source).split('\n');
   const legend = Object.entries(variables).map(([name, path]) => `${name} is ${path}`);
   return [
-    ...[summary, ...(legend.length === 0 ? [] : [legend.join(', ')])].flatMap(toComment),
+    ...[summary, ...instructions, ...(legend.length === 0 ? [] : [legend.join(', ')])].flatMap(
+      toComment,
+    ),
     ...(kind === 'dockerfile'
       ? lines
       : lines.flatMap((line) => layOutCode(line, CODE_WIDTH, language))),
