@@ -1,6 +1,6 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import { UserError } from '../base/common/index.ts';
-import { explainFindingCode } from '../base/findings/index.ts';
+import { explainFindingCode, isFindingCode } from '../base/findings/index.ts';
 import { wrapText } from '../output/render/index.ts';
 import { formatJson, isText, type OutputFlags, toTextOptions } from './print-result.ts';
 import type { Terminal } from './terminal.ts';
@@ -12,10 +12,7 @@ const CONFLICTS =
 /** Implements `explain --code`. */
 export function runExplainCode(command: Command, terminal: Terminal): void {
   const flags = command.opts<OutputFlags & { code: string }>();
-  const option = command.options.find(
-    (one) =>
-      CONFLICTS.test(one.long ?? '') && command.getOptionValue(one.attributeName()) !== undefined,
-  );
+  const option = findConflict(command);
   if (option !== undefined || command.args.length > 0) {
     throw new UserError(
       'InvalidOption',
@@ -25,8 +22,27 @@ export function runExplainCode(command: Command, terminal: Terminal): void {
       },
     );
   }
-  const explanation = explainFindingCode(flags.code);
-  const code = flags.code.trim().toUpperCase();
+  printExplanation(flags.code, flags, terminal);
+}
+
+/** Explains the argument as a finding code if no stack has that name. Rethrows any other error. */
+export function explainCodeInstead(error: unknown, command: Command, terminal: Terminal): void {
+  const [name = ''] = command.args;
+  const isMissing = error instanceof UserError && error.code === 'UnknownStack';
+  if (!isMissing || !isFindingCode(name) || findConflict(command) !== undefined) throw error;
+  printExplanation(name, command.opts<OutputFlags>(), terminal);
+}
+
+function findConflict(command: Command): Option | undefined {
+  return command.options.find(
+    (one) =>
+      CONFLICTS.test(one.long ?? '') && command.getOptionValue(one.attributeName()) !== undefined,
+  );
+}
+
+function printExplanation(typed: string, flags: OutputFlags, terminal: Terminal): void {
+  const explanation = explainFindingCode(typed);
+  const code = typed.trim().toUpperCase();
   const { width } = toTextOptions(flags, terminal);
   terminal.stdout.write(
     isText(flags)

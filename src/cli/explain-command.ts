@@ -14,7 +14,7 @@ Examples:
   overcast-cfn explain                         Explain the only stack
   overcast-cfn explain web --verbose           Include all events and resources
   overcast-cfn explain web --apply ESSENTIAL-ENDED
-  overcast-cfn explain --code DATA-LOSS        Explain a finding code
+  overcast-cfn explain DATA-LOSS               Explain a finding code
   overcast-cfn explain --result result.json    Explain a result saved in CI
   overcast-cfn explain web --print-scenario > scenario.yml
     Replay without Docker: overcast-cfn deploy web.yml --scenario scenario.yml
@@ -40,7 +40,7 @@ template. Without --watch, the exit code is 0 regardless of the verdict.`;
 export function addExplainCommand(program: Command, context: CliContext): void {
   const command = program
     .command('explain')
-    .argument('[stack]', 'Stack name (optional if there is only one stack)')
+    .argument('[stack]', 'Stack name (optional if there is only one stack), or a finding code')
     .description("Explain the outcome of a stack's last operation and suggest fixes.")
     .option('--code <code>', 'Explain a finding code instead of a stack')
     .option('--result <file>', 'Explain a saved result document instead of a stack')
@@ -71,6 +71,9 @@ export function addExplainCommand(program: Command, context: CliContext): void {
       return runExplainCode(command, context.terminal);
     }
     const { runExplain } = await import('./run-stacks.ts');
-    await runExplain(stack, command.opts<ExplainFlags>(), context);
+    await runExplain(stack, command.opts<ExplainFlags>(), context).catch(async (error: unknown) => {
+      const { explainCodeInstead } = await import('./explain-code.ts');
+      explainCodeInstead(error, command, context.terminal);
+    });
   });
 }

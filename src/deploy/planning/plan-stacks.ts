@@ -16,7 +16,7 @@ import { parseAwsEndpoint } from '../targets/aws-endpoint.ts';
 import { resolveScenarioImages } from '../targets/scenario-images.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { applyBaseOrigins } from '../workspace/base-parameters.ts';
-import { applyPreviousValues } from '../workspace/stored-parameters.ts';
+import { applyPreviousPlaceholders, applyPreviousValues } from '../workspace/stored-parameters.ts';
 import type { Session, Transaction } from '../workspace/transaction.ts';
 import { checkRequest, listOutputNames } from './check-request.ts';
 import { planRootStack } from './nested-imports.ts';
@@ -154,7 +154,10 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
   const files = { ...target.files, ...(substitutions && { substitutions }) };
   const existing = findStack(world.engine, target.place, target.stackName);
   const linked = applyParameterSources({ ...target, files }, context.tx.worlds);
-  const resolved = applyPreviousValues(linked, existing, scenario);
+  const retained = applyPreviousValues(linked, existing, scenario);
+  const resolved = context.request.invent
+    ? retained
+    : applyPreviousPlaceholders(retained, existing);
   return existing && world.base ? applyBaseOrigins(resolved, existing, world.base) : resolved;
 }
 

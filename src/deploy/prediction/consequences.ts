@@ -93,7 +93,8 @@ export function createConsequenceTest(
     }
     if (faults.length === 0 && severity === 'error') return false;
     const used = listUsed(subject);
-    if (subject.isPartial) return true;
+    // An omission cannot cause an unknown key.
+    if (subject.isPartial) return code !== 'PROPERTY-UNKNOWN';
     if (isStatic) return used.some(({ isPartial }) => isPartial);
     const needed = listNeeded(subject);
     // An omitted property can replace its resource, and those that refer to it.

@@ -45,7 +45,7 @@ import { readParameters } from './parameters-file.ts';
 import { addPendingParameters } from './pending-parameters.ts';
 import type { PipelineDefinition } from './pipeline-definition.ts';
 import { listProjectTemplates } from './project-templates.ts';
-import { readText } from './read-text.ts';
+import { readText, suggestTemplateFile } from './read-text.ts';
 import { readResourcesToImport } from './resources-to-import.ts';
 
 export { readScenario, readScenarioSource } from './scenario-input.ts';
@@ -438,7 +438,8 @@ function readTemplate({ target, standardInput, templateBody }: TargetOptions): T
   if (typeof templateBody === 'string') return parseTemplate(templateBody, target);
   if (templateBody) return parseTemplate(JSON.stringify(templateBody, null, 1), target);
   if (target === '-') return parseTemplate(standardInput ?? '', 'standard input');
-  return parseTemplate(readText(target, TARGET_HINT), toDisplayPath(target));
+  const hint = suggestTemplateFile(target) ?? TARGET_HINT;
+  return parseTemplate(readText(target, hint), toDisplayPath(target));
 }
 
 /** Defaults to the name of the file or CDK project, converted to a valid stack name. */

@@ -49,6 +49,32 @@ export function applyPreviousValues(
 }
 
 /**
+ * For a command without `--invent`: keeps the placeholders of the required parameters that still have
+ * no value. They remain placeholders, and nothing else is generated.
+ */
+export function applyPreviousPlaceholders(
+  target: StackTarget,
+  existing: Stack | undefined,
+): StackTarget {
+  if (existing === undefined || needsRecreation(existing)) return target;
+  const declared = getDeclarations(target);
+  const kept = Object.entries(existing.model.parameters)
+    .filter(([name]) => name in declared && !Object.hasOwn(target.parameters, name))
+    .filter(([name]) => getDefault(declared, name) === undefined)
+    .filter(([name, { noEcho }]) => !noEcho && (target.previousParameters?.includes(name) ?? true))
+    .map(([name, { shown }]) => ({ kind: 'parameter', name, value: shown }) as const);
+  if (kept.length === 0) return target;
+  return {
+    ...target,
+    parameters: {
+      ...Object.fromEntries(kept.map(({ name, value }) => [name, value])),
+      ...target.parameters,
+    },
+    inventions: [...(target.inventions ?? []), ...kept],
+  };
+}
+
+/**
  * Omits placeholders so that they are generated again. A NoEcho value stays masked unless its
  * digest matches the template's default.
  */

@@ -26,7 +26,7 @@ import { type BaseRevision, readBaseRevision } from './load/base-revision.ts';
 import type { Command } from './load/command.ts';
 import { validateAssemblies } from './load/given-assembly.ts';
 import { readGivenBase } from './load/given-base.ts';
-import { type LoadedProject, loadProject } from './load/load-project.ts';
+import { type LoadedProject, loadProject, selectOnlyEnvironment } from './load/load-project.ts';
 import { listHiddenValues } from './load/sourced-secrets.ts';
 import { openDeployment } from './open/open-deployment.ts';
 import { needsFullCheck } from './select/partial-check.ts';
@@ -63,9 +63,11 @@ const STAGES = {
 
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
-  const request = { ...input, note: createUniqueNotes(input) };
-  validateAssemblies(request);
-  const loaded = await STAGES.load(request);
+  const given = { ...input, note: createUniqueNotes(input) };
+  validateAssemblies(given);
+  const found = await STAGES.load(given);
+  const request = selectOnlyEnvironment(found, given) ?? given;
+  const loaded = request === given ? found : await STAGES.load(request);
   validateSelection(loaded.project, request);
   const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.

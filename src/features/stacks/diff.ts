@@ -39,6 +39,7 @@ import { openApp } from '../../deploy/targets/open-app.ts';
 import { readScenario, resolveStackName, type StackTarget } from '../../deploy/targets/targets.ts';
 import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
 import {
+  applyPreviousPlaceholders,
   applyPreviousValues,
   describeRetainedParameters,
 } from '../../deploy/workspace/stored-parameters.ts';
@@ -178,7 +179,8 @@ function planStack(
 ): StackPlan {
   const existing = findStack(world.engine, target.place, target.stackName);
   const stored = existing && world.settings[existing.stackId]?.scenario;
-  const withStored = applyPreviousValues(target, existing, scenario === undefined ? stored : null);
+  const retained = applyPreviousValues(target, existing, scenario === undefined ? stored : null);
+  const withStored = invent ? retained : applyPreviousPlaceholders(retained, existing);
   const rollbackDisabled = true; // A change set can start from a failed stack (CloudFormation rule L6).
   const options = { invent, capabilities, worlds, rollbackDisabled, importsExisting };
   return planRootStack(world, getRegistry(), withStored, options, pending);

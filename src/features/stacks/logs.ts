@@ -51,6 +51,11 @@ export async function queryLogs(
   const sources = listSources(selection, container);
   const lines = (await Promise.all(sources.map((one) => readSource(engines, one, tail)))).flat();
   if (selection.kind === 'stack') lines.sort((a, b) => a.atMs - b.atMs);
+  const { subjects } = selection;
+  if (subjects.length > 0 && !subjects.some(({ world }) => isRealTime(world))) {
+    const { hint } = createSimulatedError('logs', 'the stack');
+    options.note?.(`No container ran, because the stack is simulated. ${hint}`);
+  }
   return { items: lines.map(({ line }) => ({ ...line })) };
 }
 

@@ -101,7 +101,8 @@ export async function runPlans(
 }
 
 /**
- * Appends the stacks and adds the findings that a failure hides, for `check` and `--only-new`.
+ * Appends the stacks and adds the findings that a failure hides, for `check` and `--only-new`, and
+ * for a misspelled reference.
  *
  * @param context - Its transaction is the state before the deployment
  */
@@ -114,10 +115,18 @@ export async function continuePastFailures(
   const isSimulated =
     runtime === 'simulation' || (runtime === 'auto' && !context.tx.worlds.some(isRealTime));
   const hasError = reports.some(({ findings }) => findings.some(isErrorFinding));
-  if (!(retriesSkipped || onlyNew) || !predict || !isSimulated || !hasError)
-    return { targets, reports };
+  const isWanted = retriesSkipped || onlyNew || reports.some(hasUnresolvedName);
+  if (!isWanted || !predict || !isSimulated || !hasError) return { targets, reports };
   const { continueDeployment } = await import('./continue-deployment.ts');
   return continueDeployment(context, { targets, reports });
+}
+
+/** CloudFormation rejects such a template before it validates any resource. */
+function hasUnresolvedName({ findings }: StackReport): boolean {
+  return findings.some(
+    ({ code, title }) =>
+      code === 'TEMPLATE-REFUSED' && title.includes('Unresolved resource dependencies'),
+  );
 }
 
 /** `before` is the state before the command; `after` is its final state, ahead of `--rm`. */

@@ -62,8 +62,9 @@ function describeConfig(config: ProjectConfig, directory: string): ProjectChoice
   const subject = relative(directory, config.file);
   const alternatives = environments.filter((name) => name !== environment);
   if (environment !== undefined) {
-    const reason =
-      config.requested === undefined ? 'it is the default' : 'selected with --environment';
+    const selection =
+      alternatives.length === 0 ? 'it is the only environment' : 'selected with --environment';
+    const reason = config.requested === undefined ? 'it is the default' : selection;
     return { kind: 'configuration', subject, chosen: environment, alternatives, reason };
   }
   return alternatives.length === 0

@@ -80,6 +80,20 @@ export function readProjectConfig(
   };
 }
 
+/** Returns the only environment, if it has stacks or parameters, the top level has none, and neither has apps. */
+export function findOnlyEnvironment(directory: string, file?: string): string | undefined {
+  const top = readProjectConfig(directory, { file });
+  if (top?.environments.length !== 1 || top.environment !== undefined || isDeployment(top))
+    return undefined;
+  const [environment] = top.environments;
+  const merged = readProjectConfig(directory, { file, environment });
+  return merged && isDeployment(merged) && !merged.settings.apps ? environment : undefined;
+}
+
+function isDeployment({ settings: { stacks, apps, parameters = {} } }: ProjectConfig): boolean {
+  return (stacks ?? apps) !== undefined || Object.keys(parameters).length > 0;
+}
+
 export function findConfigFile(directory: string): string | undefined {
   const candidates = CONFIG_FILES.map((name) => join(directory, name));
   for (const file of candidates) reportInput(file);

@@ -25,7 +25,7 @@ export { listChangedFiles } from './changed-files.ts';
 export { type ChangedInput, isDocument, listChangedInputs, mayBeInput } from './changed-inputs.ts';
 export { listProjectCommands } from './commands/index.ts';
 export { readBuildSpec } from './commands/read-build.ts';
-export { type ProjectConfig, readProjectConfig } from './config.ts';
+export { findOnlyEnvironment, type ProjectConfig, readProjectConfig } from './config.ts';
 export { listsStacks } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
 export { findLostTemplates } from './deploy/lost-templates.ts';

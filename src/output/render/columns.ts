@@ -1,6 +1,8 @@
 import { extractName, filterObjects, type JsonObject } from '../../base/common/index.ts';
 import { formatPortBinding } from './text.ts';
 
+const FIRST_REAL_TIME_MS = Date.UTC(2020, 0, 1);
+
 export interface Column {
   readonly title: string;
   readonly value: (item: JsonObject) => string;
@@ -16,8 +18,8 @@ export const COLUMNS = {
   stacks: [
     textColumn('StackName'),
     statusColumn('StackStatus'),
-    labeledColumn('CreationTime'),
-    labeledColumn('LastUpdatedTime'),
+    stackTimeColumn('CreationTime'),
+    stackTimeColumn('LastUpdatedTime'),
     labeledColumn('KubeContext'),
     labeledColumn('KubeNamespace'),
     textColumn('StackStatusReason'),
@@ -88,6 +90,15 @@ function textColumn(name: string): Column {
 
 function labeledColumn(name: string): Column {
   return { ...textColumn(name), needsLabel: true };
+}
+
+/** The clock of a simulation starts in the year 2000, which says nothing about a stack's age. */
+function stackTimeColumn(name: string): Column {
+  const value = (item: JsonObject): string => {
+    const time = formatField(item, name);
+    return Date.parse(time) < FIRST_REAL_TIME_MS ? '(simulated)' : time;
+  };
+  return { ...labeledColumn(name), value };
 }
 
 function statusColumn(name: string): Column {

@@ -6,6 +6,7 @@ import {
   applyProjectConfig,
   checkEnvironment,
   discoverInSteps,
+  findOnlyEnvironment,
   listProjectFiles,
   type Project,
   type ProjectApp,
@@ -111,4 +112,19 @@ function validateDirectory(directory: string): void {
   throw new UserError('InvalidOption', `"${directory}" is not a directory`, {
     hint: 'Specify the directory of a project. For one template, use "overcast-cfn deploy <template> --ephemeral --invent".',
   });
+}
+
+/**
+ * Selects the only environment of the configuration. A base and `--all-environments` already check
+ * it beside the top level. An account, and the stage in which an app gets credentials, must be asked for.
+ */
+export function selectOnlyEnvironment<Request extends CheckRequest>(
+  { project, files }: LoadedProject,
+  request: Request,
+): Request | undefined {
+  const { config, environment, base, allEnvironments, fromAws } = request;
+  if ((environment ?? base) !== undefined || allEnvironments || fromAws) return undefined;
+  if (project.apps.length > 0 || project.deployments.length !== 1) return undefined;
+  const only = findOnlyEnvironment(files.directory, config);
+  return only === undefined ? undefined : { ...request, environment: only };
 }
