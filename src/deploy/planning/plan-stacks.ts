@@ -155,9 +155,9 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
   const existing = findStack(world.engine, target.place, target.stackName);
   const linked = applyParameterSources({ ...target, files }, context.tx.worlds);
   const retained = applyPreviousValues(linked, existing, scenario);
-  const resolved = context.request.invent
-    ? retained
-    : applyPreviousPlaceholders(retained, existing);
+  // The placeholders of a base are not values that the user deployed.
+  const resolved =
+    context.request.invent || world.base ? retained : applyPreviousPlaceholders(retained, existing);
   return existing && world.base ? applyBaseOrigins(resolved, existing, world.base) : resolved;
 }
 
