@@ -1,6 +1,6 @@
 import type { SourceSpan } from '../../base/common/index.ts';
 import { type ColorLevel, createPaint } from './paint.ts';
-import { renderSourceExcerpt } from './source-text.ts';
+import { formatSourceLocation, renderSourceLine } from './source-text.ts';
 import { wrapText } from './text.ts';
 
 /** The fields of `UserError` that are printed. */
@@ -17,7 +17,9 @@ export function renderError({ message, hint, span }: PrintableError, color: Colo
   const lines = [
     `${paint.bad('error:')} ${first}`,
     ...more.map((line) => `       ${line}`),
-    ...(span === undefined ? [] : renderSourceExcerpt(span, 2, paint)),
+    ...(span === undefined
+      ? []
+      : [`  ${formatSourceLocation(span)}`, ...renderSourceLine(span, 2, paint, undefined)]),
     ...(hint === '' ? [] : [`${paint.faint(' hint:')} ${hint}`]),
   ];
   return `${lines.join('\n')}\n`;

@@ -1,14 +1,25 @@
-import type { EvidenceResult, FindingResult } from '../result/index.ts';
+import type { EvidenceResult, FindingResult, ProjectSources } from '../result/index.ts';
 import { omitResourceStep } from './constructs.ts';
 import { findErrorEvidence } from './error-evidence.ts';
+import { locateFinding, omitSynthesizedDiff, toLine } from './finding-location.ts';
 import { formatFix, omitRepeatedCode } from './fix-text.ts';
 import { formatOrigins } from './origin-text.ts';
+import type { Paint } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from './severities.ts';
-import { formatSourceLocation, renderSourceExcerpt } from './source-text.ts';
+import { formatCause, formatSourceLocation, renderSourceLine } from './source-text.ts';
 import { joinToWidth, sanitizeText, wrapText } from './text.ts';
 import { formatAge } from './verdict-text.ts';
 
+interface FindingOptions {
+  readonly sources?: ProjectSources | undefined;
+  /** Set if no heading says which stack the finding belongs to. */
+  readonly namesStack?: boolean;
+  /** Where equal findings are. */
+  readonly otherPlaces?: readonly string[];
+}
+
+const HELP = 'help:';
 const BRIEF_ERRORS = 10;
 const BRIEF_WARNINGS = 3;
 const BRIEF_EVIDENCE = 3;
@@ -39,14 +50,25 @@ export function renderFindings(findings: readonly FindingResult[], page: RenderC
     ...notes.filter(isProminent),
   ];
   const shown = [...kept.filter((one) => one.introduced), ...kept.filter((one) => !one.introduced)];
-  const omitted = formatSeverityCounts(findings.filter((one) => !kept.includes(one)));
-  const more = `Not shown: ${omitted}`;
-  const closing = omitted === undefined ? [] : [page.paint.faint(`${more} (--verbose)`)];
-  return [...renderList(shown, page), ...closing];
+  return [
+    ...renderList(shown, page),
+    ...renderOmitted(
+      findings.filter((one) => !kept.includes(one)),
+      page.paint,
+    ),
+  ];
+}
+
+export function renderOmitted(findings: readonly FindingResult[], paint: Paint): string[] {
+  const counts = formatSeverityCounts(findings);
+  return counts === undefined ? [] : [paint.faint(`Not shown    ${counts} (--verbose)`)];
 }
 
 function renderList(findings: readonly FindingResult[], page: RenderContext): string[] {
-  return omitRepeatedCode(findings).flatMap((finding) => ['', ...renderFinding(finding, page)]);
+  return omitRepeatedCode(findings).flatMap((finding) => {
+    page.printed.add(finding.title);
+    return ['', ...renderFinding(shortenPaths(finding, page), page)];
+  });
 }
 
 /** Text from AWS and from containers stays as it is. */
@@ -74,67 +96,65 @@ function shortenPaths(finding: FindingResult, { shortenPaths }: RenderContext): 
   };
 }
 
-function renderFinding(original: FindingResult, page: RenderContext): string[] {
-  const { paint } = page;
-  page.printed.add(original.title);
-  const finding = shortenPaths(original, page);
-  const [title = '', ...more] = wrapText(`${finding.title}${formatAge(finding)}`, 2, page.width);
-  const icons = { error: paint.bad('✗'), warning: paint.warn('!'), note: paint.faint('·') };
-  const heading = `${icons[finding.severity]} ${paint.strong(title.trimStart())}`;
-  const location =
-    finding.where === null
-      ? []
-      : renderSourceExcerpt(finding.where, 2, paint, findOwnerLabel(finding, page), page.width);
-  const { appSource } = finding;
-  const definedAt =
-    appSource === undefined ? [] : [`  Defined at ${formatSourceLocation(appSource)}`];
+/** Renders one finding as every command prints it: what is wrong, the user's line, and what to do. */
+export function renderFinding(
+  finding: FindingResult,
+  page: RenderContext,
+  { sources, namesStack, otherPlaces = [] }: FindingOptions = {},
+): string[] {
+  const { severity, code, title, stackName, constructPath, logicalId } = finding;
+  const { paint, width } = page;
+  page.printed.add(title);
+  const label = `${severity}[${code}]`;
+  const color = { error: paint.bad, warning: paint.warn, note: paint.faint }[severity];
+  const [first = '', ...more] = wrapText(`${label}: ${title}${formatAge(finding)}`, 0, width, 2);
+  const { at, own, lineText } = locateFinding(finding, sources);
+  const path =
+    finding.cdkFix?.find((one) => at && one.appSource === at)?.constructPath ?? constructPath;
+  const resource = path ? omitResourceStep(path) : logicalId;
+  const needsStack = namesStack && !resource?.startsWith(`${stackName}/`);
+  const owner = [resource, needsStack && `stack ${stackName}`].filter(Boolean).join(' in ');
+  const heading = [
+    at && formatSourceLocation(at),
+    owner && paint.faint(sanitizeText(owner)),
+  ].flatMap((part) => part || []);
+  const remarks = [
+    formatCause(finding, at),
+    own && at && toLine(own) !== toLine(at) && `This change affects ${toLine(own)}`,
+    otherPlaces.length > 0 && `Also in ${otherPlaces.join(', ')}`,
+  ];
   return [
-    ...(more.length === 0
-      ? joinToWidth([heading, paint.faint(finding.code)], page.width)
-      : [heading, ...more.map(paint.strong), `  ${paint.faint(finding.code)}`]),
-    ...location,
-    ...definedAt,
-    ...renderAdvice(finding, page, '→'),
+    paint.strong(`${color(label)}${first.slice(label.length)}`),
+    ...more.map((line) => paint.strong(line)),
+    ...joinToWidth(heading, width && width - 6).map(
+      (line, index) => `  ${index === 0 ? paint.faint('-->') : ' '} ${line}`,
+    ),
+    ...(at && lineText ? renderSourceLine({ ...at, lineText }, 2, paint, width) : []),
+    ...remarks.flatMap((text) => (text ? wrapText(text, 2, width, 2) : [])),
+    ...renderAdvice(omitSynthesizedDiff(finding, sources), page),
   ];
 }
 
-/** Renders the evidence, the hint after its mark, and the fix. */
-export function renderAdvice(finding: FindingResult, page: RenderContext, mark: string): string[] {
+/** Renders the evidence, the hint, and the fix. */
+function renderAdvice(finding: FindingResult, page: RenderContext): string[] {
   const restsOn = formatOrigins(finding);
   const docs = finding.docs === undefined ? [] : [`  ${page.paint.faint(finding.docs)}`];
   return [
     ...renderEvidence(finding.evidence, page),
     ...(restsOn === undefined ? [] : wrapText(restsOn, 2, page.width, 2)),
-    ...renderHint(finding, mark, page),
+    ...renderHint(finding, page),
     ...renderFix(finding, page),
     ...(page.verbose ? docs : []),
   ];
 }
 
-/** Returns the construct path or logical ID, unless it has already been printed. */
-function findOwnerLabel(
-  { constructPath, logicalId, title }: FindingResult,
-  page: RenderContext,
-): string | undefined {
-  if (constructPath !== undefined)
-    return page.printed.has(constructPath)
-      ? undefined
-      : omitResourceStep(page.shortenPaths(constructPath));
-  const isNamed = logicalId === null || title.includes(logicalId) || page.printed.has(logicalId);
-  return isNamed ? undefined : logicalId;
-}
-
 /** A command stays on one line, so that it can be copied. */
-function renderHint(
-  { hint, command }: FindingResult,
-  mark: string,
-  { width, paint }: RenderContext,
-): string[] {
+function renderHint({ hint, command }: FindingResult, { width, paint }: RenderContext): string[] {
   if (hint === undefined) return [];
   const text = command === undefined ? hint : hint.replace(`\n${command}`, '');
-  const [first = '', ...more] = wrapText(text, 4, width && width + 1 - mark.length);
+  const [first = '', ...more] = wrapText(text, 4, width && width + 1 - HELP.length);
   const last = command === undefined ? [] : [`      ${paint.strong(sanitizeText(command))}`];
-  return [`  ${paint.good(mark)} ${first.trimStart()}`, ...more, ...last];
+  return [`  ${paint.good(HELP)} ${first.trimStart()}`, ...more, ...last];
 }
 
 function renderFix(finding: FindingResult, { paint, width }: RenderContext): string[] {

@@ -2,19 +2,20 @@ import { extractName } from '../../base/common/index.ts';
 import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '../result/index.ts';
 import { getCombinedVerdict } from '../result/index.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
-import { outlineAssumptions } from './assumption-text.ts';
+import { renderLimits } from './check/limits.ts';
+import { omitSimulatedIds } from './check/simulated-ids.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases } from './database-text.ts';
 import { renderFindings } from './finding-text.ts';
+import { renderFooter } from './footer-text.ts';
 import { renderFragment } from './fragment-text.ts';
-import { describePlaceholders } from './origin-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
-import { describeCoverage, describeNextStep } from './proof-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { listUnassignedFindings } from './reports/outline.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
+import { renderStoppedTasks } from './stopped-tasks.ts';
 import { describeSuppression } from './suppression-text.ts';
 import {
   alignColumns,
@@ -24,7 +25,6 @@ import {
   sanitizeText,
   wrapText,
 } from './text.ts';
-import { listUncheckedFacts } from './unchecked-facts.ts';
 import {
   describeExpressMode,
   describePrediction,
@@ -40,22 +40,25 @@ import {
 
 const BRIEF_SERVICES_IN_FULL = 2;
 const BRIEF_SERVICES = 8;
-const BRIEF_LIST = 3;
 const BRIEF_OUTPUTS = 10;
 /** In a standard terminal, the first line of a longer result has scrolled out of view. */
-const SCREEN_LINES = 24;
+const SCREEN_LINES = 25;
+const BRIEF_REASON_LINES = 2;
+/** These findings only say that something failed, and leave the cause to the failure reason. */
+const GENERIC_CODES = ['RESOURCE-FAILED', 'SERVICE-NOT-STABLE'];
 /** The CDK passes values between stacks through these. */
 const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
 
 /**
- * Renders the verdict, the first failure, the findings and then the state of the services. Unless
+ * Renders the verdict, the findings, the first failure and then the state of the services. Unless
  * the output is verbose, one failing service fits on one screen. A long result repeats its verdict
  * at the end.
  */
-export function renderResult(result: ResultDocument, options: TextOptions): string {
+export function renderResult(document: ResultDocument, options: TextOptions): string {
+  const result = useOwnNames(document, options);
   const { stacks, fragment } = result;
   if (fragment !== undefined)
-    return `${[...renderFragment(result, fragment, options), ...renderFooter(result, options)].join('\n')}\n`;
+    return `${[...renderFragment(result, fragment, options), ...renderEnd(result, options)].join('\n')}\n`;
   const paint = createPaint(options.color);
   // The stack with the cause comes before nested stacks that were only rolled back with it.
   const ordered = stacks.toSorted((a, b) => Number(isCollateral(a)) - Number(isCollateral(b)));
@@ -65,11 +68,22 @@ export function renderResult(result: ResultDocument, options: TextOptions): stri
     ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
     ...renderFindings(listUnassignedFindings(result), createRenderContext(options, null)),
     ...renderSuppression(result, options),
-    ...renderFooter(result, options),
+    ...renderEnd(result, options),
   ];
   const text = `${lines.join('\n')}\n`;
-  if (text.split('\n').length <= SCREEN_LINES) return text;
+  if (text.trimEnd().split('\n').length <= SCREEN_LINES) return text;
   return `${text}\n${formatClosingVerdict(result, { paint, width: options.width })}\n`;
+}
+
+/** The IDs of a deployment on AWS are real, so they stay. */
+function useOwnNames(result: ResultDocument, { verbose }: TextOptions): ResultDocument {
+  return verbose || result.runtime.kind === 'aws' ? result : omitSimulatedIds(result);
+}
+
+function renderEnd(result: ResultDocument, options: TextOptions): string[] {
+  if (options.verbose) return renderFooter(result, options);
+  const lines = renderLimits(result, options);
+  return lines.length === 0 ? [] : ['', ...lines];
 }
 
 /** Renders what each stack did, without its findings and the locations that they give. */
@@ -82,8 +96,9 @@ export function renderDeployments(result: ResultDocument, options: TextOptions):
 }
 
 /** Renders only what needs attention. A stable result without warnings has no text. */
-export function renderProblems(result: ResultDocument, options: TextOptions): string {
-  if (result.fragment !== undefined) return renderResult(result, options);
+export function renderProblems(document: ResultDocument, options: TextOptions): string {
+  if (document.fragment !== undefined) return renderResult(document, options);
+  const result = useOwnNames(document, options);
   const diagnosis = result.diagnosis.filter(({ severity }) => severity !== 'note');
   const blocks = result.stacks
     .filter((stack) => needsAttention(stack, diagnosis))
@@ -153,7 +168,7 @@ function createStackContext(
   };
 }
 
-/** Renders the verdict, the first failure, and the stack's share of the findings to show. */
+/** Renders the verdict, the stack's share of the findings to show, and the first failure. */
 function renderOutcome(
   stack: StackResult,
   result: ResultDocument,
@@ -167,11 +182,13 @@ function renderOutcome(
     describePrediction(stack),
     ...(page.verbose ? [describeExpressMode(stack), formatCriticalPath(stack)] : []),
   ];
+  // This comes first, so that no finding repeats the reason as evidence.
+  const failure = renderFailure(stack, result.stacks, findings, page);
   return [
     formatStackHeading(stack, result, page),
     ...summary.flatMap((text) => (text === undefined ? [] : wrapText(text, 0, page.width))),
-    ...renderFailure(stack, result.stacks, findings, page),
     ...renderFindings(findings, page),
+    ...failure,
   ];
 }
 
@@ -227,8 +244,28 @@ function renderFailure(
     origin === undefined || id === failure.logicalId
       ? formatFailureHeading(stack, failure.logicalId, hasLocation, page)
       : formatFailureHeading(origin, id, true, page),
-    ...[failure.reason, ...then].flatMap((text) => wrapText(text, 2, page.width)),
+    ...renderReason(failure.reason, findings, page),
+    ...then.flatMap((text) => wrapText(text, 2, page.width)),
   ];
+}
+
+function explainsFailure({ severity, code }: FindingResult): boolean {
+  return severity === 'error' && !GENERIC_CODES.includes(code);
+}
+
+/** A terminal gets only the start of a long reason that a finding explains. */
+function renderReason(
+  reason: string,
+  findings: readonly FindingResult[],
+  { width, verbose }: RenderContext,
+): string[] {
+  const lines = wrapText(reason, 2, width);
+  const isWhole = verbose || width === undefined || !findings.some(explainsFailure);
+  if (isWhole || lines.length <= BRIEF_REASON_LINES) return lines;
+  const more = ' … (--verbose)';
+  const shown = lines.slice(0, BRIEF_REASON_LINES);
+  const last = (shown.pop() ?? '').slice(0, width - more.length).trimEnd();
+  return [...shown, `${last}${more}`];
 }
 
 /** For example, `Service  AWS::ECS::Service  CREATE_FAILED at 00:15.0`. */
@@ -262,7 +299,7 @@ function formatFailureHeading(
 /** A failing stack shows its unstable services in detail, starting with the one that failed. */
 function renderServices(
   stack: StackResult,
-  { runtime }: ResultDocument,
+  { runtime, diagnosis }: ResultDocument,
   hasFindings: boolean,
   page: RenderContext,
 ): string[] {
@@ -283,12 +320,24 @@ function renderServices(
     : isFailing
       ? unstable.slice(0, BRIEF_SERVICES_IN_FULL)
       : [];
+  // A finding has the events that matter. The deployments and the other events are details.
+  const isExplained =
+    !page.verbose &&
+    failure !== null &&
+    diagnosis.some((one) => one.stackName === stack.stackName && explainsFailure(one));
+  const renderDetails = (service: ServiceResult): string[] =>
+    isExplained
+      ? [
+          formatServiceSummary(service, isSuspect(service), page),
+          ...renderStoppedTasks(service.tasks, page),
+        ]
+      : ['', ...renderService(service, isSuspect(service), page)];
   const summarized = sorted.filter((service) => !detailed.includes(service));
   const shown = summarized.slice(0, BRIEF_SERVICES);
   const omitted = summarized.length - shown.length;
   return [
-    ...detailed.flatMap((service) => ['', ...renderService(service, isSuspect(service), page)]),
-    ...((isFailing || hasFindings) && shown.length > 0 ? [''] : []),
+    ...detailed.flatMap(renderDetails),
+    ...((isFailing || hasFindings) && !isExplained && shown.length > 0 ? [''] : []),
     ...shown.map(
       (service) =>
         `${isFailing ? '' : '  '}${formatServiceSummary(service, isSuspect(service), page)}`,
@@ -363,56 +412,4 @@ function renderResources(stack: StackResult, page: RenderContext): string[] {
     .flat()
     .map((line) => `  ${line}`);
   return ['', page.paint.faint('Resources'), ...lines];
-}
-
-export function renderFooter(result: ResultDocument, options: TextOptions): string[] {
-  const paint = createPaint(options.color);
-  const { shown, omitted } = outlineAssumptions(result, !options.verbose);
-  const assumed = [
-    ...shown.flatMap(({ text, hint }) => (hint === undefined ? [text] : [text, `→ ${hint}`])),
-    ...(omitted > 0 ? [`and ${omitted} more (--verbose)`] : []),
-  ];
-  const lines = [
-    ...renderList('Not checked', listUncheckedFacts(result, options), {
-      ...options,
-      verbose: true,
-    }),
-    ...describeCoverage(result.proof).flatMap(({ label, items }) =>
-      renderList(label, items, { ...options, verbose: true }),
-    ),
-    ...renderList('Assumed', assumed, { ...options, verbose: true }),
-    ...renderList('Placeholders', describePlaceholders(result), options),
-  ];
-  if (options.verbose) {
-    const { seed, deterministic } = result.runtime;
-    const repeatable = deterministic ? `Seed ${seed}` : 'Not deterministic';
-    lines.push(paint.faint(`${repeatable}, took ${result.wallSeconds} s`));
-  }
-  lines.push(...renderNextStep(result, 'Next   ', options));
-  return lines.length === 0 ? [] : ['', ...lines];
-}
-
-/** The command is never wrapped, so that it can be copied. */
-export function renderNextStep(
-  { proof }: ResultDocument,
-  label: string,
-  options: TextOptions,
-): string[] {
-  if (proof?.next === undefined) return [];
-  const { lead, code } = describeNextStep(proof.next);
-  return [...renderList(label, [lead], options), `${' '.repeat(label.length)}  ${code}`];
-}
-
-export function renderList(
-  label: string,
-  items: readonly string[],
-  options: TextOptions,
-): string[] {
-  const shown = options.verbose ? items : items.slice(0, BRIEF_LIST);
-  const omitted = items.length - shown.length;
-  const indent = label.length + 2;
-  const lines = shown.flatMap((item) => wrapText(item, indent, options.width));
-  if (omitted > 0) lines.push(`${' '.repeat(indent)}and ${omitted} more (--verbose)`);
-  const faint = createPaint(options.color).faint(label);
-  return lines.map((line, index) => (index === 0 ? `${faint}  ${line.trimStart()}` : line));
 }

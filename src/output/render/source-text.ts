@@ -1,7 +1,7 @@
 import type { SourceSpan } from '../../base/common/index.ts';
 import type { FindingResult, Position } from '../result/index.ts';
 import type { Paint } from './paint.ts';
-import { joinToWidth, sanitizeText } from './text.ts';
+import { sanitizeText } from './text.ts';
 
 const LINE_WIDTH_MAX = 100;
 /** The share of a clipped line that precedes the caret. */
@@ -11,29 +11,7 @@ export function formatSourceLocation({ file, line, column }: Omit<SourceSpan, 'l
   return `${file}:${line}:${column}`;
 }
 
-/**
- * Renders the location, the source line and a caret. A long line is clipped around the caret.
- *
- * @param owner - the enclosing resource or construct
- * @param width - of the terminal
- */
-export function renderSourceExcerpt(
-  span: SourceSpan,
-  indent: number,
-  paint: Paint,
-  owner?: string,
-  width?: number,
-): string[] {
-  const heading = [
-    formatSourceLocation(span),
-    ...(owner === undefined ? [] : [paint.faint(owner)]),
-  ];
-  return [
-    ...joinToWidth(heading, width && width - indent).map((line) => ' '.repeat(indent) + line),
-    ...renderSourceLine(span, indent, paint, width),
-  ];
-}
-
+/** Renders the source line and a caret. A long line is clipped around the caret. */
 export function renderSourceLine(
   span: SourceSpan,
   indent: number,

@@ -89,17 +89,19 @@ function point({ file, line }: Omit<AddedLine, 'text'>, hint: string): LocatedCh
 }
 
 function explainVariable(
-  { old, variables, hasEnvironmentFiles, where, change }: ChangedContainer,
+  { old, variables, hasEnvironmentFiles, where: written, change }: ChangedContainer,
   output: string,
   added: readonly AddedLine[],
 ): LocatedChange | undefined {
+  // Nobody edits a template that the CDK synthesized.
+  const where = written?.file.endsWith('.template.json') ? undefined : written;
   const place = where ? ` (${where.file}:${where.line})` : '';
   const lost = old?.variables.find(
     (name) => !variables.includes(name) && toWordPattern(name).test(output),
   );
   if (lost !== undefined) {
     const hint = `The change removes ${lost} from the task definition${place}, and the output names it.`;
-    return { ...(where && { where: { ...where, lineText: '' } }), hint };
+    return { ...(written && { where: { ...written, lineText: '' } }), hint };
   }
   if (hasEnvironmentFiles || change === undefined) return undefined;
   const names = [...new Set(output.match(VARIABLE))].filter(

@@ -1,9 +1,10 @@
 import type { ResultDocument } from '../../result/index.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
+import { renderOmitted } from '../finding-text.ts';
+import { renderFooter } from '../footer-text.ts';
 import { createPaint } from '../paint.ts';
 import { renderProject } from '../project-text.ts';
-import { renderDeployments, renderFooter, renderSuppression } from '../result-text.ts';
-import { formatSeverityCounts } from '../severities.ts';
+import { renderDeployments, renderSuppression } from '../result-text.ts';
 import { renderLimits } from './limits.ts';
 import { type CheckOptions, renderProblemBlocks } from './problems.ts';
 import { omitSimulatedIds } from './simulated-ids.ts';
@@ -14,8 +15,10 @@ export function renderCheck(document: ResultDocument, options: CheckOptions): st
   const result = omitRepeatedFaults(options.verbose ? document : omitSimulatedIds(document));
   const { verbose, quiet, color } = options;
   const { blocks, full, omitted } = renderProblemBlocks(result, options);
-  const counts = formatSeverityCounts(omitted.filter((one) => !quiet || one.severity !== 'note'));
-  const rest = counts ? [createPaint(color).faint(`Not shown    ${counts} (--verbose)`)] : [];
+  const rest = renderOmitted(
+    omitted.filter((one) => !quiet || one.severity !== 'note'),
+    createPaint(color),
+  );
   const details = verbose
     ? [
         renderProject(result, options),

@@ -2,10 +2,9 @@
 
 import type { ProjectChoiceResult, ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
+import { listAreas, renderList, renderNextStep } from '../footer-text.ts';
 import { listPlaceholders } from '../origin-text.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
-import { describeCoverage } from '../proof-text.ts';
-import { renderList, renderNextStep } from '../result-text.ts';
 import { listUncheckedStarts } from '../start-text.ts';
 import { joinFirst } from '../text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES } from '../unchecked-changes.ts';
@@ -16,9 +15,9 @@ const LABEL_WIDTH = 'Not checked'.length;
 const ITEMS_SHOWN = 3;
 
 export function renderLimits(result: ResultDocument, options: CheckOptions): string[] {
-  const { project, base, proof, diagnosis } = result;
+  const { project, base, diagnosis } = result;
   const render = (label: string, items: readonly string[]): string[] =>
-    renderList(label.padEnd(LABEL_WIDTH), items, { ...options, verbose: true });
+    renderList(label.padEnd(LABEL_WIDTH), items, options);
   const describe = (isWanted: (choice: ProjectChoiceResult) => boolean): string[] =>
     (project?.choices ?? []).filter(isWanted).map((choice) => describeChoice(choice, options));
   const unread = [
@@ -35,10 +34,8 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   // Until an error is corrected, the limits matter less.
   const hasError = diagnosis.some((one) => one.severity === 'error' && one.introduced !== false);
   const count = hasError ? 1 : ITEMS_SHOWN;
-  const listAreas = (wanted: string): string[] =>
-    describeCoverage(proof).flatMap(({ label, items }) =>
-      label === wanted ? items.join('; ') : [],
-    );
+  const joinAreas = (label: string): string[] =>
+    [listAreas(result, label).join('; ')].filter(Boolean);
   const names = [...new Set(listPlaceholders(result).map(({ name }) => name))];
   const { shown, omitted } = outlineAssumptions(result, true);
   const hint = hasError ? undefined : shown.find((one) => one.hint)?.hint;
@@ -49,9 +46,9 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
         describe(({ kind, chosen }) => kind !== 'file' && chosen === null),
         count,
       ),
-      ...listAreas('Unknown'),
+      ...joinAreas('Unknown'),
     ]),
-    ...render('In part', listAreas('In part')),
+    ...render('In part', joinAreas('In part')),
     ...render('Guessed', [
       ...take(describe(isUncertain), count),
       ...(names.length > 0 ? [`placeholders for ${joinFirst(names, ITEMS_SHOWN)}`] : []),

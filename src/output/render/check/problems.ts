@@ -6,14 +6,13 @@ import type {
   ProjectSources,
   ResultDocument,
 } from '../../result/index.ts';
-import { omitResourceStep } from '../constructs.ts';
-import { renderAdvice } from '../finding-text.ts';
-import { findAppPosition, omitRepeatedCode } from '../fix-text.ts';
+import { locateFinding, toLine } from '../finding-location.ts';
+import { renderFinding } from '../finding-text.ts';
+import { omitRepeatedCode } from '../fix-text.ts';
 import { createPaint } from '../paint.ts';
 import { createRenderContext, type TextOptions } from '../render-context.ts';
 import { isOld, isProminent, sortFindings } from '../severities.ts';
-import { formatCause, formatSourceLocation, renderSourceLine } from '../source-text.ts';
-import { joinFirst, joinToWidth, truncateText, wrapText } from '../text.ts';
+import { joinFirst, truncateText, wrapText } from '../text.ts';
 import { formatAge, needsTotals } from '../verdict-text.ts';
 
 export interface CheckOptions extends TextOptions {
@@ -73,40 +72,14 @@ function renderProblem(
   result: ResultDocument,
   options: CheckOptions,
 ): string[] {
-  const { severity, code, title, stackName, constructPath, logicalId } = finding;
-  const stack = result.stacks.find((one) => one.stackName === stackName);
-  const page = createRenderContext(options, stack?.startedAt ?? null);
-  const { paint, width } = page;
-  page.printed.add(title);
-  const label = `${severity}[${code}]`;
-  const color = { error: paint.bad, warning: paint.warn, note: paint.faint }[severity];
-  const [first = '', ...more] = wrapText(`${label}: ${title}${formatAge(finding)}`, 0, width, 2);
-  const { at, own, lineText } = locate(finding, options);
-  const path =
-    finding.cdkFix?.find((one) => at && one.appSource === at)?.constructPath ?? constructPath;
-  const resource = path ? omitResourceStep(path) : logicalId;
-  const isNamed =
-    stack === undefined || !needsTotals(result) || resource?.startsWith(`${stackName}/`);
-  const owner = [resource, !isNamed && `stack ${stackName}`].filter(Boolean).join(' in ');
-  const heading = [at && formatSourceLocation(at), owner && paint.faint(owner)].flatMap(
-    (part) => part || [],
-  );
-  const remarks = [
-    formatCause(finding, at),
-    own && at && toLine(own) !== toLine(at) && `This change affects ${toLine(own)}`,
-    others.length > 0 &&
-      `Also in ${others.map((one) => describePlace(one, at, options)).join(', ')}`,
-  ];
-  return [
-    paint.strong(`${color(label)}${first.slice(label.length)}`),
-    ...more.map((line) => paint.strong(line)),
-    ...joinToWidth(heading, width && width - 6).map(
-      (line, index) => `  ${index === 0 ? paint.faint('-->') : ' '} ${line}`,
-    ),
-    ...(at && lineText ? renderSourceLine({ ...at, lineText }, 2, paint, width) : []),
-    ...remarks.flatMap((text) => (text ? wrapText(text, 2, width, 2) : [])),
-    ...renderAdvice(omitSynthesizedDiff(finding, options), page, 'help:'),
-  ];
+  const { sources } = options;
+  const stack = result.stacks.find((one) => one.stackName === finding.stackName);
+  const { at } = locateFinding(finding, sources);
+  return renderFinding(finding, createRenderContext(options, stack?.startedAt ?? null), {
+    sources,
+    namesStack: stack !== undefined && needsTotals(result),
+    otherPlaces: others.map((one) => describePlace(one, at, options)),
+  });
 }
 
 /** Stacks that share a line are told apart by name. */
@@ -115,7 +88,7 @@ function describePlace(
   first: Position | undefined,
   options: CheckOptions,
 ): string {
-  const { at } = locate(finding, options);
+  const { at } = locateFinding(finding, options.sources);
   return at && toLine(at) !== (first && toLine(first)) ? toLine(at) : `stack ${finding.stackName}`;
 }
 
@@ -132,45 +105,4 @@ function renderOldProblems(problems: readonly Problem[], options: CheckOptions):
     return [summary, ...advice];
   });
   return lines.length === 0 ? [] : [createPaint(options.color).faint('Also in the base'), ...lines];
-}
-
-function toLine({ file, line }: Position): string {
-  return `${file}:${line}`;
-}
-
-/** Chooses the line to quote: the one that the change wrote, or else the finding's `own`. */
-function locate(finding: FindingResult, { sources }: CheckOptions) {
-  const { where, causedBy = [] } = finding;
-  const written = where && !isSynthesized(where.file, finding, sources) ? where : undefined;
-  const own = written ?? findAppPosition(finding);
-  const read = (position: Position | undefined) => position && sources?.lines.get(toLine(position));
-  const changed = causedBy.find(read);
-  if (changed === undefined || (own && causedBy.map(toLine).includes(toLine(own))))
-    return { at: own, own, lineText: written?.lineText ?? read(own) };
-  const lineText = read(changed) ?? '';
-  return { at: { ...changed, column: Math.max(0, lineText.search(/\S/)) + 1 }, own, lineText };
-}
-
-function isSynthesized(
-  file: string,
-  { constructPath }: FindingResult,
-  sources: ProjectSources | undefined,
-): boolean {
-  if (constructPath !== undefined && file.endsWith('.template.json')) return true;
-  const isInside = (folder: string): boolean =>
-    file.startsWith(`${folder}/`) || file.startsWith(`${folder}\\`);
-  return sources?.temporaryDirectories.some(isInside) ?? false;
-}
-
-function omitSynthesizedDiff(finding: FindingResult, { sources }: CheckOptions): FindingResult {
-  const { where, fix, suggestedFix } = finding;
-  const omitDiff = <Change extends { readonly file?: string }>(change: Change): Change =>
-    isSynthesized(change.file ?? where?.file ?? '', finding, sources)
-      ? { ...change, diff: '', file: undefined }
-      : change;
-  return {
-    ...finding,
-    ...(fix && { fix: omitDiff(fix) }),
-    ...(suggestedFix && { suggestedFix: omitDiff(suggestedFix) }),
-  };
 }

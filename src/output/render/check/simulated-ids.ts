@@ -2,10 +2,10 @@ import type { ResultDocument } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 
 const REQUEST_OR_TASK =
-  / \((?:Service: [^()]*Request ID|RequestToken|SDK Attempt Count): [^()]*\)| \(task [\da-f]{32}\)/g;
+  / \((?:Service: [^()]*Request ID|RequestToken|SDK Attempt Count): [^()]*\)| \(task [\da-f]{32}\)| \(deployment ecs-svc\/\d+\)/g;
 /** The random end of a name that CloudFormation generates. */
 const RANDOM_SUFFIX = /-[A-Za-z\d]{12}$/;
-const BALANCER_ARN = /arn:[\w-]+:elasticloadbalancing:[\w:/-]+/g;
+const ARN = /arn:[\w:/!-]*[\w-]/g;
 const NAME = /[\w-]+/g;
 
 /** Removes the IDs and times that exist only in the throwaway account. Resources get their own names. */
@@ -21,9 +21,13 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
   }
   const rename = (id: string): string => names.get(id) ?? id;
   const clean = (text: string): string =>
-    text.replace(REQUEST_OR_TASK, '').replace(BALANCER_ARN, rename).replace(NAME, rename);
+    text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);
   return {
     ...result,
+    stacks: result.stacks.map(({ failure, ...stack }) => ({
+      ...stack,
+      failure: failure && { ...failure, reason: clean(failure.reason) },
+    })),
     assumptions: result.assumptions.map(clean),
     decisiveAssumptions: (result.decisiveAssumptions ?? []).map((one) => ({
       ...one,
@@ -32,6 +36,7 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
     diagnosis: result.diagnosis.map((finding) => ({
       ...finding,
       title: clean(finding.title),
+      ...(finding.hint && !finding.command && { hint: clean(finding.hint) }),
       evidence: finding.evidence.map((one) => ({ ...one, at: null, text: clean(one.text) })),
     })),
   };
