@@ -20,3 +20,22 @@ function shortenHunk(hunk: string): string[] {
   const ranges = `-${Number(oldStart) + first},${count(/^[- ]/)} +${Number(newStart) + first},${count(/^[+ ]/)}`;
   return [shown.length === lines.length ? header : `@@ ${ranges} @@`, ...shown];
 }
+
+/** Keeps the changed lines of a rendered diff. Each run of them says where it starts. */
+export function omitDiffContext(lines: readonly string[]): string[] {
+  let next: number | undefined;
+  let isInRun = false;
+  return lines.flatMap((line) => {
+    const start = /^@@ -(\d+)/.exec(line)?.[1];
+    if (start !== undefined) {
+      [next, isInRun] = [Number(start), false];
+      return [];
+    }
+    if (next === undefined || !/^([ +-]|$)/.test(line)) return [line];
+    const isChange = /^[+-]/.test(line);
+    const heading = isChange && !isInRun ? [`@@ line ${next} @@`] : [];
+    isInRun = isChange;
+    if (!line.startsWith('+')) next++;
+    return isChange ? [...heading, line] : [];
+  });
+}

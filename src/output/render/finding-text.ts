@@ -1,5 +1,6 @@
 import type { EvidenceResult, FindingResult, ProjectSources } from '../result/index.ts';
 import { omitResourceStep } from './constructs.ts';
+import { omitDiffContext } from './diff-text.ts';
 import { findErrorEvidence } from './error-evidence.ts';
 import { locateFinding, omitSynthesizedDiff, toLine } from './finding-location.ts';
 import { formatFix, omitRepeatedCode } from './fix-text.ts';
@@ -129,7 +130,7 @@ export function renderFinding(
     ...joinToWidth(heading, width && width - 6).map(
       (line, index) => `  ${index === 0 ? paint.faint('-->') : ' '} ${line}`,
     ),
-    ...(at && lineText ? renderSourceLine({ ...at, lineText }, 2, paint, width) : []),
+    ...(at && lineText && !page.omits.includes('source-line') ? renderSourceLine({ ...at, lineText }, 2, paint, width) : []),
     ...remarks.flatMap((text) => (text ? wrapText(text, 2, width, 2) : [])),
     ...renderAdvice(omitSynthesizedDiff(finding, sources), page),
   ];
@@ -157,11 +158,12 @@ function renderHint({ hint, command }: FindingResult, { width, paint }: RenderCo
   return [`  ${paint.good(HELP)} ${first.trimStart()}`, ...more, ...last];
 }
 
-function renderFix(finding: FindingResult, { paint, width }: RenderContext): string[] {
+function renderFix(finding: FindingResult, { paint, width, omits }: RenderContext): string[] {
   const fix = formatFix(finding);
   if (fix === undefined) return [];
   const [first = '', ...more] = wrapText(fix.text, 4, width);
-  const lines = fix.lines.map((line) => {
+  const isCut = fix.language === 'diff' && omits.includes('diff-context');
+  const lines = (isCut ? omitDiffContext(fix.lines) : fix.lines).map((line) => {
     const text = `    ${line}`.trimEnd();
     if (fix.language !== 'diff')
       return /^(\/\/|#)/.test(line) ? paint.faint(text) : paint.good(text);
@@ -178,7 +180,8 @@ function renderEvidence(evidence: readonly EvidenceResult[], page: RenderContext
   const isLog = ({ source }: EvidenceResult) =>
     source === 'container-log' || source === 'build-log';
   const brief = [...unseen.filter(isLog), ...unseen.filter((item) => !isLog(item))];
-  const kept = [...new Set([...findErrorEvidence(unseen), ...brief])].slice(0, BRIEF_EVIDENCE);
+  const count = page.omits.includes('further-evidence') ? 1 : BRIEF_EVIDENCE;
+  const kept = [...new Set([...findErrorEvidence(unseen), ...brief])].slice(0, count);
   const shown = page.verbose ? evidence : brief.filter((item) => kept.includes(item));
   return shown.flatMap((item) => {
     page.printed.add(item.text);

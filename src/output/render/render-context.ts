@@ -1,18 +1,34 @@
 import { type ColorLevel, createPaint, type Paint } from './paint.ts';
 import { formatElapsed } from './time-text.ts';
 
+/** What a result with one fault can leave to `--verbose` to fit a screen, least useful first. */
+export const DETAILS = [
+  'slowest-resource',
+  'diff-context',
+  'stopped-tasks',
+  'further-evidence',
+  'assumptions',
+  'blank-lines',
+  'source-line',
+  'services',
+] as const;
+
+type Detail = (typeof DETAILS)[number];
+
 export interface TextOptions {
   readonly color: ColorLevel;
   /** Show everything instead of one screen. */
   readonly verbose: boolean;
   /** The column to wrap at. Omit it for files and pipes. */
   readonly width?: number | undefined;
+  readonly omits?: readonly Detail[];
 }
 
 /** State shared while one stack's report is rendered. */
 export interface RenderContext {
   readonly verbose: boolean;
   readonly width: number | undefined;
+  readonly omits: readonly Detail[];
   readonly paint: Paint;
   /** Text printed so far. A failure reason often recurs as an event and as evidence. */
   readonly printed: Set<string>;
@@ -28,6 +44,7 @@ export function createRenderContext(options: TextOptions, startedAt: string | nu
   return {
     verbose: options.verbose,
     width: options.width,
+    omits: options.omits ?? [],
     paint: createPaint(options.color),
     printed: new Set(),
     shortenPaths: (text) => text,

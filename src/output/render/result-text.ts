@@ -10,7 +10,8 @@ import { renderFindings } from './finding-text.ts';
 import { renderFooter } from './footer-text.ts';
 import { renderFragment } from './fragment-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
-import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
+import { isProminent } from './severities.ts';
+import { createRenderContext, DETAILS, type RenderContext, type TextOptions } from './render-context.ts';
 import { listUnassignedFindings } from './reports/outline.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
@@ -27,6 +28,7 @@ import {
 } from './text.ts';
 import {
   describeExpressMode,
+  describeOutcomeOnAws,
   describePrediction,
   explainAwsDifference,
   explainVerdict,
@@ -56,23 +58,36 @@ const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
  */
 export function renderResult(document: ResultDocument, options: TextOptions): string {
   const result = useOwnNames(document, options);
-  const { stacks, fragment } = result;
+  const { fragment } = result;
   if (fragment !== undefined)
     return `${[...renderFragment(result, fragment, options), ...renderEnd(result, options)].join('\n')}\n`;
-  const paint = createPaint(options.color);
+  const { width } = options;
+  let lines = renderLines(result, options);
+  const canOmit = width !== undefined && !options.verbose && hasOneFault(result);
+  for (let count = 1; canOmit && lines.length > SCREEN_LINES && count <= DETAILS.length; count++)
+    lines = renderLines(result, { ...options, omits: DETAILS.slice(0, count) });
+  const text = `${lines.join('\n')}\n`;
+  if (lines.length <= SCREEN_LINES) return text;
+  return `${text}\n${formatClosingVerdict(result, { paint: createPaint(options.color), width })}\n`;
+}
+
+function hasOneFault({ diagnosis }: ResultDocument): boolean {
+  const shown = diagnosis.filter(isProminent);
+  return shown.length === 1 && shown[0]?.severity === 'error';
+}
+
+function renderLines(result: ResultDocument, options: TextOptions): string[] {
   // The stack with the cause comes before nested stacks that were only rolled back with it.
-  const ordered = stacks.toSorted((a, b) => Number(isCollateral(a)) - Number(isCollateral(b)));
+  const ordered = result.stacks.toSorted((a, b) => Number(isCollateral(a)) - Number(isCollateral(b)));
   const blocks = ordered.map((stack) => renderStack(stack, result, options));
   const lines = [
-    ...(needsTotals(result) ? [formatTotals(result, paint), ''] : []),
+    ...(needsTotals(result) ? [formatTotals(result, createPaint(options.color)), ''] : []),
     ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
     ...renderFindings(listUnassignedFindings(result), createRenderContext(options, null)),
     ...renderSuppression(result, options),
     ...renderEnd(result, options),
-  ];
-  const text = `${lines.join('\n')}\n`;
-  if (text.trimEnd().split('\n').length <= SCREEN_LINES) return text;
-  return `${text}\n${formatClosingVerdict(result, { paint, width: options.width })}\n`;
+  ].flatMap((text) => text.split('\n'));
+  return options.omits?.includes('blank-lines') ? lines.filter(Boolean) : lines;
 }
 
 /** The IDs of a deployment on AWS are real, so they stay. */
@@ -82,7 +97,13 @@ function useOwnNames(result: ResultDocument, { verbose }: TextOptions): ResultDo
 
 function renderEnd(result: ResultDocument, options: TextOptions): string[] {
   if (options.verbose) return renderFooter(result, options);
-  const lines = renderLimits(result, options);
+  const { omits = [], color } = options;
+  const quiet = omits.includes('assumptions');
+  const details = quiet ? 'details and assumptions' : 'details';
+  const lines = [
+    ...renderLimits(result, { ...options, quiet }),
+    ...(omits.length > 1 ? [createPaint(color).faint(`Not shown    ${details} (--verbose)`)] : []),
+  ];
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
@@ -179,7 +200,7 @@ function renderOutcome(
   const summary = [
     explainVerdict(stack, result),
     explainAwsDifference(stack, findings),
-    describePrediction(stack),
+    (page.omits.includes('slowest-resource') ? describeOutcomeOnAws : describePrediction)(stack),
     ...(page.verbose ? [describeExpressMode(stack), formatCriticalPath(stack)] : []),
   ];
   // This comes first, so that no finding repeats the reason as evidence.
@@ -202,7 +223,7 @@ function renderStack(
   const hasFindings = result.diagnosis.some(({ stackName }) => stackName === stack.stackName);
   return [
     ...renderOutcome(stack, result, page, shown),
-    ...renderServices(stack, result, hasFindings, page),
+    ...(page.omits.includes('services') ? [] : renderServices(stack, result, hasFindings, page)),
     ...renderAppRunnerServices(stack, hasFindings, page),
     ...renderOutputs(stack, page),
     ...renderListeners(stack, page),
@@ -329,7 +350,7 @@ function renderServices(
     isExplained
       ? [
           formatServiceSummary(service, isSuspect(service), page),
-          ...renderStoppedTasks(service.tasks, page),
+          ...(page.omits.includes('stopped-tasks') ? [] : renderStoppedTasks(service.tasks, page)),
         ]
       : ['', ...renderService(service, isSuspect(service), page)];
   const summarized = sorted.filter((service) => !detailed.includes(service));

@@ -6,6 +6,8 @@ const REQUEST_OR_TASK =
 /** The random end of a name that CloudFormation generates. */
 const RANDOM_SUFFIX = /-[A-Za-z\d]{12}$/;
 const ARN = /arn:[\w:/!-]*[\w-]/g;
+/** RDS creates this secret, so it is no resource of a stack. */
+const MANAGED_SECRET = /^arn:[\w-]+:secretsmanager:[\w-]+:0{12}:secret:rds!(db|cluster)-/;
 const NAME = /[\w-]+/g;
 
 /** Removes the IDs and times that exist only in the throwaway account. Resources get their own names. */
@@ -19,14 +21,18 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
     if (id?.includes(`-${resource.logicalId.slice(0, 3)}`))
       names.set(id, getResourceName(resource));
   }
-  const rename = (id: string): string => names.get(id) ?? id;
-  const clean = (text: string): string =>
-    text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);
+  const rename = (id: string): string => names.get(id) ?? nameManagedSecret(id, result) ?? id;
+  const clean = (text: string): string => text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);
   return {
     ...result,
     stacks: result.stacks.map(({ failure, ...stack }) => ({
       ...stack,
       failure: failure && { ...failure, reason: clean(failure.reason) },
+      services: stack.services.map((service) => ({
+        ...service,
+        events: service.events.map((one) => ({ ...one, message: clean(one.message) })),
+        tasks: service.tasks.map((one) => ({ ...one, stoppedReason: one.stoppedReason && clean(one.stoppedReason) })),
+      })),
     })),
     assumptions: result.assumptions.map(clean),
     decisiveAssumptions: (result.decisiveAssumptions ?? []).map((one) => ({
@@ -40,4 +46,12 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
       evidence: finding.evidence.map((one) => ({ ...one, at: null, text: clean(one.text) })),
     })),
   };
+}
+
+function nameManagedSecret(arn: string, { stacks }: ResultDocument): string | undefined {
+  const kind = MANAGED_SECRET.exec(arn)?.[1];
+  if (kind === undefined) return undefined;
+  const wanted = kind === 'db' ? 'AWS::RDS::DBInstance' : 'AWS::RDS::DBCluster';
+  const [only, other] = stacks.flatMap(({ resources }) => resources.filter(({ type }) => type === wanted));
+  return only && !other ? `${getResourceName(only)}.MasterUserSecret.SecretArn` : undefined;
 }

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { renderResult } from '../../src/output/render/index.ts';
+import { createTempDir, overcastJson } from '../support/command.ts';
+
+const CRASH = '--scenario templates/crash-loop.scenario.yml';
+/** The last deployment of each sample has one fault. */
+const SAMPLES = [
+  [`crash-loop.yml ${CRASH}`],
+  [`crash-loop-no-breaker.yml ${CRASH}`],
+  ['migration.yml --scenario templates/migration.scenario.yml'],
+  ['tutorial/web.yml --invent'],
+  ['host-port-rollout-before.yml', 'host-port-rollout-after.yml'],
+];
+
+for (const steps of SAMPLES) {
+  test(`the fault of ${steps.at(-1)} takes at most 25 lines of 80 columns`, (t) => {
+    const common = ['--stack-name', 'web', '--state-dir', createTempDir(t)];
+    const result = steps
+      .map((step) => overcastJson(['deploy', ...`templates/${step}`.split(' '), ...common]).result)
+      .at(-1);
+    assert.ok(result);
+    const text = renderResult(result, { color: 0, verbose: false, width: 80 });
+    const lines = text.trimEnd().split('\n');
+    assert.ok(lines.length <= 25, text);
+    assert.ok(
+      lines.every((line) => line.length <= 80),
+      text,
+    );
+    assert.match(text, /^error\[[A-Z-]+\]: .*^ {2}--> templates.*^ {2}help: .*_FAILED at .*\n {2}\S/ms);
+    assert.doesNotMatch(text, /arn:aws|ecs-svc\/|[\da-f]{32}/);
+  });
+}
