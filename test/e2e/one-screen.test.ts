@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { renderResult } from '../../src/output/render/index.ts';
 import { createTempDir, overcastJson } from '../support/command.ts';
@@ -15,7 +17,11 @@ const SAMPLES = [
 
 for (const steps of SAMPLES) {
   test(`the fault of ${steps.at(-1)} takes at most 25 lines of 80 columns`, (t) => {
-    const common = ['--stack-name', 'web', '--state-dir', createTempDir(t)];
+    const folder = createTempDir(t);
+    const scenario = join(folder, 'one-instance.yml');
+    writeFileSync(scenario, 'world: { instances: [{ cluster: edge, count: 1 }] }');
+    const common = ['--stack-name', 'web', '--state-dir', join(folder, 'state')];
+    if (steps.length > 1) common.push('--scenario', scenario);
     const result = steps
       .map((step) => overcastJson(['deploy', ...`templates/${step}`.split(' '), ...common]).result)
       .at(-1);
@@ -27,7 +33,10 @@ for (const steps of SAMPLES) {
       lines.every((line) => line.length <= 80),
       text,
     );
-    assert.match(text, /^error\[[A-Z-]+\]: .*^ {2}--> templates.*^ {2}help: .*_FAILED at .*\n {2}\S/ms);
+    assert.match(
+      text,
+      /^error\[[A-Z-]+\]: .*^ {2}--> templates.*^ {2}help: .*_FAILED at .*\n {2}\S/ms,
+    );
     assert.doesNotMatch(text, /arn:aws|ecs-svc\/|[\da-f]{32}/);
   });
 }

@@ -23,16 +23,17 @@ function shortenHunk(hunk: string): string[] {
 
 /** Keeps the changed lines of a rendered diff. Each run of them says where it starts. */
 export function omitDiffContext(lines: readonly string[]): string[] {
-  let next: number | undefined;
+  let [next, end] = [0, 0];
   let isInRun = false;
   return lines.flatMap((line) => {
-    const start = /^@@ -(\d+)/.exec(line)?.[1];
+    const [, start, count = '1'] = /^@@ -(\d+)(?:,(\d+))?/.exec(line) ?? [];
     if (start !== undefined) {
-      [next, isInRun] = [Number(start), false];
+      [next, end, isInRun] = [Number(start), Number(start) + Number(count), false];
       return [];
     }
-    if (next === undefined || !/^([ +-]|$)/.test(line)) return [line];
     const isChange = /^[+-]/.test(line);
+    // Parameter overrides can follow the last hunk.
+    if (!isChange && (next >= end || line.startsWith('\\'))) return [line];
     const heading = isChange && !isInRun ? [`@@ line ${next} @@`] : [];
     isInRun = isChange;
     if (!line.startsWith('+')) next++;

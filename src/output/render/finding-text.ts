@@ -130,7 +130,9 @@ export function renderFinding(
     ...joinToWidth(heading, width && width - 6).map(
       (line, index) => `  ${index === 0 ? paint.faint('-->') : ' '} ${line}`,
     ),
-    ...(at && lineText && !page.omits.includes('source-line') ? renderSourceLine({ ...at, lineText }, 2, paint, width) : []),
+    ...(at && lineText && !page.omits.includes('source-line')
+      ? renderSourceLine({ ...at, lineText }, 2, paint, width)
+      : []),
     ...remarks.flatMap((text) => (text ? wrapText(text, 2, width, 2) : [])),
     ...renderAdvice(omitSynthesizedDiff(finding, sources), page),
   ];

@@ -10,10 +10,15 @@ import { renderFindings } from './finding-text.ts';
 import { renderFooter } from './footer-text.ts';
 import { renderFragment } from './fragment-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
-import { isProminent } from './severities.ts';
-import { createRenderContext, DETAILS, type RenderContext, type TextOptions } from './render-context.ts';
+import {
+  createRenderContext,
+  DETAILS,
+  type RenderContext,
+  type TextOptions,
+} from './render-context.ts';
 import { listUnassignedFindings } from './reports/outline.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
+import { isProminent } from './severities.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
 import { renderStoppedTasks } from './stopped-tasks.ts';
@@ -63,7 +68,9 @@ export function renderResult(document: ResultDocument, options: TextOptions): st
     return `${[...renderFragment(result, fragment, options), ...renderEnd(result, options)].join('\n')}\n`;
   const { width } = options;
   let lines = renderLines(result, options);
-  const canOmit = width !== undefined && !options.verbose && hasOneFault(result);
+  // What AWS reported cannot be simulated again, so all of it stays.
+  const isBrief = !options.verbose && result.runtime.kind !== 'aws';
+  const canOmit = isBrief && width !== undefined && hasOneFault(result);
   for (let count = 1; canOmit && lines.length > SCREEN_LINES && count <= DETAILS.length; count++)
     lines = renderLines(result, { ...options, omits: DETAILS.slice(0, count) });
   const text = `${lines.join('\n')}\n`;
@@ -78,7 +85,9 @@ function hasOneFault({ diagnosis }: ResultDocument): boolean {
 
 function renderLines(result: ResultDocument, options: TextOptions): string[] {
   // The stack with the cause comes before nested stacks that were only rolled back with it.
-  const ordered = result.stacks.toSorted((a, b) => Number(isCollateral(a)) - Number(isCollateral(b)));
+  const ordered = result.stacks.toSorted(
+    (a, b) => Number(isCollateral(a)) - Number(isCollateral(b)),
+  );
   const blocks = ordered.map((stack) => renderStack(stack, result, options));
   const lines = [
     ...(needsTotals(result) ? [formatTotals(result, createPaint(options.color)), ''] : []),
@@ -344,6 +353,7 @@ function renderServices(
   // A finding has the events that matter. The deployments and the other events are details.
   const isExplained =
     !page.verbose &&
+    runtime.kind !== 'aws' &&
     failure !== null &&
     diagnosis.some((one) => one.stackName === stack.stackName && explainsFailure(one));
   const renderDetails = (service: ServiceResult): string[] =>

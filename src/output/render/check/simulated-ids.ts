@@ -22,7 +22,11 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
       names.set(id, getResourceName(resource));
   }
   const rename = (id: string): string => names.get(id) ?? nameManagedSecret(id, result) ?? id;
-  const clean = (text: string): string => text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);
+  const clean = (text: string): string =>
+    text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);
+  // A hint can have a command, which needs the real names of a deployed stack.
+  const cleanHint = (text: string): string =>
+    text.replace(ARN, (arn) => (arn.includes(':000000000000:') ? rename(arn) : arn));
   return {
     ...result,
     stacks: result.stacks.map(({ failure, ...stack }) => ({
@@ -31,7 +35,10 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
       services: stack.services.map((service) => ({
         ...service,
         events: service.events.map((one) => ({ ...one, message: clean(one.message) })),
-        tasks: service.tasks.map((one) => ({ ...one, stoppedReason: one.stoppedReason && clean(one.stoppedReason) })),
+        tasks: service.tasks.map((one) => ({
+          ...one,
+          stoppedReason: one.stoppedReason && clean(one.stoppedReason),
+        })),
       })),
     })),
     assumptions: result.assumptions.map(clean),
@@ -42,7 +49,7 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
     diagnosis: result.diagnosis.map((finding) => ({
       ...finding,
       title: clean(finding.title),
-      ...(finding.hint && !finding.command && { hint: clean(finding.hint) }),
+      ...(finding.hint && !finding.command && { hint: cleanHint(finding.hint) }),
       evidence: finding.evidence.map((one) => ({ ...one, at: null, text: clean(one.text) })),
     })),
   };
@@ -52,6 +59,8 @@ function nameManagedSecret(arn: string, { stacks }: ResultDocument): string | un
   const kind = MANAGED_SECRET.exec(arn)?.[1];
   if (kind === undefined) return undefined;
   const wanted = kind === 'db' ? 'AWS::RDS::DBInstance' : 'AWS::RDS::DBCluster';
-  const [only, other] = stacks.flatMap(({ resources }) => resources.filter(({ type }) => type === wanted));
+  const [only, other] = stacks.flatMap(({ resources }) =>
+    resources.filter(({ type }) => type === wanted),
+  );
   return only && !other ? `${getResourceName(only)}.MasterUserSecret.SecretArn` : undefined;
 }

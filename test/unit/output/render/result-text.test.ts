@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { escapeLogCommands } from '../../../../src/base/common/index.ts';
+import { omitDiffContext } from '../../../../src/output/render/diff-text.ts';
 import { renderResult } from '../../../../src/output/render/index.ts';
 import type {
   FailureResult,
@@ -10,33 +11,30 @@ import type {
 import { FAILING, FAILING_SERVICE, STABLE, STABLE_SERVICE } from './documents.ts';
 
 const brief = { color: 0, verbose: false } as const;
+/** Without a finding, the deployments and events of the service are the evidence. */
+const UNEXPLAINED: ResultDocument = { ...FAILING, diagnosis: [] };
 
-test('a failed stack shows its verdict, failure, fix and service events', () => {
+test('a failed stack shows its verdict, finding, failure and stopped tasks', () => {
   assert.equal(
     renderResult(FAILING, brief),
     `FAILED  demo  ROLLBACK_COMPLETE after 41.5 s (simulated); containers not run
 
-Web  AWS::ECS::Service  CREATE_FAILED at 00:15.0
-  (service web) (deployment ecs-svc/1234567890123456789) deployment failed: tasks failed to start.
-
-✗ app (web:1) exits with code 1 after 2 s, in 3 tasks of 3  ECS-CONTAINER-EXITS
-  stack.yml:9:18
+error[ECS-CONTAINER-EXITS]: app (web:1) exits with code 1 after 2 s, in 3 tasks of 3
+  --> stack.yml:9:18  Web
   9 |         - Image: web:1
     |                  ^
-  Container output at 00:12.5: Error: no database
-  → look at the last output above; the process ends by itself
+  Container output: Error: no database
+  help: look at the last output above; the process ends by itself
 
+Web  AWS::ECS::Service  CREATE_FAILED at 00:15.0
+  (service web) deployment failed: tasks failed to start.
 ECS service Web (web)  0 of 1 running
-         status   rollout  desired  running  failed  deployment
-  web:1  PRIMARY  FAILED         1        0       3  ecs-svc/1234567890123456789
-    ECS deployment circuit breaker: tasks failed to start.
-  00:12.5  (service web) is unable to consistently start tasks successfully.
   3 tasks stopped: EssentialContainerExited, app exit code 1
     app | starting
     app | Error: no database
 
-Assumed  subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
-Placeholders  parameter VpcId = vpc-0a1b2c3d
+Guessed      placeholders for VpcId
+Assumed      subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
 `,
   );
 });
@@ -50,7 +48,7 @@ Outputs
   Url   http://web.example
   Name  web
 
-Assumed  subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
+Assumed      subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
 `,
   );
 });
@@ -92,15 +90,15 @@ test('findings are limited and notes only counted, unless the output is verbose'
   const text = renderResult({ ...FAILING, diagnosis: many }, brief);
   assert.match(
     text,
-    /✗ error 0[\s\S]*✗ error 9[\s\S]*! warning 1[\s\S]*\nNot shown: 2 errors, 1 note \(--verbose\)/,
+    /\]: error 0[\s\S]*\]: error 9[\s\S]*\]: warning 1[\s\S]*\nNot shown {4}2 errors, 1 note \(--verbose\)/,
   );
   assert.doesNotMatch(text, /error 10|note 0/);
   assert.match(
     renderResult({ ...STABLE, diagnosis: of('note', 2) }, brief),
-    /^STABLE.*\nNot shown: 2 notes \(--verbose\)\n/,
+    /^STABLE.*\nNot shown {4}2 notes \(--verbose\)\n/,
   );
   const all = renderResult({ ...FAILING, diagnosis: many }, { ...brief, verbose: true });
-  assert.match(all, /✗ error 11[\s\S]*· note 0/);
+  assert.match(all, /\nerror\[\S+ error 11[\s\S]*\nnote\[\S+ note 0/);
 });
 
 test('verbose output has all assumptions, events and resources, and how to repeat the run', () => {
@@ -116,13 +114,13 @@ test('verbose output has all assumptions, events and resources, and how to repea
 });
 
 test('lines wrap at the terminal width without splitting words', () => {
-  const lines = renderResult(FAILING, { ...brief, width: 60 }).split('\n');
-  assert.ok(lines.includes('  (service web) (deployment ecs-svc/1234567890123456789)'));
-  assert.ok(lines.includes('  deployment failed: tasks failed to start.'));
+  const lines = renderResult(FAILING, { ...brief, width: 50 }).split('\n');
+  assert.ok(lines.includes('  (service web) deployment failed: tasks failed to'));
+  assert.ok(lines.includes('  start.'));
 });
 
 test('a narrow terminal gets the failed resource and its deployments without overflow', () => {
-  const lines = renderResult(FAILING, { ...brief, width: 60 }).split('\n');
+  const lines = renderResult(UNEXPLAINED, { ...brief, width: 60 }).split('\n');
   assert.ok(lines.some((line) => /^ {2}web:1 +PRIMARY +FAILED +1 +0 +3$/.test(line)));
   const narrow = renderResult(FAILING, { ...brief, width: 30 });
   assert.match(narrow, /^Web {2}AWS::ECS::Service\n {2}CREATE_FAILED at /m);
@@ -301,7 +299,10 @@ test('several stacks get a total, then one block each', () => {
 
 test('healthy services take one line each next to a failing one', () => {
   const well = [1, 2].map((n) => ({ ...STABLE_SERVICE, logicalId: `Well${n}` }));
-  const text = renderResult(withStack(FAILING, { services: [...well, FAILING_SERVICE] }), brief);
+  const text = renderResult(
+    withStack(UNEXPLAINED, { services: [...well, FAILING_SERVICE] }),
+    brief,
+  );
   const [, after = ''] = text.split('ECS service Web (web)  0 of 1 running');
   assert.ok(
     after.includes('\n\nECS service Well1 (web)  1 of 1 running\nECS service Well2 (web)  1 of 1'),
@@ -322,7 +323,7 @@ test('without a failure, the latest routine events are shown once each with a co
     said('(service web) has started 1 tasks: (task f123456789abcdef0123456789abcdef).', 5),
   ];
   const service = { ...FAILING_SERVICE, events, deployments: [], tasks: [] };
-  const text = renderResult(withStack(FAILING, { services: [service] }), brief);
+  const text = renderResult(withStack(UNEXPLAINED, { services: [service] }), brief);
   assert.ok(
     text.includes(`ECS service Web (web)  0 of 1 running
   00:10.0  (service web) is holding at 1 task(s).
@@ -396,6 +397,48 @@ test('new findings precede those of the base, and are never cut', () => {
     introduced: at > 3,
   }));
   const text = renderResult({ ...FAILING, diagnosis }, brief);
-  assert.deepEqual(text.match(/(?<=[!✗] problem )\d/g), ['4', '5', '6', '7', '0']);
-  assert.match(text, /Not shown: 3 warnings/);
+  assert.deepEqual(text.match(/(?<=\]: problem )\d/g), ['4', '5', '6', '7', '0']);
+  assert.match(text, /Not shown {4}3 warnings/);
+});
+
+test('a fix that loses its context keeps its changed lines and its parameters', () => {
+  const lines = [
+    '@@ -7,4 +7,4 @@',
+    ' a',
+    '-b',
+    '+c',
+    ' d',
+    '-e',
+    '+f',
+    ' --parameter-overrides A=1',
+  ];
+  assert.deepEqual(omitDiffContext(lines), [
+    '@@ line 8 @@',
+    '-b',
+    '+c',
+    '@@ line 10 @@',
+    '-e',
+    '+f',
+    ' --parameter-overrides A=1',
+  ]);
+});
+
+test('a finding in a CDK app points at the app, and never at the synthesized template', () => {
+  const where = {
+    file: 'cdk.out/Web.template.json',
+    line: 226,
+    column: 4,
+    path: '',
+    lineText: '"Properties": {',
+  };
+  const appSource = { file: 'app.js', line: 5, column: 13 };
+  const diagnosis = FAILING.diagnosis.map((one) => ({
+    ...one,
+    where,
+    appSource,
+    constructPath: 'demo/Api/Resource',
+  }));
+  const text = renderResult({ ...FAILING, diagnosis }, brief);
+  assert.match(text, /^ {2}--> app\.js:5:13 {2}demo\/Api$/m);
+  assert.doesNotMatch(text, /cdk\.out|Properties/);
 });
