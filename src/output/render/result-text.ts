@@ -311,7 +311,7 @@ function formatFailureHeading(
   const failed = stack.events.find(
     ({ logicalId, status }) => logicalId === id && status.endsWith('FAILED'),
   );
-  const source = resource?.source ?? null;
+  const source = (resource?.constructPath ? resource.appSource : resource?.source) ?? null;
   for (const name of [id, resource?.constructPath]) if (name) page.printed.add(name);
   const parts = [
     paint.strong(sanitizeText(omitResourceStep(page.shortenPaths(resource?.constructPath ?? id)))),

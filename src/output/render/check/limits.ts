@@ -38,7 +38,14 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
     [listAreas(result, label).join('; ')].filter(Boolean);
   const names = [...new Set(listPlaceholders(result).map(({ name }) => name))];
   const { shown, omitted } = outlineAssumptions(result, true);
-  const hint = hasError ? undefined : shown.find((one) => one.hint)?.hint;
+  const assumed = take(
+    shown.map(({ text }) => text),
+    count,
+    omitted,
+  );
+  // A hint follows the assumptions that it is about.
+  const hinted = hasError ? -1 : shown.findIndex((one) => one.hint);
+  if (hinted >= 0) assumed.splice(hinted + 1, 0, `→ ${shown[hinted]?.hint}`);
   return [
     ...render('Not checked', [
       ...unread,
@@ -53,14 +60,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
       ...take(describe(isUncertain), count),
       ...(names.length > 0 ? [`placeholders for ${joinFirst(names, ITEMS_SHOWN)}`] : []),
     ]),
-    ...render('Assumed', [
-      ...take(
-        shown.map(({ text }) => text),
-        count,
-        omitted,
-      ),
-      ...(hint ? [`→ ${hint}`] : []),
-    ]),
+    ...render('Assumed', assumed),
     ...renderNextStep(result, 'Next'.padEnd(LABEL_WIDTH), options),
   ];
 }

@@ -2,7 +2,7 @@ import type { ResultDocument } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 
 const REQUEST_OR_TASK =
-  / \((?:Service: [^()]*Request ID|RequestToken|SDK Attempt Count): [^()]*\)| \(task [\da-f]{32}\)| \(deployment ecs-svc\/\d+\)/g;
+  / \((?:Service: [^()]*Request ID|RequestToken|SDK Attempt Count): [^()]*\)|(?<!:) \(task [\da-f]{32}\)| \(deployment ecs-svc\/\d+\)/g;
 /** The random end of a name that CloudFormation generates. */
 const RANDOM_SUFFIX = /-[A-Za-z\d]{12}$/;
 const ARN = /arn:[\w:/!-]*[\w-]/g;
