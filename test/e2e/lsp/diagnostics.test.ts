@@ -249,7 +249,8 @@ describeWithServer('the language server', (open) => {
   });
 
   test('an invalid configuration gets a diagnostic, and the environment is a setting', async (t) => {
-    const config = 'environments: { prod: { parameters: { DesiredCount: -1 } } }';
+    const config =
+      'parameters: { DesiredCount: 1 }\nenvironments: { prod: { parameters: { DesiredCount: -1 } } }';
     const { client, at } = open(t, { 'web.yml': WEB, 'overcast-cfn.yml': config });
     const select = async (environment: string) => {
       const settings = { 'overcast-cfn': { environment } };
