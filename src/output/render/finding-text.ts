@@ -3,7 +3,7 @@ import { omitResourceStep } from './constructs.ts';
 import { omitDiffContext } from './diff-text.ts';
 import { findErrorEvidence } from './error-evidence.ts';
 import { locateFinding, omitSynthesizedDiff, toLine } from './finding-location.ts';
-import { formatFix, omitRepeatedCode } from './fix-text.ts';
+import { type FixText, formatFix, omitRepeatedCode } from './fix-text.ts';
 import { formatOrigins } from './origin-text.ts';
 import type { Paint } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
@@ -160,12 +160,20 @@ function renderHint({ hint, command }: FindingResult, { width, paint }: RenderCo
   return [`  ${paint.good(HELP)} ${first.trimStart()}`, ...more, ...last];
 }
 
+function selectFixLines(
+  { language, lines }: FixText,
+  omits: RenderContext['omits'],
+): readonly string[] {
+  if (language !== 'diff' || lines.length === 0) return lines;
+  if (omits.includes('diff')) return ['(--verbose shows the change)'];
+  return omits.includes('diff-context') ? omitDiffContext(lines) : lines;
+}
+
 function renderFix(finding: FindingResult, { paint, width, omits }: RenderContext): string[] {
   const fix = formatFix(finding);
   if (fix === undefined) return [];
   const [first = '', ...more] = wrapText(fix.text, 4, width);
-  const isCut = fix.language === 'diff' && omits.includes('diff-context');
-  const lines = (isCut ? omitDiffContext(fix.lines) : fix.lines).map((line) => {
+  const lines = selectFixLines(fix, omits).map((line) => {
     const text = `    ${line}`.trimEnd();
     if (fix.language !== 'diff')
       return /^(\/\/|#)/.test(line) ? paint.faint(text) : paint.good(text);

@@ -11,6 +11,7 @@ export const DETAILS = [
   'blank-lines',
   'source-line',
   'services',
+  'diff',
 ] as const;
 
 type Detail = (typeof DETAILS)[number];
@@ -21,7 +22,7 @@ export interface TextOptions {
   readonly verbose: boolean;
   /** The column to wrap at. Omit it for files and pipes. */
   readonly width?: number | undefined;
-  readonly omits?: readonly Detail[];
+  readonly omits?: readonly Detail[] | undefined;
 }
 
 /** State shared while one stack's report is rendered. */

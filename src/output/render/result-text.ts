@@ -67,15 +67,26 @@ export function renderResult(document: ResultDocument, options: TextOptions): st
   if (fragment !== undefined)
     return `${[...renderFragment(result, fragment, options), ...renderEnd(result, options)].join('\n')}\n`;
   const { width } = options;
-  let lines = renderLines(result, options);
   // What AWS reported cannot be simulated again, so all of it stays.
   const isBrief = !options.verbose && result.runtime.kind !== 'aws';
   const canOmit = isBrief && width !== undefined && hasOneFault(result);
-  for (let count = 1; canOmit && lines.length > SCREEN_LINES && count <= DETAILS.length; count++)
-    lines = renderLines(result, { ...options, omits: DETAILS.slice(0, count) });
+  const lines = canOmit ? renderScreen(result, options) : renderLines(result, options);
   const text = `${lines.join('\n')}\n`;
   if (lines.length <= SCREEN_LINES) return text;
   return `${text}\n${formatClosingVerdict(result, { paint: createPaint(options.color), width })}\n`;
+}
+
+/** Omits the least useful details until the result fits, and then restores those that have room. */
+function renderScreen(result: ResultDocument, options: TextOptions): string[] {
+  const render = (omits: TextOptions['omits']) => renderLines(result, { ...options, omits });
+  const fits = (omits: TextOptions['omits']) => render(omits).length <= SCREEN_LINES;
+  let omits = DETAILS.slice(0, 0);
+  while (omits.length < DETAILS.length && !fits(omits)) omits = DETAILS.slice(0, omits.length + 1);
+  for (const detail of omits.toReversed()) {
+    const others = omits.filter((one) => one !== detail);
+    if (fits(others)) omits = others;
+  }
+  return render(omits);
 }
 
 function hasOneFault({ diagnosis }: ResultDocument): boolean {
@@ -111,7 +122,9 @@ function renderEnd(result: ResultDocument, options: TextOptions): string[] {
   const details = quiet ? 'details and assumptions' : 'details';
   const lines = [
     ...renderLimits(result, { ...options, quiet }),
-    ...(omits.length > 1 ? [createPaint(color).faint(`Not shown    ${details} (--verbose)`)] : []),
+    ...(omits.some((one) => one !== 'slowest-resource' && one !== 'blank-lines')
+      ? [createPaint(color).faint(`Not shown    ${details} (--verbose)`)]
+      : []),
   ];
   return lines.length === 0 ? [] : ['', ...lines];
 }
