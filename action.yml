@@ -1,8 +1,10 @@
 name: overcast-cfn
 description: Deploy the CloudFormation, SAM or CDK stacks of a project locally and check that they stabilize
 inputs:
+  path:
+    description: Project directory, template or CDK cloud assembly to check. Default is the working directory
   target:
-    description: Template file or CDK cloud assembly directory. Without it, the action finds the project's stacks
+    description: Template or cloud assembly to run deploy on, instead of check
   base:
     description: Git revision to deploy first, so that the change is checked as an update. With a target, a template or assembly
   assemblies:
@@ -101,6 +103,7 @@ runs:
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
+        INPUT_PATH: ${{ inputs.path }}
         INPUT_TARGET: ${{ inputs.target }}
         INPUT_BASE: ${{ inputs.base }}
         INPUT_ASSEMBLIES: ${{ inputs.assemblies }}

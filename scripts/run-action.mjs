@@ -36,6 +36,7 @@ function findInputConflict() {
   if ([assemblies, baseAssemblies].some(lacksStage))
     return 'With several assemblies, each line must have the format stage=directory.';
   if (env.INPUT_TARGET) {
+    if (env.INPUT_PATH) return 'The path input cannot be used with a target.';
     if (assemblies.length + baseAssemblies.length > 0)
       return 'The assemblies and base-assemblies inputs cannot be used with a target.';
     if (env.INPUT_ALL_ENVIRONMENTS === 'true')
@@ -57,6 +58,7 @@ function buildCheckArguments() {
     ...toOptions('environment', [env.INPUT_ENVIRONMENT]),
     ...(env.INPUT_ALL_ENVIRONMENTS === 'true' ? ['--all-environments'] : []),
     ...buildSharedOptions(),
+    ...(env.INPUT_PATH ? ['--', env.INPUT_PATH] : []),
   ];
 }
 

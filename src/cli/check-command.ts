@@ -26,6 +26,8 @@ import {
 const EXAMPLES = `
 Examples:
   overcast-cfn check
+  overcast-cfn check stack.yml
+  overcast-cfn check cdk.out
   overcast-cfn check infra --environment staging
   overcast-cfn check --base origin/main... --only-new --fail-on warning
   overcast-cfn check --assembly prod=out/prod --base-assembly prod=base/prod
@@ -42,7 +44,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
   const command = program
     .command('check')
     .description("Find a project's stacks, simulate them in a throwaway account, and report.")
-    .argument('[directory]', 'Directory of the project', '.')
+    .argument('[path]', 'Directory of a project, template or cloud assembly', '.')
     .addHelpText('after', EXAMPLES)
     .optionsGroup('Project options:')
     .option('--environment <name>', 'Environment of the configuration or the parameter files')
@@ -69,6 +71,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
       'Parameter values for the stacks that declare them',
       collectParameter,
     )
+    .option('--parameters-file <file>', 'Read parameter values from a file in either AWS format')
     .option('--dockerfile <image=path...>', 'Dockerfile of an image', collectDockerfile)
     .option(
       '--image <from=to...>',

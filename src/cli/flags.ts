@@ -97,7 +97,7 @@ export interface DeployFlags
 
 export interface CheckFlags
   extends Omit<RunFlags, 'stateDir' | 'lockTimeout' | 'failFast'>,
-    Pick<TemplateFlags, 'parameterOverrides' | 'dockerfile' | 'image' | 'tags'>,
+    Pick<TemplateFlags, 'parameterOverrides' | 'parametersFile' | 'dockerfile' | 'image' | 'tags'>,
     Pick<DeployFlags, 'runFunctions' | 'checkImages' | 'importExistingResources'>,
     Pick<DeployFlags, 'secretsFile' | 'roleArn' | 'publish' | 'awsEndpoint' | 'timing'>,
     AccountFlags,

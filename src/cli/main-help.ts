@@ -1,6 +1,6 @@
 /** The arguments and summary of every command. */
 export const COMMANDS = {
-  check: ['[directory]', "Find a project's stacks and simulate them"],
+  check: ['[path]', "Find a project's stacks and simulate them"],
   deploy: ['[target] [stacks...]', 'Create or update stacks and wait for the result'],
   delete: ['<stacks...>', 'Delete stacks and their resources'],
   rollback: ['<stack>', 'Roll back a stack that failed with --disable-rollback'],

@@ -44,6 +44,7 @@ function validateActions(flags: CheckFlags): void {
   rejectCombination({ '--init': init, '--apply': apply, '--watch': watch, '--assembly': assembly });
   rejectCombination({ '--init': init, '--watch': watch, '--base-assembly': flags.baseAssembly });
   rejectCombination({ '--init': init, '--from-aws': fromAws });
+  rejectCombination({ '--init': init, '--parameters-file': flags.parametersFile });
   rejectCombination({ '--init': init, '--all-environments': flags.allEnvironments });
   // The saved file would start the next run.
   rejectCombination({ '--watch': watch, '--save-scenario': saveScenario });
@@ -73,7 +74,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     ...(flags.allEnvironments && { allEnvironments: true }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
     ...omitUndefined({ region, account, scenario, failOn, ignore }),
-    ...omitUndefined({ roleArn: flags.roleArn }),
+    ...omitUndefined({ roleArn: flags.roleArn, parametersFile: flags.parametersFile }),
     ...omitUndefined({ assembly: flags.assembly, baseAssembly: flags.baseAssembly }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),
     ...omitUndefined({ tags, runFunctions, checkImages, importExistingResources }),

@@ -139,7 +139,7 @@ test('a usage error is a tool error, and no argument selects AWS, Docker or func
   const { call } = await connectClient(t, [project]);
   for (const [tool, input, expected] of [
     ['check', { parameters: { Imag: 'a' } }, /hint: Did you mean Image\?/],
-    ['check', { directory: 'missing' }, /not a directory\n hint: /],
+    ['check', { directory: 'missing' }, /does not exist\n hint: /],
     ['check', { directory: 'aws' }, /fromAws/],
     ['check', { base: '--output=file' }, /not an option/],
     ['check', { directory: 'a\0b' }, /control characters/],

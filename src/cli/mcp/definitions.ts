@@ -24,7 +24,7 @@ const READ_ONLY = { readOnlyHint: true, openWorldHint: false };
 const CHECK_INPUT = z
   .strictObject({
     directory: word.describe(
-      'The directory to check, relative to the project. Default: the whole project',
+      'The directory, template or cloud assembly (cdk.out) to check, relative to the project. Default: the whole project',
     ),
     base: word
       .refine((name) => !name.startsWith('-'), 'Specify a branch, tag or commit, not an option')

@@ -15,8 +15,13 @@ export interface CheckRequest
     HostOptions,
     WarningOptions,
     Progress {
-  /** The directory of the project. @default '.' */
+  /**
+   * The directory of a project, a template or a cloud assembly. The project around a template or an
+   * assembly still supplies the configuration and the Dockerfiles. @default '.'
+   */
   readonly directory?: string;
+  /** @internal The template that `directory` named, relative to the project. */
+  readonly template?: string;
   /** The configuration file. @default - `overcast-cfn.yml` in the directory, if it exists */
   readonly config?: string;
   /**
@@ -32,6 +37,11 @@ export interface CheckRequest
   readonly allEnvironments?: boolean;
   /** Parameter values. Each goes to the stacks that declare it, and one must. @default {} */
   readonly parameterOverrides?: { readonly [name: string]: string };
+  /**
+   * Replaces the discovered parameter file of a named template, or else of each stack that declares
+   * one of its names. @default - none
+   */
+  readonly parametersFile?: string;
   /** Context values for CDK apps. @default {} */
   readonly context?: { readonly [key: string]: string };
   /**

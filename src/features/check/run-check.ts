@@ -27,6 +27,7 @@ import type { Command } from './load/command.ts';
 import { validateAssemblies } from './load/given-assembly.ts';
 import { readGivenBase } from './load/given-base.ts';
 import { type LoadedProject, loadProject, selectOnlyEnvironment } from './load/load-project.ts';
+import { resolveTarget } from './load/resolve-target.ts';
 import { listHiddenValues } from './load/sourced-secrets.ts';
 import { openDeployment } from './open/open-deployment.ts';
 import { needsFullCheck } from './select/partial-check.ts';
@@ -63,7 +64,7 @@ const STAGES = {
 
 /** Checks a project. The store of the workspace is never opened. */
 export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
-  const given = { ...input, note: createUniqueNotes(input) };
+  const given = resolveTarget({ ...input, note: createUniqueNotes(input) });
   validateAssemblies(given);
   const found = await STAGES.load(given);
   const request = selectOnlyEnvironment(found, given) ?? given;

@@ -7,7 +7,7 @@ import { applyProjectConfig, listConfiguredPaths } from './apply-config.ts';
 import { type ConfigOptions, type ProjectConfig, readProjectConfig } from './config.ts';
 import { discoverProject } from './discover.ts';
 import { listAllDeployments } from './environments/select-stages.ts';
-import { listProjectFiles } from './files.ts';
+import { listProjectFiles, nameTemplate } from './files.ts';
 import { type ExportedRevision, exportRevision, type Revision } from './git-revision.ts';
 import type { Project, ProjectChoice, ProjectFiles } from './model.ts';
 import type { ProjectVersion } from './pair-projects.ts';
@@ -30,7 +30,7 @@ export function loadBaseProject(
   revision: Revision,
   root: string,
   config: ProjectConfig | undefined,
-  { file, environment }: ConfigOptions,
+  { file, environment, template }: ConfigOptions & { readonly template?: string | undefined },
   copy?: BaseProject,
 ): BaseProject {
   const exported = copy?.exported ?? readUnconfined(() => exportRevision(revision, root));
@@ -40,7 +40,7 @@ export function loadBaseProject(
   mkdirSync(directory, { recursive: true });
   const choices: ProjectChoice[] = [];
   const files: ProjectFiles = copy?.files ?? {
-    ...listProjectFiles(directory),
+    ...nameTemplate(listProjectFiles(directory), template),
     providePackage(folder) {
       if (isOutside(join(revision.root, revision.prefix, folder))) return;
       copyPackage(revision.root, root, join(revision.prefix, folder));

@@ -47,7 +47,7 @@ interface Walk extends Pick<ProjectFiles, 'unread'> {
 export function listProjectFiles(directory: string): ProjectFiles {
   if (ignoreUnreadable(() => readdirSync(directory)) === undefined) {
     throw new UserError('InvalidTarget', `Cannot read the directory ${directory}`, {
-      hint: 'Specify the directory of a project. To simulate one template, use "deploy".',
+      hint: 'Specify the directory of a project.',
     });
   }
   const absolute = realpathSync(directory);
@@ -68,6 +68,18 @@ export function listProjectFiles(directory: string): ProjectFiles {
       return readSmallFile(file);
     },
   };
+}
+
+/** Marks the template that the user named, which Git may ignore. */
+export function nameTemplate(files: ProjectFiles, named: string | undefined): ProjectFiles {
+  if (named === undefined || !existsSync(join(files.directory, named))) return files;
+  return { ...files, named, paths: [...new Set([...files.paths, named])].sort() };
+}
+
+export function isTracked(file: string): boolean {
+  const absolute = realpathSync(file);
+  const repository = findRepository(dirname(absolute));
+  return !!repository && listTrackedPaths(repository).includes(relative(repository.root, absolute));
 }
 
 /** Whether a checkout can lack a file: it is ignored, the output of a tool, or in a submodule. */

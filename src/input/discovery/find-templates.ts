@@ -70,11 +70,12 @@ export function* findTemplates(
         isSource,
       },
     ];
-    if (hasCdkApp && SYNTHESIZED.test(text)) return skip('synthesized by the CDK');
+    const isNamed = path === files.named;
+    if (!isNamed && hasCdkApp && SYNTHESIZED.test(text)) return skip('synthesized by the CDK');
 
-    if (isTestData(path, files)) return skip('test data');
+    if (!isNamed && isTestData(path, files)) return skip('test data');
     const { template, error } = tryParse(text, path);
-    const tool = findPreprocessor(path, text, template);
+    const tool = isNamed ? undefined : findPreprocessor(path, text, template);
     if (tool !== undefined) return skip(`a source for ${tool}, not a finished template`, true);
     const isTemplate = template
       ? isObject(template.body['Resources'])

@@ -26,7 +26,7 @@ export { type ChangedInput, isDocument, listChangedInputs, mayBeInput } from './
 export { listProjectCommands } from './commands/index.ts';
 export { readBuildSpec } from './commands/read-build.ts';
 export { findOnlyEnvironment, type ProjectConfig, readProjectConfig } from './config.ts';
-export { listsStacks } from './config-stacks.ts';
+export { listsStacks, readTemplate } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
 export { findLostTemplates } from './deploy/lost-templates.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
@@ -34,13 +34,14 @@ export { addEarlierLinks } from './earlier-links.ts';
 export { selectBaseStage, selectStages } from './environments/select-stages.ts';
 export { findSurvey } from './environments/survey.ts';
 export { checkEnvironment } from './environments.ts';
-export { listProjectFiles } from './files.ts';
+export { isTracked, listProjectFiles, nameTemplate } from './files.ts';
 export {
   type History,
   listAncestors,
   listRevertedAncestors,
   readHistory,
 } from './git-ancestors.ts';
+export { findRepository } from './git-index.ts';
 export { isCheckedOutWithLf } from './git-line-endings.ts';
 export {
   countCommitsBehind,
@@ -64,6 +65,7 @@ export type * from './model.ts';
 export {
   findBaseApp,
   findRenamedEnvironment,
+  findSuccessors,
   type ProjectVersion,
   pairStacks,
 } from './pair-projects.ts';
@@ -74,6 +76,7 @@ export {
   namesEnvironment,
   splitWords,
 } from './path-words.ts';
+export { findProjectDirectory } from './project-directory.ts';
 export { mapReportedNames } from './reported-stacks.ts';
 export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
 export { listSourcedValues } from './sourced-values.ts';

@@ -44,6 +44,8 @@ export interface Project {
   readonly environment?: string | undefined;
   /** If there are no stacks, a file with a service from which another tool generates a template. */
   readonly templateSource?: string;
+  /** Set if the project has other stacks or apps than a named template needs. */
+  readonly isPartial?: true;
   /** Set if only the apps give `environment` its name. */
   readonly isStage?: true;
   /** The input of the user that limits a check to one stage, such as `-c env`. */
@@ -258,6 +260,8 @@ export interface ProjectChoice {
 /** The files of a project that Git does not ignore. */
 export interface ProjectFiles {
   readonly directory: string;
+  /** The template that the user named. It is checked, whatever it contains and wherever it is. */
+  readonly named?: string | undefined;
   /** Sorted. */
   readonly paths: readonly string[];
   /** Returns the decoded text, or undefined if the file is missing, too large or unreadable. */

@@ -25,6 +25,7 @@ const SECONDARY_PATH =
 export function selectRoots(
   found: readonly FoundTemplate[],
   hasCdkApp: boolean,
+  named?: string,
 ): { roots: RootTemplate[]; choices: ProjectChoice[] } {
   const choices: ProjectChoice[] = [];
   const note = (subject: string, chosen: string | null, reason: string) =>
@@ -44,18 +45,21 @@ export function selectRoots(
       if (!descendants.get(child)?.has(parent)) parents.set(child, parent);
     }
   }
-  for (const item of found.filter(({ hasService }) => hasService)) {
+  for (const item of found.filter(({ hasService, path }) => hasService && path !== named)) {
     const parent = parents.get(item);
     if (item.skipReason !== undefined) note(item.path, null, item.skipReason);
     else if (parent) note(item.path, parent.path, 'checked as a nested stack');
     else if (!candidates.has(item)) note(item.path, null, 'an old, packaged or third-party copy');
   }
 
-  const tops = [...candidates].filter((item) => !parents.has(item));
+  const tops = found.filter(
+    (item) => item.path === named || (candidates.has(item) && !parents.has(item)),
+  );
   const hasService = hasCdkApp || tops.some((item) => has(item, 'hasService'));
   const roots = tops.map((item) => {
-    const isChecked = has(item, hasService ? 'hasService' : 'hasTaskDefinition');
-    if (isChecked && !hasService) {
+    const isNamed = item.path === named;
+    const isChecked = isNamed || has(item, hasService ? 'hasService' : 'hasTaskDefinition');
+    if (isChecked && !hasService && !isNamed) {
       note(item.path, item.path, 'it has a task definition, and the project has no service');
     }
     return { path: item.path, template: item.template, isChecked };

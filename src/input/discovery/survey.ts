@@ -31,17 +31,18 @@ export interface Survey {
 
 export function* surveyProject(files: ProjectFiles, hasCdkApp: boolean): Steps<Survey> {
   const scan = yield* scanFiles(files);
-  const deployed = new Set(listDeployedFiles(files));
+  const deployed = new Set([...listDeployedFiles(files), ...(files.named ? [files.named] : [])]);
   const candidates = [...new Set([...scan.paths, ...deployed])].sort();
   const found = yield* addInstalledTemplates(
     files,
     yield* findTemplates(files, candidates, hasCdkApp, deployed),
   );
   const isNeeded = found.some(
-    (one) => !one.skipReason && (one.hasService || one.hasTaskDefinition),
+    (one) =>
+      one.path === files.named || (!one.skipReason && (one.hasService || one.hasTaskDefinition)),
   );
   const templates = isNeeded ? skipMergedParts(files, found) : found;
-  const { roots, choices } = selectRoots(templates, hasCdkApp);
+  const { roots, choices } = selectRoots(templates, hasCdkApp, files.named);
   const commands = isNeeded ? listDeployCommands(files, templates) : [];
   const survey = { templates, roots, commands, choices: [...scan.choices, ...choices] };
   if (!roots.some(({ isChecked }) => isChecked)) return { ...survey, settings: [], stated: [] };

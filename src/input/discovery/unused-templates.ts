@@ -25,6 +25,7 @@ export function listUnusedTemplates(
   if (commands.length === 0) return [];
   const unused = checked.filter(
     (path) =>
+      path !== files.named &&
       !deployed.has(path) &&
       splitWords(path).every((word) => rankEnvironment(word) < 0) &&
       !isMentioned(

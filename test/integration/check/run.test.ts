@@ -183,8 +183,8 @@ test('a project without a container service is invalid, with the reason', async 
   assert.match(app.result.diagnosis[0]?.title ?? '', /^No CDK app in .* has a container service/);
 });
 
-test('a path that is not a directory is an invalid option', async (t) => {
-  const directory = join(createProject(t, { 'web.json': SOUND }), 'web.json');
+test('a path that does not exist is an invalid option', async (t) => {
+  const directory = join(createProject(t, { 'web.json': SOUND }), 'api.json');
   await assert.rejects(check({ directory }), { code: 'InvalidOption' });
 });
 

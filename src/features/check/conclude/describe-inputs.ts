@@ -3,7 +3,7 @@
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import { toDisplayPath } from '../../../deploy/targets/targets.ts';
 import { getCombinedVerdict, type StackResult } from '../../../output/result/index.ts';
-import { listNeeded } from '../load/base-revision.ts';
+import { listNeeded } from '../load/stack-order.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 
 /** Returns the `inputs` for each judged stack of one environment. */

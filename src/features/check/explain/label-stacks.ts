@@ -6,8 +6,8 @@ import {
 } from '../../../input/discovery/index.ts';
 import { findOwningStack, type ResultDocument } from '../../../output/result/index.ts';
 import { listStackNames, renameStacks } from '../conclude/merge-results.ts';
-import { listNeeded } from '../load/base-revision.ts';
 import type { LoadedProject } from '../load/load-project.ts';
+import { listNeeded } from '../load/stack-order.ts';
 
 /** Gives discovered stacks their reported names and order. They were simulated under their real names. */
 export function labelStacks(

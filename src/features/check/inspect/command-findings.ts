@@ -37,7 +37,10 @@ export const reportCommands: FindingSource = async ({
   const unbuildable = await findBuildFaults({ ...head, builds }, before, environment);
   const roots = checked.flatMap(({ project }) => project.stacks.map(({ template }) => template));
   const lost = base ? findLostTemplates(roots, head.files, base.files) : [];
-  for (const fault of [...findCommandFaults(head, base, environment), ...unbuildable, ...lost]) {
+  const faults = findCommandFaults(head, base, environment).filter(
+    ({ template }) => !head.project.isPartial || roots.includes(template ?? ''),
+  );
+  for (const fault of [...faults, ...unbuildable, ...lost]) {
     const { file, line, parameter, isNew, mayRun } = fault;
     const key = JSON.stringify([file, line, parameter ? '' : fault.key, isNew, mayRun]);
     groups.set(key, [fault, ...(groups.get(key) ?? [])]);

@@ -20,7 +20,7 @@ const CANDIDATES_SHOWN = 20;
 /** An entry is used if any environment that was checked has its container. */
 export const reportUnusedEntries: FindingSource = ({ first, all, interrupted }) => {
   const spans = Object.entries(first.project.containerSpans ?? {});
-  if (spans.length === 0 || interrupted) return [];
+  if (spans.length === 0 || interrupted || first.project.isPartial) return [];
   const found = all.flatMap(listContainers);
   const places = found.filter((one) => one !== undefined);
   if (places.length === 0 || places.length < found.length) return [];

@@ -25,8 +25,11 @@ import {
   resolveRevision,
   type SourceVersions,
 } from '../../../input/discovery/index.ts';
+import { applyParametersFile } from './given-parameters.ts';
 import type { LoadedProject } from './load-project.ts';
+import { keepPredecessors } from './named-template.ts';
 import { noteStep } from './note-step.ts';
+import { sortStacks } from './stack-order.ts';
 
 export interface BaseRevision extends LoadedProject {
   /** Set if `root` is an assembly that the user gave. There is then no commit and no copy. */
@@ -68,7 +71,7 @@ export function readBaseRevision(
   outdir: string,
 ): BaseRevision {
   const { project } = head;
-  const { config: file, note, synthesize } = request;
+  const { config: file, note, synthesize, template } = request;
   const revision = resolveRevision(project.directory, name);
   const behind = describeLaterCommits(revision);
   for (const { subject, reason } of behind) note?.(`${subject}: ${reason}`);
@@ -76,13 +79,15 @@ export function readBaseRevision(
   mkdirSync(root);
   const load = (environment: string | undefined, copy?: BaseProject) => {
     const config = readProjectConfig(project.directory, { file, environment });
-    const version = loadBaseProject(revision, root, config, { file, environment }, copy);
+    const version = loadBaseProject(revision, root, config, { file, environment, template }, copy);
     return { ...version, listsStacks: config !== undefined && listsStacks(config) };
   };
   const base = load(request.environment);
   const { environments } = base;
   let installation: Promise<BaseInstallation> | undefined;
-  const pair = (own: LoadedProject, old: typeof base, isNew: boolean): BaseRevision => {
+  const pair = (own: LoadedProject, whole: typeof base, isNew: boolean): BaseRevision => {
+    const kept = template ? { ...whole, project: keepPredecessors(whole, own) } : whole;
+    const old = { ...kept, project: applyParametersFile(kept, request, true) };
     const next = isNew ? own : { ...own, project: addEarlierLinks(own, old) };
     const pairs = isNew ? pairNewEnvironment(next.project, old.project) : pairStacks(next, old);
     const apps = isNew ? listSharedApps(next.project, old.project) : old.project.apps;
@@ -102,7 +107,7 @@ export function readBaseRevision(
   const pairAdded = (next: LoadedProject, isNew: boolean): BaseRevision => {
     const versions = removed.flatMap((environment) => {
       // The work tree's configuration would give the base the new values.
-      const old = loadBaseProject(revision, root, undefined, { file, environment }, base);
+      const old = loadBaseProject(revision, root, undefined, { file, environment, template }, base);
       const isRejected = old.choices.some(({ kind }) => kind === 'configuration');
       return isRejected ? [] : [[environment, { ...old, listsStacks: base.listsStacks }] as const];
     });
@@ -179,33 +184,6 @@ function describeLaterCommits(revision: Revision): readonly ProjectChoice[] {
   const commits = count === 1 ? '1 commit' : `${count} commits`;
   const reason = `HEAD is ${commits} behind, so the update also undoes later changes. Use "${subject}..." to compare with the merge base`;
   return [{ kind: 'configuration', subject, chosen: subject, reason }];
-}
-
-/** Puts dependencies first, and forgets those that are not among the stacks. */
-function sortStacks(stacks: Project['stacks']): Project['stacks'] {
-  const byName = new Map(stacks.map((stack) => [stack.name, stack]));
-  return listNeeded([...byName.keys()], byName).map((stack) => ({
-    ...stack,
-    dependsOn: stack.dependsOn?.filter((name) => byName.has(name)) ?? [],
-    parameterSources: Object.fromEntries(
-      Object.entries(stack.parameterSources ?? {}).filter(([, source]) => byName.has(source.stack)),
-    ),
-  }));
-}
-
-/** Lists the named stacks, each after those that it depends on. */
-export function listNeeded<Stack extends { readonly dependsOn?: readonly string[] }>(
-  names: readonly string[],
-  byName: ReadonlyMap<string, Stack>,
-): readonly Stack[] {
-  const seen = new Set<string>();
-  const visit = (name: string): readonly Stack[] => {
-    const stack = byName.get(name);
-    if (stack === undefined || seen.has(name)) return [];
-    seen.add(name);
-    return [...(stack.dependsOn ?? []).flatMap(visit), stack];
-  };
-  return names.flatMap(visit);
 }
 
 /** Returns the base's version of each given Dockerfile. One outside the repository has no other. */

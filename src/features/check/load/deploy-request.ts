@@ -13,6 +13,8 @@ const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO
 export function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
   const {
     directory,
+    template,
+    parametersFile,
     config,
     environment,
     allEnvironments,

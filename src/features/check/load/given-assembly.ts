@@ -1,11 +1,13 @@
 // `check --assembly` replaces discovery with assemblies that are already synthesized.
 
-import { UserError } from '../../../base/common/index.ts';
+import { dirname } from 'node:path';
+import { quoteShellWord, UserError } from '../../../base/common/index.ts';
 import { existsSync, join, relative, requireInside, resolve } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { isFolder } from '../../../deploy/targets/targets.ts';
 import {
   applyProjectConfig,
+  findRepository,
   isSameName,
   listProjectFiles,
   namesEnvironment,
@@ -34,8 +36,8 @@ export function findAssembly(
 }
 
 /**
- * Returns a project with only the assembly of one stage. It has the settings of the configured app in
- * the working directory, or else of the only one.
+ * Returns a project with only the assembly of one stage. It has the settings of the configured app
+ * beside the assembly or in the working directory, or else of the only one.
  *
  * @throws UserError if the stage has no assembly, or if the configuration is invalid
  */
@@ -58,8 +60,11 @@ export function loadAssemblyProject(request: CheckRequest, files = listOwnFiles(
     config && { ...config, settings },
     files,
   );
+  const findApp = (folder: string) =>
+    project.apps.find((app) => resolve(join(directory, app.directory)) === resolve(folder));
   const own =
-    project.apps.find((app) => resolve(join(directory, app.directory)) === resolve('.')) ??
+    findApp(dirname(path)) ??
+    findApp('.') ??
     (project.apps.length === 1 ? project.apps[0] : undefined);
   const app = {
     parameters: settings.parameters ?? {},
@@ -117,12 +122,8 @@ export function validateAssemblies(request: CheckRequest): void {
   }
   const next = listAssemblies(assembly);
   validateDirectories(next);
-  if (request.base !== undefined) {
-    throw createOptionError(
-      'Cannot use --assembly with --base',
-      '--base needs to run the app. Synthesize the base, and use --base-assembly instead.',
-    );
-  }
+  if (request.base !== undefined)
+    throw createRevisionError('--assembly', next[0]?.path ?? '', request.base);
   if (request.context !== undefined) {
     throw createOptionError(
       'Cannot use --assembly with --context',
@@ -140,6 +141,28 @@ export function validateAssemblies(request: CheckRequest): void {
     );
   }
   validateBase(listAssemblies(baseAssembly), next);
+}
+
+/** Git has no assembly of the revision, and a guessed one could differ from the user's own. */
+export function createRevisionError(subject: string, assembly: string, base: string): UserError {
+  const [, branch] = /^(.+)\.\.\.(?:HEAD)?$/.exec(base) ?? [];
+  const commit = branch
+    ? `"$(git merge-base ${quoteShellWord(branch)} HEAD)"`
+    : quoteShellWord(base);
+  const root = findRepository(resolve('.'))?.root ?? resolve('.');
+  const copy = relative('.', `${root}-base`);
+  const app = existsSync(join(dirname(assembly), 'cdk.json')) ? dirname(assembly) : '.';
+  const toBase = (path: string) => quoteShellWord(join(copy, relative(root, path)));
+  const output = quoteShellWord(relative(app, assembly) || '.');
+  return createOptionError(
+    `Cannot use ${subject} with --base`,
+    [
+      'Synthesize the base in the same way as the change, and replace --base with --base-assembly:',
+      `  git worktree add --detach ${quoteShellWord(copy)} ${commit}`,
+      `  (cd ${toBase(app)} && npm ci && npx cdk synth --quiet --output ${output})`,
+      `  overcast-cfn check ${quoteShellWord(assembly)} --base-assembly ${toBase(assembly)}`,
+    ].join('\n'),
+  );
 }
 
 function validateDirectories(assemblies: readonly GivenAssembly[]): void {

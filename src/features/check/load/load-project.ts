@@ -8,6 +8,7 @@ import {
   discoverInSteps,
   findOnlyEnvironment,
   listProjectFiles,
+  nameTemplate,
   type Project,
   type ProjectApp,
   type ProjectFiles,
@@ -16,6 +17,8 @@ import {
 } from '../../../input/discovery/index.ts';
 import { addCachedPlaces } from './cached-places.ts';
 import { loadAssemblyProject } from './given-assembly.ts';
+import { applyParametersFile } from './given-parameters.ts';
+import { createUndeployedError, keepTemplate, listTemplate } from './named-template.ts';
 
 export interface LoadedProject {
   readonly project: Project;
@@ -32,9 +35,17 @@ export interface LoadedProject {
 export async function loadProject(request: CheckRequest): Promise<LoadedProject> {
   if (request.assembly !== undefined) {
     validateDirectory(request.directory ?? '.');
-    return loadAssemblyProject(request);
+    return addGivenValues(loadAssemblyProject(request), request);
   }
-  return configureProject(await discoverWithoutConfig(request), request);
+  const loaded = configureProject(await discoverWithoutConfig(request), request);
+  const { template, environment } = request;
+  if (template === undefined || loaded.project.stacks.length > 0) return loaded;
+  // The default environment need not be one that deploys the template.
+  for (const one of environment === undefined ? loaded.project.deployments : []) {
+    const other = await loadDeployment(loaded, one.environment, request);
+    if (other.project.stacks.length > 0) return other;
+  }
+  throw createUndeployedError(template, environment);
 }
 
 /**
@@ -49,17 +60,32 @@ export async function loadDeployment(
   { environment: _own, ...shared }: CheckRequest,
 ): Promise<LoadedProject> {
   const request = { ...shared, ...(environment !== undefined && { environment }) };
-  if (request.assembly !== undefined) return loadAssemblyProject(request, files);
+  if (request.assembly !== undefined)
+    return addGivenValues(loadAssemblyProject(request, files), request);
   return configureProject(await discoverFiles(files, request), request);
+}
+
+function addGivenValues(loaded: LoadedProject, request: CheckRequest): LoadedProject {
+  return { ...loaded, project: applyParametersFile(loaded, request) };
 }
 
 function configureProject(
   { project: discovered, files }: LoadedProject,
   request: CheckRequest,
 ): LoadedProject {
-  const { config: file, environment, context } = request;
+  const { config: file, environment, context, template } = request;
   const config = readProjectConfig(files.directory, { file, environment });
-  const configured = applyProjectConfig(discovered, config, files);
+  const configured =
+    template === undefined
+      ? applyProjectConfig(discovered, config, files)
+      : keepTemplate(
+          applyProjectConfig(
+            discovered,
+            config && listTemplate(config, discovered, template),
+            files,
+          ),
+          template,
+        );
   const listed = config?.environments.length && {
     environment: config.environment,
     deployments: config.environments.map((name) => ({
@@ -87,13 +113,15 @@ function configureProject(
   const project = listed
     ? staged
     : checkEnvironment(staged, config?.settings ?? {}, environment, files);
-  return { project, files, listsImages: config?.settings.images !== undefined };
+  const listsImages = config?.settings.images !== undefined;
+  return addGivenValues({ project, files, listsImages }, request);
 }
 
 export async function discoverWithoutConfig(request: CheckRequest): Promise<LoadedProject> {
   const { directory = '.' } = request;
   validateDirectory(directory);
-  return discoverFiles(listProjectFiles(toInputPath(directory)), request);
+  const files = nameTemplate(listProjectFiles(toInputPath(directory)), request.template);
+  return discoverFiles(files, request);
 }
 
 export async function discoverFiles(
@@ -110,7 +138,7 @@ function validateDirectory(directory: string): void {
   requireInside(directory);
   if (isFolder(directory)) return;
   throw new UserError('InvalidOption', `"${directory}" is not a directory`, {
-    hint: 'Specify the directory of a project. For one template, use "overcast-cfn deploy <template> --ephemeral --invent".',
+    hint: 'With --init or --assembly, the argument is the directory of a project.',
   });
 }
 

@@ -103,8 +103,13 @@ async function openAppOnce(
     ignore: [...project.ignore, ...(request.ignore ?? [])],
     rejectsAnnotations: !app.isBase,
   };
+  // An assembly that the user names is checked even without a service.
+  const isNamed =
+    app.isAssembly &&
+    (request.assembly !== undefined || resolve(directory) === resolve(project.directory));
+  const includesAll = isNamed ? () => Promise.resolve(true) : app.includesAll;
   const open = (changes: Partial<TargetOptions>) =>
-    openAppAssembly(name, { ...options, ...changes }, request, scenario, app.includesAll);
+    openAppAssembly(name, { ...options, ...changes }, request, scenario, includesAll);
   if (app.isAssembly) return open({ rejectsAnnotations: false });
   const { account = scenario?.account, region = scenario?.region } = options;
   const shown = findOutputDirectory(directory);

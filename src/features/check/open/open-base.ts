@@ -31,12 +31,12 @@ import type { Scenario } from '../../../input/scenario/index.ts';
 import {
   type BaseRevision,
   getBaseOutdir,
-  listNeeded,
   listTemporaryPaths,
   toBaseDockerfiles,
 } from '../load/base-revision.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import { noteStep } from '../load/note-step.ts';
+import { listNeeded } from '../load/stack-order.ts';
 import { moveSupplied } from './app-inputs/supplied.ts';
 import { applyImages } from './apply-images.ts';
 import { type OpenedPart, openProjectApp } from './open-app.ts';

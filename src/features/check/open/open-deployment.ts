@@ -105,7 +105,8 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
   const scenario = opened.unmatched.length > 0 ? facts && omitTakenNames(facts) : read;
   const imports = scenario?.world['taken'] !== undefined && importsExistingResources(loaded.files);
   const version = { ...loaded, project };
-  if (!names && found.unchecked.length === 0) validateConfiguredServices(found.groups, version);
+  if (!names && !project.isPartial && found.unchecked.length === 0)
+    validateConfiguredServices(found.groups, version);
   const supplied =
     scenario?.world['missing'] === undefined
       ? undefined

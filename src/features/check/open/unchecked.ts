@@ -79,7 +79,7 @@ export function createEmptyProjectError({ directory, apps, templateSource }: Pro
     : '';
   return apps.length > 0
     ? new UserError('InvalidTarget', `No CDK app in ${place} has a container service`, {
-        hint: 'If a context value enables the service, pass it with -c <key>=<value>. To simulate other stacks, use "overcast-cfn deploy".',
+        hint: 'If a context value enables the service, pass it with -c <key>=<value>. To check other stacks, run "cdk synth", and then "overcast-cfn check cdk.out".',
       })
     : new UserError('InvalidTarget', `Found nothing to check in ${place}`, {
         hint: `Specify a directory with a cdk.json, a cloud assembly, or a template that has an ECS or App Runner service. Files that Git ignores are skipped.${generated}`,

@@ -14,6 +14,7 @@ export const reportEcsActions: FindingSource = async (project) => {
     stacks.some(
       (one) => one.fromAssembly && one.template.text.includes('"AWS::CloudFormation::Stack"'),
     );
-  if (!isNeeded || interrupted) return [];
+  // An action can deploy a service that was left out.
+  if (!isNeeded || interrupted || loaded.project.isPartial) return [];
   return (await import('./findings.ts')).reportActions(project);
 };

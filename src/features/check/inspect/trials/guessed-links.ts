@@ -7,8 +7,8 @@ import {
   type ProjectStack,
 } from '../../../../input/discovery/index.ts';
 import { findOwningStack } from '../../../../output/result/index.ts';
-import { listNeeded } from '../../load/base-revision.ts';
 import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
+import { listNeeded } from '../../load/stack-order.ts';
 import type { CheckedDeployment, Comparison } from '../../simulate/check-deployment.ts';
 import type { Trial } from './trial.ts';
 

@@ -1,6 +1,7 @@
 // Linked templates that claim the same name get separate accounts, because they can be alternatives.
 
-import { type BaseRevision, listNeeded } from '../../load/base-revision.ts';
+import type { BaseRevision } from '../../load/base-revision.ts';
+import { listNeeded } from '../../load/stack-order.ts';
 import type { Comparison } from '../../simulate/check-deployment.ts';
 import type { Trial } from './trial.ts';
 
