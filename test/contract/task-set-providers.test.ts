@@ -68,7 +68,7 @@ test('a task set that times out reports the cause', () => {
   assert(event.status === 'FAILED');
   assert.match(event.message, /^task set ecs-svc\/\d+ of service web did not stabilize: /);
   const because =
-    '238 consecutive tasks failed in the same way, and no circuit breaker stops the deployment';
+    '238 consecutive tasks failed in the same way, and no circuit breaker stops the deployment, so this repeats until the timeout';
   assert.deepEqual(event.cause, {
     reason: '(service web) is unable to consistently start tasks successfully.',
     source: 'service-event',

@@ -134,15 +134,23 @@ function drawService(random: RandomState, at: number) {
       DeploymentConfiguration: { ${configuration.join(', ')} }`;
 }
 
+interface HangRun {
+  /** The final stack status and the events up to the first failure. */
+  readonly events: readonly string[];
+  /** For each service whose handler ended, the number of failed and of stopped tasks. */
+  readonly counts: readonly string[];
+  readonly hasSkippedRetries: boolean;
+}
+
 /**
- * Returns the final stack status and the events up to the first failure.
- *
  * @param onFastForward - if omitted, fast-forwarding is disabled
+ * @param waiting - replaces the defaults of a simulation
  */
 export async function runHangCase(
   { before, template, options }: HangCase,
   onFastForward?: () => void,
-): Promise<readonly string[]> {
+  waiting: Partial<ControllerConfig['stabilizing']> = {},
+): Promise<HangRun> {
   const session = createSession();
   if (before !== undefined)
     await deployText(session, before, { ...options, onFailure: 'ROLLBACK' });
@@ -154,6 +162,7 @@ export async function runHangCase(
     isSet: false,
     giveUpOn: 'nothing',
     pollIntervalSeconds: 5,
+    ...waiting,
   } as const;
   const config: ControllerConfig = { registry: REGISTRY, stabilizing };
   const context = createEngineContext(world, config);
@@ -172,7 +181,18 @@ export async function runHangCase(
   const { entries } = world.record;
   const failed = entries.findIndex((event) => 'cause' in event);
   const events = failed < 0 ? entries : entries.slice(0, failed + 1);
-  return [stack.status, ...events.flatMap(summarizeEvent)];
+  return {
+    events: [stack.status, ...events.flatMap(summarizeEvent)],
+    counts: entries.flatMap(summarizeCounts),
+    hasSkippedRetries: entries.some(({ type }) => type === 'retries-skipped'),
+  };
+}
+
+function summarizeCounts(event: RecordedEvent): readonly string[] {
+  if (event.type !== 'ecs-service-ended') return [];
+  const failed = event.view.deployments.map(({ failedTasks }) => failedTasks);
+  const stopped = event.view.tasks.map(({ alike }) => alike);
+  return [`${event.atMs}: failed ${failed}, stopped ${stopped}`];
 }
 
 function spyOnFastForward(
@@ -195,6 +215,9 @@ function summarizeEvent(event: RecordedEvent): readonly string[] {
   return [
     text
       .join(' ')
-      .replace(/[0-9a-f-]{32,36}|ecs-svc.\d+|\d+ (?=tasks|failed|of 1|of 2|of 3)/g, 'ID'),
+      .replace(
+        /[0-9a-f-]{32,36}|ecs-svc.\d+|\d+ (?=consecutive|tasks|failed|of 1|of 2|of 3)/g,
+        'ID',
+      ),
   ];
 }

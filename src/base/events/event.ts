@@ -32,7 +32,8 @@ export type RecordedEvent =
   | AssumptionEvent
   | LocalProblemEvent
   | InstancesStartedEvent
-  | RepeatedEvent;
+  | RepeatedEvent
+  | RetriesSkippedEvent;
 
 interface StackEventBase {
   readonly atMs: EpochMs;
@@ -297,6 +298,14 @@ export interface InstancesStartedEvent
   readonly cluster: string | null; // Null if they join no cluster.
   /** Set if something prevents the instances from joining the intended cluster. */
   readonly hint?: string;
+}
+
+/** The simulation moved on to `untilMs`. On AWS, the service keeps replacing tasks in that time. */
+export interface RetriesSkippedEvent {
+  readonly type: 'retries-skipped';
+  readonly atMs: EpochMs;
+  readonly untilMs: EpochMs;
+  readonly service: ServiceArn;
 }
 
 /** Summarizes folded events. Recorded each time their count doubles. */

@@ -85,6 +85,8 @@ export interface TaskView {
   readonly startedAtMs: EpochMs | null;
   readonly stoppingAtMs: EpochMs | null;
   readonly stoppedAtMs: EpochMs | null;
+  /** Set while a service's task runs, but the scheduler does not count it as healthy. */
+  readonly awaitsHealth?: true;
   /** When the first essential container exited. */
   readonly executionStoppedAtMs?: EpochMs;
   /** In a task with several containers, those whose exit or load balancer check stopped it. */

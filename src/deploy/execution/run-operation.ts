@@ -67,6 +67,7 @@ export function resolveStabilization(
   return {
     limitMs: stabilizeTimeoutMs ?? stabilization.timeoutMs,
     isSet: stabilizeTimeoutMs !== undefined,
+    ...(failFast === false && { runsRetries: true }),
     giveUpOn: (failFast ?? stabilization.failFast) ? stabilization.hangCertainty : 'nothing',
     pollIntervalSeconds: stabilization.pollSeconds,
   };

@@ -9,6 +9,7 @@ import {
   type ServiceArn,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
+import { append } from '../../base/events/index.ts';
 import type { Operation, Stack } from '../../cloudformation/engine/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
 import {
@@ -18,14 +19,25 @@ import {
 } from '../../cloudformation/resources/providers.ts';
 import type { Controller } from '../../runtime/loop/loop.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
-import { findNextNonCycleMs, findSettledCycles, postponeCycles } from './restart-cycles.ts';
+import {
+  findNextNonCycleMs,
+  findSettledCycles,
+  postponeCycles,
+  type RestartCycles,
+} from './restart-cycles.ts';
 
 /** In simulated time. */
 const CHECK_INTERVAL_MS = 30 * SECOND_MS;
 /** Time for services that compete for capacity to reach a stable order. */
 const CONTENTION_MS = HOUR_MS;
+/** Bounds the cost of running every retry: after this many stopped tasks, the rest is skipped. */
+const MAX_RETRIES_RUN = 10_000;
+const NO_CYCLES: RestartCycles = { awaited: new Set(), settled: new Set() };
 
-type WaitOptions = Pick<StabilizationOptions, 'limitMs' | 'isSet' | 'pollIntervalSeconds'>;
+type WaitOptions = Pick<
+  StabilizationOptions,
+  'limitMs' | 'isSet' | 'runsRetries' | 'pollIntervalSeconds'
+>;
 
 interface Waits {
   /** When each wait times out or is polled next. */
@@ -38,6 +50,8 @@ interface Waits {
   readonly failing: Set<ServiceArn>;
   /** A service waits for capacity that other tasks hold. */
   isContended: boolean;
+  /** The user set a limit for a service or a stack. */
+  hasSetLimit: boolean;
 }
 
 /**
@@ -61,10 +75,12 @@ export function createStallDetector(
     const { until, polls, services, failing, ...found } = collectWaits(world, options);
     if (found.isContended) contendedAtMs ??= world.nowMs;
     if (until.length === 0 || !isProven(services, failing)) return undefined;
-    const cycles = {
-      awaited: failing,
-      settled: findSettledCycles(world, new Set(services.keys())),
-    };
+    const runsRetries =
+      options.runsRetries && found.hasSetLimit && countStoppedTasks(world) < MAX_RETRIES_RUN;
+    // Without cycles, only the time in which nothing happens is skipped.
+    const cycles = runsRetries
+      ? NO_CYCLES
+      : { awaited: failing, settled: findSettledCycles(world, new Set(services.keys())) };
     // Restarting tasks free capacity briefly. Only running them shows which service gets it.
     const isNewlyContended =
       contendedAtMs !== undefined && world.nowMs < contendedAtMs + CONTENTION_MS;
@@ -75,6 +91,13 @@ export function createStallDetector(
     const nextMs = Math.min(...until, findNextNonCycleMs(world, cycles)) as EpochMs;
     if (nextMs < world.nowMs + CHECK_INTERVAL_MS) return undefined; // Too short to be worth skipping.
     postponeCycles(world, cycles, nextMs - world.nowMs);
+    for (const service of [...cycles.awaited, ...cycles.settled])
+      append(world.record, {
+        type: 'retries-skipped',
+        atMs: world.nowMs,
+        untilMs: nextMs,
+        service,
+      });
     const everyMs = options.pollIntervalSeconds * SECOND_MS;
     for (const { callbacks, ends } of polls) {
       delayDue(callbacks, ({ atMs, item }) => {
@@ -84,6 +107,13 @@ export function createStallDetector(
     }
     return nextMs;
   };
+}
+
+function countStoppedTasks({ accounts }: World): number {
+  return Object.values(accounts)
+    .flatMap(({ ecs }) => Object.values(ecs.services))
+    .flatMap(({ stopped }) => Object.values(stopped))
+    .reduce((sum, { count }) => sum + count, 0);
 }
 
 /** Identical failures required since the account last changed. */
@@ -128,6 +158,7 @@ function collectWaits(world: World, options: WaitOptions): Waits {
     services: new Map(),
     failing: new Set(),
     isContended: false,
+    hasSetLimit: options.isSet,
   };
   for (const id of world.engine.active) {
     const stack = world.engine.stacks[id];
@@ -143,7 +174,10 @@ function addWaits(
   { phase, inFlight, callbacks, timeoutAtMs }: Operation,
   options: WaitOptions,
 ): void {
-  if (timeoutAtMs !== null && phase === 'creating') waits.until.push(timeoutAtMs);
+  if (timeoutAtMs !== null && phase === 'creating') {
+    waits.until.push(timeoutAtMs);
+    waits.hasSetLimit = true;
+  }
   const context = createEcsContext(world, toEnvironmentKey(stack.place));
   const ecs = createEcs(context);
   const ends = new Map<object, EpochMs>();

@@ -14,7 +14,7 @@ import {
   type Paint,
 } from './paint.ts';
 import { sanitizeText, shortenTaskId } from './text.ts';
-import { formatElapsed } from './time-text.ts';
+import { formatElapsed, formatShortDuration } from './time-text.ts';
 
 export interface EventLineOptions {
   /** The start of the operation, on the same clock as the event. */
@@ -52,6 +52,7 @@ export function isFailureEvent(event: RecordedEvent): boolean {
     case 'only-here':
       return true;
     case 'repeated':
+    case 'retries-skipped':
     case 'handler-effects':
     case 'assumption':
     case 'instances-started':
@@ -98,6 +99,10 @@ function describeEvent(
       return paint.warn(sanitizeText(`Local problem: ${event.text}`));
     case 'repeated':
       return paint.faint(`… (${sanitizeText(event.of)}) ${event.count} times so far`);
+    case 'retries-skipped':
+      return paint.faint(
+        `… Skipped ${formatShortDuration(event.untilMs - event.atMs)} in which the tasks of service ${sanitizeText(extractName(event.service))} keep failing`,
+      );
     case 'ecs-lifecycle-stage':
       return (event.failedHook === undefined ? identity : paint.warn)(
         sanitizeText(describeStage(event)),

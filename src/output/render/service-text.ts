@@ -9,6 +9,7 @@ import type {
 import { getResourceName } from './constructs.ts';
 import { getStatusColor } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
+import { describeRetries, describeSkippedRetries } from './retry-text.ts';
 import { renderStoppedTasks } from './stopped-tasks.ts';
 import {
   alignColumns,
@@ -51,13 +52,19 @@ export function formatServiceSummary(
     fitsWidth(`  ECS service ${title}`, page.width) || !construct || title === name
       ? [title]
       : [sanitizeText(construct), `(${name})`];
+  const width = page.width && page.width - 2; // The caller may indent it.
+  const retries = isSuspect ? describeRetries(service) : undefined;
+  const state =
+    retries === undefined
+      ? [`${(isAtDesiredCount ? page.paint.good : page.paint.warn)(counts)}${pending}`]
+      : wrapText(retries, 0, width && width - 2).map(page.paint.warn);
   const parts = [
     `ECS service ${page.paint.strong(first)}`,
     ...rest,
-    `${(isAtDesiredCount ? page.paint.good : page.paint.warn)(counts)}${pending}`,
+    ...state,
     ...listAddresses(service),
   ];
-  return joinToWidth(parts, page.width && page.width - 2).join('\n'); // The caller may indent it.
+  return joinToWidth(parts, width).join('\n');
 }
 
 /** Counts the replacements in a crash loop that have not yet outlived the tasks that exited. */
@@ -104,13 +111,28 @@ export function renderService(
   isSuspect: boolean,
   page: RenderContext,
 ): string[] {
+  const isSummarized = isSuspect && !page.verbose && describeRetries(service) !== undefined;
+  const skipped = isSummarized ? undefined : describeSkippedRetries(service);
+  const [events, later] = splitEvents(service);
   return [
     formatServiceSummary(service, isSuspect, page),
     ...renderDeployments(service.deployments, page),
-    ...renderEvents(service.events, page),
+    ...renderEvents(events, page),
     ...renderStoppedTasks(service.tasks, page),
     ...(service.tasksOmitted > 0 ? [`  and ${service.tasksOmitted} more tasks`] : []),
+    ...(skipped === undefined ? [] : wrapText(skipped, 2, page.width).map(page.paint.faint)),
+    ...(page.verbose && later.length > 0
+      ? ['  After CloudFormation stopped waiting:', ...renderEvents(later, page)]
+      : []),
   ];
+}
+
+/** The routine events after a deployment that did not end are those of the stack's rollback. */
+function splitEvents({ events, deployments, at }: ServiceResult) {
+  const isStuck = deployments.some(({ rolloutState }) => rolloutState === 'IN_PROGRESS');
+  const isLater = (event: ServiceEventResult) =>
+    isStuck && event.shape !== 'failure' && event.at >= at;
+  return [events.filter((event) => !isLater(event)), events.filter(isLater)] as const;
 }
 
 function renderDeployments(

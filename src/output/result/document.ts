@@ -305,6 +305,8 @@ export interface ServiceResult {
   readonly tasks: readonly TaskResult[];
   /** The number of active tasks beyond that limit. */
   readonly tasksOmitted: number;
+  /** The periods in which failures only repeat. They were not simulated, so no count includes them. */
+  readonly skippedRetries?: readonly { readonly from: string; readonly to: string }[];
 }
 
 /** An App Runner service as it was when its handler finished, before any stack rollback. */
@@ -370,6 +372,8 @@ export interface TaskResult {
   readonly startedAt: string | null;
   readonly stoppingAt: string | null;
   readonly stoppedAt: string | null;
+  /** Set if the task runs, but the scheduler does not count it as healthy. */
+  readonly awaitsHealth?: true;
   /** For a failed task with several containers, the names of those that made it fail. */
   readonly failedContainers?: readonly string[];
   readonly containers: readonly ContainerResult[];

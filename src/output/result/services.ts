@@ -5,6 +5,7 @@ import {
   getEventShape,
   isFailedTask,
   listFailedContainers,
+  listServiceEntries,
   listServiceEvents,
   omitEarlierTasks,
   type ServiceView,
@@ -52,6 +53,7 @@ export function buildServiceResults({
 }
 
 function toServiceResult(logicalId: string, view: ServiceView, record: EventRecord): ServiceResult {
+  const skippedRetries = listSkippedRetries(view, record);
   return {
     logicalId,
     serviceArn: view.serviceArn,
@@ -69,7 +71,21 @@ function toServiceResult(logicalId: string, view: ServiceView, record: EventReco
     })),
     tasks: omitEarlierTasks(view, record).tasks.map(toTaskResult),
     tasksOmitted: view.tasksOmitted,
+    ...(skippedRetries.length > 0 && { skippedRetries }),
   };
+}
+
+/** Joins adjacent periods, and omits those after the snapshot. */
+function listSkippedRetries({ serviceArn, atMs }: ServiceView, record: EventRecord) {
+  const periods: { from: string; to: string }[] = [];
+  for (const event of listServiceEntries(record, serviceArn)) {
+    if (event.type !== 'retries-skipped' || event.atMs >= atMs) continue;
+    const [from, to] = [toRfc3339(event.atMs), toRfc3339(event.untilMs)];
+    const last = periods.at(-1);
+    if (last?.to === from) last.to = to;
+    else periods.push({ from, to });
+  }
+  return periods;
 }
 
 function toTaskResult(task: ServiceView['tasks'][number]): TaskResult {
@@ -85,6 +101,7 @@ function toTaskResult(task: ServiceView['tasks'][number]): TaskResult {
     startedAt: toTimestamp(task.startedAtMs),
     stoppingAt: toTimestamp(task.stoppingAtMs),
     stoppedAt: toTimestamp(task.stoppedAtMs),
+    ...(task.awaitsHealth && { awaitsHealth: task.awaitsHealth }),
     ...(task.containers.length > 1 &&
       isFailedTask(task) && {
         failedContainers: listFailedContainers(task).map(({ name }) => name),

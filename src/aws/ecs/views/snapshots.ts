@@ -125,6 +125,8 @@ function toDeploymentView(service: ServiceState, deployment: DeploymentState): D
 
 export function toTaskView(task: TaskState, env: Environment): TaskView {
   const stoppedBy = task.containers.length > 1 ? listStoppingContainers(task) : [];
+  const awaitsHealth =
+    task.deployment !== null && (task.phase === 'running' || task.phase === 'unhealthy');
   return {
     taskId: task.id,
     taskArn: formatTaskArn(task.cluster, task.id, env),
@@ -137,6 +139,7 @@ export function toTaskView(task: TaskState, env: Environment): TaskView {
     startedAtMs: task.startedAtMs,
     stoppingAtMs: task.stoppingAtMs,
     stoppedAtMs: null,
+    ...(awaitsHealth && { awaitsHealth }),
     ...(task.executionStoppedAtMs && { executionStoppedAtMs: task.executionStoppedAtMs }),
     ...(stoppedBy.length > 0 && { stoppedBy }),
     containers: task.containers,

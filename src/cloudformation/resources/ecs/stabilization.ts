@@ -10,6 +10,8 @@ export interface StabilizationOptions {
   /** The longest wait for any service. `isSet` is true if the user chose it. */
   readonly limitMs: number;
   readonly isSet: boolean;
+  /** Whether the simulation runs every retry until a limit that the user set. */
+  readonly runsRetries?: boolean;
   /** How certain a hang must be to end the wait early. */
   readonly giveUpOn: 'nothing' | 'proven' | 'likely';
   /** Whether to report the service's reason instead of AWS's generic one (ECS rules 8.28, 8.29). */
@@ -55,9 +57,11 @@ export function describeWaitEnd(
     return { limit: 'default' as const, hang: toRecordedHang(terminalHang) };
   if (isSet) return { limit: 'set' as const };
   const hang = status.hang();
-  return hang?.repeats === true
-    ? { limit: 'default' as const, hang: { ...toRecordedHang(hang), certainty: 'proven' as const } }
-    : { limit: 'default' as const };
+  if (hang?.repeats !== true) return { limit: 'default' as const };
+  const { kind } = hang;
+  const because =
+    kind === 'fails-alike' ? `${hang.because}, so this repeats until the timeout` : hang.because;
+  return { limit: 'default' as const, hang: { kind, certainty: 'proven' as const, because } };
 }
 
 function toRecordedHang({ kind, certainty, because }: Hang): Omit<Hang, 'repeats'> {

@@ -12,6 +12,7 @@ import { omitRepeatedFaults } from '../environment-text.ts';
 import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeNextStep } from '../proof-text.ts';
+import { describeRetries, describeSkippedRetries } from '../retry-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
@@ -215,10 +216,11 @@ function renderAppRunnerService({
   );
 }
 
-function renderService(
-  { logicalId, serviceArn, events, tasks }: ServiceResult,
-  label: string | undefined,
-): string {
+function renderService(service: ServiceResult, label: string | undefined): string {
+  const { logicalId, serviceArn, events, tasks } = service;
+  const retries = [describeRetries(service), describeSkippedRetries(service)].flatMap((text) =>
+    text === undefined ? [] : `${escapeMarkup(text)}.`,
+  );
   const name = escapeMarkup(label ?? logicalId ?? serviceArn);
   const rows = events.map(({ at, count, message }) => [at, count > 1 ? `${count}×` : '', message]);
   const hasFailure = tasks.some(isFailedTask);
@@ -229,6 +231,7 @@ function renderService(
         .flatMap((container) => renderContainerOutput(task.taskArn, container)),
     );
   return [
+    retries.length === 0 ? '' : `<p><b>${name}</b>: ${retries.join(' ')}</p>`,
     renderCollapsible(`Service events of ${name}`, renderTable(rows)),
     renderCollapsible(`Last output of ${name}`, renderOutputs(true).join('\n')),
     renderCollapsible(`Output of the other containers of ${name}`, renderOutputs(false).join('\n')),

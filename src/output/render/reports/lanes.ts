@@ -13,7 +13,7 @@ import type { StackOutline } from './outline.ts';
 export interface TimelineBar {
   readonly from: string;
   readonly to: string;
-  readonly tone: 'good' | 'bad' | 'back' | 'busy';
+  readonly tone: 'good' | 'bad' | 'back' | 'busy' | 'skipped';
   /** The multiline tooltip. */
   readonly text: string;
 }
@@ -22,6 +22,8 @@ export interface TimelineBar {
 const FAILED_TASK = /fail|exited|error/i;
 
 const SIGTERM_EXIT_CODE = 143;
+
+const SKIPPED_TEXT = 'Not simulated: ECS keeps starting tasks, which fail in the same way';
 
 /** A row of the timeline. */
 export interface TimelineLane {
@@ -135,18 +137,23 @@ function buildServiceLanes(service: ServiceResult, endedAt: string): readonly Ti
     tone: shape === 'failure' ? 'bad' : 'busy',
     text: joinLines(message, count > 1 ? `${count} times` : null),
   }));
+  const skipped = (service.skippedRetries ?? []).map(
+    (period): TimelineBar => ({ ...period, tone: 'skipped', text: SKIPPED_TEXT }),
+  );
+  const toLanes = (task: TaskResult) => buildTaskLanes(task, endedAt, skipped);
   const known = new Set(deployments.map(({ id }) => id));
   const tasksIn = (id: string) =>
     sortByCreation(tasks.filter(({ deployment }) => deployment === id));
   const others = sortByCreation(tasks.filter(({ deployment }) => !known.has(deployment ?? '')));
   return [
     ...(eventBars.length === 0 ? [] : [{ name: 'service events', depth: 2, bars: eventBars }]),
+    ...(skipped.length === 0 ? [] : [{ name: 'further retries', depth: 2, bars: skipped }]),
     ...deployments.toReversed().flatMap((entry) => {
       const related = tasksIn(entry.id);
       const lane = { name: 'deployment', depth: 2, bars: buildDeploymentBars(entry, related, at) };
-      return [lane, ...related.flatMap((task) => buildTaskLanes(task, endedAt))];
+      return [lane, ...related.flatMap(toLanes)];
     }),
-    ...others.flatMap((task) => buildTaskLanes(task, endedAt)),
+    ...others.flatMap(toLanes),
     ...(tasksOmitted > 0 ? [{ name: `and ${tasksOmitted} more tasks`, depth: 3, bars: [] }] : []),
   ];
 }
@@ -180,12 +187,21 @@ function buildDeploymentBars(
   ];
 }
 
-function buildTaskLanes(task: TaskResult, endedAt: string): readonly TimelineLane[] {
+/** A task that was about to fail when time was skipped spans the skipped period, which covers it. */
+function buildTaskLanes(
+  task: TaskResult,
+  endedAt: string,
+  skipped: readonly TimelineBar[],
+): readonly TimelineLane[] {
   const { taskArn, createdAt, startedAt, stoppingAt, stoppedAt, containers, alike } = task;
   const { stopCode, stoppedReason } = task;
   const endAt = stoppedAt ?? endedAt;
   const runsUntil = stoppingAt ?? endAt;
-  const tone = FAILED_TASK.test(`${stopCode} ${stoppedReason}`) ? 'bad' : 'good';
+  const hasFailed = FAILED_TASK.test(`${stopCode} ${stoppedReason}`);
+  const isHealthy = !hasFailed && startedAt !== null && !task.awaitsHealth;
+  const tone = hasFailed ? 'bad' : isHealthy ? 'good' : 'busy';
+  const running = task.awaitsHealth ? 'Running, but not healthy' : 'Running';
+  const covering = skipped.filter(({ from, to }) => !isHealthy && from >= createdAt && to <= endAt);
   const ended = joinLines(
     stopCode,
     stoppedReason,
@@ -200,7 +216,7 @@ function buildTaskLanes(task: TaskResult, endedAt: string): readonly TimelineLan
     },
     ...(startedAt === null
       ? []
-      : [{ from: startedAt, to: runsUntil, tone, text: joinLines('Running', ended) } as const]),
+      : [{ from: startedAt, to: runsUntil, tone, text: joinLines(running, ended) } as const]),
     ...(stoppingAt === null
       ? []
       : [
@@ -213,23 +229,29 @@ function buildTaskLanes(task: TaskResult, endedAt: string): readonly TimelineLan
         ]),
   ];
   return [
-    { name: `task ${shortenTaskId(taskArn)}`, depth: 3, bars },
+    { name: `task ${shortenTaskId(taskArn)}`, depth: 3, bars: [...bars, ...covering] },
     ...containers.flatMap((container) =>
       startedAt === null
         ? []
         : {
             name: container.name,
             depth: 4,
-            bars: [buildContainerBar(container, startedAt, endAt)],
+            bars: [buildContainerBar(container, startedAt, endAt, isHealthy), ...covering],
           },
     ),
   ];
 }
 
-function buildContainerBar(container: ContainerResult, from: string, to: string): TimelineBar {
+function buildContainerBar(
+  container: ContainerResult,
+  from: string,
+  to: string,
+  isTaskHealthy: boolean,
+): TimelineBar {
   const { lastStatus, exitCode, reason, logTail } = container;
   const exit = exitCode === null ? null : `exit code ${exitCode}`;
-  const tone = exitCode === SIGTERM_EXIT_CODE ? 'back' : isFailed(container) ? 'bad' : 'good';
+  const usual = exitCode === null && !isTaskHealthy ? 'busy' : 'good';
+  const tone = exitCode === SIGTERM_EXIT_CODE ? 'back' : isFailed(container) ? 'bad' : usual;
   return {
     from,
     to,
