@@ -62,7 +62,10 @@ export function renderFindings(findings: readonly FindingResult[], page: RenderC
 
 export function renderOmitted(findings: readonly FindingResult[], paint: Paint): string[] {
   const counts = formatSeverityCounts(findings);
-  return counts === undefined ? [] : [paint.faint(`Not shown    ${counts} (--verbose)`)];
+  const [only, other] = findings;
+  // The count of a single note takes a line, and says nothing about it.
+  const code = only?.severity === 'note' && other === undefined ? `: ${only.code}` : '';
+  return counts === undefined ? [] : [paint.faint(`Not shown    ${counts}${code} (--verbose)`)];
 }
 
 function renderList(findings: readonly FindingResult[], page: RenderContext): string[] {
