@@ -14,6 +14,7 @@ import {
   TYPESCRIPT_5,
   TYPESCRIPT_7,
 } from './package/project.mjs';
+import { checkSamples } from './package/samples.mjs';
 import { checkJest, checkVitest } from './package/test-runners.mjs';
 
 /** The first is the oldest version that `engines` allows. */
@@ -61,6 +62,7 @@ const tarball = run(ROOT, 'npm', ['pack', '--silent', '--pack-destination', scra
 const CHECKS = {
   tarball: async (directory) => checkTarball(directory, await tarball),
   git: checkGit,
+  samples: async (directory) => checkSamples(directory, await tarball),
   jest: async (directory) => checkJest(directory, await tarball),
   vitest: async (directory) => checkVitest(directory, await tarball),
 };

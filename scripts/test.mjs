@@ -96,6 +96,8 @@ const { status } = spawnSync(
       AWS_CONFIG_FILE: resolve(directory, 'missing-aws-config'),
       // Tests expect the commands of a POSIX shell on every platform.
       OVERCAST_CFN_SHELL: 'posix',
+      // Tests expect the plain name in printed commands, however they start the CLI.
+      OVERCAST_CFN_COMMAND: 'overcast-cfn',
       // The CDK's own template validation takes most of the time of a synthesis.
       ...(!isExternal && { CDK_VALIDATION: 'false' }),
       // A busy machine must not look like a server that does not respond.

@@ -90,7 +90,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .addOption(createTimingOption())
     .option('--no-predict', 'Skip the additional simulation with AWS timing')
     .option('--watch', 'Check again whenever a file changes')
-    .option('--apply <code>', 'Write the verified fixes for a finding code');
+    .option('--apply [code]', 'Write the verified fixes; name a finding code if several have one');
   for (const add of [addVerificationOptions, addTimeoutOption, addEnvironmentOptions]) add(command);
   addContainerOptions(command.optionsGroup('Docker options:'));
   addWarningOptions(command);

@@ -116,7 +116,7 @@ export interface CheckFlags
   readonly allowAppCredentials?: true;
   readonly runtime: 'simulation' | 'docker';
   readonly watch?: true;
-  readonly apply?: string;
+  readonly apply?: string | true;
 }
 
 export interface ExplainFlags extends CommonFlags, ReportFlags, AccountFlags {

@@ -34,6 +34,9 @@ export function translateForeignOptions(
       case '--format':
         others.push('--output', validateFormat(takeValue()));
         break;
+      case '--fix':
+        others.push(argument.replace('--fix', '--apply'));
+        break;
       case '--require-approval':
         if (takeValue() !== 'never')
           throw reject(option, 'Remove it. Nothing changes on AWS, so no approval is asked for.');

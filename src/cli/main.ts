@@ -23,7 +23,8 @@ export async function main(
   }
   if (argv.length === 0 || (argv.length === 1 && HELP_ARGS.includes(argv[0] ?? ''))) {
     const isRequested = argv.length > 0;
-    (isRequested ? terminal.stdout : terminal.stderr).write(formatMainHelp());
+    const { localizeCommands } = await import('./invocation.ts');
+    terminal[isRequested ? 'stdout' : 'stderr'].write(localizeCommands(formatMainHelp(), terminal));
     return isRequested ? 0 : EXIT_INVALID;
   }
   const { runCli } = await import('./run.ts');

@@ -1,25 +1,35 @@
-import { escapeLogCommands } from '../base/common/index.ts';
+import { escapeLogCommands, type UserError } from '../base/common/index.ts';
+import type { AppliedFix } from '../features/index.ts';
 import {
   formatBrief,
+  renderAppliedFix,
   renderCheck,
+  renderError,
   renderProblems,
   renderResult,
   sanitizeText,
 } from '../output/render/index.ts';
 import type { ProjectSources, ResultDocument } from '../output/result/index.ts';
 import type { CommonFlags } from './flags.ts';
+import { localizeCommands, localizeResult } from './invocation.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
 
 export type OutputFlags = Pick<CommonFlags, 'output' | 'verbose' | 'quiet'>;
 
+interface ResultExtras {
+  readonly sources?: ProjectSources | undefined;
+  readonly fixOffers?: readonly string[];
+}
+
 export function printResult(
-  result: ResultDocument,
+  document: ResultDocument,
   flags: OutputFlags,
   terminal: Terminal,
-  sources?: ProjectSources,
+  { sources, fixOffers }: ResultExtras = {},
 ): void {
   const { stdout } = terminal;
-  const options = toTextOptions(flags, terminal);
+  const result = isText(flags) ? localizeResult(document, terminal) : document;
+  const options = { ...toTextOptions(flags, terminal), fixOffers };
   if (flags.output === 'brief') {
     // The guard of the stream would remove the CRLF line endings that a diff needs.
     const parts = formatBrief(result, options).split('\r\n');
@@ -36,10 +46,21 @@ export function isText({ output }: OutputFlags): boolean {
   return output === 'text' || output === 'brief';
 }
 
-export function createNotePrinter({ quiet }: OutputFlags, { stderr }: Terminal, prefix = 'note: ') {
+export function createNotePrinter({ quiet }: OutputFlags, terminal: Terminal, prefix = 'note: ') {
   return (text: string): void => {
-    if (!quiet) stderr.write(`${prefix}${sanitizeText(text)}\n`);
+    if (!quiet)
+      terminal.stderr.write(`${prefix}${localizeCommands(sanitizeText(text), terminal)}\n`);
   };
+}
+
+export function printError({ message, hint, span }: UserError, terminal: Terminal): void {
+  const { stderr, env } = terminal;
+  const error = { message, hint: localizeCommands(hint, terminal), ...(span && { span }) };
+  stderr.write(renderError(error, detectColorLevel(stderr, env)));
+}
+
+export function formatAppliedFix(applied: AppliedFix, terminal: Terminal): string {
+  return renderAppliedFix({ ...applied, next: localizeCommands(applied.next, terminal) });
 }
 
 export function toTextOptions(flags: OutputFlags, { stdout, env }: Terminal) {

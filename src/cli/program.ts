@@ -4,6 +4,7 @@ import { addCdkCommands } from './cdk-commands.ts';
 import { addCheckCommand } from './check-command.ts';
 import { addCompletionCommand } from './completion-command.ts';
 import { addExplainCommand } from './explain-command.ts';
+import { localizeCommands } from './invocation.ts';
 import { addLspCommand } from './lsp-command.ts';
 import { formatMainHelp } from './main-help.ts';
 import { addMcpCommand } from './mcp-command.ts';
@@ -32,8 +33,8 @@ export function createProgram(context: CliContext): Command {
     .configureHelp({ minWidthToWrap: 30 })
     .showHelpAfterError(' hint: Run the command with --help for usage.')
     .configureOutput({
-      writeOut: (text) => stdout.write(text),
-      writeErr: (text) => stderr.write(text),
+      writeOut: (text) => stdout.write(localizeCommands(text, context.terminal)),
+      writeErr: (text) => stderr.write(localizeCommands(text, context.terminal)),
       getOutHelpWidth: () => stdout.columns,
       getErrHelpWidth: () => stderr.columns,
       getOutHasColors: () => false,

@@ -8,6 +8,7 @@ import {
 } from '../output/render/index.ts';
 import { EXIT_INTERRUPTED } from './exit-codes.ts';
 import type { RunFlags } from './flags.ts';
+import { localizeCommands } from './invocation.ts';
 import { createLiveTree, type LiveTree } from './live-tree.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
 
@@ -32,7 +33,7 @@ export function createProgressDisplay(terminal: Terminal, flags: ProgressFlags):
   return {
     progress: {
       note: (text) => {
-        if (!flags.quiet) printLine(text);
+        if (!flags.quiet) printLine(localizeCommands(text, terminal));
       },
       recorded: events,
       view(snapshot) {

@@ -2,10 +2,11 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UserError } from '../base/common/index.ts';
 import type { CheckRequest, Progress } from '../features/index.ts';
-import { renderAppliedFix, sanitizeText } from '../output/render/index.ts';
+import { sanitizeText } from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
+import { resolveFixCode } from './fix-offers.ts';
 import type { CheckFlags } from './flags.ts';
-import { isText } from './print-result.ts';
+import { formatAppliedFix, isText } from './print-result.ts';
 import { omitUndefined } from './requests.ts';
 import { runStacks, runWatchedStacks } from './run-stacks.ts';
 
@@ -85,20 +86,22 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
 
 /** Implements `--apply`. No state is saved, so the check runs again to find the fix. */
 async function applyFix(
-  code: string,
+  option: string | true,
   request: CheckRequest,
   flags: CheckFlags,
   context: CliContext,
 ): Promise<void> {
   const { argv, terminal } = context;
   const command = argv.filter(
-    (arg, index) => !/^--apply(=|$)/.test(arg) && argv[index - 1] !== '--apply',
+    (arg, index) =>
+      !/^--apply(=|$)/.test(arg) && !(argv[index - 1] === '--apply' && arg === option),
   );
   await runStacks(request.directory ?? '.', flags, context, async (app, progress) => {
     const outcome = await app.check({ ...request, ...progress });
     if (outcome.interrupted) return outcome;
+    const code = resolveFixCode(option, outcome.result);
     const applied = await app.applyFix(outcome.result, code, command);
-    terminal[isText(flags) ? 'stdout' : 'stderr'].write(renderAppliedFix(applied));
+    terminal[isText(flags) ? 'stdout' : 'stderr'].write(formatAppliedFix(applied, terminal));
     return isText(flags) && flags.report === undefined ? undefined : outcome;
   });
 }

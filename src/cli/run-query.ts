@@ -12,6 +12,7 @@ import {
 import type { App, CliContext } from './app.ts';
 import { EXIT_CHECK_FAILED } from './exit-codes.ts';
 import type { CommonFlags, DoctorFlags, QueryFlags } from './flags.ts';
+import { localizeCommands } from './invocation.ts';
 import { toCommonOptions } from './requests.ts';
 import { detectColorLevel } from './terminal.ts';
 
@@ -84,12 +85,15 @@ export async function runDoctor(flags: DoctorFlags, context: CliContext): Promis
   const items = checks.map(
     ({ volume, ...check }): JsonObject => ({ ...check, ...(volume && { volume: { ...volume } }) }),
   );
-  printItems(items, (_, color) => renderDoctorChecks(checks, color), flags, context);
+  const render = (color: ColorLevel) =>
+    localizeCommands(renderDoctorChecks(checks, color), context.terminal);
+  printItems(items, (_, color) => render(color), flags, context);
   context.setExitCode(checks.every(({ ok }) => ok) ? 0 : EXIT_CHECK_FAILED);
 }
 
 export function toReadOptions(flags: CommonFlags, { terminal }: CliContext): ReadOptions {
-  const note = (text: string) => terminal.stderr.write(`note: ${text}\n`);
+  const note = (text: string) =>
+    terminal.stderr.write(`note: ${localizeCommands(text, terminal)}\n`);
   return { ...toCommonOptions(flags), note };
 }
 

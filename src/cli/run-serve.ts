@@ -3,6 +3,7 @@ import type { ApiServer, Outcome } from '../features/index.ts';
 import type { CliContext } from './app.ts';
 import { EXIT_INTERRUPTED } from './exit-codes.ts';
 import type { ServeFlags } from './flags.ts';
+import { localizeCommands } from './invocation.ts';
 import { toCommonOptions, toKubernetesOptions } from './requests.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -14,7 +15,7 @@ export async function runServe(
 ): Promise<void> {
   const app = await loadApp();
   const { port, runtime, speed } = flags;
-  const note = (text: string) => terminal.stderr.write(`${text}\n`);
+  const note = (text: string) => terminal.stderr.write(`${localizeCommands(text, terminal)}\n`);
   const server = await app.serve({
     ...toCommonOptions(flags),
     ...toKubernetesOptions(flags),

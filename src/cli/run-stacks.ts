@@ -1,5 +1,5 @@
 import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../features/index.ts';
-import { renderAppliedFix, renderChanges, renderDeletion } from '../output/render/index.ts';
+import { renderChanges, renderDeletion } from '../output/render/index.ts';
 import type { ChangesDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
 import {
@@ -10,6 +10,7 @@ import {
   getExitCode,
 } from './exit-codes.ts';
 import { toAwsExplainRequest, toEvidenceRequest, toExplainRequest } from './explain-requests.ts';
+import { listFixOffers } from './fix-offers.ts';
 import type {
   DeleteFlags,
   DeployFlags,
@@ -19,8 +20,10 @@ import type {
   RunFlags,
   ValidateFlags,
 } from './flags.ts';
+import { localizeResult } from './invocation.ts';
 import {
   createNotePrinter,
+  formatAppliedFix,
   formatJson,
   isText,
   type OutputFlags,
@@ -169,10 +172,10 @@ export async function runExplain(
       : await app.applyFix(result, flags.apply, explanation.command);
   const target = flags.template ?? flags.result ?? result.stacks[0]?.stackName ?? '';
   if (applied === undefined) printResult(result, flags, terminal);
-  else if (isText(flags)) terminal.stdout.write(renderAppliedFix(applied));
+  else if (isText(flags)) terminal.stdout.write(formatAppliedFix(applied, terminal));
   else {
     printResult(result, flags, terminal);
-    terminal.stderr.write(renderAppliedFix(applied));
+    terminal.stderr.write(formatAppliedFix(applied, terminal));
   }
   writeReports(reports, result, { target, terminal });
   const hasSucceeded = 'succeeded' in explanation && explanation.succeeded;
@@ -194,7 +197,9 @@ export async function runDiff(args: readonly string[], flags: DiffFlags, context
   const { changes } = outcome;
   const options = toTextOptions(flags, terminal);
   stdout.write(
-    flags.output === 'text' ? renderChanges(changes, options) : formatJson(changes, flags),
+    flags.output === 'text'
+      ? renderChanges(localizeResult(changes, terminal), options)
+      : formatJson(changes, flags),
   );
   writeChangesReports(reports, changes, { target, terminal });
   setExitCode(getDiffExitCode(changes, flags));
@@ -240,9 +245,10 @@ async function reportOutcome(
   { result, interrupted, sources }: Outcome,
   { target, reports }: ResultTargets,
   flags: OutputFlags,
-  { terminal, setExitCode }: CliContext,
+  { argv, terminal, setExitCode }: CliContext,
 ): Promise<void> {
-  printResult(result, flags, terminal, sources);
+  const fixOffers = listFixOffers(result, argv, terminal);
+  printResult(result, flags, terminal, { sources, fixOffers });
   writeReports(reports, result, { target, terminal });
   setExitCode(interrupted ? EXIT_INTERRUPTED : getExitCode(result));
 }

@@ -6,7 +6,7 @@ import { translateForeignOptions } from './foreign-options.ts';
 import { guardTerminal } from './guarded-terminal.ts';
 import { formatInternalError } from './internal-error.ts';
 import { createProgram } from './program.ts';
-import { detectColorLevel, type Terminal } from './terminal.ts';
+import type { Terminal } from './terminal.ts';
 import { expandVariadicOptions } from './variadic-options.ts';
 
 /** Runs a command and converts every outcome, including errors, to an exit code. */
@@ -37,7 +37,7 @@ async function reportError(error: unknown, terminal: Terminal): Promise<number> 
     terminal.stderr.write(formatInternalError(error));
     return EXIT_INTERNAL_ERROR;
   }
-  const { renderError } = await import('../output/render/index.ts');
-  terminal.stderr.write(renderError(error, detectColorLevel(terminal.stderr, terminal.env)));
+  const { printError } = await import('./print-result.ts');
+  printError(error, terminal);
   return EXIT_INVALID;
 }

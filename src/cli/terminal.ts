@@ -19,6 +19,8 @@ export interface Terminal {
   readonly stdout: TerminalStream;
   readonly stderr: TerminalStream;
   readonly env: { readonly [name: string]: string | undefined };
+  /** The file that Node.js started. Without it, printed commands have the plain name. */
+  readonly script?: string | undefined;
   readStandardInput(): Promise<string>;
   /** The underlying streams, for a command that passes bytes through. */
   getStreams(): { stdin: Readable & { isTTY?: boolean }; stdout: Writable; stderr: Writable };
@@ -35,6 +37,7 @@ export function createProcessTerminal(): Terminal {
     stdout: wrapStream(process.stdout),
     stderr: wrapStream(process.stderr),
     env: process.env,
+    script: process.argv[1],
     async readStandardInput() {
       const { createInputSizeError, decodeText, MAX_INPUT_BYTES } = await import(
         '../base/common/index.ts'

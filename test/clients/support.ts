@@ -26,6 +26,7 @@ export function createClients(endpoint: string, region = 'us-east-1'): Clients {
   writeFileSync(config, '');
   const env = {
     PATH: process.env.PATH,
+    OVERCAST_CFN_COMMAND: 'overcast-cfn',
     HOME: home,
     AWS_ENDPOINT_URL: endpoint,
     AWS_ACCESS_KEY_ID: 'test',

@@ -43,7 +43,9 @@ function describeCommands(): string[] {
         ),
       ),
       ...command.options.flatMap(({ flags, long, argChoices = [] }) => [
-        flags.replace(/<.*?(\.{3})?>/, '<value$1>'),
+        // The same holds for the value of an option.
+        flags.replace(/[<[].*?(\.{3})?[>\]]/, '<value$1>'),
+        ...(flags.includes('[') ? [flags.replace(/\[.*?(\.{3})?\]/, '[value$1]')] : []),
         ...argChoices.map((choice) => `${long} ${choice}`),
       ]),
     ].map((item) => `${command.name()}: ${item}`),

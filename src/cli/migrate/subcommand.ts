@@ -3,6 +3,7 @@ import type { MigrationReport } from '../../features/migrate/index.ts';
 import type { CliContext } from '../app.ts';
 import { EXIT_BLOCKED } from '../exit-codes.ts';
 import type { CommonFlags } from '../flags.ts';
+import { localizeCommands } from '../invocation.ts';
 
 /** A `migrate` subcommand. The group adds the global options and prints the report. */
 export interface MigrateSubcommand {
@@ -22,8 +23,9 @@ export function printReport(
   name: string,
   { blockers, summary, details, exitCode }: SubcommandResult,
   { output }: CommonFlags,
-  { terminal: { stdout }, setExitCode }: CliContext,
+  { terminal, setExitCode }: CliContext,
 ): void {
+  const { stdout } = terminal;
   const isBlocked = blockers.length > 0;
   setExitCode(exitCode ?? (isBlocked ? EXIT_BLOCKED : 0));
   if (output !== 'text') {
@@ -44,7 +46,7 @@ export function printReport(
   const heading = `BLOCKED: ${blockers.length} ${blockers.length === 1 ? 'reason' : 'reasons'}`;
   const sections = [summary, isBlocked ? [heading, ...reasons] : []];
   const text = sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n')));
-  stdout.write(`${text.join('\n\n')}\n`);
+  stdout.write(`${localizeCommands(text.join('\n\n'), terminal)}\n`);
 }
 
 export interface LiveFlags {

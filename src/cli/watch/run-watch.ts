@@ -1,11 +1,12 @@
 import { observeInputs, UserError } from '../../base/common/index.ts';
 import { relative } from '../../base/host/index.ts';
 import type { DeployRequest, Progress } from '../../features/index.ts';
-import { renderError, sanitizeText } from '../../output/render/index.ts';
+import { sanitizeText } from '../../output/render/index.ts';
 import type { CliContext } from '../app.ts';
 import { EXIT_INTERRUPTED } from '../exit-codes.ts';
 import type { DeployFlags } from '../flags.ts';
-import { detectColorLevel, type Terminal } from '../terminal.ts';
+import { printError } from '../print-result.ts';
+import type { Terminal } from '../terminal.ts';
 import { resolveAppSources } from './app-sources.ts';
 import { createChangeDetector } from './change-detector.ts';
 import { isWithin } from './source-filter.ts';
@@ -91,7 +92,7 @@ export async function runWatch(
       } catch (error) {
         // No change to a file can correct an error that occurs before any is read.
         if (!(error instanceof UserError) || !hasInputs) throw error;
-        terminal.stderr.write(renderError(error, detectColorLevel(terminal.stderr, terminal.env)));
+        printError(error, terminal);
       }
       if (isStopped) return setExitCode(flags.follow ? 0 : EXIT_INTERRUPTED);
       if (changed.size === 0) {

@@ -11,8 +11,8 @@ import type { ResolvedDeploy } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 
 interface StepContext extends DeployContext {
-  /** Set if Docker is available but an image is not. */
-  readonly lacksImages?: boolean;
+  /** Set if Docker was tried, and it or an image is not available. */
+  readonly cannotRunContainers?: boolean;
 }
 
 type Report = StackReport & Partial<Pick<StackOutcome, 'plan' | 'settings'>>;
@@ -104,7 +104,7 @@ function canReadAws({ runtime, fromAws, base, account, scenario }: ResolvedDeplo
 }
 
 function chooseStep(
-  { request, lacksImages }: StepContext,
+  { request, cannotRunContainers }: StepContext,
   done: readonly Report[],
 ): Step | undefined {
   const coverage = done.flatMap((outcome) => outcome.coverage ?? []);
@@ -121,7 +121,7 @@ function chooseStep(
       Object.hasOwn(request.images, image) ||
       (isCheck && hasDockerfile));
   const isSimulationOnly =
-    request.scenario !== undefined || (request.fromAws && !isCheck) || lacksImages;
+    request.scenario !== undefined || (request.fromAws && !isCheck) || cannotRunContainers;
   if (images.length > 0 && images.every(canRun) && !isSimulationOnly)
     return { purpose: 'run the containers (needs Docker)', options: ['--runtime', 'docker'] };
   if (isCheck) return undefined;

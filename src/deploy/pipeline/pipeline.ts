@@ -22,7 +22,7 @@ import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
-import type { WarningOptions } from '../requests/index.ts';
+import type { ResolvedDeploy, WarningOptions } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { addAccountAssumptions } from './account-assumptions.ts';
 import { addAppSources } from './app-sources.ts';
@@ -44,6 +44,7 @@ import { explainRetainedNames } from './retained-names.ts';
 import { mergeSharedCauses } from './shared-causes.ts';
 import { explainTakenNames } from './taken-names.ts';
 import { markUnreadFacts } from './unread-facts.ts';
+import { addUnusedScenarioWarnings } from './unused-scenario.ts';
 import { suppressWarnings } from './warning-policy.ts';
 
 interface StageOptions extends Pick<WarningOptions, 'ignore'> {
@@ -52,6 +53,8 @@ interface StageOptions extends Pick<WarningOptions, 'ignore'> {
   readonly worlds: readonly World[];
   /** The scenario passed to the command, as opposed to a stored one. */
   readonly scenario?: Scenario | undefined;
+  /** Set by `deploy`. */
+  readonly request?: ResolvedDeploy;
   readonly reused?: ReusedReports | undefined;
 }
 
@@ -124,6 +127,7 @@ const PIPELINE = {
     'invented-imports': (reports, { targets, reused }) =>
       addImportWarnings(reports, reused?.targets ?? targets),
     'first-creation': (reports) => reports.map(markFirstCreation),
+    'unused-scenario': addUnusedScenarioWarnings,
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds, reports)),
     // A guess or a suppression applies to one effect, so merging comes after both.

@@ -22,6 +22,8 @@ export interface RuntimeChoice {
   readonly why: string;
   /** Set if a runtime for containers is available but an image is not. */
   readonly fallback?: NonNullable<RuntimeSummary['fallback']>;
+  /** Set if a runtime for containers was tried and cannot be used at all. */
+  readonly lacksServer?: true;
 }
 
 /**
@@ -57,8 +59,10 @@ export async function chooseRuntime(
     const result = await server.probe(others);
     if (result.usable)
       return { kind, why: describeImages(built.length, others.length, result.why) };
-    const fallback = result.lacksImage && ({ fallback: 'image-unavailable' } as const);
-    choice = { kind: 'simulation', why: result.why, ...fallback };
+    const cause = result.lacksImage
+      ? ({ fallback: 'image-unavailable' } as const)
+      : ({ lacksServer: true } as const);
+    choice = { kind: 'simulation', why: result.why, ...cause };
   }
   return choice;
 }

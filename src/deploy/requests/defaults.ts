@@ -59,6 +59,8 @@ export type WithDefaults<Request, Defaults> = WorkspaceRequest<Request> & {
 export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy> & {
   /** The caller deploys the stacks behind a failed one separately, so no note calls them skipped. */
   readonly retriesSkipped?: true;
+  /** The caller has further stacks for the scenario, and reports its unused entries. */
+  readonly sharesScenario?: true;
   /** No note names the runtime. */
   readonly omitsSteps?: true;
   /** Adds notes on what would stop a later update or deletion. */

@@ -99,13 +99,13 @@ export async function addGivenImages<Stack extends StackTarget>(
   });
 }
 
-function toImageStack(stack: StackTarget) {
+export function toImageStack(stack: StackTarget) {
   const { stackName: name, parameters, place, files } = stack;
   const pseudo = { 'AWS::AccountId': place.accountId, 'AWS::Region': place.region };
   return { ...stack, name, parameters: { ...parameters, ...pseudo }, assets: files.assets };
 }
 
-function listKnownTemplates(stacks: readonly StackTarget[]): ProjectFiles {
+export function listKnownTemplates(stacks: readonly StackTarget[]): ProjectFiles {
   const known = stacks.flatMap(({ files }) => files.projectTemplates ?? []);
   const paths = [...new Set(known.map((file) => relative('.', file)))].sort();
   return { directory: '.', paths, read: createContextReader('.'), unread: new Map() };

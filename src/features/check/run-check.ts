@@ -21,6 +21,7 @@ import { reportUncheckedServices } from './inspect/unchecked-services.ts';
 import { reportUnmatchedStacks } from './inspect/unmatched-stacks.ts';
 import { reportUnusedEntries } from './inspect/unused-entries.ts';
 import { reportUnusedImages } from './inspect/unused-images.ts';
+import { reportUnusedScenario } from './inspect/unused-scenario.ts';
 import { validateChanges } from './inspect/validate-changes.ts';
 import { type BaseRevision, readBaseRevision } from './load/base-revision.ts';
 import type { Command } from './load/command.ts';
@@ -56,6 +57,7 @@ const STAGES = {
       reportCommands,
       reportUnusedEntries,
       reportUnusedImages,
+      reportUnusedScenario,
     ],
   },
   conclude: concludeCheck,

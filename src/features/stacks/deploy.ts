@@ -282,7 +282,8 @@ async function buildAndDeploy(
   runner: OperationRunner,
 ): Promise<Outcome> {
   const simulate = async (fallback: RuntimeChoice['fallback']) => {
-    const simulated = { ...context, lacksImages: fallback !== undefined };
+    const cannotRunContainers = fallback !== undefined || choice.lacksServer === true;
+    const simulated = { ...context, cannotRunContainers };
     return markFallback(await deployAll(simulated, targets, first.all, runner), fallback);
   };
   const { tx, request } = context;

@@ -37,8 +37,8 @@ import { getStackSettings, type StackSettings, type World } from '../../runtime/
 export interface PredictedContext extends DeployContext {
   /** The AWS prediction, if choosing placeholders has already made it. */
   readonly prediction?: PredictedRun | undefined;
-  /** Set if Docker is available but an image is not. */
-  readonly lacksImages?: boolean;
+  /** Set if Docker was tried, and it or an image is not available. */
+  readonly cannotRunContainers?: boolean;
 }
 
 /** Deploys planned stacks, predicts their outcome on AWS and tries fixes. */
@@ -184,7 +184,7 @@ export async function buildDeployResult(
 ): Promise<ResultDocument> {
   const { ignore = [], failOn = 'error' } = request;
   const omitted = request.skipsSuppression ? [...omit, 'suppressions' as const] : omit;
-  const options = { targets, worlds: tx.worlds, scenario, ignore, omit: omitted, reused };
+  const options = { targets, worlds: tx.worlds, request, scenario, ignore, omit: omitted, reused };
   const summary = summarizeRuns(worlds, await completeFindings(reports, options), defaultRuntime);
   const { seed = 0, timing = 'local' } = settings ?? request;
   const result = buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });

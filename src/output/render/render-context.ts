@@ -23,6 +23,8 @@ export interface TextOptions {
   /** The column to wrap at. Omit it for files and pipes. */
   readonly width?: number | undefined;
   readonly omits?: readonly Detail[] | undefined;
+  /** Lines that say how to apply the verified fixes. They are never wrapped. */
+  readonly fixOffers?: readonly string[] | undefined;
 }
 
 /** State shared while one stack's report is rendered. */

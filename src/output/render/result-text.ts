@@ -7,6 +7,7 @@ import { omitSimulatedIds } from './check/simulated-ids.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases } from './database-text.ts';
 import { renderFindings } from './finding-text.ts';
+import { renderFirstCreation } from './first-creation.ts';
 import { renderFooter } from './footer-text.ts';
 import { renderFragment } from './fragment-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
@@ -70,16 +71,18 @@ export function renderResult(document: ResultDocument, options: TextOptions): st
   // What AWS reported cannot be simulated again, so all of it stays.
   const isBrief = !options.verbose && result.runtime.kind !== 'aws';
   const canOmit = isBrief && width !== undefined && hasOneFault(result);
-  const lines = canOmit ? renderScreen(result, options) : renderLines(result, options);
-  const text = `${lines.join('\n')}\n`;
-  if (lines.length <= SCREEN_LINES) return text;
-  return `${text}\n${formatClosingVerdict(result, { paint: createPaint(options.color), width })}\n`;
+  const scope = renderFirstCreation(result, width);
+  const room = SCREEN_LINES - scope.length;
+  const lines = canOmit ? renderScreen(result, options, room) : renderLines(result, options);
+  const paint = createPaint(options.color);
+  const closing = lines.length <= room ? [] : ['', formatClosingVerdict(result, { paint, width })];
+  return `${[...lines, ...closing, ...scope].join('\n')}\n`;
 }
 
 /** Omits the least useful details until the result fits, and then restores those that have room. */
-function renderScreen(result: ResultDocument, options: TextOptions): string[] {
+function renderScreen(result: ResultDocument, options: TextOptions, room: number): string[] {
   const render = (omits: TextOptions['omits']) => renderLines(result, { ...options, omits });
-  const fits = (omits: TextOptions['omits']) => render(omits).length <= SCREEN_LINES;
+  const fits = (omits: TextOptions['omits']) => render(omits).length <= room;
   let omits = DETAILS.slice(0, 0);
   while (omits.length < DETAILS.length && !fits(omits)) omits = DETAILS.slice(0, omits.length + 1);
   for (const detail of omits.toReversed()) {
@@ -106,6 +109,7 @@ function renderLines(result: ResultDocument, options: TextOptions): string[] {
     ...renderFindings(listUnassignedFindings(result), createRenderContext(options, null)),
     ...renderSuppression(result, options),
     ...renderEnd(result, options),
+    ...(options.fixOffers ?? []),
   ].flatMap((text) => text.split('\n'));
   return options.omits?.includes('blank-lines') ? lines.filter(Boolean) : lines;
 }

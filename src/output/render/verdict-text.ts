@@ -12,6 +12,7 @@ import {
 } from '../result/index.ts';
 import { listConstructNames } from './constructs.ts';
 import { coversEnvironments, describeEnvironments } from './environment-text.ts';
+import { summarizeFirstCreation } from './first-creation.ts';
 import type { Paint } from './paint.ts';
 import type { RenderContext } from './render-context.ts';
 import { isOld } from './severities.ts';
@@ -128,6 +129,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
   // A finding about a deploy command can belong to no stack.
   const owners = stacks.length === result.stacks.length ? [...stacks, ...result.diagnosis] : stacks;
   return [
+    ...(result.project ? summarizeFirstCreation(stacks, result) : []),
     ...summarizeManualSteps(stacks, result),
     ...(environment ? [environment] : []),
     ...(result.interrupted ? ['interrupted'] : []),

@@ -45,6 +45,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     inventsSecrets: true,
     ...(runtime === 'docker' && { localContainers: project.containers ?? {} }),
     retriesSkipped: true,
+    sharesScenario: true,
     ...(runtime === 'docker' && { startsIdleServices: true }),
     notesLaterOperations: true,
   };

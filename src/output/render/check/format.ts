@@ -32,6 +32,6 @@ export function renderCheck(document: ResultDocument, options: CheckOptions): st
     ...(verbose ? [] : renderStackLines(result, options)),
     ...renderVerdictLine(result, options),
   ];
-  const texts = [...body, end].map((lines) => lines.join('\n').trim());
+  const texts = [...body, options.fixOffers ?? [], end].map((lines) => lines.join('\n').trim());
   return `${texts.filter(Boolean).join('\n\n')}\n`;
 }

@@ -218,7 +218,7 @@ const engines: readonly { env: { readonly DOCKER_HOST: string }; why: string }[]
 for (const { env, why } of engines) {
   test(`selects simulation if no daemon is usable (${why})`, async (t) => {
     const choice = await choose(t, env, [stackOf({ Web: ['web:1'] })]);
-    assert.deepEqual(choice, simulation(why));
+    assert.deepEqual(choice, { ...simulation(why), lacksServer: true });
   });
 
   test(`fails if Docker is requested and no daemon is usable: ${why}`, async (t) => {

@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { createTempDir, overcastJson } from '../../support/command.ts';
+import { CLUSTER, toFargateService } from '../../support/deployed-text.ts';
+
+const DEPLOY = ['deploy', 'web.yml'];
+const toStack = (image: string) => CLUSTER + toFargateService({ container: `Image: ${image}` });
+
+function run(t: TestContext, args: readonly string[], images: object, files: object = {}) {
+  const folder = createTempDir(t);
+  const all = {
+    'web.yml': toStack('shop/orders:1'),
+    'scenario.yml': JSON.stringify({ images }),
+    ...files,
+  };
+  for (const [name, text] of Object.entries(all)) writeFileSync(join(folder, name), text);
+  const { result, stderr } = overcastJson([...args, '--scenario', 'scenario.yml'], folder);
+  assert.equal(result.verdict, 'stable');
+  return { stderr, warnings: result.diagnosis.filter(({ code }) => code === 'SETTING-NOT-USED') };
+}
+
+for (const args of [DEPLOY, ['check']]) {
+  for (const key of ['shop/orders', 'shop/orders:2', 'orders:1', 'shop/odrers:*']) {
+    test(`${args[0]} warns that the key ${key} matches no image`, (t) => {
+      const { warnings } = run(t, args, { [key]: { exits: { code: 1 } } });
+      assert.deepEqual(
+        warnings.map(({ severity, title, where }) => [severity, title, where?.file]),
+        [['warning', `The scenario entry images.${key} matches no image`, 'scenario.yml']],
+      );
+      assert.match(warnings[0]?.hint ?? '', /images: shop\/orders:1\.$/);
+    });
+  }
+
+  test(`${args[0]} warns about an entry for a container that the image does not have`, (t) => {
+    const { warnings } = run(t, args, { 'shop/*': { containers: { cron: { output: 'x' } } } });
+    assert.match(warnings[0]?.title ?? '', /containers\.cron matches no container$/);
+  });
+
+  test(`${args[0]} only notes the other entries of a shared scenario`, (t) => {
+    const { warnings, stderr } = run(t, args, { 'shop/orders:1': {}, 'shop/orders:2': {} });
+    assert.deepEqual(warnings, []);
+    assert.match(stderr, /note: .*images\.shop\/orders:2 matches no image/);
+  });
+}
+
+test('an unrelated entry is a warning only for a whole project', (t) => {
+  assert.equal(run(t, ['check'], { 'billing:1': {} }).warnings.length, 1);
+  const { warnings, stderr } = run(t, DEPLOY, { 'billing:1': {} });
+  assert.deepEqual(warnings, []);
+  assert.match(stderr, /note: .*images\.billing:1 matches no image/);
+});
+
+test('an entry is used if any stack has its image', (t) => {
+  const files = { 'jobs.yml': toStack('shop/orders:2') };
+  const { warnings, stderr } = run(t, ['check'], { 'shop/orders:2': {} }, files);
+  assert.deepEqual(warnings, []);
+  assert.doesNotMatch(stderr, /matches no/);
+});
+
+test('an entry can be for an environment that is not checked', (t) => {
+  const files = {
+    'web.yml': `Parameters: { Tag: { Type: String } }\n${toStack("!Join [':', [shop/orders, !Ref Tag]]")}`,
+    'overcast-cfn.yml': `stacks: { web: { template: web.yml } }
+environments:
+  test: { stacks: { web: { parameters: { Tag: next } } } }
+  prod: { stacks: { web: { parameters: { Tag: live } } } }`,
+  };
+  for (const option of ['--environment=test', '--all-environments'])
+    assert.deepEqual(run(t, ['check', option], { 'shop/orders:live': {} }, files).warnings, []);
+});
