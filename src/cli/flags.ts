@@ -48,6 +48,11 @@ interface TemplateFlags extends CdkFlags {
   readonly image?: KeyValueOptions;
 }
 
+interface ProjectFlags {
+  readonly environment?: string;
+  readonly config?: string;
+}
+
 interface WarningFlags {
   readonly failOn?: 'error' | 'warning';
   readonly ignore?: readonly string[];
@@ -62,9 +67,11 @@ export interface KubernetesFlags {
 export interface DeployFlags
   extends RunFlags,
     TemplateFlags,
+    ProjectFlags,
     WarningFlags,
     AccountFlags,
     KubernetesFlags {
+  readonly apply?: string | true;
   readonly registry?: string;
   readonly saveScenario?: string;
   readonly roleArn?: string;
@@ -167,7 +174,12 @@ export interface RollbackFlags extends RunFlags {
   readonly resourcesToSkip?: readonly string[];
 }
 
-export interface DiffFlags extends CommonFlags, ReportFlags, TemplateFlags, WarningFlags {
+export interface DiffFlags
+  extends CommonFlags,
+    ReportFlags,
+    TemplateFlags,
+    ProjectFlags,
+    WarningFlags {
   readonly resourcesToImport?: string;
   readonly importExistingResources?: boolean;
   readonly fail?: true;

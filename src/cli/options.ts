@@ -142,6 +142,13 @@ export function addTemplateOptions(command: Command): Command {
     );
 }
 
+export function addProjectOptions(command: Command): Command {
+  return command
+    .optionsGroup('Project options:')
+    .option('--environment <name>', 'Use the settings that check uses in this environment')
+    .option('--config <file>', 'Use the settings of this configuration file');
+}
+
 export function addDeployOptions(command: Command): Command {
   const runtimes = ['auto', 'simulation', 'docker', 'kubernetes'];
   const onFailure = ['ROLLBACK', 'DO_NOTHING', 'DELETE'];

@@ -71,6 +71,11 @@ export function toDeployRequest(
     );
   }
   const { target, stacks } = parseTargetArguments('deploy', args, flags);
+  if (flags.apply !== undefined && (flags.watch || target === '-')) {
+    throw new UserError('InvalidOption', 'Cannot use --apply with --watch or standard input', {
+      hint: 'Specify a template file, and deploy it once.',
+    });
+  }
   if (flags.watch && target === '-') {
     throw new UserError('InvalidOption', '--watch cannot watch standard input', {
       hint: 'Specify a template file.',
@@ -98,6 +103,8 @@ export function toDeployRequest(
     checkImages: flags.checkImages === true,
     importExistingResources: flags.importExistingResources === true,
     ...omitUndefined({
+      environment: flags.environment,
+      config: flags.config,
       stackName: flags.stackName,
       tags: flags.tags,
       changeSet: flags.changeSet,
@@ -219,6 +226,7 @@ export function toDiffRequest(
     ...toValidateRequest(args, flags, 'diff'),
     importExistingResources: flags.importExistingResources === true,
     ...omitUndefined({ tags: flags.tags, resourcesToImport: flags.resourcesToImport }),
+    ...omitUndefined({ environment: flags.environment, config: flags.config }),
   };
 }
 
@@ -237,6 +245,12 @@ export function toExecuteRequest(
         hint: 'Omit the target, or add --no-execute to create a change set with this name.',
       },
     );
+  }
+  if ((flags.environment ?? flags.config ?? flags.apply) !== undefined) {
+    const message = 'Cannot use --change-set with --environment, --config or --apply';
+    throw new UserError('InvalidOption', message, {
+      hint: 'A change set keeps the template and the values with which it was created. Remove the option.',
+    });
   }
   if (flags.fromAws) {
     throw new UserError('InvalidOption', 'Cannot use --change-set with --from-aws', {

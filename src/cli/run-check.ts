@@ -4,11 +4,10 @@ import { UserError } from '../base/common/index.ts';
 import type { CheckRequest, Progress } from '../features/index.ts';
 import { sanitizeText } from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
-import { resolveFixCode } from './fix-offers.ts';
 import type { CheckFlags } from './flags.ts';
-import { formatAppliedFix, isText } from './print-result.ts';
+import { isText } from './print-result.ts';
 import { omitUndefined } from './requests.ts';
-import { runStacks, runWatchedStacks } from './run-stacks.ts';
+import { runAndApply, runStacks, runWatchedStacks } from './run-stacks.ts';
 
 export async function runCheck(directory: string, given: CheckFlags, context: CliContext) {
   // A simulation ends too soon for progress to be of use.
@@ -30,7 +29,11 @@ export async function runCheck(directory: string, given: CheckFlags, context: Cl
   const isPartial = flags.onlyNew && isText(flags) && flags.report === undefined;
   const check = (app: App, progress: Progress) =>
     app.check({ ...request, ...progress, ...(isPartial && { onlyAffected: true }) });
-  if (flags.apply !== undefined) return applyFix(flags.apply, request, flags, context);
+  if (flags.apply !== undefined) {
+    return runAndApply(flags.apply, directory, flags, context, (app, progress) =>
+      app.check({ ...request, ...progress }),
+    );
+  }
   if (!flags.watch) return runStacks(directory, flags, context, check);
   // The `watch` settings of a `cdk.json` in the working directory exclude what its app writes.
   const sources =
@@ -82,26 +85,4 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     ...omitUndefined({ secretsFile, publish, awsEndpoint, timing, stabilizeTimeoutMs }),
     ...omitUndefined({ dockerfiles: dockerfile, images: image, onlyNew: flags.onlyNew }),
   };
-}
-
-/** Implements `--apply`. No state is saved, so the check runs again to find the fix. */
-async function applyFix(
-  option: string | true,
-  request: CheckRequest,
-  flags: CheckFlags,
-  context: CliContext,
-): Promise<void> {
-  const { argv, terminal } = context;
-  const command = argv.filter(
-    (arg, index) =>
-      !/^--apply(=|$)/.test(arg) && !(argv[index - 1] === '--apply' && arg === option),
-  );
-  await runStacks(request.directory ?? '.', flags, context, async (app, progress) => {
-    const outcome = await app.check({ ...request, ...progress });
-    if (outcome.interrupted) return outcome;
-    const code = resolveFixCode(option, outcome.result);
-    const applied = await app.applyFix(outcome.result, code, command);
-    terminal[isText(flags) ? 'stdout' : 'stderr'].write(formatAppliedFix(applied, terminal));
-    return isText(flags) && flags.report === undefined ? undefined : outcome;
-  });
 }

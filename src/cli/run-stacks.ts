@@ -10,7 +10,7 @@ import {
   getExitCode,
 } from './exit-codes.ts';
 import { toAwsExplainRequest, toEvidenceRequest, toExplainRequest } from './explain-requests.ts';
-import { listFixOffers } from './fix-offers.ts';
+import { listFixOffers, resolveFixCode } from './fix-offers.ts';
 import type {
   DeleteFlags,
   DeployFlags,
@@ -59,10 +59,39 @@ export async function runDeploy(args: readonly string[], flags: DeployFlags, con
   }
   const request = toDeployRequest(args, flags);
   const input = await readInput(request.base === '-' ? '-' : request.target, context.terminal);
+  const command = omitApply(context.argv, flags.apply);
   const deploy = (app: App, progress: Progress) =>
-    app.deploy({ ...request, ...input, ...progress, command: context.argv });
-  if (!flags.watch) return runStacks(request.target, flags, context, deploy);
-  await runWatchedStacks(request, flags, context, deploy);
+    app.deploy({ ...request, ...input, ...progress, command });
+  const target = request.target || '.';
+  if (flags.apply !== undefined) return runAndApply(flags.apply, target, flags, context, deploy);
+  if (!flags.watch) return runStacks(target, flags, context, deploy);
+  await runWatchedStacks({ ...request, target }, flags, context, deploy);
+}
+
+/** Implements `--apply`. The command runs again to find the fix. */
+export async function runAndApply(
+  option: string | true,
+  target: string,
+  flags: DisplayFlags,
+  context: CliContext,
+  call: (app: App, progress: Progress) => Promise<Outcome>,
+): Promise<void> {
+  const { argv, terminal } = context;
+  await runStacks(target, flags, context, async (app, progress) => {
+    const outcome = await call(app, progress);
+    if (outcome.interrupted) return outcome;
+    const code = resolveFixCode(option, outcome.result);
+    const applied = await app.applyFix(outcome.result, code, omitApply(argv, option));
+    terminal[isText(flags) ? 'stdout' : 'stderr'].write(formatAppliedFix(applied, terminal));
+    return isText(flags) && flags.report === undefined ? undefined : outcome;
+  });
+}
+
+function omitApply(argv: readonly string[], option: string | true | undefined): readonly string[] {
+  return argv.filter(
+    (arg, index) =>
+      !/^--apply(=|$)/.test(arg) && !(argv[index - 1] === '--apply' && arg === option),
+  );
 }
 
 export async function runWatchedStacks(
@@ -188,7 +217,7 @@ export async function runDiff(args: readonly string[], flags: DiffFlags, context
   const { stdout, stderr } = terminal;
   const request = toDiffRequest(args, flags);
   const reports = openReports(flags, terminal);
-  const { target } = request;
+  const target = request.target || '.';
   const input = await readInput(target, terminal);
   const app = await context.loadApp();
   const note = (text: string) => stderr.write(`note: ${text}\n`);

@@ -8,6 +8,7 @@ import {
   addDeleteOptions,
   addDeployOptions,
   addImportOption,
+  addProjectOptions,
   addReportOption,
   addResultOptions,
   addRunOptions,
@@ -72,8 +73,11 @@ export function addDeployCommand(program: Command, context: CliContext): void {
     .argument('[target]', TARGET)
     .argument('[stacks...]', STACKS)
     .addHelpText('after', DEPLOY_EXAMPLES);
-  const groups = [addTemplateOptions, addImportOption, addDeployOptions];
-  for (const add of [...groups, addWarningOptions, addRunOptions, addReportOption]) add(command);
+  const groups = [addTemplateOptions, addImportOption, addProjectOptions, addDeployOptions];
+  for (const add of [...groups, addWarningOptions, addRunOptions]) add(command);
+  addReportOption(
+    command.option('--apply [code]', 'Deploy, and write the verified fixes of one finding code'),
+  );
   addAccountOptions(command, 'Read the deployed stack and what it refers to; deploy locally')
     .option('--role-arn <arn>', 'Check the permissions of the role that deploys')
     .option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
@@ -125,7 +129,13 @@ export function addDiffCommand(program: Command, context: CliContext): void {
     .description('Show the changes that a deployment would make, without applying them.')
     .option('--fail', 'Exit with code 1 if there are changes')
     .addHelpText('after', DIFF_EXAMPLES);
-  for (const add of [addReportOption, addTemplateOptions, addImportOption, addWarningOptions])
+  for (const add of [
+    addReportOption,
+    addTemplateOptions,
+    addImportOption,
+    addProjectOptions,
+    addWarningOptions,
+  ])
     add(command);
   addCommonOptions(command).action(async () => {
     const { runDiff } = await import('./run-stacks.ts');

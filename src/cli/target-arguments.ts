@@ -43,6 +43,8 @@ function isTarget(argument: string): boolean {
 
 function getDefaultTarget(command: string, { app }: TargetFlags): string {
   if (app !== undefined) return DEFAULT_ASSEMBLY_DIR;
+  // An empty target stands for the only template or app of the project.
+  if (command === 'deploy' || command === 'diff') return '';
   throw new UserError('InvalidOption', `The ${command} command requires a target`, {
     hint: 'Specify a template file, "-" for standard input, a CDK cloud assembly, or the directory of a cdk.json.',
   });

@@ -27,6 +27,7 @@ import type {
   ServiceExplainRequest,
 } from '../deploy/requests/index.ts';
 import { openWorkspace } from '../deploy/workspace/workspace.ts';
+import { resolveRequest } from './project/resolve-request.ts';
 import { runChangeSet } from './stacks/change-sets.ts';
 import { runDelete } from './stacks/delete.ts';
 import { runDeploy } from './stacks/deploy.ts';
@@ -55,12 +56,15 @@ export { validate } from './stacks/validate.ts';
 /**
  * Creates or updates the stacks of a template or cloud assembly and waits for the result.
  * Independent stacks deploy in parallel. Stacks that depend on a failed one are skipped.
- * Requests that CloudFormation would reject return the verdict `invalid`.
+ * Requests that CloudFormation would reject return the verdict `invalid`. The Dockerfiles of the
+ * target's project describe its images, and `environment` or `config` applies its other settings.
  *
  * @throws UserError if an option is invalid
  */
 export async function deploy(request: DeployRequest): Promise<Outcome> {
-  return runMasked(request, (masked) => runDeploy(openWorkspace(masked), masked));
+  return runMasked(request, async (masked) =>
+    runDeploy(openWorkspace(masked), await resolveRequest(masked)),
+  );
 }
 
 /**
@@ -108,7 +112,9 @@ export async function continueRollback(request: RollbackRequest): Promise<Outcom
 
 /** Returns the change sets that `deploy` would execute. Changes nothing and takes no lock. */
 export async function diff(request: DiffRequest): Promise<DiffOutcome> {
-  return runMasked(request, (masked) => runDiff(openWorkspace(masked), masked));
+  return runMasked(request, async (masked) =>
+    runDiff(openWorkspace(masked), await resolveRequest(masked)),
+  );
 }
 
 /**

@@ -43,6 +43,7 @@ const IO_MODULES = [
 const EXTRA_ENTRIES = [
   /^(deploy|runtime\/(loop|backends))\//,
   /^features\/migrate\/commands\//,
+  /^input\/discovery\/own-images\.ts$/,
   /^features\/stacks\/validate\.ts$/,
   /^cloudformation\/resources\/providers\.ts$/,
   /^runtime\/containers\/state\.ts$/,

@@ -46,6 +46,10 @@ export interface ValidateRequest extends CommonOptions, WarningOptions, Pick<Pro
 
 /** Options for `diff`. */
 export interface DiffRequest extends ValidateRequest {
+  /** Use the settings that `check` uses for the target in this environment. @default - only its images */
+  readonly environment?: string;
+  /** Use the settings of this configuration file, as `check` does. @default - only its images */
+  readonly config?: string;
   /** A JSON file as for `create-change-set --resources-to-import`. @default - none */
   readonly resourcesToImport?: string;
   /** Import named resources that already exist instead of creating them. @default false */

@@ -4,9 +4,18 @@ import { readContextSubnets } from '../../input/assembly/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { addGivenImages, markUnusedImages } from './given-images.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
-import { openTargets, type TargetOptions, type Targets } from './targets.ts';
+import { openTargets, type StackTarget, type TargetOptions, type Targets } from './targets.ts';
 
-type AppOptions = TargetOptions & { readonly runFunctions?: boolean };
+/** What the project of a target says about its stacks. Only the public `deploy` and `diff` have it. */
+export interface ProjectInputs {
+  addValues?(stacks: readonly StackTarget[], options: TargetOptions): Promise<Targets['stacks']>;
+  addImages(stacks: readonly StackTarget[]): Promise<Targets>;
+}
+
+type AppOptions = TargetOptions & {
+  readonly runFunctions?: boolean;
+  readonly project?: ProjectInputs;
+};
 
 /** Like `openTargets`, but first runs the CDK app if there is one, and adds image profiles. */
 export async function openApp(
@@ -22,13 +31,17 @@ export async function openApp(
     });
   }
   const opened = hasApp ? await synthesizeApp(options, scenario) : openTargets(options, scenario);
+  const { project } = options;
+  const valued = (await project?.addValues?.(opened.stacks, options)) ?? opened.stacks;
   // A parameter that names an image matters only with a base or with the project's builds.
   const named = { ...options, parameterOverrides: {} };
-  const stacks = markUnusedImages(named, await addGivenImages(opened.stacks, named));
+  const stacks = markUnusedImages(named, await addGivenImages(valued, named));
+  const profiled = await addImageProfiles(stacks, options);
+  const found = (await project?.addImages(profiled)) ?? { stacks: profiled, notes: [] };
   return {
     ...opened,
-    stacks: await addImageProfiles(stacks, options),
-    notes: [...opened.notes, ...describeUnusedDockerfiles(opened.stacks, options)],
+    stacks: found.stacks,
+    notes: [...opened.notes, ...describeUnusedDockerfiles(valued, options), ...found.notes],
   };
 }
 

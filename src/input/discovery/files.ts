@@ -34,6 +34,8 @@ interface Walk extends Pick<ProjectFiles, 'unread'> {
   /** The directory of `repository`. */
   readonly base: string;
   readonly ignored: Set<string>;
+  /** Limits the walk to some directories. */
+  readonly listed: ReadonlySet<string> | undefined;
   /** Read on first use. */
   tracked?: readonly string[];
 }
@@ -42,9 +44,10 @@ interface Walk extends Pick<ProjectFiles, 'unread'> {
  * Lists the files that Git tracks or does not ignore, with those of submodules. Of a `cdk.out`
  * directory, it lists only the manifest, even if that is ignored. Links to directories are not followed.
  *
+ * @param folders - The absolute paths of the only directories to list. Git's index then adds no files
  * @throws UserError if `directory` is not a readable directory
  */
-export function listProjectFiles(directory: string): ProjectFiles {
+export function listProjectFiles(directory: string, folders?: ReadonlySet<string>): ProjectFiles {
   if (ignoreUnreadable(() => readdirSync(directory)) === undefined) {
     throw new UserError('InvalidTarget', `Cannot read the directory ${directory}`, {
       hint: 'Specify the directory of a project.',
@@ -56,7 +59,9 @@ export function listProjectFiles(directory: string): ProjectFiles {
   const segments = relative(root, absolute).split('/').filter(Boolean);
   const start = segments.map((segment) => `${segment}/`).join('');
   const own = { repository, base: '', ignored: new Set<string>() };
-  const walk: Walk = { root, start, paths: [], unread: new Map(), ...own };
+  const listed =
+    folders && new Set([...folders].map((one) => `${start}${relative(directory, one)}/`));
+  const walk: Walk = { root, start, paths: [], unread: new Map(), listed, ...own };
   visitRepository(walk, start);
   return {
     directory,
@@ -107,7 +112,7 @@ export function isLeftOut(directory: string, path: string): boolean {
 
 function visitRepository(walk: Walk, folder: string): void {
   visitFolder(walk, folder, readInheritedRules(walk, folder));
-  if (walk.ignored.size > 0) addTrackedFiles(walk);
+  if (walk.ignored.size > 0 && !walk.listed) addTrackedFiles(walk);
 }
 
 /** The user named the directory, so rules that ignore all of it do not apply. */
@@ -129,6 +134,7 @@ function readRules({ repository }: Walk, file: string, base: string): readonly I
 }
 
 function visitFolder(walk: Walk, folder: string, inherited: readonly IgnoreRules[]): void {
+  if (folder !== walk.start && walk.listed?.has(folder) === false) return;
   const location = join(walk.root, folder);
   const entries = ignoreUnreadable(() => readdirSync(location, { withFileTypes: true }));
   if (entries === undefined) return skipFolder(walk, folder, 'it cannot be opened');
@@ -172,9 +178,9 @@ function findInnerRepository(walk: Walk, folder: string): Repository | undefined
 function visitInnerRepository(walk: Walk, folder: string, repository: Repository): void {
   const reason = findReasonToSkip(walk, folder, repository);
   if (reason !== undefined) return skipFolder(walk, folder, reason);
-  const { root, start, paths, unread } = walk;
+  const { root, start, paths, unread, listed } = walk;
   const own = { repository, base: folder, ignored: new Set<string>() };
-  visitRepository({ root, start, paths, unread, ...own }, folder);
+  visitRepository({ root, start, paths, unread, listed, ...own }, folder);
 }
 
 function findReasonToSkip(walk: Walk, folder: string, inner: Repository): string | undefined {

@@ -8,7 +8,8 @@ import { fakeApp, runMain } from './fakes.ts';
 const refused: readonly [string, RegExp][] = [
   ['', /Usage: overcast-cfn/],
   ['deplo', /unknown command 'deplo'\n\(Did you mean deploy\?\)/],
-  ['deploy', /deploy command requires a target\n hint: Specify a template file/],
+  ['deploy stack.yml --apply X --watch', /Cannot use --apply with --watch/],
+  ['deploy --change-set c --environment dev', /Cannot use --change-set with --environment/],
   ['deploy --change-set c', /--change-set requires --stack-name/],
   [
     'deploy stack.yml --change-set c',
@@ -42,7 +43,6 @@ const refused: readonly [string, RegExp][] = [
     /--resources-to-skip: "a\/b" is not a valid logical/,
   ],
   ['validate', /validate command requires a target\n hint: Specify a template file/],
-  ['diff', /diff command requires a target/],
   ['describe', /missing required argument 'stack'/],
   ['list web', /too many arguments/],
   ['init web', /unknown command 'init'/],

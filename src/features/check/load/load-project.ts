@@ -30,14 +30,19 @@ export interface LoadedProject {
 /**
  * Discovers a project and applies its configuration.
  *
+ * @param files - By default, all files of the project
  * @throws UserError if the directory or the configuration is invalid
  */
-export async function loadProject(request: CheckRequest): Promise<LoadedProject> {
+export async function loadProject(
+  request: CheckRequest,
+  files?: ProjectFiles,
+): Promise<LoadedProject> {
   if (request.assembly !== undefined) {
     validateDirectory(request.directory ?? '.');
-    return addGivenValues(loadAssemblyProject(request), request);
+    return addGivenValues(loadAssemblyProject(request, files), request);
   }
-  const loaded = configureProject(await discoverWithoutConfig(request), request);
+  const discovered = await (files ? discoverFiles(files, request) : discoverWithoutConfig(request));
+  const loaded = configureProject(discovered, request);
   const { template, environment } = request;
   if (template === undefined || loaded.project.stacks.length > 0) return loaded;
   // The default environment need not be one that deploys the template.

@@ -26,18 +26,25 @@ export async function listProjectImages(
 ): Promise<{ images: readonly ProjectImage[]; choices: readonly ProjectChoice[] }> {
   if (listsImages || groups.length === 0) return { images: project.images, choices: [] };
   const stacks = groups.flatMap((group) =>
-    group.stacks
-      .filter(({ stackName }) => !group.borrowed?.includes(stackName))
-      .map((stack) => ({
-        name: stack.stackName,
-        template: stack.template,
-        parameters: omitLocalNames(stack),
-        parameterSources: stack.parameterSources,
-        assets: stack.files.assets,
-        pipelineDefinitions: stack.pipelineDefinitions,
-      })),
+    group.stacks.filter(({ stackName }) => !group.borrowed?.includes(stackName)),
   );
-  return findImages(files, stacks, given);
+  return findStackImages(stacks, files, given);
+}
+
+export function findStackImages(
+  stacks: StackGroup['stacks'],
+  files: LoadedProject['files'],
+  given: CheckRequest['dockerfiles'],
+): ReturnType<typeof findImages> {
+  const views = stacks.map((stack) => ({
+    name: stack.stackName,
+    template: stack.template,
+    parameters: omitLocalNames(stack),
+    parameterSources: stack.parameterSources,
+    assets: stack.files.assets,
+    pipelineDefinitions: stack.pipelineDefinitions,
+  }));
+  return findImages(files, views, given);
 }
 
 /** The name that CI gave to a local image says nothing about the Dockerfile of the base's. */

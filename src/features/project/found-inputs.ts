@@ -1,0 +1,93 @@
+// Without `--environment` and `--config`, a command takes only the images from its project.
+
+import { getMember, quoteShellWord, UserError } from '../../base/common/index.ts';
+import { join } from '../../base/host/index.ts';
+import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
+import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
+import type { ProjectLocation, SearchArea } from './locate-project.ts';
+import { addImages } from './project-images.ts';
+import type { ProjectRequest } from './project-request.ts';
+import { loadProjectTarget, type ProjectTarget } from './project-target.ts';
+import { readParameterValues, toProjectOptions } from './project-values.ts';
+
+/** Adds the project's images, and notes the settings that differ. A fault of the project is only a note. */
+export async function addFoundInputs(
+  stacks: readonly StackTarget[],
+  request: ProjectRequest,
+  location: ProjectLocation,
+  { folders }: SearchArea,
+): Promise<Targets> {
+  let profiled = stacks;
+  try {
+    const found = await loadProjectTarget(request, location, folders);
+    profiled = await addImages(stacks, request, found);
+    return { stacks: profiled, notes: await describeOtherValues(stacks, request, found) };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    const place = error.span ? ` (${error.span.file}:${error.span.line})` : '';
+    const note = `The project's settings were not read: ${error.message}${place}`;
+    return { stacks: profiled, notes: [note] };
+  }
+}
+
+async function describeOtherValues(
+  stacks: readonly StackTarget[],
+  request: ProjectRequest,
+  found: ProjectTarget,
+): Promise<readonly string[]> {
+  const { project } = found.loaded;
+  const choice = project.choices.find(({ kind }) => kind === 'configuration');
+  if (choice === undefined) return [];
+  const file = join(project.directory, choice.subject);
+  const { environment = '' } = project;
+  const others = choice.alternatives ?? [];
+  const isDefault = choice.chosen === environment;
+  const names = (found.stack ?? found.app) ? await listOtherValues(stacks, request, found) : [];
+  if (names.length > 0) {
+    const option = isDefault
+      ? `--environment ${quoteShellWord(environment)}`
+      : `--config ${quoteShellWord(file)}`;
+    return [`${file} gives other values for ${names.join(', ')}. To use them, add ${option}`];
+  }
+  return isDefault || others.length === 0
+    ? []
+    : [`${file} has values for ${others.join(', ')}. To use them, add --environment <name>`];
+}
+
+/** Names the settings that no option gives, and that the project would change. Values can be secret. */
+async function listOtherValues(
+  stacks: readonly StackTarget[],
+  request: ProjectRequest,
+  found: ProjectTarget,
+): Promise<readonly string[]> {
+  const options = toProjectOptions(found, request);
+  const { parameters, parameterSources } = await readParameterValues(found);
+  const isOtherPlace = (field: 'accountId' | 'region', value: string | undefined) =>
+    value !== undefined &&
+    stacks.some(
+      ({ place, unsetEnvFields }) => unsetEnvFields?.includes(field) && place[field] !== value,
+    );
+  const isOtherValue = (name: string) =>
+    !Object.hasOwn(request.parameterOverrides ?? {}, name) &&
+    stacks.some((stack) => {
+      const declared = getMember(getDeclarations(stack), name);
+      const value = stack.parameters[name] ?? getMember(declared, 'Default');
+      return declared !== undefined && String(value) !== parameters[name];
+    });
+  const differences = {
+    'the stack name': options.stackName && request.stackName === undefined,
+    'the account': isOtherPlace('accountId', options.account),
+    'the Region': isOtherPlace('region', options.region),
+    'the scenario': options.scenario && request.scenario === undefined,
+    'the deploying role': options.roleArn && request.roleArn === undefined,
+    'the ignored warnings': options.ignore.some((code) => !request.ignore?.includes(code)),
+    'the selected stacks': options.stacks?.length && !request.stacks?.length,
+    'the context': Object.keys(options.context ?? {}).some((key) => !request.context?.[key]),
+    "the app's variables": Object.keys(options.variables ?? {}).some((key) => !process.env[key]),
+  };
+  const names = Object.keys({ ...parameters, ...parameterSources }).filter(isOtherValue);
+  return [
+    ...Object.entries(differences).flatMap(([name, differs]) => (differs ? name : [])),
+    ...names.map((name) => `parameter ${name}`),
+  ];
+}

@@ -1,0 +1,36 @@
+import { UserError } from '../../base/common/index.ts';
+import { loadProject, resolveProjectPath } from '../check/index.ts';
+import type { ProjectRequest } from './project-request.ts';
+import { toCheckRequest } from './project-target.ts';
+
+const TARGETS_SHOWN = 5;
+
+/**
+ * Returns the only template or app that `check` finds in a directory. An empty target is the working directory.
+ *
+ * @throws UserError if the target is empty, and the project has none or several
+ */
+export async function findOnlyTarget(request: ProjectRequest): Promise<string | undefined> {
+  const { project } = await loadProject(toCheckRequest(request, request.target || '.'));
+  const paths = [
+    ...project.stacks.map(({ template }) => template),
+    ...project.apps.map(({ directory }) => directory),
+  ];
+  const targets = [...new Set(paths)].map((path) => resolveProjectPath(project, path));
+  if (targets.length === 1) {
+    request.note?.(`Using ${targets[0]}, the only template or app of the project`);
+    return targets[0];
+  }
+  const more = targets.length > TARGETS_SHOWN ? ' and others' : '';
+  const choice = `Specify one of the project's targets: ${targets.slice(0, TARGETS_SHOWN).join(', ')}${more}.`;
+  if (request.target !== '') {
+    if (targets.length > 0) request.note?.(choice);
+    return undefined;
+  }
+  throw new UserError('InvalidOption', 'The command requires a target', {
+    hint:
+      targets.length > 0
+        ? choice
+        : 'Specify a template file, "-" for standard input, a CDK cloud assembly, or the directory of a cdk.json.',
+  });
+}

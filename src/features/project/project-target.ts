@@ -1,0 +1,72 @@
+// Reads a project as `check` does, and finds a command's target in it.
+
+import { existsSync, join, noteSecrets, relative, resolve } from '../../base/host/index.ts';
+import type { CheckRequest } from '../../deploy/requests/index.ts';
+import { isCdkProject } from '../../deploy/targets/open-app.ts';
+import { isFolder } from '../../deploy/targets/targets.ts';
+import {
+  listProjectFiles,
+  type ProjectApp,
+  type ProjectStack,
+} from '../../input/discovery/index.ts';
+import {
+  type LoadedProject,
+  listHiddenValues,
+  loadProject,
+  resolveProjectPath,
+} from '../check/index.ts';
+import type { ProjectLocation } from './locate-project.ts';
+import type { ProjectRequest } from './project-request.ts';
+
+export interface ProjectTarget {
+  readonly loaded: LoadedProject;
+  /** All stacks that the project makes of the template. */
+  readonly entries: readonly ProjectStack[];
+  /** The only one of them, or the one with the requested name. */
+  readonly stack: ProjectStack | undefined;
+  readonly app: ProjectApp | undefined;
+  /** False if the project was read only in part. */
+  readonly isComplete: boolean;
+}
+
+export function toCheckRequest(request: ProjectRequest, directory: string): CheckRequest {
+  const { environment, config, context, account, region } = request;
+  return {
+    directory,
+    ...(environment !== undefined && { environment }),
+    ...(config !== undefined && { config }),
+    ...(context && { context }),
+    ...(account !== undefined && { account }),
+    ...(region !== undefined && { region }),
+  };
+}
+
+/**
+ * @param folders - Limits the search to these directories
+ * @throws UserError if the configuration is invalid, or if the project lacks the environment
+ */
+export async function loadProjectTarget(
+  request: ProjectRequest,
+  { root }: ProjectLocation,
+  folders?: ReadonlySet<string>,
+): Promise<ProjectTarget> {
+  const directory = relative('.', root) || '.';
+  const files = folders && listProjectFiles(directory, folders);
+  const target = request.app === undefined ? request.target : '.';
+  const isAssembly =
+    isFolder(target) && !isCdkProject(target) && existsSync(join(target, 'manifest.json'));
+  const loaded = await loadProject(
+    { ...toCheckRequest(request, directory), ...(isAssembly && { assembly: target }) },
+    files,
+  );
+  noteSecrets(listHiddenValues(loaded));
+  const { project } = loaded;
+  const isTarget = (path: string) => resolve(resolveProjectPath(project, path)) === resolve(target);
+  const used = project.stacks.filter(({ template }) => isTarget(template));
+  const entries =
+    used.length > 0 ? used : (project.unused ?? []).filter(({ template }) => isTarget(template));
+  const stack =
+    entries.length === 1 ? entries[0] : entries.find(({ name }) => name === request.stackName);
+  const app = project.apps.find((one) => isTarget(one.directory) && one.entry === undefined);
+  return { loaded, entries, stack, app, isComplete: folders === undefined };
+}

@@ -1,0 +1,6 @@
+// An entry point without the readers of a project, for deciding whether to load them.
+
+export { listStackContainers } from './images/containers.ts';
+export { isDockerfile } from './images/dockerfiles.ts';
+export { classifyImage } from './images/names.ts';
+export { findProjectDirectory } from './project-directory.ts';
