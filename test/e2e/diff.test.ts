@@ -158,7 +158,7 @@ test('C5 to C9: diff prints an update, and deploy changes the same number of res
     ~ ContainerDefinitions.0.Image: web:1 → web:2  (requires replacement)
 ~   Web   AWS::ECS::Service
     ~ TaskDefinition: arn:aws:ecs:us-east-1:000000000000:task-definition/web:1 → (known after deploy)
-    Rollout completes after 3 s, with 1 to 2 tasks at a time
+    Rollout completes, with 1 to 2 tasks at a time
 -   Old   AWS::SNS::Topic           the existing resource is retained
 `,
   );
@@ -233,7 +233,7 @@ test('3.1: a service that may change gets a rollout preview if the update change
   assert.equal(overcast(['deploy', 'web.yml', '--runtime', 'simulation'], folder).code, 0);
   write(withTable('day'));
   const replaced = overcast(['diff', 'web.yml'], folder).stdout;
-  assert.match(replaced, /~ Web .+ may change\n.+\n {4}Rollout completes after 3 s/);
+  assert.match(replaced, /~ Web .+ may change\n.+\n {4}Rollout completes/);
 });
 
 test('3.1, C16: the rollout of a service in a nested stack is listed under that stack', (t) => {
@@ -260,7 +260,7 @@ test('3.1, C16: the rollout of a service in a nested stack is listed under that 
     `shop  2 to change
 ~ Api   AWS::CloudFormation::Stack
     ~ Parameters.Tag: 1 → 2
-    Rollout of Api/Web completes after 3 s, with 1 to 2 tasks at a time
+    Rollout of Api/Web completes, with 1 to 2 tasks at a time
 ~ Jobs  AWS::CloudFormation::Stack  may change
 `,
   );

@@ -53,6 +53,7 @@ export {
   NAME_CONFLICT,
   selectByKind,
 } from './failures.ts';
+export { type FixedWait, listFixedWaits, noteFixedWait } from './fixed-waits.ts';
 export { isGatewayGroup, toGatewayGroup } from './gateway-group.ts';
 export {
   describeHandlerEffect,

@@ -92,6 +92,8 @@ export interface SignalSource {
   received(logicalId: LogicalId, expected: number, by: string | JsonObject): number;
   /** Returns the signals of API clients if the resource can receive no others. */
   listClientSignals?(logicalId: LogicalId): readonly ReceivedSignal[] | undefined;
+  /** Reports that a rolling update pauses from now on. */
+  notePause?(logicalId: LogicalId, seconds: number): void;
   getPolicies(logicalId: LogicalId): {
     readonly creationPolicy?: JsonValue;
     readonly updatePolicy?: JsonValue;

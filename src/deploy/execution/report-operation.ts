@@ -6,6 +6,7 @@ import { inheritRootVerdict } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { CostWatch } from '../checks/update-cost/watch.ts';
 import { readStackAssumptions } from '../outcomes/findings.ts';
+import { buildSchedules } from '../outcomes/schedules.ts';
 import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
 import { filterRecord, listUpdatedStackIds, toReportedStack } from '../outcomes/stack-record.ts';
 import {
@@ -56,6 +57,10 @@ export function reportOperation(
   return {
     stack,
     record,
+    schedules: buildSchedules(
+      world.record,
+      members.map((member) => member.stack),
+    ),
     result,
     nested: nested.map((member) => inheritRootVerdict(member.result, result)),
     findings: [

@@ -6,6 +6,7 @@ import type { Stack } from '../../cloudformation/engine/index.ts';
 import {
   addFailedRemoval,
   buildUndeployedResult,
+  type Schedule,
   type StackResult,
 } from '../../output/result/index.ts';
 import type { RuntimeKind, StackSettings, World } from '../../runtime/world/index.ts';
@@ -18,6 +19,8 @@ export interface OperationOutcome extends StackReport {
   /** Includes the events of nested stacks. */
   readonly record: EventRecord;
   readonly nested: readonly StackResult[];
+  /** By stack ID. */
+  readonly schedules?: ReadonlyMap<string, Schedule>;
 }
 
 /** The outcome of deploying one stack. */

@@ -4,6 +4,7 @@ import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import {
   buildObservedPrediction,
   getWorstVerdict,
+  type Schedule,
   type StackResult,
 } from '../../output/result/index.ts';
 import type { RuntimeKind, World } from '../../runtime/world/index.ts';
@@ -21,6 +22,8 @@ import { forkTransaction, type Transaction } from '../workspace/transaction.ts';
 /** The outcome of repeating operations in a forked world. */
 export interface PredictedRun {
   readonly results: readonly StackResult[];
+  /** By stack ID. */
+  readonly schedules?: ReadonlyMap<string | null, Schedule>;
   readonly findings: readonly Finding[];
   /** Set only if image behavior was observed in containers. */
   readonly assumptions?: readonly string[];
@@ -80,10 +83,15 @@ function planOrder(context: DeployContext, targets: readonly StackTarget[]): rea
   return 'rejection' in plan ? [] : plan.all;
 }
 
-function toPredictedRun({ worlds }: Transaction, done: readonly StackReport[]): PredictedRun {
+function toPredictedRun(
+  { worlds }: Transaction,
+  done: readonly (StackOutcome | OperationOutcome)[],
+): PredictedRun {
+  const operations = done.flatMap((one) => ('record' in one ? one : (one.ended ?? [])));
   const isObserved = worlds.some(({ seen }) => seen !== undefined);
   return {
     results: flattenResults(done),
+    schedules: new Map(operations.flatMap(({ schedules = [] }) => [...schedules])),
     findings: done.flatMap(({ findings }) =>
       isObserved ? findings.map(stripTimestamps) : findings,
     ),
@@ -158,7 +166,14 @@ function omitLocalLimits(request: ResolvedDeploy): ResolvedDeploy {
  */
 export function addPredictions<T extends StackReport>(
   reports: readonly T[],
-  { results, findings, assumptions, assumptionKinds = new Map(), elsewhere = [] }: PredictedRun,
+  {
+    results,
+    schedules,
+    findings,
+    assumptions,
+    assumptionKinds = new Map(),
+    elsewhere = [],
+  }: PredictedRun,
 ): readonly T[] {
   const predicted = new Map(results.map((result) => [toStablePath(result, results), result]));
   const isObserved = assumptions !== undefined;
@@ -171,7 +186,11 @@ export function addPredictions<T extends StackReport>(
       names.set(match.stackName, result.stackName);
       return {
         ...result,
-        onAws: buildObservedPrediction(match, findUnobserved(report, isObserved)),
+        onAws: buildObservedPrediction(
+          match,
+          findUnobserved(report, isObserved),
+          schedules?.get(match.stackId),
+        ),
       };
     };
     const nested = report.nested?.map(withPrediction);

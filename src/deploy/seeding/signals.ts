@@ -4,8 +4,10 @@ import {
   isObject,
   type JsonObject,
   type LogicalId,
+  SECOND_MS,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
+import { noteFixedWait } from '../../base/events/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
 import type { SignalSource } from '../../cloudformation/resources/index.ts';
 import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
@@ -41,6 +43,10 @@ export function createScenarioSignals(world: World, stack: Stack): SignalSource 
       return required;
     },
     listClientSignals: (logicalId) => listClientSignals(world, stack, logicalId),
+    notePause(logicalId, seconds) {
+      const period = { fromMs: world.nowMs, untilMs: world.nowMs + seconds * SECOND_MS };
+      noteFixedWait(world.record, stack.resources[logicalId]?.physicalId ?? logicalId, period);
+    },
     getPolicies: (logicalId) => stack.model.resources[logicalId] ?? {},
   };
 }

@@ -5,6 +5,9 @@ import { formatIsoDuration } from './time-text.ts';
 
 type Step = RolloutPlan['steps'][number];
 
+/** The preview uses the stack's timing preset, which by default omits waits such as draining. */
+const TIMES = 'Local times (AWS can take longer):';
+
 export function renderRollout(plan: RolloutPlan, verbose: boolean, paint: Paint): string[] {
   const steps = plan.steps.map((step) => [
     { text: formatIsoDuration(step.after), alignRight: true },
@@ -13,14 +16,13 @@ export function renderRollout(plan: RolloutPlan, verbose: boolean, paint: Paint)
   ]);
   return [
     formatOutcome(plan, paint),
-    ...(verbose ? alignColumns(steps).map((line) => `  ${line}`) : []),
+    ...(verbose && steps.length > 0
+      ? [TIMES, ...alignColumns(steps)].map((line) => `  ${line}`)
+      : []),
   ];
 }
 
-function formatOutcome(
-  { logicalId, ends, because, bounds, steps }: RolloutPlan,
-  paint: Paint,
-): string {
+function formatOutcome({ logicalId, ends, because, bounds }: RolloutPlan, paint: Paint): string {
   const reason = because === null ? '' : `: ${sanitizeText(because)}`;
   // A service in a nested stack has no change line of its own, so name it here.
   const rollout = logicalId.includes('/') ? `Rollout of ${sanitizeText(logicalId)}` : 'Rollout';
@@ -28,7 +30,7 @@ function formatOutcome(
   if (ends === 'unknown') return paint.warn(`${rollout} may not complete${reason}`);
   const range =
     bounds === null ? '' : `, with ${bounds.healthyMin} to ${bounds.activeMax} tasks at a time`;
-  return `${rollout} completes after ${formatIsoDuration(steps.at(-1)?.after ?? 'PT0S')}${range}`;
+  return `${rollout} completes${range}`;
 }
 
 function formatTaskCounts({ running, counting, stopping }: Step['old']): string {

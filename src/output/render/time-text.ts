@@ -1,6 +1,9 @@
 import { HOUR_MS, MINUTE_MS, parseDurationMs, SECOND_MS } from '../../base/common/index.ts';
 import type { Prediction } from '../result/index.ts';
 
+/** From here on, a prediction is stated in hours. */
+const LONG_MINUTES = 120;
+
 /** For example, `00:12.5`, `36:00:00` or `-00:12.5`. */
 export function formatElapsed(ms: number): string {
   if (ms < 0) return `-${formatElapsed(-ms)}`;
@@ -35,11 +38,19 @@ function padTwoDigits(value: number): string {
   return String(value).padStart(2, '0');
 }
 
-/** For example, `up to 3 min`, `3 to 6 min` or `36 h`. */
+/** For example, `up to 3 min`, `3 to 6 min` or `2 h 20 min to 2 h 24 min`. */
 export function formatMinuteRange({ low, high }: Prediction['minutes']): string {
-  const inHours = low >= 120;
-  const [from, to] = inHours ? [Math.round(low / 60), Math.round(high / 60)] : [low, high];
-  const unit = inHours ? 'h' : 'min';
-  if (from === 0) return `up to ${to} ${unit}`;
-  return from === to ? `${from} ${unit}` : `${from} to ${to} ${unit}`;
+  const to = formatMinutes(high);
+  if (low === 0) return `up to ${to}`;
+  if (low === high) return to;
+  return `${high < LONG_MINUTES ? low : formatMinutes(low)} to ${to}`;
+}
+
+/** For example, `45 min` or `3 h`. */
+export function formatRoughMinutes(minutes: number): string {
+  return formatMinutes(minutes < LONG_MINUTES ? minutes : Math.round(minutes / 60) * 60);
+}
+
+function formatMinutes(minutes: number): string {
+  return minutes < LONG_MINUTES ? `${minutes} min` : formatShortDuration(minutes * MINUTE_MS);
 }

@@ -1,9 +1,15 @@
-import { assertNever, extractName, isContainerServiceType } from '../../base/common/index.ts';
+import {
+  assertNever,
+  extractName,
+  isContainerServiceType,
+  MINUTE_MS,
+} from '../../base/common/index.ts';
 import {
   type FindingResult,
   findManualStep,
   getCombinedVerdict,
   isUpdateCost,
+  type PredictedPause,
   type ResultDocument,
   type RuntimeSummary,
   type StackResult,
@@ -18,7 +24,12 @@ import type { RenderContext } from './render-context.ts';
 import { isOld } from './severities.ts';
 import { countStarts, explainFailedStart } from './start-text.ts';
 import { fitsWidth, pluralize, sanitizeText, wrapText } from './text.ts';
-import { formatIsoDuration, formatMinuteRange, formatShortDuration } from './time-text.ts';
+import {
+  formatIsoDuration,
+  formatMinuteRange,
+  formatRoughMinutes,
+  formatShortDuration,
+} from './time-text.ts';
 import { countUncheckedChanges, describeUnchanged } from './unchecked-changes.ts';
 import { explainUndetermined } from './undetermined-text.ts';
 
@@ -130,7 +141,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
   const owners = stacks.length === result.stacks.length ? [...stacks, ...result.diagnosis] : stacks;
   return [
     ...(result.project ? summarizeFirstCreation(stacks, result) : []),
-    ...summarizeManualSteps(stacks, result),
+    ...summarizeConditions(stacks, result),
     ...(environment ? [environment] : []),
     ...(result.interrupted ? ['interrupted'] : []),
     ...(result.base?.unreproduced ? ['base incomplete'] : []),
@@ -147,7 +158,8 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
   ];
 }
 
-function summarizeManualSteps(
+/** Says what a stable verdict depends on. */
+function summarizeConditions(
   stacks: readonly StackResult[],
   { diagnosis }: ResultDocument,
 ): string[] {
@@ -155,9 +167,17 @@ function summarizeManualSteps(
   const own = diagnosis.filter((one) =>
     stacks.some(({ stackName }) => stackName === one.stackName),
   );
-  const steps = [...new Set(own.flatMap((finding) => findManualStep(finding) ?? []))];
-  if (steps.length === 0) return [];
-  return [`needs ${steps.length === 1 ? 'a manual step' : 'manual steps'} (${steps.join(', ')})`];
+  const manual = own.filter((finding) => findManualStep(finding) !== undefined);
+  const predictions = stacks.flatMap(({ onAws, changes }) => (changes > 0 && onAws) || []);
+  const steps = new Set(manual.map(findManualStep));
+  if (predictions.some(({ pauses }) => pauses)) steps.add('continue a paused deployment');
+  const risks = new Set(predictions.flatMap(({ risks = [] }) => risks));
+  for (const { code } of manual) risks.delete(code);
+  const needed = steps.size === 1 ? 'a manual step' : 'manual steps';
+  return [
+    ...(steps.size > 0 ? [`needs ${needed} (${[...steps].join(', ')})`] : []),
+    ...(risks.size > 0 ? [`unless ${[...risks].join(' or ')} applies on AWS`] : []),
+  ];
 }
 
 /** States what the exit code says, where the verdict alone can suggest the opposite. */
@@ -235,7 +255,7 @@ export function formatStackHeading(
     return join([summary, ...remarks]);
   }
   const summary = describeFailedRemoval(stack) ?? summarizeStack(stack, result);
-  return join([summary, ...listCaveats([stack], result)]);
+  return join([...summarizeOtherCourse(stack), summary, ...listCaveats([stack], result)]);
 }
 
 export function colorStackVerdict(stack: StackResult, paint: Paint): string {
@@ -268,26 +288,54 @@ export function describeOutcomeOnAws(stack: StackResult): string | undefined {
   if (onAws === undefined || operation === null || changes === 0) return undefined;
   // A nested stack, or a service's next task, can fail although this operation does not.
   if (failure === null && ['failed', 'would-hang'].includes(stack.verdict)) return undefined;
-  const { verdict, status, minutes, risks } = onAws;
+  const { verdict, status, minutes, risks, pauses = [] } = onAws;
   const time = formatMinuteRange(minutes);
   const outcomes: { readonly [V in Verdict]: string } = {
     stable: risks
       ? `may fail or hang (${risks.join(', ')}); otherwise takes ${time}`
       : `completes in ${time}`,
     failed: `fails after ${time} (${status})`,
-    'would-hang': `${failure?.hang === 'likely' ? 'very likely ' : ''}hangs for up to ${formatMinuteRange({ ...minutes, low: minutes.high })}, then ${status}`,
+    'would-hang': `${failure?.hang === 'likely' ? 'very likely ' : ''}hangs for up to ${formatRoughMinutes(minutes.high)}, then ${status}`,
     reverted: `reports ${status} after ${time}, although the service rolls back`,
     undetermined: failure === null ? `inconclusive (${status})` : 'inconclusive',
     invalid: 'the request is rejected',
   };
-  return `On AWS: ${outcomes[verdict]}`;
+  return [`On AWS: ${outcomes[verdict]}`, ...pauses.map((one) => describePause(one, stack))].join(
+    '; ',
+  );
+}
+
+const PAUSE_ENDINGS: { readonly [Action in PredictedPause['onTimeout']]: string } = {
+  CONTINUE: 'continues',
+  ROLLBACK: 'rolls back',
+  FAIL: 'CloudFormation times out',
+};
+
+function describePause(pause: PredictedPause, { resources }: StackResult): string {
+  const { logicalId, stage, timeoutMinutes, onTimeout } = pause;
+  const name = listConstructNames(resources).get(logicalId) ?? logicalId;
+  const timeout = formatShortDuration(timeoutMinutes * MINUTE_MS);
+  return `${name} waits at ${stage} for ContinueServiceDeployment, and ${PAUSE_ENDINGS[onTimeout]} after ${timeout} without it`;
+}
+
+/** Leads the heading if the verdict is the local one, but AWS takes another course. */
+function summarizeOtherCourse(stack: StackResult): string[] {
+  const { onAws, verdict, failure } = stack;
+  if (onAws === undefined || failure === null || onAws.verdict === verdict) return [];
+  if (getCombinedVerdict(stack) !== verdict) return [];
+  if (onAws.verdict === 'would-hang')
+    return [`hangs for up to ${formatRoughMinutes(onAws.minutes.high)} on AWS`];
+  const time = formatMinuteRange(onAws.minutes);
+  if (onAws.verdict === 'failed') return [`fails after ${time} on AWS`];
+  return onAws.verdict === 'reverted' ? [`rolls back after ${time} on AWS`] : [];
 }
 
 /** Adds what takes most of the time to the outcome. */
 export function describePrediction(stack: StackResult): string | undefined {
   const { onAws, resources } = stack;
   const outcome = describeOutcomeOnAws(stack);
-  if (outcome === undefined || onAws === undefined || onAws.minutes.high <= 1) return outcome;
+  if (outcome === undefined || onAws === undefined || onAws.minutes.high <= 1 || onAws.pauses)
+    return outcome;
   const names = listConstructNames(resources);
   return `${outcome}; ${onAws.dominatedBy.replace(/\w+/g, (word) => names.get(word) ?? word)}`;
 }

@@ -244,6 +244,18 @@ export interface Prediction {
   readonly express?: { readonly status: string; readonly minutes: Prediction['minutes'] };
   /** The codes of warnings that can prevent a `stable` outcome. Absent if there are none. */
   readonly risks?: readonly string[];
+  /** Where a successful deployment waits for a person. `minutes.high` includes their timeouts. */
+  readonly pauses?: readonly PredictedPause[];
+}
+
+/** A PAUSE lifecycle hook, which waits for ContinueServiceDeployment. */
+export interface PredictedPause {
+  /** The service, or its path in a nested stack (`Compute/Service`). */
+  readonly logicalId: string;
+  readonly stage: string;
+  readonly timeoutMinutes: number;
+  /** `FAIL` means that CloudFormation times out before the hook does. */
+  readonly onTimeout: 'CONTINUE' | 'ROLLBACK' | 'FAIL';
 }
 
 export interface PathStep {

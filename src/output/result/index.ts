@@ -46,6 +46,7 @@ export type {
   InventionSummary,
   PathStep,
   Position,
+  PredictedPause,
   Prediction,
   ResourceResult,
   ResultDocument,
@@ -87,4 +88,5 @@ export {
   UNCHANGED,
 } from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';
+export type { Schedule } from './schedule.ts';
 export { describeVolume, type LocalVolume } from './volumes.ts';

@@ -1,39 +1,63 @@
 import { MINUTE_MS } from '../../base/common/index.ts';
-import type { PathStep, Prediction, StackEventResult, StackResult } from './document.ts';
+import type { Prediction, StackEventResult, StackResult } from './document.ts';
+import {
+  estimateMs,
+  findCriticalPath,
+  listEnds,
+  listSteps,
+  type Schedule,
+  type Span,
+} from './schedule.ts';
 
-/** The variation around typical durations. Timeouts do not vary. */
+/** The variation around typical durations. Fixed waits and timeouts do not vary. */
 const MIN_FACTOR = 0.6;
 const MAX_FACTOR = 1.6;
 
+const NO_SCHEDULE: Schedule = { resources: new Map(), timeouts: [] };
+
 /** Derives a prediction from a simulation of the operation with AWS timing. */
-export function buildPrediction(run: StackResult): Prediction {
+export function buildPrediction(run: StackResult, schedule: Schedule = NO_SCHEDULE): Prediction {
   const { verdict, status } = run;
-  const startMs = Date.parse(run.startedAt ?? '');
   const finalEvent = findFinalEvent(run);
-  if (Number.isNaN(startMs) || finalEvent === undefined) {
+  if (!run.startedAt || finalEvent === undefined) {
     const minutes = { low: 0, high: 1 };
     return { verdict, status, minutes, dominatedBy: describeNoOperation(run), criticalPath: [] };
   }
-  const totalMs = Date.parse(finalEvent.at) - startMs;
-  const waits = measureWaits(run.events, finalEvent);
-  const longest = waits.reduce<ResourceWait | undefined>(
-    (max, wait) => (max === undefined || wait.ms > max.ms ? wait : max),
-    undefined,
-  );
-  const limitMs = verdict === 'would-hang' ? (longest?.ms ?? 0) : 0;
+  const span = measureSpan(run, finalEvent, schedule);
+  const pauses = [...schedule.resources.values()].flatMap((resource) => resource.pauses);
+  const isPaused = pauses.length > 0 && run.failure === null;
+  const { low, high } = toMinuteRange(span);
+  const pausedMinutes = isPaused ? Math.ceil(estimateMs(span, 1, true) / MINUTE_MS) : 0;
   return {
     verdict,
     status,
-    minutes: toMinuteRange(totalMs - limitMs, limitMs),
-    dominatedBy: describeBottleneck(longest, limitMs),
-    criticalPath: findCriticalPath(waits),
-    ...predictExpressMode(run, startMs),
+    minutes: { low, high: Math.max(high, pausedMinutes) },
+    dominatedBy: describeBottleneck(span, verdict === 'would-hang'),
+    criticalPath: findCriticalPath(span.ends),
+    ...predictExpressMode(run, schedule),
+    ...(isPaused && { pauses }),
   };
 }
 
+/** The failure of a resource does not wait for unrelated resources. */
+function measureSpan(
+  { events, startedAt }: StackResult,
+  last: StackEventResult,
+  schedule: Schedule,
+): Span {
+  const steps = listSteps(events.slice(0, events.indexOf(last) + 1), schedule);
+  const ends = listEnds(steps);
+  const untilMs = Date.parse(last.at);
+  const failed = ends.filter(
+    ({ step, atMs }) => step.logicalId === last.logicalId && atMs === untilMs,
+  );
+  const fromMs = Date.parse(startedAt ?? '');
+  return { fromMs, untilMs, steps, ends: failed.length > 0 ? failed : ends, schedule };
+}
+
 /** The upper bound is at most twice the lower bound plus five minutes. */
-function toMinuteRange(variableMs: number, limitMs = 0): Prediction['minutes'] {
-  const minutes = (factor: number) => (limitMs + variableMs * factor) / MINUTE_MS;
+function toMinuteRange(span: Span): Prediction['minutes'] {
+  const minutes = (factor: number) => estimateMs(span, factor) / MINUTE_MS;
   const low = Math.floor(minutes(MIN_FACTOR));
   return { low, high: Math.min(Math.max(Math.ceil(minutes(MAX_FACTOR)), low + 1), 2 * low + 5) };
 }
@@ -42,7 +66,8 @@ function toMinuteRange(variableMs: number, limitMs = 0): Prediction['minutes'] {
  * Express mode completes once all configuration is applied, even if a service never stabilizes
  * (decisions.md#express-mode).
  */
-function predictExpressMode({ events, operation, status }: StackResult, startMs: number) {
+function predictExpressMode(run: StackResult, schedule: Schedule) {
+  const { events, operation, status } = run;
   const applied = events.find(
     ({ type, detailedStatus }) =>
       type === 'AWS::CloudFormation::Stack' && detailedStatus === 'CONFIGURATION_COMPLETE',
@@ -50,30 +75,8 @@ function predictExpressMode({ events, operation, status }: StackResult, startMs:
   const successStatus = `${operation}_COMPLETE`;
   if (applied === undefined || status === successStatus) return {};
   return {
-    express: { status: successStatus, minutes: toMinuteRange(Date.parse(applied.at) - startMs) },
+    express: { status: successStatus, minutes: toMinuteRange(measureSpan(run, applied, schedule)) },
   };
-}
-
-/** Walks back from the last resource, each time to the one that finished just before it started. */
-function findCriticalPath(waits: readonly ResourceWait[]): readonly PathStep[] {
-  const path: PathStep[] = [];
-  let next = findLastFinished(waits);
-  while (next !== undefined) {
-    const { logicalId, type, ms, startedMs } = next;
-    if (ms > 0) path.unshift({ logicalId, type, seconds: Math.round(ms / 1000) });
-    next = findLastFinished(
-      waits.filter((wait) => wait.ms > 0 && wait.startedMs + wait.ms <= startedMs),
-    );
-  }
-  return path;
-}
-
-function findLastFinished(waits: readonly ResourceWait[]): ResourceWait | undefined {
-  return waits.reduce<ResourceWait | undefined>(
-    (last, wait) =>
-      last === undefined || wait.startedMs + wait.ms > last.startedMs + last.ms ? wait : last,
-    undefined,
-  );
 }
 
 /**
@@ -85,38 +88,13 @@ function findFinalEvent({ events, failure }: StackResult): StackEventResult | un
   return failure === null ? events.at(-1) : (events.slice(1).find(isFailure) ?? events.at(-1));
 }
 
-interface ResourceWait {
-  readonly logicalId: string;
-  readonly type: string;
-  readonly startedMs: number;
-  readonly ms: number;
-}
-
-/** Measures each resource operation that had finished by `finalEvent`. */
-function measureWaits(
-  events: readonly StackEventResult[],
-  finalEvent: StackEventResult,
-): readonly ResourceWait[] {
-  const startTimes = new Map<string, number>();
-  const waits: ResourceWait[] = [];
-  for (const { logicalId, type, status, at } of events.slice(0, events.indexOf(finalEvent) + 1)) {
-    if (type === 'AWS::CloudFormation::Stack' && events[0]?.logicalId === logicalId) continue;
-    const atMs = Date.parse(at);
-    const since = startTimes.get(logicalId);
-    if (status.endsWith('IN_PROGRESS')) {
-      startTimes.set(logicalId, since ?? atMs);
-    } else if (since !== undefined) {
-      waits.push({ logicalId, type, startedMs: since, ms: atMs - since });
-      startTimes.delete(logicalId); // A replaced resource is deleted later under the same logical ID.
-    }
-  }
-  return waits;
-}
-
-function describeBottleneck(longest: ResourceWait | undefined, limitMs: number): string {
+function describeBottleneck({ steps }: Span, isHang: boolean): string {
+  const [longest] = listEnds(steps)
+    .map(({ step, atMs }) => ({ ...step, ms: atMs - step.startedMs }))
+    .sort((a, b) => b.ms - a.ms);
   if (longest === undefined || longest.ms === 0) return 'the operation finishes within a minute';
   const { logicalId, type, ms } = longest;
-  if (limitMs > 0) return `${logicalId} (${type}) reaches its timeout`;
+  if (isHang) return `${logicalId} (${type}) reaches its timeout`;
   return `the slowest resource is ${logicalId} (${type}), at about ${formatRounded(ms)}`;
 }
 
@@ -135,8 +113,9 @@ function formatRounded(ms: number): string {
 export function buildObservedPrediction(
   run: StackResult,
   unobserved: string | undefined,
+  schedule: Schedule | undefined,
 ): Prediction {
-  const prediction = buildPrediction(run);
+  const prediction = buildPrediction(run, schedule);
   if (unobserved === undefined || run.verdict !== 'stable' || run.changes === 0) return prediction;
   return { ...prediction, verdict: 'undetermined', dominatedBy: unobserved };
 }

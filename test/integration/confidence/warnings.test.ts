@@ -33,6 +33,7 @@ test('the headline and the prediction mention a warning in every format', async 
   for (const text of reports) {
     assert.match(text, /; 1 warning; containers not run/);
     assert.match(text, /On AWS: may fail or hang/);
+    assert.match(text, /unless FUNCTION-IN-TEXT applies on AWS; 1 warning/);
   }
   assert.match(REPORTS.junit(result), /failures="0">/);
   assert.match(REPORTS.sarif(result, CONTEXT), /"level": "warning"/);

@@ -1,5 +1,7 @@
 /** Runs a daemon on the instances of its capacity providers, before any other task. */
+
 import { addMs, asNumber, extractName, getMember, MINUTE_MS } from '../../../base/common/index.ts';
+import { noteFixedWait } from '../../../base/events/index.ts';
 import { recordEcsAssumption } from '../context.ts';
 import { detectFailureLoop } from '../deployments/rollout.ts';
 import { serviceMessages } from '../messages.ts';
@@ -150,6 +152,7 @@ export function isDaemonBaking(
   const bakeMs = (asNumber(getMember(configuration, 'bakeTimeInMinutes')) ?? 0) * MINUTE_MS;
   const untilMs = addMs(primary.createdAtMs, getTransitionMs(service) + bakeMs);
   if (untilMs <= context.nowMs) return false;
+  noteFixedWait(context.record, service.arn, { fromMs: untilMs - bakeMs, untilMs });
   scheduleVisit(context, service, untilMs - context.nowMs);
   return true;
 }

@@ -1,4 +1,5 @@
-import { addMs, assertDefined } from '../../../base/common/index.ts';
+import { addMs, assertDefined, MINUTE_MS } from '../../../base/common/index.ts';
+import { noteFixedWait } from '../../../base/events/index.ts';
 import { rolloutReason, serviceMessages } from '../messages.ts';
 import {
   areAllHealthy,
@@ -88,6 +89,8 @@ function enterStep(
   lifecycle.productionPercent = productionPercent ?? lifecycle.productionPercent;
   lifecycle.bakesUntilMs = addMs(context.nowMs, bakeMs);
   if (bakeMs > 0) scheduleVisit(context, service, bakeMs);
+  const { record, nowMs: fromMs } = context;
+  noteFixedWait(record, service.arn, { fromMs, untilMs: lifecycle.bakesUntilMs });
   // Blue starts to stop, so green becomes the rollback target and the next blue.
   if (stage === 'CLEAN_UP') service.lastCompleted = { id: green.id, revision: green.revision };
   const moved = productionPercent === undefined ? {} : { productionPercent };
@@ -95,7 +98,12 @@ function enterStep(
   const scope = { service: service.arn, deployment: green.id, stage, at };
   lifecycle.pending = invokeHooks(context, scope, lifecycle.hooks);
   for (const hook of lifecycle.pending) {
-    scheduleVisit(context, service, getHookResult(hook).atMs - context.nowMs);
+    const { atMs: untilMs, timedOut } = getHookResult(hook);
+    scheduleVisit(context, service, untilMs - fromMs);
+    const timeoutMinutes = (hook.untilMs - fromMs) / MINUTE_MS;
+    const pause = { stage, timeoutMinutes, onTimeout: hook.onTimeout };
+    if (hook.targetType === 'PAUSE') noteFixedWait(record, service.arn, { fromMs, untilMs, pause });
+    else if (timedOut) noteFixedWait(record, service.arn, { fromMs, untilMs });
   }
 }
 

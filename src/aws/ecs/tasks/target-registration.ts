@@ -1,4 +1,5 @@
 import { addMs, pushDue } from '../../../base/common/index.ts';
+import { noteFixedWait } from '../../../base/events/index.ts';
 import { serviceMessages } from '../messages.ts';
 import type { DeploymentState, ServiceState, TaskState } from '../model.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
@@ -103,10 +104,9 @@ export function stopWhenDrained(
     return context.runtime.stop(task.id);
   }
   task.lastStatus = 'DEACTIVATING';
-  pushDue(context.state.due, addMs(context.nowMs, delayMs), {
-    type: 'stop-drained',
-    task: task.id,
-  });
+  const untilMs = addMs(context.nowMs, delayMs);
+  noteFixedWait(context.record, service.arn, { fromMs: context.nowMs, untilMs });
+  pushDue(context.state.due, untilMs, { type: 'stop-drained', task: task.id });
 }
 
 function getRegisteredGroups({ startedAtMs, health }: TaskState): readonly string[] {

@@ -7,6 +7,7 @@ import {
   SECOND_MS,
   toObject,
 } from '../../../base/common/index.ts';
+import { noteFixedWait } from '../../../base/events/index.ts';
 import type { HealthStatus } from '../../task-runtime/index.ts';
 import { resetFailures } from '../deployments/failed-tasks.ts';
 import { stoppedReason } from '../messages.ts';
@@ -119,6 +120,7 @@ function handleFailedCheck(
     return judgeAt(addMs(nowMs, OVERTIME_POLL_MS));
   const judgment = early ?? judgeFailingStart(context, service, task, reason);
   if (judgment === 'wait') return judgeAt(addMs(nowMs, OVERTIME_POLL_MS));
+  noteFirstJudgment(context, task);
   const conclusive = judgment === 'conclusive' && { isConclusive: true as const };
   task.stop = { code: 'ServiceSchedulerInitiated', reason, isFailure: true, ...conclusive };
   setTaskPhase(state, task, 'unhealthy');
@@ -135,7 +137,16 @@ export function getGraceMs({ request }: ServiceState): number {
   return (asNumber(request['healthCheckGracePeriodSeconds']) ?? 0) * SECOND_MS;
 }
 
+/** Grace periods, check intervals and the settle time decide when a task is first judged. */
+function noteFirstJudgment({ state, record, nowMs }: SchedulerContext, task: TaskState): void {
+  const service = findOwningService(state, task);
+  if (service === undefined || task.hasCounted || task.startedAtMs === null) return;
+  noteFixedWait(record, service.arn, { fromMs: task.startedAtMs, untilMs: nowMs });
+}
+
 export function markTaskHealthy(context: SchedulerContext, task: TaskState): void {
+  // How soon health checks pass depends on the application.
+  if (task.health === null) noteFirstJudgment(context, task);
   setTaskPhase(context.state, task, 'counting');
   task.hasCounted = true;
   const service = findOwningService(context.state, task);

@@ -87,7 +87,10 @@ export function withSignalWait(
         const event = waitForSignals(update(request), request, [
           getRollingWait(rolling, request, signals),
         ]);
-        return isWaiting ? event : addPauses(event, getPauseSeconds(rolling, request));
+        if (isWaiting) return event;
+        const seconds = getPauseSeconds(rolling, request);
+        signals.notePause?.(request.logicalId, seconds);
+        return addPauses(event, seconds);
       },
     }),
   };

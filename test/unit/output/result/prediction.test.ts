@@ -8,6 +8,7 @@ import {
   toRfc3339,
 } from '../../../../src/base/common/index.ts';
 import { buildPrediction, type StackResult } from '../../../../src/output/result/index.ts';
+import type { Schedule, ScheduledResource } from '../../../../src/output/result/schedule.ts';
 
 // How long an operation is expected to take on AWS, and which resources take that time.
 
@@ -29,6 +30,27 @@ function run(verdict: StackResult['verdict'], events: readonly EventRow[], faili
     })),
     failure: failing === undefined ? null : { logicalId: failing, reason: '', then: null },
   } as unknown as StackResult;
+}
+
+/** A hang ends with a timeout, which is a fixed wait. */
+function buildSchedule({ verdict, events }: StackResult): Schedule {
+  const [fromMs = 0, untilMs = 0] = events
+    .filter(({ logicalId }) => logicalId === 'A')
+    .map(({ at }) => Date.parse(at));
+  const fixedWaits = verdict === 'would-hang' ? [{ fromMs, untilMs }] : [];
+  const resource = {
+    dependsOn: [],
+    explicitDependsOn: [],
+    fixedWaits: [],
+    pauses: [],
+    pausedMinutes: 0,
+  };
+  const resources = new Map<string, ScheduledResource>([
+    ['A', { ...resource, fixedWaits }],
+    ['B', { ...resource, dependsOn: ['A'] }],
+    ['Gateway', { ...resource, dependsOn: ['Vpc'] }],
+  ]);
+  return { resources, timeouts: [] };
 }
 
 const cases: readonly (readonly [string, StackResult, string])[] = [
@@ -107,18 +129,17 @@ const cases: readonly (readonly [string, StackResult, string])[] = [
 ];
 
 test('prediction: the critical path is traced back from the last resource to finish', () => {
-  const { criticalPath, express } = buildPrediction(
-    run('stable', [
-      [0, 'web', 'CREATE_IN_PROGRESS'],
-      [0, 'Vpc', 'CREATE_IN_PROGRESS'],
-      [0, 'Role', 'CREATE_IN_PROGRESS'],
-      [13_000, 'Vpc', 'CREATE_COMPLETE'],
-      [13_000, 'Gateway', 'CREATE_IN_PROGRESS'],
-      [18_000, 'Role', 'CREATE_COMPLETE'],
-      [118_000, 'Gateway', 'CREATE_COMPLETE'],
-      [118_000, 'web', 'CREATE_COMPLETE'],
-    ]),
-  );
+  const result = run('stable', [
+    [0, 'web', 'CREATE_IN_PROGRESS'],
+    [0, 'Vpc', 'CREATE_IN_PROGRESS'],
+    [0, 'Role', 'CREATE_IN_PROGRESS'],
+    [13_000, 'Vpc', 'CREATE_COMPLETE'],
+    [13_000, 'Gateway', 'CREATE_IN_PROGRESS'],
+    [18_000, 'Role', 'CREATE_COMPLETE'],
+    [118_000, 'Gateway', 'CREATE_COMPLETE'],
+    [118_000, 'web', 'CREATE_COMPLETE'],
+  ]);
+  const { criticalPath, express } = buildPrediction(result, buildSchedule(result));
   const steps = criticalPath.map(({ logicalId, seconds }) => `${logicalId} ${seconds}`);
   assert.deepEqual([...steps, express], ['Vpc 13', 'Gateway 105', undefined]);
 });
@@ -143,7 +164,7 @@ test('prediction: Express mode reports CREATE_COMPLETE even if a service never s
 
 for (const [name, result, expected] of cases) {
   test(`prediction: ${name}`, () => {
-    const { minutes, dominatedBy } = buildPrediction(result);
+    const { minutes, dominatedBy } = buildPrediction(result, buildSchedule(result));
     assert.equal(`${minutes.low} to ${minutes.high}: ${dominatedBy}`, expected);
   });
 }
