@@ -116,6 +116,7 @@ const PRINTERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^features\/stacks\/exec/, ['exec']],
   [/^features\/stacks\/logs/, ['logs']],
   [/^features\/serve\//, ['serve']],
+  [/^features\/project\//, ['deploy', 'diff']],
   [/^features\/stacks\/(delete|names\/)/, ['delete']],
   [
     /^features\/stacks\/(apply-fix|rewrite-files|merge-fixes)|^base\/findings\/withheld-fixes/,
