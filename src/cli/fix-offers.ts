@@ -6,7 +6,7 @@ import { localizeCommands } from './invocation.ts';
 import type { Terminal } from './terminal.ts';
 
 /** The commands that run again to find the fix. */
-const APPLYING_COMMANDS = ['check'];
+const APPLYING_COMMANDS = ['check', 'deploy'];
 /** An assignment, a URL with a user, or text that a terminal cannot show. */
 const UNPRINTABLE = /^(--[\w-]+=)?(?!--)[^=]*=|:\/\/[^/]*@|\p{C}/u;
 
@@ -16,7 +16,7 @@ export function listFixOffers(
   argv: readonly string[],
   terminal: Terminal,
 ): string[] {
-  const readsFiles = !argv.some((arg) => arg === '-' || /^--assembly(=|$)/.test(arg));
+  const readsFiles = !argv.some((arg) => arg === '-' || /^--(assembly|change-set)(=|$)/.test(arg));
   if (!APPLYING_COMMANDS.includes(argv[0] ?? '') || !readsFiles) return [];
   if (argv.some((arg) => /^--apply(=|$)/.test(arg))) return [];
   const fixes = listWritableFixes(result);

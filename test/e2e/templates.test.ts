@@ -37,7 +37,10 @@ for (const [name, { status, code }] of Object.entries(OUTCOMES)) {
     const ran = run(buildArgs(name, createTempDir(t)));
     assert.equal(ran.code, code, ran.stderr);
     const golden = join(ROOT, 'test/e2e/golden', `${name}.txt`);
-    const text = `${ran.stderr}--- result\n${ran.stdout}`;
+    const text = `${ran.stderr}--- result\n${ran.stdout}`.replace(
+      /(?<=--state-dir )('.*?'|\S+)/g,
+      'STATE',
+    );
     assertGoldenFile(golden, existsSync(golden) ? readFileSync(golden, 'utf8') : '', text);
   });
 }

@@ -30,6 +30,15 @@ for (const option of ['--apply', '--fix']) {
   });
 }
 
+test('deploy offers a command that applies the fix of a saved stack', (t) => {
+  const folder = writeProject(t, SAMPLE);
+  const { stdout } = overcast(['deploy', 'web.yml', '--runtime', 'simulation'], folder);
+  const [, command = ''] = /^1 fix available: overcast-cfn (.*)$/m.exec(stdout) ?? [];
+  assert.equal(command, 'deploy web.yml --runtime simulation --apply');
+  overcast(command.split(' '), folder);
+  assert.equal(overcast(['check'], folder).code, 0);
+});
+
 test('the offer of a fix does not repeat a value that can be secret', (t) => {
   const { stdout } = overcast(['check', '--tags=Token=hunter2'], writeProject(t, SAMPLE));
   assert.match(stdout, /^1 fix available: add --apply to the command$/m);
