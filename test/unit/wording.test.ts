@@ -31,6 +31,7 @@ const EXCEPTIONS: Record<string, string> = {
   'features/check/explain/causes/add-causes.ts': 'duplicates share a search',
   'features/explain/observed-losses.ts': 'merges duplicates',
   'features/explain/trail-evidence.ts': 'the notes in saved evidence',
+  'features/stacks/run-plans.ts': "CloudFormation's message",
   'input/language/placeholders/alternatives.ts': "a parameter's name",
   'input/language/placeholders/ids.ts': "a parameter's name",
   'output/render/brief/findings.ts': 'omits text that is already printed',

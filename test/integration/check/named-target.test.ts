@@ -42,7 +42,7 @@ function createAssembly(folder: string, templates: Record<string, string>) {
     ...Object.fromEntries(
       Object.entries(templates).map(([name, text]) => [`${folder}/${name}.json`, text]),
     ),
-    [`${folder}/cdk.out`]: "{}",
+    [`${folder}/cdk.out`]: '{}',
     [`${folder}/manifest.json`]: JSON.stringify({ version: '36.0.0', artifacts }),
   };
 }
