@@ -361,7 +361,8 @@ IMAGE-NOT-PULLED:
   files:
     scenario.yml: |
       images:
-        shop/web:v1: { pull: not-found }
+        shop/web:v1: { pull: not-found } #f
+        shop/web:1: { pull: ok } #c
   container: |
     Image: shop/web:v1 #f
     Image: shop/web:1 #c
