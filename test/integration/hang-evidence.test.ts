@@ -1,19 +1,16 @@
 // @slow
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { MINUTE_MS } from '../../src/base/common/index.ts';
 import { type DeployRequest, deploy } from '../../src/index.ts';
 import { REPORTS, renderResult } from '../../src/output/render/index.ts';
-
-const root = mkdtempSync(join(tmpdir(), 'overcast-cfn-'));
-after(() => rmSync(root, { recursive: true }));
+import { createTempDir } from '../support/command.ts';
 
 /** Returns a function that deploys an image to one stack. The image `sick` never gets healthy. */
-function createProject(configuration = '{}') {
-  const folder = mkdtempSync(join(root, 'project-'));
+function createProject(t: TestContext, configuration = '{}') {
+  const folder = createTempDir(t);
   const [target, scenario] = [join(folder, 'web.yml'), join(folder, 'scenario.yml')];
   writeFileSync(scenario, 'images: { sick: { healthcheck: fail } }');
   return async (image: string, options: Partial<DeployRequest> = {}) => {
@@ -51,8 +48,8 @@ function listTaskTones(html: string): string[] {
   );
 }
 
-test('a hang says what repeats, and marks the time that was skipped', async () => {
-  const { service, text, verbose, html } = await createProject()('sick');
+test('a hang says what repeats, and marks the time that was skipped', async (t) => {
+  const { service, text, verbose, html } = await createProject(t)('sick');
   assert.equal(service.skippedRetries?.length, 1);
   assert.equal(service.skippedRetries?.[0]?.to, service.at);
   for (const output of [text, html])
@@ -64,23 +61,23 @@ test('a hang says what repeats, and marks the time that was skipped', async () =
   assert(!listTaskTones(html).includes('good'));
 });
 
-test('an update that hangs counts only the new tasks as healthy', async () => {
-  const deployImage = createProject();
+test('an update that hangs counts only the new tasks as healthy', async (t) => {
+  const deployImage = createProject(t);
   await deployImage('well');
   assert.match((await deployImage('sick')).text, /0 of 1 new tasks healthy; 3 tasks failed/);
 });
 
 for (const limit of [{ stabilizeTimeoutMs: 60 * MINUTE_MS }, { timeoutInMinutes: 60 }]) {
-  test(`every retry is counted without fail-fast and with ${Object.keys(limit)}`, async () => {
-    const { service, html } = await createProject()('sick', { failFast: false, ...limit });
+  test(`every retry is counted without fail-fast and with ${Object.keys(limit)}`, async (t) => {
+    const { service, html } = await createProject(t)('sick', { failFast: false, ...limit });
     assert.equal(service.skippedRetries, undefined);
     assert(Math.max(...service.tasks.map(({ alike }) => alike)) > 20);
     assert(!listTaskTones(html).includes('good'));
   });
 }
 
-test('a blocked update does not list the events of its rollback', async () => {
-  const deployImage = createProject('{ MaximumPercent: 150, MinimumHealthyPercent: 100 }');
+test('a blocked update does not list the events of its rollback', async (t) => {
+  const deployImage = createProject(t, '{ MaximumPercent: 150, MinimumHealthyPercent: 100 }');
   await deployImage('well');
   const { service, text, verbose } = await deployImage('next');
   assert.equal(service.deployments[0]?.rolloutState, 'IN_PROGRESS');

@@ -97,7 +97,12 @@ for (const { when, lifetimes, seenAt, expected } of rows) {
 }
 
 test("a task that another service's local problem stopped before it started is not evidence", () => {
-  const task = { deployment: 'd', startedAtMs: null, stopCode: 'ServiceSchedulerInitiated' };
+  const task = {
+    deployment: 'd',
+    startedAtMs: null,
+    stopCode: 'ServiceSchedulerInitiated',
+    containers: [],
+  };
   const view = {
     serviceArn: 'api',
     deployments: [],
