@@ -5,7 +5,8 @@ import type { CheckRequest, Progress } from '../features/index.ts';
 import { sanitizeText } from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
 import type { CheckFlags } from './flags.ts';
-import { isText } from './print-result.ts';
+import { describeIgnoredOptions, noteIgnoredOptions } from './ignored-options.ts';
+import { createNotePrinter, isText } from './print-result.ts';
 import { omitUndefined } from './requests.ts';
 import { runAndApply, runStacks, runWatchedStacks } from './run-stacks.ts';
 
@@ -22,18 +23,22 @@ export async function runCheck(directory: string, given: CheckFlags, context: Cl
   if (flags.init) {
     const file = await (await context.loadApp()).initProject(request);
     const { stdout, stderr } = context.terminal;
+    const note = createNotePrinter(flags, context.terminal);
+    for (const text of describeIgnoredOptions({ flags })) note(text);
     (isText(flags) ? stdout : stderr).write(`Wrote ${sanitizeText(file)}\n`);
     return;
   }
-  // Documents and reports list every stack.
-  const isPartial = flags.onlyNew && isText(flags) && flags.report === undefined;
-  const check = (app: App, progress: Progress) =>
-    app.check({ ...request, ...progress, ...(isPartial && { onlyAffected: true }) });
-  if (flags.apply !== undefined) {
-    return runAndApply(flags.apply, directory, flags, context, (app, progress) =>
-      app.check({ ...request, ...progress }),
-    );
-  }
+  // Documents, reports and fixes cover every stack.
+  const isPartial = flags.onlyNew && isText(flags) && (flags.report ?? flags.apply) === undefined;
+  const check = async (app: App, progress: Progress) => {
+    const outcome = await app.check({
+      ...request,
+      ...progress,
+      ...(isPartial && { onlyAffected: true }),
+    });
+    return noteIgnoredOptions(outcome, { flags }, progress);
+  };
+  if (flags.apply !== undefined) return runAndApply(flags.apply, directory, flags, context, check);
   if (!flags.watch) return runStacks(directory, flags, context, check);
   // The `watch` settings of a `cdk.json` in the working directory exclude what its app writes.
   const sources =

@@ -20,6 +20,7 @@ import type {
   RunFlags,
   ValidateFlags,
 } from './flags.ts';
+import { noteIgnoredOptions } from './ignored-options.ts';
 import { localizeResult } from './invocation.ts';
 import {
   createNotePrinter,
@@ -46,6 +47,7 @@ import {
   toValidateRequest,
 } from './requests.ts';
 import { toServiceExplainRequest } from './service-request.ts';
+import { hasCdkJson } from './target-arguments.ts';
 import type { Terminal } from './terminal.ts';
 
 type DisplayFlags = OutputFlags & Pick<RunFlags, 'progress' | 'report'>;
@@ -53,15 +55,22 @@ type DisplayFlags = OutputFlags & Pick<RunFlags, 'progress' | 'report'>;
 export async function runDeploy(args: readonly string[], flags: DeployFlags, context: CliContext) {
   const stored = toExecuteRequest(args, flags);
   if (stored !== undefined) {
-    return runStacks(stored.changeSet, flags, context, (app, progress) =>
-      app.executeChangeSet({ ...stored, ...progress }),
+    return runStacks(stored.changeSet, flags, context, async (app, progress) =>
+      noteIgnoredOptions(
+        await app.executeChangeSet({ ...stored, ...progress }),
+        { flags },
+        progress,
+      ),
     );
   }
   const request = toDeployRequest(args, flags);
   const input = await readInput(request.base === '-' ? '-' : request.target, context.terminal);
   const command = omitApply(context.argv, flags.apply);
-  const deploy = (app: App, progress: Progress) =>
-    app.deploy({ ...request, ...input, ...progress, command });
+  const mayRunApp = flags.app !== undefined || request.target === '' || hasCdkJson(request.target);
+  const deploy = async (app: App, progress: Progress) => {
+    const outcome = await app.deploy({ ...request, ...input, ...progress, command });
+    return noteIgnoredOptions(outcome, { flags, mayRunApp }, progress);
+  };
   const target = request.target || '.';
   if (flags.apply !== undefined) return runAndApply(flags.apply, target, flags, context, deploy);
   if (!flags.watch) return runStacks(target, flags, context, deploy);

@@ -28,11 +28,13 @@ interface Container {
   readonly name: string;
   /** The keys that select its image. The first is for display, and each can contain `UNKNOWN`. */
   readonly images: readonly [string, ...string[]];
+  /** Undefined if the command is unknown. */
+  readonly readCommand: (() => string) | undefined;
 }
 
 interface UnusedEntry {
   readonly path: readonly string[];
-  readonly kind: 'image' | 'container';
+  readonly kind: 'image' | 'container' | 'command';
   readonly candidates: readonly string[];
   readonly suggestion: string | undefined;
   readonly isMistake: boolean;
@@ -57,8 +59,12 @@ export function reviewScenarioImages(
   const undescribed = containers.filter((one) => !keys.some((key) => selects(key, one)));
   const entries = Object.entries(images).flatMap(([key, behavior]): readonly UnusedEntry[] => {
     if (isUsed(key)) {
-      const names = select(key).map(({ name }) => name);
-      return listUnusedContainers(key, Object.keys(behavior.containers ?? {}), names, isPartial);
+      const users = select(key);
+      const names = users.map(({ name }) => name);
+      return [
+        ...listUnusedContainers(key, Object.keys(behavior.containers ?? {}), names, isPartial),
+        ...listUnusedCommands(key, Object.keys(behavior.commands ?? {}), users),
+      ];
     }
     const suggestion = suggestImage(key, undescribed, isPartial);
     const isIdle =
@@ -83,12 +89,12 @@ function listContainers(stacks: readonly StackTarget[]) {
   const views = stacks.map(toImageStack);
   const listed = views.map((view) => ({ view, ...listStackContainers(files, view, views) }));
   const containers = listed.flatMap(({ view: { builds = {}, givenImages = [] }, containers }) =>
-    containers.map(({ name, logicalId, image: { text } }): Container => {
+    containers.map(({ name, logicalId, image: { text }, readCommand }): Container => {
       const asset = builds[text.slice(text.lastIndexOf(':') + 1)]?.name;
       const given = givenImages
         .filter((one) => one.logicalId === logicalId && one.container === name)
         .map(({ image }) => image);
-      return { name, images: [asset ?? text, text, ...given] };
+      return { name, images: [asset ?? text, text, ...given], readCommand };
     }),
   );
   const hasTransform = stacks.some(({ template }) => template.body['Transform'] !== undefined);
@@ -155,8 +161,25 @@ function listUnusedContainers(
     });
 }
 
+/** Never a mistake, because a task that runs outside the templates can override its command. */
+function listUnusedCommands(
+  image: string,
+  keys: readonly string[],
+  containers: readonly Container[],
+): readonly UnusedEntry[] {
+  if (keys.length === 0 || containers.length === 0) return [];
+  const commands = containers.map(({ readCommand }) => readCommand?.() ?? UNKNOWN);
+  return keys
+    .filter((key) => !commands.some((command) => canMatch(key, command)))
+    .map((key) => {
+      const path = [image, 'commands', key];
+      return { path, kind: 'command', candidates: [], suggestion: undefined, isMistake: false };
+    });
+}
+
 function describeEntry({ path, kind }: UnusedEntry): string {
-  return `The scenario entry images.${path.join('.')} matches no ${kind}`;
+  const subject = kind === 'command' ? 'EntryPoint and Command of the templates' : kind;
+  return `The scenario entry images.${path.join('.')} matches no ${subject}`;
 }
 
 function toFinding(entry: UnusedEntry & { readonly span: SourceSpan }, stackName: string): Finding {

@@ -25,7 +25,8 @@ export async function addUnusedScenarioWarnings(
   );
   // Most scenarios name only images that ran, and need no search of the templates.
   const entries = Object.entries(scenario?.images ?? {});
-  if (entries.every(([key, { containers }]) => pulled.includes(key) && !containers)) return reports;
+  if (entries.every(([key, one]) => pulled.includes(key) && !one.containers && !one.commands))
+    return reports;
   const { reviewScenarioImages } = await import('../checks/unused-scenario.ts');
   const { findings, notes } = reviewScenarioImages(input, {
     stacks: targets,

@@ -72,11 +72,24 @@ export async function runCheck(workspace: Workspace, input: CheckRequest): Promi
   const request = selectOnlyEnvironment(found, given) ?? given;
   const loaded = request === given ? found : await STAGES.load(request);
   validateSelection(loaded.project, request);
+  noteMissingApp(loaded, request);
   const check = (outdir: string) => checkProject(workspace, loaded, request, outdir);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.
   const needsDirectory =
     request.base !== undefined || loaded.project.apps.some((app) => !app.isAssembly);
   return needsDirectory ? withTemporaryDirectory(check) : check(devNull);
+}
+
+/** A base or another environment can have an app that this version lacks. */
+function noteMissingApp({ project }: LoadedProject, request: CheckRequest): void {
+  const { base, allEnvironments, context = {}, allowAppCredentials, note } = request;
+  if (project.apps.length > 0 || base !== undefined || allEnvironments) return;
+  const given = {
+    '--context': Object.keys(context).length > 0,
+    '--allow-app-credentials': allowAppCredentials && request.synthesize !== false,
+  };
+  for (const [option, isGiven] of Object.entries(given))
+    if (isGiven) note?.(`note: ${option} has no effect because no CDK app runs`);
 }
 
 /** Runs the stages from `open` to `conclude`. */

@@ -10,7 +10,7 @@ import {
 } from '../../base/common/index.ts';
 import { parseYamlDocument } from '../template/index.ts';
 
-/** A reference from a scenario to a template resource. */
+/** A reference from a scenario to a resource or a parameter of a template. */
 export interface ScenarioReference {
   readonly key: string; // world.create_times
   readonly name: string;
@@ -33,6 +33,9 @@ export function listScenarioReferences(source: string, file: string): readonly S
       ? []
       : [{ key: `world.${path[0]}`, name, isLogicalId, span: locate(['world', ...path]) }];
   return [
+    ...Object.keys(toObject(getMember(body, 'parameters'))).map((name) => {
+      return { key: 'parameters', name, isLogicalId: true, span: locate(['parameters', name]) };
+    }),
     ...listContainerServices(toObject(getMember(body, 'images'))).map(({ name, path }) => {
       return { key: 'images', name, isLogicalId: true, span: locate(['images', ...path]) };
     }),

@@ -38,6 +38,14 @@ for (const args of [DEPLOY, ['check']]) {
     assert.match(warnings[0]?.title ?? '', /containers\.cron matches no container$/);
   });
 
+  test(`${args[0]} notes the keys that match no command`, (t) => {
+    const files = { 'web.yml': toStack('shop/orders:1, EntryPoint: [npm], Command: [run, web]') };
+    const commands = { 'npm run web': {}, 'npm *': {}, 'run web': {} };
+    const { warnings, stderr } = run(t, args, { 'shop/orders:1': { commands } }, files);
+    assert.deepEqual(warnings, []);
+    assert.deepEqual(stderr.match(/commands\..* matches no/g), ['commands.run web matches no']);
+  });
+
   test(`${args[0]} only notes the other entries of a shared scenario`, (t) => {
     const { warnings, stderr } = run(t, args, { 'shop/orders:1': {}, 'shop/orders:2': {} });
     assert.deepEqual(warnings, []);
@@ -57,6 +65,21 @@ test('an entry is used if any stack has its image', (t) => {
   const { warnings, stderr } = run(t, ['check'], { 'shop/orders:2': {} }, files);
   assert.deepEqual(warnings, []);
   assert.doesNotMatch(stderr, /matches no/);
+});
+
+test('a parameter of the scenario is used if any stack declares it', (t) => {
+  const files = {
+    'jobs.yml': `Parameters: { Size: { Type: String } }\n${toStack('shop/orders:2')}`,
+    'scenario.yml': 'parameters: { Size: 1, Other: 2 }',
+  };
+  const { stderr } = run(t, ['check'], {}, files);
+  assert.deepEqual(stderr.match(/parameters refers to "\w+"/g), ['parameters refers to "Other"']);
+});
+
+test('check notes the options for an app in a project that has none', (t) => {
+  const { stderr } = run(t, ['check', '-c', 'a=b', '--allow-app-credentials'], {});
+  const options = stderr.match(/\S+(?= has no effect because no CDK app runs)/g);
+  assert.deepEqual(options, ['--context', '--allow-app-credentials']);
 });
 
 test('an entry can be for an environment that is not checked', (t) => {

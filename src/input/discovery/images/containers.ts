@@ -60,6 +60,8 @@ export interface StackContainer {
   readonly template: string;
   /** The container ports that are known before deployment. */
   readonly ports?: readonly string[];
+  /** Reads the entry point and command on one line. Set for a task definition of a template. */
+  readonly readCommand?: () => string;
   /** Whether App Runner takes its image from a private repository of Amazon ECR. */
   readonly needsEcr?: boolean;
   /** Set for a container of a task definition file: its image as written, and as simulated. */
@@ -259,13 +261,25 @@ function listContainers(
   if (type !== 'AWS::ECS::TaskDefinition') return [];
   const definitions = visit.selectBranch(properties['ContainerDefinitions']);
   return (Array.isArray(definitions) ? definitions : [undefined]).flatMap((item) => {
-    const { Name: name, Image: image, PortMappings, Ref } = toObject(visit.selectBranch(item));
+    const definition = visit.selectBranch(item);
+    const { Name: name, Image: image, PortMappings, Ref } = toObject(definition);
     const ports = [visit.selectBranch(PortMappings) ?? []]
       .flat()
       .map((mapping) => visit.evaluate(toObject(mapping)['ContainerPort']).text)
       .filter((port) => /^\d+$/.test(port));
-    return Ref === 'AWS::NoValue' ? [] : { ...toContainer(name, image), ports };
+    const readCommand = () => readCommandLine(toObject(definition), visit);
+    return Ref === 'AWS::NoValue' ? [] : { ...toContainer(name, image), ports, readCommand };
   });
+}
+
+/** A list with a function in it is unknown as a whole, because an item can be absent. */
+function readCommandLine(
+  { Name, EntryPoint = [], Command = [] }: JsonObject,
+  visit: Visit,
+): string {
+  const words = [EntryPoint, Command].flatMap((list) => visit.selectBranch(list) ?? [null]);
+  const isKnown = Name !== undefined && words.every((word) => typeof word !== 'object');
+  return isKnown ? words.join(' ') : UNKNOWN;
 }
 
 function openNested(

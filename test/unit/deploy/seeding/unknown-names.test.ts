@@ -34,6 +34,25 @@ const rows: {
     world: 'not_empty: [Assets]',
     expected: [/:2:15: world\.not_empty refers to "Assets", .*\. The entry has no effect\.$/],
   },
+  ...['not_empty: [Cluster]', 'pauses: { Cluster: {} }', 'signals: { Cluster: 1 }'].map(
+    (world) => ({
+      what: `the wrong type of resource in ${world}`,
+      world,
+      expected: [/:2:\d+: world\.\w+ does not apply to the AWS::ECS::Cluster "Cluster"/],
+    }),
+  ),
+  {
+    what: 'a creation time for a service',
+    world: 'create_times: { Web: 4m }\n  pauses: { Web: {} }',
+    template: `${RESOURCES}  Web: { Type: AWS::ECS::Service }\n`,
+    expected: [/world\.create_times does not apply to the AWS::ECS::Service "Web"/],
+  },
+  {
+    what: 'a misspelled parameter',
+    world: '{}\nparameters: { Size: 1, Cuont: 2 }',
+    template: `Parameters: { Size: {}, Count: {} }\n${RESOURCES}`,
+    expected: [/:3:\d+: parameters refers to "Cuont", .* Did you mean "Count"\?$/],
+  },
   {
     what: 'a misspelled cluster',
     world: 'running_tasks: [{ cluster: Clster, task_definition: job }]',
