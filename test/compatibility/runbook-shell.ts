@@ -61,7 +61,7 @@ export async function runCli(
   const result = { exitCode: 0, output: '' };
   const stream = { write: (chunk: string) => (result.output += chunk) };
   const context = {
-    terminal: { stdout: stream, stderr: stream },
+    terminal: { stdout: stream, stderr: stream, env: {} },
     setExitCode: (code: number) => (result.exitCode = code),
   };
   const program = new Command().exitOverride().hook('preAction', (_, command) => {
