@@ -20,6 +20,8 @@ interface ScenarioUse {
   readonly isPartial: boolean;
   /** Set if the stacks are a whole project, so that no other stack shares the scenario. */
   readonly isProject?: boolean;
+  /** Set if the stacks keep the scenario, so that it can describe a later version of an image. */
+  readonly isSaved?: boolean;
   /** The stack that gets the findings. */
   readonly stackName: string;
 }
@@ -70,7 +72,8 @@ export function reviewScenarioImages(
     const isIdle =
       use.isProject === true && !isPartial && containers.length > 0 && !keys.some(isUsed);
     const candidates = containers.map((one) => one.images[0]);
-    const isMistake = suggestion !== undefined || isIdle;
+    const isLater = use.isSaved === true && candidates.some((one) => isOtherVersion(key, one));
+    const isMistake = (suggestion !== undefined && !isLater) || isIdle;
     return [{ path: [key], kind: 'image', candidates, suggestion, isMistake }];
   });
   if (entries.length === 0) return { findings: [], notes: [] };
@@ -99,6 +102,11 @@ function listContainers(stacks: readonly StackTarget[]) {
   );
   const hasTransform = stacks.some(({ template }) => template.body['Transform'] !== undefined);
   return { containers, isComplete: !hasTransform && listed.every((one) => one.isComplete) };
+}
+
+function isOtherVersion(key: string, image: string): boolean {
+  const repository = toRepository(key);
+  return key !== repository && repository === toRepository(image);
 }
 
 function selects(key: string, { images }: Container): boolean {

@@ -32,6 +32,7 @@ export async function addUnusedScenarioWarnings(
     stacks: targets,
     otherImages: pulled,
     isPartial: request.stacks.length > 0,
+    isSaved: !request.ephemeral,
     stackName: first.result.stackName,
   });
   for (const note of notes) request.note?.(note);

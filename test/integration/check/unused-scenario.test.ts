@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { createTempDir, overcastJson } from '../../support/command.ts';
 import { CLUSTER, toFargateService } from '../../support/deployed-text.ts';
 
-const DEPLOY = ['deploy', 'web.yml'];
+const DEPLOY = ['deploy', 'web.yml', '--ephemeral'];
 const toStack = (image: string) => CLUSTER + toFargateService({ container: `Image: ${image}` });
 
 function run(t: TestContext, args: readonly string[], images: object, files: object = {}) {
@@ -52,6 +52,13 @@ for (const args of [DEPLOY, ['check']]) {
     assert.match(stderr, /note: .*images\.shop\/orders:2 matches no image/);
   });
 }
+
+test('a saved stack can have an entry for a later version of its image', (t) => {
+  const { warnings, stderr } = run(t, ['deploy', 'web.yml'], { 'shop/orders:2': {} });
+  assert.deepEqual(warnings, []);
+  assert.match(stderr, /note: .*images\.shop\/orders:2 matches no image/);
+  assert.equal(run(t, ['deploy', 'web.yml'], { 'shop/orders': {} }).warnings.length, 1);
+});
 
 test('an unrelated entry is a warning only for a whole project', (t) => {
   assert.equal(run(t, ['check'], { 'billing:1': {} }).warnings.length, 1);
