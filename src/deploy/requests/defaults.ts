@@ -77,7 +77,11 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly skipsSuppression?: true;
   /** Set for the base of an update, which is either taken as `deployed` or `examined` for findings. */
   readonly baseRole?: 'deployed' | 'examined';
-  /** How the new version's images behaved in containers, which outranks what their files suggest. */
+  /**
+   * How the new version's images behaved in containers, which outranks what their files suggest.
+   *
+   * @internal
+   */
   readonly startedImages?: StartedImages;
   /** Set if the caller runs the containers. Without `startedImages`, they are assumed to work. */
   readonly precedesStarts?: true;

@@ -6,4 +6,5 @@ export * from './omit-progress.ts';
 export type * from './operations.ts';
 export type * from './outcomes.ts';
 export type * from './queries.ts';
+/** @internal */
 export * from './starts.ts';
