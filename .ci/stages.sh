@@ -2,7 +2,7 @@
 # Stages for .ci/run. Each takes a name and a command, which can be a function.
 #
 #   run         runs now and prints its output as it comes
-#   enqueue     joins the background queue
+#   download    joins the background queue
 #   overlap     joins the background queue at the lowest priority; the command must be a program
 #   beside      starts now in the background, outside the queue
 #   wait_for    takes only the name of a background stage, waits for it, and prints its output
@@ -41,14 +41,14 @@ run() {
   await_stage "$index"
 }
 
-enqueue() {
+download() {
   local index=${#stage_names[@]}
   start_stage "$queue_end" log "$@"
   queue_end=${stage_groups[index]}
 }
 
 overlap() {
-  enqueue "$1" nice -n 19 "${@:2}"
+  download "$1" nice -n 19 "${@:2}"
 }
 
 beside() {

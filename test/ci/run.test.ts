@@ -8,10 +8,10 @@ import { ROOT } from '../support/root.ts';
 
 // Prints each stage in place of running it. stages.test.ts tests the real functions.
 const STAGES = `node() { echo "node $*"; }
-run() { if [[ $(type -t "$2") == function ]]; then echo "$1: $("\${@:2}")"; else enqueue "$@"; fi; }
-enqueue() { echo "$1: \${*:2}"; }
-overlap() { enqueue "$@"; }
-beside() { enqueue "$@"; }
+run() { if [[ $(type -t "$2") == function ]]; then echo "$1: $("\${@:2}")"; else download "$@"; fi; }
+download() { echo "$1: \${*:2}"; }
+overlap() { download "$@"; }
+beside() { download "$@"; }
 wait_for() { echo "wait_for $1"; }
 exit_if_failed() { :; }
 finish() { echo finish; }

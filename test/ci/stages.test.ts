@@ -39,7 +39,7 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
       t,
       `first() { echo early; await_file started; echo first >>order; }
       main() { echo 1 >started; await_file priority; echo late; }
-      enqueue first first
+      download first first
       overlap second sh -c 'echo second >>order; nice >priority'
       run main main
       finish`,
@@ -54,13 +54,13 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
     const { code, output } = await runStages(
       t,
       `side() { await_file started; echo aside; }
-      enqueue slow await_file released
+      download slow await_file released
       beside side side
       run start sh -c 'echo 1 >started'
       wait_for side
       run release sh -c 'echo 1 >released'
       wait_for slow
-      enqueue last true
+      download last true
       finish`,
     );
     assert.equal(code, 0, output);
@@ -76,9 +76,9 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
     ['run bad sh -c "exit 3"', '3'],
     ['overlap bad sh -c "exit 3"', '3'],
     ['beside bad sh -c "exit 3"', '3'],
-    ['enqueue bad no-such-program', '127'],
+    ['download bad no-such-program', '127'],
     ['steps() { false; true; }; run bad steps', '1'],
-    ['enqueue bad kill -KILL 0', 'killed'],
+    ['download bad kill -KILL 0', 'killed'],
   ]) {
     test(`the run continues and then fails after: ${stage}`, async (t) => {
       const { code, output, exists } = await runStages(
@@ -103,7 +103,7 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
   test('exit_if_failed stops the queue', async (t) => {
     const { code, read, exists } = await runStages(
       t,
-      `enqueue slow serve pid; enqueue queued touch queued
+      `download slow serve pid; download queued touch queued
       run wait await_file pid; run bad false; exit_if_failed; run next touch next`,
     );
     assert.equal(code, 1);
@@ -119,7 +119,7 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
         await_file pid; kill -TERM $$
         while :; do sleep 0.05 || true; done
       }
-      enqueue slow serve pid; run main main; finish`,
+      download slow serve pid; run main main; finish`,
     );
     assert.equal(code, 143);
     assert.match(output, /=== slow \(stopped\)/);
@@ -132,7 +132,7 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
       t,
       `signal_early() { [[ $1 != 'stage_groups[index]=$!' ]] || { await_file pid; kill -TERM $$; }; }
       set -T; trap 'signal_early "$BASH_COMMAND"' DEBUG
-      enqueue slow serve pid; finish`,
+      download slow serve pid; finish`,
     );
     assert.equal(code, 143);
     assertEnded(read('pid'));
