@@ -35,6 +35,7 @@ function isBlocked({ stackName, fromAssembly }: StackTarget, world: JsonObject):
   return !fromAssembly && toStrings(world['rolled_back']).includes(stackName);
 }
 
+/** Another account can have a healthy stack of the same name. */
 function adviseDeletion({ stackName, place }: StackTarget): string {
-  return `The rollback has deleted its resources, except those that it retained. To delete the stack, run: aws cloudformation delete-stack --stack-name ${quoteShellWord(stackName)} --region ${place.region}`;
+  return `The rollback has deleted its resources, except those that it retained. To delete the stack, run this with credentials for account ${place.accountId}: aws cloudformation delete-stack --stack-name ${quoteShellWord(stackName)} --region ${place.region}`;
 }
