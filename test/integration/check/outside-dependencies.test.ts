@@ -66,6 +66,15 @@ const store = (Name: JsonValue) => ({
     },
   }),
 });
+const toExporter = (suffix: string) => ({
+  'exporter.json': JSON.stringify({
+    Resources: { Queue: { Type: 'AWS::SQS::Queue' } },
+    Outputs: {
+      Url: { Value: 'x', Export: { Name: { 'Fn::Sub': `\${AWS::StackName}-${suffix}` } } },
+    },
+  }),
+  'overcast-cfn.yml': 'stacks: { service: { template: service.json } }',
+});
 const script = (line: string) => ({ 'setup.sh': `#!/bin/sh\n${line}\n` });
 const STORE = store('/shop/db-host');
 const OPEN_STORE = store({ 'Fn::Sub': `/\${Tier}/db-host` });
@@ -119,6 +128,18 @@ const CASES: readonly (readonly [string, Version, Version, RegExp])[] = [
     [read('/shop/db-host'), STORE],
     [read('/shop/db-host'), store('/shop/server')],
     /^warning .*removes it from store/,
+  ],
+  [
+    'does not attribute an import to an export that only shares the word "export"',
+    [set({ 'Fn::ImportValue': 'edge-export' }), toExporter('export')],
+    [set({ 'Fn::ImportValue': 'cluster-export' }), toExporter('export')],
+    /^note (?!.*exporter\.json)/s,
+  ],
+  [
+    'attributes an import to an export with its last words',
+    [{}, toExporter('queue-export')],
+    [set({ 'Fn::ImportValue': 'jobs-queue-export' }), toExporter('queue-export')],
+    /jobs-queue-export, which is assumed to exist It may come from exporter\.json/,
   ],
   [
     'only notes a sibling',

@@ -29,6 +29,8 @@ const SECRET_SUFFIX = /-[A-Za-z\d]{6}$/;
 /** AWS and the CDK provide these. */
 const PROVIDED =
   /^\/(aws\/(service|reference)|cdk-bootstrap|cdk\/exports)\/|^cdk-.+-container-assets-|^aws-cdk\/assets$|dummy-value/;
+/** Any name can have these words. */
+const GENERIC = /^\W*(export|output)s?\W*$/i;
 
 const keepKnown = (text: string | undefined) => (text?.includes('<') ? undefined : text);
 
@@ -57,6 +59,7 @@ function parseImage(id: string): Named {
 /** Whether enough of a name is known to say something about it. */
 export function isStated({ name }: Named): boolean {
   const known = name.replace(VARIABLE, '');
+  if (known !== name && GENERIC.test(known)) return false;
   return /^[\w/.+=@#:-]+$/.test(known) && /[a-z]/i.test(known) && !PROVIDED.test(name);
 }
 
