@@ -143,10 +143,13 @@ function toFinding(
   const path = ['Resources', logicalId, 'Properties', ...steps];
   const { use, effect } = WORDING[old.kind];
   const task = next ? `${use} ${next.value}` : `no longer ${use} ${old.value}`;
-  const application =
-    found === undefined
-      ? `${at.path} no longer has ${old.value}`
-      : `${at.path}${at.line > 0 ? `:${at.line}` : ''} ${found === old.value ? 'still' : 'now'} has ${found}`;
+  const time = found === old.value ? 'still' : 'now';
+  // Without a line, the name of the file is the route, and its text is not to be edited.
+  const present =
+    at.line > 0
+      ? `${at.path}:${at.line} ${time} has ${found}`
+      : `the application ${time} serves ${found} (from ${at.path})`;
+  const application = found === undefined ? `${at.path} no longer has ${old.value}` : present;
   const line = found === undefined && at.line > 0 ? ` (${at.path}:${at.line})` : '';
   const text = `In the base, both ${logicalId} and the application${line} had ${old.value}`;
   return {
