@@ -65,6 +65,7 @@ export {
   formatJsonValue,
   getAtPath,
   getMember,
+  getMemberInAnyCase,
   getOwnMember,
   isObject,
   isScalar,

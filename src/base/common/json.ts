@@ -105,6 +105,16 @@ export function getOwnMember(value: JsonValue | undefined, name: string): JsonVa
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
+/** Like `getMember`, but accepts a key that differs in case, as the handler of a task definition does. */
+export function getMemberInAnyCase(
+  value: JsonValue | undefined,
+  name: string,
+): JsonValue | undefined {
+  if (!isObject(value)) return undefined;
+  const isSame = (key: string) => key.toLowerCase() === name.toLowerCase();
+  return value[name] ?? value[Object.keys(value).find(isSame) ?? name];
+}
+
 /** Sets an own property, even if it is named `__proto__`. */
 export function setMember(object: JsonObject, name: string, value: JsonValue): void {
   if (name !== '__proto__') {

@@ -158,7 +158,7 @@ function toFinding(
   const isOwn = target?.stackName === stackName && service.stackName === stackName;
   const { byContainer = {}, all = [] } = target?.dockerfileChoices ?? {};
   const dockerfiles = Object.hasOwn(byContainer, name) ? (byContainer[name] ?? []) : all;
-  const key = path.includes('ContainerDefinitions') ? name : image;
+  const key = /ContainerDefinitions/i.test(`${path}`) ? name : image;
   const commands = dockerfiles.slice(0, COMMANDS_MAX).map((dockerfile) => {
     const options = ['--dockerfile', `${key}=${dockerfile}`];
     return formatCommand(options) ?? options.map(quoteShellWord).join(' ');

@@ -3,6 +3,7 @@
 import { isDeferredValue } from '../../aws/resources/index.ts';
 import {
   filterObjects,
+  getMemberInAnyCase,
   isEcsServiceType,
   isObject,
   type JsonObject,
@@ -150,9 +151,9 @@ export function findImages(
   { services, tasks }: Surroundings,
   at: Path,
 ): readonly ContainerImage[] {
-  const all = findValues(tasks, /\.Image(Identifier)?$/).map(({ stackName, path }) => {
+  const all = findValues(tasks, /\.Image(Identifier)?$/i).map(({ stackName, path }) => {
     const model = models.get(stackName);
-    const name = model && getModelValue(model, [...path.slice(0, -1), 'Name']);
+    const name = getMemberInAnyCase(model && getModelValue(model, path.slice(0, -1)), 'Name');
     return { stackName, path, name: String(name ?? path[1]) };
   });
   const targets = services.flatMap(({ properties }) => filterObjects(properties['LoadBalancers']));

@@ -2,7 +2,7 @@ import { findServiceTaskDefinition } from '../../analysis/lint/index.ts';
 import {
   filterObjects,
   getMember,
-  isObject,
+  getMemberInAnyCase,
   type JsonObject,
   type JsonValue,
   UserError,
@@ -84,15 +84,13 @@ export function listServiceImages({ resources }: StackModel): readonly Image[] {
       images.push({ unknown: `the template of ${logicalId} is not known until deployment` });
     }
     if (type === APP_RUNNER)
-      images.push(...listContainerImages([...listContainers({ type, properties })], logicalId));
+      images.push(...listContainerImages(listContainers({ type, properties }), logicalId));
     if (type !== 'AWS::ECS::Service') continue;
     const definition = findServiceTaskDefinition({ properties }, all);
     if (definition === undefined) {
       images.push({ unknown: `the task definition of ${logicalId} is not in the template` });
     } else {
-      images.push(
-        ...listContainerImages(definition.properties['ContainerDefinitions'], definition.logicalId),
-      );
+      images.push(...listContainerImages(listContainers(definition), definition.logicalId));
     }
   }
   return images;
@@ -103,19 +101,23 @@ export function listContainers({
   type,
   properties,
 }: Pick<ResourceModel, 'type' | 'properties'>): readonly JsonObject[] {
-  if (type === 'AWS::ECS::TaskDefinition') return filterObjects(properties['ContainerDefinitions']);
+  if (type === 'AWS::ECS::TaskDefinition') {
+    return filterObjects(getMemberInAnyCase(properties, 'ContainerDefinitions')).map((one) => ({
+      ...one,
+      Name: getMemberInAnyCase(one, 'Name') ?? null,
+      Image: getMemberInAnyCase(one, 'Image') ?? null,
+    }));
+  }
   const repository = getMember(properties['SourceConfiguration'], 'ImageRepository');
   if (type !== APP_RUNNER || repository === undefined) return [];
   return [{ Image: getMember(repository, 'ImageIdentifier') ?? null }];
 }
 
 function listContainerImages(
-  containers: JsonValue | undefined,
+  containers: readonly JsonObject[],
   logicalId: string,
 ): readonly Image[] {
-  if (!Array.isArray(containers)) return [];
-  return containers.map((container) => {
-    const reference = isObject(container) ? container['Image'] : undefined;
+  return containers.map(({ Image: reference }) => {
     const known = typeof reference === 'string' && !reference.includes('{{resolve:');
     return known
       ? { reference }

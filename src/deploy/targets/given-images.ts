@@ -56,6 +56,14 @@ export async function addGivenImages<Stack extends StackTarget>(
       references.filter(isExact),
     ),
   );
+  const isSelected = (name: string, container: (typeof everyContainer)[number]) =>
+    matches.some((one) => {
+      const selected = one.get(name) ?? [];
+      return (
+        selected.includes(container) &&
+        !listed.some(({ containers }) => discovery.mayReplaceOthers(selected, containers))
+      );
+    });
   return listed.map(({ stack, view, containers }) => {
     const parameters = listImageParameters(files, view, Object.keys(parameterOverrides));
     const givenImages = containers.flatMap((container, index): readonly GivenImage[] => {
@@ -69,9 +77,7 @@ export async function addGivenImages<Stack extends StackTarget>(
       const common = { logicalId, container: container.name, image: pattern, except };
       const written = inFile?.written ?? image.text;
       const options = names
-        .filter(
-          (name) => matches.some((one) => one.get(name)?.includes(container)) || written === name,
-        )
+        .filter((name) => isSelected(name, container) || written === name)
         .map((name): GivenImage => {
           const given = images[name];
           if (given === undefined) return { ...common, kind: 'build', name, given: name };

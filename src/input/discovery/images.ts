@@ -6,6 +6,7 @@ import { listDescribedBuilds } from './images/build-files.ts';
 import {
   type ImageStack,
   listStackContainers,
+  mayShareName,
   type StackContainer,
   type StackContainers,
 } from './images/containers.ts';
@@ -183,8 +184,9 @@ function chooseKey(
   const isNamed = /[a-z]/.test(repository) && !isImageToken(repository.replaceAll(UNKNOWN, 'x'));
   // A name that is entirely unknown may turn out to be anything.
   const isDistinct = others.every(({ name }) => /[a-z]/i.test(name));
+  const isShared = others.some((other) => other.isUnread && mayShareName(container, other));
   const keys = [
-    ...(isKnown(container.name) ? [container.name] : []),
+    ...(isKnown(container.name) && !isShared ? [container.name] : []),
     ...(isNamed ? [repository, `${repository}:${tag}`] : []),
     ...(isDistinct && /[a-z]/i.test(container.name) ? [container.name] : []),
     ...(isComplete ? [UNKNOWN] : []),

@@ -56,7 +56,7 @@ export { mayProvideImage, mayProvidePath } from './images/build-inputs.ts';
 export { listStackContainers } from './images/containers.ts';
 export { listImageParameters } from './images/image-parameters.ts';
 export { isSidecarName } from './images/names.ts';
-export { hasRepository, matchImageNames } from './images/option-names.ts';
+export { hasRepository, matchImageNames, mayReplaceOthers } from './images/option-names.ts';
 export { findImagePusher } from './images/pushes.ts';
 export { listStandInImages } from './images/stand-ins.ts';
 export { createTextEvaluator } from './images/template-text.ts';

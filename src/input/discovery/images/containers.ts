@@ -2,16 +2,19 @@ import { posix } from 'node:path';
 import {
   filterObjects,
   getAtPath,
+  getMember,
+  getMemberInAnyCase,
   type JsonObject,
   type JsonValue,
   memoize,
   memoizeWeakly,
   replacePipelineTokens,
+  toArray,
   toObject,
   UserError,
 } from '../../../base/common/index.ts';
 import { existsSync, readFileSync, relative, resolve } from '../../../base/host/index.ts';
-import { APP_RUNNER_PATHS, UNKNOWN } from '../../images/index.ts';
+import { APP_RUNNER_PATHS, fitsPattern, UNKNOWN } from '../../images/index.ts';
 import type { PartialEvaluator, PartialText } from '../../language/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
@@ -52,6 +55,8 @@ interface DeployedFile {
 export interface StackContainer {
   readonly name: string;
   readonly image: PartialText;
+  /** The image as it is written. It distinguishes unknown images that have no sources. */
+  readonly expression?: JsonValue | undefined;
   /** The logical ID of the task definition or service. */
   readonly logicalId: string;
   /** What else is named after it, such as the task family and the nested stack. */
@@ -68,6 +73,8 @@ export interface StackContainer {
   readonly inFile?: { readonly written: string; readonly filled: string };
   /** Whether a task definition file replaces its task definition. */
   readonly isReplaced?: true;
+  /** Set if it stands for any number of containers that a loop or a transform defines. */
+  readonly isUnread?: true;
 }
 
 export interface StackContainers {
@@ -90,6 +97,7 @@ interface RepositoryOutput {
   readonly text: string;
 }
 
+const TASK_DEFINITION = 'AWS::ECS::TaskDefinition';
 const NESTED_TYPES = ['AWS::CloudFormation::Stack', 'AWS::Serverless::Application'];
 /** Limits the work for templates that nest each other many times. */
 const NESTED_STACKS_MAX = 500;
@@ -110,7 +118,11 @@ export function listStackContainers(
   for (const visit of visits) {
     for (const [logicalId, resource] of Object.entries(toObject(visit.body['Resources']))) {
       const { Type: type, Condition, Properties } = toObject(resource);
-      if (logicalId.startsWith('Fn::')) isComplete = false;
+      if (logicalId.startsWith('Fn::')) {
+        isComplete = false;
+        if (JSON.stringify(resource).includes(`"${TASK_DEFINITION}"`))
+          containers.push(...listContainers(logicalId, TASK_DEFINITION, {}, visit));
+      }
       if (visit.testCondition(Condition) === false) continue;
       const properties = toObject(Properties);
       containers.push(...listContainers(logicalId, String(type), properties, visit));
@@ -130,8 +142,15 @@ export function listStackContainers(
   );
   return {
     containers: [...own, ...deployed.flatMap((one) => listFileContainers(files, one))],
-    isComplete,
+    isComplete: isComplete && !own.some(({ isUnread }) => isUnread),
   };
+}
+
+/** Whether another container of the stack may turn out to have the name of this one. */
+export function mayShareName(own: StackContainer, other: StackContainer): boolean {
+  const isSameTask = own.logicalId === other.logicalId && own.template === other.template;
+  if (isSameTask && !own.name.includes(UNKNOWN)) return false;
+  return other.isUnread === true || fitsPattern(own.name, other.name);
 }
 
 function listFileContainers(
@@ -238,9 +257,10 @@ function listContainers(
   const toContainer = (name: JsonValue | undefined, image: JsonValue | undefined) => ({
     name: visit.evaluate(name).text,
     image: visit.evaluate(image),
+    expression: image,
     logicalId,
     owners: [
-      visit.evaluate(properties['Family'] ?? properties['ServiceName']).text,
+      visit.evaluate(getMemberInAnyCase(properties, 'Family') ?? properties['ServiceName']).text,
       logicalId,
       ...visit.owners,
     ],
@@ -258,28 +278,43 @@ function listContainers(
     const needsEcr = visit.evaluate(kind).text === 'ECR';
     return image === undefined ? [] : [{ ...toContainer(UNKNOWN, image), needsEcr }];
   }
-  if (type !== 'AWS::ECS::TaskDefinition') return [];
-  const definitions = visit.selectBranch(properties['ContainerDefinitions']);
-  return (Array.isArray(definitions) ? definitions : [undefined]).flatMap((item) => {
-    const definition = visit.selectBranch(item);
-    const { Name: name, Image: image, PortMappings, Ref } = toObject(definition);
-    const ports = [visit.selectBranch(PortMappings) ?? []]
+  if (type !== TASK_DEFINITION) return [];
+  const definitions = listBranches(getMemberInAnyCase(properties, 'ContainerDefinitions'), visit)
+    .flat()
+    .flatMap((item) => listBranches(item, visit));
+  // Both branches of a condition can have the same container.
+  const distinct = new Map(definitions.map((one) => [JSON.stringify(one), one]));
+  return [...distinct.values()].map((definition): StackContainer => {
+    const read = (key: string) => getMemberInAnyCase(definition, key);
+    const container = toContainer(read('Name'), read('Image'));
+    if ((read('Name') ?? read('Image')) === undefined) return { ...container, isUnread: true };
+    const ports = [visit.selectBranch(read('PortMappings')) ?? []]
       .flat()
-      .map((mapping) => visit.evaluate(toObject(mapping)['ContainerPort']).text)
+      .map((mapping) => visit.evaluate(getMemberInAnyCase(mapping, 'ContainerPort')).text)
       .filter((port) => /^\d+$/.test(port));
-    const readCommand = () => readCommandLine(toObject(definition), visit);
-    return Ref === 'AWS::NoValue' ? [] : { ...toContainer(name, image), ports, readCommand };
+    return { ...container, ports, readCommand: () => readCommandLine(definition, visit) };
   });
 }
 
-/** A list with a function in it is unknown as a whole, because an item can be absent. */
-function readCommandLine(
-  { Name, EntryPoint = [], Command = [] }: JsonObject,
+/** Follows `Fn::If`, into both branches if its condition is unknown. */
+function listBranches(
+  value: JsonValue | undefined,
   visit: Visit,
-): string {
-  const words = [EntryPoint, Command].flatMap((list) => visit.selectBranch(list) ?? [null]);
-  const isKnown = Name !== undefined && words.every((word) => typeof word !== 'object');
-  return isKnown ? words.join(' ') : UNKNOWN;
+): readonly (JsonValue | undefined)[] {
+  if (getMember(value, 'Ref') === 'AWS::NoValue') return [];
+  const [condition, whenTrue, whenFalse] = toArray(getMember(value, 'Fn::If'));
+  if (condition === undefined) return [value];
+  const isTrue = visit.testCondition(condition);
+  const branches = isTrue === undefined ? [whenTrue, whenFalse] : [isTrue ? whenTrue : whenFalse];
+  return branches.flatMap((branch) => listBranches(branch, visit));
+}
+
+/** A list with a function in it is unknown as a whole, because an item can be absent. */
+function readCommandLine(definition: JsonValue | undefined, visit: Visit): string {
+  const words = ['EntryPoint', 'Command'].flatMap(
+    (key) => visit.selectBranch(getMemberInAnyCase(definition, key) ?? []) ?? [null],
+  );
+  return words.every((word) => typeof word !== 'object') ? words.join(' ') : UNKNOWN;
 }
 
 function openNested(

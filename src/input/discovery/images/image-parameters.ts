@@ -16,7 +16,7 @@ export interface ImageParameter {
 
 const MARK = '\u0001';
 /** Another value in these places changes at most a task definition or a label. */
-const HARMLESS_KEY = /^(ContainerDefinitions|PrimaryContainer|Tags|Description|Metadata)$/;
+const HARMLESS_KEY = /^(ContainerDefinitions|PrimaryContainer|Tags|Description|Metadata)$/i;
 
 /**
  * Lists those of the named parameters that give an image its whole name, its version, or else its

@@ -1,4 +1,5 @@
 import { memoize, memoizeWeakly } from '../../../base/common/index.ts';
+import { UNKNOWN } from '../../images/index.ts';
 import { isImageToken } from '../../language/index.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { DescribedBuild } from './build-commands.ts';
@@ -48,7 +49,7 @@ export function matchImage(
   evidence: ImageEvidence,
 ): ImageMatch | undefined {
   const kind = classifyImage(container);
-  if (kind !== 'private' && kind !== 'public') return undefined;
+  if (container.isUnread || (kind !== 'private' && kind !== 'public')) return undefined;
   const candidates = listCandidates(container, evidence);
   const tagged = matchRepository(container, candidates, evidence);
   // A published image can be older than the Dockerfile.
@@ -308,7 +309,9 @@ function selectBest(
 }
 
 /** Is equal for containers that appear to run the same image. */
-const toIdentity = memoizeWeakly(({ image: { text, sources } }: StackContainer): string => {
+const toIdentity = memoizeWeakly(({ image, expression }: StackContainer): string => {
+  const { text, sources } = image;
+  if (text === UNKNOWN && sources.length === 0) return JSON.stringify(expression ?? null);
   const names = [splitImageName(text).repository, ...(isKnown(text) ? [] : sources)];
   return [...new Set(names.flatMap(listKeywords))].join(' ');
 });

@@ -1,10 +1,10 @@
 // Decides which containers the name in `--image NAME=LOCAL` means.
 
 import { fitsPattern, omitEcrPlace, UNKNOWN } from '../../images/index.ts';
-import type { StackContainer } from './containers.ts';
+import { mayShareName, type StackContainer } from './containers.ts';
 import { splitImageName } from './names.ts';
 
-type Container = Pick<StackContainer, 'name' | 'image'>;
+type Container = Pick<StackContainer, 'name' | 'image' | 'expression' | 'isUnread'>;
 
 /** From the most to the least specific. */
 const MATCHERS: readonly ((container: Container, name: string) => boolean)[] = [
@@ -50,16 +50,37 @@ export function matchImageNames<Item extends Container>(
   return matches;
 }
 
+/**
+ * Whether a replacement for the selected containers could also take another one. A replacement
+ * knows a container only by what is known of its name and its image.
+ *
+ * @param all - The containers of one stack
+ */
+export function mayReplaceOthers(
+  selected: readonly StackContainer[],
+  all: readonly StackContainer[],
+): boolean {
+  const others = all.filter((one) => !selected.includes(one) && !hasRepository(one.image.text));
+  return selected.some(
+    (own) =>
+      all.includes(own) &&
+      !own.inFile &&
+      !hasRepository(own.image.text) &&
+      others.some((other) => !other.inFile && mayShareName(own, other)),
+  );
+}
+
 /** Whether a part of the repository's name is known. */
 export function hasRepository(image: string): boolean {
   return /[a-z\d]/i.test(splitImageName(image).repository);
 }
 
 function hasOneImage(containers: readonly Container[]): boolean {
-  const images = containers.map(({ image: { text, sources } }) =>
+  if (containers.some(({ isUnread }) => isUnread)) return false;
+  const images = containers.map(({ image: { text, sources }, expression }) =>
     hasRepository(text) && !splitImageName(text).repository.includes(UNKNOWN)
       ? omitEcrPlace(text)
-      : `${text} ${sources}`,
+      : `${text} ${sources.length > 0 || hasRepository(text) ? sources : JSON.stringify(expression)}`,
   );
   return new Set(images).size === 1;
 }

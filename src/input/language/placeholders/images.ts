@@ -17,11 +17,9 @@ const IMAGE_PROPERTIES: ReadonlyMap<string, string> = new Map([
 
 /** @param property - The path within `Properties`, without functions */
 export function isImageProperty(type: string, property: Path): boolean {
-  const expected = IMAGE_PROPERTIES.get(type);
-  return (
-    expected !== undefined &&
-    expected === property.filter((step) => typeof step === 'string').join('.')
-  );
+  const expected = IMAGE_PROPERTIES.get(type)?.toLowerCase();
+  const keys = expected === undefined ? [] : property.filter((step) => typeof step === 'string');
+  return expected === keys.join('.').toLowerCase();
 }
 
 /** Whether the text cannot be what is deployed, so that `--image` replaces it in the template. */
