@@ -54,7 +54,10 @@ export function findAffected(t: TestContext, cwd: string, options: object = {}) 
       return outcome;
     });
     const entries = { base: base.project.containers, head: loaded.project.containers };
-    return { ...(await listAffectedServices(watch, { base: old, head: stacks, entries })), needs };
+    return {
+      ...(await listAffectedServices(watch.update, { base: old, head: stacks, entries })),
+      needs,
+    };
   });
 }
 

@@ -1,8 +1,8 @@
 // Relates a failed build to the project: which of its files failed, and whether it is at fault.
 
-import { dirname, sep } from 'node:path';
-import { existsSync, join, resolve } from '../../base/host/index.ts';
-import { findApp, isAssetCopy } from '../../input/assembly/index.ts';
+import { sep } from 'node:path';
+import { join, resolve } from '../../base/host/index.ts';
+import { findApp, isAssetCopy, isTemporaryCopy } from '../../input/assembly/index.ts';
 import type { BuildResult } from '../../runtime/docker/index.ts';
 import type { PlannedBuild } from '../planning/image-builds.ts';
 import { isFolder, toDisplayPath } from '../targets/targets.ts';
@@ -31,8 +31,7 @@ export async function attributeFailure(
   const { directory, dockerFile, hash, isDiscovered } = build;
   const { cause, message, missing = [] } = result.failure;
   const isStaged = isAssetCopy(directory);
-  // `check` synthesizes into a temporary directory, which has its own `cdk.json`.
-  const isTemporary = isStaged && existsSync(join(dirname(directory), 'cdk.json'));
+  const isTemporary = isTemporaryCopy(directory);
   const app = isStaged ? findApp(directory)?.directory : undefined;
   const searched = [app ?? [], isFolder(target) ? target : []].flat();
   const source = isStaged ? findAssetSource(directory, dockerFile, searched) : directory;
@@ -48,7 +47,7 @@ export async function attributeFailure(
     if (cause === 'instruction') return isDiscovered ? 'unknown' : 'project';
     // `check` runs none of the steps that precede a build. The user of `deploy` has run them.
     const skipsSteps = isTemporary || (hash === undefined && isDiscovered !== undefined);
-    const place = { context, isGuessed: isDiscovered === true };
+    const place = { context, dockerFile, isGuessed: isDiscovered === true };
     const isProvided = (path: string) => mayProvidePath(project, place, path);
     return skipsSteps && missing.some(isProvided) ? 'unknown' : 'project';
   };

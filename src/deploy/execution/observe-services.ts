@@ -28,7 +28,21 @@ export interface RequestedStart extends Omit<PlannedStart, 'task'> {
   readonly id: ServiceId;
   /** That of its root stack. */
   readonly outcome: StackOutcome;
+  readonly faults?: ServiceFaults;
 }
+
+/** What a service lacks in stacks that were deployed past their faults. */
+export interface ServiceFaults {
+  /** A clause. Set if the service or its task definition is incomplete, so that it cannot start. */
+  readonly obstacle?: string;
+  /** The logical IDs of the faulty resources from which its containers or health checks get values. */
+  readonly inputs: readonly string[];
+}
+
+const UNDEFINED: StartResult = {
+  outcome: 'not-started',
+  obstacle: { kind: 'absent', reason: 'the stacks do not define its containers' },
+};
 
 /**
  * Starts one task of each service. This changes the services for good, so the account must be a
@@ -53,13 +67,16 @@ export async function observeServices(
   if (builds.length > 0) assignBuilds(done, builds);
   const results = new Map<StackService, StartResult>();
   const planned = requested.flatMap((one) => {
-    const rejection = findPipelineObstacle(one.outcome, one.service);
+    const reason = one.faults?.obstacle;
+    const rejection = reason
+      ? ({ kind: 'stack', reason } as const)
+      : findPipelineObstacle(one.outcome, one.service);
     if (rejection !== undefined) {
       results.set(one.service, { outcome: 'not-started', obstacle: rejection });
       return [];
     }
     const task = prepareTaskStart(world, one.service);
-    const obstacle = task ? findPlaceholder(context, done, one) : describeAbsence(world, one);
+    const obstacle = task ? findPlaceholder(context, done, one) : UNDEFINED;
     if (obstacle !== undefined) results.set(one.service, obstacle);
     return task && obstacle === undefined ? { ...one, task } : [];
   });
@@ -81,16 +98,6 @@ export async function observeServices(
   world.record = record;
   if (base === undefined) delete world.base;
   return { starts, assumptions, interrupted: runner.interrupted };
-}
-
-function describeAbsence({ base }: World, { service }: RequestedStart): StartResult {
-  const { stack, logicalId } = service;
-  const refusal = base?.resources[`${stack.stackId} ${logicalId}`]?.message;
-  const obstacle =
-    refusal === undefined
-      ? ({ kind: 'absent', reason: 'the stacks do not define its containers' } as const)
-      : ({ kind: 'stack', reason: `it could not be created: ${refusal}` } as const);
-  return { outcome: 'not-started', obstacle };
 }
 
 function findPlaceholder(
@@ -122,7 +129,7 @@ function recordAbsence(world: World, { arn, logicalId }: StackService, result: S
 function toServiceStart(
   context: DeployContext,
   done: readonly StackOutcome[],
-  { id, service, outcome, isSelected }: RequestedStart,
+  { id, service, outcome, isSelected, faults }: RequestedStart,
   { findings = [], doubts = [], ...result }: StartResult,
 ): ServiceStart {
   const { world } = outcome;
@@ -130,14 +137,33 @@ function toServiceStart(
   const runs = observeStackTree(world, service.stack).filter((run) => run.service === service.arn);
   const locateAll = (all: readonly Finding[]) =>
     locate(context, done, { ...outcome, findings: locatePipelineFindings(outcome, service, all) });
+  const { inputs = [] } = faults ?? {};
+  const isDoubtful = inputs.length > 0 && result.failure && result.failure.kind !== 'build';
   return {
     service: id,
     isSelected,
     ...result,
+    ...(inputs.length > 0 && { faultyInputs: inputs }),
     findings: locateAll(findings),
-    doubts: locateAll(doubts),
+    doubts: locateAll(isDoubtful ? [describeFaultyInputs(service, inputs), ...doubts] : doubts),
     images: inferImages(result.outcome === 'healthy' ? runs.map(omitReplacedTasks) : runs),
     standIns: state ? listStandIns(state, service.arn) : [],
+  };
+}
+
+function describeFaultyInputs(
+  { stack: { stackName }, logicalId }: StackService,
+  inputs: readonly string[],
+): Finding {
+  return {
+    code: 'START-NOT-CHECKED',
+    severity: 'warning',
+    stackName,
+    logicalId,
+    title: `${logicalId} has stand-ins for the values of ${inputs.join(', ')}, which cannot be created`,
+    where: null,
+    evidence: [],
+    hint: `Correct ${inputs.join(', ')}, and check again.`,
   };
 }
 

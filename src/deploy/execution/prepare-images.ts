@@ -1,7 +1,7 @@
 import { type BuiltImages, getKeyImage } from '../../aws/task-runtime/index.ts';
 import { toEnvironmentKey } from '../../base/common/index.ts';
 import { findStack, listStackTree } from '../../cloudformation/engine/index.ts';
-import { buildFailedCheck } from '../../output/result/index.ts';
+import { buildFailedCheck, buildInterruptedCheck } from '../../output/result/index.ts';
 import { requireBackend } from '../../runtime/backends/backends.ts';
 import type { RuntimeKind } from '../../runtime/world/index.ts';
 import { attributeFailure, type FailedBuild } from '../checks/build-failures.ts';
@@ -27,7 +27,7 @@ export async function prepareImages(
 ): Promise<PreparedImages> {
   const { built, failed } = await buildImages(context, kind, targets, builds, runner);
   if (runner.interrupted)
-    return { reports: targets.map(({ stackName }) => reportUnbuilt(stackName, [])) };
+    return { reports: targets.map(({ stackName }) => reportInterrupted(stackName)) };
   const [first] = failed;
   if (first === undefined)
     return {
@@ -121,11 +121,22 @@ function addBuiltImages(
   return { ...target, builtImages: { ...Object.fromEntries(kept), ...built } };
 }
 
+const UNBUILT = {
+  logicalId: '<stack>',
+  code: 'ImageNotBuilt',
+  then: null,
+  source: 'engine',
+} as const;
+
+function reportInterrupted(stackName: string): StackReport {
+  const failure = { ...UNBUILT, reason: 'The image builds were interrupted' };
+  return { result: buildInterruptedCheck(stackName, failure), findings: [], assumptions: [] };
+}
+
 function reportUnbuilt(stackName: string, failed: readonly FailedBuild[]): StackReport {
   const reason = failed.every(isLocal) ? 'An image was not built' : 'An image build failed';
-  const failure = { logicalId: '<stack>', reason, code: 'ImageNotBuilt', then: null };
   return {
-    result: buildFailedCheck(stackName, { ...failure, source: 'engine' }),
+    result: buildFailedCheck(stackName, { ...UNBUILT, reason }),
     findings: failed.flatMap(describeFailedBuild),
     assumptions: [],
   };

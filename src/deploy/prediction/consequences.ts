@@ -49,7 +49,7 @@ const ATTACHMENTS =
 /** Tasks find these by a name, which a failed resource may not have received. */
 const FOUND_BY_NAME: readonly FindingCode[] = ['NO-INSTANCES', 'NO-ROOM', 'TASK-LACKS'];
 
-interface ResourceNode extends StackResource {
+export interface ResourceNode extends StackResource {
   readonly stack: Stack;
   /** Part of its definition was omitted, because the template was rejected. */
   readonly isPartial: boolean;
@@ -139,7 +139,7 @@ function listPassedPlaceholders({ stack, logicalId, properties }: ResourceNode):
     .filter((value) => passed.includes(value));
 }
 
-function listNodes({ engine, continuation }: World): readonly ResourceNode[] {
+export function listNodes({ engine, continuation }: World): readonly ResourceNode[] {
   return Object.values(engine.stacks).flatMap((stack) => {
     const errors = continuation?.rejections.get(stack.stackName) ?? [];
     return Object.values(stack.resources).map((resource) => ({
@@ -151,7 +151,7 @@ function listNodes({ engine, continuation }: World): readonly ResourceNode[] {
 }
 
 /** Between stacks, a reference is a physical ID in a property. */
-function createReferenceGraph(nodes: readonly ResourceNode[]) {
+export function createReferenceGraph(nodes: readonly ResourceNode[]) {
   const attachments = nodes.filter(({ type }) => ATTACHMENTS.test(type));
   const listUsed = memoize((node: ResourceNode) => findUsed(node, nodes));
   const listAttached = memoize((node: ResourceNode) =>

@@ -198,7 +198,8 @@ function mergeFindings(
   if (errors.length + warnings.length === 0) return report;
   return {
     ...report,
-    ...(compiled && rejections.length > 0 && { compiled }),
+    // A model without the rejected parts would give their errors other sites than in a base.
+    ...(compiled && rejections.length > 0 && !report.compiled && { compiled }),
     findings: [...known, ...warnings],
     nested: [
       ...(report.nested ?? []),

@@ -38,13 +38,15 @@ export interface ServiceStart {
   /** How its containers behaved, as a scenario describes it. */
   readonly images: Scenario['images'];
   readonly standIns: readonly TaskStandIn[];
+  /** The resources that give it values although they cannot be created. */
+  readonly faultyInputs?: readonly string[];
 }
 
 /** Why nothing was learned about a service. */
 export interface StartObstacle {
   /**
    * - `absent`: the stacks have no such service, or it has no task definition.
-   * - `stack`: its stack could not be created.
+   * - `stack`: its stack, the service or its task definition could not be created.
    * - `image`: an image is a placeholder, or cannot be pulled or built here.
    * - `machine`: Docker or this machine is at fault.
    */

@@ -1,6 +1,7 @@
 /** What other features use of the commands that change stacks. */
 
 export type { BaseMemory } from './base-memory.ts';
+export { simulateContinued } from './continued-stacks.ts';
 export { deployOnce, runDeploy, validateOptions } from './deploy.ts';
 export { listWithDependencies, omitInvalid } from './deploy-base.ts';
 export {
@@ -16,5 +17,6 @@ export {
 export { deployOnFacts } from './deploy-on-facts.ts';
 export { type LinkedService, listLinkedServices } from './needed-services.ts';
 export { observeStarts } from './observe-starts.ts';
+export { createFaultLookup } from './service-faults.ts';
 export { receiveSignals, withTemporaryDirectory } from './temporary-directory.ts';
 export { type Deploy, type OpenedInputs, updateBase } from './update-base.ts';

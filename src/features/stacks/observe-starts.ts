@@ -2,16 +2,14 @@
 
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
 import type { StackReport } from '../../deploy/documents/result-document.ts';
-import { deployStacks } from '../../deploy/execution/deploy-stacks.ts';
 import { useLocalImages } from '../../deploy/execution/local-images.ts';
 import { observeServices } from '../../deploy/execution/observe-services.ts';
 import { applyPipelineDefinitions } from '../../deploy/execution/pipeline-starts.ts';
 import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { findAbort } from '../../deploy/execution/start-services.ts';
-import type { StackOutcome } from '../../deploy/outcomes/stack-outcome.ts';
 import { traceFindings } from '../../deploy/pipeline/pipeline.ts';
 import { listImageBuilds } from '../../deploy/planning/image-builds.ts';
-import type { DeployContext, DeployPlan } from '../../deploy/planning/plan-stacks.ts';
+import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import {
   formatServiceId,
   type ObservedStarts,
@@ -22,19 +20,18 @@ import {
   type StartObstacle,
 } from '../../deploy/requests/index.ts';
 import { readSecrets } from '../../deploy/targets/secret-values.ts';
-import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import { seedAndPlan } from './deploy.ts';
+import { type ContinuedStacks, deployContinued } from './continued-stacks.ts';
 import { withThrowawayAccount } from './deploy-ephemeral.ts';
-import { planWithPlaceholders } from './deploy-placeholders.ts';
 import { listRequestedStarts } from './requested-starts.ts';
+import { createFaultLookup } from './service-faults.ts';
 import type { OpenedInputs } from './update-base.ts';
 
 /**
- * Says for each service whether one task becomes healthy in Docker. What would only stop the creation
- * of a stack is waived, as it is for a base. The account is discarded afterward.
+ * Says for each service whether one task becomes healthy in Docker. The faults of other resources
+ * do not prevent that. The account is discarded afterward.
  *
  * @throws UserError if Docker is not available
  */
@@ -60,7 +57,7 @@ export async function observeStarts(
       const runner = createRunner(tx, { ...request, predict: false }, known, request);
       try {
         const targets = await useLocalImages(context, 'docker', locateTargets(stacks, [], request));
-        const created = await createStacks(context, targets, runner);
+        const created = await deployContinued(context, targets, runner);
         return await startSelected(context, created, selected, runner);
       } finally {
         await runner.close();
@@ -69,46 +66,9 @@ export async function observeStarts(
   );
 }
 
-interface CreatedStacks {
-  readonly targets: readonly StackTarget[];
-  readonly plan: DeployPlan;
-  readonly done: readonly StackOutcome[];
-  readonly rejections: readonly StackReport[];
-}
-
-/** A stack that CloudFormation rejects is left out. */
-async function createStacks(
-  outer: DeployContext,
-  requested: readonly StackTarget[],
-  runner: OperationRunner,
-  rejections: readonly StackReport[] = [],
-): Promise<CreatedStacks> {
-  const quiet = omitProgress(outer.request, 'interruptible');
-  const request = { ...quiet, baseRole: 'deployed', predict: false } as const;
-  const context = { ...outer, request, inspectsOnlyFailures: true };
-  // Placeholders are chosen in the simulation, as for any deployment.
-  const simulated = { ...context, defaultRuntime: 'simulation' } as const;
-  const { targets } = await planWithPlaceholders(simulated, requested, (stacks) =>
-    seedAndPlan(simulated, stacks),
-  );
-  const session = context.tx.session(context.defaultRuntime);
-  session.world.holdsServices = true;
-  const plan = seedAndPlan(context, targets);
-  if ('rejection' in plan) {
-    const { stackName } = plan.rejection.result;
-    const valid = requested.filter((target) => target.stackName !== stackName);
-    const rest = valid.length < requested.length ? valid : [];
-    return createStacks(outer, rest, runner, [...rejections, plan.rejection]);
-  }
-  // An unavailable engine is no fault of the first stack.
-  await runner.connect(session);
-  const done = await deployStacks(context, targets, plan.all, runner);
-  return { targets, plan, done, rejections };
-}
-
 async function startSelected(
   context: DeployContext,
-  created: CreatedStacks,
+  created: ContinuedStacks,
   selected: readonly ServiceId[],
   runner: OperationRunner,
 ): Promise<ObservedStarts> {
@@ -117,7 +77,10 @@ async function startSelected(
   const names = selected.map(formatServiceId);
   const complete = abort ? [] : done.filter(({ result }) => result.status === 'CREATE_COMPLETE');
   applyPipelineDefinitions(complete);
-  const requested = listRequestedStarts(complete, ({ id }) => names.includes(formatServiceId(id)));
+  const findFaults = createFaultLookup(context.tx.session(context.defaultRuntime).world);
+  const requested = listRequestedStarts(complete, ({ id }) =>
+    names.includes(formatServiceId(id)),
+  ).map((one) => ({ ...one, faults: findFaults(one.service) }));
   const builds = listImageBuilds(context, plan);
   const observed = await observeServices(context, done, requested, builds, runner);
   const trace = async ({ stackName }: ServiceId, findings: readonly Finding[]) => {
@@ -145,7 +108,7 @@ async function startSelected(
 
 /** Says why the account does not have a service. */
 function explainAbsence(
-  { done, rejections, targets }: CreatedStacks,
+  { done, rejections, targets }: ContinuedStacks,
   id: ServiceId,
 ): StartObstacle {
   const { stackName } = id;

@@ -1,6 +1,6 @@
-import { basename, isAbsolute } from 'node:path';
+import { basename, dirname, isAbsolute } from 'node:path';
 import type { Path } from '../../base/common/index.ts';
-import { join } from '../../base/host/index.ts';
+import { existsSync, join } from '../../base/host/index.ts';
 import { readBuildOptions } from './build-options.ts';
 import {
   type AssemblyDocument,
@@ -91,4 +91,9 @@ function readSourcePath(document: AssemblyDocument, source: Path, key: string): 
 /** The path is absolute if the app was synthesized without staging. */
 function locateSource(folder: string, path: string): string {
   return isAbsolute(path) ? path : join(folder, path);
+}
+
+/** `check` synthesizes into a temporary directory, which has its own `cdk.json`. */
+export function isTemporaryCopy(directory: string): boolean {
+  return isAssetCopy(directory) && existsSync(join(dirname(directory), 'cdk.json'));
 }

@@ -3,7 +3,7 @@
  */
 export { findAppLanguage } from './app-language.ts';
 export { NoStacksError, openAssembly } from './assembly.ts';
-export { isAssetCopy } from './assets.ts';
+export { isAssetCopy, isTemporaryCopy } from './assets.ts';
 export { readConstructClasses, readConstructPaths } from './construct-classes.ts';
 export { readConstructSources } from './construct-sources.ts';
 export { type ContextSubnets, DUMMY_VALUES, readContextSubnets } from './context-lookups.ts';

@@ -120,6 +120,11 @@ export function buildFailedCheck(stackName: string, failure: FailureResult): Sta
   return { ...buildUndeployedResult(stackName, failure), verdict: 'failed' };
 }
 
+/** Builds the result of a stack whose preparation was interrupted, which is no failure. */
+export function buildInterruptedCheck(stackName: string, reason: FailureResult): StackResult {
+  return { ...buildUndeployedResult(stackName, reason), verdict: 'undetermined' };
+}
+
 /** Builds the result of a request that was rejected or only validated. */
 export function buildUndeployedResult(
   stackName: string,

@@ -12,6 +12,7 @@ export { toAppRunnerResult } from './apprunner-services.ts';
 export type { DecisiveAssumption, UncheckedFact } from './assumptions.ts';
 export {
   buildFailedCheck,
+  buildInterruptedCheck,
   buildStackResult,
   buildUnchangedResult,
   buildUndeployedResult,

@@ -221,6 +221,8 @@ test('a fault outside the containers is waived, or else is the reason for no sta
     {
       invalid: {
         ...createService('Lost', 'work'),
+        ...createService('Found', 'work'),
+        LostTask: createTask('Lost', 'work', { Command: [{ Ref: 'No' }] }),
         Queue: { Type: 'AWS::SQS::Queue', DependsOn: 'No' },
       },
       web: {
@@ -236,11 +238,11 @@ test('a fault outside the containers is waived, or else is the reason for no sta
         ...createService('Outside', 'work', { TaskDefinition: 'elsewhere:3' }),
       },
     },
-    ['invalid/Lost', 'web/Api', 'web/Unpulled', 'web/Outside', 'web/Missing'],
+    ['invalid/Lost', 'invalid/Found', 'web/Api', 'web/Unpulled', 'web/Outside', 'web/Missing'],
   );
   assert.deepEqual(
     [...starts.values()].map(({ outcome, obstacle }) => obstacle?.kind ?? outcome),
-    ['stack', 'healthy', 'image', 'absent', 'absent'],
+    ['stack', 'healthy', 'healthy', 'image', 'absent', 'absent'],
   );
   assert.match(
     starts.get('invalid/Lost')?.obstacle?.reason ?? '',

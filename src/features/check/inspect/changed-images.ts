@@ -9,6 +9,7 @@ import { toDeployRequest } from '../load/deploy-request.ts';
 import { mayBeApplication, pairImageBuilds } from '../select/changed-builds.ts';
 import { listNamedInputs, reviewChanges } from './review-changes.ts';
 import type { SimulatedProject } from './source.ts';
+import { findStartObstacle } from './start-obstacles.ts';
 
 const NOT_STARTED = 'the changed application was not started';
 /** Any other script or settings file, such as an entry point, can be part of the application. */
@@ -23,25 +24,29 @@ export async function addChangedImages(
   const changed = await listChangedImages(project);
   if (result.project === undefined || changed.length === 0) return result;
   const { uncheckedChanges: listed = [], ...summary } = result.project;
-  const all = new Set(changed.flat());
+  const all = new Set(changed.flatMap(({ files }) => files));
   const others = listed.filter(({ file }) => !all.has(file));
   const tried = listTriedFiles(project);
-  const images = changed.filter((files) => !files.some((file) => tried.has(file)));
+  const images = changed.filter(({ files }) => !files.some((file) => tried.has(file)));
   if (images.length === 0)
     return { ...result, project: { ...summary, ...(others[0] && { uncheckedChanges: others }) } };
-  const step = suggestDocker(result, project);
+  const obstacles: (string | undefined)[] = [];
+  for (const image of images) obstacles.push(await image.findObstacle());
+  const step = obstacles.includes(undefined) ? suggestDocker(result, project) : undefined;
   const proof = result.proof && step && { ...result.proof, next: step };
   // Only a stable result has a next step.
   const advice = step && !proof ? `; ${formatAdvice(step)}` : '';
   const reasons = new Map(
-    images.map(([file = '', ...rest]) => {
+    images.map(({ files: [file = '', ...rest] }, index) => {
+      const obstacle = obstacles[index] ? `; ${obstacles[index]}` : '';
       const count = `${rest.length} more ${rest.length === 1 ? 'file' : 'files'} of its image changed; `;
-      return [file, `${rest.length > 0 ? count : ''}${NOT_STARTED}`];
+      return [file, `${rest.length > 0 ? count : ''}${NOT_STARTED}${obstacle}`];
     }),
   );
-  const added = [...reasons].map(([file, reason], index) => ({
+  const advised = images[obstacles.indexOf(undefined)]?.files[0];
+  const added = [...reasons].map(([file, reason]) => ({
     file,
-    reason: index === 0 ? reason + advice : reason,
+    reason: file === advised ? reason + advice : reason,
   }));
   return {
     ...result,
@@ -75,18 +80,25 @@ function suggestDocker(
   return { purpose, options: OPTIONS, ...(command && { command }) };
 }
 
-/** Returns the changed files of each image, relative to the project. */
-async function listChangedImages(
-  project: SimulatedProject,
-): Promise<readonly (readonly string[])[]> {
-  const { all, base, loaded } = project;
+interface ChangedImage {
+  /** Relative to the project. */
+  readonly files: readonly string[];
+  /** Says what to do if Docker cannot start it. */
+  findObstacle(): Promise<string | undefined>;
+}
+
+async function listChangedImages(project: SimulatedProject): Promise<readonly ChangedImage[]> {
+  const { all, base, loaded, request } = project;
   const review = reviewChanges(project);
   if (!base || !review) return [];
-  const pairs = all.flatMap(({ groups, getBaseStacks }) =>
-    groups.flatMap((group) =>
+  const pairs = all.flatMap((checked) =>
+    checked.groups.flatMap((group) =>
       group.stacks.flatMap((next) => {
-        const old = getBaseStacks?.(group).find((one) => isSameStack(one, next));
-        return old ? pairImageBuilds(old, next) : [];
+        const old = checked.getBaseStacks?.(group).find((one) => isSameStack(one, next));
+        let obstacle: Promise<string | undefined> | undefined;
+        const findObstacle = () =>
+          (obstacle ??= findStartObstacle(checked, group, next.stackName, request));
+        return old ? pairImageBuilds(old, next).map((builds) => ({ builds, findObstacle })) : [];
       }),
     ),
   );
@@ -100,7 +112,7 @@ async function listChangedImages(
       kind === 'template' || uses.length > 0 || DEPLOYING.test(path) ? path : [],
     ),
   ]);
-  return pairs.flatMap(([old, next]) => {
+  return pairs.flatMap(({ builds: [old, next], findObstacle }) => {
     const paths = compareBuilds(old, next, base.sources)
       .files.map(({ file }) => relative(directory, file))
       .filter(
@@ -108,6 +120,6 @@ async function listChangedImages(
           resolve(directory, path) === resolve(next.dockerfile) ||
           (mayBeApplication(path) && !deploying.has(path)),
       );
-    return paths.length > 0 ? [paths] : [];
+    return paths.length > 0 ? { files: paths, findObstacle } : [];
   });
 }

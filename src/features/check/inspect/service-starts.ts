@@ -12,6 +12,10 @@ export const reportStarts: FindingSource = async ({ all }) => {
       const findings = await describeStart(tried, subject.result.stacks);
       reports.push({ subject, findings, ...(!isHealthy && { isLeading: true }) });
     }
+    for (const tried of subject.separate ?? []) {
+      const { describeSeparateStart } = await import('./start-findings.ts');
+      reports.push({ subject, findings: await describeSeparateStart(tried, subject.result) });
+    }
   }
   return reports;
 };

@@ -11,12 +11,13 @@ import {
 import { maskNoEchoDeep } from '../../../input/language/index.ts';
 import {
   type FindingResult,
+  type ResultDocument,
   type StackResult,
   toFindingResult,
 } from '../../../output/result/index.ts';
 import { describeUncheckedStart, type TaskStandIn } from '../../../runtime/containers/index.ts';
 import { type LocatedChange, locateChange } from '../explain/locate-change.ts';
-import { isProven, type TriedService } from '../simulate/checked-service.ts';
+import { hasStarted, isProven, type TriedService } from '../simulate/checked-service.ts';
 
 type Evidence = FindingResult['evidence'];
 
@@ -50,6 +51,29 @@ export async function describeStart(
       introduced: !isOld,
     }),
   );
+}
+
+/** Describes a start that follows the failure of its stack, in a check without a base. */
+export async function describeSeparateStart(
+  tried: TriedService,
+  { stacks, diagnosis }: ResultDocument,
+): Promise<readonly FindingResult[]> {
+  const { obstacle, service } = tried.start;
+  if (obstacle?.kind === 'stack') {
+    const title = `${service.logicalId} was not started: ${obstacle.reason}`;
+    return [
+      maskNoEchoDeep({ ...describeUnchecked(tried.start, title, [], undefined), severity: 'note' }),
+    ];
+  }
+  // Several services can have the same image.
+  const isRepeat = (one: FindingResult, other: FindingResult) =>
+    other.code.startsWith('IMAGE-BUILD-')
+      ? one.where !== null && one.where.file === other.where?.file
+      : one.code === other.code && one.logicalId === other.logicalId;
+  const isUnbuilt = !hasStarted(tried.start);
+  return (await describeStart(tried, stacks))
+    .filter((one) => !(isUnbuilt && diagnosis.some((other) => isRepeat(one, other))))
+    .map(({ introduced, ...finding }) => finding);
 }
 
 /** A fix without a file changes the file of its finding, which a changed line replaces. */

@@ -1,7 +1,11 @@
 import { existsSync, join, realpathSync, relative } from '../../../base/host/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { isAssetCopy } from '../../../input/assembly/index.ts';
-import type { ProjectVersion, StatedBuild } from '../../../input/discovery/index.ts';
+import { isAssetCopy, isTemporaryCopy } from '../../../input/assembly/index.ts';
+import {
+  findAssetSource,
+  type ProjectVersion,
+  type StatedBuild,
+} from '../../../input/discovery/index.ts';
 
 /** Lists the builds of a project's image assets, and the configured ones that state their context. */
 export function listStatedBuilds(
@@ -12,16 +16,22 @@ export function listStatedBuilds(
     relative(realpathSync(files.directory), realpathSync(path)) || '.';
   const assets = stacks
     .flatMap(({ imageAssets = {} }) => Object.values(imageAssets))
-    .flatMap(({ directory, dockerFile, target, buildOptions = [] }) =>
-      directory === undefined ||
-      !existsSync(join(directory, dockerFile)) ||
-      isAssetCopy(directory) ||
-      buildOptions.join().includes('--build-context')
+    .flatMap(({ directory: built, dockerFile, target, buildOptions = [] }) => {
+      const directory = built && findSource(built, dockerFile, files.directory);
+      return !directory ||
+        !existsSync(join(directory, dockerFile)) ||
+        buildOptions.join().includes('--build-context')
         ? []
-        : { context: toPath(directory), dockerfile: toPath(join(directory, dockerFile)), target },
-    );
+        : { context: toPath(directory), dockerfile: toPath(join(directory, dockerFile)), target };
+    });
   const configured = project.images.flatMap(({ dockerfile, context, target, match }) =>
     context === undefined || match !== undefined ? [] : { dockerfile, context, target },
   );
   return [...assets, ...configured].filter(({ context }) => !context.startsWith('..'));
+}
+
+/** The copy in a given assembly can be older than the project's files. */
+function findSource(directory: string, dockerFile: string, project: string): string | undefined {
+  if (!isAssetCopy(directory)) return directory;
+  return isTemporaryCopy(directory) ? findAssetSource(directory, dockerFile, [project]) : undefined;
 }

@@ -24,8 +24,8 @@ import { findImageBuild, mayBeApplication } from './changed-builds.ts';
 import {
   applyDefinitionFile,
   type ContainerVersion,
+  type RecordedUpdate,
   type ServiceVersion,
-  type UpdateWatch,
 } from './watch-update.ts';
 
 export interface ChangedContainer extends ContainerVersion {
@@ -70,7 +70,7 @@ const PRIVATE_REGISTRY = /\.dkr[.-]ecr[.-]/;
 
 /** Compares the services of an update that `watchUpdate` recorded. */
 export async function listAffectedServices(
-  { update }: UpdateWatch,
+  update: RecordedUpdate | undefined,
   stacks: StackVersions,
 ): Promise<AffectedServices> {
   const { before = [], after = [], request, isComplete } = update ?? {};

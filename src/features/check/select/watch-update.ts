@@ -11,17 +11,23 @@ import {
   toEnvironmentKey,
 } from '../../../base/common/index.ts';
 import { findActiveService } from '../../../deploy/outcomes/stack-services.ts';
-import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import { formatServiceId, type ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import {
   findPipelineDefinition,
   type PipelineDefinition,
 } from '../../../deploy/targets/pipeline-definition.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { loadWorlds } from '../../../deploy/workspace/transaction.ts';
-import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import { APP_RUNNER_PATHS } from '../../../input/images/index.ts';
+import type { Scenario } from '../../../input/scenario/index.ts';
+import type { StackResult } from '../../../output/result/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
-import { type Deploy, type LinkedService, listLinkedServices } from '../../stacks/index.ts';
+import {
+  type Deploy,
+  type LinkedService,
+  listLinkedServices,
+  simulateContinued,
+} from '../../stacks/index.ts';
 import { createUseLookup, type UsedResource } from './used-resources.ts';
 
 export interface ContainerVersion {
@@ -35,7 +41,7 @@ export interface ContainerVersion {
 }
 
 /** One version of a service. The texts can hold secrets, and are only compared. */
-export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls'> {
+export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls' | 'needs'> {
   /** The task definition that its next task would have. Empty for App Runner. */
   readonly definitionText: string;
   /** The resource that defines the containers, and its root stack. */
@@ -44,6 +50,8 @@ export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls'> {
   /** Set if a pipeline deploys the containers. */
   readonly file?: PipelineDefinition;
   readonly hasCircuitBreaker: boolean;
+  /** Whether its desired count is 0. */
+  readonly isIdle: boolean;
   /** The service itself comes first. */
   readonly uses: readonly UsedResource[];
 }
@@ -68,38 +76,72 @@ export function watchUpdate(deploy: Deploy): UpdateWatch {
   const watch: UpdateWatch = {
     async deploy(workspace, request, inputs) {
       if (request.baseRole) return deploy(workspace, request, inputs);
-      const before = describeServices(workspace);
+      const describe = () => loadWorlds(workspace.store).flatMap(describeServices);
+      const before = describe();
       const outcome = await deploy(workspace, request, inputs);
       const { stacks, skippedStacks = [] } = outcome.result;
-      const isComplete =
-        skippedStacks.length === 0 &&
-        stacks.every(
-          ({ operation, status }) => operation && /^(CREATE|UPDATE)_COMPLETE$/.test(status ?? ''),
-        );
-      watch.update = { request, before, after: describeServices(workspace), isComplete };
+      const isComplete = skippedStacks.length === 0 && stacks.every(isApplied);
+      watch.update = { request, before, after: describe(), isComplete };
       return outcome;
     },
   };
   return watch;
 }
 
-function describeServices({ store }: Workspace): readonly ServiceVersion[] {
-  return loadWorlds(store).flatMap((world) => {
-    const listUses = createUseLookup(world);
-    return listLinkedServices(world).map((service): ServiceVersion => {
-      const { id, calls } = service;
-      const request = findTaskDefinition(world, service);
-      const definitionText = request === undefined ? '' : JSON.stringify(request);
-      const uses = listUses(service, definitionText);
-      const containers = request
-        ? filterObjects(request['containerDefinitions']).map(describeContainer)
-        : listAppRunnerContainers(service);
-      const definedIn = uses.find(({ type }) => type === 'AWS::ECS::TaskDefinition') ?? uses[0];
-      const { properties } = service.stack.resources[service.logicalId] ?? {};
-      const hasCircuitBreaker = String(getAtPath(properties, CIRCUIT_BREAKER)) === 'true';
-      const task = { definitionText, definedIn: definedIn ?? id, containers };
-      return { id, calls, uses, hasCircuitBreaker, ...task };
-    });
+/** Describes the services of each version as if no resource failed. */
+export function describeContinued(
+  request: ResolvedDeploy,
+  versions: readonly (readonly StackTarget[])[],
+  scenario: Scenario | undefined,
+): Promise<readonly { services: readonly ServiceVersion[]; isComplete: boolean }[]> {
+  return simulateContinued(request, versions, scenario, (world, { targets, done }) => ({
+    services: describeServices(world),
+    isComplete: done.filter(({ result }) => isApplied(result)).length === targets.length,
+  }));
+}
+
+/** Repeats an update that did not complete past its faults, which hide what it does to the services. */
+export async function completeUpdate(
+  update: RecordedUpdate | undefined,
+  request: ResolvedDeploy,
+  versions: readonly [base: readonly StackTarget[], head: readonly StackTarget[]],
+  scenario: Scenario | undefined,
+): Promise<RecordedUpdate | undefined> {
+  if (update === undefined || update.isComplete) return update;
+  const [base, head] = await describeContinued(request, versions, scenario);
+  const join = (own: readonly ServiceVersion[] = [], recorded: readonly ServiceVersion[]) => {
+    const ids = own.map(({ id }) => formatServiceId(id));
+    return [...own, ...recorded.filter(({ id }) => !ids.includes(formatServiceId(id)))];
+  };
+  const after = join(head?.services, update.after);
+  return {
+    ...update,
+    before: join(base?.services, update.before),
+    after,
+    isComplete: head?.isComplete === true,
+  };
+}
+
+function isApplied({ operation, status }: StackResult): boolean {
+  return operation !== null && /^(CREATE|UPDATE)_COMPLETE$/.test(status ?? '');
+}
+
+function describeServices(world: World): readonly ServiceVersion[] {
+  const listUses = createUseLookup(world);
+  return listLinkedServices(world).map((service): ServiceVersion => {
+    const { id, calls, needs } = service;
+    const request = findTaskDefinition(world, service);
+    const definitionText = request === undefined ? '' : JSON.stringify(request);
+    const uses = listUses(service, definitionText);
+    const containers = request
+      ? filterObjects(request['containerDefinitions']).map(describeContainer)
+      : listAppRunnerContainers(service);
+    const definedIn = uses.find(({ type }) => type === 'AWS::ECS::TaskDefinition') ?? uses[0];
+    const { properties } = service.stack.resources[service.logicalId] ?? {};
+    const hasCircuitBreaker = String(getAtPath(properties, CIRCUIT_BREAKER)) === 'true';
+    const task = { definitionText, definedIn: definedIn ?? id, containers };
+    const isIdle = String(properties?.['DesiredCount']) === '0';
+    return { id, calls, needs, uses, hasCircuitBreaker, isIdle, ...task };
   });
 }
 

@@ -89,7 +89,10 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const options = simulated ?? shared;
   const change = revisions && { ...revisions, groups, request };
   const updater = await createUpdater(opened, options, inputs, change);
-  const start = simulated && updater && starting?.createGroupStarter({ ...opened, updater });
+  const start =
+    starting === undefined && shared.runtime === 'docker'
+      ? (await import('./continue-failures.ts')).createFailureStarter(opened)
+      : simulated && updater && starting?.createGroupStarter({ ...opened, updater });
   // Without a daemon, the change is rejected as it is without a base, which is not at fault.
   const lacksDaemon = starting !== undefined && simulated === undefined;
   const creation = lacksDaemon ? inputs : { ...inputs, scenario };
@@ -206,8 +209,14 @@ async function runGroups(
     const run = await runWithGuesses({ ...whole, stacks }, deploy, project);
     declined.push(...run.choices);
     const outcomes: readonly StartedOutcome[] = (await start?.(whole, run)) ?? run.outcomes;
-    for (const { result, interrupted, services } of outcomes) {
-      parts.push({ ...group, group: whole, result, ...(services && { services }) });
+    for (const { result, interrupted, services, separate } of outcomes) {
+      parts.push({
+        ...group,
+        group: whole,
+        result,
+        ...(services && { services }),
+        ...(separate && { separate }),
+      });
       absent.push(...listAbsentServices(stacks, result));
       if (!interrupted && !lacksRuntime(result)) continue;
       const unreached = groups.slice(index + 1).map(([later, rest]) => ({

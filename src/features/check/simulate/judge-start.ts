@@ -16,7 +16,7 @@ export type StartJudgment =
   | { readonly kind: 'stand-in'; readonly standIns: readonly TaskStandIn[] }
   | { readonly kind: 'not-started'; readonly isOld: boolean };
 
-type Start = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure' | 'standIns'>;
+type Start = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure' | 'standIns' | 'faultyInputs'>;
 
 /** The exit codes of a program that is missing or not executable. */
 const PROGRAM_EXIT_CODES = [126, 127];
@@ -33,6 +33,9 @@ export function judgeStart(change: Start, base: Start | undefined): StartJudgmen
   // A base that ran is a control for the build, however its container ended.
   if (failure.kind === 'build' && base.failure?.kind !== 'build') return { kind: 'new' };
   if (base.failure) return { kind: isSameFailure(failure, base.failure) ? 'old' : 'different' };
+  // The base had the real values of a resource that the change breaks.
+  if (change.faultyInputs?.some((id) => !base.faultyInputs?.includes(id)))
+    return { kind: 'no-control' };
   const standIns = listSuspects(failure, change).filter((one) => !base.standIns.some(isLike(one)));
   return standIns.length > 0 ? { kind: 'stand-in', standIns } : { kind: 'new' };
 }

@@ -20,7 +20,8 @@ import type { OpenedDeployment } from '../open/open-deployment.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { reportUnusable } from '../open/unchecked.ts';
 import { type AffectedService, listAffectedServices } from '../select/affected-services.ts';
-import { type CheckedService, isProven } from './checked-service.ts';
+import { completeUpdate } from '../select/watch-update.ts';
+import { type CheckedService, isProven, type TriedService } from './checked-service.ts';
 import { judgeStart } from './judge-start.ts';
 import { runGroup } from './run-group.ts';
 import { isUsableControl, useRunningImages } from './running-images.ts';
@@ -28,6 +29,8 @@ import type { GroupUpdater, WatchedUpdate } from './update-group.ts';
 
 export interface StartedOutcome extends Outcome {
   readonly services?: readonly CheckedService[];
+  /** Without a base: the services that were tried apart from their failed stacks. */
+  readonly separate?: readonly TriedService[];
 }
 
 export type GroupStarter = (
@@ -115,7 +118,8 @@ async function startUpdate(
   const { containers = isSourceUnknown ? shared.localContainers : undefined } =
     context.command.base?.project ?? {};
   const entries = { base: containers, head: shared.localContainers };
-  const found = await listAffectedServices(watch, { base, head, entries, isSourceUnknown });
+  const recorded = await completeUpdate(watch.update, shared, [base, head], context.localScenario);
+  const found = await listAffectedServices(recorded, { base, head, entries, isSourceUnknown });
   const affected = found.affected.filter(({ service }) => isOwn(service));
   const selected = affected.map(({ service }) => service);
   const change = await observeOnce(shared, head, selected, context);
@@ -192,11 +196,11 @@ function isSameService(a: ServiceId, b: ServiceId): boolean {
 /** The starts of each check, by their inputs. Environments can have the same. */
 const OBSERVED = new WeakMap<object, Map<string, ObservedStarts>>();
 
-async function observeOnce(
+export async function observeOnce(
   shared: ResolvedDeploy,
   stacks: readonly StackTarget[],
   services: readonly ServiceId[],
-  { command: { workspace, loaded }, localScenario: scenario }: StartContext,
+  { command: { workspace, loaded }, localScenario: scenario }: Omit<StartContext, 'updater'>,
 ): Promise<ObservedStarts> {
   if (services.length === 0 || stacks.length === 0) return NO_STARTS;
   const names = stacks.map(({ stackName }) => stackName);

@@ -47,7 +47,7 @@ export interface WatchedUpdate {
 
 export interface GroupUpdater {
   readonly deploy: GroupDeployer;
-  /** Returns the latest update of a stack. Only set with `precedesStarts`. */
+  /** Returns the latest update of a stack that has the most other stacks. Only set with `precedesStarts`. */
   findUpdate(stack: StackTarget): WatchedUpdate | undefined;
   /** Like `deploy`, for other versions of a group's stacks and with other options. */
   update(
@@ -111,7 +111,11 @@ export async function createGroupUpdater(
       options.precedesStarts && !options.startedImages ? watchUpdate(deployOnce) : undefined;
     if (watch) {
       const watched = { watch, base: old, head: stacks };
-      for (const stack of stacks) updates.set(stack, watched);
+      for (const stack of stacks) {
+        // A service starts with the values of a failed stack, and not with placeholders for them.
+        const known = updates.get(stack);
+        if (!known?.watch.update || known.head.length <= stacks.length) updates.set(stack, watched);
+      }
     }
     const outcome = await deployEphemeral(
       workspace,

@@ -6,6 +6,8 @@ import { listProjectFiles } from '../files.ts';
 import { findRepository } from '../git-index.ts';
 import { createIgnoreTest, parseIgnoreRules } from '../ignore-rules.ts';
 import type { ProjectFiles } from '../model.ts';
+import { readSmallFile } from '../read-file.ts';
+import { isExcluded } from './context-sources.ts';
 import { isDockerfile } from './dockerfiles.ts';
 
 /** What compilers and package managers write without a command that names it, and local settings. */
@@ -15,6 +17,13 @@ export const USUAL_OUTPUT =
 export const SCRIPT =
   /(^|\/)[^./]+$|\.(bat|cmd|csproj|gradle|json|kts|md|mk|mod|ps1|py|sbt|(ba)?sh|toml|xml|ya?ml|[cm]?[jt]s)$/i;
 
+interface BuildPlace {
+  readonly context: string;
+  /** Relative to the context. */
+  readonly dockerFile: string;
+  readonly isGuessed: boolean;
+}
+
 /**
  * Whether a source of `COPY` may be generated, kept out of Git, or in another build context.
  *
@@ -22,12 +31,17 @@ export const SCRIPT =
  */
 export function mayProvidePath(
   project: string,
-  { context, isGuessed }: { readonly context: string; readonly isGuessed: boolean },
+  { context, dockerFile, isGuessed }: BuildPlace,
   source: string,
 ): boolean {
   const path = posix.join('/', source).replace(/^\/|\/$/g, '');
   // The file exists, so the build excludes it.
   if (existsSync(join(context, path))) return false;
+  const rules = [`${dockerFile}.dockerignore`, '.dockerignore']
+    .map((name) => readSmallFile(resolve(context, name)))
+    .find((text) => text !== undefined);
+  // The builder would not receive a generated file either.
+  if (!isGuessed && rules !== undefined && isExcluded(rules, path, false)) return false;
   if (USUAL_OUTPUT.test(path) || /[*?[]/.test(path)) return true;
   const files = listRepositoryFiles(project);
   const inProject = relative(files.directory, resolve(context, path));
