@@ -21,7 +21,7 @@ const MISSING_MODULE = anyOf(
   /\b(ModuleNotFound|Import|Load|NoSuchMethod)Error\b|ClassNotFoundException/,
   /NoClassDefFoundError(?!: Could not initialize)/, // An initializer can fail for any reason.
   /no module named|(cannot|could not) (find|load|import)( or load)? (module|package|such file|file or assembly|main class)/,
-  /MODULE_NOT_FOUND|missing script|can't open file '|unable to access jarfile|no main manifest attribute|failed opening required/,
+  /MODULE_NOT_FOUND|Error: Could not import '|missing script|can't open file '|unable to access jarfile|no main manifest attribute|failed opening required/,
 );
 const MISSING_LIBRARY =
   /error (while )?loading shared librar|\b(UnsatisfiedLink|UnsupportedClassVersion)Error\b/;

@@ -27,6 +27,7 @@ export { EVENT_PATTERNS, parseEventKind, restoreParentheses } from './event-kind
 export { findLastClause, findLastSentence, isWholeCause } from './last-clause.ts';
 export { anyOf, type CauseMessage, findMessage } from './message.ts';
 export { listUnsetVariables, MISSING_FILE, MISSING_TABLE } from './missing-settings.ts';
+export { LOCAL_BUILD_ERROR, REGISTRY_OUTAGE, UNREACHABLE_HOST } from './network-errors.ts';
 export { CHECK_LAUNCHES, EMPTY_PROVIDER, PLACEMENT_REFUSALS } from './placement-refusals.ts';
 export { IMAGE_NOT_FOUND, LOGIN_REJECTED, PULL_ERRORS } from './pull-errors.ts';
 export {

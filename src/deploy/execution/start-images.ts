@@ -67,14 +67,16 @@ function listUses(world: World, start: PlannedStart) {
 
 function toResult(failed: FailedBuild, container: string): StartResult {
   const { build, failure, fault } = failed;
+  const { message, output } = failure;
+  const own = { container, kind: 'build', reason: message, output } as const;
   if (fault === 'machine') {
-    const reason = `image ${build.name} cannot be built on this machine: ${failure.message}`;
-    const obstacle = { kind: 'image', reason } as const;
+    const reason = `image ${build.name} cannot be built on this machine: ${message}`;
+    const obstacle = { kind: 'image', reason, failure: own } as const;
     return { outcome: 'not-started', obstacle, findings: describeFailedBuild(failed) };
   }
   return {
     outcome: 'failed',
-    failure: { container, kind: 'build', reason: failure.message, output: failure.output },
+    failure: own,
     findings: describeFailedBuild({ ...failed, fault: 'project' }),
     doubts: fault === 'project' ? [] : describeFailedBuild(failed),
   };

@@ -34,6 +34,9 @@ interface Progress extends PlannedStart {
 
 /** The age of a task changes without an event. */
 const POLL_MS = 250;
+const DAEMON_REFUSAL = /Cannot(Create|Start)ContainerError: Error response from daemon/;
+/** A daemon that refuses a task's limits, ports or links can still run other tasks. */
+const REFUSED_SETTING = /rlimit|\bports?\b|\bbind:|link is not supported/i;
 
 /** Returns a result for each start. The healthy tasks keep running. */
 export async function startServices(
@@ -85,7 +88,7 @@ export async function startServices(
 export function findAbort({ interrupted, lost }: OperationRunner): StartObstacle | undefined {
   if (interrupted) return { kind: 'interrupted', reason: 'the command was interrupted' };
   if (lost === undefined) return undefined;
-  return { kind: 'machine', reason: `the container engine stopped responding: ${lost}` };
+  return { kind: 'engine', reason: `the container engine stopped responding: ${lost}` };
 }
 
 /** Returns the time that the service's tasks have waited for this machine. */
@@ -116,6 +119,13 @@ function conclude(world: World, { service, task, deadlineMs }: Progress): StartR
   if (failed !== undefined && certain === undefined)
     return { outcome: 'failed', ...failed, doubts: local };
   const reason = certain?.text ?? 'no task ran before the wait ended';
-  const kind = certain?.reason.startsWith('CannotPullContainerError') ? 'image' : 'machine';
-  return { outcome: 'not-started', obstacle: { kind, reason }, findings: local };
+  const kind = classifyObstacle(certain?.reason ?? '');
+  const obstacle = { kind, reason, ...(failed && { failure: failed.failure }) };
+  return { outcome: 'not-started', obstacle, findings: local };
+}
+
+/** @param reason - Why ECS or App Runner stopped a task that had a local problem */
+function classifyObstacle(reason: string): StartObstacle['kind'] {
+  if (reason.includes('CannotPullContainerError')) return 'image';
+  return DAEMON_REFUSAL.test(reason) && !REFUSED_SETTING.test(reason) ? 'engine' : 'machine';
 }

@@ -48,11 +48,14 @@ export interface StartObstacle {
    * - `absent`: the stacks have no such service, or it has no task definition.
    * - `stack`: its stack, the service or its task definition could not be created.
    * - `image`: an image is a placeholder, or cannot be pulled or built here.
-   * - `machine`: Docker or this machine is at fault.
+   * - `machine`: the task needs something that this machine lacks.
+   * - `engine`: Docker does not respond, or cannot run any container.
    */
-  readonly kind: 'absent' | 'stack' | 'image' | 'machine' | 'interrupted';
+  readonly kind: 'absent' | 'stack' | 'image' | 'machine' | 'engine' | 'interrupted';
   /** A clause for the user, such as `stack api could not be created`. */
   readonly reason: string;
+  /** How the build or the task failed, if it was tried. */
+  readonly failure?: StartFailure;
 }
 
 export interface StartFailure {
@@ -65,6 +68,14 @@ export interface StartFailure {
   readonly reason: string;
   /** The last lines that the container or the build printed. */
   readonly output: readonly string[];
+}
+
+/** Returns how a start failed, even if this machine is the cause. */
+export function getStartFailure({
+  failure,
+  obstacle,
+}: Pick<ServiceStart, 'failure' | 'obstacle'>): StartFailure | undefined {
+  return failure ?? obstacle?.failure;
 }
 
 export interface ObservedStarts {

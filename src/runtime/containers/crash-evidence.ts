@@ -7,6 +7,7 @@ import {
   listUnsetVariables,
   MISSING_FILE,
   PROGRAM_FAULT,
+  UNREACHABLE_HOST,
   WRONG_ARCHITECTURE,
 } from '../../base/messages/index.ts';
 import type { UnavailableDependency } from './state.ts';
@@ -54,24 +55,45 @@ export function explainsOutput(
   const { name, isRemote, path, symptom, canPreventStart, placeholder } = dependency;
   // These have their own test of the output, or can lack any part of the program.
   if (symptom !== undefined || canPreventStart) return true;
-  const lines = output.map((line) => line.slice(0, MATCHED_LENGTH)).filter((line) => line.trim());
+  const lines = toLines(output);
   const complaint = isRemote || placeholder ? readComplaint(lines, hasExited) : [];
   if (lacksVariable(complaint, definition)) return false;
   if (isQuoted(dependency, lines)) return true;
   if (hasExited && complaint.some((line) => MISSING_FILE.test(line))) return false;
-  const errors = findErrorLines(lines).flatMap((index) => lines[index] ?? []);
-  const final = errors.length > 0 || !hasExited ? errors : lines.slice(-FINAL_LINES);
-  const fault = final.findLast((line) => PROGRAM_FAULT.test(line) || WRONG_ARCHITECTURE.test(line));
-  // A program that went on to make a request has survived the fault.
-  if (fault !== undefined && !lines.slice(lines.lastIndexOf(fault) + 1).some(isFailedRequest))
+  if (showsProgramFault(lines, hasExited))
     return path !== undefined && usesPath(path, lines, definition);
   // Without any output, nothing is ruled out. The program may log to a file.
   if (!isRemote || !hasExited || lines.length === 0) return true;
-  if (errors.length === 0 && isInCommand(name, definition)) return true;
+  if (findErrorLines(lines).length === 0 && isInCommand(name, definition)) return true;
   return (
-    final.some((line) => line.includes(name) || REMOTE_SUBJECT.test(line)) ||
-    lines.some(isFailedRequest)
+    selectFinal(lines, hasExited).some(
+      (line) => line.includes(name) || REMOTE_SUBJECT.test(line),
+    ) || lines.some(isFailedRequest)
   );
+}
+
+/** Whether the final error shows that the program cannot be loaded, such as a syntax error. */
+export function showsProgramFault(output: readonly string[], hasExited: boolean): boolean {
+  const lines = toLines(output);
+  const fault = selectFinal(lines, hasExited).findLast(
+    (line) => PROGRAM_FAULT.test(line) || WRONG_ARCHITECTURE.test(line),
+  );
+  // A program that went on to make a request has survived the fault.
+  return fault !== undefined && !lines.slice(lines.lastIndexOf(fault) + 1).some(isFailedRequest);
+}
+
+/** Whether the final error is that a host does not resolve or answer. */
+export function showsUnreachableHost(output: readonly string[]): boolean {
+  return quoteError(toLines(output)).some((line) => UNREACHABLE_HOST.test(line));
+}
+
+function toLines(output: readonly string[]): readonly string[] {
+  return output.map((line) => line.slice(0, MATCHED_LENGTH)).filter((line) => line.trim());
+}
+
+function selectFinal(lines: readonly string[], hasExited: boolean): readonly string[] {
+  const errors = findErrorLines(lines).flatMap((index) => lines[index] ?? []);
+  return errors.length > 0 || !hasExited ? errors : lines.slice(-FINAL_LINES);
 }
 
 /**

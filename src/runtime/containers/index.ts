@@ -3,6 +3,7 @@
  * effects. The driver performs them with an engine and feeds the results back as events.
  */
 
+export { LOCAL_BUILD_ERROR } from '../../base/messages/index.ts';
 export {
   AUTHORITY_HASH_NAME,
   type Certificate,
@@ -55,6 +56,7 @@ export {
   findCpuShortage,
   MAX_CPU_WAIT_MS,
 } from './cpu-wait.ts';
+export { showsProgramFault, showsUnreachableHost } from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
 export type { ContainerEngine, TargetAccess } from './engine.ts';
 export {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { getExitCode } from '../../../src/cli/exit-codes.ts';
 import type { CheckRequest } from '../../../src/deploy/requests/index.ts';
 import { check } from '../../../src/features/index.ts';
 import { renderCheck } from '../../../src/output/render/check/format.ts';
@@ -13,12 +14,18 @@ import { setEnvironment } from '../../support/environment.ts';
 import { createSocketPath, toDockerHost } from '../../support/sockets.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { startContainerDaemon } from '../../unit/runtime/docker/container-daemon.ts';
+import { errorResponse } from '../../unit/runtime/docker/fake-daemon.ts';
 import { writeFiles } from './sample-project.ts';
 import { createRepository } from './sample-repository.ts';
 
 /** The ID of an image is the text of its `app.txt`. */
 const BUILDER = `const { copyFileSync } = require('fs');
 const { tag } = require('util').parseArgs({ strict: false }).values;
+const [, failure] = /^unbuilt-\\d (.*)/.exec(require('fs').readFileSync('app.txt', 'utf8')) ?? [];
+if (failure) {
+  console.error('Step 2/3 : RUN install\\n' + failure + '\\nERROR: failed to solve: process "/bin/sh -c install" did not complete successfully: exit code: 1');
+  process.exit(1);
+}
 copyFileSync('app.txt', require('path').join(__dirname, tag.split(':').pop()));
 process.exit();
 `;
@@ -30,6 +37,15 @@ const ERRORS: Record<string, string> = {
   crash: "KeyError: 'REDIS_HOST'",
   picky: 'Error: API_KEY is invalid',
   leaky: `Error: cannot use ${PASSWORD}`,
+  module: "ModuleNotFoundError: No module named 'psycopg2'",
+  agent: 'Error: cannot reach task-protection/v1',
+  loopback: 'Error: listen EADDRNOTAVAIL: address not available ::1:80',
+  heap: 'FATAL ERROR: JavaScript heap out of memory',
+  disk: 'Error: no space left on device',
+};
+const REFUSALS: Record<string, string> = {
+  limit: 'error setting rlimits for ready process: operation not permitted',
+  engine: 'unable to apply cgroup configuration',
 };
 
 function createTemplate(container: object = {}, service: object = {}): string {
@@ -55,7 +71,10 @@ async function checkChange(
       const crashes = Env.includes('MODE=crash') || (app === 'flaky' && !started.has(app));
       if (app) started.add(app);
       const error = ERRORS[crashes ? 'crash' : (app?.split('-')[0] ?? '')];
-      const act = () => (error ? exit(name, 1, error) : setHealth(name, 'healthy', 'checked'));
+      if (app?.startsWith('refused'))
+        return errorResponse(500, REFUSALS[app.split('-')[1] ?? ''] ?? '');
+      const health = app?.startsWith('sick') ? 'unhealthy' : 'healthy';
+      const act = () => (error ? exit(name, 1, error) : setHealth(name, health, 'checked'));
       if (app) setTimeout(() => containers.has(name) && act(), 10);
       const [, kind, id = ''] =
         /^\/images\/(overcast-cfn-build|sha256):(.+)\/json$/.exec(decodeURIComponent(path)) ?? [];
@@ -176,6 +195,65 @@ test('another failure than that of the base is undetermined, with both errors', 
   assert.deepEqual(findings, ['warning START-NOT-CHECKED']);
   assert.match(text, /REDIS_HOST.*API_KEY is invalid/);
 });
+
+/** Checks a change from one version of `app.txt` to another. */
+async function checkVersions(t: TestContext, base: string, change: string, container = {}) {
+  const files = { 'api.json': createTemplate(container), 'api/app.txt': base };
+  const checked = await checkChange(t, files, { 'api/app.txt': change });
+  return { ...checked, passes: getExitCode(checked.result) === 0 };
+}
+
+for (const obstacle of ['agent', 'loopback', 'heap', 'disk', 'refused-limit']) {
+  test(`the local obstacle "${obstacle}" does not block if the base meets it too`, async (t) => {
+    const { passes, text } = await checkVersions(t, `${obstacle}-1`, `${obstacle}-2`);
+    assert(passes, text);
+    assert.match(text, /Not checked +the start of api\/Service/);
+  });
+}
+
+for (const [base, change] of [
+  ['sound', 'agent'],
+  ['agent', 'loopback'],
+  ['agent', 'crash'],
+  ['refused-engine-1', 'refused-engine-2'],
+] as const) {
+  test(`a change from "${base}" to "${change}" does not pass`, async (t) => {
+    const { passes, text } = await checkVersions(t, base, change);
+    assert(!passes, text);
+  });
+}
+
+for (const base of ['sick', 'picky', 'agent']) {
+  test(`a missing module is an error although the base is "${base}"`, async (t) => {
+    const { findings, text } = await checkVersions(t, base, 'module', { Secrets });
+    assert.deepEqual(findings, ['error CONTAINER-EXITED'], text);
+    assert.doesNotMatch(text, /the base starts$|no base ran/m);
+  });
+}
+
+test('a change that repairs a crash passes although it is unhealthy here', async (t) => {
+  const { passes, text } = await checkVersions(t, 'module', 'sick', { Secrets });
+  assert(passes, text);
+  assert.match(text, /Not checked +the start of api\/Service/);
+});
+
+for (const [line, passes] of [
+  ['npm error code EAI_AGAIN', false],
+  ['npm error code E503', false],
+  ['ERROR: Could not find a version that satisfies the requirement a (from versions: none)', false],
+  ['npm error code E401', true],
+  ['make: *** No rule to make target', true],
+] as const) {
+  test(`two builds that fail with "${line}" ${passes ? 'pass' : 'do not pass'}`, async (t) => {
+    const checked = await checkVersions(t, `unbuilt-1 ${line}`, `unbuilt-2 ${line}`);
+    assert.deepEqual(
+      [checked.result.verdict, checked.passes],
+      ['undetermined', passes],
+      checked.text,
+    );
+    assert.equal(/network access/.test(checked.text), !passes, checked.text);
+  });
+}
 
 test('a failure on a secret that only the change has is undetermined, and names it', async (t) => {
   const change = { 'api.json': createTemplate({ Secrets }), 'api/app.txt': 'picky' };

@@ -44,6 +44,10 @@ function explainUnchecked(tried: TriedService): string | undefined {
       return 'the base fails here in the same way';
     case 'different':
       return 'the base fails here too, in another way';
+    case 'further':
+      return 'it gets further than the base, but fails here too';
+    case 'outage':
+      return 'its build cannot download from a registry';
     case 'stand-in':
       return 'it needs something new that is not available here';
     case 'no-control':

@@ -5,6 +5,7 @@ import { type Finding, omitSuffixes } from '../../../base/findings/index.ts';
 import { weakenFinding } from '../../../deploy/pipeline/policy/guesses.ts';
 import {
   formatServiceId,
+  getStartFailure,
   type ServiceStart,
   type StartFailure,
 } from '../../../deploy/requests/index.ts';
@@ -18,10 +19,13 @@ import {
 import { describeUncheckedStart, type TaskStandIn } from '../../../runtime/containers/index.ts';
 import { type LocatedChange, locateChange } from '../explain/locate-change.ts';
 import { hasStarted, isProven, type TriedService } from '../simulate/checked-service.ts';
+import { findOutageLine, isExcused } from '../simulate/judge-start.ts';
 
 type Evidence = FindingResult['evidence'];
 
 const LINES_QUOTED = 10;
+const OUTAGE_HINT =
+  'Make sure that builds have network access and that the registry has the package, and run the check again. Or build the image in an earlier step, and pass it with --image.';
 
 /** @param stacks - The simulated stacks, whose names the findings take */
 export async function describeStart(
@@ -29,10 +33,10 @@ export async function describeStart(
   stacks: readonly StackResult[],
 ): Promise<readonly FindingResult[]> {
   const { start, judgment, affected } = tried;
-  const isOld = judgment.kind === 'old' || (judgment.kind === 'not-started' && judgment.isOld);
+  const isOld = isExcused(judgment);
   const { failure, service } = start;
   const change: LocatedChange =
-    failure && !isOld
+    failure && !isOld && judgment.kind !== 'outage'
       ? await locateChange(affected, { ...failure, container: failure.container ?? undefined })
       : {};
   // Nested stacks have other generated names in each account.
@@ -101,14 +105,15 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
       }));
     case 'new': {
       const { restsOn, ...error } = describeError(tried);
-      const control = start.failure?.kind === 'build' ? 'builds' : 'starts';
+      const started = base?.outcome === 'healthy' ? 'starts' : 'gets further';
+      const control = start.failure?.kind === 'build' ? 'builds' : started;
       return [{ ...error, title: `${error.title}; the base ${control}`, evidence: own }];
     }
     case 'no-control': {
       if (isProven(tried)) return [{ ...describeError(tried), evidence: own }];
       const [doubt = weakenFinding(findError(start))] = start.doubts;
       const title = `${name} fails here, and no base ran for comparison`;
-      return [describeUnchecked(start, title, [infer(doubt.title), ...own], doubt.hint)];
+      return [describeUnchecked(start, title, [...own, infer(doubt.title)], doubt.hint)];
     }
     case 'stand-in': {
       const names = [...new Set(judgment.standIns.map(describeStandIn))].join(', ');
@@ -128,20 +133,34 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
       const hint = `Check whether the change causes its error. ${suggestValues(start, start.standIns)}`;
       return [describeUnchecked(start, title, [...own, ...old], hint)];
     }
+    case 'further': {
+      const title = `The start of ${name} was not checked. It gets further than the base, and then fails: ${findErrorText(start)}`;
+      const hint = start.obstacle ? findError(start).hint : suggestValues(start, start.standIns);
+      return [describeUnchecked(start, title, own, hint)];
+    }
+    case 'outage': {
+      const failure = getStartFailure(start);
+      const title = `The start of ${name} was not checked, because its build cannot download from a registry: ${failure && findOutageLine(failure)?.trim()}`;
+      return [describeUnchecked(start, title, own, OUTAGE_HINT)];
+    }
     case 'not-started':
-      return describeObstacle(start);
+      return describeObstacle(tried);
     default:
       return assertNever(judgment);
   }
 }
 
 /** The simulation reports what keeps a stack from being updated, and a creation is not the change. */
-function describeObstacle(start: ServiceStart): readonly FindingResult[] {
+function describeObstacle({ start, judgment }: TriedService): readonly FindingResult[] {
   const { obstacle, findings, service } = start;
   if (obstacle === undefined || obstacle.kind === 'stack' || obstacle.kind === 'absent') return [];
   const [cause] = findings.filter(({ severity }) => severity !== 'note').map(toFindingResult);
   if (cause?.code === 'IMAGE-PLACEHOLDER') return [cause];
-  const title = `${service.logicalId} was not started: ${obstacle.reason}`;
+  const name = service.logicalId;
+  const subject = isExcused(judgment) ? `${name}, like the base,` : name;
+  const title = hasStarted(start)
+    ? `${subject} fails here with "${findErrorText(start)}": ${obstacle.reason}`
+    : `${subject} was not started: ${obstacle.reason}`;
   const { where = null, evidence = [], hint } = cause ?? {};
   return [{ ...describeUnchecked(start, title, evidence, hint), where }];
 }
@@ -212,8 +231,8 @@ function quoteOutput({ kind, reason, output }: StartFailure, others: Evidence): 
 }
 
 /** An old finding is shown only by its title. */
-function findErrorText({ failure }: ServiceStart): string {
-  const { output = [], reason = '', kind } = failure ?? {};
+function findErrorText(start: ServiceStart): string {
+  const { output = [], reason = '', kind } = getStartFailure(start) ?? {};
   const [index = kind === 'exit' ? output.length - 1 : -1] = findErrorLines(output);
   return (output[index] ?? reason).trim();
 }

@@ -23,7 +23,8 @@ export interface TriedService {
 }
 
 /** Whether the images of a service were run. */
-export function hasStarted({ outcome, failure }: ServiceStart): boolean {
+export function hasStarted({ outcome, failure, obstacle }: ServiceStart): boolean {
+  if (obstacle?.failure) return !['build', 'start'].includes(obstacle.failure.kind);
   return outcome === 'healthy' || (outcome === 'failed' && failure?.kind !== 'build');
 }
 

@@ -1,7 +1,17 @@
 // The base is the control: it starts under the same conditions, and is known to work on AWS.
 
-import type { ServiceStart, StartFailure } from '../../../deploy/requests/index.ts';
-import { selectBlamedStandIns, type TaskStandIn } from '../../../runtime/containers/index.ts';
+import { REGISTRY_OUTAGE } from '../../../base/messages/index.ts';
+import {
+  getStartFailure,
+  type ServiceStart,
+  type StartFailure,
+} from '../../../deploy/requests/index.ts';
+import {
+  selectBlamedStandIns,
+  showsProgramFault,
+  showsUnreachableHost,
+  type TaskStandIn,
+} from '../../../runtime/containers/index.ts';
 import { isSameFailure } from './same-failure.ts';
 
 /**
@@ -9,35 +19,113 @@ import { isSameFailure } from './same-failure.ts';
  * - `stand-in`: the failure can come from something that only the change needs, and that is not real here.
  * - `old`: the base fails in the same way.
  * - `different`: the base fails in another way.
+ * - `further`: the base fails earlier, for a fault that the change repairs.
+ * - `outage`: the build cannot download from a registry.
  * - `no-control`: the base has no such service, or did not run.
  */
 export type StartJudgment =
-  | { readonly kind: 'healthy' | 'new' | 'old' | 'different' | 'no-control' }
+  | { readonly kind: 'healthy' | 'new' | 'old' | 'different' | 'further' | 'outage' | 'no-control' }
   | { readonly kind: 'stand-in'; readonly standIns: readonly TaskStandIn[] }
   | { readonly kind: 'not-started'; readonly isOld: boolean };
 
-type Start = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure' | 'standIns' | 'faultyInputs'>;
+type Start = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure' | 'standIns' | 'faultyInputs'> &
+  Partial<Pick<ServiceStart, 'doubts'>>;
 
 /** The exit codes of a program that is missing or not executable. */
 const PROGRAM_EXIT_CODES = [126, 127];
 const DATABASE_WORD = /sql|database|postgres|psycopg|\b(?:db|pg|pq|redis|valkey)\b/i;
+/** How far a container got. */
+const STAGES = { build: 0, start: 1, exit: 2, 'health-check': 3, 'target-health': 3 } as const;
+/** pip prints the same for an index that fails as for a package that does not exist. */
+const EMPTY_INDEX = /\(from versions: none\)/;
 
 /** Decides what the start of a changed service shows (`docs/guides/check.md`). */
 export function judgeStart(change: Start, base: Start | undefined): StartJudgment {
-  const { failure, obstacle } = change;
+  const { failure } = change;
   if (change.outcome === 'healthy') return { kind: 'healthy' };
+  if (change.obstacle?.kind === 'engine') return { kind: 'not-started', isOld: false };
+  if (isOutage(change, base)) return { kind: 'outage' };
+  if (base && getsFurther(change, base)) return { kind: 'further' };
   if (failure === undefined)
-    return { kind: 'not-started', isOld: !!obstacle && base?.obstacle?.kind === obstacle.kind };
-  if (base === undefined || base.outcome === 'not-started') return { kind: 'no-control' };
-  if (base.failure?.kind === 'build' && failure.kind !== 'build') return { kind: 'no-control' };
-  // A base that ran is a control for the build, however its container ended.
-  if (failure.kind === 'build' && base.failure?.kind !== 'build') return { kind: 'new' };
-  if (base.failure) return { kind: isSameFailure(failure, base.failure) ? 'old' : 'different' };
+    return { kind: 'not-started', isOld: base !== undefined && hasSameObstacle(change, base) };
+  if (base === undefined) return { kind: 'no-control' };
   // The base had the real values of a resource that the change breaks.
-  if (change.faultyInputs?.some((id) => !base.faultyInputs?.includes(id)))
+  const lacksInputs = change.faultyInputs?.some((id) => !base.faultyInputs?.includes(id));
+  if (base.outcome === 'healthy') {
+    if (lacksInputs && failure.kind !== 'build') return { kind: 'no-control' };
+    const isOwn = (one: TaskStandIn) => !base.standIns.some(isLike(one));
+    const standIns = listSuspects(failure, change).filter(isOwn);
+    return standIns.length > 0 ? { kind: 'stand-in', standIns } : { kind: 'new' };
+  }
+  const old = base.obstacle?.kind === 'machine' ? base.obstacle.failure : base.failure;
+  if (old === undefined || (old.kind === 'build' && failure.kind !== 'build'))
     return { kind: 'no-control' };
-  const standIns = listSuspects(failure, change).filter((one) => !base.standIns.some(isLike(one)));
-  return standIns.length > 0 ? { kind: 'stand-in', standIns } : { kind: 'new' };
+  if (isSameFailure(failure, old)) return { kind: 'old' };
+  const isReliable = failure.kind === 'build' || (!lacksInputs && isCertain(change));
+  if (precedes(failure, old) && isReliable) return { kind: 'new' };
+  // A local obstacle says nothing about the base on AWS.
+  return { kind: base.obstacle ? 'no-control' : 'different' };
+}
+
+/** Whether the base fails at least as badly, so that `--only-new` passes. */
+export function isExcused(judgment: StartJudgment): boolean {
+  const { kind } = judgment;
+  return kind === 'not-started' ? judgment.isOld : kind === 'old' || kind === 'further';
+}
+
+/** Returns the last line of a failed build that shows a problem with a registry. */
+export function findOutageLine({ reason, output }: StartFailure): string | undefined {
+  return [reason, ...output].findLast(
+    (line) => REGISTRY_OUTAGE.test(line) || EMPTY_INDEX.test(line),
+  );
+}
+
+/** An outage stops every build, so a base that shares it excuses nothing. */
+function isOutage(change: Start, base: Start | undefined): boolean {
+  const showsOutage = (failure: StartFailure | undefined) =>
+    failure?.kind === 'build' && findOutageLine(failure) !== undefined;
+  if (change.obstacle) return showsOutage(change.obstacle.failure);
+  return showsOutage(change.failure) && showsOutage(base && getStartFailure(base));
+}
+
+function hasSameObstacle(change: Start, base: Start): boolean {
+  const { kind, failure } = change.obstacle ?? {};
+  const old = getStartFailure(base);
+  if (kind === 'machine' && failure) return old !== undefined && isSameFailure(failure, old);
+  // The name of an image changes with every release, so its errors are not compared.
+  const isSameStep = (failure?.kind === 'build') === (old?.kind === 'build');
+  return kind !== undefined && kind === base.obstacle?.kind && isSameStep;
+}
+
+/** Whether the change passes a certain fault of the base, and then shows none of its own. */
+function getsFurther(change: Start, base: Start): boolean {
+  const failure = change.obstacle?.kind === 'machine' ? change.obstacle.failure : change.failure;
+  const old = base.failure;
+  if (!failure || !old || !precedes(old, failure) || !isCertain(base)) return false;
+  if (old.kind === 'build')
+    return !base.doubts?.length && !!(change.obstacle ?? change.doubts?.[0]);
+  return STAGES[failure.kind] > STAGES.exit || !isCertain(change);
+}
+
+/** A program that cannot be loaded exits before one that fails while it runs. */
+function precedes(a: StartFailure, b: StartFailure): boolean {
+  if (STAGES[a.kind] !== STAGES[b.kind]) return STAGES[a.kind] < STAGES[b.kind];
+  return isProgramFault(a) && !isProgramFault(b);
+}
+
+function isProgramFault({ kind, output }: StartFailure): boolean {
+  return kind === 'exit' && showsProgramFault(output, true);
+}
+
+/** Whether a start fails for a cause that nothing here explains. */
+function isCertain(start: Start): boolean {
+  const { failure, standIns } = start;
+  if (failure === undefined) return false;
+  if (failure.kind === 'build') return true;
+  if (isProgramFault(failure)) return selectBlamedStandIns(failure, standIns).length === 0;
+  // The output of a task that did not start is that of a container that it waited for.
+  const judged = failure.output.length > 0 ? ({ ...failure, kind: 'exit' } as const) : failure;
+  return listSuspects(judged, start).length === 0 && !showsUnreachableHost(failure.output);
 }
 
 /** A variable that had a stand-in in the healthy base can have one under another name too. */
@@ -50,7 +138,8 @@ function isLike({ kind, name, container, variable }: TaskStandIn) {
 
 /** A local database lacks more than tables, such as users, extensions and TLS. */
 function listSuspects(failure: StartFailure, { standIns }: Start): readonly TaskStandIn[] {
-  if (failure.kind === 'start' || PROGRAM_EXIT_CODES.includes(failure.exitCode ?? 0)) return [];
+  if (STAGES[failure.kind] <= STAGES.start || PROGRAM_EXIT_CODES.includes(failure.exitCode ?? 0))
+    return [];
   const blamed = selectBlamedStandIns(failure, standIns);
   const namesDatabase = failure.output.some((line) => DATABASE_WORD.test(line));
   return standIns.filter(

@@ -7,6 +7,7 @@ import type { GivenImage, StackTarget } from '../../../deploy/targets/targets.ts
 import { UNKNOWN } from '../../../input/images/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { AffectedService } from '../select/affected-services.ts';
+import type { StartJudgment } from './judge-start.ts';
 
 /**
  * Replaces the images of the services with the digests that their tasks run.
@@ -52,9 +53,14 @@ function listRunningImages(
 }
 
 /** A deployed image cannot confirm a guessed Dockerfile, and shows nothing if it cannot be pulled. */
-export function isUsableControl(deployed: ServiceStart, change: ServiceStart): boolean {
-  if (deployed.outcome === 'not-started') return false;
-  if (deployed.failure) return !deployed.failure.reason.startsWith('CannotPullContainerError');
+export function isUsableControl(
+  deployed: ServiceStart,
+  change: ServiceStart,
+  { kind }: StartJudgment,
+): boolean {
+  if (deployed.obstacle && deployed.obstacle.kind !== 'machine') return false;
+  if (deployed.failure?.reason.startsWith('CannotPullContainerError')) return false;
+  if (deployed.outcome !== 'healthy' && kind !== 'new') return true;
   return !change.findings.some(({ restsOn = [] }) =>
     restsOn.some((one) => one.input === 'dockerfile' && isGuess(one)),
   );

@@ -1,5 +1,6 @@
 // Says whether two starts failed in the same way.
 
+import { SIGKILL_EXIT_CODE } from '../../../aws/task-runtime/index.ts';
 import type { StartFailure } from '../../../deploy/requests/index.ts';
 
 const ERROR_WORD =
@@ -22,7 +23,9 @@ const NOISE: readonly RegExp[] = [
 
 /** The container, the kind and the error are equal, apart from times, addresses, IDs and line numbers. */
 export function isSameFailure(a: StartFailure, b: StartFailure): boolean {
-  return identifyFailure(a) === identifyFailure(b) && (a.kind !== 'exit' || endAlike(a, b));
+  // A container that is killed has no last words.
+  const hasExited = a.kind === 'exit' && a.exitCode !== SIGKILL_EXIT_CODE;
+  return identifyFailure(a) === identifyFailure(b) && (!hasExited || endAlike(a, b));
 }
 
 function identifyFailure(failure: StartFailure): string {

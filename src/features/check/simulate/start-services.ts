@@ -22,7 +22,7 @@ import { reportUnusable } from '../open/unchecked.ts';
 import { type AffectedService, listAffectedServices } from '../select/affected-services.ts';
 import { completeUpdate } from '../select/watch-update.ts';
 import { type CheckedService, isProven, type TriedService } from './checked-service.ts';
-import { judgeStart } from './judge-start.ts';
+import { isExcused, judgeStart } from './judge-start.ts';
 import { runGroup } from './run-group.ts';
 import { isUsableControl, useRunningImages } from './running-images.ts';
 import type { GroupUpdater, WatchedUpdate } from './update-group.ts';
@@ -166,12 +166,13 @@ async function observeControls(
     const [start, control] = [findStart(change, service), findStart(observed, service)];
     if (!start || !control) return undefined;
     const isDeployed = isSourceUnknown || observed === running;
-    if (isDeployed && !isUsableControl(control, start)) return undefined;
-    return { control, kind: judgeStart(start, control).kind };
+    const judgment = judgeStart(start, control);
+    if (isDeployed && !isUsableControl(control, start, judgment)) return undefined;
+    return { control, kind: judgment.kind, isOld: isExcused(judgment) };
   };
   const services = doubted.map(({ service }) => service);
   const open = services.filter((one) =>
-    isSourceUnknown ? !known.includes(one) : findControl(running, one)?.kind !== 'old',
+    isSourceUnknown ? !known.includes(one) : !findControl(running, one)?.isOld,
   );
   const own = await observeOnce(request, base, open, context);
   const starts = services.flatMap((service) => {
@@ -182,7 +183,8 @@ async function observeControls(
 }
 
 function needsControl(start: ObservedStarts['starts'][number] | undefined): boolean {
-  return start?.outcome === 'failed' || start?.obstacle?.kind === 'image';
+  const kind = start?.obstacle?.kind;
+  return start?.outcome === 'failed' || kind === 'image' || kind === 'machine';
 }
 
 function findStart({ starts }: Pick<ObservedStarts, 'starts'>, service: ServiceId) {

@@ -2,6 +2,7 @@
 
 import { isMisspelling, suggestName } from '../../../base/common/index.ts';
 import type { DockerfileInstruction } from '../../../input/images/index.ts';
+import { LOCAL_BUILD_ERROR } from '../../containers/index.ts';
 
 export interface BuildCause {
   /**
@@ -41,9 +42,6 @@ const FAILED_INSTRUCTION =
   /failed to (compute cache key|calculate checksum)|(COPY|ADD) failed|exit (code|status):? \d+|non-zero code|unable to find user|unknown user|target stage .* could not be found|failed to reach build target|the target .* was not found|failed to read dockerfile|Dockerfile path|Cannot locate specified Dockerfile|Dockerfile does not exist/i;
 const FAILED_PULL =
   /no stage or image found|^invalid from flag value|failed to resolve source metadata|failed to load cache key|pull access denied|access to the resource is denied|creating build container|^Get "/;
-/** The network, disk, memory, processor or credentials of this machine. */
-const LOCAL_CAUSE =
-  /\b(EAI_AGAIN|ENOTFOUND|ETIMEDOUT|ECONNRESET|ENETUNREACH|ENOSPC|E401|E403)\b|temporary failure (in name resolution|resolving)|temporary error|could not resolve (host|proxy)|no such host|name or service not known|bad address|unknown ?host|dial tcp|network is unreachable|connection timed out|TLS handshake timeout|certificate verif|self.signed certificate|unable to get local issuer|401 Unauthorized|403 Forbidden|429 Too Many|50[234] (Bad|Service|Gateway)|permission denied \(publickey|no space left on device|exec format error|qemu: |error running container: .*creating container|(code|status):? 137\b/i;
 const HEREDOC = /^(RUN|COPY|ADD) .*<<-?["']?\w/;
 /** The legacy builder rejects or misreads these. */
 const BUILDKIT_SYNTAX =
@@ -83,7 +81,7 @@ export function findCause(evidence: Evidence): BuildCause {
   const isAtFault = [FAILED_INSTRUCTION, INVALID_VALUE, MISSING_FILE].some((one) =>
     one.test(reason),
   );
-  const hasLocalCause = [message, ...output].some((one) => LOCAL_CAUSE.test(one));
+  const hasLocalCause = [message, ...output].some((one) => LOCAL_BUILD_ERROR.test(one));
   return isAtFault && !hasLocalCause && !needsBuildKit ? { cause: 'instruction', message } : local;
 }
 

@@ -27,6 +27,11 @@ function failed(output: string, fields: Partial<StartFailure> = {}, standIns = [
 
 const CRASH = failed('Error: invalid API_KEY');
 const UNBUILT = failed('make: no rule', { kind: 'build' });
+const NO_PACKAGE = failed('ERROR: no version of a (from versions: none)', { kind: 'build' });
+const UNLOADED = failed("Error: Could not import 'app'.");
+const UNHEALTHY = failed('listening', { kind: 'target-health' });
+const OFFLINE = failed('Error: getaddrinfo EAI_AGAIN example.com', {}, []);
+const killed = (output: string) => failed(output, { exitCode: 137 });
 
 describe('a start', () => {
   const rows: readonly (readonly [string, Start, Start | undefined, string])[] = [
@@ -54,6 +59,18 @@ describe('a start', () => {
     ['cannot be built, unlike the healthy base', UNBUILT, healthy(), 'new'],
     ['cannot be built, unlike the base that crashes', UNBUILT, CRASH, 'new'],
     ['cannot be built, like the base', UNBUILT, UNBUILT, 'old'],
+    ['lacks a module, while the base is unhealthy', UNLOADED, UNHEALTHY, 'new'],
+    ['lacks a module, while the base rejects a secret', UNLOADED, CRASH, 'new'],
+    ['lacks another module than the base', UNLOADED, failed('SyntaxError: x'), 'different'],
+    ['rejects a secret, while the base is unhealthy', CRASH, UNHEALTHY, 'different'],
+    ['cannot reach a host, while the base is unhealthy', OFFLINE, UNHEALTHY, 'different'],
+    ['cannot reach a host, like the base', OFFLINE, OFFLINE, 'old'],
+    ['is unhealthy, while the base lacks a module', UNHEALTHY, UNLOADED, 'further'],
+    ['is unhealthy, while the base rejects a secret', UNHEALTHY, CRASH, 'different'],
+    ['crashes by itself after a repair', failed('TypeError: x', {}, []), UNLOADED, 'different'],
+    ['names a package that the base does not need', NO_PACKAGE, healthy(), 'new'],
+    ['finds no package, like the base', NO_PACKAGE, NO_PACKAGE, 'outage'],
+    ['is killed at another line than the base', killed('step 1'), killed('step 2'), 'old'],
   ];
   for (const [condition, change, base, expected] of rows) {
     test(`that ${condition} is judged as ${expected}`, () => {
