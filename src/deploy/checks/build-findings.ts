@@ -46,7 +46,7 @@ function formatTitle({ build, failure, fault, file, isCopy }: FailedBuild): stri
 
 function formatAdvice({ build, failure, fault, isCopy }: FailedBuild): string {
   if (fault === 'machine')
-    return `This does not indicate a problem on AWS. Make "docker build" work for this image, replace it with --image, or use --runtime simulation.`;
+    return `This does not indicate a problem on AWS. Make "docker build" work for this image, replace it with --image, or use --runtime simulation, which does not run the image.`;
   if (fault === 'unknown') {
     const step = build.isDiscovered
       ? 'an earlier step, another context or build arguments. If it does, run that step or describe the build under "images" in overcast-cfn.yml'

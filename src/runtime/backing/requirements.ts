@@ -17,7 +17,7 @@ import { findAppRunnerRole, listConnections } from './workloads.ts';
 type Dependencies = Pick<BackingContext, 'world' | 'values'>;
 
 const hint =
-  'If the container fails for that reason, replace its image with --image, or deploy with --runtime simulation.';
+  'If the container fails for that reason, replace its image with --image, or deploy with --runtime simulation, which does not run the container.';
 
 /** Lists what a task's configuration says it needs. It provides nothing itself. */
 export function createRequirementService(context: Dependencies): BackingService {

@@ -72,7 +72,7 @@ export function findCpuShortage(
   return cpuWait.isEmulated
     ? {
         text: 'The task started slowly, because this machine emulates the architecture of its image',
-        hint: 'Run the command on a machine of that architecture, or use --runtime simulation.',
+        hint: 'Run the command on a machine of that architecture, or use --runtime simulation, which does not run the container.',
       }
     : {
         text: 'The task started slowly, because this machine gave it less CPU time than it has on AWS',

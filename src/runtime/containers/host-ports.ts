@@ -105,6 +105,6 @@ export function findSharedHostProblem(
   if (!holders.every(isElsewhere)) return undefined;
   return {
     text: `Several tasks use host port ${port}, but Docker has only one host`,
-    hint: 'Run one task that uses the port at a time, or check the container instances with --runtime simulation.',
+    hint: 'Run one task that uses the port at a time, or check the container instances with --runtime simulation, which does not run the container.',
   };
 }

@@ -103,7 +103,12 @@ export {
   type UnavailableDependency,
 } from './state.ts';
 export type { CommandStreams } from './streams.ts';
-export { describeUncheckedStart, selectBlamedStandIns, suggestImage } from './suggest-entry.ts';
+export {
+  describeUncheckedStart,
+  selectBlamedStandIns,
+  suggestImage,
+  suggestMigration,
+} from './suggest-entry.ts';
 export { addHostnameVariable, listHostnameAssumptions, toPrivateDnsName } from './task-address.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
 export { getContainerDefinition, getContainerState } from './tasks/container-views.ts';

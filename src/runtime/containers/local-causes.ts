@@ -55,12 +55,15 @@ export function findMissingDependency(
   const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
   const also =
     others.length === 0 ? '' : `. It also lacks ${others.slice(0, NAMES_SHOWN).join(', ')}${more}`;
+  const isShown = isNamed(first) > 0 || first.symptom !== undefined;
   const key = local?.[container]?.key;
   const entry =
     key && definition && suggestEntry(key, toStandIns([first, ...rest], definition), logTail);
   return {
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
-    hint: entry ? `${first.hint} ${entry}` : first.hint,
+    hint: [!isShown && 'The output does not show whether that is the cause.', first.hint, entry]
+      .filter(Boolean)
+      .join(' '),
     isDoubt: true,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };

@@ -1,8 +1,13 @@
 // Says what kept a start from being checked, and which entry of the configuration would help.
 
 import { quoteError } from '../../base/common/index.ts';
-import { listUnsetVariables, MISSING_TABLE } from '../../base/messages/index.ts';
-import { explainsOutput, isQuoted } from './crash-evidence.ts';
+import { listUnsetVariables, MISSING_FILE, MISSING_TABLE } from '../../base/messages/index.ts';
+import {
+  explainsOutput,
+  isQuoted,
+  showsProgramFault,
+  showsUnreachableHost,
+} from './crash-evidence.ts';
 import type { TaskStandIn } from './state.ts';
 
 interface ContainerFailure {
@@ -14,6 +19,7 @@ interface ContainerFailure {
 }
 
 const NAMES_SHOWN = 3;
+const FILE_NOT_FOUND = /\bfile (\S+ )?(was )?(not found|does not exist|is missing)/i;
 
 /** Returns the stand-ins that can have caused a failure. If the output points to some, only those. */
 export function selectBlamedStandIns<StandIn extends TaskStandIn>(
@@ -38,14 +44,16 @@ export function selectBlamedStandIns<StandIn extends TaskStandIn>(
   return selectNamed(possible, output);
 }
 
-/** Returns what stopped a start and how to supply it, or undefined if no stand-in explains the output. */
+/** Returns what stopped a start and how to supply it, or undefined if nothing here explains the output. */
 export function describeUncheckedStart(
   failure: ContainerFailure,
   standIns: readonly TaskStandIn[],
 ): string | undefined {
   const blamed = selectBlamedStandIns(failure, standIns);
   const [first] = blamed;
-  if (first === undefined) return undefined;
+  const isShown = first?.kind === 'database' || listNamed(blamed, failure.output).length > 0;
+  const advice = isShown ? undefined : adviseOnError(failure.output);
+  if (advice !== undefined || first === undefined) return advice;
   const container = first.container ?? failure.container ?? '';
   const key = first.entryKey ?? container;
   if (first.kind === 'database')
@@ -54,12 +62,22 @@ export function describeUncheckedStart(
   const names = [...new Set(own.map(({ name }) => name))];
   const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
   return [
+    !isShown && 'The output does not show whether a stand-in is the cause.',
     `Here, container ${container} lacks ${names.slice(0, NAMES_SHOWN).join(', ')}${more}.`,
     first.dependency?.hint,
     suggestEntry(key, own, failure.output),
   ]
     .filter(Boolean)
     .join(' ');
+}
+
+/** A missing file or an unreachable host says more than a stand-in that the output does not name. */
+function adviseOnError(output: readonly string[]): string | undefined {
+  if (showsProgramFault(output, true)) return undefined;
+  if (quoteError(output).some((line) => MISSING_FILE.test(line) || FILE_NOT_FOUND.test(line)))
+    return 'The container reports a missing file. If Git ignores the file or an earlier step creates it, put a version with test values in the build context before the check. Otherwise, copy it in the Dockerfile or correct its path.';
+  if (!showsUnreachableHost(output)) return undefined;
+  return 'The container cannot reach a host. If that is an outside service, the start needs network access to it. If a variable selects the host or turns the call off, set it under containers in overcast-cfn.yml.';
 }
 
 export function describeEmptyDatabase(container: string): string {
@@ -92,8 +110,17 @@ export function suggestImage(key: string): string {
   return `If it is not your application, such as a sidecar, another image can run in its place. ${formatEntry(key, ['image: local-image:latest'])}`;
 }
 
-/** An error that names a variable says more than one that quotes a placeholder, which many share. */
+/** Returns all stand-ins unless the output points to some. */
 function selectNamed<StandIn extends TaskStandIn>(
+  standIns: readonly StandIn[],
+  output: readonly string[],
+): readonly StandIn[] {
+  const named = listNamed(standIns, output);
+  return named.length > 0 ? named : standIns;
+}
+
+/** An error that names a variable says more than one that quotes a placeholder, which many share. */
+function listNamed<StandIn extends TaskStandIn>(
   standIns: readonly StandIn[],
   output: readonly string[],
 ): readonly StandIn[] {
@@ -107,7 +134,7 @@ function selectNamed<StandIn extends TaskStandIn>(
         : variable !== '' && text.split(/\W+/).includes(variable)),
   );
   const quoted = standIns.filter(({ dependency }) => dependency && isQuoted(dependency, output));
-  return [named, quoted].find(({ length }) => length > 0) ?? standIns;
+  return named.length > 0 ? named : quoted;
 }
 
 function formatEntry(key: string, lines: readonly string[]): string {

@@ -59,7 +59,10 @@ export function findLocalStartProblem({ message }: DaemonError): LocalProblem | 
   }
   if (/link is not supported/i.test(message)) {
     const text = 'Podman does not support links between containers';
-    return { text, hint: 'Set DOCKER_HOST to a Docker daemon, or use --runtime simulation.' };
+    return {
+      text,
+      hint: 'Set DOCKER_HOST to a Docker daemon, or use --runtime simulation, which does not run the container.',
+    };
   }
   if (RLIMIT_ERROR.test(message)) {
     const hint =

@@ -256,7 +256,7 @@ function suggestValues(
   standIns: readonly TaskStandIn[],
 ): string {
   return (
-    (failure && describeUncheckedStart(failure, standIns)) ??
+    (failure && failure.kind !== 'build' ? describeUncheckedStart(failure, standIns) : undefined) ??
     doubts[0]?.hint ??
     'If the container needs test values or a first command here, set them under containers in overcast-cfn.yml.'
   );

@@ -21,7 +21,7 @@ export function describeCoverage(
   const outside = external.map((name) => ({
     name,
     reason: 'it is not part of the deployment',
-    hint: 'Deploy the stack that defines it, or use --runtime simulation.',
+    hint: 'Deploy the stack that defines it, or use --runtime simulation, which does not run the container.',
     isRemote: true as const,
   }));
   if (status === undefined) return { unavailable: outside };
@@ -49,7 +49,7 @@ export function describeCoverage(
       reason: `it could not be created in the AWS emulator (${reason})`,
       hint: /secret|parameter/.test(kind)
         ? 'Pass its value with --parameter-overrides or --secrets-file.'
-        : 'Use another emulator with --aws-endpoint, or use --runtime simulation.',
+        : 'Use another emulator with --aws-endpoint, or use --runtime simulation, which does not run the container.',
     }));
   return {
     emulated: [...new Set(['sts', ...used.map(({ kind }) => SERVICES[kind])])],

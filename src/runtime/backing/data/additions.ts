@@ -1,4 +1,8 @@
-import type { ContainerTask, TaskAdditions } from '../../containers/index.ts';
+import {
+  type ContainerTask,
+  suggestMigration,
+  type TaskAdditions,
+} from '../../containers/index.ts';
 import type { DataReference } from './references.ts';
 import type { DataServer } from './servers.ts';
 import { TRUST_PATH } from './start-server.ts';
@@ -15,7 +19,7 @@ interface LocalServer {
   readonly whyTransient?: string | undefined;
 }
 
-const OTHER_RUNTIME_HINT = 'Deploy with --runtime simulation.';
+const OTHER_RUNTIME_HINT = 'Deploy with --runtime simulation, which does not run the container.';
 
 /** Both add to the authorities that an image trusts. OpenSSL, Go and .NET read the second. */
 const TRUST_VARIABLES = {
@@ -39,12 +43,17 @@ export function describeUnavailable(
   };
 }
 
-/** Describes how a container reaches a running server, and where that differs from AWS. */
+/**
+ * Describes how a container reaches a running server, and where that differs from AWS.
+ *
+ * @param setup - What custom resources do to its data on AWS
+ */
 export function describeAccess(
   task: ContainerTask,
   reference: DataReference,
   server: DataServer,
   { name, image, official, address, trust, whyTransient }: LocalServer,
+  setup: readonly string[] = [],
 ): TaskAdditions {
   const { container, endpoint, port = endpoint.ports[0] ?? server.port } = reference;
   if (port !== server.port && endpoint.ports.includes(port)) {
@@ -60,12 +69,16 @@ export function describeAccess(
   const definition = task.spec.containers.find((one) => one.name === container);
   const settings = JSON.stringify([definition?.environment, definition?.command]);
   const usesIam = server.hasIamAuthentication && definition?.secrets.length === 0;
-  const lacks = [...server.lacks, ...(usesIam ? ['IAM authentication'] : [])].map((what) => ({
-    container,
-    name: `${what} of ${name}`,
-    reason: `the local ${image} server does not provide it`,
-    hint: OTHER_RUNTIME_HINT,
-  }));
+  const { key, preStart } = task.local?.[container] ?? {};
+  const missingData = preStart ? [] : setup;
+  const lacks = [...server.lacks, ...setup, ...(usesIam ? ['IAM authentication'] : [])].map(
+    (what) => ({
+      container,
+      name: `${what} of ${name}`,
+      reason: `the local ${image} server does not provide it`,
+      hint: key && missingData.includes(what) ? suggestMigration(key) : OTHER_RUNTIME_HINT,
+    }),
+  );
   const authority = {
     container,
     name: `a certificate from Amazon for ${name}`,

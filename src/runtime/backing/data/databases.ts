@@ -66,12 +66,7 @@ export function createDatabaseService(context: BackingContext): BackingService {
       const trust = server.tls === 'off' ? undefined : await ensureTrust();
       const local = { name: volume.name, image, official, address, trust, whyTransient };
       const setup = listMissingSetup(listAllStacks(context.worlds), server);
-      return describeAccess(
-        task,
-        reference,
-        { ...server, lacks: [...server.lacks, ...setup] },
-        local,
-      );
+      return describeAccess(task, reference, server, local, setup);
     } catch (error) {
       if (!(error instanceof BackingError)) throw error;
       const hint = `Pull ${image}, or replace it with --image ${official}=<image>.`;

@@ -40,7 +40,7 @@ interface ProxyContext extends BackingContext {
 const PROXY_HINT = `Pull ${HAPROXY_IMAGE}, or use a local image with --image ${HAPROXY_IMAGE}=<image>.`;
 const NO_TLS = {
   reason: 'local HTTPS and TLS listeners are not encrypted',
-  hint: 'Use an HTTP URL in local deployments, or describe the image in a scenario and use --runtime simulation.',
+  hint: 'Use an HTTP URL in local deployments, or describe the image in a scenario and use --runtime simulation, which does not run the container.',
 };
 
 /** Runs one HAProxy container for each load balancer and App Runner service. */

@@ -44,7 +44,7 @@ export function findSurroundingsProblem(
   if (networkMode === 'host' && shows(ADDRESS_IN_USE)) {
     return {
       text: `Container ${container} finds its port in use. Locally, all tasks in host network mode share one host with its other programs`,
-      hint: 'Free the port and run one task that uses it, or use --runtime simulation. If another container of the same task has the port, the task also fails on AWS.',
+      hint: 'Free the port and run one task that uses it, or use --runtime simulation, which does not run the container. If another container of the same task has the port, the task also fails on AWS.',
     };
   }
   if (CHECKED_OVER_IPV6.test(task.containers[container]?.healthOutput ?? '')) {

@@ -12,7 +12,7 @@ import type { ContainerScope } from '../context.ts';
 import { MEBIBYTE } from '../settings.ts';
 
 const MEMORY_HINT =
-  "Give Docker's virtual machine or host more memory, or use --runtime simulation.";
+  "Give Docker's virtual machine or host more memory, or use --runtime simulation, which does not run the container.";
 const DISK_FULL = /no space left on device/i;
 
 /**

@@ -133,3 +133,14 @@ test('the entry for an image that cannot be pulled replaces it', () => {
 test('no entry is printed for a variable that the task definition does not set', () => {
   assert.equal(describeCrash("KeyError: 'REDIS_HOST'"), undefined);
 });
+
+for (const [line, advice] of [
+  ['DOCKER ERROR: .env file not found in container!', /^The container reports a missing file/],
+  ['urllib.error.URLError: Temporary failure in name resolution', /^The container cannot reach/],
+  ['binascii.Error: Incorrect padding', /^The output does not show whether/],
+  ['ValueError: SIGNING_KEY must be a PEM key', /^Here, container api lacks prod\/key\./],
+] as const) {
+  test(`the advice for "${line}" blames a stand-in only if the error names it`, () => {
+    assert.match(describeCrash(line) ?? '', advice);
+  });
+}

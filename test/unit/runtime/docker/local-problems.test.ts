@@ -447,7 +447,7 @@ test('a failure names what the container lacks, unless no dependency can explain
   assert.deepEqual(findMissingDependency('app', CRASH, task), {
     isDoubt: true,
     text: 'Container app depends on db.internal, which is not available locally: it is on AWS. It also lacks the queue jobs',
-    hint: 'Use a simulation.',
+    hint: 'The output does not show whether that is the cause. Use a simulation.',
   });
   for (const exit of [{ exitCode: 126 }, { exitCode: 127 }, { exitCode: 137, outOfMemory: true }])
     assert.equal(findMissingDependency('app', { ...CRASH, ...exit }, task), undefined);
