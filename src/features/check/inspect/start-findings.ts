@@ -113,7 +113,7 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
       if (isProven(tried)) return [{ ...describeError(tried), evidence: own }];
       const [doubt = weakenFinding(findError(start))] = start.doubts;
       const title = `${name} fails here, and no base ran for comparison`;
-      return [describeUnchecked(start, title, [...own, infer(doubt.title)], doubt.hint)];
+      return [describeUnchecked(start, title, [infer(doubt.title), ...own], doubt.hint)];
     }
     case 'stand-in': {
       const names = [...new Set(judgment.standIns.map(describeStandIn))].join(', ');
