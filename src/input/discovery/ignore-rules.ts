@@ -26,9 +26,17 @@ export function parseIgnoreRules(text: string, base: string, ignoresCase = false
   return {
     base,
     matcher: ignore({ ignorecase: ignoresCase, allowRelativePaths: true }).add(lines),
-    names: new RegExp(`^(?:${names.join('|') || '(?!)'})$`, flags),
-    folders: new RegExp(`(?:^|/)(?:${folders.join('|') || '(?!)'})(?:/|$)`, flags),
+    names: new RegExp(`^${toAlternatives(names)}$`, flags),
+    folders: new RegExp(`(?:^|/)${toAlternatives(folders)}(?:/|$)`, flags),
   };
+}
+
+/** Expressions that start with a wildcard share it, so that a name is scanned once for all of them. */
+function toAlternatives(expressions: readonly string[]): string {
+  const endings = expressions.filter((one) => one.startsWith('.*')).map((one) => one.slice(2));
+  const others = expressions.filter((one) => !one.startsWith('.*'));
+  const shared = endings.length > 0 ? [`.*(?:${endings.join('|')})`] : [];
+  return `(?:${[...others, ...shared].join('|') || '(?!)'})`;
 }
 
 /** Accepts at least what a segment matches. It has one wildcard at most, so it cannot be slow. */

@@ -226,9 +226,10 @@ export function addCommand(
     return origins.resolve(isApp ? text : revealArgument(word, plain[index - 1] ?? '', shell));
   });
   const command: ProjectCommand = {
+    // If a literal starts with a spread and adds members, V8 gives each object a class of its own.
+    entry: run.entry,
     ...source,
     line: source.line + line,
-    entry: run.entry,
     directory: place.isCertain ? place.directories[0] : undefined,
     directories: place.directories,
     words: texts.map(({ text }) => text),
