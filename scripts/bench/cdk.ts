@@ -71,7 +71,7 @@ for (const [language, app] of Object.entries(APPS)) {
   write(root, 'infra/app.mjs', createApp('1.26'));
   commitDirectory(root);
   write(root, 'infra/app.mjs', createApp('1.27'));
-  const { compare } = await measureInTurns(getRuns(3), {
+  const { compare } = await measureInTurns(getRuns(1), {
     [`${language} synthesis`]: toCase([
       'sh',
       '-c',

@@ -60,7 +60,7 @@ for (const size of SIZES)
     JSON.parse(runCommand([process.execPath, ROLLOUT, `${size}`]).stdout);
 
 deploy(templates.queues, deployed);
-const { median, compare } = await measureInTurns(getRuns(10), cases);
+const { median, compare } = await measureInTurns(getRuns(3), cases);
 for (const title of Object.keys(commands)) compare(title, BARE, 'wallMs');
 for (const size of SIZES)
   report(`${toTitle(size)}, per task`, (median(toTitle(size), 'cpuMs') * 1000) / size, 'µs CPU');

@@ -1,8 +1,8 @@
 // Measures project discovery among 100,000 files, and with scripts that are hard to read.
 import assert from 'node:assert/strict';
 import { discoverProject, listProjectFiles } from '../../src/input/discovery/index.ts';
-import { createDirectory, getRuns, measureCall, measureInTurns, report } from './harness.ts';
-import { SOURCE_EXTENSIONS, write, writeTree } from './projects.ts';
+import { type Cases, createDirectory, getRuns, measureCall, measureInTurns } from './harness.ts';
+import { SOURCE_EXTENSIONS, walkTree, write, writeTree } from './projects.ts';
 
 const MIXES = {
   'source files, 20% JSON and YAML': SOURCE_EXTENSIONS,
@@ -25,11 +25,14 @@ const SCRIPTS: Record<string, [file: string, text: string]> = {
   ],
 };
 
-async function measure(title: string, root: string): Promise<void> {
+const WALK = 'a bare walk of 100,000 files';
+const MAX_RATIO = 8;
+const cases: Cases = {};
+
+function addCase(title: string, root: string): void {
   write(root, 'web.yml', 'Resources:\n  Web:\n    Type: AWS::ECS::Service\n');
   const discover = () => assert.equal(discoverProject(listProjectFiles(root)).stacks.length, 1);
-  const { median } = await measureInTurns(getRuns(5), { [title]: () => measureCall(discover) });
-  report(title, median(title, 'wallMs'), 'ms', 1000);
+  cases[title] = () => measureCall(discover);
 }
 
 for (const [title, extensions] of Object.entries(MIXES)) {
@@ -37,10 +40,14 @@ for (const [title, extensions] of Object.entries(MIXES)) {
   writeTree(root, extensions, '{"a": 1}');
   const patterns = Array.from({ length: 100 }, (_, index) => `*.log${index}\nout${index}/\n`);
   write(root, '.gitignore', patterns.join(''));
-  await measure(title, root);
+  cases[WALK] ??= () => measureCall(() => walkTree(root));
+  addCase(title, root);
 }
 for (const [title, [file, text]] of Object.entries(SCRIPTS)) {
   const root = createDirectory();
   write(root, file, DEPLOY + text);
-  await measure(title, root);
+  addCase(title, root);
 }
+const { compare } = await measureInTurns(getRuns(5), cases);
+for (const title of Object.keys({ ...MIXES, ...SCRIPTS }))
+  compare(title, WALK, 'wallMs', MAX_RATIO);

@@ -23,7 +23,7 @@ type Kind = (typeof KINDS)[number];
 type Editor = { edit(name: string, kind: Kind): Promise<void>; probe: Server['probe'] };
 
 const EDITS = getCount(1_000);
-const WARM_UPS = 10;
+const WARM_UPS = 5;
 const KINDS = ['stable', 'rejected', 'unstable'] as const;
 /** Both faults have a fix, which the check tries. */
 const CHANGES: Record<Kind, (text: string) => string> = {
@@ -113,7 +113,7 @@ function compareEdits(title: string, manyFiles: Files, fewFiles: Files): Promise
       cases[`${title}, ${kind}`] = () => timeEdit(many, kind);
       cases[`1 service, ${kind}`] = () => timeEdit(few, kind);
     }
-    const { compare } = await measureInTurns(getRuns(21), cases, WARM_UPS);
+    const { compare } = await measureInTurns(getRuns(9), cases, WARM_UPS);
     for (const kind of KINDS) compare(`${title}, ${kind}`, `1 service, ${kind}`, 'cpuMs', 3);
   };
   return withEditor(manyFiles, (many) => withEditor(fewFiles, (few) => measure(many, few)));

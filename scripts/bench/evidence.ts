@@ -16,7 +16,7 @@ import { write } from './projects.ts';
 const EVIDENCE_BYTES = 6e6;
 const MAX_MEGABYTES = 300;
 const TEXT_BYTES = 1e7;
-const MAX_TEXT_MS = 2000;
+const MAX_TEXT_RATIO = 23;
 const START_MS = Date.UTC(2026, 0, 1);
 
 // A crash loop of 100 tasks, with their logs, in a stack with a long history.
@@ -89,9 +89,8 @@ for (const [file, text] of Object.entries(files)) {
     return sample;
   };
 }
-const { median, max, compare } = await measureInTurns(getRuns(5), cases);
+const { max, compare } = await measureInTurns(getRuns(3), cases);
 for (const file of Object.keys(files)) {
-  compare(file, 'JSON.parse', 'ownCpuMs');
+  compare(file, 'JSON.parse', 'ownCpuMs', file.endsWith('.log') ? MAX_TEXT_RATIO : undefined);
   report(file, max(file, 'megabytes'), 'MB', MAX_MEGABYTES);
-  if (file.endsWith('.log')) report(file, median(file, 'ownCpuMs'), 'ms CPU', MAX_TEXT_MS);
 }

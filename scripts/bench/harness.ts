@@ -161,11 +161,19 @@ export async function measureInTurns(runs: number, cases: Cases, warmUps = 0) {
     );
   }
   /** Reports the ratio of two medians. */
-  const compare = (title: string, other: string, figure: string, limit?: number) => {
-    const label = `${title} / ${other}${figure === 'wallMs' ? '' : ', CPU'}`;
-    report(label, median(title, figure) / median(other, figure), '×', limit);
-  };
+  const compare = (title: string, other: string, figure: string, limit?: number) =>
+    reportRatio(title, other, figure, median(title, figure) / median(other, figure), limit);
   return { median, max, compare };
+}
+
+export function reportRatio(
+  title: string,
+  other: string,
+  figure: string,
+  ratio: number,
+  limit?: number,
+): void {
+  report(`${title} / ${other}${figure === 'wallMs' ? '' : ', CPU'}`, ratio, '×', limit);
 }
 
 /** Prints a figure. If it exceeds its limit or is no number, the benchmark goes on and then fails. */

@@ -104,12 +104,8 @@ const toGate = (args: string) => toCli(`check ${args} --base HEAD --only-new --f
 const { baseline } = readOptions();
 // Fills the code caches.
 for (const build of [undefined, baseline]) measureCommand(toCli(DEPLOY, build), { cwd });
-const { median, compare } = await measureInTurns(getRuns(5), {
+const { median, compare } = await measureInTurns(getRuns(3), {
   '50 templates': toCase(toCli('check sound')),
-  // The bits of its exit code stand for errors, warnings and notes.
-  ...(spawnSync('cfn-lint', ['--version']).status === 0 && {
-    'cfn-lint, 50 templates': toCase(['cfn-lint', 'sound/*.yml'], [0, 4, 8, 12]),
-  }),
   'one fault': toCase(toCli('check faulty'), [FAILED]),
   'one edit with --only-new': toCase(toCli('check edited --base HEAD --only-new')),
   'a passing change': toCase(toGate('passing')),
@@ -121,6 +117,11 @@ const { median, compare } = await measureInTurns(getRuns(5), {
   '100 hanging services': toCase(toCli('check hanging'), [WOULD_HANG]),
   ...(baseline && { deploy: toCase(toCli(DEPLOY)), baseline: toCase(toCli(DEPLOY, baseline)) }),
 });
+if (spawnSync('cfn-lint', ['--version']).status === 0) {
+  // The bits of its exit code stand for errors, warnings and notes.
+  const lint = toCase(['cfn-lint', 'sound/*.yml'], [0, 4, 8, 12]);
+  await measureInTurns(1, { 'cfn-lint, 50 templates': lint });
+}
 compare('one fault', '50 templates', 'cpuMs', 1.3);
 compare('one edit with --only-new', '50 templates', 'cpuMs', 0.35);
 compare('a blocked change', 'a passing change', 'cpuMs', 2);

@@ -45,10 +45,9 @@ write(cwd, 'plan.json', plan);
 write(cwd, 'manifest.json', { ...manifest, digest });
 const parse = [process.execPath, '-e', 'JSON.parse(fs.readFileSync("plan.json", "utf8"))'];
 const check = toCli('migrate check plan.json --phase import --manifest manifest.json');
-const { median, max, compare } = await measureInTurns(getRuns(10), {
+const { max, compare } = await measureInTurns(getRuns(10), {
   'JSON.parse': () => measureCommand(parse, { cwd }),
   'migrate check': () => measureCommand(check, { cwd }),
 });
-compare('migrate check', 'JSON.parse', 'wallMs');
-report('migrate check', median('migrate check', 'wallMs'), 'ms', 1000);
+compare('migrate check', 'JSON.parse', 'wallMs', 5.5);
 report('migrate check', max('migrate check', 'megabytes'), 'MB', 300);

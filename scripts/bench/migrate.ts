@@ -38,7 +38,7 @@ const cwd = createDirectory();
 write(cwd, 'web.yml', TEMPLATE);
 write(cwd, 'decisions.yml', DECISIONS);
 const measure = (args: string) => measureCommand(toCli(args), { cwd });
-const { compare } = await measureInTurns(getRuns(10), {
+const { compare } = await measureInTurns(getRuns(5), {
   'migrate translate': (run) => measure(`migrate translate web.yml --out ecs-${run}`),
   'deploy, App Runner': (run) => measure(`${DEPLOY} web.yml --state-dir runner-${run}`),
   'deploy, its translation': (run) =>

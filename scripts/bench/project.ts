@@ -9,6 +9,7 @@ import {
   measureCommand,
   measureInTurns,
   readOptions,
+  reportRatio,
   toCli,
 } from './harness.ts';
 import {
@@ -20,8 +21,8 @@ import {
   write,
 } from './projects.ts';
 
-/** Release 0.4.0. */
-const BASELINE_COMMIT = '2f9b87c1';
+/** Release 0.5.0. */
+const BASELINE_COMMIT = 'ad6b8554';
 const DEPLOY = '--ephemeral --invent --runtime simulation --progress none';
 const root = createDirectory();
 
@@ -140,15 +141,20 @@ writeEnvironments(10);
 write(root, 'web-service/web.yml', WEB_SERVICE);
 
 const baseline = readOptions().baseline ?? buildBaseline(BASELINE_COMMIT);
-const cases: Cases = {};
+const [small, large]: [Cases, Cases] = [{}, {}];
 for (const [title, args] of Object.entries(COMMANDS)) {
+  const cases = /\d\d/.test(title) ? large : small;
   cases[title] = () => measureCommand(toCli(args), { cwd: root });
   if (COMPARED.includes(title))
     cases[`baseline ${title}`] = () => measureCommand(toCli(args, baseline), { cwd: root });
 }
-// Fills the code cache, which makes no difference to a large project.
-for (const [title, measure] of Object.entries(cases)) if (!/\d{3}/.test(title)) await measure(0);
-const { compare } = await measureInTurns(getRuns(7), cases);
+// The warm-up fills the code caches. Short commands vary more, and are cheap to repeat.
+const short = await measureInTurns(getRuns(11), small, 1);
+const long = await measureInTurns(getRuns(3), large);
+const compare = (title: string, other: string, figure: string, limit: number) => {
+  const median = (one: string) => (one in small ? short : long).median(one, figure);
+  reportRatio(title, other, figure, median(title) / median(other), limit);
+};
 compare('check, 1 template', 'deploy, 1 template', 'wallMs', 1.2);
 compare('check, 5 stacks', 'deploy, 5 stacks', 'wallMs', 1.2);
 compare('check, 50 templates', 'check, 5 templates', 'wallMs', 10);

@@ -1,6 +1,6 @@
 // Writes the files and templates that several benchmarks use.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../../test/support/root.ts';
 
@@ -30,6 +30,16 @@ export function writeTree(
     for (let file = 0; file < 50; file++)
       writeFileSync(join(folder, `${file}.${extensions[file % extensions.length]}`), text);
   }
+}
+
+/** Lists the files of a tree and does nothing else, as the reference for a search. */
+export function walkTree(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => name !== '.git')
+    .flatMap((entry) => {
+      const path = `${folder}/${entry.name}`;
+      return entry.isDirectory() ? walkTree(path) : path;
+    });
 }
 
 export function git(cwd: string, ...args: string[]): void {

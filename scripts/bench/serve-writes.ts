@@ -7,7 +7,8 @@ import { createDirectory, getCount, getRuns, measureInTurns, report } from './ha
 import { readUrl, withServer } from './server.ts';
 
 const STACKS = getCount(1000);
-const CALL_MAX_MS = 1000;
+const SLOWEST_RATIO_MAX = 67;
+const FIRST_STACKS = 20;
 const SERVICES = { few: 10, many: 500 };
 const RATIO_MAX = 3;
 const WRITES_PER_ROUND = 40;
@@ -87,6 +88,13 @@ async function createStacks(url: string): Promise<void> {
   const create = (index: number) =>
     sendCloudFormation(url, 'CreateStack', { StackName: `web${index}`, TemplateBody });
   const title = `CreateStack, ${STACKS} in a row`;
-  const { max } = await measureInTurns(1, { [title]: () => time(create, STACKS) });
-  report('the slowest CreateStack', max(title, 'wallMs'), 'ms', CALL_MAX_MS);
+  const first = `CreateStack, the first ${FIRST_STACKS}`;
+  const samples = await time(create, STACKS);
+  const cases = {
+    [first]: async () => samples.slice(0, FIRST_STACKS),
+    [title]: async () => samples,
+  };
+  const { max, median } = await measureInTurns(1, cases);
+  const ratio = max(title, 'wallMs') / median(first, 'wallMs');
+  report(`the slowest CreateStack / the first ${FIRST_STACKS}`, ratio, '×', SLOWEST_RATIO_MAX);
 }

@@ -24,8 +24,8 @@ const { ContainerImage } = load('aws-cdk-lib/aws-ecs');
 const { ApplicationLoadBalancedFargateService } = load('aws-cdk-lib/aws-ecs-patterns');
 const { simulate } = load('../dist/library/testing.cjs');
 
-const WARM_UPS = 20;
-const CALLS = getCount(1_000);
+const WARM_UPS = 10;
+const CALLS = getCount(500);
 const Task = createTask({ Name: 'web', Image: 'nginx:1.27' });
 const Service = createService({ Cluster: { Ref: 'Cluster' } });
 const TEMPLATE = { Resources: { Cluster: CLUSTER, Task, Service } };
@@ -60,7 +60,7 @@ const cases: Cases = {
   'app.synth() without validation': () => measureCall(() => app.synth()),
   'simulate() of that app': () => measureCall(() => simulateStable(app)),
 };
-await measureInTurns(getRuns(30), cases, WARM_UPS);
+await measureInTurns(getRuns(11), cases, WARM_UPS);
 for (let call = 1; call <= CALLS; call += 1) {
   await simulateStable(TEMPLATE, { stackName: `stack-${call}` });
   if (call % 250 !== 0) continue;

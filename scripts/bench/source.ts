@@ -1,12 +1,19 @@
-// Measures how long `check --base` searches 100,000 source files for a renamed route, in one run.
+// Measures how long `check --base` searches 100,000 source files for a renamed route.
 import assert from 'node:assert/strict';
 import {
   listProjectFiles,
   loadAgreements,
   resolveRevision,
 } from '../../src/input/discovery/index.ts';
-import { createDirectory, measureCall, measureInTurns, report } from './harness.ts';
-import { commitDirectory, write, writeTree } from './projects.ts';
+import {
+  createDirectory,
+  getRuns,
+  measureCall,
+  measureInTurns,
+  report,
+  reportRatio,
+} from './harness.ts';
+import { commitDirectory, walkTree, write, writeTree } from './projects.ts';
 
 const SOURCE = 'export const total = (items) => items.reduce(add, 0);\n'.repeat(40);
 
@@ -28,6 +35,13 @@ const base = { ...listProjectFiles(old.context), paths: head.paths };
 const versions = { base, head, revision: resolveRevision(context, 'HEAD') };
 const { findDisagreements } = await loadAgreements();
 const search = () => assert.equal(findDisagreements(versions, old, next).length, 1);
-const { median } = await measureInTurns(1, { search: () => measureCall(search) });
-report('search', median('search', 'wallMs'), 'ms', 2000);
+// A second search would use the results of the first.
+const searched = await measureInTurns(1, { search: () => measureCall(search) });
 report('search', process.resourceUsage().maxRSS / 1024, 'MiB', 300);
+const walked = await measureInTurns(
+  getRuns(5),
+  { walk: () => measureCall(() => walkTree(context)) },
+  1,
+);
+const ratio = searched.median('search', 'wallMs') / walked.median('walk', 'wallMs');
+reportRatio('search', 'walk', 'wallMs', ratio, 16);
