@@ -315,5 +315,5 @@ function scheduleSettling(
 
 function getSettleTime(task: TaskState, { failedTasks }: DeploymentState, rules: SchedulerRules) {
   const windowMs = failedTasks > 0 ? rules.settleAfterFailureMs : rules.settleMs;
-  return addMs(task.startedAtMs ?? task.createdAtMs, windowMs);
+  return addMs(task.startedAtMs ?? task.createdAtMs, windowMs + (task.lostMs ?? 0));
 }

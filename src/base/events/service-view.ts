@@ -94,6 +94,8 @@ export interface TaskView {
   readonly containers: readonly ContainerView[];
   readonly unconfirmed?: UnconfirmedHealth;
   readonly lateStart?: LateStart;
+  /** The time since its start that a real container has lost to a busy machine or to emulation. */
+  readonly lostMs?: number;
 }
 
 /** Set while AWS, which has no early checks, would still wait for a real container's targets. */
@@ -115,11 +117,11 @@ export interface LateStart {
   readonly intervalMs: number;
 }
 
-/** Returns 0 for a task that never started or is still running. */
+/** Excludes `lostMs`. Returns 0 for a task that never started or is still running. */
 export function getUptimeMs(task: TaskView): number {
-  const { startedAtMs } = task;
+  const { startedAtMs, lostMs = 0 } = task;
   const endMs = getEndTimeMs(task);
-  return startedAtMs === null || endMs === null ? 0 : Math.max(0, endMs - startedAtMs);
+  return startedAtMs === null || endMs === null ? 0 : Math.max(0, endMs - startedAtMs - lostMs);
 }
 
 export function getEndTimeMs(task: TaskView): EpochMs | null {

@@ -12,7 +12,7 @@ import type { ResolvedDeploy, ServiceStart, StartObstacle } from '../requests/in
 import type { Session } from '../workspace/transaction.ts';
 import { type OperationRunner, resolveStabilization } from './run-operation.ts';
 import type { TaskStart } from './task-start.ts';
-import { listUnprovenTasks } from './unproven-tasks.ts';
+import { describeBusyTasks, listUnprovenTasks } from './unproven-tasks.ts';
 
 export interface PlannedStart {
   readonly service: StackService;
@@ -24,7 +24,7 @@ export interface PlannedStart {
 }
 
 export type StartResult = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure'> &
-  Partial<Pick<ServiceStart, 'findings' | 'doubts'>>;
+  Partial<Pick<ServiceStart, 'findings' | 'doubts' | 'assumptions'>>;
 
 interface Progress extends PlannedStart {
   /** Set once the task has been requested. */
@@ -79,7 +79,7 @@ export async function startServices(
       return all.map(({ result }) => result ?? { outcome: 'not-started', obstacle });
     for (const one of all.filter(isDue)) {
       if (one.deadlineMs === undefined) begin(one);
-      else one.result = conclude(world, one);
+      else one.result = noteBusyTask(world, one, watchMs, conclude(world, one));
     }
   }
   return all.map((one) => one.result ?? conclude(world, one));
@@ -94,6 +94,16 @@ export function findAbort({ interrupted, lost }: OperationRunner): StartObstacle
 /** Returns the time that the service's tasks have waited for this machine. */
 function getDelayMs(world: World, { service: { stack, arn } }: PlannedStart): number {
   return createEcs(createEcsContext(world, toEnvironmentKey(stack.place))).getDelayMs(arn);
+}
+
+function noteBusyTask(
+  world: World,
+  { service: { stack, arn } }: PlannedStart,
+  watchMs: number,
+  result: StartResult,
+): StartResult {
+  if (result.outcome !== 'healthy' || watchMs === 0) return result;
+  return { ...result, assumptions: describeBusyTasks(world, stack, watchMs, arn) };
 }
 
 function needs(one: PlannedStart, other: PlannedStart): boolean {

@@ -7,12 +7,16 @@ import {
   isEcsServiceType,
   SECOND_MS,
   type ServiceArn,
+  type TaskId,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import {
+  getRestedAgeMs,
+  getWatchedAgeMs,
+  MAX_CPU_WAIT_MS,
+} from '../../runtime/containers/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
-
-const MAX_EXTRA_AGE_MS = 120 * SECOND_MS;
 
 export interface UnprovenTask {
   /** When AWS would stop waiting for it, if all goes well. */
@@ -20,6 +24,8 @@ export interface UnprovenTask {
   /** A clause that says what AWS waits for. */
   readonly why: string;
   readonly isTarget?: true;
+  /** The part of the wait that a busy task or a busy machine has added. */
+  readonly extraMs?: number;
 }
 
 /**
@@ -37,22 +43,23 @@ export function listUnprovenTasks(
   if (!/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) return [];
   const { nowMs } = world;
   const { balancing: state, other: store } = getAccount(world, toEnvironmentKey(stack.place));
-  const containers = world.docker[toEnvironmentKey(stack.place)];
-  const waitForAge = (startedAtMs: EpochMs | null, ageMs: number, why: string, lostMs = 0) =>
-    startedAtMs === null || startedAtMs > sinceMs || startedAtMs + ageMs + lostMs <= nowMs
-      ? []
-      : [{ provenAtMs: addMs(startedAtMs, ageMs + lostMs), why: `${why} ${ageMs / SECOND_MS} s` }];
+  const waitForAge = (startedAtMs: EpochMs | null, ageMs: number, why: string, extraMs = 0) => {
+    if (startedAtMs === null || startedAtMs > sinceMs) return [];
+    const provenAtMs = addMs(startedAtMs, ageMs + extraMs);
+    return provenAtMs > nowMs
+      ? [{ provenAtMs, extraMs, why: `${why} ${ageMs / SECOND_MS} s` }]
+      : [];
+  };
   const isListed = (arn: ServiceArn | null) => only === undefined || arn === only;
   const tasks = listRunningTasks(world, stack).flatMap((task): readonly UnprovenTask[] => {
-    const { id, health, startedAtMs, unconfirmed } = task;
+    const { id, health, startedAtMs, unconfirmed, lostMs = 0 } = task;
     if (!isListed(task.service)) return [];
     if (health === null)
       return waitForAge(
         startedAtMs,
         settleMs,
         'AWS counts a task without health checks as healthy after',
-        // A program that waits for CPU time also takes longer to crash.
-        Math.min(containers?.tasks[id]?.cpuWait?.lostMs ?? 0, MAX_EXTRA_AGE_MS),
+        getWatchedAgeMs(settleMs, lostMs, getBusyMs(world, stack, task)) - settleMs,
       );
     if (unconfirmed === undefined || (startedAtMs ?? nowMs) > sinceMs) return [];
     const targets = Object.keys(health.targets).flatMap(
@@ -78,6 +85,38 @@ export function listUnprovenTasks(
       ),
     );
   return [...tasks, ...instances];
+}
+
+/** Returns an assumption for each service whose task may have been starting when its watch ended. */
+export function describeBusyTasks(
+  world: World,
+  stack: Stack,
+  settleMs: number,
+  only?: ServiceArn,
+): readonly string[] {
+  const services = listRunningTasks(world, stack).flatMap((task) => {
+    const { service, health, startedAtMs, lostMs = 0 } = task;
+    const ageMs = world.nowMs - (startedAtMs ?? world.nowMs);
+    if (health !== null || ageMs < settleMs || service !== (only ?? service)) return [];
+    const hasRested = ageMs >= getRestedAgeMs(settleMs, getBusyMs(world, stack, task));
+    return hasRested && lostMs < MAX_CPU_WAIT_MS ? [] : [service];
+  });
+  return listResources(world, stack)
+    .filter(({ physicalId }) => services.includes(physicalId as ServiceArn))
+    .map(
+      ({ logicalId }) =>
+        `The task of ${logicalId} finishes starting and keeps running (it has no health check, and was still busy when the watch ended)`,
+    );
+}
+
+/** A task stays busy until a reading shows otherwise, because a slow daemon delays the readings. */
+function getBusyMs(
+  { docker, nowMs }: World,
+  { place }: Stack,
+  { id, startedAtMs }: { readonly id: TaskId; readonly startedAtMs: EpochMs | null },
+): number {
+  const { busyMs = 0, isBusy } = docker[toEnvironmentKey(place)]?.tasks[id]?.cpuWait ?? {};
+  return isBusy ? nowMs - (startedAtMs ?? nowMs) : busyMs;
 }
 
 /** Whether a service has yet to start the replacement of a task or instance. */

@@ -3,7 +3,12 @@ import { append } from '../../base/events/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { isAtRest, type RunContext, SETTLE_TIMEOUT_MS } from './run-world.ts';
-import { lacksTasks, listUnprovenTasks, type UnprovenTask } from './unproven-tasks.ts';
+import {
+  describeBusyTasks,
+  lacksTasks,
+  listUnprovenTasks,
+  type UnprovenTask,
+} from './unproven-tasks.ts';
 import type { WorldLoop } from './world-loop.ts';
 
 /** After this many consecutive failures, the next task is expected to fail too. */
@@ -44,8 +49,10 @@ export async function watchTasks(
   );
   // A target that passes only now and then is neither healthy nor unhealthy.
   const limitMs = addMs(world.nowMs, Math.max(config.stabilizing.limitMs, watching.ageMs));
-  const shouldStop = () =>
-    connection.lost !== undefined || watching.isCanceled() || world.nowMs >= limitMs;
+  const isLate = () =>
+    world.nowMs >= limitMs &&
+    list(world.nowMs).every(({ extraMs = 0 }) => world.nowMs >= limitMs + extraMs);
+  const shouldStop = () => connection.lost !== undefined || watching.isCanceled() || isLate();
   const wait = (isOver: () => boolean, wakeAtMs: () => EpochMs) =>
     loop.until({
       session,
@@ -82,6 +89,8 @@ export async function watchTasks(
     progress.note?.(`Watching the replacement containers ${describeWait(last)}`);
   }
   watching.stop();
+  for (const text of describeBusyTasks(world, stack, watching.ageMs))
+    append(world.record, { type: 'assumption', atMs: world.nowMs, text, kind: 'container-start' });
   if (watching.isCanceled() && list(world.nowMs).length > 0)
     assume(
       `The running containers of stack ${stack.stackName} keep running (the watch was interrupted)`,

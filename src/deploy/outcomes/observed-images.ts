@@ -5,6 +5,7 @@ import {
   readServiceEvents,
   readStringField,
 } from '../../analysis/evidence/index.ts';
+import { PRESETS } from '../../aws/ecs/index.ts';
 import {
   type EpochMs,
   HOUR_MS,
@@ -305,7 +306,8 @@ export function selectRepresentativeTasks(
       const startedAtMs = item.startedAtMs ?? atMs;
       const follows = startedAtMs >= (getEndTimeMs(ended) ?? atMs);
       if (follows && ended.unconfirmed && !item.unconfirmed) return true;
-      return follows && (getEndTimeMs(item) ?? atMs) - startedAtMs >= getUptimeMs(ended);
+      const uptimeMs = (getEndTimeMs(item) ?? atMs) - startedAtMs - (item.lostMs ?? 0);
+      return follows && uptimeMs >= getUptimeMs(ended);
     });
   const ended = tasks.filter((item) => hasFailed(item) && !isOutlived(item));
   return [ended, running].find(({ length }) => length > 0) ?? replaced;
@@ -316,6 +318,12 @@ export function isStillFailing({ deployments, tasks, atMs }: ServiceView): boole
   const [newest] = deployments;
   const own = tasks.filter(({ deployment }) => deployment === newest?.id);
   return selectRepresentativeTasks(own, newest, atMs).some(hasFailed);
+}
+
+/** Whether the latest exit came after AWS counts a task as healthy, so that no prediction reports it. */
+export function exitsAfterSettling({ tasks }: ServiceView): boolean {
+  const exited = tasks.find(({ stopCode }) => stopCode === 'EssentialContainerExited');
+  return exited !== undefined && getUptimeMs(exited) >= PRESETS.aws.settleMs;
 }
 
 function hasFailed(task: TaskView): boolean {

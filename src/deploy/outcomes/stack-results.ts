@@ -21,7 +21,7 @@ import { getCurrentServices } from './diagnosis-context.ts';
 import { diagnoseEarlierReverts } from './earlier-reverts.ts';
 import { diagnoseLocalProblems, diagnoseStableServices, diagnoseStack } from './findings.ts';
 import { getLocalListeners, listListenerAssumptions } from './local-listeners.ts';
-import { isStillFailing } from './observed-images.ts';
+import { exitsAfterSettling, isStillFailing } from './observed-images.ts';
 import { toReportedStack } from './stack-record.ts';
 import { listPropertyAssumptions } from './unsimulated-properties.ts';
 import { findUnsimulatedResources } from './unsimulated-resources.ts';
@@ -133,7 +133,7 @@ export function buildMemberOutcome(
         ? diagnoseStableServices(
             stack,
             world,
-            currentServices.filter((view) => !isStillFailing(view)),
+            currentServices.filter((view) => !isStillFailing(view) || exitsAfterSettling(view)),
             finishedAtMs,
           )
         : []),

@@ -222,20 +222,25 @@ function removeSimulatedOutput(finding: Finding): Finding {
   return { ...finding, evidence };
 }
 
-/** The error about a connection that a container turned out to need replaces the warning. */
+/** An error replaces the warning about a connection that a container needs, or about a late exit. */
 function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): readonly Finding[] {
   const findings = report.findings.filter(
     (local) =>
-      local.code !== 'CONNECTION-BLOCKED' ||
+      !['CONNECTION-BLOCKED', 'CONTAINER-EXITED'].includes(local.code) ||
       local.severity === 'error' ||
       !predicted.some(
-        (other) =>
-          identifyProblem(other) === identifyProblem(local) &&
-          isAwsOnlyError({ ...report, findings: [] }, other),
+        (other) => isAboutSame(local, other) && isAwsOnlyError({ ...report, findings: [] }, other),
       ),
   );
   const added = predicted.filter((one) => isAwsOnlyError({ ...report, findings }, one));
   return [...added.map(removeSimulatedOutput), ...findings];
+}
+
+/** The error about an exit can point to a line that the warning does not know. */
+function isAboutSame(local: Finding, other: Finding): boolean {
+  return local.code === 'CONTAINER-EXITED'
+    ? other.code === local.code && other.logicalId === local.logicalId
+    : identifyProblem(other) === identifyProblem(local);
 }
 
 /** Says why the local run does not show how its containers behave, if it does not. */

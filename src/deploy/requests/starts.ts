@@ -40,6 +40,8 @@ export interface ServiceStart {
   readonly standIns: readonly TaskStandIn[];
   /** The resources that give it values although they cannot be created. */
   readonly faultyInputs?: readonly string[];
+  /** What a healthy start leaves open about the start of its containers. */
+  readonly assumptions?: readonly string[];
 }
 
 /** Why nothing was learned about a service. */

@@ -64,7 +64,7 @@ function addStart(
   assumed: readonly string[],
 ): StackOutcome {
   const { logicalId } = start.service;
-  const { obstacle, failure } = start;
+  const { obstacle, failure, assumptions: open = [] } = start;
   const reason = obstacle?.reason ?? (failure && AWAITED.test(failure.reason) && failure.reason);
   const summary = reason
     ? `A task of ${logicalId} would start, which was not checked: ${reason}`
@@ -78,7 +78,11 @@ function addStart(
     ...outcome,
     result: found.some(isErrorFinding) ? markFailedStart(result, 'failed') : result,
     findings: [...found, ...outcome.findings.filter((finding) => !isRepeated(finding))],
-    assumptions: [...new Set([...outcome.assumptions, summary, ...assumed])],
+    assumptions: [...new Set([...outcome.assumptions, summary, ...open, ...assumed])],
+    assumptionKinds: new Map([
+      ...(outcome.assumptionKinds ?? []),
+      ...open.map((text) => [text, 'container-start'] as const),
+    ]),
   };
 }
 

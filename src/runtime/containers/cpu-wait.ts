@@ -9,12 +9,18 @@ export interface CpuReading {
   readonly cpuMs: number;
   /** How many of its threads were running or waiting to run. */
   readonly runnable: number;
+  /** How many times longer than on AWS its work took since the previous reading. */
+  readonly slowdown?: number;
 }
 
 /** A task gets this much lost time back. If it loses more, its failure is a local problem. */
 export const MAX_CPU_WAIT_MS = 5 * MINUTE_MS;
 /** A container that gets this much of its share is not starved. Limits are enforced in bursts. */
 export const FAIR_SHARE = 0.75;
+/** A task has finished starting when it has not been busy for this part of the watch. */
+const REST_SHARE = 0.25;
+/** A task that never rests is watched this many times as long as others. */
+const MAX_WATCH_FACTOR = 3;
 /** Emulation can make a program this many times slower. */
 const EMULATION_FACTOR = 10;
 /** Output of a program that gave up on a slow part of itself, such as a worker. */
@@ -25,7 +31,8 @@ const NOTABLE_WAIT_MS = 10 * SECOND_MS;
 
 /**
  * Returns the time that a container lost between two readings. Only a container that was runnable at
- * both lost any, so one that sleeps gains nothing from a busy machine.
+ * the first lost any, so one that sleeps gains nothing from a busy machine. If it has gone to sleep
+ * since, it is taken to have worked at its earlier speed.
  *
  * @param share - the CPUs that it can use on AWS
  */
@@ -35,11 +42,29 @@ export function computeLostMs(
   share: number,
   isEmulated: boolean,
 ): number {
-  const wanted = Math.min(share, from.runnable, to.runnable);
+  const wanted = Math.min(share, from.runnable, to.runnable || 1);
   if (wanted === 0 || to.cpuMs < from.cpuMs) return 0;
   const elapsedMs = to.atMs - from.atMs;
   const onAwsMs = (to.cpuMs - from.cpuMs) / wanted / (isEmulated ? EMULATION_FACTOR : 1);
-  return onAwsMs >= FAIR_SHARE * elapsedMs ? 0 : elapsedMs - onAwsMs;
+  const workedMs =
+    to.runnable > 0 ? elapsedMs : Math.min(elapsedMs, onAwsMs * (from.slowdown ?? 1));
+  return onAwsMs >= FAIR_SHARE * workedMs ? 0 : workedMs - onAwsMs;
+}
+
+/**
+ * Returns the age up to which a task without health checks is watched. One that uses all its CPU
+ * time may still be starting, so the watch goes on until it has rested, up to a limit.
+ *
+ * @param settleMs - The age for a task that is neither starved nor busy
+ */
+export function getWatchedAgeMs(settleMs: number, lostMs: number, busyMs: number): number {
+  const restedMs = Math.min(getRestedAgeMs(settleMs, busyMs), MAX_WATCH_FACTOR * settleMs + lostMs);
+  return Math.max(settleMs + lostMs, restedMs);
+}
+
+/** Returns the age at which a task has finished starting, if it rests from now on. */
+export function getRestedAgeMs(settleMs: number, busyMs: number): number {
+  return busyMs + REST_SHARE * settleMs;
 }
 
 /** Returns the time that is added to the task's limits. */

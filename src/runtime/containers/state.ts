@@ -162,7 +162,7 @@ export interface ContainerTask {
   hasTriedPaths?: true;
   /** Measured until the task is first healthy. */
   activity?: FailureSigns['activity'];
-  /** Set once it has waited for CPU time. */
+  /** Set once it has been busy, or has waited for CPU time. */
   cpuWait?: CpuWait;
   /** What the latest check of each target group showed. */
   checkEvidence?: { [targetGroup: string]: TargetEvidence | null };
@@ -213,6 +213,10 @@ interface CpuWait {
   readonly lostMs: number;
   /** Whether it lost time in the latest interval. */
   readonly isWaiting: boolean;
+  /** For how long the running task has used all the CPU time that it could get. */
+  readonly busyMs?: number;
+  /** Whether it did so in the latest interval. */
+  readonly isBusy?: boolean;
   readonly isEmulated?: true;
 }
 

@@ -49,6 +49,7 @@ function findLateExit(
   if (task === undefined || container === undefined) return undefined;
   const { name, exitCode, logTail } = container;
   const seconds = Math.round(getUptimeMs(task) / SECOND_MS);
+  const count = stopped.filter(({ stopCode }) => stopCode === task.stopCode).length;
   return {
     code: 'CONTAINER-EXITED',
     container: name,
@@ -60,7 +61,10 @@ function findLateExit(
       atMs: task.stoppedAtMs,
       text,
     })),
-    hint: "The replacement is still running. Check the container's last log lines. If a dependency was not ready, make the application retry.",
+    hint:
+      count === 1
+        ? "The replacement is still running. Check the container's last log lines. If a dependency was not ready, make the application retry."
+        : "Several tasks exited. A stack operation completes once a task counts as healthy, even if ECS then keeps replacing it. Check the container's last log lines.",
   };
 }
 

@@ -26,6 +26,8 @@ export function updateDelay(
 ): void {
   const isWaiting = seen.type === 'delayed';
   const ms = (isWaiting && seen.ms) || SECOND_MS;
+  if (isWaiting && seen.ms !== undefined && task.startedAtMs !== null)
+    task.lostMs = Math.min((task.lostMs ?? 0) + seen.ms, context.nowMs - task.startedAtMs);
   const service = findOwningService(context.state, task);
   if (service !== undefined && (isWaiting || service.delay?.isOpen))
     addDelay(service, addMs(context.nowMs, -ms), context.nowMs);

@@ -145,6 +145,7 @@ export function toTaskView(task: TaskState, env: Environment): TaskView {
     containers: task.containers,
     ...(task.unconfirmed && { unconfirmed: task.unconfirmed }),
     ...(task.lateStart && { lateStart: task.lateStart }),
+    ...(task.lostMs !== undefined && { lostMs: task.lostMs }),
   };
 }
 

@@ -38,14 +38,18 @@ export function applyStarts(
     return markFailedStart(stack, endsEarly ? 'failed' : 'would-hang');
   };
   const { proof } = result;
+  const open = tried.flatMap(({ start }) => start.assumptions ?? []);
+  const kinds = Object.fromEntries(open.map((text) => [text, 'container-start'] as const));
   return {
     services,
     result: {
       ...result,
       runtime: { ...result.runtime, kind: 'docker', deterministic: false },
-      assumptions: [...new Set([...result.assumptions, ...assumed])],
+      assumptions: [...new Set([...open, ...result.assumptions, ...assumed])],
       // The only next step of `check` is to use Docker.
-      ...(proof && { proof: { areas: proof.areas, assumptionKinds: proof.assumptionKinds } }),
+      ...(proof && {
+        proof: { areas: proof.areas, assumptionKinds: { ...proof.assumptionKinds, ...kinds } },
+      }),
       stacks: result.stacks.map(markStack),
       diagnosis: result.diagnosis.filter((one) => !replayed.includes(one)),
     },

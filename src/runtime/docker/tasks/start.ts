@@ -53,6 +53,7 @@ import { listContainerDefaults, listNetworkDefaults } from './platform-defaults.
 import { runPreStart } from './pre-start.ts';
 import { formatDaemonError } from './start-failure.ts';
 import { findExecFormatFailure, removeTaskContainers } from './stop.ts';
+import { recordCpuStart } from './task-cpu.ts';
 import { forgetMemoryKill } from './task-memory.ts';
 
 /** Pulls missing images and creates the pause container. */
@@ -171,6 +172,7 @@ export async function startContainer(
     return context.emit(tracked.env, { type: 'container-ended', task, container: name, ...first });
   }
   await start(request);
+  recordCpuStart(tracked, name);
   const holder = networkMode === 'awsvpc' ? toPauseName(context.home, task) : dockerName;
   const hasPorts = definition.portMappings.length > 0;
   const inspected = hasPorts ? await inspectContainer(context.daemon, holder) : undefined;

@@ -6,6 +6,7 @@ import {
   type CpuReading,
   computeLostMs,
   FAIR_SHARE,
+  getWatchedAgeMs,
   MAX_CPU_WAIT_MS,
   type TaskTracker,
   type TrackedTask,
@@ -15,16 +16,23 @@ import { countRunnableThreads, readCpuTimeMs } from '../client/stats.ts';
 import type { DockerContext } from '../context.ts';
 
 interface CpuWatch {
-  readonly sinceMs: number;
-  readings: ReadonlyMap<string, CpuReading>;
+  /** When its latest container started. */
+  sinceMs: number;
+  readonly readings: Map<string, CpuReading>;
   /** The latest answer about each container's threads, and the request that is under way. */
   readonly threads: Map<string, { count?: number | undefined; pending?: Promise<void> }>;
   lostMs: number;
+  busyMs: number;
   isWaiting: boolean;
 }
 
+interface CpuInterval {
+  readonly lostMs: number;
+  readonly busyMs: number;
+}
+
 const INTERVAL_MS = SECOND_MS;
-/** A task without health checks is measured for as long as AWS watches it. */
+/** AWS watches a task without health checks for this long. */
 const START_MS = 40 * SECOND_MS;
 /** A starved task is not ready until it has had this much time, in which a faulty one would exit. */
 const MIN_RUN_MS = 3 * SECOND_MS;
@@ -40,6 +48,13 @@ export async function watchTaskCpu(tracker: TaskTracker<DockerContext>): Promise
     await sleep(INTERVAL_MS, undefined, { signal: tracker.closing, ref: false });
     await Promise.all(tracker.all().map((tracked) => measureTask(tracker.context, tracked)));
   }
+}
+
+/** Makes the time before a container's first reading count. A new program wants the CPU. */
+export function recordCpuStart(tracked: TrackedTask, container: string): void {
+  const watch = getWatch(tracked);
+  watch.sinceMs = performance.now();
+  watch.readings.set(container, { atMs: watch.sinceMs, cpuMs: 0, runnable: 1 });
 }
 
 /** Resolves when a task has had the time to crash that it has on an idle machine. */
@@ -58,32 +73,61 @@ async function measureTask(context: DockerContext, tracked: TrackedTask): Promis
     (name) => task.containers[name]?.status === 'running',
   );
   if (running.length === 0) return;
+  const watch = getWatch(tracked);
+  if (!isStarting(tracked, watch)) watch.readings.clear();
+  const measured = isStarting(tracked, watch) ? running : [];
+  const intervals = await Promise.all(
+    measured.map((name) => measureContainer(context, tracked, name, watch)),
+  );
+  const getLongest = (key: keyof CpuInterval) =>
+    Math.round(Math.max(0, ...intervals.map((one) => one?.[key] ?? 0)));
+  const ms = getLongest('lostMs');
+  const busyMs = task.isRunning ? getLongest('busyMs') : 0;
+  if (ms === 0 && busyMs === 0 && !watch.isWaiting && !task.cpuWait?.isBusy) return;
+  watch.lostMs += ms;
+  watch.busyMs += busyMs;
+  watch.isWaiting = ms > 0;
+  const wait = { lostMs: watch.lostMs, busyMs: watch.busyMs, isWaiting: watch.isWaiting };
+  context.emit(env, {
+    type: 'cpu-wait',
+    task: task.spec.task,
+    wait: { ...wait, isBusy: busyMs > 0, ...(isEmulated && { isEmulated }) },
+  });
+}
+
+function getWatch(tracked: TrackedTask): CpuWatch {
+  const { lostMs = 0, busyMs = 0, isWaiting = false } = tracked.task.cpuWait ?? {};
   const watch = watches.get(tracked) ?? {
     sinceMs: performance.now(),
     readings: new Map(),
     threads: new Map(),
-    lostMs: task.cpuWait?.lostMs ?? 0,
-    isWaiting: task.cpuWait?.isWaiting ?? false,
+    lostMs,
+    busyMs,
+    isWaiting,
   };
   watches.set(tracked, watch);
-  const before = watch.readings;
-  const measured = isStarting(tracked, watch) ? running : [];
-  const entries = await Promise.all(
-    measured.map(async (name) => {
-      const reading = await readContainer(context, tracked, name, watch);
-      return reading === undefined ? [] : [[name, reading] as const];
-    }),
-  );
-  watch.readings = new Map(entries.flat());
-  const losses = [...watch.readings].map(([name, reading]) =>
-    computeLostMs(before.get(name) ?? reading, reading, getShare(tracked), isEmulated === true),
-  );
-  const ms = Math.round(Math.max(0, ...losses));
-  if (ms === 0 && !watch.isWaiting) return;
-  watch.lostMs += ms;
-  watch.isWaiting = ms > 0;
-  const wait = { lostMs: watch.lostMs, isWaiting: ms > 0, ...(isEmulated && { isEmulated }) };
-  context.emit(env, { type: 'cpu-wait', task: task.spec.task, wait });
+  return watch;
+}
+
+/** Returns undefined unless the container has two readings. */
+async function measureContainer(
+  context: DockerContext,
+  tracked: TrackedTask,
+  container: string,
+  watch: CpuWatch,
+): Promise<CpuInterval | undefined> {
+  const to = await readContainer(context, tracked, container, watch);
+  const from = watch.readings.get(container);
+  if (to === undefined) return undefined;
+  watch.readings.set(container, to);
+  if (from === undefined) return undefined;
+  const share = getShare(tracked);
+  const elapsedMs = to.atMs - from.atMs;
+  const lostMs = computeLostMs(from, to, share, tracked.isEmulated === true);
+  watch.readings.set(container, { ...to, slowdown: elapsedMs / Math.max(1, elapsedMs - lostMs) });
+  // Most programs start on one thread.
+  const usesShare = to.cpuMs - from.cpuMs >= FAIR_SHARE * Math.min(share, 1) * elapsedMs;
+  return { lostMs, busyMs: lostMs > 0 || usesShare ? elapsedMs : 0 };
 }
 
 /** Lists threads only if the container used some, but not all, of its share. */
@@ -99,7 +143,8 @@ async function readContainer(
   if (cpuMs === undefined) return undefined;
   const atMs = performance.now();
   const used = before && (cpuMs - before.cpuMs) / (atMs - before.atMs);
-  if (used === 0) return { atMs, cpuMs, runnable: 0 };
+  // A starved container can get no CPU time at all.
+  if (used === 0 && !watch.isWaiting) return { atMs, cpuMs, runnable: 0 };
   if (used !== undefined && used >= FAIR_SHARE * getShare(tracked) && !tracked.isEmulated)
     return { atMs, cpuMs, runnable: 1 };
   const runnable = await readThreadCount(daemon, name, watch, tracked.closing);
@@ -134,12 +179,12 @@ function getShare({ task }: TrackedTask): number {
 /** Whether the task is new, or anything waits for one of its containers. */
 function isStarting(
   { task: { spec, containers, isRunning }, targets, ending }: TrackedTask,
-  { sinceMs, lostMs }: CpuWatch,
+  { sinceMs, lostMs, busyMs }: CpuWatch,
 ): boolean {
   if (ending.signal.aborted) return false;
   return (
     !isRunning ||
-    performance.now() - sinceMs - lostMs < START_MS ||
+    performance.now() - sinceMs < getWatchedAgeMs(START_MS, lostMs, busyMs) ||
     [...targets.values()].some(({ isFailing }) => isFailing) ||
     spec.containers.some(
       ({ name, healthCheck }) => healthCheck && containers[name]?.healthStatus !== 'HEALTHY',

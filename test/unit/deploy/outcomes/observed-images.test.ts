@@ -8,6 +8,8 @@ import type {
   TaskView,
 } from '../../../../src/base/events/index.ts';
 import {
+  exitsAfterSettling,
+  inferImages,
   observeDeployments,
   selectRepresentativeTasks,
 } from '../../../../src/deploy/outcomes/observed-images.ts';
@@ -113,4 +115,19 @@ test("a task that another service's local problem stopped before it started is n
     observeDeployments(view, { entries, folds: {} } as unknown as EventRecord, [])[0]?.tasks;
   assert.deepEqual(observe([]), [task]);
   assert.deepEqual(observe([{ type: 'only-here', service: 'worker' }]), []);
+});
+
+test('the time that a task lost to this machine is no part of its run time', () => {
+  const container = { name: 'app', image: 'app:1', essential: true, command: [], ports: [] };
+  for (const lostMs of [0, 27_000, 200_000]) {
+    const observe = (afterMs: number) => {
+      const containers = [{ name: 'app', exitCode: 1, reason: null, logTail: [] }];
+      const tasks = [{ ...taskOf([0, (afterMs + lostMs) / 1000]), lostMs, containers }];
+      const run = { containers: [container], tasks, findEssentialExit: () => 'app' };
+      const { exits } = inferImages([run as never])['app:1'] ?? {};
+      return [exits?.afterMs, exitsAfterSettling({ tasks } as never)];
+    };
+    assert.deepEqual(observe(28_000), [28_000, false]);
+    assert.deepEqual(observe(55_000), [55_000, true]);
+  }
 });

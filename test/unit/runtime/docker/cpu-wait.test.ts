@@ -6,6 +6,7 @@ import {
   computeLostMs,
   describeCpuWait,
   findCpuShortage,
+  getWatchedAgeMs,
   MAX_CPU_WAIT_MS,
 } from '../../../../src/runtime/containers/cpu-wait.ts';
 import { createChooser } from '../../../support/generated-project.ts';
@@ -87,6 +88,19 @@ test('a container loses time to emulation, but not to its own CPU limit', () => 
   assert.equal(computeLostMs(from, to, 0.25, false), 0);
   assert.equal(computeLostMs(from, to, 0.25, true), 900);
   assert.equal(computeLostMs(from, { ...to, runnable: 0 }, 0.25, true), 0);
+});
+
+test('a starved container that goes to sleep has lost time only for the work that it did', () => {
+  const from = { atMs: 0, cpuMs: 0, runnable: 1, slowdown: 10 };
+  assert.equal(computeLostMs(from, { atMs: 1000, cpuMs: 50, runnable: 0 }, 1, false), 450);
+  assert.equal(computeLostMs(from, { atMs: 1000, cpuMs: 0, runnable: 0 }, 1, false), 0);
+});
+
+test('the watch is longer only by lost time, or for a task that has not rested', () => {
+  assert.equal(getWatchedAgeMs(40_000, 0, 30_000), 40_000);
+  assert.equal(getWatchedAgeMs(40_000, 200_000, 210_000), 240_000);
+  assert.equal(getWatchedAgeMs(40_000, 0, 55_000), 65_000);
+  assert.equal(getWatchedAgeMs(40_000, 30_000, Infinity), 150_000);
 });
 
 test('starvation explains an exit only if the program reports a timeout', () => {
