@@ -240,7 +240,7 @@ test('a change that repairs a crash passes although it is unhealthy here', async
 for (const [line, passes] of [
   ['npm error code EAI_AGAIN', false],
   ['npm error code E503', false],
-  ['ERROR: Could not find a version that satisfies the requirement a (from versions: none)', false],
+  ['ERROR: Could not find a version that satisfies the requirement a (from versions: none)', true],
   ['npm error code E401', true],
   ['make: *** No rule to make target', true],
 ] as const) {

@@ -25,7 +25,7 @@ type Evidence = FindingResult['evidence'];
 
 const LINES_QUOTED = 10;
 const OUTAGE_HINT =
-  'Make sure that builds have network access and that the registry has the package, and run the check again. Or build the image in an earlier step, and pass it with --image.';
+  'Make sure that builds have network access, and run the check again. Or build the image in an earlier step, and pass it with --image.';
 
 /** @param stacks - The simulated stacks, whose names the findings take */
 export async function describeStart(

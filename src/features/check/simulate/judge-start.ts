@@ -36,8 +36,6 @@ const PROGRAM_EXIT_CODES = [126, 127];
 const DATABASE_WORD = /sql|database|postgres|psycopg|\b(?:db|pg|pq|redis|valkey)\b/i;
 /** How far a container got. */
 const STAGES = { build: 0, start: 1, exit: 2, 'health-check': 3, 'target-health': 3 } as const;
-/** pip prints the same for an index that fails as for a package that does not exist. */
-const EMPTY_INDEX = /\(from versions: none\)/;
 
 /** Decides what the start of a changed service shows (`docs/guides/check.md`). */
 export function judgeStart(change: Start, base: Start | undefined): StartJudgment {
@@ -75,9 +73,7 @@ export function isExcused(judgment: StartJudgment): boolean {
 
 /** Returns the last line of a failed build that shows a problem with a registry. */
 export function findOutageLine({ reason, output }: StartFailure): string | undefined {
-  return [reason, ...output].findLast(
-    (line) => REGISTRY_OUTAGE.test(line) || EMPTY_INDEX.test(line),
-  );
+  return [reason, ...output].findLast((line) => REGISTRY_OUTAGE.test(line));
 }
 
 /** An outage stops every build, so a base that shares it excuses nothing. */

@@ -69,7 +69,7 @@ describe('a start', () => {
     ['is unhealthy, while the base rejects a secret', UNHEALTHY, CRASH, 'different'],
     ['crashes by itself after a repair', failed('TypeError: x', {}, []), UNLOADED, 'different'],
     ['names a package that the base does not need', NO_PACKAGE, healthy(), 'new'],
-    ['finds no package, like the base', NO_PACKAGE, NO_PACKAGE, 'outage'],
+    ['finds no package, like the base', NO_PACKAGE, NO_PACKAGE, 'old'],
     ['is killed at another line than the base', killed('step 1'), killed('step 2'), 'old'],
   ];
   for (const [condition, change, base, expected] of rows) {
