@@ -44,6 +44,7 @@ export type {
   TaskStopCause,
   WorkloadGroup,
 } from './task-runtime.ts';
+export { getRestedAgeMs, getWatchedAgeMs, MAX_CPU_WAIT_MS } from './watch-time.ts';
 export type {
   StartRetryTimes,
   TaskSnapshot,

@@ -1,6 +1,7 @@
 /** Finds the containers of a completed stack whose failure would still fail the operation on AWS. */
 import { type AppRunnerService, getAwsDeployMs } from '../../aws/apprunner/index.ts';
 import { describeNewTarget } from '../../aws/elbv2/index.ts';
+import { getRestedAgeMs, getWatchedAgeMs, MAX_CPU_WAIT_MS } from '../../aws/task-runtime/index.ts';
 import {
   addMs,
   type EpochMs,
@@ -11,11 +12,6 @@ import {
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
-import {
-  getRestedAgeMs,
-  getWatchedAgeMs,
-  MAX_CPU_WAIT_MS,
-} from '../../runtime/containers/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
 
 export interface UnprovenTask {

@@ -1,6 +1,10 @@
 /** A task's clock stops while it waits for CPU time that it would have on AWS. */
-import type { FailureSigns, LocalProblem } from '../../aws/task-runtime/index.ts';
-import { MINUTE_MS, SECOND_MS } from '../../base/common/index.ts';
+import {
+  type FailureSigns,
+  type LocalProblem,
+  MAX_CPU_WAIT_MS,
+} from '../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../base/common/index.ts';
 import type { ContainerTask } from './state.ts';
 
 /** What a container had used at an instant. */
@@ -13,14 +17,8 @@ export interface CpuReading {
   readonly slowdown?: number;
 }
 
-/** A task gets this much lost time back. If it loses more, its failure is a local problem. */
-export const MAX_CPU_WAIT_MS = 5 * MINUTE_MS;
 /** A container that gets this much of its share is not starved. Limits are enforced in bursts. */
 export const FAIR_SHARE = 0.75;
-/** A task has finished starting when it has not been busy for this part of the watch. */
-const REST_SHARE = 0.25;
-/** A task that never rests is watched this many times as long as others. */
-const MAX_WATCH_FACTOR = 3;
 /** Emulation can make a program this many times slower. */
 const EMULATION_FACTOR = 10;
 /** Output of a program that gave up on a slow part of itself, such as a worker. */
@@ -49,22 +47,6 @@ export function computeLostMs(
   const workedMs =
     to.runnable > 0 ? elapsedMs : Math.min(elapsedMs, onAwsMs * (from.slowdown ?? 1));
   return onAwsMs >= FAIR_SHARE * workedMs ? 0 : workedMs - onAwsMs;
-}
-
-/**
- * Returns the age up to which a task without health checks is watched. One that uses all its CPU
- * time may still be starting, so the watch goes on until it has rested, up to a limit.
- *
- * @param settleMs - The age for a task that is neither starved nor busy
- */
-export function getWatchedAgeMs(settleMs: number, lostMs: number, busyMs: number): number {
-  const restedMs = Math.min(getRestedAgeMs(settleMs, busyMs), MAX_WATCH_FACTOR * settleMs + lostMs);
-  return Math.max(settleMs + lostMs, restedMs);
-}
-
-/** Returns the age at which a task has finished starting, if it rests from now on. */
-export function getRestedAgeMs(settleMs: number, busyMs: number): number {
-  return busyMs + REST_SHARE * settleMs;
 }
 
 /** Returns the time that is added to the task's limits. */

@@ -54,9 +54,6 @@ export {
   computeLostMs,
   FAIR_SHARE,
   findCpuShortage,
-  getRestedAgeMs,
-  getWatchedAgeMs,
-  MAX_CPU_WAIT_MS,
 } from './cpu-wait.ts';
 export { showsProgramFault, showsUnreachableHost } from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';

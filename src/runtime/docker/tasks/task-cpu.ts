@@ -1,13 +1,12 @@
 /** Measures the time that starting tasks lose to a busy machine or to emulation. */
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { getWatchedAgeMs, MAX_CPU_WAIT_MS } from '../../../aws/task-runtime/index.ts';
 import { SECOND_MS } from '../../../base/common/index.ts';
 import {
   type CpuReading,
   computeLostMs,
   FAIR_SHARE,
-  getWatchedAgeMs,
-  MAX_CPU_WAIT_MS,
   type TaskTracker,
   type TrackedTask,
   toContainerName,

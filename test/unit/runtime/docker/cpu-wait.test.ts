@@ -2,12 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { judgeFailingStart } from '../../../../src/aws/ecs/tasks/failing-starts.ts';
 import { hasTimeLeft } from '../../../../src/aws/ecs/tasks/starved-tasks.ts';
+import { getWatchedAgeMs, MAX_CPU_WAIT_MS } from '../../../../src/aws/task-runtime/index.ts';
 import {
   computeLostMs,
   describeCpuWait,
   findCpuShortage,
-  getWatchedAgeMs,
-  MAX_CPU_WAIT_MS,
 } from '../../../../src/runtime/containers/cpu-wait.ts';
 import { createChooser } from '../../../support/generated-project.ts';
 import { forEachSeed, SEEDS } from '../../../support/seeds.ts';
