@@ -132,6 +132,15 @@ export interface FindingFacts {
   readonly holdsOperation?: true;
   /** The fault follows from a Dockerfile, so it holds for any name of the image. */
   readonly isFromDockerfile?: true;
+  /** The step that confirms the guessed Dockerfiles on which the finding rests. */
+  readonly dockerfileStep?: string;
+  /** The image that this machine cannot pull, and the two parts of the hint. */
+  readonly failedPull?: {
+    readonly container: string;
+    readonly image: string;
+    readonly problem: string;
+    readonly remedy: string;
+  };
   /** The property takes a number or a Boolean, so another string could have the right type. */
   readonly isScalar?: true;
   /** A `CMD` for the image that may correct the fault. */

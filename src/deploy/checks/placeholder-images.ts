@@ -26,9 +26,10 @@ import {
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackService } from '../outcomes/stack-services.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
+import type { StackTarget } from '../targets/targets.ts';
 
 /** Returns the command of this run with more options, unless it could reveal a secret. */
-type CommandFormatter = (options: readonly string[]) => string | undefined;
+export type CommandFormatter = (options: readonly string[]) => string | undefined;
 
 const CODE = 'IMAGE-PLACEHOLDER';
 const COMMANDS_MAX = 5;
@@ -156,15 +157,8 @@ function toFinding(
   );
   const target = (owner ?? outcome).plan?.target;
   const isOwn = target?.stackName === stackName && service.stackName === stackName;
-  const { byContainer = {}, all = [] } = target?.dockerfileChoices ?? {};
-  const dockerfiles = Object.hasOwn(byContainer, name) ? (byContainer[name] ?? []) : all;
+  const dockerfiles = listDockerfileChoices(target, name);
   const key = /ContainerDefinitions/i.test(`${path}`) ? name : image;
-  const commands = dockerfiles.slice(0, COMMANDS_MAX).map((dockerfile) => {
-    const options = ['--dockerfile', `${key}=${dockerfile}`];
-    return formatCommand(options) ?? options.map(quoteShellWord).join(' ');
-  });
-  const others = dockerfiles.slice(COMMANDS_MAX);
-  const rest = others.length > 0 ? `Other Dockerfiles: ${others.join(', ')}. ` : '';
   const option = describeImageOption(placeholder);
   return {
     code: CODE,
@@ -176,10 +170,34 @@ function toFinding(
     title: `Container ${name} has the placeholder image ${image}, so its start was not checked`,
     evidence: [],
     hint:
-      commands.length === 0
+      dockerfiles.length === 0
         ? `Pass the real image with ${option}.`
-        : `Choose the Dockerfile that builds its image:\n${commands.join('\n')}\n${rest}To run an existing image instead, pass ${option}.`,
+        : `Choose the Dockerfile that builds its image:\n${formatDockerfileCommands(key, dockerfiles, formatCommand)}To run an existing image instead, pass ${option}.`,
   };
+}
+
+/** Lists the Dockerfiles that fit a container, or else all that could build it. */
+export function listDockerfileChoices(
+  target: StackTarget | undefined,
+  container: string,
+): readonly string[] {
+  const { byContainer = {}, all = [] } = target?.dockerfileChoices ?? {};
+  return Object.hasOwn(byContainer, container) ? (byContainer[container] ?? []) : all;
+}
+
+/** Returns one command to a line. A sentence can follow the text. */
+export function formatDockerfileCommands(
+  key: string,
+  dockerfiles: readonly string[],
+  formatCommand: CommandFormatter,
+): string {
+  const commands = dockerfiles.slice(0, COMMANDS_MAX).map((dockerfile) => {
+    const options = ['--dockerfile', `${key}=${dockerfile}`];
+    return formatCommand(options) ?? options.map(quoteShellWord).join(' ');
+  });
+  const others = dockerfiles.slice(COMMANDS_MAX);
+  const rest = others.length > 0 ? `Other Dockerfiles: ${others.join(', ')}. ` : '';
+  return `${commands.join('\n')}\n${rest}`;
 }
 
 function describeImageOption({ inputs, image }: PlaceholderImage): string {

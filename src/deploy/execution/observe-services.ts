@@ -6,6 +6,7 @@ import type { Finding } from '../../base/findings/index.ts';
 import { getTraits } from '../../runtime/backends/backends.ts';
 import { listStandIns } from '../../runtime/containers/index.ts';
 import { createDeployedBase, type World } from '../../runtime/world/index.ts';
+import { offerDockerfiles } from '../checks/failed-pulls.ts';
 import { diagnosePlaceholderImages } from '../checks/placeholder-images.ts';
 import { listStackAssumptions } from '../outcomes/findings.ts';
 import { inferImages, type ObservedDeployment } from '../outcomes/observed-images.ts';
@@ -178,7 +179,8 @@ function locate(
   done: readonly StackOutcome[],
   outcome: StackOutcome,
 ): readonly Finding[] {
-  const findings = outcome.findings.map(
+  const advised = offerDockerfiles(outcome, (options) => extendCommand(context.request, done, options));
+  const findings = advised.map(
     (finding) =>
       locateFindings({ ...outcome, findings: [finding] }, context).find(
         ({ code }) => code === finding.code,

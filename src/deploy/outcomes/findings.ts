@@ -8,7 +8,7 @@ import {
 import { restateExpressFinding } from '../../analysis/lint/index.ts';
 import type { EcsException } from '../../aws/ecs/index.ts';
 import { assertDefined, type EpochMs, type LogicalId } from '../../base/common/index.ts';
-import { type FailureCause, listEventsOfType, type ServiceView } from '../../base/events/index.ts';
+import { type FailureCause, listEventsOfType, type LocalProblemEvent, type ServiceView } from '../../base/events/index.ts';
 import {
   assignToStack,
   type Finding,
@@ -44,20 +44,27 @@ export function readStackAssumptions(world: World, stack: Stack) {
   };
 }
 
-export function diagnoseLocalProblems({ record, kind }: World, stack: Stack): readonly Finding[] {
-  return listEventsOfType(record, 'only-here').flatMap((event) => {
+export function diagnoseLocalProblems(world: World, stack: Stack): readonly Finding[] {
+  return listEventsOfType(world.record, 'only-here').flatMap((event) => {
     const resource = Object.values(stack.resources).find(
       ({ physicalId }) => physicalId === event.service,
     );
     if (resource === undefined) return [];
     const source = stack.model.resources[resource.logicalId]?.source;
-    return [
-      assignToStack(
-        createLocalProblemFinding(event, resource.logicalId, source, kind),
-        stack.stackName,
-      ),
-    ];
+    const finding = createLocalProblemFinding(event, resource.logicalId, source, world.kind);
+    const failedPull = findFailedPull(world, event);
+    const facts = failedPull && { facts: { ...finding.facts, failedPull } };
+    return [assignToStack({ ...finding, ...facts }, stack.stackName)];
   });
+}
+
+function findFailedPull({ accounts }: World, { service, reason, text, hint }: LocalProblemEvent) {
+  if (!reason.startsWith('CannotPullContainerError')) return undefined;
+  const failed = Object.values(accounts)
+    .flatMap(({ ecs }) => Object.values({ ...ecs.stoppedTasks, ...ecs.tasks }))
+    .flatMap((task) => (task.service === service ? task.containers : []))
+    .find((container) => container.reason === reason);
+  return failed && { container: failed.name, image: failed.image, problem: text, remedy: hint };
 }
 
 export function diagnoseStack(

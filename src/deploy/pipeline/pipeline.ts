@@ -13,6 +13,7 @@ import { addLaterOperationNotes } from '../checks/later-operations.ts';
 import { addIdleServiceWarnings } from '../checks/next-tasks/idle-services.ts';
 import { addNextTaskWarnings } from '../checks/next-tasks/index.ts';
 import type { InspectionContext } from '../checks/next-tasks/trial.ts';
+import { offerDockerfiles } from '../checks/failed-pulls.ts';
 import { addPlaceholderImages } from '../checks/placeholder-images.ts';
 import { addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
@@ -112,6 +113,11 @@ const PIPELINE = {
     candidates: forEachStack(restateCandidates),
     'placeholder-images': (all, context) =>
       addPlaceholderImages(all, context, (options) => extendCommand(context.request, all, options)),
+    'failed-pulls': (all, { request }) =>
+      all.map((outcome) => ({
+        ...outcome,
+        findings: offerDockerfiles(outcome, (options) => extendCommand(request, all, options)),
+      })),
     coverage: addCoverage,
     'deploying-role': (all, context) => all.map((outcome) => checkDeployingRole(outcome, context)),
   } satisfies Record<string, InspectionStage>,

@@ -34,6 +34,7 @@ import {
   isImageToken,
   type ParentStackResource,
 } from '../../input/language/index.ts';
+import type { ProjectImage } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { parseTemplate, type Template } from '../../input/template/index.ts';
 import type { ImageBuilds, StackSettings } from '../../runtime/world/index.ts';
@@ -83,6 +84,8 @@ export interface StackTarget {
   readonly projectBuilds?: { readonly [key: string]: ProjectBuild };
   /** The paths of the Dockerfiles that `check` offers for an image without one. */
   readonly dockerfileChoices?: DockerfileChoices;
+  /** The images of all stacks of the project, if no configuration lists them. */
+  readonly discoveredImages?: readonly ProjectImage[];
   /** The task definitions that a pipeline deploys to the services of the stack and its nested stacks. */
   readonly pipelineDefinitions?: readonly PipelineDefinition[];
   /** The local names of the images that were built for the stack. */

@@ -5,6 +5,8 @@ import { applyImages, listProjectImages, openTemplates } from '../check/index.ts
 import { type ProjectRequest, readsImages } from './project-request.ts';
 import type { ProjectTarget } from './project-target.ts';
 
+const RIVAL = ' of the project';
+
 /**
  * Gives the stacks the Dockerfiles that `check` gives them.
  *
@@ -22,7 +24,7 @@ export async function addImages(
   const others = (opened?.groups ?? [])
     .flatMap((group) => group.stacks.filter((one) => !group.borrowed?.includes(one.stackName)))
     .filter(({ template }) => resolve(template.file) !== resolve(request.target));
-  const rivals = others.map((one) => ({ ...one, stackName: `${one.stackName} of the project` }));
+  const rivals = others.map((one) => ({ ...one, stackName: `${one.stackName}${RIVAL}` }));
   const group = { origin: request.target, stacks: [...stacks, ...rivals] };
   const { images } = await listProjectImages([group], loaded, request.dockerfiles);
   const knowsRivals =
@@ -34,5 +36,11 @@ export async function addImages(
     const { stack: name, ...unscoped } = image;
     return name === stack?.name ? unscoped : [];
   });
-  return applyImages(stacks, own, project.directory, []);
+  const applied = await applyImages(stacks, own, project.directory, []);
+  if (listsImages || !knowsRivals) return applied;
+  const discoveredImages = images.map(({ stack: name, ...image }) => ({
+    ...image,
+    ...(name !== undefined && { stack: name.replace(RIVAL, '') }),
+  }));
+  return applied.map((one) => ({ ...one, discoveredImages }));
 }

@@ -11,6 +11,7 @@ import {
   type StackContainers,
 } from './images/containers.ts';
 import { inferContext, isDeployable, isDockerfile } from './images/dockerfiles.ts';
+import { hideInventedNames, revealInventedNames } from './images/invented-names.ts';
 import { type Candidate, findCandidate, type ImageMatch, matchImage } from './images/match.ts';
 import { classifyImage, isKnown, splitImageName } from './images/names.ts';
 import type { ProjectChoice, ProjectFiles, ProjectImage } from './model.ts';
@@ -58,16 +59,24 @@ export async function findImages(
 
 function matchContainers(
   files: ProjectFiles,
-  listed: readonly (StackContainers & { readonly stack: ImageStack })[],
+  marked: readonly (StackContainers & { readonly stack: ImageStack })[],
   given: { readonly [image: string]: string },
   isWanted: (container: StackContainer) => boolean = () => true,
 ): FoundImages {
   const dockerfiles = files.paths.filter(isDockerfile);
-  const containers = listed.flatMap((item) => item.containers);
+  const listed = marked.map((one) => ({
+    ...one,
+    containers: one.containers.map((item) => mapNames(item, revealInventedNames)),
+  }));
+  const deployed = listed.flatMap((one) => one.containers);
+  const containers = marked.flatMap((one) =>
+    one.containers.map((item) => mapNames(item, hideInventedNames)),
+  );
   const isOwn = containers.map(classifyImage).some((kind) => /private|public/.test(kind));
   const builds = isOwn ? listDescribedBuilds(files, new Set(dockerfiles)) : [];
   const evidence = { files, dockerfiles, builds, containers };
-  const matches = new Map(containers.map((item) => [item, matchImage(item, evidence)]));
+  const found = containers.map((item) => matchImage(item, evidence));
+  const matches = new Map(deployed.map((item, index) => [item, found[index]]));
   const images = new Map<string, ProjectImage>();
   const choices = new Map<string, ProjectChoice>();
   for (const { stack, ...own } of listed) {
@@ -86,10 +95,23 @@ function matchContainers(
         stack: stack.name,
         ...describeBuild(files, candidate),
         match: match.isCertain ? 'stated' : 'guessed',
+        ...(listRivals(container, deployed, matches).some((one) => selects(key, one)) && {
+          needsStack: true,
+        }),
       });
     }
   }
   return { images: [...images.values()], choices: [...choices.values()] };
+}
+
+function mapNames(container: StackContainer, map: (text: string) => string): StackContainer {
+  const { name, image, owners } = container;
+  return {
+    ...container,
+    name: map(name),
+    image: { text: map(image.text), sources: image.sources.map(map) },
+    owners: owners.map(map),
+  };
 }
 
 /** Returns the context, stage and arguments with which the project builds one of its Dockerfiles. */
@@ -177,8 +199,7 @@ function chooseKey(
 ): string | undefined {
   // The name can also be that of a container with a bootstrap image.
   if (container.inFile) return container.inFile.filled.replace(/^[^/]*[.:][^/]*\//, '');
-  const toNames = (item: StackContainer) => `${matches.get(item)?.candidates.map(formatCandidate)}`;
-  const others = containers.filter((other) => toNames(other) !== toNames(container));
+  const others = listRivals(container, containers, matches);
   const { text } = container.image;
   const { repository, tag } = splitImageName(text);
   const isNamed = /[a-z]/.test(repository) && !isImageToken(repository.replaceAll(UNKNOWN, 'x'));
@@ -193,11 +214,22 @@ function chooseKey(
   ];
   return keys
     .map((key) => key.replaceAll(UNKNOWN, '*'))
-    .find((key) =>
-      others.every(
-        ({ name, image }) => !findProfileKey([key], name) && !findProfileKey([key], image.text),
-      ),
-    );
+    .find((key) => !others.some((other) => selects(key, other)));
+}
+
+/** Lists the containers that do not have the same Dockerfile. */
+function listRivals(
+  container: StackContainer,
+  all: readonly StackContainer[],
+  matches: Matches,
+): readonly StackContainer[] {
+  const toNames = (item: StackContainer) => `${matches.get(item)?.candidates.map(formatCandidate)}`;
+  const own = toNames(container);
+  return all.filter((other) => toNames(other) !== own);
+}
+
+function selects(key: string, { name, image }: StackContainer): boolean {
+  return (findProfileKey([key], name) ?? findProfileKey([key], image.text)) !== undefined;
 }
 
 function formatCandidate({ dockerfile, target }: Candidate): string {

@@ -221,8 +221,10 @@ export interface ProjectImage {
   readonly valuesFrom?: readonly string[];
   /** Further build arguments, whose values are unknown. */
   readonly unknownArgs?: readonly string[];
-  /** Set by discovery: whether a file of the project states that this build produces the image. */
+  /** Set by discovery: whether the project's files establish that this build produces the image. */
   readonly match?: 'stated' | 'guessed';
+  /** Set by discovery if `image` would select another image in another stack. */
+  readonly needsStack?: true;
 }
 
 /** A configured task definition file, which a pipeline deploys to a service. */

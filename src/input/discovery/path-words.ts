@@ -32,6 +32,12 @@ export function listOwnWords(name: string): readonly string[] {
   return splitWords(name).filter((word) => !GENERIC_WORD.test(word));
 }
 
+/** Returns the own words of a file's name, or else of the nearest folder that has any. */
+export function findOwnWords(path: string): readonly string[] {
+  const names = [getStem(path), ...listFolders(path).toReversed()];
+  return names.map(listOwnWords).find((words) => words.length > 0) ?? [];
+}
+
 /** Whether a word marks what all environments have. */
 export function isGeneralWord(word: string): boolean {
   return /^(defaults?|common|shared|base|global|main)$/.test(word);

@@ -13,6 +13,7 @@ import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
 import { findRootName } from '../../planning/placeholder-survey.ts';
 import { isFirstSsmValue } from '../../planning/ssm-origins.ts';
 import type { StackTarget } from '../../targets/targets.ts';
+import { describeDockerfileStep } from './dockerfile-step.ts';
 
 /** Sets `restsOn` for each finding that depends on an input. */
 export function addFindingOrigins(
@@ -50,7 +51,9 @@ export function addFindingOrigins(
         .filter((input) => !independent.includes(toDependenceKey(finding, input)))
         .flatMap((input) => toOrigin(input, finding) ?? []);
       const { restsOn: _traced, ...rest } = finding;
-      return restsOn.length === 0 ? rest : { ...rest, restsOn };
+      const dockerfileStep = describeDockerfileStep(restsOn, targets);
+      const facts = dockerfileStep && { facts: { ...rest.facts, dockerfileStep } };
+      return restsOn.length === 0 ? rest : { ...rest, ...facts, restsOn };
     });
     return { ...report, findings };
   });
@@ -88,7 +91,7 @@ export function weakenFinding(finding: Finding): Finding {
       severity: 'warning',
       title: `The outcome depends on the ${guesses.map(describeOrigin).join(' and the ')}`,
       evidence: [{ source: 'inference', atMs: null, text: finding.title }, ...finding.evidence],
-      hint: describeRemedies(guesses),
+      hint: describeRemedies(guesses, finding.facts?.dockerfileStep),
     };
   }
   const placeholders = guesses.filter(isPlaceholder);
@@ -131,18 +134,18 @@ export function describeDoubt(
 }
 
 /** A guessed Dockerfile is usually the right one, so the diagnosis of its container comes first. */
-function describeDockerfileDoubt({ title, hint }: Finding, guesses: readonly Origin[]) {
+function describeDockerfileDoubt({ title, hint, facts }: Finding, guesses: readonly Origin[]) {
   const files = [...new Set(guesses.map(({ source, name }) => source ?? name))].join(' and ');
   const doubt = `No file of the project says that ${files} builds the image, so this is no failure yet.`;
   return {
     code: 'VALUE-INVENTED',
     severity: 'warning',
     title: `With the guessed ${files}: ${title}`,
-    hint: `${hint ? `${hint}\n` : ''}${doubt} ${describeRemedies(guesses)}`,
+    hint: `${hint ? `${hint}\n` : ''}${doubt} ${describeRemedies(guesses, facts?.dockerfileStep)}`,
   } as const;
 }
 
-function describeRemedies(guesses: readonly Origin[]): string {
+function describeRemedies(guesses: readonly Origin[], dockerfileStep?: string): string {
   const overrides = guesses.flatMap(({ input, name }) =>
     input === 'parameter' && !name.startsWith('AWS::') ? `${name}=<value>` : [],
   );
@@ -152,12 +155,15 @@ function describeRemedies(guesses: readonly Origin[]): string {
     ...(overrides.length > 0
       ? [`Pass the real value with --parameter-overrides ${[...new Set(overrides)].join(' ')}.`]
       : []),
-    ...guesses.flatMap((guess) => describeRemedy(guess) ?? []),
+    ...guesses
+      .filter(({ input }) => input !== 'dockerfile' || dockerfileStep === undefined)
+      .flatMap((guess) => describeRemedy(guess) ?? []),
+    ...(dockerfileStep === undefined ? [] : [dockerfileStep]),
   ];
   return [...new Set(sentences)].join(' ');
 }
 
-function describeRemedy({ input, name }: Origin): string | undefined {
+function describeRemedy({ input, name, source }: Origin): string | undefined {
   switch (input) {
     case 'parameter':
       if (!name.startsWith('AWS::')) return undefined;
@@ -185,6 +191,6 @@ function describeRemedy({ input, name }: Origin): string | undefined {
     case 'link':
       return `If ${name} is the right stack, list it under dependsOn in overcast-cfn.yml. Otherwise, list the right one.`;
     case 'dockerfile':
-      return `To confirm or correct the Dockerfile of ${name}, list it under images in overcast-cfn.yml, without "match: guessed".`;
+      return `If ${source} is the Dockerfile of ${name}, list it under images in overcast-cfn.yml, without "match: guessed".`;
   }
 }

@@ -11,6 +11,7 @@ import {
   describeDockerfileBuild,
   findImages,
   listDeployableDockerfiles,
+  type Project,
   type ProjectChoice,
   type ProjectImage,
 } from '../../../input/discovery/index.ts';
@@ -25,19 +26,43 @@ export async function listProjectImages(
   given?: CheckRequest['dockerfiles'],
 ): Promise<{ images: readonly ProjectImage[]; choices: readonly ProjectChoice[] }> {
   if (listsImages || groups.length === 0) return { images: project.images, choices: [] };
-  const stacks = groups.flatMap((group) =>
-    group.stacks.filter(({ stackName }) => !group.borrowed?.includes(stackName)),
+  const invented = (project.candidates ?? []).flatMap(({ stack, isNameDerived }) =>
+    isNameDerived ? stack.template : [],
+  );
+  const isInvented = (stackName: string) =>
+    project.stacks.some(({ name, template }) => name === stackName && invented.includes(template));
+  const stacks = groups.flatMap(({ stacks: all, borrowed, origin }) =>
+    all
+      .filter(({ stackName }) => !borrowed?.includes(stackName))
+      .map((stack) =>
+        stack.fromAssembly
+          ? { ...stack, appDirectory: findAppDirectory(project, origin) }
+          : { ...stack, isNameInvented: isInvented(stack.stackName) },
+      ),
   );
   return findStackImages(stacks, files, given);
 }
 
+/** @param origin - The path of an app's directory or entry point */
+function findAppDirectory({ directory, apps }: Project, origin: string): string | undefined {
+  const path = `${toProjectPath(directory, origin)}/`;
+  return apps
+    .map((app) => app.directory)
+    .filter((own) => apps.length === 1 || path.startsWith(`${own}/`))
+    .sort()
+    .at(-1);
+}
+
 export function findStackImages(
-  stacks: StackGroup['stacks'],
+  stacks: readonly (StackGroup['stacks'][number] & {
+ readonly isNameInvented?: boolean; readonly appDirectory?: string | undefined })[],
   files: LoadedProject['files'],
   given: CheckRequest['dockerfiles'],
 ): ReturnType<typeof findImages> {
   const views = stacks.map((stack) => ({
     name: stack.stackName,
+    isNameInvented: stack.isNameInvented === true,
+    appDirectory: stack.appDirectory,
     template: stack.template,
     parameters: omitLocalNames(stack),
     parameterSources: stack.parameterSources,
@@ -83,6 +108,7 @@ export async function addProjectImages(
     const offer = (stack: StackTarget) => ({
       ...stack,
       dockerfileChoices: listDockerfileChoices(stack, loaded, choices),
+      ...(!loaded.listsImages && { discoveredImages: images }),
     });
     return { ...group, stacks: isBuilt ? applied.map(offer) : applied };
   });

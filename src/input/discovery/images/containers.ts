@@ -18,10 +18,16 @@ import { APP_RUNNER_PATHS, fitsPattern, UNKNOWN } from '../../images/index.ts';
 import type { PartialEvaluator, PartialText } from '../../language/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
+import { findOwnWords } from '../path-words.ts';
+import { markInventedName, revealInventedNames } from './invented-names.ts';
 import { createTextEvaluator, type TemplateScope } from './template-text.ts';
 
 export interface ImageStack {
   readonly name: string;
+  /** Whether no file states the name. The texts of its containers then have it with a mark. */
+  readonly isNameInvented?: boolean;
+  /** The directory of its CDK app in the project. */
+  readonly appDirectory?: string | undefined;
   readonly template: Template;
   readonly parameters: NamedValues;
   /** The files that a cloud assembly uploads, by object key. They include nested templates. */
@@ -63,6 +69,8 @@ export interface StackContainer {
   readonly owners: readonly string[];
   /** The path of its template in the project. */
   readonly template: string;
+  /** The directory of the CDK app that writes its template. */
+  readonly appDirectory?: string | undefined;
   /** The container ports that are known before deployment. */
   readonly ports?: readonly string[];
   /** Reads the entry point and command on one line. Set for a task definition of a template. */
@@ -91,7 +99,7 @@ interface Visit extends PartialEvaluator, TemplateScope {
 
 /** An output that names a repository of its stack. */
 interface RepositoryOutput {
-  readonly stack: string | undefined;
+  readonly stack: string;
   readonly key: string;
   readonly exportName: string;
   readonly text: string;
@@ -135,10 +143,11 @@ export function listStackContainers(
   }
   const { pipelineDefinitions: deployed = [] } = stack;
   const own = containers.map(
-    (one): StackContainer =>
-      deployed.some(({ replaces }) => replaces === one.logicalId)
-        ? { ...one, isReplaced: true }
-        : one,
+    (one): StackContainer => ({
+      ...one,
+      appDirectory: stack.appDirectory,
+      ...(deployed.some(({ replaces }) => replaces === one.logicalId) && { isReplaced: true }),
+    }),
   );
   return {
     containers: [...own, ...deployed.flatMap((one) => listFileContainers(files, one))],
@@ -186,7 +195,7 @@ function openRoot(files: ProjectFiles, stack: ImageStack, all: readonly ImageSta
   let outputs: readonly RepositoryOutput[] | undefined;
   const find = (isWanted: (output: RepositoryOutput) => boolean) => {
     outputs ??= listRepositoryStacks(all).flatMap((one) =>
-      listRepositoryOutputs(openRoot(files, one, [])),
+      listRepositoryOutputs(openRoot(files, one, []), one.name),
     );
     const [only, other] = new Set(outputs.filter(isWanted).map(({ text }) => text));
     return other === undefined ? only : undefined;
@@ -196,15 +205,14 @@ function openRoot(files: ProjectFiles, stack: ImageStack, all: readonly ImageSta
       !source.isGuess && find((one) => one.stack === source.stack && one.key === source.output);
     return text ? [[name, text]] : [];
   });
-  const given = [
-    ...linked,
-    ...Object.entries({ ...stack.parameters, 'AWS::StackName': stack.name }),
-  ];
+  const stackName = stack.isNameInvented ? markInventedName(stack.name) : stack.name;
+  const given = [...linked, ...Object.entries({ ...stack.parameters, 'AWS::StackName': stackName })];
   const scope = {
     body: stack.template.body,
     parameters: Object.fromEntries(given.map(([name, text]) => [name, { text, sources: [] }])),
     resolveImport: (name: string) =>
-      name.includes(UNKNOWN) ? undefined : find(({ exportName }) => exportName === name),
+      name.includes(UNKNOWN)
+ ? undefined : find(({ exportName }) => exportName === revealInventedNames(name)),
   };
   const root = relative(files.directory, resolve(stack.template.file));
   return createVisit(files, stack, scope, [root]);
@@ -220,7 +228,7 @@ function createVisit(
   const listOutputs = memoize((logicalId: string) => {
     const properties = toObject(getAtPath(scope.body, ['Resources', logicalId, 'Properties']));
     const nested = paths.length === 1 && openNested(files, stack, properties, visit);
-    return nested ? listRepositoryOutputs(nested) : [];
+    return nested ? listRepositoryOutputs(nested, stack.name) : [];
   });
   const resolveOutput = (logicalId: string, output: string): string | undefined =>
     /ecr|repo|registry|image/i.test(`${logicalId} ${output}`)
@@ -230,19 +238,15 @@ function createVisit(
     ...scope,
     ...createTextEvaluator({ ...scope, resolveOutput }),
     paths,
-    owners: [stack.name],
+    owners: [stack.isNameInvented ? findOwnWords(paths[0] ?? '').join('-') : stack.name],
   };
   return visit;
 }
 
-function listRepositoryOutputs({
-  body,
-  evaluate,
-  owners: [stack],
-}: Visit): readonly RepositoryOutput[] {
+function listRepositoryOutputs({ body, evaluate }: Visit, stack: string): readonly RepositoryOutput[] {
   return Object.entries(toObject(body['Outputs'])).flatMap(([key, output]) => {
     const { text, sources } = evaluate(toObject(output)['Value']);
-    const exportName = evaluate(getAtPath(output, ['Export', 'Name'])).text;
+    const exportName = revealInventedNames(evaluate(getAtPath(output, ['Export', 'Name'])).text);
     const isOwn = sources.some((name) => isRepository(getAtPath(body, ['Resources', name])));
     return isOwn ? { stack, key, exportName, text } : [];
   });
@@ -323,7 +327,8 @@ function openNested(
   properties: JsonObject,
   parent: Visit,
 ): Visit | undefined {
-  const url = parent.evaluate(properties['TemplateURL'] ?? properties['Location']).text;
+  const location = parent.evaluate(properties['TemplateURL'] ?? properties['Location']);
+  const url = revealInventedNames(location.text);
   const asset = Object.entries(stack.assets ?? {}).find(([key]) => url.endsWith(`/${key}`))?.[1]
     .path;
   const path = asset ?? findTemplatePath(files, url, parent.paths);

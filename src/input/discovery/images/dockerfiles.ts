@@ -44,6 +44,24 @@ export function isDeployableBelow(
   return /^\s*FROM\s/im.test(text) && !OTHER_RUNTIME.test(text);
 }
 
+/** Whether a Dockerfile copies files of the project, and starts a server on one of the ports. */
+export function packagesServer(
+  files: ProjectFiles,
+  dockerfile: string,
+  ports: readonly string[],
+): boolean {
+  const text = (files.read(dockerfile) ?? '').replace(/\\\r?\n/g, ' ');
+  const list = (instruction: string) => text.match(new RegExp(`^[ \\t]*(${instruction})\\s.*`, 'gim')) ?? [];
+  const numbers: readonly string[] = `${list('EXPOSE|ENV|CMD|ENTRYPOINT')}`.match(/\b\d+\b/g) ?? [];
+  // A directory such as /usr/local says nothing about the program.
+  const start = list('CMD|ENTRYPOINT').at(-1)?.replace(/\/\S*\//g, '') ?? '';
+  return (
+    list('COPY|ADD').some((line) => !line.includes('--from')) &&
+    ports.some((port) => numbers.includes(port)) &&
+    !isAuxiliaryName(start)
+  );
+}
+
 /** Returns the name of the stage that is built by default, or an empty string. */
 export function findLastStage(files: ProjectFiles, dockerfile: string): string {
   const from = files.read(dockerfile)?.match(/^[ \t]*FROM\s.*/gim) ?? [];

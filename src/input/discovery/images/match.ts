@@ -10,8 +10,9 @@ import {
   isAuxiliaryName,
   isDeployableBelow,
   listDockerfileKeywords,
+  packagesServer,
 } from './dockerfiles.ts';
-import { classifyImage, isKnown, listKeywords, splitImageName } from './names.ts';
+import { classifyImage, isKnown, listKeywords, splitImageName, splitWords } from './names.ts';
 
 /** A Dockerfile and stage, with the builds of the project that use them. */
 export interface Candidate {
@@ -24,7 +25,7 @@ export interface ImageMatch {
   /** If there are several, none is used. */
   readonly candidates: readonly Candidate[];
   readonly reason: string;
-  /** Whether a file of the project states that this build produces the image. */
+  /** Whether the project's files establish that this build produces the image. */
   readonly isCertain?: boolean;
 }
 
@@ -38,6 +39,10 @@ export interface ImageEvidence {
 
 /** Too common to identify an image as a part of a longer name. */
 const GENERIC_WORD = /^(app|application|server|deploy|deployment|infra|infrastructure|build|aws)$/;
+
+const SERVER_WORD = /^(app|application|server|api|backend|web|webapp)$/;
+const INFRASTRUCTURE_WORD =
+  /^(infra(structure)?|deploy(ments?)?|(dev)?ops|iac|aws|cdk|cfn?|cloud|formation|cloudformation|templates?|stacks?)$/;
 
 /** Servers whose public image is often copied to a private registry. */
 const STOCK_IMAGE =
@@ -59,9 +64,67 @@ export function matchImage(
     matchParameter(container, candidates, evidence) ??
     matchImageDefinition(container, candidates, evidence);
   if (stated !== undefined) return stated;
-  const match =
-    matchNames(container, candidates, evidence) ?? matchOnlyImage(container, candidates, evidence);
-  return match && { ...match, isCertain: isOnlyBuild(match, container, candidates, evidence) };
+  const named = matchNames(container, candidates, evidence);
+  const match = named ?? matchOnlyImage(container, candidates, evidence);
+  if (match === undefined) return undefined;
+  const isCertain =
+    isOnlyBuild(match, container, candidates, evidence) ||
+    isOnlyServer(container, candidates, evidence, named !== undefined);
+  return { ...match, isCertain };
+}
+
+/**
+ * Whether the project has one Dockerfile and one image of its own, and both are the same server.
+ * Being the only one is not enough, because a repository of infrastructure can have one for a tool.
+ */
+function isOnlyServer(
+  container: StackContainer,
+  [only, other]: readonly Candidate[],
+  { files, containers }: ImageEvidence,
+  isNamed: boolean,
+): boolean {
+  if (only === undefined || other !== undefined) return false;
+  const { text, sources } = container.image;
+  const { repository } = splitImageName(text);
+  const users = containers.filter((one) => /private|asset/.test(classifyImage(one)));
+  // The same parameter of another template can have another value.
+  const isSame = ({ image, template }: StackContainer) =>
+    image.text === text &&
+    (isKnown(repository) || (template === container.template && `${image.sources}` === `${sources}`));
+  const isPushedElsewhere = only.builds
+    .flatMap(({ tags }) => tags.map(splitImageName))
+    .some((tag) => tag.registry !== '' && isKnown(tag.repository) && tag.repository !== repository);
+  const shared = countSharedDirectories(only.dockerfile, toPlace(container));
+  const purposes = listDockerfileKeywords(only.dockerfile.split('/').slice(shared).join('/'));
+  const ports = users.flatMap((one) => one.ports ?? []);
+  return (
+    users.every(isSame) &&
+    !isPushedElsewhere &&
+    (isNamed || purposes.every((word) => SERVER_WORD.test(word))) &&
+    packagesServer(files, only.dockerfile, ports)
+  );
+}
+
+/** Returns the file that defines a container: its template, or the configuration of its CDK app. */
+function toPlace({ template, appDirectory }: StackContainer): string {
+  return appDirectory === undefined ? template : `${appDirectory}/cdk.json`;
+}
+
+/**
+ * Keeps the only candidate in the directory tree that is nearest to the container, or else all. A
+ * Dockerfile in a directory of infrastructure is as likely to be that of a tool.
+ */
+function preferNearest(
+  candidates: readonly Candidate[],
+  container: StackContainer,
+): readonly Candidate[] {
+  const place = toPlace(container);
+  const nearest = selectBest(candidates, ({ dockerfile }) => {
+    const shared = countSharedDirectories(dockerfile, place);
+    const words = splitWords(place.split('/')[shared - 1] ?? '');
+    return words.every((word) => INFRASTRUCTURE_WORD.test(word)) ? 0 : shared;
+  });
+  return nearest.length === 1 ? nearest : candidates;
 }
 
 /** Whether commands build one image, and only this container can run it. */
@@ -269,7 +332,10 @@ function matchNames(
         ? selectCommands(omitOtherImages(container, all))
         : [];
       const rivals = built.length === 1 && selectCommands(candidates).length === 0 ? built : [];
-      return { candidates: [...candidates, ...rivals], reason: `${subject} matches the ${label}` };
+      return {
+        candidates: preferNearest([...candidates, ...rivals], container),
+        reason: `${subject} matches the ${label}`,
+      };
     }
   }
   return undefined;
@@ -341,8 +407,12 @@ function matchOnlyImage(
   if (candidates.length === 0 || ((isShared || isLeftOver) && candidates.some(hasSpecificName)))
     return undefined;
   const which = isLeftOver ? ' that is not built under another name' : ' that is built';
-  const subject = `the only Dockerfile${all.length > 1 ? which : ''}`;
-  return { candidates, reason: `${subject}, for the only private image` };
+  const nearest = preferNearest(candidates, container);
+  const subject =
+    nearest.length < candidates.length
+      ? 'the nearest Dockerfile'
+      : `the only Dockerfile${all.length > 1 ? which : ''}`;
+  return { candidates: nearest, reason: `${subject}, for the only private image` };
 }
 
 function hasSpecificName({ dockerfile }: Candidate): boolean {

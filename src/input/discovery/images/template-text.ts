@@ -6,6 +6,7 @@ import {
   type PartialText,
   toUnknownText,
 } from '../../language/index.ts';
+import { revealInventedNames } from './invented-names.ts';
 
 export interface TemplateScope {
   readonly body: JsonObject;
@@ -21,6 +22,7 @@ export function createTextEvaluator(scope: TemplateScope): PartialEvaluator {
     resolve: (name, evaluator) => evaluateReference(name, scope, evaluator),
     fromLiteral: (text) => (text.includes('{{resolve:') ? UNKNOWN : text),
     resolveImport: (name) => ({ text: scope.resolveImport?.(name) ?? UNKNOWN, sources: [name] }),
+    toDecidingText: revealInventedNames,
     assumesSupplied: true,
   });
 }
