@@ -179,7 +179,9 @@ function locate(
   done: readonly StackOutcome[],
   outcome: StackOutcome,
 ): readonly Finding[] {
-  const advised = offerDockerfiles(outcome, (options) => extendCommand(context.request, done, options));
+  const advised = offerDockerfiles(outcome, (options) =>
+    extendCommand(context.request, done, options),
+  );
   const findings = advised.map(
     (finding) =>
       locateFindings({ ...outcome, findings: [finding] }, context).find(

@@ -8,7 +8,12 @@ import {
 import { restateExpressFinding } from '../../analysis/lint/index.ts';
 import type { EcsException } from '../../aws/ecs/index.ts';
 import { assertDefined, type EpochMs, type LogicalId } from '../../base/common/index.ts';
-import { type FailureCause, listEventsOfType, type LocalProblemEvent, type ServiceView } from '../../base/events/index.ts';
+import {
+  type FailureCause,
+  type LocalProblemEvent,
+  listEventsOfType,
+  type ServiceView,
+} from '../../base/events/index.ts';
 import {
   assignToStack,
   type Finding,

@@ -27,6 +27,7 @@ import {
   type StackArtifact,
   selectStacks,
 } from '../../input/assembly/index.ts';
+import type { ProjectImage } from '../../input/discovery/index.ts';
 import type { ImageProfiles, ImageReplacement } from '../../input/images/index.ts';
 import {
   type GeneratedPlaceholder,
@@ -34,7 +35,6 @@ import {
   isImageToken,
   type ParentStackResource,
 } from '../../input/language/index.ts';
-import type { ProjectImage } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { parseTemplate, type Template } from '../../input/template/index.ts';
 import type { ImageBuilds, StackSettings } from '../../runtime/world/index.ts';

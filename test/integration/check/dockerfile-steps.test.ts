@@ -19,7 +19,10 @@ async function createProject(t: TestContext, files: Record<string, string>) {
     reply({ path }, { containers, exit }) {
       const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
       if (containers.get(name)?.body.Image === 'sha256:built')
-        setTimeout(() => containers.has(name) && exit(name, 1, "Error: Cannot find module 'x'"), 10);
+        setTimeout(
+          () => containers.has(name) && exit(name, 1, "Error: Cannot find module 'x'"),
+          10,
+        );
       if (!/^\/images\/(overcast-cfn-build|sha256):/.test(decodeURIComponent(path)))
         return undefined;
       const image = { Id: 'sha256:built', Os: 'linux', Architecture: 'amd64' };

@@ -15,7 +15,8 @@ export function describeDockerfileStep(
   const images = targets.find((one) => one.discoveredImages)?.discoveredImages;
   if (guessed.length === 0 || images === undefined) return undefined;
   const entries = images.map((image) => `  - ${formatValue(toEntry(image, guessed))}`);
-  const instruction = 'To confirm it, add this to overcast-cfn.yml. Correct the path if it is wrong:';
+  const instruction =
+    'To confirm it, add this to overcast-cfn.yml. Correct the path if it is wrong:';
   return [instruction, 'images:', ...new Set(entries)].join('\n');
 }
 

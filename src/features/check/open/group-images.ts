@@ -55,7 +55,9 @@ function findAppDirectory({ directory, apps }: Project, origin: string): string 
 
 export function findStackImages(
   stacks: readonly (StackGroup['stacks'][number] & {
- readonly isNameInvented?: boolean; readonly appDirectory?: string | undefined })[],
+    readonly isNameInvented?: boolean;
+    readonly appDirectory?: string | undefined;
+  })[],
   files: LoadedProject['files'],
   given: CheckRequest['dockerfiles'],
 ): ReturnType<typeof findImages> {

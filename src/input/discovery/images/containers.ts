@@ -206,13 +206,17 @@ function openRoot(files: ProjectFiles, stack: ImageStack, all: readonly ImageSta
     return text ? [[name, text]] : [];
   });
   const stackName = stack.isNameInvented ? markInventedName(stack.name) : stack.name;
-  const given = [...linked, ...Object.entries({ ...stack.parameters, 'AWS::StackName': stackName })];
+  const given = [
+    ...linked,
+    ...Object.entries({ ...stack.parameters, 'AWS::StackName': stackName }),
+  ];
   const scope = {
     body: stack.template.body,
     parameters: Object.fromEntries(given.map(([name, text]) => [name, { text, sources: [] }])),
     resolveImport: (name: string) =>
       name.includes(UNKNOWN)
- ? undefined : find(({ exportName }) => exportName === revealInventedNames(name)),
+        ? undefined
+        : find(({ exportName }) => exportName === revealInventedNames(name)),
   };
   const root = relative(files.directory, resolve(stack.template.file));
   return createVisit(files, stack, scope, [root]);
@@ -243,7 +247,10 @@ function createVisit(
   return visit;
 }
 
-function listRepositoryOutputs({ body, evaluate }: Visit, stack: string): readonly RepositoryOutput[] {
+function listRepositoryOutputs(
+  { body, evaluate }: Visit,
+  stack: string,
+): readonly RepositoryOutput[] {
   return Object.entries(toObject(body['Outputs'])).flatMap(([key, output]) => {
     const { text, sources } = evaluate(toObject(output)['Value']);
     const exportName = revealInventedNames(evaluate(getAtPath(output, ['Export', 'Name'])).text);

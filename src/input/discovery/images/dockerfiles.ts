@@ -51,10 +51,14 @@ export function packagesServer(
   ports: readonly string[],
 ): boolean {
   const text = (files.read(dockerfile) ?? '').replace(/\\\r?\n/g, ' ');
-  const list = (instruction: string) => text.match(new RegExp(`^[ \\t]*(${instruction})\\s.*`, 'gim')) ?? [];
+  const list = (instruction: string) =>
+    text.match(new RegExp(`^[ \\t]*(${instruction})\\s.*`, 'gim')) ?? [];
   const numbers: readonly string[] = `${list('EXPOSE|ENV|CMD|ENTRYPOINT')}`.match(/\b\d+\b/g) ?? [];
   // A directory such as /usr/local says nothing about the program.
-  const start = list('CMD|ENTRYPOINT').at(-1)?.replace(/\/\S*\//g, '') ?? '';
+  const start =
+    list('CMD|ENTRYPOINT')
+      .at(-1)
+      ?.replace(/\/\S*\//g, '') ?? '';
   return (
     list('COPY|ADD').some((line) => !line.includes('--from')) &&
     ports.some((port) => numbers.includes(port)) &&

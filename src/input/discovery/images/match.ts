@@ -90,7 +90,8 @@ function isOnlyServer(
   // The same parameter of another template can have another value.
   const isSame = ({ image, template }: StackContainer) =>
     image.text === text &&
-    (isKnown(repository) || (template === container.template && `${image.sources}` === `${sources}`));
+    (isKnown(repository) ||
+      (template === container.template && `${image.sources}` === `${sources}`));
   const isPushedElsewhere = only.builds
     .flatMap(({ tags }) => tags.map(splitImageName))
     .some((tag) => tag.registry !== '' && isKnown(tag.repository) && tag.repository !== repository);

@@ -86,8 +86,14 @@ describe('among several Dockerfiles', () => {
   });
 
   test('none is used if two are near, or if the near one is among the infrastructure', async () => {
-    assert.equal(await summarize(web, { ...texts, 'two/b/Dockerfile': SERVER }, {}, 'two/ecs.json'), '');
-    assert.equal(await summarize(web, { ...texts, 'infra/Dockerfile': SERVER }, {}, 'infra/ecs.json'), '');
+    assert.equal(
+      await summarize(web, { ...texts, 'two/b/Dockerfile': SERVER }, {}, 'two/ecs.json'),
+      '',
+    );
+    assert.equal(
+      await summarize(web, { ...texts, 'infra/Dockerfile': SERVER }, {}, 'infra/ecs.json'),
+      '',
+    );
   });
 });
 
