@@ -64,7 +64,7 @@ export function checkAgentConnectivity(
     return { type: 'open', interfaces: [], assumed: granted.filter(isActorAssumption) };
   }
   const { subnets, securityGroups } = network;
-  const topology = getNetworkTopology(store, account.ec2, account.findActor);
+  const topology = getNetworkTopology(store, account.ec2, account);
   const requestsPublicIp = hasElasticIp(store, name) || (network.publicIp ?? undefined);
   const all = subnets.map((subnet) => ({
     subnet,

@@ -97,6 +97,17 @@ function checkGroup(
       `The rule for ${formatRulePeer(maybe)} in security group ${id} covers ${peer.name}`,
     );
   }
+  const admitted = portRules.flatMap(
+    (rule) =>
+      asNonEmptyString(rule['SourceSecurityGroupId'] ?? rule['DestinationSecurityGroupId']) ?? [],
+  );
+  for (const group of admitted) {
+    const same = peer.securityGroups.find(
+      (other) => topology.mayStandFor?.(group, other) || topology.mayStandFor?.(other, group),
+    );
+    if (same !== undefined)
+      return toReachable(id, `Security groups ${group} and ${same} are the same (a placeholder)`);
+  }
   const actor = topology.findActor?.({ kind: 'security-group', names: [id] });
   if (actor !== undefined)
     return toReachable(id, formatActorAssumption(formatAssumption(id, direction), actor));

@@ -37,17 +37,18 @@ export function findGroupInOtherVpc(
       .filter((group) => {
         const model = findResource(store, 'AWS::EC2::SecurityGroup', group);
         const isKnown = isOwnVpc || toKnownString(model?.['VpcId']) !== undefined;
-        return (
-          model !== undefined && isKnown && model['VpcId'] !== vpc && !isShared(store, group, vpc)
-        );
+        return model !== undefined && isKnown && !mayBeUsedIn(store, group, vpc);
       })
       .map((group) => ({ group, subnet, vpc }));
   });
   return mismatches[0];
 }
 
-/** A group can be used in each VPC that it is associated with. */
-function isShared(store: ResourceStore, group: string, vpc: string): boolean {
+/** A group can be used in its own VPC, and in each one that it is associated with. */
+function mayBeUsedIn(store: ResourceStore, group: string, vpc: string): boolean {
+  // Unlike `findResource`, this does not mask a placeholder.
+  const own = store.resources['AWS::EC2::SecurityGroup']?.[group]?.['VpcId'];
+  if (own === vpc || (typeof own === 'string' && store.mayStandFor?.(own, vpc))) return true;
   return listResourcesOfType(store, 'AWS::EC2::SecurityGroupVpcAssociation').some(
     ([, { GroupId, VpcId }]) => GroupId === group && VpcId === vpc,
   );

@@ -30,6 +30,8 @@ export interface NetworkTopology {
   readonly vpcsByDefaultGroup: ResourcesByOwner;
   /** Without it, only the rules and routes that templates declare exist. */
   readonly findActor?: ActorLookup;
+  /** Whether a value is a placeholder that can stand for the resource with this ID. */
+  readonly mayStandFor?: (value: string, id: string) => boolean;
 }
 
 type ResourcesByOwner = ReadonlyMap<string, readonly JsonObject[]>;
@@ -42,9 +44,10 @@ const cache = new WeakMap<
 export function getNetworkTopology(
   store: ResourceStore,
   external: Ec2State,
-  findActor?: ActorLookup,
+  { findActor, mayStandFor }: Pick<NetworkTopology, 'findActor' | 'mayStandFor'> = {},
 ): NetworkTopology {
-  if (findActor !== undefined) return { ...getNetworkTopology(store, external), findActor };
+  const lookups = { ...(findActor && { findActor }), ...(mayStandFor && { mayStandFor }) };
+  if (findActor || mayStandFor) return { ...getNetworkTopology(store, external), ...lookups };
   const changes = getStoreRevision(store);
   const cached = cache.get(external);
   if (cached?.changes === changes && cached.topology.store === store) return cached.topology;

@@ -110,6 +110,7 @@ function createHandlers(
     random: ecs.random,
     store: account.other,
     storesWithin,
+    mayStandFor: ecs.account.listPlaceholders?.().length ? ecs.account.mayStandFor : undefined,
     listUsers: (identifier) => listServicesWithInterfaceIn(account.ecs, identifier),
     get nowMs() {
       return ecs.nowMs;

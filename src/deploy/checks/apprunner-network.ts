@@ -82,7 +82,7 @@ function findInternetBlocker(
   { account }: EcsContext,
   { subnets, securityGroups }: ReturnType<typeof toLocation>,
 ): string | undefined {
-  const topology = getNetworkTopology(account.other, account.ec2, account.findActor);
+  const topology = getNetworkTopology(account.other, account.ec2, account);
   return subnets
     .map((subnet) =>
       checkEgress(topology, { subnet, securityGroups, publicIp: false }, { internet: true }),

@@ -72,7 +72,7 @@ export function assessInfrastructure(
   const usesExternalResources = [roles, network, capacity].some(
     ({ status }) => status !== 'checked',
   );
-  return { permissions, network, capacity, hasExternalTargets, usesExternalResources };
+  return { permissions, network, capacity, usesExternalResources };
 }
 
 function assessRoles({ account, env }: EcsContext, { request }: TaskDefinition): Level {

@@ -1,4 +1,10 @@
-import { isEcsServiceType, type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import { findResource } from '../../aws/resources/index.ts';
+import {
+  filterObjects,
+  isEcsServiceType,
+  type ServiceArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { hasOnlySchemaCheck } from '../../cloudformation/resources/index.ts';
 import { type AreaCoverage, type ProofArea, UNCHANGED } from '../../output/result/index.ts';
@@ -27,6 +33,11 @@ interface ServiceCoverage {
 }
 
 const SERVICE_AREAS = ['permissions', 'network', 'capacity', 'container-start', 'health'] as const;
+
+const TARGET_GROUP_TYPES = {
+  loadBalancers: 'AWS::ElasticLoadBalancingV2::TargetGroup',
+  vpcLatticeConfigurations: 'AWS::VpcLattice::TargetGroup',
+};
 
 const NO_HEALTH_CHECK = unchecked('a service has no health check');
 
@@ -64,7 +75,8 @@ function assessStack(
       const path = `${root.stackName}/${getServicePath(world, stack, resource.logicalId)}`;
       if (world.started?.services?.[path]?.isHealthy) {
         const isChecked = !isEcs || hasHealthCheck(world, stack, resource.physicalId);
-        const health = isChecked ? CHECKED : NO_HEALTH_CHECK;
+        const known = limitHealth(CHECKED, world, stack, resource.physicalId);
+        const health = isChecked ? known : NO_HEALTH_CHECK;
         return [{ ...own, levels: { ...own.levels, 'container-start': CHECKED, health } }];
       }
       const hasPlaceholder = outcome.placeholderImages?.some(
@@ -154,15 +166,12 @@ function assessEcsService(
       isLinux: definition.platform.startsWith('linux'),
     })),
   );
-  const { hasExternalTargets, permissions, network, capacity } = account;
+  const { permissions, network, capacity } = account;
   // The registry decides which permissions and which route a pull needs.
   const isRegistryKnown = unknownImages.every(({ source }) => source !== 'invented');
   const toPullLevel = (level: Level) =>
     isRegistryKnown ? level : limit(level, 'placeholder image');
-  const known =
-    hasExternalTargets && health.status === 'checked'
-      ? partial('target group outside the template')
-      : health;
+  const known = limitHealth(health, world, stack, physicalId);
   return {
     levels: {
       permissions: toPullLevel(permissions),
@@ -174,6 +183,27 @@ function assessEcsService(
     unknownImages,
     usesExternalResources,
   };
+}
+
+/** The path of an outside target group is unknown, so at most its port is tried. */
+function limitHealth(
+  level: Level,
+  world: World,
+  { place }: Stack,
+  arn: string | null | undefined,
+): Level {
+  const { state, account } = createEcsContext(world, toEnvironmentKey(place));
+  const settings = state.services[arn as ServiceArn]?.deployments[0]?.revision.settings ?? {};
+  const hasOutside = Object.entries(TARGET_GROUP_TYPES).some(([key, type]) =>
+    filterObjects(settings[key]).some(
+      ({ targetGroupArn: group }) =>
+        typeof group === 'string' && findResource(account.other, type, group) === undefined,
+    ),
+  );
+  if (!hasOutside || level.status === 'unchecked') return level;
+  return unchecked(
+    'target group outside the template: to check its path, include the stack that defines it',
+  );
 }
 
 function hasHealthCheck(world: World, { place }: Stack, arn: string | null | undefined): boolean {

@@ -4,7 +4,7 @@ import { pluralize, wrapText } from './text.ts';
 /** If no error concerns an existing stack, says so, and says how the services did. */
 export function summarizeFirstCreation(
   stacks: readonly StackResult[],
-  { diagnosis, project }: ResultDocument,
+  { diagnosis, project, runtime }: ResultDocument,
 ): string[] {
   const errors = diagnosis.filter(
     ({ severity, stackName }) =>
@@ -21,7 +21,7 @@ export function summarizeFirstCreation(
   const isContinued = project !== undefined && stacks.some(({ onAws }) => onAws);
   const isSettled = services.length > 0 && (length === services.length || services.some(isAtFault));
   const unreached = isContinued
-    ? 'no error found in the services'
+    ? `no error found in ${runtime.kind === 'simulation' ? '' : 'a simulation of '}the services`
     : `it stopped before ${length > 0 ? 'all services' : 'any service'} stabilized`;
   return ['only a first creation is affected', isSettled ? count : unreached];
 }

@@ -30,6 +30,7 @@ import {
 import type { ServiceView } from '../../base/events/index.ts';
 import { findDeployedActor } from './actors.ts';
 import { identifyTaskFault, waiveFault } from './deployed-base.ts';
+import { mayStandFor } from './placeholder-ids.ts';
 import { hasPendingRoutes, isDeployingCluster, listPlannedResources } from './planned-resources.ts';
 import { omitSimulatedText } from './simulated-text.ts';
 import { findServiceStack, isEarlierSecret } from './stacks.ts';
@@ -104,6 +105,7 @@ export function createEcsContext(
       isDeployingCluster: (name: string) => isDeployingCluster(world, key, name),
       listPlaceholders: () =>
         Object.values(world.engine.stacks).flatMap(({ model }) => model.invented ?? []),
+      mayStandFor: (value: string, id: string) => mayStandFor(world, value, id),
       omitSimulatedText: (value: JsonValue) =>
         omitSimulatedText(Object.values(world.engine.stacks), value),
       findInstanceType,

@@ -117,7 +117,7 @@ describe('an output with the name of a parameter', () => {
     assert.equal((await check({ directory, predict: false })).result.verdict, 'undetermined');
   });
 
-  test('is not used for a security group if the target group stays invented', async (t) => {
+  test('is used for a security group although the target group stays invented', async (t) => {
     const Group = { Type: 'AWS::EC2::SecurityGroup', Properties: { GroupDescription: 'a' } };
     const Parameters = {
       pELBSecurityGroupId: { Type: 'String' },
@@ -130,7 +130,7 @@ describe('an output with the name of a parameter', () => {
         Outputs: { ELBSecurityGroup: { Value: { Ref: 'Group' } } },
       }),
     });
-    assert.deepEqual(listNames(result), ['web']);
+    assert.deepEqual([result.verdict, listNames(result)], ['stable', ['elb', 'web']]);
   });
 
   test('is not used if two templates have it', async (t) => {

@@ -373,3 +373,17 @@ test('without a Docker daemon, the result is that of a check without a base', as
     }
   }
 });
+
+test('an outside target group is named as not checked, and a renamed container counts as started', async (t) => {
+  const toFiles = (Name: string, app: string) => {
+    const TargetGroupArn = { 'Fn::ImportValue': 'shared-targets' };
+    const LoadBalancers = [{ ContainerName: Name, ContainerPort: 80, TargetGroupArn }];
+    const container = { Name, PortMappings: [{ ContainerPort: 80 }] };
+    return { 'api.json': createTemplate(container, { LoadBalancers }), 'api/app.txt': app };
+  };
+  const [base, change] = [toFiles('api', 'sound-1'), toFiles('web', 'sound-2')];
+  const { result, text } = await checkChange(t, base, change, { predict: false });
+  assert.deepEqual([result.verdict, result.project?.uncheckedChanges], ['stable', undefined], text);
+  assert.equal(result.proof?.areas.find(({ area }) => area === 'health')?.status, 'unchecked');
+  assert.match(text, /Not checked .*health \(target group outside the template/);
+});

@@ -57,7 +57,7 @@ export function checkEndpointAccess(
   if (port !== undefined && ports.length > 0 && !ports.includes(port)) {
     return { type: 'port', ports, path: portPath };
   }
-  const topology = getNetworkTopology(account.other, account.ec2, account.findActor);
+  const topology = getNetworkTopology(account.other, account.ec2, account);
   const problems = (port === undefined || ports.length === 0 ? ports : [port]).map((used) =>
     from === null || location === null
       ? undefined

@@ -275,9 +275,9 @@ function describeBlockedRoute(
 
 const OPEN: Reachability = { reaches: true, by: 'a network outside the stacks', assumed: [] };
 
-/** Records the assumptions of a route that is open only if an actor has opened it. */
+/** Records the assumptions of a route that is open only because of an actor or a placeholder. */
 function findRecordedRoute(context: EcsContext, checked: CheckedTarget): Reachability {
-  const { findActor, ...account } = context.account;
+  const { findActor, mayStandFor, ...account } = context.account;
   const declared = findRoute({ account }, checked);
   if (declared.reaches) return declared;
   const route = findRoute(context, checked);
@@ -304,7 +304,7 @@ function findRoute(
   if (target.interface === null) return OPEN;
   const { subnet, securityGroups } = target.interface;
   const to = { subnets: [subnet], securityGroups };
-  const facts = getNetworkTopology(account.other, account.ec2, account.findActor);
+  const facts = getNetworkTopology(account.other, account.ec2, account);
   if (loadBalancer === LATTICE)
     return checkSecurityGroups(facts, to, 'in', LATTICE_PEER, target.port);
   const from = findLoadBalancerLocation(account.other, loadBalancer);

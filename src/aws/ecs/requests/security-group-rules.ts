@@ -14,7 +14,7 @@ import { getMember } from './request-values.ts';
  */
 export function assertSecurityGroupsInVpc({ account }: EcsContext, request: JsonObject): void {
   const network = getMember(request['networkConfiguration'], 'awsvpcConfiguration');
-  const { other } = account;
+  const { other, mayStandFor } = account;
   const missing = describeMissingNetworkId(other, network);
   throwIfInvalid(
     errorIf(
@@ -36,7 +36,7 @@ export function assertSecurityGroupsInVpc({ account }: EcsContext, request: Json
     ),
   );
   const found = findGroupInOtherVpc(
-    other,
+    { ...other, mayStandFor },
     getMember(network, 'securityGroups'),
     getMember(network, 'subnets'),
   );

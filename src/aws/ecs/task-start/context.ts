@@ -43,6 +43,8 @@ export interface AccountServices extends RegionalStores {
   readonly isDeployingCluster?: (name: string) => boolean;
   /** Lists the values that were invented for any stack. */
   readonly listPlaceholders?: () => readonly string[];
+  /** Whether a value is a placeholder that can stand for the resource with this ID. */
+  readonly mayStandFor?: (value: string, id: string) => boolean;
   /** Removes the text of a value that can differ on AWS. What remains is a lower bound of its size. */
   readonly omitSimulatedText?: (value: JsonValue) => JsonValue;
 }

@@ -79,7 +79,7 @@ export function checkManagedCompatibility(
   provider: string,
 ): readonly TaskStartFailure[] {
   if (task.managedInstances === undefined) return [];
-  const { other } = task.account;
+  const { other, mayStandFor } = task.account;
   const fail = (title: string, text: string, hint: string, at: TaskStartFailure['at']) => [
     { ...createLaunchFailure(provider), title, text, hint, at },
   ];
@@ -95,7 +95,7 @@ export function checkManagedCompatibility(
   const at = { type: 'AWS::ECS::CapacityProvider', id: provider, path };
   const subnets = readNetworkIds(task, 'subnets');
   const mismatch = findGroupInOtherVpc(
-    other,
+    { ...other, mayStandFor },
     [...readNetworkIds(task, 'securityGroups')],
     [...subnets],
   );

@@ -85,7 +85,7 @@ export function checkTaskPreconditions(
     service,
     volumes,
     platformVersion,
-    network: getNetworkTopology(account.other, account.ec2, account.findActor),
+    network: getNetworkTopology(account.other, account.ec2, account),
     appliesDisputedRules: request.appliesDisputedRules === true,
     onFargate: launchType === 'FARGATE',
     // On instances the agent fetches what a task needs, over the instance's own interface.

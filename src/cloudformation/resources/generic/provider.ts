@@ -52,6 +52,7 @@ export interface GenericContext {
   storesWithin(scope: UniquenessScope): readonly ResourceStore[];
   /** Lists what uses the resource from outside the store, such as a service's tasks. */
   listUsers?(identifier: string): readonly string[];
+  readonly mayStandFor?: ResourceStore['mayStandFor'];
 }
 
 /**
@@ -268,7 +269,7 @@ function withExisting(
 /** Applies request rules, preconditions and uniqueness, in that order. */
 function checkRequest(
   { typeName }: TypeFacts,
-  { storesWithin, store, env }: GenericContext,
+  { storesWithin, store, env, mayStandFor }: GenericContext,
   request: HandlerRequest,
   ownId?: string,
 ): ProgressEvent | undefined {
@@ -280,7 +281,8 @@ function checkRequest(
   if (error) return failValidation(error);
   const missing = describeMissingNetworkId(store, desired);
   if (missing !== undefined) return toFailedEvent({ message: missing });
-  const failure = checkPreconditions(typeName, { ...request, desired }, store, ownId, env);
+  const view = mayStandFor ? { ...store, mayStandFor } : store;
+  const failure = checkPreconditions(typeName, { ...request, desired }, view, ownId, env);
   if (failure?.isRace) return failAfterRace(request, failure);
   if (failure) return failure.retry ? failAfterRetry(request, failure) : toFailedEvent(failure);
   const conflict = findResourceConflict(typeName, request, storesWithin, ownId);

@@ -25,7 +25,7 @@ export function reviewRoutes(caller: Caller): CallReview {
     .some(({ name }) => PROXY.test(name));
   if (usesProxy)
     return { findings: [], assumed: [`The proxy of ${client.logicalId} can reach AWS`] };
-  const topology = getNetworkTopology(account.other, account.ec2, account.findActor);
+  const topology = getNetworkTopology(account.other, account.ec2, account);
   const checked = calls.filter(
     ({ service, region }) => SERVICES.includes(service) && region === stack.place.region,
   );

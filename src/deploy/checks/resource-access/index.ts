@@ -144,7 +144,7 @@ function findBlocker(
     PROXY.test(name),
   );
   if (usesProxy || interfaces.length === 0) return undefined;
-  const topology = getNetworkTopology(account.other, account.ec2, account.findActor);
+  const topology = getNetworkTopology(account.other, account.ec2, account);
   const calls = [{ action: `${resource.kind.service}:*`, resource: `${resource.arn}*` }];
   const blockers = interfaces
     .map((from) => checkEgress(topology, from, { service: getEndpoint(reference), calls }))

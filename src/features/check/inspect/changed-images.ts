@@ -27,7 +27,9 @@ export async function addChangedImages(
   const all = new Set(changed.flatMap(({ files }) => files));
   const others = listed.filter(({ file }) => !all.has(file));
   const tried = listTriedFiles(project);
-  const images = changed.filter(({ files }) => !files.some((file) => tried.has(file)));
+  const images = changed.filter(
+    ({ files, dockerfile }) => ![...files, dockerfile].some((file) => tried.has(file)),
+  );
   if (images.length === 0)
     return { ...result, project: { ...summary, ...(others[0] && { uncheckedChanges: others }) } };
   const obstacles: (string | undefined)[] = [];
@@ -59,8 +61,11 @@ function listTriedFiles({ all, loaded }: SimulatedProject): ReadonlySet<string> 
   const containers = all
     .flatMap(({ parts }) => parts.flatMap(({ services = [] }) => services))
     .flatMap(({ tried }) => tried?.affected.containers ?? []);
-  const files = containers.flatMap(({ change }) => change?.files ?? []);
-  return new Set(files.map(({ file }) => relative(loaded.files.directory, file)));
+  const files = containers.flatMap(
+    // A new or renamed container has no earlier build to compare.
+    ({ change, build }) => change?.files.map(({ file }) => file) ?? build?.dockerfile ?? [],
+  );
+  return new Set(files.map((file) => relative(loaded.files.directory, file)));
 }
 
 function formatAdvice({ command }: NextStep): string {
@@ -83,6 +88,7 @@ function suggestDocker(
 interface ChangedImage {
   /** Relative to the project. */
   readonly files: readonly string[];
+  readonly dockerfile: string;
   /** Says what to do if Docker cannot start it. */
   findObstacle(): Promise<string | undefined>;
 }
@@ -120,6 +126,7 @@ async function listChangedImages(project: SimulatedProject): Promise<readonly Ch
           resolve(directory, path) === resolve(next.dockerfile) ||
           (mayBeApplication(path) && !deploying.has(path)),
       );
-    return paths.length > 0 ? { files: paths, findObstacle } : [];
+    const dockerfile = relative(directory, next.dockerfile);
+    return paths.length > 0 ? { files: paths, dockerfile, findObstacle } : [];
   });
 }

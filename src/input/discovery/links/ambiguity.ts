@@ -1,4 +1,4 @@
-// Says what is not checked if several templates could provide a value.
+// Says what is not checked if it is unclear which template provides a value.
 
 import { getMember, toObject } from '../../../base/common/index.ts';
 import type { ProjectChoice } from '../model.ts';
@@ -35,4 +35,18 @@ export function describeAmbiguity(
     alternatives: [...new Set(providers.map(({ parsed }) => parsed.stack.template))],
     reason: `several templates provide ${what}, so none is used and these are not checked: their ${unchecked}; to choose, list all deployed templates under "stacks" in overcast-cfn.yml`,
   };
+}
+
+/** Names the templates whose exports fit too few imports to guess their stack names or parameters. */
+export function describeCoincidence(
+  consumer: StackInterface,
+  providers: readonly StackInterface[],
+): readonly ProjectChoice[] {
+  const alternatives = [...new Set(providers.map(({ parsed }) => parsed.stack.template))];
+  const subject = consumer.parsed.stack.template;
+  const reason =
+    'a few of its imports fit another template only with a guessed stack name or parameter, so they get placeholders; to link it, list both templates with their stack names and parameters under "stacks" in overcast-cfn.yml';
+  return providers.length > 0
+    ? [{ kind: 'dependency', subject, chosen: null, alternatives, reason }]
+    : [];
 }

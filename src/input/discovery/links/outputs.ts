@@ -6,7 +6,7 @@ import type { ParsedStack, ProjectChoice, StackOutputName } from '../model.ts';
 import { countSharedFolders, keepBest } from '../path-words.ts';
 import { describeAmbiguity } from './ambiguity.ts';
 import { takesPrecedence } from './precedence.ts';
-import { getPath, INBOUND_PATH, splitWords } from './providers.ts';
+import { getPath, splitWords } from './providers.ts';
 import type { StackInterface } from './stack-interface.ts';
 
 export interface OutputLink {
@@ -26,6 +26,7 @@ interface OutputConsumer extends ParsedStack {
 /** What decides whether a task starts and is reachable. Scripts often fill other resources later. */
 const SURROUNDINGS =
   /^AWS::(EC2::(VPC|Subnet|SecurityGroup)$|IAM::(Role|InstanceProfile)$|ECS::Cluster$|ElasticLoadBalancingV2::|CloudFormation::Stack$)/;
+const INBOUND_PATH = /\b(?:listener|(?:target ?group|security ?group|sg)s?)\b/;
 const NETWORK = /\b(vpc|subnets?)(\d*| \w| ids?|$)/;
 
 /** @param candidates - The stacks that can be deployed before the consumer */
@@ -46,16 +47,15 @@ export function linkOutputs(
   const names = [...new Set(tied.map(({ parameter }) => parameter))].join(', ');
   const providers = tied.map(({ provider }) => provider);
   const ambiguities = tied.length > 0 ? [describeAmbiguity(consumer, providers, names)] : [];
-  // Real resources do not work together with invented ones of the same kind.
+  // A guessed network, or what is in it, does not work together with an invented one.
   const isKind = (kind: RegExp, name: string) => kind.test(splitWords(name).join(' '));
   const all = [...stated, ...guessed];
   const missing = open.filter((name) => all.every(({ parameter }) => parameter !== name));
-  const lacks = (kind: RegExp) => missing.some((name) => isKind(kind, name));
-  const links = all.filter(({ parameter, isGuess }) => {
-    const isInbound = isKind(INBOUND_PATH, parameter);
-    if (isInbound && lacks(INBOUND_PATH)) return false;
-    return !(isGuess && (isInbound || isKind(NETWORK, parameter)) && lacks(NETWORK));
-  });
+  const lacksNetwork = missing.some((name) => isKind(NETWORK, name));
+  const links = all.filter(
+    ({ parameter, isGuess }) =>
+      !(isGuess && lacksNetwork && [INBOUND_PATH, NETWORK].some((kind) => isKind(kind, parameter))),
+  );
   return { links, ambiguities };
 }
 

@@ -1,8 +1,9 @@
 // Chooses the stacks that provide what a stack needs.
 
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { ProjectChoice } from '../model.ts';
-import { describeAmbiguity } from './ambiguity.ts';
+import { describeAmbiguity, describeCoincidence } from './ambiguity.ts';
 import { type Match, matchProvider } from './match.ts';
 import { type Bindings, listVariables } from './patterns.ts';
 import { isStated, takesPrecedence } from './precedence.ts';
@@ -66,30 +67,11 @@ const PREFERENCES: readonly Preference[] = [
   { reason: 'has the closest file name', score: scoreFileName },
 ];
 
-/** A real security group does not admit an invented load balancer, and the reverse. */
-export const INBOUND_PATH = /\b(?:listener|(?:target ?group|security ?group|sg)s?)\b/;
-const LOAD_BALANCER = /\b(?:load ?balancer|[aen]lb)(?: arn)?$/;
-
 export function selectProviders(context: SelectionContext, initial: Bindings): Selection {
   let selection: Selection = { matches: [], bindings: initial, choices: [] };
-  const groups = groupNeeds(context, initial);
-  for (const needs of groups) selection = selectForGroup(needs, selection, context);
-  const covered = selection.matches.flatMap((match) => match.covered);
-  const inbound = groups.flat().filter((need) => {
-    const words = splitWords(need.pattern).join(' ');
-    // A real load balancer works with invented security groups, so only a missing one counts.
-    return INBOUND_PATH.test(words) || (LOAD_BALANCER.test(words) && !covered.includes(need));
-  });
-  const missing = inbound.filter((need) => !covered.includes(need));
-  if (missing.length === 0 || missing.length === inbound.length) return selection;
-  const declined: ProjectChoice = {
-    kind: 'dependency',
-    subject: getPath(context.consumer),
-    chosen: null,
-    alternatives: [...new Set(selection.matches.map(({ provider }) => getPath(provider)))],
-    reason: 'only a part of its load balancing and security groups was found, so all is invented',
-  };
-  return { matches: [], bindings: initial, choices: [declined] };
+  for (const needs of groupNeeds(context, initial))
+    selection = selectForGroup(needs, selection, context);
+  return selection;
 }
 
 /** Names that are built from the same parameters belong together. The largest group is first. */
@@ -109,6 +91,7 @@ function selectForGroup(
   needs: readonly SharedName[],
   before: Selection,
   context: SelectionContext,
+  maxCost = Number.POSITIVE_INFINITY,
 ): Selection {
   const { consumer, candidates, variables } = context;
   const matches: SelectedMatch[] = [];
@@ -120,7 +103,8 @@ function selectForGroup(
     const found = candidates.flatMap((provider) => {
       const replacesDefaults =
         matches.length === 0 && !before.matches.some((match) => match.provider === provider);
-      return matchProvider(open, provider, { variables, bindings, replacesDefaults }) ?? [];
+      const match = matchProvider(open, provider, { variables, bindings, replacesDefaults });
+      return match && match.cost <= maxCost ? match : [];
     });
     const used = [...before.matches, ...matches].map(({ provider }) => provider);
     const contenders = listContenders(found, used, context);
@@ -150,8 +134,15 @@ function selectForGroup(
   }
   // A choice of values that explains only a few of the names is a coincidence.
   const covered = matches.flatMap((match) => match.covered).length;
-  if (covered * 2 <= needs.length && matches.some(({ cost }) => cost > 0))
-    return { ...before, choices: [...before.choices, ...undecided] };
+  if (covered * 2 <= needs.length && matches.some(({ cost }) => cost > 0)) {
+    const exact = selectForGroup(needs, before, context, 0);
+    const dropped = matches
+      .map(({ provider }) => provider)
+      .filter((provider) => !exact.matches.some((match) => match.provider === provider));
+    const added = [...undecided, ...describeCoincidence(consumer, dropped)];
+    const isNew = (one: ProjectChoice) => !exact.choices.some((own) => isDeepStrictEqual(own, one));
+    return { ...exact, choices: [...exact.choices, ...added.filter(isNew)] };
+  }
   return {
     matches: [...before.matches, ...matches],
     bindings,

@@ -210,19 +210,24 @@ describe('linkStacks: alternatives', () => {
     });
   });
 
-  test('a real security group is not combined with an invented listener', () => {
-    const { names, choices } = link({
-      base: { exports: ['Cluster', 'TaskSecurityGroup'] },
-      service: { imports: ['Cluster', 'TaskSecurityGroup', 'PublicListener'] },
-    });
-    assert.deepEqual([names, choices[0]?.alternatives], [['service'], ['base']]);
+  test('an import from outside the project removes no other link', () => {
+    const base = { exports: ['Cluster', 'TaskSecurityGroup'] };
+    for (const outside of ['PublicListener', 'PublicLoadBalancer', 'SharedSecurityGroup']) {
+      const service = { imports: [...base.exports, outside] };
+      assert.deepEqual(link({ base, service }).names, ['base', 'service'], outside);
+    }
   });
 
-  test('a real security group is not combined with an invented load balancer', () => {
-    const service = { imports: ['Cluster', 'TaskSecurityGroup', 'PublicLoadBalancer'] };
-    const listNames = (...exports: string[]) => link({ base: { exports }, service }).names;
-    assert.deepEqual(listNames('Cluster', 'TaskSecurityGroup'), ['service']);
-    assert.deepEqual(listNames('Cluster', 'PublicLoadBalancer'), ['base', 'service']);
+  test('a link that may be a coincidence is named with the way to confirm it, and exact links stay', () => {
+    const queue = { exports: ['Queue'] };
+    const balancer = { exports: ['<Stack>-TargetGroup'] };
+    const service = { imports: ['Queue', 'edge-TargetGroup', 'Vpc', 'Subnets', 'Cluster'] };
+    const { names, choices } = link({ queue, balancer, service });
+    assert.deepEqual(names, ['queue', 'service']);
+    assert.deepEqual(choices.at(-1)?.alternatives, ['balancer']);
+    assert.match(choices.at(-1)?.reason ?? '', /stack names and parameters under "stacks"/);
+    const named = link({ queue, balancer: { ...balancer, name: 'edge' }, service });
+    assert.deepEqual(named.names.toSorted(), ['edge', 'queue', 'service']);
   });
 
   test('services share an account unless their listener rules have the same priority', () => {
