@@ -12,7 +12,7 @@ import { listStackAssumptions } from '../outcomes/findings.ts';
 import { inferImages, type ObservedDeployment } from '../outcomes/observed-images.ts';
 import { observeStackTree } from '../outcomes/observed-stack-tree.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
-import type { StackService } from '../outcomes/stack-services.ts';
+import { hasOutsideTargets, type StackService } from '../outcomes/stack-services.ts';
 import { locateFindings } from '../pipeline/failure-locations.ts';
 import { extendCommand } from '../pipeline/next-step.ts';
 import { locateRemoteFindings } from '../pipeline/remote-findings.ts';
@@ -145,6 +145,7 @@ function toServiceStart(
     isSelected,
     ...result,
     ...(inputs.length > 0 && { faultyInputs: inputs }),
+    ...(hasOutsideTargets(world, service) && { hasOutsideTargets: true }),
     findings: locateAll(findings),
     doubts: locateAll(isDoubtful ? [describeFaultyInputs(service, inputs), ...doubts] : doubts),
     images: inferImages(result.outcome === 'healthy' ? runs.map(omitReplacedTasks) : runs),

@@ -1,5 +1,7 @@
 import type { ServiceState } from '../../aws/ecs/index.ts';
+import { findResource } from '../../aws/resources/index.ts';
 import {
+  filterObjects,
   isContainerServiceType,
   type LogicalId,
   type ServiceArn,
@@ -15,6 +17,11 @@ export interface StackService {
   readonly logicalId: LogicalId;
   readonly arn: ServiceArn;
 }
+
+const TARGET_GROUP_TYPES = {
+  loadBalancers: 'AWS::ElasticLoadBalancingV2::TargetGroup',
+  vpcLatticeConfigurations: 'AWS::VpcLattice::TargetGroup',
+};
 
 /** Includes the services of nested stacks. */
 export function listStackServices({ engine }: World, root: Stack): readonly StackService[] {
@@ -43,6 +50,22 @@ export function findActiveService(
 ): ServiceState | undefined {
   const service = accounts[toEnvironmentKey(stack.place)]?.ecs.services[arn];
   return service?.status === 'ACTIVE' ? service : undefined;
+}
+
+/** Whether no stack or fact describes one of its target groups. At most the port of such a group is tried. */
+export function hasOutsideTargets(
+  { accounts }: World,
+  { stack, arn }: Pick<StackService, 'stack' | 'arn'>,
+): boolean {
+  const account = accounts[toEnvironmentKey(stack.place)];
+  const settings = account?.ecs.services[arn]?.deployments[0]?.revision.settings;
+  if (account === undefined || settings === undefined) return false;
+  return Object.entries(TARGET_GROUP_TYPES).some(([key, type]) =>
+    filterObjects(settings[key]).some(
+      ({ targetGroupArn: group }) =>
+        typeof group === 'string' && findResource(account.other, type, group) === undefined,
+    ),
+  );
 }
 
 /** Finds the same resource in another version of the world. */

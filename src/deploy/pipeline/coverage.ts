@@ -1,10 +1,4 @@
-import { findResource } from '../../aws/resources/index.ts';
-import {
-  filterObjects,
-  isEcsServiceType,
-  type ServiceArn,
-  toEnvironmentKey,
-} from '../../base/common/index.ts';
+import { isEcsServiceType, type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { hasOnlySchemaCheck } from '../../cloudformation/resources/index.ts';
 import { type AreaCoverage, type ProofArea, UNCHANGED } from '../../output/result/index.ts';
@@ -13,6 +7,7 @@ import { getServicePath } from '../../runtime/loop/known-images.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
 import type { StackCoverage, UnknownImage } from '../documents/proof.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import { hasOutsideTargets } from '../outcomes/stack-services.ts';
 import { findUnsimulatedResources } from '../outcomes/unsimulated-resources.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import { assessImages } from './coverage-images.ts';
@@ -34,12 +29,10 @@ interface ServiceCoverage {
 
 const SERVICE_AREAS = ['permissions', 'network', 'capacity', 'container-start', 'health'] as const;
 
-const TARGET_GROUP_TYPES = {
-  loadBalancers: 'AWS::ElasticLoadBalancingV2::TargetGroup',
-  vpcLatticeConfigurations: 'AWS::VpcLattice::TargetGroup',
-};
-
 const NO_HEALTH_CHECK = unchecked('a service has no health check');
+const OUTSIDE_TARGETS = unchecked(
+  'target group outside the template: to check its path, include the stack that defines it',
+);
 
 const PLACEHOLDER_LEVELS: Levels = {
   'container-start': unchecked('placeholder image'),
@@ -73,9 +66,10 @@ function assessStack(
         ? assess(outcome, stack, resource, request)
         : withLevel(unchecked(UNCHANGED));
       const path = `${root.stackName}/${getServicePath(world, stack, resource.logicalId)}`;
-      if (world.started?.services?.[path]?.isHealthy) {
+      const start = world.started?.services?.[path];
+      if (start?.isHealthy) {
         const isChecked = !isEcs || hasHealthCheck(world, stack, resource.physicalId);
-        const known = limitHealth(CHECKED, world, stack, resource.physicalId);
+        const known = start.hasOutsideTargets ? OUTSIDE_TARGETS : CHECKED;
         const health = isChecked ? known : NO_HEALTH_CHECK;
         return [{ ...own, levels: { ...own.levels, 'container-start': CHECKED, health } }];
       }
@@ -171,7 +165,8 @@ function assessEcsService(
   const isRegistryKnown = unknownImages.every(({ source }) => source !== 'invented');
   const toPullLevel = (level: Level) =>
     isRegistryKnown ? level : limit(level, 'placeholder image');
-  const known = limitHealth(health, world, stack, physicalId);
+  const isOutside = hasOutsideTargets(world, { stack, arn: physicalId as ServiceArn });
+  const known = isOutside && health.status !== 'unchecked' ? OUTSIDE_TARGETS : health;
   return {
     levels: {
       permissions: toPullLevel(permissions),
@@ -183,27 +178,6 @@ function assessEcsService(
     unknownImages,
     usesExternalResources,
   };
-}
-
-/** The path of an outside target group is unknown, so at most its port is tried. */
-function limitHealth(
-  level: Level,
-  world: World,
-  { place }: Stack,
-  arn: string | null | undefined,
-): Level {
-  const { state, account } = createEcsContext(world, toEnvironmentKey(place));
-  const settings = state.services[arn as ServiceArn]?.deployments[0]?.revision.settings ?? {};
-  const hasOutside = Object.entries(TARGET_GROUP_TYPES).some(([key, type]) =>
-    filterObjects(settings[key]).some(
-      ({ targetGroupArn: group }) =>
-        typeof group === 'string' && findResource(account.other, type, group) === undefined,
-    ),
-  );
-  if (!hasOutside || level.status === 'unchecked') return level;
-  return unchecked(
-    'target group outside the template: to check its path, include the stack that defines it',
-  );
 }
 
 function hasHealthCheck(world: World, { place }: Stack, arn: string | null | undefined): boolean {

@@ -40,6 +40,8 @@ export interface ServiceStart {
   readonly standIns: readonly TaskStandIn[];
   /** The resources that give it values although they cannot be created. */
   readonly faultyInputs?: readonly string[];
+  /** Set if the health check of one of its target groups is unknown. */
+  readonly hasOutsideTargets?: true;
   /** What a healthy start leaves open about the start of its containers. */
   readonly assumptions?: readonly string[];
 }

@@ -35,8 +35,9 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
   const { builds, profiles } = definition
     ? mergeImageSources(settings, getStackSettings(world, definition))
     : (settings ?? {});
+  const start = world.started?.services?.[`${stackName}/${service}`];
   const images =
-    world.started?.services?.[`${stackName}/${service}`]?.images ??
+    start?.images ??
     scenario?.images ??
     toListeningImages(getImageFacts(world, toEnvironmentKey(place)));
   const platforms = scenario?.world['image_platforms'];
@@ -54,6 +55,7 @@ export function getKnownImages(world: World, stack: Stack, logicalId?: LogicalId
     images,
     service,
     hasProxy,
+    ...(start?.isHealthy && !start.hasOutsideTargets && { hasHealthyTargets: true }),
     invented: [...(root.model.invented ?? []), ...invented, ...(remote?.invented ?? [])],
     inventedPorts: [...inventedPorts, ...(remote?.inventedPorts ?? [])],
     ...(builds && { builds }),

@@ -28,6 +28,8 @@ export interface KnownImages extends ServiceImages {
   readonly inventedPorts?: readonly number[];
   /** Whether a Service Connect proxy may accept connections for the containers. */
   readonly hasProxy?: boolean;
+  /** Set if a task of the service passed the checks of its target groups in containers. */
+  readonly hasHealthyTargets?: true;
 }
 
 /** The runtime's inputs for one iteration of the event loop. */

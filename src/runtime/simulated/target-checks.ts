@@ -31,8 +31,10 @@ export function simulateTargetCheck(
   // A separate health check port can belong to a second listener.
   if (target.port === check.port && image.refuses?.(target.port)) return REFUSED;
   // Observed containers were really checked, so nothing is assumed.
-  if (listens === undefined && paths === undefined && !context.isObserved)
-    assumeHealthy(context, check);
+  const isObserved =
+    context.isObserved ||
+    context.findScenario(task.service, task.taskDefinition)?.hasHealthyTargets;
+  if (listens === undefined && paths === undefined && !isObserved) assumeHealthy(context, check);
   const end = predictExit(target.definition, image, task);
   const endsAtMs = end === undefined ? null : addMs(startedAtMs, end.afterMs);
   if (listens?.port !== undefined && listens.port !== target.port) {

@@ -87,7 +87,12 @@ export interface World {
 
 /** How the images of each service behaved, by `<root stack>/<nested stack>/<logical ID>`. */
 export type StartedImages = {
-  readonly [service: string]: { readonly images: Scenario['images']; readonly isHealthy: boolean };
+  readonly [service: string]: {
+    readonly images: Scenario['images'];
+    readonly isHealthy: boolean;
+    /** Whether the health check of a target group was unknown when the service started. */
+    readonly hasOutsideTargets: boolean;
+  };
 };
 
 interface StartedServices {

@@ -2,7 +2,10 @@
 // The account says what is deployed, the base says what is new, and containers say whether it starts.
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { CheckRequest } from '../../../src/deploy/requests/index.ts';
@@ -19,6 +22,7 @@ import { writeFiles } from '../check/sample-project.ts';
 import { createRepository } from '../check/sample-repository.ts';
 import {
   ACCOUNT,
+  BALANCER,
   createTemplate,
   type Item,
   REGION,
@@ -27,6 +31,7 @@ import {
   SUBNETS,
   toArn,
   toStackId,
+  VPC,
 } from './account-state.ts';
 import { createFakeAccount, type FakeAccount, reject } from './fake-account.ts';
 
@@ -226,10 +231,11 @@ process.exit();
 `;
 
 /** @param registry - The application in each deployed image that the daemon has */
-async function startDaemon(t: TestContext, registry: Files = {}) {
+async function startDaemon(t: TestContext, registry: Files = {}, hostPort = 0) {
   const tools = writeFiles(createTempDir(t), { 'builder.cjs': BUILDER });
   const started = new Set<string>();
   const daemon = await startContainerDaemon(t, {
+    hostPort,
     localImages: Object.fromEntries(Object.keys(registry).map((image) => [image, 'linux/amd64'])),
     reply({ path }, { containers, exit, setHealth }) {
       const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
@@ -294,6 +300,59 @@ for (const options of [GATE, {}]) {
     assert(started.has('crash'));
     assert.match(describeRequests(), /PASSWORD=/);
     assert.doesNotMatch(describeRequests(), /real-(password|database|cache|replica)/);
+  });
+}
+
+const TARGETS = toArn('elasticloadbalancing', 'targetgroup/shared/0123456789abcdef');
+
+for (const [source, TargetGroupArn, isKnown] of [
+  ['the template', TARGETS, true],
+  ['an export', { 'Fn::ImportValue': 'targets' }, true],
+  ['a deployed parameter', { Ref: 'Targets' }, true],
+  ['an SSM parameter', '{{resolve:ssm:/shop/targets}}', false],
+] as const) {
+  test(`a target group from ${source} checks the container, or health is not checked`, async (t) => {
+    const paths = new Set<string | undefined>();
+    const server = createServer(({ url }, response) => void response.end(String(paths.add(url))));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    await startDaemon(t, {}, (server.address() as AddressInfo).port);
+    const body = JSON.parse(toText({}, { Parameters: { Targets: { Type: 'String' } } }));
+    body.Resources.Service.Properties.LoadBalancers = [
+      { ContainerName: 'web', ContainerPort: 8080, TargetGroupArn },
+    ];
+    const template = JSON.stringify(body);
+    const account = createAccount(template, { Targets: TARGETS });
+    account.exports.push({ Name: 'targets', Value: TARGETS, ExportingStackId: toStackId('edge') });
+    account.parameters.push({ Name: '/shop/targets', Type: 'String', Value: TARGETS });
+    const group = { TargetGroupArn: TARGETS, VpcId: VPC, LoadBalancerArns: [BALANCER] };
+    account.targetGroups.push({
+      ...group,
+      TargetType: 'ip',
+      Protocol: 'HTTP',
+      HealthCheckPath: '/ready',
+    });
+    const change = {
+      'web.json': template.replace('"256"', '"512"').replace('"Memory":"512"', '"Memory":"1024"'),
+    };
+    const options = { ...GATE, ...DOCKER, predict: false };
+    const { result, text } = await checkChange(
+      t,
+      account,
+      [{ 'web.json': template }, change],
+      options,
+    );
+    const health = result.proof?.areas.find(({ area }) => area === 'health')?.status;
+    assert.deepEqual(
+      [
+        result.verdict,
+        paths.has('/ready'),
+        health,
+        /pass health checks/.test(`${result.assumptions}`),
+      ],
+      ['stable', isKnown, isKnown ? 'checked' : 'unchecked', !isKnown],
+      text,
+    );
   });
 }
 

@@ -19,10 +19,12 @@ import type { Scenario } from '../../../input/scenario/index.ts';
 
 /** Only a user writes these. */
 const LOCAL_SECTIONS = ['vpc_cidr', 'subnets', 'artifacts', 'functions'];
+const TARGET_GROUP = 'AWS::ElasticLoadBalancingV2::TargetGroup';
 const IMAGE_KEYS = ['Image', 'ImageIdentifier'];
 const UNUSED_KEYS = ['Description', 'Metadata', 'Outputs', 'CDKMetadata'];
-/** An image in ECR, or the ARN of a secret, for which a container gets a placeholder. */
-const REFERENCE = /^(\d{12}\.dkr[.-]ecr[\w./:@-]+|arn:[\w-]+:(secretsmanager|ssm):[\w./:@+=-]+)$/;
+/** An image in ECR, a target group, or the ARN of a secret, for which a container gets a placeholder. */
+const REFERENCE =
+  /^(\d{12}\.dkr[.-]ecr[\w./:@-]+|arn:[\w-]+:(secretsmanager|ssm|elasticloadbalancing(?=.*:targetgroup\/)):[\w./:@+=-]+)$/;
 /** A short word, a path, a resource type or the name of an asset. None is the address of a host. */
 const PLAIN = /^([\w -]{0,19}|\/[\w/-]{0,40}|AWS(::\w+)+|[a-f\d]{64}\.(zip|json))$/;
 
@@ -30,6 +32,22 @@ const PLAIN = /^([\w -]{0,19}|\/[\w/-]{0,40}|AWS(::\w+)+|[a-f\d]{64}\.(zip|json)
 export function omitFacts(scenario: Scenario): Scenario {
   const sections = Object.entries(scenario.world).filter(([key]) => LOCAL_SECTIONS.includes(key));
   return { ...scenario, images: {}, world: Object.fromEntries(sections) };
+}
+
+/** Like `omitFacts`, but keeps the health checks of target groups, which lead a container nowhere. */
+export function toLocalScenario(facts: Scenario): Scenario {
+  const local = omitFacts(facts);
+  const groups = Object.entries(toObject(getMember(facts.world['resources'], TARGET_GROUP)));
+  if (groups.length === 0) return local;
+  const exports = Object.entries(toObject(facts.world['exports'])).filter(([, value]) =>
+    groups.some(([arn]) => arn === value),
+  );
+  const checks = groups.map(([arn, model]) => {
+    const { VpcId, LoadBalancerArns, ...check } = toObject(model);
+    return [arn, check];
+  });
+  const resources = { [TARGET_GROUP]: Object.fromEntries(checks) };
+  return { ...local, world: { ...local.world, exports: Object.fromEntries(exports), resources } };
 }
 
 /** Adds the deployed parameter values that select an image or a variant of the template. */

@@ -19,7 +19,7 @@ import {
   nameAllBases,
   omitTakenNames,
 } from './deployed-stacks.ts';
-import { omitFacts } from './local-inputs.ts';
+import { omitFacts, toLocalScenario } from './local-inputs.ts';
 import type { OpenedPart } from './open-app.ts';
 import { probeBaseApp } from './open-base.ts';
 import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
@@ -44,7 +44,7 @@ export interface OpenedDeployment extends MatchedPart {
   readonly scenario: Scenario | undefined;
   /** The scenario as it was read, if it describes an account. */
   readonly facts: Scenario | undefined;
-  /** The scenario without the facts of an account. */
+  /** The scenario without the facts of an account that a container must not get. */
   readonly localScenario: Scenario | undefined;
   /** The templates that nothing deploys. */
   readonly unused: OpenedPart;
@@ -135,7 +135,7 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     shared: imports ? { ...shared, importExistingResources: true } : shared,
     scenario: supplied?.scenario ?? scenario,
     facts,
-    localScenario: facts ? omitFacts(facts) : scenario,
+    localScenario: facts ? toLocalScenario(facts) : scenario,
     groups,
     unused,
     unchecked: opened.unchecked.filter(

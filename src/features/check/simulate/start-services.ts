@@ -236,8 +236,9 @@ function replay(
 ): Promise<readonly Outcome[]> {
   const entries = services.flatMap(({ service, tried }) => {
     if (tried === undefined || !(tried.judgment.kind === 'healthy' || isProven(tried))) return [];
-    const { images, outcome } = tried.start;
-    return [[formatServiceId(service), { images, isHealthy: outcome === 'healthy' }] as const];
+    const { images, outcome, hasOutsideTargets = false } = tried.start;
+    const started = { images, isHealthy: outcome === 'healthy', hasOutsideTargets };
+    return [[formatServiceId(service), started] as const];
   });
   const startedImages = Object.fromEntries(entries);
   const options = { ...shared, ...SIMULATED, startedImages };

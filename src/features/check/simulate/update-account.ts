@@ -11,7 +11,7 @@ import { type Deploy, deployEphemeral, deployOnce, deployOnFacts } from '../../s
 import { markAccountUpdate } from '../conclude/mark-run.ts';
 import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
 import { openAccountBase, preferDeployedImages } from '../open/account-base.ts';
-import { addHarmlessValues, omitFacts, openDeployedControl } from '../open/local-inputs.ts';
+import { addHarmlessValues, openDeployedControl, toLocalScenario } from '../open/local-inputs.ts';
 import type { GroupBase } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { watchUpdate } from '../select/watch-update.ts';
@@ -65,7 +65,7 @@ export async function createAccountUpdater(
   const local = await createGroupUpdater(
     workspace,
     shared,
-    { scenario: omitFacts(facts), runtimeReason: '' },
+    { scenario: toLocalScenario(facts), runtimeReason: '' },
     { ...change, bases: { ...bases, groups: new Map(localBases) } },
   );
   const update = async (
@@ -144,7 +144,7 @@ async function recordContainers(
   if (stacks.every(({ profiles = {} }) => Object.keys(profiles).length === 0)) return agreements;
   const request = { ...options, agreements, baseRole: 'deployed', predict: false } as const;
   await deployEphemeral(workspace, selectStacks(request, stacks), (account, resolved) =>
-    deployOnce(account, resolved, { stacks, scenario: omitFacts(facts), notes: [] }),
+    deployOnce(account, resolved, { stacks, scenario: toLocalScenario(facts), notes: [] }),
   );
   return agreements;
 }

@@ -23,6 +23,8 @@ export interface DaemonOptions {
   readonly localImages?: { readonly [image: string]: string };
   /** The platform of each image that can be pulled. */
   readonly registry?: { readonly [image: string]: string };
+  /** The port on 127.0.0.1 to which every published port of a container leads. */
+  readonly hostPort?: number;
   /** Returns a response, or undefined for the default one. */
   reply?(requests: DaemonRequest, connection: ContainerDaemon): Reply | Promise<Reply>;
 }
@@ -227,7 +229,7 @@ export async function startContainerDaemon(
 
   function runAction(container: Container, verb: string): DaemonResponse {
     if (verb === 'logs') return { status: 200, body: encodeLogFrames(container.output) };
-    if (verb === 'json') return json(toInspection(container));
+    if (verb === 'json') return json(toInspection(container, options.hostPort));
     if (verb === 'stats') return json({});
     if (verb === 'start') container.isRunning = true;
     else if (!container.isRunning) return { status: 304, body: '' };
@@ -280,13 +282,18 @@ function toSummary({ id, name, body, isRunning }: Container): object {
   };
 }
 
-function toInspection({ id, body, isRunning, exitCode, health }: Container): object {
+function toInspection(
+  { id, body, isRunning, exitCode, health }: Container,
+  hostPort?: number,
+): object {
+  const published = hostPort ? Object.keys(body.HostConfig.PortBindings ?? {}) : [];
+  const binding = { HostIp: '127.0.0.1', HostPort: String(hostPort) };
   return {
     Id: id,
     Image: body.Image,
     Config: { Labels: body.Labels },
     Mounts: [],
-    NetworkSettings: { Ports: {} },
+    NetworkSettings: { Ports: Object.fromEntries(published.map((port) => [port, [binding]])) },
     State: { Running: isRunning, ExitCode: exitCode, OOMKilled: false, Health: health },
   };
 }
