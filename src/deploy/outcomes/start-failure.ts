@@ -2,6 +2,7 @@
 
 import { apprunnerFailures, CONTAINER_NAME } from '../../aws/apprunner/index.ts';
 import {
+  getUptimeMs,
   hasFailedChecks,
   type InstanceFailure,
   listFailedContainers,
@@ -21,7 +22,12 @@ export function describeTaskFailure(task: TaskView, reason: string): StartFailur
   };
   const exitCode = first?.exitCode ?? undefined;
   if (stopCode === 'EssentialContainerExited')
-    return { ...common, kind: 'exit', ...(exitCode !== undefined && { exitCode }) };
+    return {
+      ...common,
+      kind: 'exit',
+      uptimeMs: getUptimeMs(task),
+      ...(exitCode !== undefined && { exitCode }),
+    };
   if (task.startedAtMs === null && !hasFailedChecks(task)) return { ...common, kind: 'start' };
   const unhealthy = containers.find(({ healthStatus }) => healthStatus === 'UNHEALTHY');
   if (unhealthy === undefined) return { ...common, kind: 'target-health' };

@@ -68,6 +68,8 @@ export interface StartFailure {
   /** `start` covers whatever keeps a container from running, such as a missing program or secret. */
   readonly kind: 'build' | 'start' | 'exit' | 'health-check' | 'target-health';
   readonly exitCode?: number;
+  /** How long a task ran before its container exited. */
+  readonly uptimeMs?: number;
   /** The message of ECS, the load balancer or the builder. */
   readonly reason: string;
   /** The last lines that the container or the build printed. */

@@ -66,8 +66,9 @@ async function run(
   command: (typeof COMMANDS)[number],
   worker: Worker,
   watchMs = WATCH_MS,
+  old: Worker = { busyMs: 1, speed: 1 },
 ): Promise<ResultDocument> {
-  const base = { 'worker.json': createTemplate({ busyMs: 1, speed: 1 }) };
+  const base = { 'worker.json': createTemplate(old) };
   const directory = createRepository(t, base, { 'worker.json': createTemplate(worker) });
   const options = { runtime: 'docker', watchMs } as const;
   if (command === 'deploy') {
@@ -123,5 +124,10 @@ test('the watch of a task without health checks', { concurrency: 12 }, async (t)
       ),
     ),
   );
-  await Promise.all([...crashes, ...endings]);
+  const late = t.test('a base that crashes just after the watch shares the crash', async (own) => {
+    const worker = { busyMs: 1, sleepMs: 8000, speed: 1 };
+    const result = await run(own, 'check --base', worker, 12_000, { ...worker, sleepMs: 12_500 });
+    assert.deepEqual([result.verdict, listErrors(result)], ['undetermined', []]);
+  });
+  await Promise.all([...crashes, ...endings, late]);
 });

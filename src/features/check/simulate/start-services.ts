@@ -4,6 +4,7 @@ import { computeDigest, isObject, UserError } from '../../../base/common/index.t
 import { chooseRuntime } from '../../../deploy/planning/choose-runtime.ts';
 import {
   formatServiceId,
+  getStartFailure,
   type ObservedStarts,
   type Outcome,
   omitProgress,
@@ -158,7 +159,10 @@ async function observeControls(
 ): Promise<Omit<ObservedStarts, 'assumptions'>> {
   const { shared, facts } = context;
   const note = (text: string) => shared.note?.(`base: ${text}`);
-  const request = { ...omitGivenImages(shared, head), note };
+  // A base that has the same crash can reach it a little later than the change.
+  const uptimes = change.starts.map((start) => getStartFailure(start)?.uptimeMs ?? 0);
+  const watchMs = Math.max(shared.watchMs, ...uptimes.map((ms) => ms * 2));
+  const request = { ...omitGivenImages(shared, head), note, watchMs };
   const { stacks, services: known } = useRunningImages(base, doubted, facts);
   const running = await observeOnce(request, stacks, known, context);
   if (running.interrupted) return running;
