@@ -34,7 +34,7 @@ test('docs/concepts/accuracy.md has the totals of the conformance table', () => 
       `${match} of ${Number(match) + Number(differ) + Number(notPorted)}`,
   );
   const { path, text } = readPage('docs/concepts/accuracy.md');
-  const cell = /\d+ of \d+(?= \| This version)/g;
+  const cell = /\d+ of \d+(?= \| \| This version)/g;
   assert.equal(text.match(cell)?.length, 2);
   assertGoldenFile(
     join(ROOT, path),
