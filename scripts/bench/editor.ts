@@ -113,7 +113,7 @@ function compareEdits(title: string, manyFiles: Files, fewFiles: Files): Promise
       cases[`${title}, ${kind}`] = () => timeEdit(many, kind);
       cases[`1 service, ${kind}`] = () => timeEdit(few, kind);
     }
-    const { compare } = await measureInTurns(getRuns(9), cases, WARM_UPS);
+    const { compare } = await measureInTurns(getRuns(21), cases, WARM_UPS);
     for (const kind of KINDS) compare(`${title}, ${kind}`, `1 service, ${kind}`, 'cpuMs', 3);
   };
   return withEditor(manyFiles, (many) => withEditor(fewFiles, (few) => measure(many, few)));

@@ -1,6 +1,8 @@
 // Compares `check` with `deploy --ephemeral`, large projects with small ones, `check --base` with
 // `check`, and this build with a baseline.
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ROOT } from '../../test/support/root.ts';
 import {
   buildBaseline,
   type Cases,
@@ -124,7 +126,7 @@ const COMMANDS = {
 };
 
 /** The commands that the baseline also runs. */
-const COMPARED = [
+const COMPARED: readonly (keyof typeof COMMANDS)[] = [
   'deploy, 1 template',
   'check, web service',
   'check, 500 templates',
@@ -145,10 +147,16 @@ const [small, large]: [Cases, Cases] = [{}, {}];
 for (const [title, args] of Object.entries(COMMANDS)) {
   const cases = /\d\d/.test(title) ? large : small;
   cases[title] = () => measureCommand(toCli(args), { cwd: root });
-  if (COMPARED.includes(title))
+  if (COMPARED.some((one) => one === title))
     cases[`baseline ${title}`] = () => measureCommand(toCli(args, baseline), { cwd: root });
 }
-// The warm-up fills the code caches. Short commands vary more, and are cheap to repeat.
+// A code cache has the functions of the first run, so both builds fill theirs with the same commands.
+for (const build of [ROOT, baseline]) {
+  rmSync(join(build, 'dist/compiled'), { recursive: true, force: true });
+  for (const title of COMPARED.filter((one) => one in small))
+    measureCommand(toCli(COMMANDS[title], build), { cwd: root });
+}
+// Short commands vary more, and are cheap to repeat.
 const short = await measureInTurns(getRuns(11), small, 1);
 const long = await measureInTurns(getRuns(3), large);
 const compare = (title: string, other: string, figure: string, limit: number) => {

@@ -98,6 +98,7 @@ async function searchFailedStacks(
     if (errors.every((error) => stack.seen.has(identifyProblem(error)))) continue;
     for (const error of errors) stack.seen.add(identifyProblem(error));
     const surveys = search.survey(targets);
+    if (surveys.every(({ choices }) => choices.length === 0)) break;
     if (listSuspects(errors, surveys).length === 0) continue;
     needs ??= listNeededStacks(surveys);
     const needed = needs[stack.index] ?? new Set();

@@ -86,24 +86,24 @@ const MAX_LISTED_USERS = 5;
 
 /** AWS does not say what still uses a resource that it refuses to delete or change. */
 function describeUsers(
-  { names }: DiagnosisContext,
+  context: DiagnosisContext,
   event: FailureEvent,
 ): readonly FindingEvidence[] {
   const users = event.cause.detail?.blockers ?? [];
   if (users.length === 0 || getFindingCode(event) === 'SERVICE-NOT-STABLE') return [];
   const omitted = users.length - MAX_LISTED_USERS;
-  const listed = replacePhysicalIds(names, users.slice(0, MAX_LISTED_USERS).join(', '));
+  const listed = replacePhysicalIds(context.names, users.slice(0, MAX_LISTED_USERS).join(', '));
   const text = `Still in use by ${listed}${omitted > 0 ? ` and ${omitted} more` : ''}`;
   return [{ source: 'inference', atMs: null, text }];
 }
 
 function describeMixedSubnets(
-  { names }: DiagnosisContext,
+  context: DiagnosisContext,
   { cause: { detail } }: FailureEvent,
 ): readonly FindingEvidence[] {
   if (!isFailureKind(detail, 'express-mixed-subnets')) return [];
   const text = `When the service was deployed, the route to an internet gateway that makes ${detail?.values?.['public']} public was missing for ${detail?.values?.['private']}`;
-  return [{ source: 'inference', atMs: null, text: replacePhysicalIds(names, text) }];
+  return [{ source: 'inference', atMs: null, text: replacePhysicalIds(context.names, text) }];
 }
 
 /** If the cluster is empty, shows which clusters the launched instances joined instead. */

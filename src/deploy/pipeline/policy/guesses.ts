@@ -89,7 +89,7 @@ export function weakenFinding(finding: Finding): Finding {
       ...rest,
       code: 'VALUE-INVENTED',
       severity: 'warning',
-      title: `The outcome depends on the ${guesses.map(describeOrigin).join(' and the ')}`,
+      title: `The outcome depends on the ${[...new Set(guesses.map(describeOrigin))].join(' and the ')}`,
       evidence: [{ source: 'inference', atMs: null, text: finding.title }, ...finding.evidence],
       hint: describeRemedies(guesses, finding.facts?.dockerfileStep),
     };
