@@ -27,6 +27,14 @@ export interface CommandOptions {
   readonly exitCodes?: readonly number[];
 }
 
+interface Excess {
+  readonly text: string;
+  readonly isMiss: boolean;
+}
+
+/** On a virtual machine, the ratio of two medians varies by about this factor between runs. */
+const NOISE = 1.1;
+
 export const FAILED = 1;
 export const WOULD_HANG = 3;
 
@@ -173,19 +181,31 @@ export function reportRatio(
   ratio: number,
   limit?: number,
 ): void {
-  report(`${title} / ${other}${figure === 'wallMs' ? '' : ', CPU'}`, ratio, '×', limit);
+  report(`${title} / ${other}${figure === 'wallMs' ? '' : ', CPU'}`, ratio, '×', limit, NOISE);
 }
 
-/** Prints a figure. If it exceeds its limit or is no number, the benchmark goes on and then fails. */
-export function report(title: string, value: number, unit: string, limit?: number): void {
+/**
+ * Prints a figure. If it exceeds its limit or is no number, the benchmark goes on and then fails.
+ *
+ * @param noise - An excess of up to this factor is only reported
+ */
+export function report(
+  title: string,
+  value: number,
+  unit: string,
+  limit?: number,
+  noise = 1,
+): void {
   const figure = format(value, unit) || 'no value';
   if (limit === undefined) return printRow(title, figure);
   const cells = [figure, `at most ${format(limit, unit)}`];
   if (value <= limit) return printRow(title, ...cells);
-  printRow(title, ...cells, 'MISSED');
+  const isMiss = !(value <= limit * noise);
+  printRow(title, ...cells, isMiss ? 'MISSED' : 'NARROW');
+  const excess: Excess = { text: `${title}: ${cells.join(', ')}`, isMiss };
   const file = process.env['BENCH_MISSES'];
-  if (file === undefined) process.exitCode = 1;
-  else appendFileSync(file, `  ${title}: ${cells.join(', ')}\n`);
+  if (file !== undefined) appendFileSync(file, `${JSON.stringify(excess)}\n`);
+  else if (isMiss) process.exitCode = 1;
 }
 
 function format(value: number, unit = ''): string {
@@ -211,14 +231,16 @@ export async function runBenchmarks(scripts: string[], args: string[]): Promise<
     const env = { ...process.env, BENCH_MISSES: file };
     const child = spawn(process.execPath, [script, ...args], { env, stdio: 'inherit' });
     const [code] = await once(child, 'exit');
-    const misses = readFileSync(file, 'utf8').trimEnd();
-    const outcome = code !== 0 ? 'FAILED' : misses ? 'MISSED' : 'passed';
-    results.push({ name, outcome, misses, seconds: (performance.now() - startMs) / 1000 });
+    const lines = readFileSync(file, 'utf8').split('\n').filter(Boolean);
+    const excesses = lines.map((line): Excess => JSON.parse(line));
+    const isMissed = excesses.some(({ isMiss }) => isMiss);
+    const outcome = code !== 0 ? 'FAILED' : isMissed ? 'MISSED' : 'passed';
+    results.push({ name, outcome, excesses, seconds: (performance.now() - startMs) / 1000 });
   }
   console.log('\nSummary');
-  for (const { name, outcome, misses, seconds } of results) {
+  for (const { name, outcome, excesses, seconds } of results) {
     printRow(name, `${seconds.toFixed(0)} s`, outcome);
-    if (misses) console.log(misses);
+    for (const { text, isMiss } of excesses) console.log(`  ${text}${isMiss ? '' : ' (narrow)'}`);
   }
   return results.every(({ outcome }) => outcome === 'passed');
 }

@@ -125,8 +125,19 @@ const COMMANDS = {
   'check --base, repository of 5': 'check repository-5 --base HEAD',
 };
 
+type Title = keyof typeof COMMANDS;
+
+/** The groups of short commands that are compared with each other. */
+const SHORT: readonly (readonly Title[])[] = [
+  ['deploy, 1 template', 'check, 1 template'],
+  ['check, web service'],
+  ['deploy, 5 stacks', 'check, 5 stacks'],
+  ['check --base, repository of 1', 'check, repository of 1'],
+  ['check --base, repository of 5', 'check, repository of 5'],
+];
+
 /** The commands that the baseline also runs. */
-const COMPARED: readonly (keyof typeof COMMANDS)[] = [
+const COMPARED: readonly Title[] = [
   'deploy, 1 template',
   'check, web service',
   'check, 500 templates',
@@ -143,24 +154,32 @@ writeEnvironments(10);
 write(root, 'web-service/web.yml', WEB_SERVICE);
 
 const baseline = readOptions().baseline ?? buildBaseline(BASELINE_COMMIT);
-const [small, large]: [Cases, Cases] = [{}, {}];
-for (const [title, args] of Object.entries(COMMANDS)) {
-  const cases = /\d\d/.test(title) ? large : small;
-  cases[title] = () => measureCommand(toCli(args), { cwd: root });
-  if (COMPARED.some((one) => one === title))
-    cases[`baseline ${title}`] = () => measureCommand(toCli(args, baseline), { cwd: root });
+const medians = new Map<string, (figure: string) => number>();
+
+/** A code cache has only the functions of its first run, so each group starts with empty ones. */
+async function measureGroup(
+  runs: number,
+  titles: readonly Title[],
+  warmUps: number,
+): Promise<void> {
+  const cases: Cases = {};
+  for (const title of titles) {
+    const measure = (build: string) => measureCommand(toCli(COMMANDS[title], build), { cwd: root });
+    cases[title] = () => measure(ROOT);
+    if (COMPARED.includes(title)) cases[`baseline ${title}`] = () => measure(baseline);
+  }
+  for (const build of [ROOT, baseline])
+    rmSync(join(build, 'dist/compiled'), { recursive: true, force: true });
+  const { median } = await measureInTurns(getRuns(runs), cases, warmUps);
+  for (const title of Object.keys(cases)) medians.set(title, (figure) => median(title, figure));
 }
-// A code cache has the functions of the first run, so both builds fill theirs with the same commands.
-for (const build of [ROOT, baseline]) {
-  rmSync(join(build, 'dist/compiled'), { recursive: true, force: true });
-  for (const title of COMPARED.filter((one) => one in small))
-    measureCommand(toCli(COMMANDS[title], build), { cwd: root });
-}
+
 // Short commands vary more, and are cheap to repeat.
-const short = await measureInTurns(getRuns(11), small, 1);
-const long = await measureInTurns(getRuns(3), large);
+for (const titles of SHORT) await measureGroup(21, titles, 1);
+const long = (Object.keys(COMMANDS) as Title[]).filter((title) => !SHORT.flat().includes(title));
+await measureGroup(3, long, 1);
 const compare = (title: string, other: string, figure: string, limit: number) => {
-  const median = (one: string) => (one in small ? short : long).median(one, figure);
+  const median = (one: string) => medians.get(one)?.(figure) ?? Number.NaN;
   reportRatio(title, other, figure, median(title) / median(other), limit);
 };
 compare('check, 1 template', 'deploy, 1 template', 'wallMs', 1.2);

@@ -5,6 +5,7 @@ import {
   listKnownStrings,
   listResourcesOfType,
   type ResourceStore,
+  type ResourceView,
   toKnownString,
 } from '../resources/index.ts';
 
@@ -22,7 +23,7 @@ const SUBNET = 'AWS::EC2::Subnet';
  * scenario describes them.
  */
 export function findGroupInOtherVpc(
-  store: ResourceStore,
+  store: ResourceView,
   groups: JsonValue | undefined,
   subnets: JsonValue | undefined,
 ): VpcMismatch | undefined {
@@ -45,7 +46,7 @@ export function findGroupInOtherVpc(
 }
 
 /** A group can be used in its own VPC, and in each one that it is associated with. */
-function mayBeUsedIn(store: ResourceStore, group: string, vpc: string): boolean {
+function mayBeUsedIn(store: ResourceView, group: string, vpc: string): boolean {
   // Unlike `findResource`, this does not mask a placeholder.
   const own = store.resources['AWS::EC2::SecurityGroup']?.[group]?.['VpcId'];
   if (own === vpc || (typeof own === 'string' && store.mayStandFor?.(own, vpc))) return true;

@@ -21,6 +21,7 @@ export {
   putResource,
   type ResourceStore,
   type ResourceTags,
+  type ResourceView,
   recordRequestToken,
   removeResource,
   setResourceTags,

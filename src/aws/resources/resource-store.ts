@@ -17,10 +17,14 @@ export interface ResourceStore {
   tags?: { [typeName: string]: { [identifier: string]: ResourceTags } };
   /** Generated placeholders. Reads return them as unresolved values. */
   readonly invented?: readonly string[];
-  /** Whether a value is a placeholder that can stand for the resource with this ID. It is not saved. */
-  readonly mayStandFor?: ((value: string, id: string) => boolean) | undefined;
   /** When the creation of each unfinished resource ends, by type and identifier. */
   creating?: { [typeName: string]: { [identifier: string]: EpochMs } };
+}
+
+/** A store as the checks of one request see it. */
+export interface ResourceView extends ResourceStore {
+  /** Whether a value is a placeholder that can stand for the resource with this ID. */
+  readonly mayStandFor?: ((value: string, id: string) => boolean) | undefined;
 }
 
 /** A resource's own tags, together with those that it inherits from its stack. */

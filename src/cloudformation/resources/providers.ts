@@ -105,12 +105,13 @@ function createHandlers(
   context: AccountContext & Pick<ProviderContext, 'stabilizing' | 'isFull'>,
 ): ResourceProvider {
   const { account, ecs, storesWithin } = context;
+  const isInDoubt = definition.preconditions && ecs.account.listPlaceholders?.().length;
   let provider = createGenericProvider(getFacts(definition.type, context), {
     env: ecs.env,
     random: ecs.random,
     store: account.other,
     storesWithin,
-    mayStandFor: ecs.account.listPlaceholders?.().length ? ecs.account.mayStandFor : undefined,
+    mayStandFor: isInDoubt ? ecs.account.mayStandFor : undefined,
     listUsers: (identifier) => listServicesWithInterfaceIn(account.ecs, identifier),
     get nowMs() {
       return ecs.nowMs;

@@ -44,11 +44,12 @@ export function createAccountView(
   context: DeployContext,
 ): AccountView {
   const { worlds } = context.tx;
+  const stacks = listAllStacks(worlds);
   const listNested = memoize((plan: StackPlan) => listCurrentNested(context, plan));
   const linksByEnvironment = new Map<string, ResourceLinks>();
   const findStack: AccountView['findStack'] = ({ plan, ended }, stackName) => {
     const place = plan?.target.place ?? ended?.stack.place;
-    const named = listAllStacks(worlds).filter(
+    const named = stacks.filter(
       (one) =>
         one.stackName === stackName &&
         place &&
@@ -63,7 +64,7 @@ export function createAccountView(
   };
   const link: AccountView['link'] = (outcome, { compiled: { model }, target }) => {
     const stack = findStack(outcome, target.stackName);
-    if (stack === undefined || listAllStacks(worlds).length === 1) return model;
+    if (stack === undefined || stacks.length === 1) return model;
     const key = toEnvironmentKey(stack.place);
     const links = linksByEnvironment.get(key) ?? createResourceLinks(worlds, stack.place);
     linksByEnvironment.set(key, links);
@@ -82,31 +83,35 @@ export function createAccountView(
     return linkModel({ ...stack, model }, links, describe);
   };
   const listMembers = memoize(({ ended, world }: StackOutcome) => {
-    if (ended === undefined) return [];
+    if (ended === undefined) return { own: [], earlier: [], later: [] };
     const [, ...nested] = listStackTree(world.engine, ended.stack);
-    return [ended.stack, ...nested].map(({ stackName, model }) => ({
+    const earlier = [ended.stack, ...nested].map(({ stackName, model }) => ({
       stackName,
       rootName: ended.stack.stackName,
       resources: Object.values(model.resources),
       created: [ended.result, ...ended.nested]
         .filter((result) => result.stackName === stackName)
         .flatMap(({ resources }) => resources.filter(({ status }) => status === 'CREATE_COMPLETE')),
+      sharesRoot: false,
+      isCreatedLater: false,
     }));
+    const isCreatedLater = ended.result.operation === 'CREATE';
+    return {
+      own: earlier.map((member) => ({ ...member, sharesRoot: true })),
+      earlier,
+      later: earlier.map((member) => ({ ...member, isCreatedLater })),
+    };
   });
   const viewFrom: AccountView['viewFrom'] = (outcome, planned) => {
     const { stackName } = planned.target;
     const position = done.indexOf(outcome);
     return {
       getLinkedModel: () => link(outcome, planned),
-      otherStacks: done.flatMap((other, index) =>
-        listMembers(other)
-          .filter((member) => other !== outcome || member.stackName !== stackName)
-          .map((member) => ({
-            ...member,
-            sharesRoot: other === outcome,
-            isCreatedLater: index > position && other.ended?.result.operation === 'CREATE',
-          })),
-      ),
+      otherStacks: done.flatMap((other, index) => {
+        const { own, earlier, later } = listMembers(other);
+        if (other === outcome) return own.filter((member) => member.stackName !== stackName);
+        return index > position ? later : earlier;
+      }),
       findResolved: ({ logicalId }) => {
         const [id = '', owner = stackName] = logicalId.split('/').reverse();
         return findStack(outcome, owner)?.resources[id]?.properties;

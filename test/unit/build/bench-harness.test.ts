@@ -50,8 +50,10 @@ test('runBenchmarks goes on after a missed limit or an error, and names each in 
       compare('a', 'b', 'wallMs', 2);
       compare('a', 'b', 'cpuMs', 9);`,
     broken: `console.log('in', bench.createDirectory()); throw new Error('broken');`,
-    sound: `bench.report('at the limit', 2, 'ms', 2);`,
-    main: `console.log(await bench.runBenchmarks(['slow.js', 'broken.js', 'sound.js'], []));`,
+    sound: `bench.report('at the limit', 2, 'ms', 2);
+      bench.reportRatio('a', 'b', 'wallMs', 2.1, 2);`,
+    large: `bench.report('memory', 2.1, 'GB', 2);`,
+    main: `console.log(await bench.runBenchmarks(['slow.js', 'broken.js', 'sound.js', 'large.js'], []));`,
   });
   const summary = stdout.slice(stdout.indexOf('Summary')).replace(/ +\d+ s +/g, ' ');
   assert.deepEqual(summary.trimEnd().split('\n'), [
@@ -61,6 +63,9 @@ test('runBenchmarks goes on after a missed limit or an error, and names each in 
     '  a / b, CPU: no value, at most 9 ×',
     'broken FAILED',
     'sound passed',
+    '  a / b: 2.1 ×, at most 2 × (narrow)',
+    'large MISSED',
+    '  memory: 2.1 GB, at most 2 GB',
     'false',
   ]);
   assert(!existsSync(/^in (.+)$/m.exec(stdout)?.[1] ?? assert.fail(stdout)));

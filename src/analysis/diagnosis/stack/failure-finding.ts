@@ -85,10 +85,7 @@ export function createServiceDownFinding(service: FailedService): RawFinding {
 const MAX_LISTED_USERS = 5;
 
 /** AWS does not say what still uses a resource that it refuses to delete or change. */
-function describeUsers(
-  context: DiagnosisContext,
-  event: FailureEvent,
-): readonly FindingEvidence[] {
+function describeUsers(context: DiagnosisContext, event: FailureEvent): readonly FindingEvidence[] {
   const users = event.cause.detail?.blockers ?? [];
   if (users.length === 0 || getFindingCode(event) === 'SERVICE-NOT-STABLE') return [];
   const omitted = users.length - MAX_LISTED_USERS;

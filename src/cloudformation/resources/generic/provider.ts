@@ -4,6 +4,7 @@ import {
   findResource,
   putResource,
   type ResourceStore,
+  type ResourceView,
   recordRequestToken,
   removeResource,
   type UniquenessScope,
@@ -52,7 +53,7 @@ export interface GenericContext {
   storesWithin(scope: UniquenessScope): readonly ResourceStore[];
   /** Lists what uses the resource from outside the store, such as a service's tasks. */
   listUsers?(identifier: string): readonly string[];
-  readonly mayStandFor?: ResourceStore['mayStandFor'];
+  readonly mayStandFor?: ResourceView['mayStandFor'];
 }
 
 /**
@@ -281,7 +282,7 @@ function checkRequest(
   if (error) return failValidation(error);
   const missing = describeMissingNetworkId(store, desired);
   if (missing !== undefined) return toFailedEvent({ message: missing });
-  const view = mayStandFor ? { ...store, mayStandFor } : store;
+  const view: ResourceView = mayStandFor ? { ...store, mayStandFor } : store;
   const failure = checkPreconditions(typeName, { ...request, desired }, view, ownId, env);
   if (failure?.isRace) return failAfterRace(request, failure);
   if (failure) return failure.retry ? failAfterRetry(request, failure) : toFailedEvent(failure);
