@@ -2,6 +2,7 @@
 
 import { quoteShellWord } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { resolve } from '../../base/host/index.ts';
 import { findProfileKey } from '../../input/images/index.ts';
 import { getModelValue } from '../../input/language/index.ts';
 import { listStackModels } from '../../runtime/loop/known-images.ts';
@@ -27,7 +28,13 @@ export function offerDockerfiles(
     // An option precedes a Dockerfile, so it would still name the image that cannot be pulled.
     if (plan?.target.givenImages?.some((one) => one.local && one.container === container))
       return finding;
-    const dockerfiles = listDockerfileChoices(plan?.target, container);
+    // A Dockerfile that builds another image is unlikely to build this one too.
+    const used = Object.values(plan?.target.projectBuilds ?? {}).map(
+      ({ directory, dockerFile = 'Dockerfile' }) => resolve(directory, dockerFile),
+    );
+    const dockerfiles = listDockerfileChoices(plan?.target, container).filter(
+      (path) => !used.includes(resolve(path)),
+    );
     const key = chooseKey(world, image);
     const option = plan?.target.dockerfileChoices
       ? `--dockerfile ${quoteShellWord(key)}=<path>`

@@ -8,15 +8,22 @@ import { setEnvironment } from '../../support/environment.ts';
 import { toDockerHost } from '../../support/sockets.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { startContainerDaemon } from '../../unit/runtime/docker/container-daemon.ts';
+import { errorResponse } from '../../unit/runtime/docker/fake-daemon.ts';
 import { writeFiles } from './sample-project.ts';
 
 const Image = '000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:1';
 const DOCKERFILE = 'FROM node:22\nCOPY . .\nCMD ["node", "server.js"]\n';
 
 /** Every build succeeds, and every built image crashes. */
-async function createProject(t: TestContext, files: Record<string, string>) {
+async function createProject(
+  t: TestContext,
+  files: Record<string, string>,
+  sidecars: object[] = [],
+) {
   const daemon = await startContainerDaemon(t, {
-    reply({ path }, { containers, exit }) {
+    reply({ path, query }, { containers, exit }) {
+      if (query.get('fromImage')?.startsWith('vendor/'))
+        return errorResponse(500, 'dial tcp: connect: network is unreachable');
       const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
       if (containers.get(name)?.body.Image === 'sha256:built')
         setTimeout(
@@ -39,6 +46,7 @@ async function createProject(t: TestContext, files: Record<string, string>) {
     task: { ExecutionRoleArn: 'arn:aws:iam::000000000000:role/execution' },
     container: { Image, PortMappings: [{ ContainerPort: 8080 }] },
   });
+  Resources.Task.Properties.ContainerDefinitions.push(...sidecars);
   const directory = writeFiles(createTempDir(t), {
     'ecs.json': JSON.stringify({ Resources }),
     ...files,
@@ -74,4 +82,11 @@ test('a failed pull offers each fitting Dockerfile, and the printed option runs 
   assert.equal(options.length, 2, help);
   const [, key = '', path = ''] = options[0] ?? [];
   assert.equal((await run({ dockerfiles: { [key]: path } })).verdict, 'would-hang', help);
+});
+
+test('the failed pull of a sidecar does not offer the Dockerfile of the application', async (t) => {
+  const sidecar = { Name: 'mock', Image: 'vendor/mock:1' };
+  const { run } = await createProject(t, { Dockerfile: DOCKERFILE }, [sidecar]);
+  const { help } = await run();
+  assert.match(help, /--dockerfile vendor\/mock=<path>/);
 });
