@@ -241,7 +241,10 @@ describe('a fault in another stack than its service', () => {
 
   test('is found with a Dockerfile that was discovered for that stack', (t) => {
     const { 'overcast-cfn.yml': _, ...files } = generate(split, getFault('no curl').apply);
-    const found = listProblems(checkProject(t, files).result);
+    assert.deepEqual(summarize(checkProject(t, files).result), ['error CHECK-FAILS']);
+    // Without the container's port, the Dockerfile is only a guess.
+    const guessed = replace(files, 'shop/Dockerfile', 'EXPOSE 8080\n', '');
+    const found = listProblems(checkProject(t, guessed).result);
     assert.deepEqual(
       found.map(({ code, where }) => [code, where?.file]),
       [['CHECK-FAILS', 'shop/task.json']],
