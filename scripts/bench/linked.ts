@@ -104,19 +104,26 @@ const toGate = (args: string) => toCli(`check ${args} --base HEAD --only-new --f
 const { baseline } = readOptions();
 // Fills the code caches.
 for (const build of [undefined, baseline]) measureCommand(toCli(DEPLOY, build), { cwd });
-const { median, compare } = await measureInTurns(getRuns(3), {
+const { median, compare } = await measureInTurns(getRuns(7), {
   '50 templates': toCase(toCli('check sound')),
   'one fault': toCase(toCli('check faulty'), [FAILED]),
   'one edit with --only-new': toCase(toCli('check edited --base HEAD --only-new')),
-  'a passing change': toCase(toGate('passing')),
-  'a blocked change': toCase(toGate('blocked'), [FAILED]),
-  // An invalid base makes every check simulate all stacks.
-  'a valid base': toCase(toGate('blocked --all-environments'), [FAILED]),
-  'an invalid base': toCase(toGate('invalid-base --all-environments'), [FAILED]),
   '100 sound services': toCase(toCli('check workers')),
   '100 hanging services': toCase(toCli('check hanging'), [WOULD_HANG]),
   ...(baseline && { deploy: toCase(toCli(DEPLOY)), baseline: toCase(toCli(DEPLOY, baseline)) }),
 });
+// Short commands vary more, and are cheap to repeat.
+const changes = await measureInTurns(
+  getRuns(15),
+  {
+    'a passing change': toCase(toGate('passing')),
+    'a blocked change': toCase(toGate('blocked'), [FAILED]),
+    // An invalid base makes every check simulate all stacks.
+    'a valid base': toCase(toGate('blocked --all-environments'), [FAILED]),
+    'an invalid base': toCase(toGate('invalid-base --all-environments'), [FAILED]),
+  },
+  1,
+);
 if (spawnSync('cfn-lint', ['--version']).status === 0) {
   // The bits of its exit code stand for errors, warnings and notes.
   const lint = toCase(['cfn-lint', 'sound/*.yml'], [0, 4, 8, 12]);
@@ -124,8 +131,8 @@ if (spawnSync('cfn-lint', ['--version']).status === 0) {
 }
 compare('one fault', '50 templates', 'cpuMs', 1.3);
 compare('one edit with --only-new', '50 templates', 'cpuMs', 0.35);
-compare('a blocked change', 'a passing change', 'cpuMs', 2);
-compare('an invalid base', 'a valid base', 'cpuMs', 2);
+changes.compare('a blocked change', 'a passing change', 'cpuMs', 2);
+changes.compare('an invalid base', 'a valid base', 'cpuMs', 2);
 compare('100 hanging services', '100 sound services', 'cpuMs', 3);
 if (baseline) compare('deploy', 'baseline', 'cpuMs', 1);
 report(

@@ -177,7 +177,7 @@ async function measureGroup(
 // Short commands vary more, and are cheap to repeat.
 for (const titles of SHORT) await measureGroup(21, titles, 1);
 const long = (Object.keys(COMMANDS) as Title[]).filter((title) => !SHORT.flat().includes(title));
-await measureGroup(3, long, 1);
+await measureGroup(5, long, 1);
 const compare = (title: string, other: string, figure: string, limit: number) => {
   const median = (one: string) => medians.get(one)?.(figure) ?? Number.NaN;
   reportRatio(title, other, figure, median(title) / median(other), limit);
