@@ -61,6 +61,7 @@ test('each release has fixtures', () => {
     'format-12',
     'format-12-0.4.0',
     'format-12-0.5.0',
+    'format-12-0.6.0',
   ])
     assert(FORMATS.includes(format), format);
 });
