@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { parseDurationMs, suggestName, UserError } from '../base/common/index.ts';
+import { MASK, parseDurationMs, suggestName, UserError } from '../base/common/index.ts';
 import { VARIADIC_OPTIONS } from './variadic-options.ts';
 
 export type KeyValueOptions = { readonly [name: string]: string };
@@ -86,7 +86,7 @@ export function collectParameter(
   const pair = long ?? /^([A-Za-z0-9]+)=(.*)$/s.exec(text);
   if (pair !== null) return { ...previous, [pair[1] ?? '']: pair[2] ?? '' };
   const hint = 'Use Name=Value for each parameter, or pass a file with --parameters-file.';
-  throw reject(option, text, 'not a valid parameter override', hint);
+  throw reject(option, maskValue(text), 'not a valid parameter override', hint);
 }
 
 /** Accepts `Key=Value` and the AWS CLI's `Key=Name,Value=Value`. */
@@ -116,7 +116,12 @@ export function collectImageOverride(
 export function collectContext(text: string, previous: KeyValueOptions = {}): KeyValueOptions {
   const at = text.indexOf('=');
   if (at > 0) return { ...previous, [text.slice(0, at)]: text.slice(at + 1) };
-  throw reject('--context', text, 'not a valid context value', 'Use -c key=value for each value.');
+  throw reject(
+    '--context',
+    maskValue(text),
+    'not a valid context value',
+    'Use -c key=value for each value.',
+  );
 }
 
 /** Also accepts a comma-separated list. The command checks that the codes exist. */
@@ -182,4 +187,9 @@ export function collectReport(
 
 function reject(option: string, text: string, problem: string, hint: string): UserError {
   return new UserError('InvalidOption', `${option}: "${text}" is ${problem}`, { hint });
+}
+
+/** Keeps the name of a mistyped assignment. The rest can be a secret. */
+function maskValue(text: string): string {
+  return text.startsWith('file://') ? text : text.replace(/([^\w./\\-]).+/s, `$1${MASK}`);
 }

@@ -6,6 +6,7 @@ import { translateForeignOptions } from './foreign-options.ts';
 import { guardTerminal } from './guarded-terminal.ts';
 import { formatInternalError } from './internal-error.ts';
 import { createProgram } from './program.ts';
+import { rejectStrayValues } from './stray-values.ts';
 import type { Terminal } from './terminal.ts';
 import { expandVariadicOptions } from './variadic-options.ts';
 
@@ -23,7 +24,9 @@ export async function runCli(
   try {
     const argv = translateForeignOptions(typed, (text) => terminal.stderr.write(`note: ${text}\n`));
     const program = createProgram({ argv, terminal, ...loaders, setExitCode });
-    await program.parseAsync(expandVariadicOptions(argv), { from: 'user' });
+    const expanded = expandVariadicOptions(argv);
+    rejectStrayValues(expanded);
+    await program.parseAsync(expanded, { from: 'user' });
     return exitCode;
   } catch (error) {
     // Commander has already printed the error. It also throws after help and version, with code 0.

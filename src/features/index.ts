@@ -179,7 +179,9 @@ export async function doctor(request: DoctorRequest): Promise<readonly DoctorIte
  *   `InvalidTarget` if `resultFile` is not a result document
  */
 export async function explain(request: ExplainRequest): Promise<Outcome> {
-  return runWithOptionNotes('explain', request, (given) => runExplain(openWorkspace(given), given));
+  return runWithOptionNotes('explain', request, (given) =>
+    runMasked(given, (masked) => runExplain(openWorkspace(masked), masked)),
+  );
 }
 
 /** Returns a YAML scenario that reproduces a stack's last operation without containers. */

@@ -3,10 +3,11 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  maskOutput,
+  mayNameSecret,
   parseObject,
 } from '../../base/common/index.ts';
 import { readObjects, readStringField, readTimestamp } from './fields.ts';
-import { createRedactor, REDACTED } from './redaction.ts';
 
 /** The member of a saved response that holds the notes about a CloudTrail lookup. */
 export const TRAIL_NOTES_MEMBER = 'CloudTrailNotes';
@@ -33,7 +34,6 @@ export interface TrailCall {
 }
 
 const IDENTIFYING_KEY = /(name|id|arn|identifier|^service|^cluster|^taskDefinition)s?$/i;
-const SECRET_KEY = /password|secret(?!Id|Arn)|token|credential|value/i;
 const ARN = /arn:aws[\w-]*:[^\s"',;()]*[^\s"',;().]/g;
 const MIN_MASKED_LENGTH = 8;
 const MAX_MESSAGE_LENGTH = 1000;
@@ -59,19 +59,19 @@ export function toTrailCall(record: JsonObject): TrailCall {
   const agent =
     readStringField(userIdentity, 'invokedBy') || readStringField(record, 'sourceIPAddress');
   const isIdentifier = ({ key, text }: RequestValue) =>
-    text.startsWith('arn:') || (IDENTIFYING_KEY.test(key) && !SECRET_KEY.test(key));
+    text.startsWith('arn:') || (IDENTIFYING_KEY.test(key) && !isSensitive(key));
   const hidden = values
     .filter((value) => !isIdentifier(value) && value.text !== '')
-    .filter(({ key, text }) => text.length >= (SECRET_KEY.test(key) ? 4 : MIN_MASKED_LENGTH))
-    .sort((a, b) => b.text.length - a.text.length);
-  const masked = hidden.reduce((rest, { text }) => rest.replaceAll(text, REDACTED), message);
+    .filter(({ key, text }) => text.length >= (isSensitive(key) ? 4 : MIN_MASKED_LENGTH))
+    .map(({ text }) => text);
   return {
     id: readStringField(record, 'eventID'),
     atMs: readTimestamp(record, 'eventTime'),
     service: readStringField(record, 'eventSource').replace(/\.amazonaws\.com$/, ''),
     operation: readStringField(record, 'eventName'),
     errorCode: readStringField(record, 'errorCode'),
-    errorMessage: createRedactor([])(masked.slice(0, MAX_MESSAGE_LENGTH))
+    errorMessage: maskOutput(message, hidden)
+      .slice(0, MAX_MESSAGE_LENGTH)
       .replace(/ ?Encoded authorization failure message:.*/s, '')
       .replace(/\s+/g, ' '),
     caller,
@@ -101,6 +101,10 @@ export function toTrailEvent(call: TrailCall): JsonObject {
     resources: call.subjects.map((ARN) => ({ ARN })),
   };
   return { CloudTrailEvent: JSON.stringify(record) };
+}
+
+function isSensitive(key: string): boolean {
+  return /value/i.test(key) || (mayNameSecret(key) && !/(secret|key)Id$/i.test(key));
 }
 
 interface RequestValue {

@@ -31,6 +31,7 @@ export {
   toTrailCall,
   toTrailEvent,
 } from './cloudtrail.ts';
+export { listEnvironmentSecrets, listEnvironmentValues } from './environment-values.ts';
 export { HANG_REASON } from './failure-causes.ts';
 export { addFailureDetails, parseFailure, readServiceEvents } from './failure-details.ts';
 export { isTrue, readObjects, readStringField, readTimestamp } from './fields.ts';
@@ -46,7 +47,6 @@ export {
 } from './operation.ts';
 export { type Paste, readPaste } from './paste.ts';
 export { inferPreconditionFailures, type ServiceResources } from './precondition-failures.ts';
-export { createRedactor, createSecretMask, REDACTED } from './redaction.ts';
 export {
   listNamedResources,
   type ObservedResource,

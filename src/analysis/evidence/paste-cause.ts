@@ -1,5 +1,5 @@
 /** Finds what a pasted text states outside the events, stop reasons and status reasons of AWS. */
-import { findErrorLines } from '../../base/common/index.ts';
+import { findErrorLines, maskOutput } from '../../base/common/index.ts';
 import {
   type CauseMessage,
   DEPLOYMENT_ERRORS,
@@ -16,7 +16,6 @@ import {
 } from '../../base/messages/index.ts';
 import { parseFailure } from './failure-details.ts';
 import type { RestoredLine } from './paste-wraps.ts';
-import { createSecretMask } from './redaction.ts';
 
 export interface StatedCause extends Required<Pick<CauseMessage, 'code' | 'title' | 'hint'>> {
   /** The words of the text, with secrets masked. */
@@ -129,7 +128,7 @@ function findKnownCause(
 /** A start error names its steps first and its reason last, unless it is cut short. */
 function quoteStartError(lines: readonly RestoredLine[]): StatedCause | undefined {
   const [error = ''] = lines.flatMap(({ text }) => START_ERROR.exec(text)?.[0] ?? []);
-  const quote = createSecretMask([])(error).replace(/: unknown\W*$/, '');
+  const quote = maskOutput(error).replace(/: unknown\W*$/, '');
   const clauses = quote.split(': ').slice(1);
   if (!isWholeCause(clauses.at(-1) ?? '')) return undefined;
   const code = error.startsWith('CannotPull') ? 'IMAGE-NOT-PULLED' : 'SERVICE-NOT-STABLE';
@@ -150,7 +149,7 @@ function quoteReason(line: string, code: StatedCause['code']): StatedCause {
 
 /** Masks first, because a secret that is cut could not be recognized. */
 function toQuote(line: string, pattern: RegExp): string {
-  const text = createSecretMask([])(line);
+  const text = maskOutput(line);
   const start =
     text.length > MAX_QUOTE_LENGTH ? Math.max(0, text.search(pattern) - MAX_QUOTE_LENGTH / 2) : 0;
   const quote = text.slice(start, start + MAX_QUOTE_LENGTH);

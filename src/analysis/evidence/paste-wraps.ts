@@ -1,4 +1,5 @@
 /** Puts each message of a pasted text on one line. The catalog decides first, and punctuation second. */
+import { MASK, maskOutput } from '../../base/common/index.ts';
 import { STARTS } from '../../base/messages/index.ts';
 import {
   DISTINCT_LENGTH,
@@ -8,7 +9,6 @@ import {
   matchWordings,
 } from './paste-catalog.ts';
 import { type Line, toLines } from './paste-lines.ts';
-import { createSecretMask, REDACTED } from './redaction.ts';
 
 export interface RestoredLine extends Line {
   /** The sources of the wordings in the line. */
@@ -177,7 +177,7 @@ function splitsSecret(text: string, next: Line): boolean {
 }
 
 function endsInSecret(text: string): boolean {
-  return createSecretMask([])(text).endsWith(REDACTED);
+  return maskOutput(text).endsWith(MASK);
 }
 
 function toSecond(prefix: string): string {

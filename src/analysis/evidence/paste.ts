@@ -1,6 +1,8 @@
 /** Reads any text: its rows, its complete JSON objects, and the known messages in the rest. */
-import { type JsonObject, mapStrings } from '../../base/common/index.ts';
+
+import { type JsonObject, maskOutput } from '../../base/common/index.ts';
 import { parseEventKind } from '../../base/messages/index.ts';
+import { listEnvironmentValues } from './environment-values.ts';
 import { readStringField } from './fields.ts';
 import { findCompletion, findStatedCause, type StatedCause } from './paste-cause.ts';
 import { shortenText } from './paste-filter.ts';
@@ -17,7 +19,6 @@ import { extractObjects } from './paste-json.ts';
 import { cutMessage, type FoundMessage, findMessages } from './paste-messages.ts';
 import { findNames, listTerms, type PastedNames } from './paste-names.ts';
 import { unwrapTables } from './paste-tables.ts';
-import { createRedactor } from './redaction.ts';
 import { parseTextRows } from './text-rows.ts';
 
 export interface Paste {
@@ -85,13 +86,11 @@ export function readPaste(input: string, isAlone: boolean): Paste {
     ...(isFragment || isUnread ? [FRAGMENT] : []),
     ...(shortened === text ? [] : [SHORTENED]),
   ];
-  const redact = createRedactor(objects);
+  const hidden = listEnvironmentValues(objects);
+  const redact = (text: string): string => maskOutput(text, hidden);
   const gaps = notes.length > 0 ? [{ evidenceGaps: notes }] : [];
   return {
-    documents: mapStrings(
-      [...items, ...kept, ...bare, ...gaps],
-      createRedactor([]),
-    ) as JsonObject[],
+    documents: [...items, ...kept, ...bare, ...gaps],
     names,
     source: selectSource(messages, names),
     restoredText,
@@ -222,14 +221,13 @@ function listQuotes(
   messages: readonly FoundMessage[],
   items: readonly JsonObject[],
 ): readonly string[] {
-  const redact = createRedactor([]);
   const isFailure = ({ text }: FoundMessage) => Number(/fail|error/i.test(text));
   return messages
     .filter(({ kind, text }) => (kind === 'event' ? !parseEventKind(text) : items.length === 0))
     .filter(({ text }, index, all) => !all[index - 1]?.text.endsWith(text))
     .toSorted((a, b) => isFailure(b) - isFailure(a))
     .slice(0, MAX_QUOTES)
-    .map(({ text }) => redact(text).slice(0, MAX_QUOTE_LENGTH));
+    .map(({ text }) => maskOutput(text).slice(0, MAX_QUOTE_LENGTH));
 }
 
 /** The rest of a line is not quoted, because unknown text may hold a secret. */

@@ -1,7 +1,6 @@
-import { extractName, type JsonObject } from '../../base/common/index.ts';
+import { extractName, type JsonObject, MASK } from '../../base/common/index.ts';
 import { readObjects, readStringField } from './fields.ts';
 import { toPascalCase } from './key-casing.ts';
-import { REDACTED } from './redaction.ts';
 import type { DescribeResponses } from './responses.ts';
 import type { ObservedService } from './views.ts';
 
@@ -79,7 +78,7 @@ function findTaskDefinition(arn: string, all: readonly JsonObject[]): JsonObject
 function maskEnvironment(container: JsonObject): JsonObject {
   const environment = readObjects(container, 'environment').map((item) => ({
     ...item,
-    value: REDACTED,
+    value: MASK,
   }));
   return { ...container, environment };
 }

@@ -1,6 +1,5 @@
-import { type JsonObject, type JsonValue, UserError } from '../../base/common/index.ts';
+import { type JsonObject, type JsonValue, MASK, UserError } from '../../base/common/index.ts';
 import { readObjects, readStringField } from './fields.ts';
-import { REDACTED } from './redaction.ts';
 import type { DescribeResponses } from './responses.ts';
 import { selectLatestErrors } from './validation-errors.ts';
 
@@ -111,7 +110,7 @@ function readParameters(description: JsonObject | undefined): StackEvidence['par
     (item) =>
       [readStringField(item, 'ParameterKey'), readStringField(item, 'ParameterValue')] as const,
   );
-  return Object.fromEntries(pairs.filter(([, value]) => value !== REDACTED));
+  return Object.fromEntries(pairs.filter(([, value]) => value !== MASK));
 }
 
 /** Returns the stack and its descendants, parents first. */

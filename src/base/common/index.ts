@@ -78,6 +78,7 @@ export {
   parseObject,
   parsePointer,
   pickMembers,
+  replaceAtPath,
   setMember,
   splitNames,
   toArray,
@@ -96,6 +97,14 @@ export {
   measureLiteralParts,
 } from './literal-parts.ts';
 export { escapeLogCommands } from './log-commands.ts';
+export {
+  isLikelyPassword,
+  listLabeledSecrets,
+  MASK,
+  maskOutput,
+  maskValues,
+  selectLongValues,
+} from './mask-output.ts';
 export { memoize, memoizeWeakly } from './memoize.ts';
 export type { NetworkHop } from './network-hop.ts';
 export {
@@ -134,6 +143,13 @@ export {
 } from './random.ts';
 export { isDistinctive, type Redaction, redactValues } from './redact.ts';
 export { enableRegExpFallback } from './regexp-fallback.ts';
+export {
+  isSecretName,
+  mayBeCutShort,
+  mayHoldSecret,
+  mayNameSecret,
+  SECRET_WORD,
+} from './secret-names.ts';
 export { EXTENDED_TIMEOUT_MS, getServiceTimeoutMs } from './service-timeout.ts';
 export {
   ECS_DAEMON,

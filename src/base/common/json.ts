@@ -245,3 +245,11 @@ export function mapTexts(
     Object.entries(value).map(([key, one]) => [key, mapTexts(one, replace, [...path, key])]),
   );
 }
+
+export function replaceAtPath(node: JsonValue, [step, ...rest]: Path, value: JsonValue): JsonValue {
+  if (step === undefined) return value;
+  const member = replaceAtPath(getAtPath(node, [step]) ?? null, rest, value);
+  return Array.isArray(node)
+    ? node.with(Number(step), member)
+    : { ...(isObject(node) && node), [step]: member };
+}

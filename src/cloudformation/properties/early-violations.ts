@@ -2,6 +2,7 @@
 import {
   type FailureDetail,
   type JsonObject,
+  mayHoldSecret,
   type Path,
   toArray,
 } from '../../base/common/index.ts';
@@ -87,8 +88,6 @@ function isEarly(facts: TypeFacts, violation: SchemaViolation): boolean {
   return getExemptions().serviceConstraints[facts.typeName]?.includes(property) !== true;
 }
 
-const SENSITIVE_NAME = /password|passphrase|secret|token|credential|key/i;
-
 function formatReason(
   { schema }: TypeFacts,
   violation: SchemaViolation,
@@ -96,7 +95,7 @@ function formatReason(
 ): string {
   const { keyword, path, message } = violation;
   const name = path.findLast((step) => typeof step === 'string') ?? '';
-  const isSensitive = path.some((step) => SENSITIVE_NAME.test(String(step)));
+  const isSensitive = path.some((step) => mayHoldSecret(String(step)));
   const value = isSensitive ? '<REDACTED>' : String(getOwnValue(path, properties));
   const { enum: allowed, pattern } = findSchema(path, schema);
   if (keyword === 'required') return `Required property [${parseMissingKey(violation)}] not found`;

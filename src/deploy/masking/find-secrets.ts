@@ -1,9 +1,15 @@
 // Decides which values and which lines of a call's inputs are secret.
 
-import { isDistinctive, UserError } from '../../base/common/index.ts';
+import { basename } from 'node:path';
+import { isDistinctive, isLikelyPassword, UserError } from '../../base/common/index.ts';
 import type { SeenInputs } from '../../base/host/index.ts';
 import { parseData, parseTemplate, type Template } from '../../input/template/index.ts';
 import { type FileSecrets, findAssignedSecrets, listLines, mergeSecrets } from './assignments.ts';
+import {
+  findTestValues,
+  listPasswordParameters,
+  listTemplatePasswords,
+} from './literal-secrets.ts';
 import {
   findDeclaredSecrets,
   findWrittenDefaults,
@@ -42,8 +48,12 @@ const DATA_FILE = /\.(json|ya?ml)$/i;
 /** The key of the values in a configuration or a scenario, and the lines below it. */
 const PARAMETERS_BLOCK = /^([ \t-]*)(?:.*[{,] *)?"?parameters"?:.*(?:\s*\n\1[ \t].*)*/gm;
 
-/** Returns undefined if the inputs have no secret. */
-export function findSecrets(seen: SeenInputs, given: GivenValues): Secrets | undefined {
+const CONFIGURATION = /overcast-cfn\.ya?ml$/;
+
+export const NO_SECRETS: Secrets = { names: [], distinctive: [], values: [], lines: new Map() };
+
+/** @param config - The file of `--config` */
+export function findSecrets(seen: SeenInputs, given: GivenValues, config?: string): Secrets {
   const inputs = [...seen.texts].map(([text, { file, template }]): Input => {
     const parsed = template as Template | undefined;
     return {
@@ -59,20 +69,34 @@ export function findSecrets(seen: SeenInputs, given: GivenValues): Secrets | und
   for (const input of inputs) {
     const found = [findInInput(input, names), findPassedValues(input)];
     if (!hasTemplate) found.push(findAnyValues(input));
+    if (CONFIGURATION.test(input.file) || (config && basename(input.file) === basename(config)))
+      found.push(findTestValues(input.text));
     for (const value of found.flatMap((one) => one.values)) values.add(value);
     const numbers = found.flatMap((one) => one.lines);
     const texts = numbers.length > 0 ? input.text.split('\n') : [];
     for (const line of numbers)
       lines.set(line, (lines.get(line) ?? new Set<string>()).add(texts[line - 1] ?? ''));
   }
-  if (names.length + lines.size + seen.values.size === 0) return undefined;
+  const passwords = [...new Set([...seen.values, ...listPasswords(inputs, given)])];
   // A message can quote one line of a value, or one item of a list.
   const parts = [...values].flatMap((value) => [value, ...value.split(/[\n,]/)]);
   const all = [...new Set(parts.map((part) => part.trim()))].filter(Boolean);
-  const distinctive = [...all.filter(isDistinctive), ...seen.values].filter(
+  const distinctive = [...all.filter(isDistinctive), ...passwords].filter(
     (value) => !inputs.some(({ file }) => file.includes(value)),
   );
-  return { names, distinctive, values: [...all, ...seen.values], lines };
+  return { names, distinctive, values: [...all, ...passwords], lines };
+}
+
+function listPasswords(inputs: readonly Input[], given: GivenValues): readonly string[] {
+  const templates = inputs.flatMap(({ template }) => template ?? []);
+  const names = [...new Set(templates.flatMap(listPasswordParameters))];
+  const assigned = [
+    ...given.flatMap(([name, value]) => (names.includes(name) ? value : [])),
+    ...inputs
+      .filter(({ template }) => template?.body['Resources'] === undefined)
+      .flatMap(({ text }) => findAssignedSecrets(text, names).values),
+  ];
+  return [...templates.flatMap(listTemplatePasswords), ...assigned.filter(isLikelyPassword)];
 }
 
 function declaresNoEcho(text: string): boolean {

@@ -1,42 +1,19 @@
 // Masks secrets in a text, a source line, a diff, or any document that has them.
 
-import { escapeRegExp, redactValues } from '../../base/common/index.ts';
+import { escapeRegExp, MASK, maskOutput, maskValues } from '../../base/common/index.ts';
 import { type Fix, omitDiffHeaders, withholdEdits } from '../../base/findings/index.ts';
-import { MASK } from '../../input/language/index.ts';
+import type { ResourceChange } from '../../cloudformation/change-sets/index.ts';
 import type { Secrets } from './find-secrets.ts';
+import { maskChange } from './mask-passwords.ts';
 
 /** Programs match on these fields, and their values come from no parameter. */
 const IDENTIFIER =
   /^(code|kind|input|severity|verdict|status|operation|type|runtime|source|file|directory|logicalId|environment|stackName|docs|textDigest)$/;
-/** The shortest start of a value that is recognized before an ellipsis. */
-const CUT_LENGTH_MIN = 12;
 
 type Fields = { readonly [key: string]: unknown };
 
 export function maskText(text: string, { distinctive }: Secrets): string {
-  const present = distinctive.filter(
-    (value) => text.includes(value) || (text.includes('\\') && text.includes(toEscaped(value))),
-  );
-  const masked = present.length === 0 ? text : replaceValues(text, present);
-  return masked.includes('…') ? distinctive.reduce(maskCutValue, masked) : masked;
-}
-
-function toEscaped(value: string): string {
-  return JSON.stringify(value).slice(1, -1);
-}
-
-function replaceValues(text: string, values: readonly string[]): string {
-  return redactValues(
-    text,
-    values.map((value) => ({ value, shown: MASK })),
-  );
-}
-
-function maskCutValue(text: string, value: string): string {
-  const start = escapeRegExp(value.slice(0, CUT_LENGTH_MIN));
-  return text.replace(new RegExp(`${start}[^…]*(?=…)`, 'g'), (found) =>
-    value.startsWith(found) ? MASK : found,
-  );
+  return maskOutput(text, distinctive);
 }
 
 /** Masks `Name=value` in a command, which also covers the values that are not distinctive. */
@@ -86,7 +63,7 @@ function maskDiff(diff: string, secrets: Secrets): string {
 
 function hasValue(data: unknown, secrets: Secrets): boolean {
   const text = JSON.stringify(data ?? null);
-  return maskText(text, secrets) !== text;
+  return maskValues(text, secrets.distinctive) !== text;
 }
 
 /** The edits are never masked, because a program would write the mask. They are shown or withheld. */
@@ -105,10 +82,10 @@ function maskFix(fix: Fix, secrets: Secrets): Fix {
     (fix.textEdits !== undefined && changes.includes(MASK));
   if (!isWithheld) return masked;
   const changed = secrets.values.filter((value) => changes.includes(value));
-  return withholdEdits(fix, { ...masked, summary: replaceValues(masked.summary, changed) });
+  return withholdEdits(fix, { ...masked, summary: maskValues(masked.summary, changed) });
 }
 
-/** Returns the data itself if it has no secret, and otherwise a masked copy. */
+/** Returns a masked copy, which shares the parts that have no secret. */
 export function maskData<T>(data: T, secrets: Secrets): T {
   return maskValue(data, '', secrets) as T;
 }
@@ -126,6 +103,7 @@ function maskValue(value: unknown, key: string, secrets: Secrets): unknown {
     return items.every((item, index) => item === value[index]) ? value : items;
   }
   if (!value || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  if (key === 'ResourceChange') return maskChange(value as ResourceChange, secrets.distinctive);
   const isFix = (key === 'fix' || key === 'suggestedFix') && 'patch' in (value as Fields);
   return isFix ? maskFix(value as Fix, secrets) : maskFields(value as Fields, secrets);
 }
@@ -137,10 +115,12 @@ function maskFields(fields: Fields, secrets: Secrets): Fields {
     const { endLine, endColumn, ...rest } = fields;
     return maskLine(line, lineText, secrets) === lineText ? fields : { ...rest, lineText: MASK };
   }
-  const entries = Object.entries(fields).map(
-    ([key, value]) => [key, maskValue(value, key, secrets)] as const,
-  );
-  return entries.every(([key, value]) => Object.is(value, fields[key]))
-    ? fields
-    : Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+  let copy: { [key: string]: unknown } | undefined;
+  for (const key of Object.keys(fields)) {
+    const masked = maskValue(fields[key], key, secrets);
+    if (Object.is(masked, fields[key])) continue;
+    copy = { ...(copy ?? fields), [key]: masked };
+    if (masked === undefined) delete copy[key];
+  }
+  return copy ?? fields;
 }

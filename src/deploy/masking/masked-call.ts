@@ -4,20 +4,21 @@ import { UserError } from '../../base/common/index.ts';
 import { collectInputs, getSeenInputs, type SeenInputs } from '../../base/host/index.ts';
 import { omitFaults, type ResultDocument } from '../../output/result/index.ts';
 import type { Outcome, Progress } from '../requests/index.ts';
-import { findSecrets, type Secrets } from './find-secrets.ts';
+import { findSecrets, NO_SECRETS, type Secrets } from './find-secrets.ts';
 import { maskData, maskLine, maskText } from './mask-secrets.ts';
 
 type NamedValues = { readonly [name: string]: string };
 type MaskedRequest = Progress & {
   readonly parameterOverrides?: NamedValues;
   readonly baseParameters?: NamedValues;
+  readonly config?: string;
 };
 
 /** For each running call, a function that returns the secrets of what it has read so far. */
-const finders = new WeakMap<SeenInputs, () => Secrets | undefined>();
+const finders = new WeakMap<SeenInputs, () => Secrets>();
 const secretsOfResults = new WeakMap<ResultDocument, Secrets>();
 
-/** Runs a command, and masks the secrets of its inputs in its progress, its outcome and its error. */
+/** Runs a command, and masks the secrets in its progress, its outcome and its error. */
 export function runMasked<Request extends object, Result extends object>(
   request: Request,
   run: (request: Request) => Promise<Result>,
@@ -29,8 +30,7 @@ export function runMasked<Request extends object, Result extends object>(
       const outcome = await run({ ...request, ...maskProgress(request, find) });
       return maskOutcome(omitAllFaults(outcome), find());
     } catch (error) {
-      const secrets = find();
-      if (secrets) maskError(error, secrets);
+      maskError(error, find());
       throw error;
     }
   });
@@ -39,39 +39,38 @@ export function runMasked<Request extends object, Result extends object>(
 /** Masks what the running command saves. */
 export function maskForStorage<T>(data: T): T {
   const seen = getSeenInputs();
-  return mask(data, seen && finders.get(seen)?.());
+  return maskData(data, (seen && finders.get(seen)?.()) ?? NO_SECRETS);
 }
 
 /** Masks data that is derived from the result of an earlier call. */
 export function maskLikeResult<T>(data: T, result: ResultDocument): T {
-  return mask(data, secretsOfResults.get(result));
+  return maskData(data, secretsOfResults.get(result) ?? NO_SECRETS);
 }
 
-function mask<T>(data: T, secrets: Secrets | undefined): T {
-  return secrets ? maskData(data, secrets) : data;
-}
-
-function createFinder(seen: SeenInputs, { parameterOverrides, baseParameters }: MaskedRequest) {
+function createFinder(
+  seen: SeenInputs,
+  { parameterOverrides, baseParameters, config }: MaskedRequest,
+) {
   const given = [parameterOverrides, baseParameters]
     .flatMap((values) => Object.entries(values ?? {}))
     .map(([name, value]) => [name, String(value)] as const);
-  let latest: { readonly size: number; readonly secrets: Secrets | undefined } | undefined;
+  let latest: { readonly size: number; readonly secrets: Secrets } | undefined;
   return () => {
     const size = seen.texts.size + seen.values.size;
-    if (latest?.size !== size) latest = { size, secrets: findSecrets(seen, given) };
+    if (latest?.size !== size) latest = { size, secrets: findSecrets(seen, given, config) };
     return latest.secrets;
   };
 }
 
 /** Container output is passed on as printed. */
-function maskProgress(request: Progress, find: () => Secrets | undefined): Progress {
+function maskProgress(request: Progress, find: () => Secrets): Progress {
   const { note, recorded, view } = request;
   return {
-    ...(note && { note: (text) => request.note?.(mask(text, find())) }),
+    ...(note && { note: (text) => request.note?.(maskData(text, find())) }),
     ...(recorded && {
-      recorded: (events, isOfMany) => request.recorded?.(mask(events, find()), isOfMany),
+      recorded: (events, isOfMany) => request.recorded?.(maskData(events, find()), isOfMany),
     }),
-    ...(view && { view: (snapshot) => request.view?.(() => mask(snapshot(), find())) }),
+    ...(view && { view: (snapshot) => request.view?.(() => maskData(snapshot(), find())) }),
   };
 }
 
@@ -81,8 +80,7 @@ function omitAllFaults<Result extends Partial<Outcome>>(outcome: Result): Result
   return { ...outcome, result: { ...result, diagnosis: result.diagnosis.map(omitFaults) } };
 }
 
-function maskOutcome<Result extends Partial<Outcome>>(outcome: Result, found?: Secrets): Result {
-  if (found === undefined) return outcome;
+function maskOutcome<Result extends Partial<Outcome>>(outcome: Result, found: Secrets): Result {
   // Stacks keep their names, also in the commands that mention them.
   const stacks = outcome.result?.stacks ?? [];
   const distinctive = found.distinctive.filter(

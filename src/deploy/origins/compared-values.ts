@@ -7,6 +7,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
+  replaceAtPath,
   toPointer,
 } from '../../base/common/index.ts';
 import { applyRequestRules } from '../../cloudformation/resources/index.ts';
@@ -84,12 +85,4 @@ function listGuesses(models: StackModels, { stackName, path }: ValueLocation) {
   return traceValue(models, stackName, path).flatMap(({ origin }) =>
     origin && isGuess(origin) ? origin : [],
   );
-}
-
-export function replaceAtPath(node: JsonValue, [step, ...rest]: Path, value: JsonValue): JsonValue {
-  if (step === undefined) return value;
-  const member = replaceAtPath(getAtPath(node, [step]) ?? null, rest, value);
-  return Array.isArray(node)
-    ? node.with(Number(step), member)
-    : { ...(isObject(node) && node), [step]: member };
 }

@@ -7,6 +7,7 @@ import {
   isObject,
   type JsonObject,
   type Path,
+  replaceAtPath,
   toPointer,
   UNKNOWN_PART,
 } from '../../base/common/index.ts';
@@ -20,7 +21,6 @@ import {
   toUnknownText,
 } from '../../input/language/index.ts';
 import { getRegistry } from '../workspace/transaction.ts';
-import { replaceAtPath } from './compared-values.ts';
 import type { ValueLocation } from './related-values.ts';
 
 const MARKER = 'guessedvalue';

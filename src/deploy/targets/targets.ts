@@ -7,6 +7,8 @@ import {
   indexOrigins,
   isObject,
   type JsonObject,
+  MASK,
+  mayBeCutShort,
   normalizePlatform,
   type Origin,
   type Origins,
@@ -269,7 +271,9 @@ function openAll(
     throw new UserError(
       'InvalidOption',
       `Cannot select stacks from the single template ${options.target}`,
-      { hint: `Remove "${options.stacks.join(' ')}", or specify a CDK cloud assembly directory.` },
+      {
+        hint: `Remove "${hidesStackNames(options) ? MASK : options.stacks.join(' ')}", or specify a CDK cloud assembly directory.`,
+      },
     );
   }
   const template = readTemplate(options);
@@ -344,7 +348,7 @@ interface SharedInputs
 
 function openAssemblyTargets(options: TargetOptions, inputs: SharedInputs): Targets {
   const assembly = openAssembly(options.target);
-  const chosen = selectStacks(assembly, options.stacks);
+  const chosen = selectStacks(assembly, options.stacks, hidesStackNames(options));
   if (options.stackName !== undefined) {
     throw new UserError('InvalidOption', 'Cannot use --stack-name with a cloud assembly', {
       hint: 'The assembly defines its stack names. To select stacks, list them after the directory.',
@@ -472,4 +476,11 @@ export function validateStackName(name: string): void {
 function isUnusualName(name: string, { text }: Template, { invent }: TargetOptions): boolean {
   const isInNames = invent === true && text.includes('AWS::StackName');
   return name.length > USUAL_NAME_MAX || (isInNames && /[A-Z]/.test(name));
+}
+
+/** A stack name that selects nothing can be the value of a mistyped `Token= value`. */
+function hidesStackNames({ parameterOverrides, context }: TargetOptions): boolean {
+  return Object.entries({ ...context, ...parameterOverrides }).some(([name, value]) =>
+    mayBeCutShort(name, String(value)),
+  );
 }

@@ -1,4 +1,10 @@
-import { isObject, type JsonObject } from '../../base/common/index.ts';
+import {
+  isLikelyPassword,
+  isObject,
+  isSecretName,
+  type JsonObject,
+} from '../../base/common/index.ts';
+import { noteSecrets } from '../../base/host/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { findToken, hasDigest, listInventedValues } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
@@ -21,6 +27,7 @@ export function applyPreviousValues(
   existing: Stack | undefined,
   scenario: Scenario | null | undefined,
 ): StackTarget {
+  if (existing) noteSecrets(listStoredPasswords(existing));
   const declared = getDeclarations(target);
   const all = existing && !needsRecreation(existing) ? getPreviousValues(existing, declared) : {};
   const previous = Object.fromEntries(
@@ -123,4 +130,11 @@ export function describeRetainedParameters(target: StackTarget): readonly string
 export function getDeclarations({ template }: Pick<StackTarget, 'template'>): JsonObject {
   const declared = template.body['Parameters'];
   return isObject(declared) ? declared : {};
+}
+
+/** A change set shows the stack's earlier values, which no file of this command has. */
+function listStoredPasswords({ model }: Stack): readonly string[] {
+  return Object.entries(model.parameters)
+    .flatMap(([name, { shown }]) => (isSecretName(name) && isLikelyPassword(shown) ? shown : []))
+    .filter((value) => !listInventedValues(model).includes(value));
 }

@@ -1,5 +1,4 @@
-import type { StackId } from '../../base/common/index.ts';
-import { MASK } from '../../input/language/index.ts';
+import { MASK, type StackId } from '../../base/common/index.ts';
 import { judgeResult, type ResultDocument, type StackResult } from '../../output/result/index.ts';
 import { getLatestOperation, listAllStacks } from '../../runtime/world/index.ts';
 import { maskForStorage } from '../masking/masked-call.ts';

@@ -9,6 +9,7 @@ import type { AccountOptions, AccountReader } from '../../base/sdk/index.ts';
 import { createMemoryStore, openFileStore, type Store } from '../../base/store/index.ts';
 import type { Backend } from '../../runtime/backends/backend.ts';
 import { BACKENDS } from '../../runtime/backends/backends.ts';
+import { maskSavedOutput } from '../../runtime/backends/containers/saved-output.ts';
 import { simulationBackend } from '../../runtime/backends/simulation/backend.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { type CommonOptions, DEFAULTS } from '../requests/index.ts';
@@ -52,5 +53,11 @@ export function createWorkspace(overrides: Partial<Workspace> = {}): Workspace {
 export function openWorkspace({
   stateDir = DEFAULTS.common.stateDir,
 }: Pick<CommonOptions, 'stateDir'>): Workspace {
-  return createWorkspace({ store: openFileStore<World>(stateDir), stateDir, backends: BACKENDS });
+  const files = openFileStore<World>(stateDir);
+  const store: Store<World> = {
+    ...files,
+    commit: (name, world, records, kept) =>
+      files.commit(name, maskSavedOutput(world, world), maskSavedOutput(records, world), kept),
+  };
+  return createWorkspace({ store, stateDir, backends: BACKENDS });
 }

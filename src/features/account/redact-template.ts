@@ -1,4 +1,4 @@
-import { isTrue, REDACTED } from '../../analysis/evidence/index.ts';
+import { isTrue } from '../../analysis/evidence/index.ts';
 import {
   filterObjects,
   getAtPath,
@@ -7,6 +7,7 @@ import {
   type JsonObject,
   type JsonValue,
   jsonEquals,
+  MASK,
   type Path,
   setMember,
   toObject,
@@ -147,7 +148,7 @@ function findEnvironmentValues(
 
 function redactExpression(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map(redactExpression);
-  if (!isObject(value)) return value === '' ? value : REDACTED;
+  if (!isObject(value)) return value === '' ? value : MASK;
   const [[key, argument] = ['', null]] = Object.entries(toObject(value));
   if (/^(Ref|Fn::(GetAtt|ImportValue))$/.test(key)) return value;
   const [first = '', ...rest] = Array.isArray(argument) ? argument : [argument];
@@ -155,16 +156,16 @@ function redactExpression(value: JsonValue): JsonValue {
     return { [key]: [first, ...rest.slice(0, 2), ...rest.slice(2).map(redactExpression)] };
   if (key === 'Fn::If' || key === 'Fn::Join') {
     const hasList = key === 'Fn::If' || Array.isArray(rest[0]);
-    return hasList ? { [key]: [first, ...rest.map(redactExpression)] } : REDACTED;
+    return hasList ? { [key]: [first, ...rest.map(redactExpression)] } : MASK;
   }
   if (key === 'Fn::Sub') {
     const parts = String(first).split(/(\$\{[^!}][^}]*\})/);
     const text = parts
-      .map((part, index) => (index % 2 === 1 || part === '' ? part : REDACTED))
+      .map((part, index) => (index % 2 === 1 || part === '' ? part : MASK))
       .join('');
     return { [key]: rest.length === 0 ? text : [text, ...rest.map(redactExpression)] };
   }
-  if (key.startsWith('Fn::')) return REDACTED;
+  if (key.startsWith('Fn::')) return MASK;
   return Object.fromEntries(
     Object.entries(toObject(value)).map(([name, member]) => [name, redactExpression(member)]),
   );
@@ -188,8 +189,8 @@ function listInputs(value: JsonValue): readonly string[] {
 function redactDeclaration(name: string, declaration: JsonValue): readonly TemplateEdit[] {
   const isName = String(getMember(declaration, 'Type')).startsWith('AWS::SSM::');
   const replacements = {
-    Default: REDACTED,
-    AllowedValues: [REDACTED],
+    Default: MASK,
+    AllowedValues: [MASK],
     AllowedPattern: '.*',
     MinLength: 0,
     MaxLength: 4096,

@@ -2,7 +2,6 @@ import {
   APP_RUNNER_SERVICE,
   listVariableMaps,
   NAMED_MEMBER,
-  REDACTED,
   readResponses,
   readStringField,
 } from '../../analysis/evidence/index.ts';
@@ -11,7 +10,10 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
+  maskOutput,
   parseObject,
+  selectLongValues,
 } from '../../base/common/index.ts';
 import type { Aws } from '../../base/sdk/index.ts';
 import { readAppRunnerServices } from './apprunner-services.ts';
@@ -39,8 +41,6 @@ export interface CollectedEvidence {
   readonly gaps: readonly string[];
 }
 
-/** Shorter values, such as `true`, also occur in unrelated text. */
-const MIN_SCRUBBED_LENGTH = 8;
 /** Error messages about these values are the diagnosis. */
 const LOCATION_NAME = /(^|_)(HOST|HOSTNAME|REGION)$/i;
 
@@ -57,7 +57,7 @@ export async function collectEvidence(
   const remember = (name: string, value: JsonValue) => {
     if (typeof value !== 'string' || LOCATION_NAME.test(name)) return;
     // A value with several lines becomes several log events.
-    for (const line of value.split('\n')) if (line.length >= MIN_SCRUBBED_LENGTH) values.add(line);
+    for (const line of value.split('\n')) values.add(line);
   };
   const descriptions = services.flatMap(({ description }) => description ?? []);
   const tasks = services.flatMap((service) => service.tasks);
@@ -92,9 +92,8 @@ export async function collectEvidence(
       rememberRequestedVariables(stack, { logicalId, events }, remember);
     }
   }
-  const longestFirst = [...values].sort((a, b) => b.length - a.length);
-  const scrub = (text: string) =>
-    longestFirst.reduce((rest, value) => rest.replaceAll(value, REDACTED), text);
+  const hidden = selectLongValues([...values]);
+  const scrub = (text: string): string => maskOutput(text, hidden);
   const { reader, atMs = Date.now() } = snapshot;
   const trail = root ? await readFailedCalls({ reader, root, atMs }, responses, scrub) : [];
   const resources = named.map((item) => ({ ...item, value: scrubLog(item.value, scrub) }));
@@ -128,7 +127,7 @@ function redactVariables(response: JsonObject, remember: ValueListener): JsonObj
   for (const variables of listVariableMaps(copy)) {
     for (const [name, value] of Object.entries(variables)) {
       remember(name, value);
-      variables[name] = REDACTED;
+      variables[name] = MASK;
     }
   }
   return copy;
@@ -191,7 +190,7 @@ async function toStackResponses(
   const Parameters = declared.map((item) => {
     const member = 'ResolvedValue' in item ? 'ResolvedValue' : 'ParameterValue';
     const isHidden = parameters.has(item.ParameterKey ?? '') && item[member] !== '';
-    return isHidden ? { ...item, [member]: REDACTED } : item;
+    return isHidden ? { ...item, [member]: MASK } : item;
   });
   const responses = [
     { Stacks: [{ ...description, Parameters }] },

@@ -1,15 +1,13 @@
 import {
   assumeFinishedStack,
   createEvidenceError,
-  createSecretMask,
+  listEnvironmentSecrets,
   readResponses,
 } from '../../analysis/evidence/index.ts';
-import { type JsonValue, mapStrings } from '../../base/common/index.ts';
-import { runWithHost } from '../../base/host/index.ts';
+import { noteSecrets, runWithHost } from '../../base/host/index.ts';
 import { runUntilAborted } from '../../deploy/documents/abortable.ts';
 import type { EvidenceRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readEvidenceFiles } from '../../deploy/targets/evidence-files.ts';
-import type { ResultDocument } from '../../output/result/index.ts';
 import { explainResponses } from './explain-responses.ts';
 import { addNextCommand } from './paste-advice.ts';
 
@@ -23,6 +21,7 @@ export async function runExplainEvidence({
 async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
   const files = readEvidenceFiles(request);
   const responses = files.responses.map((documents) => [...documents]);
+  noteSecrets(listEnvironmentSecrets(responses));
   const described = readResponses(responses);
   const { gaps, readAtMs, checkedGroups, ...lists } = described;
   const isEmpty = Object.values(lists).every(({ length }) => length === 0);
@@ -47,15 +46,5 @@ async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
     paste,
   );
   const result = paste ? addNextCommand(outcome.result, paste) : outcome.result;
-  return { ...outcome, result: maskSecrets(result, createSecretMask(responses)) };
-}
-
-/** A fix stays as it is, because it must match the template. */
-function maskSecrets(result: ResultDocument, mask: (text: string) => string): ResultDocument {
-  const maskAll = <Part>(part: Part) => mapStrings(part as JsonValue, mask) as Part;
-  const diagnosis = result.diagnosis.map((finding) => {
-    const { fix, suggestedFix } = finding;
-    return { ...maskAll(finding), ...(fix && { fix }), ...(suggestedFix && { suggestedFix }) };
-  });
-  return { ...maskAll(result), diagnosis };
+  return { ...outcome, result };
 }

@@ -1,8 +1,8 @@
 import {
-  createRedactor,
   type DescribeResponses,
   findLastObservedOperation,
   findStackTree,
+  listEnvironmentValues,
   listObservedServices,
   listStacks,
   type ObservedOperation,
@@ -20,6 +20,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  maskOutput,
   type StackId,
   UserError,
 } from '../../base/common/index.ts';
@@ -337,7 +338,8 @@ async function explainTree(analysis: Analysis, member: Member): Promise<TreeExpl
   const resolved = Object.values(dryRun?.stack?.resources ?? {}).map(
     ({ properties }) => properties,
   );
-  const redact = createRedactor([...taskDefinitions, ...tasks, ...resolved]);
+  const hidden = listEnvironmentValues([...taskDefinitions, ...tasks, ...resolved]);
+  const redact = (text: string): string => maskOutput(text, hidden);
   const masked = logs.map((event) => ({
     ...event,
     message: redact(readStringField(event, 'message')),

@@ -1,6 +1,6 @@
 import {
-  createRedactor,
   type DescribeResponses,
+  listEnvironmentValues,
   readObjects,
   readStringField,
 } from '../../analysis/evidence/index.ts';
@@ -11,6 +11,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  maskOutput,
   summarizeOutput,
   toArray,
 } from '../../base/common/index.ts';
@@ -115,7 +116,8 @@ function describeHistory(
   history: JsonObject,
   { logs, taskDefinitions }: DescribeResponses,
 ): readonly FindingEvidence[] {
-  const redact = createRedactor(taskDefinitions);
+  const hidden = listEnvironmentValues(taskDefinitions);
+  const redact = (text: string): string => maskOutput(text, hidden);
   const getStream = (event: JsonObject | undefined) => readStringField(event, 'logStreamName');
   const [taskLogs = []] = toArray(history['taskIds'])
     .map((id) => logs.filter((event) => getStream(event).endsWith(`/${id}`)))

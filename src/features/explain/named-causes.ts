@@ -1,8 +1,8 @@
 /** Advises on the role, the hook's function or the listener rule that a failure names. */
 
 import {
-  createRedactor,
   type DescribeResponses,
+  listEnvironmentValues,
   readObjects,
   readStringField,
 } from '../../analysis/evidence/index.ts';
@@ -11,6 +11,7 @@ import {
   getAtPath,
   type JsonValue,
   MINUTE_MS,
+  maskOutput,
   quoteShellWord,
   summarizeOutput,
   toRfc3339,
@@ -197,7 +198,8 @@ function explainHook(failure: Failure, context: Context): NamedCause | undefined
   const read = responses.named.find(
     ({ kind, id }) => kind === 'hook-log' && readStringField(id, 'functionArn') === functionArn,
   );
-  const redact = createRedactor(responses.taskDefinitions);
+  const hidden = listEnvironmentValues(responses.taskDefinitions);
+  const redact = (text: string): string => maskOutput(text, hidden);
   const lines = readObjects(read?.value, 'events')
     .flatMap((event) => readStringField(event, 'message').split(/[\r\n]+/))
     .filter((line) => line.trim() !== '' && !PLATFORM_LINE.test(line))

@@ -3,11 +3,11 @@
 import {
   APP_RUNNER_SERVICE,
   type AppRunnerEvidence,
-  createRedactor,
   type DescribeResponses,
   findUnsuccessfulDeployment,
   isPullFailure,
   type LogLine,
+  listEnvironmentValues,
   listVariableMaps,
   type ObservedOperation,
   type ObservedResource,
@@ -22,8 +22,10 @@ import {
   type EpochMs,
   type JsonObject,
   MINUTE_MS,
+  maskOutput,
   parseObject,
   type ServiceArn,
+  selectLongValues,
   toObject,
 } from '../../base/common/index.ts';
 import {
@@ -165,7 +167,8 @@ function createVariableRedactor(
     const { ImageConfiguration } = toObject(ImageRepository);
     return { Environment: toObject(ImageConfiguration)['RuntimeEnvironmentVariables'] ?? [] };
   });
-  return createRedactor([{ environment: values.map((value) => ({ value })) }, ...lists]);
+  const hidden = [...selectLongValues(values), ...listEnvironmentValues(lists)];
+  return (text) => maskOutput(text, hidden);
 }
 
 function listDoubts(

@@ -1,12 +1,12 @@
 /** Separates what a pasted fragment states from the stack that is assumed in order to diagnose it. */
 import {
-  createRedactor,
   HANG_REASON,
+  listEnvironmentValues,
   type ObservedOperation,
   type Paste,
   readStringField,
 } from '../../analysis/evidence/index.ts';
-import { getMember, type JsonValue } from '../../base/common/index.ts';
+import { getMember, type JsonValue, maskOutput } from '../../base/common/index.ts';
 import type { FindingResult, ResultDocument, StackResult } from '../../output/result/index.ts';
 
 export interface PastedText extends Paste {
@@ -93,7 +93,8 @@ function listMessages(
       .flat()
       .map(restore)
       .filter((message) => isStated(message, text));
-  const redact = createRedactor(documents);
+  const hidden = listEnvironmentValues(documents);
+  const redact = (text: string): string => maskOutput(text, hidden);
   const read = documents.filter((item) => !('timestamp' in item)).flatMap(readMessages);
   return [...new Set([...quotes, ...read])]
     .filter(Boolean)

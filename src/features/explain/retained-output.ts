@@ -1,7 +1,7 @@
 /** Explains a service that ECS no longer returns from the output in its log group. */
 
-import { createRedactor, readObjects, readStringField } from '../../analysis/evidence/index.ts';
-import { findErrorLines, summarizeOutput } from '../../base/common/index.ts';
+import { readObjects, readStringField } from '../../analysis/evidence/index.ts';
+import { findErrorLines, maskOutput, summarizeOutput } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { findOutputCause } from '../../base/messages/index.ts';
 import type { AwsStack, ObservedStack } from './observed-stack.ts';
@@ -19,11 +19,10 @@ export function addRetainedOutput(
     responses.named.find(
       ({ kind, id }) => kind === 'retained-log' && readStringField(id, 'owner') === physicalId,
     ) ?? {};
-  const redact = createRedactor([]);
   const events = readObjects(value, 'events');
   const outputs = [...new Set(events.map(({ container }) => container))].map((container) => {
     const own = events.filter((event) => event['container'] === container);
-    const lines = own.map((event) => redact(readStringField(event, 'message')));
+    const lines = own.map((event) => maskOutput(readStringField(event, 'message')));
     const hasError = findErrorLines(lines).length > 0;
     return { first: own[0], lines, hasError, cause: findOutputCause(lines) };
   });

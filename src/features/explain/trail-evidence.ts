@@ -1,11 +1,11 @@
 import {
-  createRedactor,
   type DescribeResponses,
+  listEnvironmentValues,
   type StackEvidence,
   type TrailCall,
   toTrailCall,
 } from '../../analysis/evidence/index.ts';
-import { type EpochMs, toStrings } from '../../base/common/index.ts';
+import { type EpochMs, maskOutput, toStrings } from '../../base/common/index.ts';
 import { type Finding, type FindingEvidence, isErrorFinding } from '../../base/findings/index.ts';
 import type { DocumentParts } from '../../deploy/documents/result-document.ts';
 import { listUnexplainedResources, selectFailedCalls } from '../account/index.ts';
@@ -22,7 +22,8 @@ export function addFailedCalls(
   if (trail.length === 0) return parts;
   const notes = trail.flatMap((item) => toStrings(item['notes']));
   const calls = trail.filter((item) => 'eventName' in item).map(toTrailCall);
-  const redact = createRedactor(taskDefinitions);
+  const hidden = listEnvironmentValues(taskDefinitions);
+  const redact = (text: string): string => maskOutput(text, hidden);
   const findings = [...parts.findings];
   const resources = listUnexplainedResources(stack, responses);
   const tied = new Set<string>();

@@ -21,6 +21,7 @@ import type { StoredResult } from '../../deploy/workspace/stored-results.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { serializeScenario } from '../../input/scenario/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
+import { maskSavedOutput } from '../../runtime/backends/containers/saved-output.ts';
 import { getLatestOperation, getStackSettings, listAllStacks } from '../../runtime/world/index.ts';
 
 const RESULT_HINT = 'Specify a file written by --output json or --report json=<file>.';
@@ -119,5 +120,8 @@ export async function runPrintScenario(
   const reader = openReader(workspace, request);
   const stack = selectStack(reader, request.stack);
   const { world, record } = readLastRecord(reader, stack);
-  return serializeScenario(buildReplayScenario({ ...world, record }, stack));
+  // Earlier releases saved the output as it was printed.
+  return serializeScenario(
+    buildReplayScenario(maskSavedOutput({ ...world, record }, world), stack),
+  );
 }

@@ -9,6 +9,7 @@ import {
   describeStack,
   listStackEvents,
 } from '../../deploy/documents/stack-descriptions.ts';
+import { toMaskedListing } from '../../deploy/masking/mask-passwords.ts';
 import { getLocalListeners } from '../../deploy/outcomes/local-listeners.ts';
 import type { CommonOptions, Listing, ReadOptions } from '../../deploy/requests/index.ts';
 import { openLive } from '../../deploy/workspace/live-reader.ts';
@@ -24,15 +25,10 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { maskNoEchoDeep } from '../../input/language/index.ts';
 import { describeAppRunnerServices } from './apprunner-listings.ts';
 
-/** Masks NoEcho values (CloudFormation rule P17). */
-function toListing(items: readonly JsonObject[]): Listing {
-  return { items: maskNoEchoDeep(items) };
-}
-
 export function queryStacks(workspace: Workspace, options: CommonOptions): Listing {
   const reader = openReader(workspace, options);
   const { worlds, environments } = reader;
-  return toListing([
+  return toMaskedListing([
     ...listLiveStacks(reader).map((stack) => describeWithCluster(reader, stack)),
     ...describeReviewStacks(worlds, environments),
   ]);
@@ -43,7 +39,7 @@ export function queryStack(workspace: Workspace, options: CommonOptions, name: s
   const reviewed = describeReviewStacks(reader.worlds, reader.environments).find(
     ({ StackName, StackId }) => StackName === name || StackId === name,
   );
-  return toListing([reviewed ?? describeWithCluster(reader, requireStack(reader, name))]);
+  return toMaskedListing([reviewed ?? describeWithCluster(reader, requireStack(reader, name))]);
 }
 
 function describeWithCluster({ worlds }: StateReader, stack: Stack): JsonObject {
@@ -64,7 +60,7 @@ export function queryEvents(workspace: Workspace, options: CommonOptions, name?:
       return record === undefined ? [] : toStackEvents(record, stack);
     }),
   );
-  return toListing(items);
+  return toMaskedListing(items);
 }
 
 function toStackEvents(record: EventRecord, stack: Stack): JsonObject[] {
@@ -79,7 +75,7 @@ export function queryResources(
   const items = selectStacks(openReader(workspace, options), name).flatMap((stack) =>
     Object.values(stack.resources).map((resource) => describeResource(stack, resource, toRfc3339)),
   );
-  return toListing(items);
+  return toMaskedListing(items);
 }
 
 export function queryOutputs(workspace: Workspace, options: CommonOptions, name?: string): Listing {
@@ -108,7 +104,8 @@ export function queryOutputs(workspace: Workspace, options: CommonOptions, name?
       };
     });
   });
-  return toListing(items);
+  // Scripts read outputs to connect, so a password in one is kept.
+  return { items: maskNoEchoDeep(items) };
 }
 
 export async function queryServices(
@@ -118,10 +115,10 @@ export async function queryServices(
 ): Promise<Listing> {
   const reader = await openLive(workspace, options);
   const all = describeServices(reader);
-  if (stack === undefined) return toListing(all);
+  if (stack === undefined) return toMaskedListing(all);
   const { resources } = requireStack(reader, stack);
   const physicalIds = new Set(Object.values(resources).map(({ physicalId }) => physicalId));
-  return toListing(all.filter(({ serviceArn }) => physicalIds.has(String(serviceArn))));
+  return toMaskedListing(all.filter(({ serviceArn }) => physicalIds.has(String(serviceArn))));
 }
 
 type Ecs = Parameters<typeof describeAllServices>[0];

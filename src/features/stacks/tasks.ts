@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/common/index.ts';
+import { toMaskedListing } from '../../deploy/masking/mask-passwords.ts';
 import type { Listing, ReadOptions } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import { maskNoEchoDeep } from '../../input/language/index.ts';
 import type { DatabaseSubject, Subject } from './names/subject.ts';
 import {
   createEngines,
@@ -30,7 +30,7 @@ export async function queryTasks(
     if (server === undefined && kind !== 'stack') throw createNoServerError(subject);
     return server === undefined ? [] : [{ ...service, ...server }];
   };
-  return { items: maskNoEchoDeep((await Promise.all(subjects.map(describe))).flat()) };
+  return toMaskedListing((await Promise.all(subjects.map(describe))).flat());
 }
 
 /** Describes the server of a database like a task, if it is running. */

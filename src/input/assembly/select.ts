@@ -1,4 +1,4 @@
-import { suggestName, UserError } from '../../base/common/index.ts';
+import { MASK, suggestName, UserError } from '../../base/common/index.ts';
 import type { Assembly, StackArtifact } from './model.ts';
 
 const NAMES_SHOWN_MAX = 10;
@@ -13,12 +13,13 @@ const NAMES_SHOWN_MAX = 10;
 export function selectStacks(
   { stacks }: Assembly,
   names: readonly string[],
+  hidesUnknownName = false,
 ): readonly StackArtifact[] {
   if (names.length === 0) return stacks;
   const selected = new Set<string>();
   for (const name of names) {
     const found = stacks.filter((stack) => matchesStack(stack, name));
-    if (found.length === 0) throw createUnknownStackError(name, stacks);
+    if (found.length === 0) throw createUnknownStackError(name, stacks, hidesUnknownName);
     for (const { id } of found) selected.add(id);
   }
   // In reverse order, each stack precedes its dependencies, so one pass is enough.
@@ -43,16 +44,24 @@ function createMatcher(pattern: string): (name: string) => boolean {
   return (name) => expression.test(name);
 }
 
-function createUnknownStackError(name: string, stacks: readonly StackArtifact[]): UserError {
+function createUnknownStackError(
+  name: string,
+  stacks: readonly StackArtifact[],
+  isHidden: boolean,
+): UserError {
   const isStage = stacks.some(({ displayName }) => displayName.startsWith(`${name}/`));
   const suggestion = isStage ? `${name}/*` : suggestName(name, stacks.flatMap(listNames));
   const all = stacks.map(({ displayName }) => displayName);
   const shown = all.slice(0, NAMES_SHOWN_MAX).join(', ');
   const more = all.length > NAMES_SHOWN_MAX ? ` and ${all.length - NAMES_SHOWN_MAX} more` : '';
-  return new UserError('UnknownStack', `No stack in the assembly matches "${name}"`, {
-    hint:
-      suggestion === undefined
-        ? `Specify one of these stacks: ${shown}${more}.`
-        : `Did you mean "${suggestion}"?`,
-  });
+  return new UserError(
+    'UnknownStack',
+    `No stack in the assembly matches "${isHidden ? MASK : name}"`,
+    {
+      hint:
+        suggestion === undefined
+          ? `Specify one of these stacks: ${shown}${more}.`
+          : `Did you mean "${suggestion}"?`,
+    },
+  );
 }

@@ -1,9 +1,10 @@
 // Reads what the `cdk` commands of a project pass to its apps.
 
 import { posix } from 'node:path';
+import { mayNameSecret } from '../../base/common/index.ts';
 import { UNKNOWN } from '../images/index.ts';
 import { findScript } from './app-entries.ts';
-import { isFiller, isSecretName, readAppSource } from './app-hints.ts';
+import { isFiller, readAppSource } from './app-hints.ts';
 import { listCommandPaths, listProjectCommands, type ProjectCommand } from './commands/index.ts';
 import type { AppCommand, NamedValues, ProjectFiles } from './model.ts';
 import { findEnvironmentWord, namesEnvironment, rankEnvironment } from './path-words.ts';
@@ -186,7 +187,7 @@ function readVariables(
       ? formats[name]?.test(value)
       : /^\w+$/.test(name) &&
         !UNSAFE_VARIABLE.test(name) &&
-        !isSecretName(name) &&
+        !mayNameSecret(name) &&
         new RegExp(`\\b${name}\\b`).test(readSource());
   return keepKnown(entries.map(([name, { text }]) => [name, text] as const).filter(isPassed));
 }

@@ -1,7 +1,13 @@
 // What the files of a project say about the inputs of a CDK app.
 
 import { posix } from 'node:path';
-import { getMember, isObject, parseObject, toObject } from '../../base/common/index.ts';
+import {
+  getMember,
+  isObject,
+  mayNameSecret,
+  parseObject,
+  toObject,
+} from '../../base/common/index.ts';
 import { existsSync, join, lstatSync, readFileSync } from '../../base/host/index.ts';
 import { createIgnoreTest, parseIgnoreRules } from './ignore-rules.ts';
 import type { ProjectApp, ProjectFiles } from './model.ts';
@@ -52,17 +58,6 @@ const EXAMPLE_MARK =
 const BUILD_OUTPUT =
   /(^|\/)(\.?(dist|build|out|output|target|publish|next|open-next|bundle|artifacts?)([-_.][^/]*)?|node_modules)(\/|$)|\.(zip|jar|war|tar|t?gz)$/i;
 const SOURCES = new WeakMap<ProjectFiles, Map<string, readonly string[]>>();
-
-export function isSecretName(name: string): boolean {
-  const words = splitWords(name);
-  const isReference = /^(arn|name|path)$/.test(words.at(-1) ?? '');
-  return (
-    !isReference &&
-    words.some((word) =>
-      /secret|token|pass|pwd|credential|key$|webhook|^(pat|dsn|salt|auth)$/.test(word),
-    )
-  );
-}
 
 /** Whether the input selects one of several configurations, as `stage` and `DEPLOY_ENV` do. */
 export function isSelectorName(name: string): boolean {
@@ -120,7 +115,7 @@ export function createAppHints(
         .filter(({ path }) => !existsSync(join(files.directory, path)) && isIgnored(files, path)),
     readExample: (path) => readExample(files, path),
     suggest(kind, name) {
-      if (isSecretName(name)) return [];
+      if (mayNameSecret(name)) return [];
       const passed = commands.flatMap(({ file, deploys, context, variables, sourced }) => {
         const values = kind === 'context' ? context : variables;
         const value = Object.hasOwn(values, name) ? values[name] : undefined;

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { UserError } from '../../base/common/index.ts';
+import { mayHoldSecret, UserError } from '../../base/common/index.ts';
 import { findProfileKey, UNKNOWN } from '../images/index.ts';
 import { isImageToken } from '../language/index.ts';
 import { listDescribedBuilds } from './images/build-files.ts';
@@ -22,8 +22,6 @@ export interface FoundImages {
 }
 
 type Matches = ReadonlyMap<StackContainer, ImageMatch | undefined>;
-
-const SECRET_NAME = /secret|token|passw|credential|key|auth/i;
 
 /**
  * Finds the Dockerfile of each image that the project builds, if only one fits.
@@ -273,7 +271,7 @@ function describeBuild(
   const known = all.flatMap(([name, value]) => {
     const text = String(value);
     const isSame = builds.every(({ buildArgs }) => buildArgs[name] === text);
-    const isSecret = SECRET_NAME.test(name) || /:\S*@/.test(text);
+    const isSecret = mayHoldSecret(name) || /:\S*@/.test(text);
     return isSame && !isSecret && !text.includes(UNKNOWN) ? [[name, text] as const] : [];
   });
   const buildArgs = Object.fromEntries(known);

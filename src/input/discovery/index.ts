@@ -12,7 +12,6 @@ export type {
 export {
   type AppHints,
   createAppHints,
-  isSecretName,
   isSelectorName,
   readAppSource,
   type Suggestion,

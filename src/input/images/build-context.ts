@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { isDotenvFile, isObject } from '../../base/common/index.ts';
+import { isDotenvFile, isObject, mayHoldSecret } from '../../base/common/index.ts';
 import { getProgramCatalog } from './catalog.ts';
 import type { ImageProfile } from './profile.ts';
 
@@ -72,9 +72,7 @@ export function readPackageScripts(read: ContextReader): ImageProfile['scripts']
   const scripts = readManifestScripts(read);
   if (scripts === undefined) return undefined;
   const entries = Object.entries(scripts).flatMap(([name, text]) =>
-    typeof text !== 'string' || /key|secret|token|passw|:\S*@/i.test(text)
-      ? []
-      : [[name, text] as const],
+    typeof text !== 'string' || mayHoldSecret(text) ? [] : [[name, text] as const],
   );
   return Object.fromEntries(entries);
 }
@@ -94,7 +92,7 @@ export function findMentionedPorts(
     .filter((word) => word.length < 200 && SCRIPT_FILE.test(word))
     .slice(0, MAX_SCRIPTS)
     .flatMap((path) => (read(path) ?? read(posix.basename(path)) ?? '').split('\n'))
-    .filter((line) => line.length < 200 && !/^\s*(#|\/\/)|key|secret|token|passw/i.test(line))
+    .filter((line) => line.length < 200 && !/^\s*(#|\/\/)/.test(line) && !mayHoldSecret(line))
     .filter((line) => /listen|bind|(?<![a-z])port/i.test(line));
   const numbers = [healthCheck, ...lines].join(' ').match(/(?<![\w.])\d{2,5}(?![\w.])/g) ?? [];
   return [...new Set(numbers.map(Number))].slice(0, MAX_PORTS);

@@ -63,7 +63,6 @@ export {
   findToken,
   hasDigest,
   hasPendingToken,
-  MASK,
   maskNoEcho,
   maskNoEchoDeep,
   revealTokens,

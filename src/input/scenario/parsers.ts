@@ -2,6 +2,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
   type Path,
   parseDurationMs,
   type SourceSpan,
@@ -63,7 +64,9 @@ function describeValue(value: JsonValue): string {
   if (value === null) return 'empty';
   if (Array.isArray(value)) return 'a list';
   if (isObject(value)) return 'a mapping';
-  return typeof value === 'string' ? `the string "${value}"` : `the ${typeof value} ${value}`;
+  if (typeof value !== 'string') return `the ${typeof value} ${value}`;
+  // `NAME=value` in place of a mapping can hold a secret.
+  return `the string "${value.replace(/(?<=^\w+=|^[A-Z_]+[: ]).+/s, MASK)}"`;
 }
 
 function createTypeError(node: ScenarioNode, expected: string, hint: string): UserError {

@@ -1,5 +1,6 @@
 import type { StructuredPatchHunk as Hunk } from 'diff';
-import { findSecretLines, REDACTED } from './redact-lines.ts';
+import { MASK } from '../../base/common/index.ts';
+import { findSecretLines } from './redact-lines.ts';
 import type { Template } from './template.ts';
 
 /** The file on disk whose content is the text of a template. */
@@ -65,7 +66,7 @@ function omitSecrets(hunk: Hunk, secrets: Record<'-' | '+', ReadonlySet<number>>
       parts.push(part);
       continue;
     }
-    part.lines.push(isSecret ? `${sign}${REDACTED}` : line);
+    part.lines.push(isSecret ? `${sign}${MASK}` : line);
     if (sign === ' ' || sign === '-') part.oldLines += 1;
     if (sign === ' ' || sign === '+') part.newLines += 1;
   }
@@ -80,7 +81,7 @@ function isUnique({ lines }: Hunk, text: string): boolean {
 
 /** Git applies a hunk that ends with a change only at the end of the file. */
 function isApplicable({ lines, oldStart, oldLines }: Hunk, lineCount: number): boolean {
-  if (lines.some((line) => line.slice(1) === REDACTED)) return false;
+  if (lines.some((line) => line.slice(1) === MASK)) return false;
   return lines.at(-1)?.startsWith(' ') || oldStart + oldLines > lineCount;
 }
 
@@ -102,7 +103,7 @@ export function matchesDiff(text: string, diff: string, when: 'before' | 'after'
       .split('\n')
       .flatMap((line) => (side.test(line) ? normalize(line.slice(1)) : []));
     return content.some((_, start) =>
-      expected.every((line, index) => line === REDACTED || line === content[start + index]),
+      expected.every((line, index) => line === MASK || line === content[start + index]),
     );
   });
 }

@@ -38,3 +38,4 @@ export { hasWholeValues, joinEditsOfValues } from './whole-values.ts';
 export async function loadSetStrings() {
   return (await import('./set-strings.ts')).setStrings;
 }
+export { findPasswords } from './passwords.ts';

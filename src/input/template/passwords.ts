@@ -1,46 +1,67 @@
 // Recognizes the passwords that a template contains as literals.
 
-import { isObject, type JsonValue, type Path, type SourceSpan } from '../../base/common/index.ts';
+import {
+  isObject,
+  isSecretName,
+  type JsonValue,
+  listLabeledSecrets,
+  type Path,
+  SECRET_WORD,
+  type SourceSpan,
+} from '../../base/common/index.ts';
 
-const NAMES =
-  'passw(?:or)?d|passphrase|(?<![a-z])(?:pass|pwd)|secret(?:string)?|token|(?:api|access|private|secret)[_-]?key(?:_base)?';
-const PASSWORD_NAME = new RegExp(`(?:${NAMES})$`, 'i');
-/** A password in a URL, a connection string, a command or embedded JSON. */
-const EMBEDDED_PASSWORD = new RegExp(
-  String.raw`://[^\s/:@]*:[^\s/@$\{][^\s/@]*@|(?:${NAMES})(?:=["']?|": ?")[^\s"'$\{]`,
-  'i',
-);
 /** A switch, or a reference to a value that is stored elsewhere. */
-const HARMLESS_VALUE = /^(true|false|arn:.*|\{\{resolve:.*|\$\{[^}]*\}|)$/is;
+const HARMLESS_VALUE = /^(true|false|arn:.*|\{\{(resolve|changeSet):.*|\$\{[^}]*\}|)$/is;
 /** These members have the meaning of the name above or beside them. */
 const VALUE_HOLDER = /^(Default|AllowedValues|(Parameter)?Value|Fn::(Sub|If|Join|Base64))$/;
-const POSSIBLE_PASSWORD = new RegExp(`${NAMES}|Value|Default|@`, 'i');
+const POSSIBLE_PASSWORD = new RegExp(`${SECRET_WORD}|Value|Default|@`, 'i');
 
 /** A quick test of one line, which avoids a search of the whole template. */
 export function mayHoldPassword(line: string): boolean {
   return POSSIBLE_PASSWORD.test(line);
 }
 
-export function findPasswordPaths(
-  value: JsonValue,
-  path: Path = [],
-  isNamed = false,
-): readonly Path[] {
-  if (Array.isArray(value))
-    return value.flatMap((item, index) => findPasswordPaths(item, [...path, index], isNamed));
-  if (!isObject(value)) {
-    const text = String(value ?? '');
-    return (isNamed && !HARMLESS_VALUE.test(text)) || EMBEDDED_PASSWORD.test(text) ? [path] : [];
-  }
-  const label = value['Name'] ?? value['Key'] ?? value['ParameterKey'];
-  const isLabeled = isNamed || (typeof label === 'string' && PASSWORD_NAME.test(label));
-  return Object.entries(value).flatMap(([key, member]) =>
-    findPasswordPaths(
-      member,
-      [...path, key],
-      VALUE_HOLDER.test(key) ? isLabeled : PASSWORD_NAME.test(key),
-    ),
-  );
+/** A literal with a password. */
+export interface PasswordLiteral {
+  readonly path: Path;
+  /** The whole literal, or the passwords within a URL, a command or embedded JSON. */
+  readonly values: readonly string[];
+}
+
+export function findPasswordPaths(value: JsonValue): readonly Path[] {
+  return findPasswords(value).map(({ path }) => path);
+}
+
+export function findPasswords(data: JsonValue): readonly PasswordLiteral[] {
+  const found: PasswordLiteral[] = [];
+  const path: (string | number)[] = [];
+  const enter = (step: string | number, value: JsonValue, isNamed: boolean): void => {
+    path.push(step);
+    visit(value, isNamed);
+    path.pop();
+  };
+  const visit = (value: JsonValue, isNamed: boolean): void => {
+    if (Array.isArray(value)) {
+      for (const [at, item] of value.entries())
+        enter(at, item, isNamed || isPasswordOption(value[at - 1]));
+    } else if (isObject(value)) {
+      const label = value['Name'] ?? value['Key'] ?? value['ParameterKey'];
+      const isLabeled = isNamed || (typeof label === 'string' && isSecretName(label));
+      for (const [key, member] of Object.entries(value))
+        enter(key, member, VALUE_HOLDER.test(key) ? isLabeled : isSecretName(key));
+    } else {
+      const text = String(value ?? '');
+      const whole = isNamed && !HARMLESS_VALUE.test(text) ? [text] : [];
+      const values = [...whole, ...listLabeledSecrets(text)];
+      if (values.length > 0) found.push({ path: [...path], values });
+    }
+  };
+  visit(data, false);
+  return found;
+}
+
+function isPasswordOption(word: JsonValue | undefined): boolean {
+  return typeof word === 'string' && /^--[\w-]+$/.test(word) && isSecretName(word);
 }
 
 /** Whether a syntax error is in an unquoted secret. Without a parsed template, the nearby lines decide. */
@@ -48,7 +69,7 @@ export function isUnquotedSecret(text: string, { line, column, lineText }: Sourc
   const [, key = ''] =
     /([\w-]+)["']?: +\S*$/.exec(lineText.slice(Math.max(0, column - 200), column - 1)) ?? [];
   if (!/^[!*&@%`|>]\S*\s*($|[,}#])|^[!*&@%`|>]\S*,/.test(lineText.slice(column - 1))) return false;
-  if (!VALUE_HOLDER.test(key)) return PASSWORD_NAME.test(key);
+  if (!VALUE_HOLDER.test(key)) return isSecretName(key);
   const nearby = text.split('\n').slice(Math.max(0, line - 9), line + 8);
-  return new RegExp(`NoEcho|${NAMES}`, 'i').test(nearby.join());
+  return new RegExp(`NoEcho|${SECRET_WORD}`, 'i').test(nearby.join());
 }

@@ -3,6 +3,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
   type Path,
   type SourceSpan,
 } from '../../base/common/index.ts';
@@ -10,8 +11,6 @@ import { findPasswordPaths, mayHoldPassword } from './passwords.ts';
 
 type Locate = (path: Path) => SourceSpan;
 type Source = { readonly text: string; readonly locate: Locate };
-
-export const REDACTED = '****';
 
 /** Redacts source lines that contain a password or a NoEcho value (CloudFormation rule P17). */
 export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
@@ -22,7 +21,7 @@ export function redactSecretLines(locate: Locate, body: JsonObject): Locate {
     if (secretPaths.length === 0 && !mayHoldPassword(span.lineText)) return span;
     lines ??= new Set([...secretPaths, ...findPasswordPaths(body)].map((one) => locate(one).line));
     const { file, line, column } = span; // The end would reveal the length of the value.
-    return lines.has(line) ? { file, line, column, lineText: REDACTED } : span;
+    return lines.has(line) ? { file, line, column, lineText: MASK } : span;
   };
 }
 

@@ -3,6 +3,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
   type Path,
   type SourceSpan,
   UserError,
@@ -14,7 +15,7 @@ import { createLineIndex } from './lines.ts';
 import { findLookAlikes } from './look-alikes.ts';
 import { formatParseWarnings, type ParseWarning } from './parse-warnings.ts';
 import { isUnquotedSecret } from './passwords.ts';
-import { REDACTED, redactSecretLines } from './redact-lines.ts';
+import { redactSecretLines } from './redact-lines.ts';
 import { readYaml } from './yaml-document.ts';
 
 /** A parsed template with source locations. */
@@ -77,7 +78,7 @@ function readTemplate(text: string, file: string): Template {
     if (isUnquotedSecret(content, result.span)) {
       const { line, column } = result.span;
       const hint = 'The value starts with a special character. Put it in quotes.';
-      throw createSyntaxError(format, hint, { file, line, column, lineText: REDACTED });
+      throw createSyntaxError(format, hint, { file, line, column, lineText: MASK });
     }
     const isTruncated = format === 'json' && !content.trimEnd().endsWith('}');
     throw isTruncated

@@ -7,14 +7,10 @@ import {
   type JsonObject,
   type JsonValue,
   type LogicalId,
+  MASK,
 } from '../../../base/common/index.ts';
 import type { ResourceChange } from '../../../cloudformation/change-sets/index.ts';
-import {
-  findLateReferences,
-  findToken,
-  MASK,
-  type StackModel,
-} from '../../../input/language/index.ts';
+import { findLateReferences, findToken, type StackModel } from '../../../input/language/index.ts';
 import { resolveStackName, type StackTarget } from '../../targets/targets.ts';
 import {
   getTypeActions,

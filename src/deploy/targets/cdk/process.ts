@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
+import { maskOutput, mayNameSecret, selectLongValues } from '../../../base/common/index.ts';
 import {
   hasAbortSignal,
   onAbort,
@@ -28,8 +29,6 @@ const KEPT_CHARACTERS = 256_000;
 const CLOSE_WAIT_MS = 500;
 const KILL_WAIT_MS = 10_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-const SECRET_NAME = /SECRET|TOKEN|PASSW|CREDENTIAL|_KEY/i;
-const SECRET_LENGTH_MIN = 8;
 const IS_WINDOWS = process.platform === 'win32';
 
 /** Runs a shell command without input. Returns undefined if it succeeds. */
@@ -66,7 +65,9 @@ export async function runShellCommand(
   stopForwarding();
   throwIfAborted();
   if (reason === undefined) return undefined;
-  const lines = maskSecrets(stripVTControlCharacters(output), variables).split(/\r?\n/);
+  const lines = maskOutput(stripVTControlCharacters(output), listSecretValues(variables)).split(
+    /\r?\n/,
+  );
   return { reason, isTimeout, lines: lines.filter((line) => line.trim() !== '') };
 }
 
@@ -128,12 +129,10 @@ function killWindowsTree(child: ChildProcess): void {
   if (status !== 0) child.kill();
 }
 
-function maskSecrets(text: string, variables: NodeJS.ProcessEnv): string {
-  return Object.entries(variables).reduce(
-    (masked, [name, value = '']) =>
-      SECRET_NAME.test(name) && value.length >= SECRET_LENGTH_MIN
-        ? masked.replaceAll(value, '****')
-        : masked,
-    text,
+function listSecretValues(variables: NodeJS.ProcessEnv): readonly string[] {
+  // These two name the working directory, which a stack trace must show.
+  const { PWD, OLDPWD, ...others } = variables;
+  return selectLongValues(
+    Object.entries(others).flatMap(([name, value]) => (mayNameSecret(name) ? value : [])),
   );
 }

@@ -7,12 +7,12 @@ import {
   getAtPath,
   isObject,
   type JsonValue,
+  MASK,
   toArray,
 } from '../../../base/common/index.ts';
 import { expandExpressServices } from '../../../cloudformation/resources/index.ts';
 import {
   findToken,
-  MASK,
   type ResourceModel,
   replaceDynamicReferences,
 } from '../../../input/language/index.ts';

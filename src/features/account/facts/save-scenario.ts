@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { isTrue, REDACTED } from '../../../analysis/evidence/index.ts';
+import { isTrue } from '../../../analysis/evidence/index.ts';
 import {
   getAtPath,
   getMember,
@@ -8,6 +8,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
   toStringMap,
   UserError,
 } from '../../../base/common/index.ts';
@@ -99,7 +100,7 @@ function maskTemplate(text: JsonValue): JsonValue {
       const isList = /List/.test(String(getMember(declaration, 'Type')));
       return [
         name,
-        { Type: isList ? 'CommaDelimitedList' : 'String', NoEcho: true, Default: REDACTED },
+        { Type: isList ? 'CommaDelimitedList' : 'String', NoEcho: true, Default: MASK },
       ];
     },
   );

@@ -6,6 +6,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
   UserError,
 } from '../../../base/common/index.ts';
 import { readAll } from '../../../base/sdk/index.ts';
@@ -21,7 +22,6 @@ import {
   createPendingToken,
   hasPendingToken,
   isCustomType,
-  MASK,
   type ResourceModel,
   resolve,
 } from '../../../input/language/index.ts';

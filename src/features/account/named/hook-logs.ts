@@ -1,5 +1,4 @@
 import {
-  createSecretMask,
   type DescribeResponses,
   readObjects,
   readStringField,
@@ -58,12 +57,11 @@ const hookLogReader: Reader<HookLogId, JsonObject> = {
         !(period && firstEventTimestamp > period.endTime) &&
         (logStreamName.includes('/[') || logStreamName.includes(`/${name}[`)),
     );
-    const mask = createSecretMask([]);
     for (const { logStreamName = '' } of streams.slice(0, STREAMS_READ)) {
       const request = { logGroupName, logStreamName, limit: LOG_LINES, ...period };
       const events = (await readLastEvents(reader, request)).map(({ timestamp = 0, message }) => ({
         timestamp,
-        message: mask(message ?? ''),
+        message: message ?? '',
       }));
       if (events.length > 0) return { logStreamName, events };
     }

@@ -5,6 +5,7 @@ import {
   getMember,
   isObject,
   type JsonValue,
+  mayNameSecret,
   toArray,
   toObject,
 } from '../../../base/common/index.ts';
@@ -14,7 +15,6 @@ import {
   openDeployedTarget,
 } from '../../../deploy/targets/deployed-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { isSecretName } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 
 /** Only a user writes these. */
@@ -64,7 +64,7 @@ export function addHarmlessValues<Target extends StackTarget>(
       if (declared === undefined || String(getMember(declared, 'NoEcho')) === 'true') return false;
       const allowed = toArray(getMember(declared, 'AllowedValues')).map(String);
       if (allowed.length > 0) return allowed.includes(value);
-      const isNumber = getMember(declared, 'Type') === 'Number' && !isSecretName(name);
+      const isNumber = getMember(declared, 'Type') === 'Number' && !mayNameSecret(name);
       const isImage = images.includes(`{"Ref":"${name}"}`) || images.includes(`\${${name}}`);
       return isNumber || isImage || REFERENCE.test(value);
     },
@@ -109,6 +109,6 @@ function listTexts(value: JsonValue, isSecret = false): readonly Text[] {
     if ([...IMAGE_KEYS, ...UNUSED_KEYS, 'Ref', 'Fn::GetAtt'].includes(key)) return [];
     if (key === 'Name' && 'Value' in value) return [];
     const label = key === 'Value' && typeof name === 'string' ? name : key;
-    return listTexts(member, isSecret || key === 'Command' || isSecretName(label));
+    return listTexts(member, isSecret || key === 'Command' || mayNameSecret(label));
   });
 }

@@ -1,3 +1,4 @@
+import { maskOutput } from '../../../base/common/index.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
 import { type CommonOptions, createWorkspace, runDeploy } from '../../internal/index.ts';
 import { type ProofStep, START_PARAMETER, type TranslatedService } from '../index.ts';
@@ -55,11 +56,8 @@ function findEnvironment({ taskRole, loadBalancer }: TranslatedService) {
 const MIN_REDACTED_LENGTH = 6;
 
 export function redact(text: string, { container }: TranslatedService): string {
-  return container.environment.reduce(
-    (result, { value }) =>
-      typeof value === 'string' && value.length >= MIN_REDACTED_LENGTH
-        ? result.replaceAll(value, '****')
-        : result,
-    text,
+  const values = container.environment.flatMap(({ value }) =>
+    typeof value === 'string' && value.length >= MIN_REDACTED_LENGTH ? value : [],
   );
+  return maskOutput(text, values);
 }

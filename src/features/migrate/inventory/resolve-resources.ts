@@ -4,13 +4,13 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
 } from '../../../base/common/index.ts';
 import {
   compile,
   createPendingToken,
   findLateReferences,
   hasPendingToken,
-  MASK,
   resolve,
   type TemplateLookups,
 } from '../../../input/language/index.ts';

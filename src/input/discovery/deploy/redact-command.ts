@@ -1,6 +1,7 @@
 // Masks the parts of a deploy command's source line that can be secret.
 
-const MASK = '****';
+import { MASK } from '../../../base/common/index.ts';
+
 const PROGRAM = /\b(aws|sam|rain|docker) /;
 /** What precedes a command in a pipeline, a Makefile or a package script. */
 const PREFIX = /^[\s@-]*((run|script|command|"[\w:-]+"): *)?["']?/;

@@ -7,6 +7,7 @@ import {
   type JsonObject,
   type JsonValue,
   mapTexts,
+  mayNameSecret,
   type Path,
   replacePipelineTokens,
   type SourceSpan,
@@ -17,7 +18,6 @@ import {
 import { noteSecrets } from '../../../base/host/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import { parseTemplate } from '../../template/index.ts';
-import { isSecretName } from '../app-hints.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
 import { readOrMark } from '../unread.ts';
 import type { TaskDefinitionUse } from './model.ts';
@@ -175,7 +175,7 @@ function findPaths(
 function listSecretValues(containers: readonly JsonObject[]): readonly string[] {
   return containers
     .flatMap(({ environment }) => filterObjects(environment))
-    .flatMap(({ name, value }) => (isSecretName(String(name)) && asText(value)) || [])
+    .flatMap(({ name, value }) => (mayNameSecret(String(name)) && asText(value)) || [])
     .filter((value) => value.length >= 8);
 }
 

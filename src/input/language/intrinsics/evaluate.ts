@@ -4,12 +4,13 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  MASK,
   setMember,
 } from '../../../base/common/index.ts';
 import { toTemplateError, toUnsupportedError } from '../errors.ts';
 import { descend, flattenPath, type LinkedPath } from '../linked-path.ts';
 import { formatSelectIndexError, MESSAGES } from '../messages.ts';
-import { findToken, MASK } from '../parameters/no-echo.ts';
+import { findToken } from '../parameters/no-echo.ts';
 import { isDeferred, type Scope } from '../scope.ts';
 import { evaluateSub } from './evaluate-sub.ts';
 import {

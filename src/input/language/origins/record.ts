@@ -5,6 +5,7 @@ import {
   getOwnMember,
   indexOrigins,
   isObject,
+  MASK,
   type Origin,
   type Origins,
   type Path,
@@ -16,7 +17,6 @@ import {
 import type { InputUse } from '../compile-types.ts';
 import { flattenPath } from '../linked-path.ts';
 import type { InputRead, StackModel, StackOrigins } from '../model.ts';
-import { MASK } from '../parameters/no-echo.ts';
 import type { Scope } from '../scope.ts';
 import { findReferencedConditions } from '../sections/conditions.ts';
 import { createModelPathMapper } from '../source-path.ts';

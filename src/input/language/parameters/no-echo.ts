@@ -3,11 +3,9 @@ import {
   type JsonObject,
   type JsonValue,
   keepAttachment,
+  MASK,
   setMember,
 } from '../../../base/common/index.ts';
-
-/** The display value of a NoEcho parameter (CloudFormation rule P17). */
-export const MASK = '****';
 
 const PREFIX = '{{resolve:noecho:';
 const SUFFIX = '}}';

@@ -1,4 +1,4 @@
-import { appendChoices } from '../../../base/common/index.ts';
+import { appendChoices, MASK } from '../../../base/common/index.ts';
 import { toTemplateError } from '../errors.ts';
 import {
   assumeSsmValue,
@@ -7,7 +7,6 @@ import {
 } from '../placeholders/generate.ts';
 import { assumeSsmParameter, isPublicParameter } from './assumed-ssm.ts';
 import type { ParameterDeclaration } from './declarations.ts';
-import { MASK } from './no-echo.ts';
 
 /** The default qualifier of `cdk bootstrap`. */
 const DEFAULT_QUALIFIER = 'hnb659fds';

@@ -2,6 +2,7 @@ import {
   assertDefined,
   formatChoices,
   isImageMetadataParameter,
+  MASK,
   UserError,
 } from '../../../base/common/index.ts';
 import { runValidation, tryOrCollect } from '../collect-errors.ts';
@@ -18,7 +19,7 @@ import {
 } from '../placeholders/generate.ts';
 import { findConstraintViolation, isInvalidNumber } from './constraints.ts';
 import type { ParameterDeclaration } from './declarations.ts';
-import { appendDigest, createNoEchoTokens, findToken, MASK } from './no-echo.ts';
+import { appendDigest, createNoEchoTokens, findToken } from './no-echo.ts';
 import { compileAllowedPattern } from './pattern.ts';
 import { resolveSsmParameter } from './ssm-parameters.ts';
 import { isAwsType, splitListValue } from './types.ts';

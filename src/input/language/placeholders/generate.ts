@@ -1,10 +1,9 @@
-import { extractName, type Path } from '../../../base/common/index.ts';
+import { extractName, MASK, type Path } from '../../../base/common/index.ts';
 import type { CompileReport, GeneratedPlaceholder } from '../compile-types.ts';
 import { descend, flattenPath } from '../linked-path.ts';
 import { assumeSsmParameter } from '../parameters/assumed-ssm.ts';
 import { findConstraintViolation } from '../parameters/constraints.ts';
 import type { ParameterDeclaration } from '../parameters/declarations.ts';
-import { MASK } from '../parameters/no-echo.ts';
 import type { ParameterUses } from '../parameters/references.ts';
 import { listComparedValues, listUsageAlternatives } from './alternatives.ts';
 import { generateCandidates } from './candidates.ts';

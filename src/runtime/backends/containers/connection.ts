@@ -34,6 +34,7 @@ import {
 } from '../../world/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { configureTask, type TaskConfiguration } from './configure-task.ts';
+import { noteContainerSecrets } from './saved-output.ts';
 import { createValueSource } from './values.ts';
 
 type Effect = Parameters<ContainerStepContext['request']>[0];
@@ -50,6 +51,7 @@ export function createDriverContext({
   known,
   progress,
 }: ConnectOptions): DriverContext {
+  noteContainerSecrets(world, known);
   return {
     home: toStateIdentity(world, stateDir),
     values: createValueSource([world, ...worlds], known),

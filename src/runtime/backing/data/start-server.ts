@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { maskOutput } from '../../../base/common/index.ts';
 import {
   AUTHORITY_HASH_NAME,
   type BackingContainer,
@@ -104,7 +105,7 @@ ${script}`;
   const [reason = ''] = (line ?? `exit code ${exitCode}`).split(/ (?:at or )?near /);
   const { password } = credentials;
   throw new BackingError(
-    `${image} did not start: ${password ? reason.replaceAll(password, '****') : reason}`,
+    `${image} did not start: ${maskOutput(reason, password ? [password] : [])}`,
   );
 }
 

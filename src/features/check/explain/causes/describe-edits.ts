@@ -6,6 +6,7 @@ import {
   isObject,
   type JsonValue,
   jsonEquals,
+  mayHoldSecret,
   type Path,
   toPointer,
   UserError,
@@ -42,8 +43,7 @@ export interface Difference {
   readonly value: JsonValue | undefined;
 }
 
-const CREDENTIAL =
-  /pass|pwd|secret|token|credential|auth|(?<!parameter)key\b|:\/\/\S+:\S+@|[\w+]{32}/i;
+const RANDOM_TEXT = /[\w+]{32}/;
 const MASKED_CHANGE = /^[-+].*\*{4}/m;
 
 /**
@@ -129,7 +129,11 @@ function mayShowSecret(
       : [],
   );
   const shown = [excerpt, ...names].join('\n');
-  return CREDENTIAL.test(shown) || secrets.some((secret) => shown.includes(secret));
+  return (
+    mayHoldSecret(shown) ||
+    RANDOM_TEXT.test(shown) ||
+    secrets.some((secret) => shown.includes(secret))
+  );
 }
 
 /** Without a parsed template, a default cannot be traced to its parameter. */

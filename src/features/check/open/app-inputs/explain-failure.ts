@@ -1,14 +1,10 @@
 // Reports a CDK app that no attempt could synthesize, and asks once for all that it misses.
 
-import { UserError } from '../../../../base/common/index.ts';
+import { mayNameSecret, UserError } from '../../../../base/common/index.ts';
 import { relative } from '../../../../base/host/index.ts';
 import { appendOutput } from '../../../../deploy/targets/cdk/failure.ts';
 import { suggestCredentials } from '../../../../deploy/targets/cdk/missing-input.ts';
-import {
-  formatAppSettings,
-  isSecretName,
-  isSelectorName,
-} from '../../../../input/discovery/index.ts';
+import { formatAppSettings, isSelectorName } from '../../../../input/discovery/index.ts';
 import type { AppRun, Failure } from './app-run.ts';
 import { explainWithheld, isCutOff, suggestAccess, WithheldError } from './aws-access.ts';
 import { canSupply, listNamed, mentions, removeRepeats } from './find-suspects.ts';
@@ -45,7 +41,7 @@ export function explainFailure(app: AppRun, failures: readonly [Failure, ...Fail
   const { error, evidence } = own;
   const { examples = [], values } = last.supplied;
   const missing = isBeyondInput(own) ? [] : listMissing(last, listProven(failures));
-  const secrets = missing.filter(({ name }) => isSecretName(name));
+  const secrets = missing.filter(({ name }) => mayNameSecret(name));
   const open = missing.filter((input) => !secrets.includes(input));
   const known = values.filter(
     (one) =>

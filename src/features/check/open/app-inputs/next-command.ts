@@ -2,11 +2,11 @@
 
 import {
   formatCommandLine,
+  mayNameSecret,
   quoteShellWord,
   selectForShell,
 } from '../../../../base/common/index.ts';
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
-import { isSecretName } from '../../../../input/discovery/index.ts';
 import { canSupply } from './find-suspects.ts';
 import { type AppInput, BLANK, formatAssignment, type SuppliedValue } from './supplied.ts';
 
@@ -81,7 +81,7 @@ function formatArgument(
 }
 
 function isPlain(name: string, value: string): boolean {
-  return !isSecretName(name) && PLAIN_VALUE.test(value);
+  return !mayNameSecret(name) && PLAIN_VALUE.test(value);
 }
 
 function listContext({ context = {} }: CheckRequest): string[] {

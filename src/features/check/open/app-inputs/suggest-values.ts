@@ -1,6 +1,6 @@
 // Lists the values to try for an input of a CDK app.
 
-import type { Environment } from '../../../../base/common/index.ts';
+import { type Environment, isSecretName } from '../../../../base/common/index.ts';
 import {
   type AppHints,
   isSelectorName,
@@ -71,8 +71,7 @@ export function listStandIns(name: string, env: Environment): readonly string[] 
   if (/(dir|directory|folder|(?<!health\w*|base|url)path)$/i.test(camel))
     return ['dist/placeholder'];
   // Apps often require a minimum length.
-  if (/(password|secret|token|apikey|secretkey)$/i.test(camel))
-    return [`Placeholder1${'0'.repeat(28)}`, '{}'];
+  if (isSecretName(camel)) return [`Placeholder1${'0'.repeat(28)}`, '{}'];
   const usage = {
     name: camel.replace(/efsId$/i, 'FileSystemId'),
     selections: [],

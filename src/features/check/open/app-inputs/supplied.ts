@@ -1,8 +1,8 @@
 // The values that `check` gives a CDK app in addition to those of the user.
 
-import { quoteShellWord } from '../../../../base/common/index.ts';
+import { mayNameSecret, quoteShellWord } from '../../../../base/common/index.ts';
 import { existsSync, realpathSync, relative, resolve } from '../../../../base/host/index.ts';
-import { isSecretName, type Suggestion } from '../../../../input/discovery/index.ts';
+import type { Suggestion } from '../../../../input/discovery/index.ts';
 
 export interface AppInput {
   readonly kind: 'context' | 'variable';
@@ -55,7 +55,7 @@ export function formatAssignment({ kind, name }: AppInput, value: string): strin
 
 /** Whether a value can be a secret, by its name, its source or because it holds a password. */
 export function isHidden({ name, value, isStandIn, isSourced = false }: SuppliedValue): boolean {
-  return isSourced || (!isStandIn && (isSecretName(name) || /:\/\/.*@/.test(value)));
+  return isSourced || (!isStandIn && (mayNameSecret(name) || /:\/\/.*@/.test(value)));
 }
 
 export function formatValue(input: SuppliedValue): string {

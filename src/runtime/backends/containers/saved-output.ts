@@ -1,0 +1,42 @@
+// Masks the output of containers in the copy of a world that is saved. The running command diagnoses the true text.
+
+import {
+  isDistinctive,
+  type JsonObject,
+  type JsonValue,
+  mapStrings,
+  maskOutput,
+  parseObject,
+} from '../../../base/common/index.ts';
+import type { World } from '../../world/index.ts';
+import type { SensitiveValues } from '../sensitive-values.ts';
+
+/** The fields of tasks that have or quote a container's output. */
+const OUTPUT_FIELD = /^(logTail|healthOutput|onlyHere|localProblem)$/;
+const EVENT_FIELD = /^(errors|text|hint)$/;
+
+const secretsOfWorlds = new WeakMap<World, SensitiveValues>();
+
+/** Notes the secrets that the containers of a world get, and can therefore print. */
+export function noteContainerSecrets(world: World, known: SensitiveValues): void {
+  secretsOfWorlds.set(world, known);
+}
+
+/** @param data - The world, or records of its operations */
+export function maskSavedOutput<Data extends object>(data: Data, world: World): Data {
+  if (world.kind === 'simulation') return data;
+  const values = listSecretValues(world);
+  const text = JSON.stringify(data, function (this: JsonObject, key, value: JsonValue) {
+    const isOutput = (this['type'] === 'only-here' ? EVENT_FIELD : OUTPUT_FIELD).test(key);
+    return isOutput ? mapStrings(value, (line) => maskOutput(line, values)) : value;
+  });
+  return JSON.parse(text);
+}
+
+function listSecretValues(world: World): readonly string[] {
+  const { hidden = {}, secrets = {} } = secretsOfWorlds.get(world) ?? {};
+  return [...Object.values(hidden), ...Object.values(secrets)]
+    .flatMap((value) => [value, ...Object.values(parseObject(value) ?? {})])
+    .flatMap((value) => (typeof value === 'string' ? value.split('\n') : []))
+    .filter(isDistinctive);
+}
