@@ -6,10 +6,10 @@ import {
   renderTreeFrame,
   sanitizeText,
 } from '../output/render/index.ts';
-import { EXIT_INTERRUPTED } from './exit-codes.ts';
 import type { RunFlags } from './flags.ts';
 import { localizeCommands } from './invocation.ts';
 import { createLiveTree, type LiveTree } from './live-tree.ts';
+import { createSignalHandlers, type SignalPolicy } from './signals.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
 
 type RecordedEvents = Parameters<NonNullable<Progress['recorded']>>[0];
@@ -23,12 +23,19 @@ export interface ProgressDisplay {
 type ProgressMode = 'tree' | 'events' | 'errors' | 'none';
 type ProgressFlags = Pick<RunFlags, 'progress' | 'output' | 'quiet'>;
 
-export function createProgressDisplay(terminal: Terminal, flags: ProgressFlags): ProgressDisplay {
+export function createProgressDisplay(
+  terminal: Terminal,
+  flags: ProgressFlags,
+  policy: SignalPolicy,
+): ProgressDisplay {
   const mode = selectProgressMode(flags, terminal);
   const tree = mode === 'tree' ? createLiveTree(terminal) : undefined;
   const printLine = (text: string) => printAbove(tree, terminal, `${text}\n`);
   const events = createEventPrinter(mode, flags, terminal);
-  const signals = createSignalHandlers(terminal, printLine, tree);
+  const signals = createSignalHandlers(terminal, printLine, () => tree?.end(), {
+    ...policy,
+    hidesCursor: tree !== undefined,
+  });
 
   return {
     progress: {
@@ -54,7 +61,7 @@ export function createProgressDisplay(terminal: Terminal, flags: ProgressFlags):
       interruptible: signals.interruptible,
     },
     end() {
-      signals.remove();
+      signals.end();
       tree?.end();
     },
   };
@@ -95,47 +102,5 @@ function createEventPrinter(
       const line = formatEventLine(event, { sinceMs, color, namesStacks });
       if (line !== undefined) stderr.write(`${line}\n`);
     }
-  };
-}
-
-/** The first Ctrl-C stops the run gracefully. The second exits immediately. */
-function createSignalHandlers(
-  terminal: Terminal,
-  printLine: (text: string) => void,
-  tree: LiveTree | undefined,
-) {
-  let interrupt: (() => void) | undefined;
-  let interruptAction = '';
-  let isInterrupted = false;
-  const removals: (() => void)[] = [];
-  const exit = (code: number) => {
-    tree?.end();
-    terminal.exit(code);
-  };
-  const onInterrupt = () => {
-    if (isInterrupted || interrupt === undefined) return exit(EXIT_INTERRUPTED);
-    isInterrupted = true;
-    printLine(`Interrupted: ${interruptAction}. Press Ctrl-C again to exit immediately.`);
-    interrupt();
-  };
-  return {
-    interruptible(handler: () => void, action: string): void {
-      interrupt = handler;
-      interruptAction = action;
-      isInterrupted = false;
-      if (removals.length > 0) return;
-      removals.push(terminal.onSignal('SIGINT', onInterrupt));
-      // A handler runs only between steps, whereas the default action ends even a busy process. One
-      // is needed only to restore the cursor, and in process 1, which has no default action.
-      if (tree === undefined && process.pid !== 1) return;
-      removals.push(
-        // Shell convention: 128 plus the signal number.
-        terminal.onSignal('SIGTERM', () => exit(143)),
-        terminal.onSignal('SIGHUP', () => exit(129)),
-      );
-    },
-    remove(): void {
-      for (const removal of removals.splice(0)) removal();
-    },
   };
 }

@@ -46,10 +46,13 @@ import {
   toValidateRequest,
 } from './requests.ts';
 import { toServiceExplainRequest } from './service-request.ts';
+import type { SignalPolicy } from './signals.ts';
 import type { Terminal } from './terminal.ts';
 import { toTypedOptions } from './typed-options.ts';
 
-type DisplayFlags = OutputFlags & Pick<RunFlags, 'progress' | 'report'>;
+type DisplayFlags = OutputFlags &
+  Pick<RunFlags, 'progress' | 'report'> &
+  Partial<Pick<DeployFlags, 'runtime' | 'ephemeral' | 'base' | 'watch'>>;
 
 export async function runDeploy(args: readonly string[], flags: DeployFlags, context: CliContext) {
   const typed = toTypedOptions(flags);
@@ -254,7 +257,11 @@ export async function runStacks(
 ): Promise<void> {
   const reports = openReports(flags, context.terminal);
   const app = await context.loadApp();
-  const display = createProgressDisplay(context.terminal, flags);
+  const display = createProgressDisplay(
+    context.terminal,
+    flags,
+    selectSignalPolicy(context.argv, flags),
+  );
   try {
     const outcome = await call(app, display.progress);
     display.end();
@@ -262,6 +269,15 @@ export async function runStacks(
   } finally {
     display.end();
   }
+}
+
+function selectSignalPolicy(
+  [command]: readonly string[],
+  { runtime, ephemeral, base, watch }: DisplayFlags,
+): SignalPolicy {
+  const isCheck = command === 'check';
+  const isThrowaway = isCheck || Boolean(ephemeral ?? base ?? watch);
+  return { removesContainers: isThrowaway && runtime !== 'simulation', cancelsAllSteps: isCheck };
 }
 
 async function readInput(target: string, terminal: Terminal) {

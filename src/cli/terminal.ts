@@ -68,7 +68,8 @@ export function createProcessTerminal(): Terminal {
 function wrapStream(stream: NodeJS.WriteStream): TerminalStream {
   let isClosed = false;
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
+    // A terminal that has hung up gives EIO.
+    if (error.code !== 'EPIPE' && !(error.code === 'EIO' && stream.isTTY)) throw error;
     isClosed = true;
   });
   return {

@@ -10,4 +10,5 @@ export type { Journal } from './journal.ts';
 export type { LockHolder, LockRequest, Unlock } from './lock.ts';
 export { createMemoryStore, forkMemoryStore } from './memory-store.ts';
 export type { ObjectHead, ObjectStore, StoredObject } from './object-store.ts';
+export { findRunStatus, getRunPrefix, removeAbandonedDirectories } from './run-directories.ts';
 export type { Store, WorldName } from './store.ts';

@@ -3,6 +3,7 @@ import { toEnvironmentKey } from '../../base/common/index.ts';
 import { findStack, listStackTree } from '../../cloudformation/engine/index.ts';
 import { buildFailedCheck, buildInterruptedCheck } from '../../output/result/index.ts';
 import { requireBackend } from '../../runtime/backends/backends.ts';
+import { createImageHolders } from '../../runtime/backends/image-holders.ts';
 import type { RuntimeKind } from '../../runtime/world/index.ts';
 import { attributeFailure, type FailedBuild } from '../checks/build-failures.ts';
 import { describeFailedBuild } from '../checks/build-findings.ts';
@@ -64,8 +65,18 @@ export async function buildImages(
   const registry =
     request.registry ??
     targets.map((target) => resolveSettings(context, target).containers?.registry).find(Boolean);
+  const holders = createImageHolders(tx.workspace.stateDir, tx.worlds);
+  const named = builds.map((one) => ({
+    ...one,
+    subject: `${one.owner.stackName} ${one.logicalId}`,
+  }));
   const results = await runner.runCancelable('canceling the image builds', async (signal) =>
-    server?.build?.(builds, { signal, registry, ...(request.note && { note: request.note }) }),
+    server?.build?.(named, {
+      holders,
+      signal,
+      registry,
+      ...(request.note && { note: request.note }),
+    }),
   );
   const built: BuiltImage[] = [];
   const failed: FailedBuild[] = [];

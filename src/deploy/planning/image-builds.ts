@@ -14,7 +14,7 @@ import type { LinkedTarget } from './parameter-sources.ts';
 import { type DeployContext, type DeployPlan, listPlannedTree } from './plan-stacks.ts';
 
 /** A build, and the first task definition that uses its image. */
-export interface PlannedBuild extends NamedBuild {
+export interface PlannedBuild extends Omit<NamedBuild, 'subject'> {
   /** The template of the task definition, and the name of its root stack. */
   readonly owner: Pick<StackTarget, 'template' | 'stackName'>;
   readonly logicalId: string;
@@ -58,7 +58,10 @@ export function listImageBuilds(
   const usesProject =
     context.request.runtime !== 'auto' && all.some(({ target }) => target.projectBuilds);
   if (assets.size === 0 && Object.keys(directories).length === 0 && !usesProject) return [];
-  const findSource = (reference: string, platform: string): NamedBuild | undefined => {
+  const findSource = (
+    reference: string,
+    platform: string,
+  ): Omit<NamedBuild, 'subject'> | undefined => {
     const directory = Object.hasOwn(directories, reference) ? directories[reference] : undefined;
     if (directory !== undefined) {
       const source = { directory, dockerFile: 'Dockerfile', buildArgs: {}, platform };

@@ -7,6 +7,7 @@ import {
   UserError,
 } from '../../base/common/index.ts';
 import { createRandomId, join } from '../../base/host/index.ts';
+import { getRunPrefix } from '../../base/store/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { renameTemporaryPaths } from '../../deploy/documents/temporary-paths.ts';
 import type { Outcome, Progress, ResolvedDeploy } from '../../deploy/requests/index.ts';
@@ -23,6 +24,7 @@ import { openApp } from '../../deploy/targets/open-app.ts';
 import { readScenario, resolveStackName, type Targets } from '../../deploy/targets/targets.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import { formatCluster } from '../../runtime/backends/cluster-options.ts';
+import { holdBuiltImages } from '../../runtime/backends/image-holders.ts';
 import { listNames } from './deploy-base.ts';
 import { type Deploy, type OpenedInputs, updateBase, updateEachStack } from './update-base.ts';
 
@@ -52,13 +54,15 @@ export async function withThrowawayAccount<T>(
   action: (workspace: Workspace) => Promise<T>,
 ): Promise<T> {
   // The directory is only created for certificates and for the assembly of a base.
-  const stateDir = join(tmpdir(), `overcast-cfn-${createRandomId()}`);
+  const stateDir = join(tmpdir(), getRunPrefix() + createRandomId().slice(-12));
   const workspace = createWorkspace({ clock, backends, stateDir });
+  const release = holdBuiltImages(stateDir);
   try {
     return await action(workspace);
   } catch (error) {
     throw isWriteError(error, stateDir) ? createTemporaryDirectoryError(error) : error;
   } finally {
+    release();
     await discardWorkspace(workspace, progress);
   }
 }

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { createTemporaryDirectory, forgetInputs } from '../../base/common/index.ts';
 import { allowDirectory, hasAbortSignal } from '../../base/host/index.ts';
+import { getRunPrefix } from '../../base/store/index.ts';
 
 /** Process 1 has no default action, so these signals do not end it. */
 const SIGNALS = process.pid === 1 ? [] : (['SIGINT', 'SIGTERM', 'SIGHUP'] as const);
@@ -12,7 +13,7 @@ const directories = new Map<string, { readonly handlesSignals: boolean }>();
 export async function withTemporaryDirectory<T>(
   action: (directory: string) => Promise<T>,
 ): Promise<T> {
-  const directory = createTemporaryDirectory('overcast-cfn-');
+  const directory = createTemporaryDirectory(getRunPrefix());
   directories.set(directory, { handlesSignals: !hasAbortSignal() });
   updateListeners();
   try {

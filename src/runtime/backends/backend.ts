@@ -5,7 +5,7 @@ import type { Store } from '../../base/store/index.ts';
 import type { CompiledTemplate } from '../../input/language/index.ts';
 import type { ClusterLocation } from '../../output/result/index.ts';
 import type { CommandStreams } from '../containers/index.ts';
-import type { BuildResult, ImageBuild } from '../docker/index.ts';
+import type { BuildResult, ImageBuild, ImageHolders } from '../docker/index.ts';
 import type { Inbox } from '../loop/inbox.ts';
 import type { Controller } from '../loop/loop.ts';
 import type { RuntimeKind, World } from '../world/index.ts';
@@ -106,9 +106,12 @@ export type Availability =
 export interface NamedBuild extends ImageBuild {
   /** For messages. */
   readonly name: string;
+  /** What the image is for. It stays the same when the image's name or content changes. */
+  readonly subject: string;
 }
 
 export interface BuildOptions extends Pick<Progress, 'note'> {
+  readonly holders: ImageHolders;
   readonly signal: AbortSignal;
   /** The repository prefix, for a server that pulls what this machine builds. */
   readonly registry?: string | undefined;

@@ -1,6 +1,12 @@
 /** The engine that runs tasks as Docker containers. Only `connectToDaemon` loads the Docker client. */
 export { createBackingHost } from './backing/host.ts';
-export { type BuildResult, buildImage, type ImageBuild, toBuildTag } from './build/build-image.ts';
+export {
+  type BuildResult,
+  buildImage,
+  digestBuildInputs,
+  type ImageBuild,
+} from './build/build-image.ts';
+export { type BuildTag, type ImageHolders, removeOldBuilds, toSeries } from './build/build-tags.ts';
 export { isTransientPushError, pushImage } from './build/push-image.ts';
 export { runAttached } from './client/attach.ts';
 export { inspectContainer } from './client/containers.ts';
@@ -17,6 +23,7 @@ export { checkDockerAvailability } from './client/probe.ts';
 export type { DockerContext, JournalEntry } from './context.ts';
 export { createDockerDriver } from './driver.ts';
 export {
+  findAbandonedObjects,
   findOrphans,
   type OrphanedContainer,
   removeOrphans,

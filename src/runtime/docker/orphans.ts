@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { type TaskId, UserError } from '../../base/common/index.ts';
+import { findRunStatus } from '../../base/store/index.ts';
 import { LABEL, type Labels, type StateIdentity } from '../containers/index.ts';
 import { type BackingObject, listBackingObjects, removeBackingObjects } from './backing/objects.ts';
 import { listContainers } from './client/containers.ts';
@@ -23,12 +24,31 @@ export interface OrphanedContainer {
 
 /**
  * Finds containers whose task is unknown to the current state directory, and the containers, volumes
- * and networks of deleted state directories on this machine. Ignores the objects of other existing
- * directories, of other machines or containers that share the daemon, and of other tools.
+ * and networks of deleted state directories and killed checks on this machine. Ignores the objects of
+ * running checks, of other existing directories,
+ * of other machines or containers that share the daemon, and of other tools.
  */
 export async function findOrphans(
   daemon: DockerDaemon,
   known: KnownContainers,
+): Promise<readonly OrphanedContainer[]> {
+  return findObjects(daemon, (labels) => explainOrphan(labels, known));
+}
+
+/** Finds what the throwaway accounts of killed commands on this machine have left. */
+export function findAbandonedObjects(daemon: DockerDaemon): Promise<readonly OrphanedContainer[]> {
+  return findObjects(daemon, explainAbandoned);
+}
+
+function explainAbandoned(labels: Labels): string | undefined {
+  return findRunStatus(labels[LABEL.folder] ?? '') === 'ended'
+    ? 'the command that created it has ended'
+    : undefined;
+}
+
+async function findObjects(
+  daemon: DockerDaemon,
+  explain: (labels: Labels) => string | undefined,
 ): Promise<readonly OrphanedContainer[]> {
   const [containers, backing] = await Promise.all([
     listContainers(daemon),
@@ -36,7 +56,7 @@ export async function findOrphans(
   ]);
   return [...containers, ...backing.filter(({ type }) => type !== 'container')].flatMap(
     (object) => {
-      const why = explainOrphan(object.labels, known);
+      const why = explain(object.labels);
       return why === undefined
         ? []
         : [{ name: object.name, why, ...('type' in object && { type: object.type }) }];
@@ -47,6 +67,8 @@ export async function findOrphans(
 function explainOrphan(labels: Labels, known: KnownContainers): string | undefined {
   const { home, tasks } = known;
   const folder = labels[LABEL.folder] ?? '';
+  // A throwaway account has no directory while it runs.
+  if (findRunStatus(folder) !== undefined) return explainAbandoned(labels);
   if (home !== undefined && labels[LABEL.home] === home.id) {
     // Every command that changes a stack removes the backing containers that are no longer needed.
     const isKnown = LABEL.backing in labels || tasks.has(labels[LABEL.task] as TaskId);

@@ -1,11 +1,15 @@
 import {
   type BuildResult,
+  type BuildTag,
   buildImage,
   connectToDaemon,
   createDaemonUnavailableError,
   type DockerDaemon,
+  digestBuildInputs,
   isDaemonUnusable,
-  toBuildTag,
+  parseDaemonError,
+  removeOldBuilds,
+  toSeries,
 } from '../../docker/index.ts';
 import type { BuildOptions, NamedBuild } from '../backend.ts';
 
@@ -21,13 +25,16 @@ export async function buildImages(
   const daemon = await connectToDaemon(process.env);
   const results = new Map<string, BuildResult>();
   const started = new Map<string, Promise<BuildResult>>(); // Environments can share an asset.
+  const { holders, note, signal } = options;
+  const builtAtMs = Date.now();
   const remaining = builds.values();
   const work = async (): Promise<void> => {
     for (const build of remaining) {
-      if (options.signal.aborted) return;
-      const tag = toBuildTag(build);
-      const pending = started.get(tag) ?? buildWithProgress(daemon, build, options);
-      started.set(tag, pending);
+      if (signal.aborted) return;
+      const inputs = digestBuildInputs(build);
+      const tag = { inputs, series: toSeries(build.subject), builtAtMs, holder: holders.own };
+      const pending = started.get(inputs) ?? buildWithProgress(daemon, build, tag, options);
+      started.set(inputs, pending);
       results.set(build.reference, await pending);
     }
   };
@@ -36,12 +43,17 @@ export async function buildImages(
   } catch (error) {
     throw isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error;
   }
+  if (!signal.aborted)
+    await removeOldBuilds(daemon, holders, builtAtMs).catch((error: unknown) =>
+      note?.(`Earlier builds were not removed: ${parseDaemonError(error).message}`),
+    );
   return results;
 }
 
 async function buildWithProgress(
   daemon: DockerDaemon,
   build: NamedBuild,
+  tag: BuildTag,
   { note, signal }: BuildOptions,
 ): Promise<BuildResult> {
   const startMs = performance.now();
@@ -53,6 +65,7 @@ async function buildWithProgress(
   );
   try {
     const result = await buildImage(daemon, build, {
+      tag,
       env: process.env,
       signal,
       onStart(withheld) {

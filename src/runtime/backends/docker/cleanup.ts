@@ -1,16 +1,21 @@
 import { resolve } from 'node:path';
+import { removeAbandonedDirectories } from '../../../base/store/index.ts';
 import {
   connectToDaemon,
   createDaemonUnavailableError,
+  type DockerDaemon,
+  findAbandonedObjects,
   findOrphans,
   isDaemonUnusable,
   type OrphanedContainer,
+  parseDaemonError,
   removeOrphans,
   removeOwnedObjects,
 } from '../../docker/index.ts';
 import type { World } from '../../world/index.ts';
 import type { CleanupOptions } from '../backend.ts';
 import { listContainerTasks, toStateIdentity } from '../containers/connection.ts';
+import type { Progress } from '../progress.ts';
 
 export async function removeWorldObjects(world: World): Promise<void> {
   const daemon = await connectToDaemon(process.env);
@@ -18,6 +23,22 @@ export async function removeWorldObjects(world: World): Promise<void> {
     await removeOwnedObjects(daemon, toStateIdentity(world, '').id);
   } catch (error) {
     throw isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error;
+  }
+}
+
+/** Removes what killed checks have left. A leftover that cannot be removed must not fail this command. */
+export async function removeAbandonedRuns(
+  daemon: DockerDaemon,
+  { note }: Pick<Progress, 'note'>,
+): Promise<void> {
+  try {
+    const abandoned = await findAbandonedObjects(daemon);
+    if (abandoned.length > 0)
+      note?.('Removing the containers, volumes and networks of a killed run');
+    await removeOrphans(daemon, abandoned);
+    removeAbandonedDirectories();
+  } catch (error) {
+    note?.(`What a killed run left was not removed: ${parseDaemonError(error).message}`);
   }
 }
 

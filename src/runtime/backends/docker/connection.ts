@@ -11,6 +11,7 @@ import {
 } from '../../docker/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { createDriverContext, resumeWorld } from '../containers/connection.ts';
+import { removeAbandonedRuns } from './cleanup.ts';
 import { createPullReporter } from './pull-progress.ts';
 
 export async function openDocker(options: ConnectOptions): Promise<RuntimeConnection> {
@@ -24,6 +25,7 @@ export async function openDocker(options: ConnectOptions): Promise<RuntimeConnec
   const { home, values } = context;
   const journaled = readJournaledContainers(options);
   try {
+    await removeAbandonedRuns(daemon, options.progress);
     const driver = await createDockerDriver(context, (host) =>
       createBackingServices({ ...options, home, values, host }),
     );

@@ -9,6 +9,7 @@ import {
 import { loadInstructionParser } from '../../../input/images/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
+import { BUILD_REPOSITORY, type BuildTag, formatBuildTag, reuseBuild } from './build-tags.ts';
 import { type BuildSource, runBuild, toBuildArguments } from './command.ts';
 import { type BuildFailure, parseBuildFailure, parseBuildStep } from './failure.ts';
 import { withholdCredentials } from './withhold-credentials.ts';
@@ -26,6 +27,7 @@ export type BuildResult =
   | { readonly failure: BuildFailure; readonly lineText: string };
 
 interface BuildOptions {
+  readonly tag: BuildTag;
   readonly env: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
   /** @param withheld - The inputs that the build does not get, because they hold AWS credentials */
@@ -33,27 +35,22 @@ interface BuildOptions {
   onStep(instruction: string): void;
 }
 
-/** Images get names of our own, so that a build never replaces one of the user's tags. */
-const REPOSITORY = 'overcast-cfn-build';
-
-export function toBuildTag({ hash, directory, ...source }: ImageBuild): string {
+export function digestBuildInputs({ hash, directory, ...source }: ImageBuild): string {
   const content = hash ?? [source.reference, resolve(directory)];
   const inputs = JSON.stringify([content, toBuildArguments({ directory, ...source }, '')]);
-  return `${REPOSITORY}:${computeDigest('sha256', inputs).slice(0, 24)}`;
+  return computeDigest('sha256', inputs).slice(0, 24);
 }
 
 /** Builds an image with the daemon's CLI, unless it is an asset that the daemon already has. */
 export async function buildImage(
   daemon: DockerDaemon,
   build: ImageBuild,
-  { env, signal, onStart, onStep }: BuildOptions,
+  { tag, env, signal, onStart, onStep }: BuildOptions,
 ): Promise<BuildResult> {
   const { directory, dockerFile, hash, reference } = build;
-  const tag = toBuildTag(build);
-  // `cdk deploy` leaves an asset under the template's name.
-  for (const image of hash === undefined ? [] : [tag, reference]) {
-    if ((await findLocalImage(daemon, image)) !== undefined) return { image, isCached: true };
-  }
+  const cached = hash === undefined ? undefined : await findAsset(daemon, reference, tag);
+  if (cached !== undefined) return { image: cached, isCached: true };
+  const name = `${BUILD_REPOSITORY}:${formatBuildTag(tag)}`;
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
     return createLocalFailure(`The build context ${directory} does not exist`);
   if ([directory, resolve(directory, dockerFile)].some(isOutside))
@@ -62,7 +59,7 @@ export async function buildImage(
   if (safe === undefined)
     return createLocalFailure(`A build from ${directory} could read your AWS credentials`);
   onStart(safe.withheld);
-  const run = await runBuild(toBuildArguments(safe.source, tag), {
+  const run = await runBuild(toBuildArguments(safe.source, name), {
     cwd: resolve(directory),
     // The client does not look for every socket that we do.
     env: process.platform === 'win32' ? env : { ...env, DOCKER_HOST: daemon.address },
@@ -81,10 +78,21 @@ export async function buildImage(
     const failure = blameWithheldInputs(parsed, safe.withheld);
     return { failure, lineText: text.split(/\r?\n/)[(failure.line ?? 1) - 1] ?? '' };
   }
-  const built = await findLocalImage(daemon, tag);
+  const built = await findLocalImage(daemon, name);
   if (built === undefined)
     return createLocalFailure(`The builder did not load the image into ${daemon.address}`);
-  return { image: hash === undefined ? built.id : tag, isCached: false };
+  return { image: built.id, isCached: false };
+}
+
+/** Earlier releases named an asset by its inputs alone, and `cdk deploy` leaves it under the template's name. */
+async function findAsset(
+  daemon: DockerDaemon,
+  reference: string,
+  tag: BuildTag,
+): Promise<string | undefined> {
+  for (const image of [`${BUILD_REPOSITORY}:${tag.inputs}`, reference])
+    if ((await findLocalImage(daemon, image)) !== undefined) return image;
+  return reuseBuild(daemon, tag);
 }
 
 /** Only a syntax error is certain to occur with those inputs too. */

@@ -55,7 +55,11 @@ export async function runBuild(args: readonly string[], options: RunOptions): Pr
   };
   const run = await runClient(args, { ...options, env: { DOCKER_BUILDKIT: '1', ...env } });
   if (run.exitCode === 0 || !run.lines.some((line) => BUILDX_MISSING.test(line))) return run;
-  return runClient(args, { ...options, env: { ...env, DOCKER_BUILDKIT: '0' } });
+  // The legacy builder otherwise keeps the container of a step that fails or is canceled.
+  return runClient(args.toSpliced(1, 0, '--force-rm'), {
+    ...options,
+    env: { ...env, DOCKER_BUILDKIT: '0' },
+  });
 }
 
 /** Prefers Podman's own client. Docker's can use only the legacy builder with Podman. */

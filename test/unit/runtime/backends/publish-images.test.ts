@@ -9,6 +9,7 @@ const REPOSITORY = `${REGISTRY}/overcast-cfn-build`;
 const DIGEST = `sha256:${'d'.repeat(64)}`;
 const ASSET = {
   name: 'Api',
+  subject: 'web Task',
   reference: 'asset:1',
   hash: '1',
   directory: '.',
@@ -28,6 +29,7 @@ async function publish(t: TestContext, failures: readonly string[], registry = R
   const { env } = await startFakeDaemon(t, {
     others: {
       ...INFO_RESPONSES,
+      '/images/json': ok([]),
       '/images/asset:1/json': ok({ Id: 'sha256:abc', Os: 'linux', Architecture: 'amd64' }),
       '/images/sha256:abc/tag': { status: 201, body: '' },
       [`/images/${registry}/overcast-cfn-build/push`]() {
@@ -37,7 +39,11 @@ async function publish(t: TestContext, failures: readonly string[], registry = R
     },
   });
   setEnvironment(t, env);
-  const results = publishImages([ASSET], { registry, signal: t.signal });
+  const results = publishImages([ASSET], {
+    holders: { own: 'test', needsImage: () => true },
+    registry,
+    signal: t.signal,
+  });
   return { results, countPushes: () => pushes };
 }
 

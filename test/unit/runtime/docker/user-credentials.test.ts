@@ -42,7 +42,13 @@ async function build(t: TestContext, home: string, source: Partial<ImageBuild>) 
   const result = await buildImage(
     connection,
     { ...base, buildArgs: {}, ...source },
-    { env, signal: t.signal, onStart: () => undefined, onStep: () => undefined },
+    {
+      tag: { inputs: 'a', series: 'b', builtAtMs: 1, holder: 'c' },
+      env,
+      signal: t.signal,
+      onStart: () => undefined,
+      onStep: () => undefined,
+    },
   );
   assert.ok('failure' in result);
   return result.failure;
