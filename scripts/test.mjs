@@ -25,6 +25,9 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const VARIABLE = /^([A-Z][A-Z\d_]*)=(.*)$/;
 const OWN_OPTION = /^--(except|part)=/;
 const GIT_LAUNCHER = 'test/support/git-launcher.ts';
+const WATCHDOG = 'scripts/test-watchdog.mjs';
+/** Also ends a test that blocks its process, where the watchdog cannot run. More seeds take longer. */
+const RUN_LIMIT_MS = 40 * 60_000;
 const SLOWEST_FILES_SHOWN = 10;
 const MEMORY_FILE_SYSTEM = '/dev/shm';
 const MEMORY_FREE_BYTES_MIN = 2 ** 30;
@@ -65,8 +68,8 @@ const isExternal = files.some((file) => findPart(file) === 'external');
 const count = isExternal ? 1 : Math.min(availableParallelism() + 1, 12);
 const directory = mkdtempSync('dist/shards-');
 const shards = divideIntoShards(files, count, readTimes(RECORDED_TIMES)).map((members, shard) => {
-  const imports = [...(isExternal ? [] : [GIT_LAUNCHER]), ...members]
-    .map((file) => pathToFileURL(join('dist/lib', file.replace(/\.ts$/, '.js'))))
+  const imports = [isExternal ? WATCHDOG : GIT_LAUNCHER, ...members]
+    .map((file) => pathToFileURL(file.replace(/^(.*)\.ts$/, 'dist/lib/$1.js')))
     .map((url) => `import ${JSON.stringify(url)};\n`);
   const entry = `${directory}/${shard}.js`; // Node.js 22 reads it as a glob pattern.
   writeFileSync(entry, imports.join(''));
@@ -74,7 +77,7 @@ const shards = divideIntoShards(files, count, readTimes(RECORDED_TIMES)).map((me
 });
 const timesFile = createReportPath('dist/test-times', 'tsv');
 const temporary = isExternal ? undefined : createMemoryDirectory();
-const { status } = spawnSync(
+const { status, error } = spawnSync(
   process.execPath,
   [
     ...(isExternal ? [] : V8_OPTIONS),
@@ -88,6 +91,7 @@ const { status } = spawnSync(
   ],
   {
     stdio: 'inherit',
+    timeout: process.env.SEEDS || variables.some(([name]) => name === 'SEEDS') ? 0 : RUN_LIMIT_MS,
     env: {
       ...process.env,
       // Tests use only their own servers, and extra certificates slow down every process they start.
@@ -113,7 +117,8 @@ const { status } = spawnSync(
 rmSync(directory, { recursive: true });
 if (temporary) rmSync(temporary, { recursive: true });
 printSlowestFiles(timesFile);
-process.exitCode = status ?? 1;
+if (error) console.error(`The tests did not finish: ${error.message}`);
+process.exitCode = error ? 1 : (status ?? 1);
 
 /**
  * Saving state waits for the disk, so temporary files are kept in memory. Returns undefined if

@@ -103,7 +103,7 @@ describe('backing services in pods', { concurrency: 2 }, () => {
     const servers = (await listPods(cli, 'backing')).filter(({ spec }) =>
       /^(postgres|redis)/.test(spec?.containers[0]?.image ?? ''),
     );
-    await cli.kubectl(['delete', 'pod', ...servers.map(({ metadata }) => metadata?.name ?? '')]);
+    await cli.deletePods(servers);
     const read = `psql -Atc 'TABLE t'; ${REDIS} GET n; cat /all/shop/uploads/n
       ${fetchText('http://web.shop.test:8000/n')}`;
     await waitUntil('the servers are replaced', async () => {

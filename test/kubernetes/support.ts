@@ -12,6 +12,7 @@ import { HAPROXY_IMAGE } from '../../src/runtime/containers/index.ts';
 import { type Cli, createCli } from '../docker/docker-cli.ts';
 import { buildImage, callDaemon, type ImageFiles, pushImage } from '../docker/images.ts';
 import { ROOT } from '../support/root.ts';
+import { waitUntil } from '../support/shop.ts';
 
 const requireEnv = (name: string) =>
   assertDefined(process.env[name], 'scripts/with-kubernetes.sh is running');
@@ -38,6 +39,11 @@ export interface Namespace {
   /** Runs kubectl in the namespace as an administrator. */
   kubectl(args: string | readonly string[], input?: string): Promise<string>;
   pods(): Promise<readonly V1Pod[]>;
+  /**
+   * Deletes pods, and waits until their UIDs are gone. kubectl compares the UID only once, and then
+   * watches the name, so it waits for a replacement that is created between those two requests.
+   */
+  deletePods(pods: readonly V1Pod[]): Promise<void>;
   /** Lists the objects of the kinds that the tool creates, as `kind/name`. */
   objects(): Promise<readonly string[]>;
 }
@@ -45,10 +51,15 @@ export interface Namespace {
 export type KubernetesCli = Cli & Namespace;
 type Node = 'node-1' | 'node-2';
 
+const KUBECTL_LIMIT_MS = 180_000;
+
 /** Runs kubectl as an administrator and returns its output. A string is split at spaces. */
 export async function kubectl(args: string | readonly string[], input = ''): Promise<string> {
   const options = ['--kubeconfig', join(CLUSTER, 'kubeconfig'), ...toWords(args)];
-  const running = promisify(execFile)('kubectl', options, { maxBuffer: 2 ** 26 });
+  const running = promisify(execFile)('kubectl', options, {
+    maxBuffer: 2 ** 26,
+    timeout: KUBECTL_LIMIT_MS,
+  });
   running.child.stdin?.end(input === '' ? undefined : input);
   return (await running).stdout;
 }
@@ -82,6 +93,18 @@ export async function createNamespace(t: Pick<TestContext, 'after'>): Promise<Na
     kubeconfig,
     kubectl: run,
     pods: async () => JSON.parse(await run('get pods --output json')).items,
+    async deletePods(pods) {
+      await run([
+        'delete',
+        'pod',
+        '--wait=false',
+        ...pods.map(({ metadata }) => `${metadata?.name}`),
+      ]);
+      await waitUntil('the pods are deleted', async () => {
+        const uids = await run('get pods --output jsonpath={.items[*].metadata.uid}');
+        return !pods.some(({ metadata }) => uids.includes(`${metadata?.uid}`));
+      });
+    },
     objects: async () =>
       (await run('get pods,secrets,services,persistentvolumeclaims --output name'))
         .split('\n')
