@@ -1,7 +1,25 @@
-# A proxy on a fixed host port of one EC2 instance, at the default 200 and 100 percent.
-# Ends in CREATE_COMPLETE; see host-port-rollout-after.yml for what the next revision meets.
+# A proxy on a fixed host port of the cluster's only EC2 instance. host-port-rollout-after.yml updates it.
+# Ends in CREATE_COMPLETE.
+#
+#   overcast-cfn deploy templates/host-port-rollout-before.yml
 AWSTemplateFormatVersion: "2010-09-09"
+Parameters:
+  ImageId:
+    Type: AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>
+    Default: /aws/service/ecs/optimized-ami/amazon-linux-2023/recommended/image_id
 Resources:
+  Cluster:
+    Type: AWS::ECS::Cluster
+  Instance:
+    Type: AWS::EC2::Instance
+    Properties:
+      ImageId: !Ref ImageId
+      InstanceType: t3.small
+      IamInstanceProfile: ecsInstanceRole
+      UserData:
+        Fn::Base64: !Sub |
+          #!/bin/bash
+          echo ECS_CLUSTER=${Cluster} >> /etc/ecs/ecs.config
   TaskDefinition:
     Type: AWS::ECS::TaskDefinition
     Properties:
@@ -14,8 +32,9 @@ Resources:
             - { ContainerPort: 8080, HostPort: 8080 }
   Service:
     Type: AWS::ECS::Service
+    DependsOn: Instance
     Properties:
-      Cluster: edge # with its instance it was there before
+      Cluster: !Ref Cluster
       ServiceName: proxy
       TaskDefinition: !Ref TaskDefinition
       LaunchType: EC2

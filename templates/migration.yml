@@ -1,6 +1,6 @@
 # A container that migrates a database and ends, beside the one that serves. It is essential, as containers
 # are unless they say otherwise: its end is that of the task, again and again.
-# Ends in ROLLBACK_COMPLETE, verdict would-hang, with a change that mends it.
+# Ends in ROLLBACK_COMPLETE, verdict would-hang, with ESSENTIAL-ENDED and its fix.
 #
 #   overcast-cfn deploy templates/migration.yml --scenario templates/migration.scenario.yml
 AWSTemplateFormatVersion: "2010-09-09"

@@ -15,8 +15,6 @@ import { createSession, deployText, ENV_KEY } from '../support/world.ts';
 
 const read = (name: string) => readFileSync(join(ROOT, 'templates', name), 'utf8');
 
-const ONE_INSTANCE = 'world: { instances: [{ cluster: edge, count: 1 }] }';
-
 /**
  * Deploys the "before" sample, then updates its service to the task definition of the "after"
  * sample.
@@ -24,7 +22,7 @@ const ONE_INSTANCE = 'world: { instances: [{ cluster: edge, count: 1 }] }';
 async function rollOut(deploymentConfiguration: JsonObject) {
   const session = createSession();
   const { world } = session;
-  await deployText(session, read('host-port-rollout-before.yml'), { scenario: ONE_INSTANCE });
+  await deployText(session, read('host-port-rollout-before.yml'));
   const ecs = createEcs(createEcsContext(world, ENV_KEY));
   const service = assertDefined(ecs.listServices()[0], 'the sample has a service');
   const { family } = assertDefined(ecs.listTaskDefinitions()[0], 'it runs a task definition');
@@ -95,4 +93,27 @@ test('a cluster with unknown instances has a host for each task of each service'
   };
   assert.equal(await deploy(3), 'stable');
   assert.equal(await deploy(3, 1), 'stable');
+});
+
+test('in an outside cluster, the advice for a fixed host port removes its warning', async () => {
+  const open = (name: string, properties = {}) => {
+    const { TaskDefinition, Service } = Object(parseTemplate(read(name), name).body['Resources']);
+    const Properties = { ...Service.Properties, Cluster: 'edge', ...properties };
+    return { Resources: { TaskDefinition, Service: { Type: Service.Type, Properties } } };
+  };
+  const findWarning = async (properties = {}) => {
+    const base = open('host-port-rollout-before.yml');
+    const result = await simulate(open('host-port-rollout-after.yml', properties), { base });
+    assert.equal(result.verdict, 'stable');
+    return result.diagnosis.find(({ code }) => code === 'PORT-TAKEN');
+  };
+  assert.match(
+    (await findWarning())?.hint ?? '',
+    /MinimumHealthyPercent 0, MaximumPercent 100, AvailabilityZoneRebalancing DISABLED/,
+  );
+  const DeploymentConfiguration = { MinimumHealthyPercent: 0, MaximumPercent: 100 };
+  assert.equal(
+    await findWarning({ DeploymentConfiguration, AvailabilityZoneRebalancing: 'DISABLED' }),
+    undefined,
+  );
 });

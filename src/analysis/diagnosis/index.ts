@@ -12,6 +12,7 @@ export { diagnoseLateFailures } from './ecs/late-exits.ts';
 export { diagnosePreconditions } from './ecs/preconditions.ts';
 export type { FailedServiceSnapshot, ResourceSnapshot } from './ecs/service-snapshot.ts';
 export { diagnoseSharedCause, hasSameCause } from './ecs/shared-connections.ts';
+export { formatStopBeforeStart } from './ecs/start-failures.ts';
 export { suggestCycleFixes } from './fixes/dependency-cycle.ts';
 export { suggestDeleteFixes } from './fixes/failed-delete.ts';
 export { replacePhysicalIds } from './logical-names.ts';

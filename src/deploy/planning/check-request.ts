@@ -175,6 +175,16 @@ function compileRequest(
   const isNew = existing === undefined || needsRecreation(existing);
   const stackId = isNew ? generateStackId(world, place, stackName) : existing.stackId;
   const assumed: LookupAssumptions = { texts: [] };
+  const original = toStorableText(template);
+  // Another release can generate other placeholders. A base was deployed by this command.
+  const isRepeated =
+    !isNew &&
+    !world.base &&
+    existing.model.body?.original === original &&
+    Object.entries(target.parameters).every(([name, value]) => {
+      const stored = existing.model.parameters[name];
+      return stored === undefined || stored.noEcho || stored.shown === value;
+    });
   const inputs: CompileInputs = {
     ...place,
     stackName,
@@ -184,6 +194,7 @@ function compileRequest(
     invented: target.invented ?? [],
     origins: { ...target.origins, ...indexOrigins((target.inventions ?? []).map(toOrigin)) },
     substitutions: files.substitutions,
+    deployed: isRepeated ? existing.model : undefined,
     onChoice: options.onChoice,
     ...(target.parentResource && { parentResource: target.parentResource }),
     enclosing: files.enclosing,
@@ -210,7 +221,7 @@ function compileRequest(
     : result.model;
   const inventions = [...(target.inventions ?? []), ...result.inventions];
   const body = {
-    original: toStorableText(template),
+    original,
     ...(result.template.body !== template.body && {
       processed: JSON.stringify(omitSecrets(result.template.body)),
     }),

@@ -29,6 +29,8 @@ export interface CompileInputs extends Environment {
   /** Where the supplied inputs come from. By default, they are `given`. */
   readonly origins?: Origins | undefined;
   readonly substitutions?: Substitutions | undefined;
+  /** The stack that was deployed from the same template and values. It keeps its placeholders. */
+  readonly deployed?: StackModel | undefined;
   /** Called for each value for which `--invent` has alternatives, even if compilation then fails. */
   readonly onChoice?: ((choice: PlaceholderChoice) => void) | undefined;
   /** For a nested stack, the resource that supplies all of its parameters. */

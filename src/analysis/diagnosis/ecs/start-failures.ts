@@ -158,7 +158,11 @@ export function suggestStopBeforeStart({
   return percent === 0 ? [stopAll] : [stopOne, stopAll];
 }
 
-export function formatStopBeforeStart({ view }: FailedServiceSnapshot): string {
+export function formatStopBeforeStart({
+  view,
+}: {
+  readonly view: { readonly desiredCount: number };
+}): string {
   const percent = getPercentAllowingOneStop(view.desiredCount);
   const maximum = percent === 0 ? ', MaximumPercent 100, AvailabilityZoneRebalancing DISABLED' : '';
   return `Old tasks keep running until their replacements start. Allow one to stop first (MinimumHealthyPercent ${percent}${maximum})`;

@@ -1,3 +1,4 @@
+import { formatStopBeforeStart } from '../../../analysis/diagnosis/index.ts';
 import {
   computeTaskBounds,
   type EcsState,
@@ -33,7 +34,7 @@ export function watchSpareInstances(ecs: EcsState, listServices: () => readonly 
           code: 'PORT-TAKEN',
           key: String(port),
           title: `The rollout of ${resource.logicalId} needs an instance on which host port ${port} is free`,
-          hint: 'Old tasks keep the port until their replacements run, so the update hangs if the cluster has no spare instance. Its instances are unknown. Describe them under world.instances in a scenario, or lower MinimumHealthyPercent so that an old task can stop first.',
+          hint: `The update hangs if the cluster has no spare instance. ${formatStopBeforeStart({ view: service })}${desiredCount === 1 ? ', which causes downtime in each deployment' : ''}. If the cluster has a spare instance, describe its instances under world.instances in a scenario.`,
           property: ['DeploymentConfiguration'],
         });
       });

@@ -44,7 +44,10 @@ export function addAttributePlaceholders(
     const isOutput = resource?.type === 'AWS::CloudFormation::Stack';
     if (!isOutput && paths.every((path) => isOmitted(usual, path, context))) continue;
     const output = isOutput ? `${logicalId}.${attribute.slice(OUTPUTS.length)}` : undefined;
-    const value = createAttributePlaceholder({ template, name, paths }, usual, output, context);
+    const { deployed } = own.inputs;
+    const value = deployed?.resources[logicalId]
+      ? (deployed.inventedAttributes?.[name] ?? usual)
+      : createAttributePlaceholder({ template, name, paths }, usual, output, context);
     const isChanged = value !== usual;
     if (isChanged) attributes[name] = value;
     if (output === undefined) continue;

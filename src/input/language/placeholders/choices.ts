@@ -1,4 +1,4 @@
-import { toInputKey } from '../../../base/common/index.ts';
+import { MASK, toInputKey } from '../../../base/common/index.ts';
 import type { CompileInputs, GeneratedPlaceholder } from '../compile-types.ts';
 
 interface ChoiceSubject extends Pick<GeneratedPlaceholder, 'kind' | 'name'> {
@@ -8,21 +8,25 @@ interface ChoiceSubject extends Pick<GeneratedPlaceholder, 'kind' | 'name'> {
   fit?(value: string): string;
 }
 
-/** Returns the first value, unless the inputs select an alternative. */
+/** Returns the deployed placeholder or else the generated one, unless the inputs select an alternative. */
 export function chooseValue(
   { kind, name, isWritten, isClosed = false, fit = String }: ChoiceSubject,
-  first: string,
+  generated: string,
   listAlternatives: () => readonly string[],
-  { substitutions, onChoice }: CompileInputs,
+  { substitutions, onChoice, deployed }: CompileInputs,
 ): string {
   const key = `${kind} ${name}`;
-  const index = substitutions?.choices?.[key] ?? 0;
-  if (index === 0 && onChoice === undefined) return first;
-  const values = [...new Set([first, ...listAlternatives()])];
-  const selected = values[index] ?? first;
-  const value = selected === first || isClosed ? selected : fit(selected);
   // The template reads an SSM value through its parameter.
   const input = toInputKey({ input: kind === 'ssm' ? 'parameter' : kind, name });
+  const origin = deployed?.origins?.inputs[input];
+  const isKept =
+    origin?.input === kind && /^(invented|assumed)$/.test(origin.kind) && origin.value !== MASK;
+  const first = (isKept ? origin.value : undefined) ?? generated;
+  const index = substitutions?.choices?.[key] ?? 0;
+  if (index === 0 && onChoice === undefined) return first;
+  const values = [...new Set([first, generated, ...listAlternatives()])];
+  const selected = values[index] ?? first;
+  const value = selected === first || isClosed ? selected : fit(selected);
   if (values.length > 1)
     onChoice?.({
       key,

@@ -26,9 +26,9 @@ const NAME_TOKEN = /^([<%@#_]|\$\(|\$?\{\{|[${][^a-z]*$)/;
 
 /** Replaces, in evaluated properties, the tokens that a pipeline would replace before it deploys. */
 export function replaceTokens(owner: TokenOwner, properties: JsonObject, scope: Scope): JsonObject {
-  const { invent, substitutions, onChoice } = scope.inputs;
+  const { invent, substitutions, onChoice, deployed } = scope.inputs;
   // Other properties keep their tokens until one of them causes a failure.
-  const checksAll = invent && (onChoice ?? substitutions?.choices) !== undefined;
+  const checksAll = invent && (onChoice ?? substitutions?.choices ?? deployed) !== undefined;
   const checksImages = (invent || substitutions?.images) && /::(ECS|AppRunner)::/.test(owner.type);
   if (!checksAll && !checksImages) return properties;
   const visit = (value: JsonValue, property: Path): JsonValue => {
