@@ -1,3 +1,4 @@
+import { isSolvedBy } from '../base/findings/index.ts';
 import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../features/index.ts';
 import { renderChanges, renderDeletion } from '../output/render/index.ts';
 import type { ChangesDocument } from '../output/result/index.ts';
@@ -89,8 +90,26 @@ export async function runAndApply(
     const code = resolveFixCode(option, outcome.result);
     const applied = await app.applyFix(outcome.result, code, omitApply(argv, option));
     terminal[isText(flags) ? 'stdout' : 'stderr'].write(formatAppliedFix(applied, terminal));
-    return isText(flags) && flags.report === undefined ? undefined : outcome;
+    // A document describes the run that found the fixes.
+    if (!isText(flags) || flags.report !== undefined) return outcome;
+    const remaining = argv[0] === 'check' ? await call(app, progress) : omitFixed(outcome, code);
+    if (!remaining || (!remaining.interrupted && getExitCode(remaining.result) === 0))
+      return undefined;
+    terminal.stdout.write('\nThese problems remain:\n\n');
+    return remaining;
   });
+}
+
+/** Unlike a check, a deployment changes the state, so it is not repeated. Returns undefined if nothing remains. */
+function omitFixed(outcome: Outcome, code: string): Outcome | undefined {
+  const { result } = outcome;
+  const fixed = result.diagnosis.filter((one) => one.code === code);
+  const diagnosis = result.diagnosis.filter((one) => !fixed.some((own) => isSolvedBy(one, own)));
+  const severity = result.failedOnWarnings ? 'warning' : 'error';
+  const remains =
+    diagnosis.some((one) => one.severity === severity) ||
+    fixed.some(({ fix }) => fix?.tried.verdict !== 'stable');
+  return remains ? { ...outcome, result: { ...result, diagnosis } } : undefined;
 }
 
 function omitApply(argv: readonly string[], option: string | true | undefined): readonly string[] {

@@ -9,7 +9,12 @@ export type {
   Verdict,
 } from '../output/result/index.ts';
 export type { SimulateInput } from './input.ts';
-export { type ExpectedFailure, matchers, type StackMatchers } from './matchers.ts';
+export {
+  type ExpectedFailure,
+  type MatcherOptions,
+  matchers,
+  type StackMatchers,
+} from './matchers.ts';
 export type { SimulateOptions } from './options.ts';
 export type { ImageScenario, ProcessScenario, Scenario, WorldScenario } from './scenario.ts';
 export { simulate } from './simulate.ts';

@@ -1,12 +1,18 @@
 import { escapeControlCharacters, suggestName, UserError } from '../base/common/index.ts';
 import { FINDING_CODES, type FindingCode } from '../base/findings/index.ts';
 import { renderResult } from '../output/render/index.ts';
-import type { ResultDocument } from '../output/result/index.ts';
+import { applyFailurePolicy, type ResultDocument } from '../output/result/index.ts';
 import { describeType, hasMembers } from './arguments.ts';
 import { addHints } from './errors.ts';
 
+/** The options of a matcher. They override those of `simulate`. */
+export interface MatcherOptions {
+  /** With `warning`, a warning is a failure too. */
+  readonly failOn?: 'error' | 'warning';
+}
+
 /** The argument of `toFailWith`. */
-export interface ExpectedFailure {
+export interface ExpectedFailure extends MatcherOptions {
   /** A code from `docs/reference/findings.md`. */
   readonly code: FindingCode;
 }
@@ -14,7 +20,7 @@ export interface ExpectedFailure {
 /** The matchers for the result of `simulate`. */
 export interface StackMatchers<Result> {
   /** Passes if the verdict is `stable` and, with `failOn: 'warning'`, there are no warnings. */
-  toStabilize(): Result;
+  toStabilize(options?: MatcherOptions): Result;
   /** Passes if the deployment fails, hangs, is reverted or is rejected with this finding. */
   toFailWith(expected: ExpectedFailure): Result;
 }
@@ -26,16 +32,17 @@ interface MatcherResult {
 
 /** For `expect.extend`. Importing `overcast-cfn/jest` or `overcast-cfn/vitest` adds them. */
 export const matchers = {
-  toStabilize(received: unknown): MatcherResult {
-    const result = requireResult(received, 'toStabilize');
+  toStabilize(received: unknown, options: MatcherOptions = {}): MatcherResult {
+    const result = applyOptions(requireResult(received, 'toStabilize'), options, 'toStabilize');
     const pass = result.verdict === 'stable' && result.failedOnWarnings !== true;
     const condition = result.failedOnWarnings ? ' without warnings' : '';
     return createMatcherResult(pass, `to stabilize${condition}`, result);
   },
 
   toFailWith(received: unknown, expected: ExpectedFailure): MatcherResult {
-    const result = requireResult(received, 'toFailWith');
+    const given = requireResult(received, 'toFailWith');
     const code = requireCode(expected);
+    const result = applyOptions(given, { failOn: expected.failOn }, 'toFailWith');
     return createMatcherResult(listCauses(result).includes(code), `to fail with ${code}`, result);
   },
 };
@@ -48,6 +55,18 @@ export function extendGlobalExpect(): void {
     'Cannot add the matchers: there is no global expect',
     'Import matchers from overcast-cfn/testing and call expect.extend(matchers).',
   );
+}
+
+function applyOptions(result: ResultDocument, options: unknown, matcher: string): ResultDocument {
+  const { failOn, ...others } = hasMembers(options) ? options : { failOn: null };
+  const isValid = failOn === undefined || failOn === 'error' || failOn === 'warning';
+  if (!isValid || Object.keys(others).length > 0) {
+    throw createError(
+      `${matcher}() accepts only the option failOn, with "error" or "warning"`,
+      'Pass other options to simulate().',
+    );
+  }
+  return failOn ? applyFailurePolicy(result, { failOn, onlyNew: result.base?.onlyNew }) : result;
 }
 
 function listCauses({ verdict, diagnosis, failedOnWarnings }: ResultDocument): readonly string[] {
@@ -83,7 +102,7 @@ function isResult(value: unknown): value is ResultDocument {
 }
 
 function requireCode(expected: unknown): string {
-  const { code, ...others } = hasMembers(expected) ? expected : {};
+  const { code, failOn, ...others } = hasMembers(expected) ? expected : {};
   if (typeof code !== 'string' || Object.keys(others).length > 0) {
     throw createError(
       'toFailWith() needs an object with only a finding code',

@@ -36,5 +36,6 @@ export {
   omitSuffixes,
 } from './identity.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
+export { isSolvedBy } from './solved-findings.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';
 export { restoreEdits, withholdEdits } from './withheld-fixes.ts';

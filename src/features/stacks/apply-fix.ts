@@ -10,7 +10,7 @@ import {
   suggestName,
   UserError,
 } from '../../base/common/index.ts';
-import { restoreEdits } from '../../base/findings/index.ts';
+import { isSolvedBy, restoreEdits } from '../../base/findings/index.ts';
 import { maskLikeResult } from '../../deploy/masking/masked-call.ts';
 import { readBytes } from '../../deploy/targets/read-text.ts';
 import { resolveStackName } from '../../deploy/targets/targets.ts';
@@ -106,15 +106,6 @@ export async function applyFix(
     ...(remaining.length > 0 && { remaining }),
   };
   return maskLikeResult(applied, result);
-}
-
-/** A fix of an error that makes its stack stable also solves the other errors there. */
-function isSolvedBy(finding: FindingResult, fixed: FixedFinding): boolean {
-  const areErrors = finding.severity === 'error' && fixed.severity === 'error';
-  return (
-    finding === fixed ||
-    (areErrors && fixed.fix.tried.verdict === 'stable' && finding.stackName === fixed.stackName)
-  );
 }
 
 /** Links can give one file several paths. */

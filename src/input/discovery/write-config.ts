@@ -18,6 +18,7 @@ interface DiscoveredDeployments {
 
 const HEADER = `# yaml-language-server: $schema=./node_modules/overcast-cfn/data/configuration.schema.json
 # Read by "overcast-cfn check". Values stay in the files under "valuesFrom".
+# "stacks", "apps" and "images" replace discovery, so list new templates, apps and Dockerfiles here.
 `;
 
 /** How to settle each kind of open choice. */
@@ -75,7 +76,9 @@ function formatProjectConfig({ project, environments, files }: DiscoveredDeploym
   const sections = {
     account,
     region,
-    apps: orOmit(Object.fromEntries(apps.map((app) => [app.directory, { stacks: app.stacks }]))),
+    apps: orOmit(
+      Object.fromEntries(apps.map((app) => [app.directory, { stacks: orOmit(app.stacks) }])),
+    ),
     ...(named.size === 0
       ? own
       : {
@@ -100,10 +103,8 @@ function describeDeployment(project: Project, files: ProjectFiles) {
     project.stacks.map((one) => [one.name, describeStack(one, project)]),
   );
   const images = project.images.map((one) => describeImage(one, files));
-  // The images of an app are known only after it has run.
-  return project.apps.length > 0
-    ? { stacks: orOmit(stacks), images: orOmit(images) }
-    : { stacks, images };
+  // An empty list would turn off the discovery of what is added later.
+  return { stacks: orOmit(stacks), images: orOmit(images) };
 }
 
 function describeStack(stack: ProjectStack, { candidates = [], environment }: Project) {
@@ -139,7 +140,7 @@ function describeStack(stack: ProjectStack, { candidates = [], environment }: Pr
     .map(([key, one]) => [key, { stack: one.stack, output: one.output, match: 'guessed' }]);
   return markDoubts(doubts, {
     template,
-    valuesFrom: found?.sources,
+    valuesFrom: orOmit(found?.sources),
     parameters: orOmit(Object.fromEntries([...selecting, ...outputs])),
     dependsOn: orOmit(dependsOn.filter((other) => !guessed.has(other))),
     match: stack.isOptional && 'guessed',
