@@ -29,6 +29,6 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
-      - run: npm ci --workspaces=false && node bin/overcast-cfn.js deploy templates/web-service.yml --runtime simulation --capabilities CAPABILITY_IAM
+      - run: npm ci --workspaces=false && node bin/overcast-cfn.js deploy templates/web-service.yml --runtime simulation
       - run: npm ci && npm test
       - run: npm run test:full

@@ -38,7 +38,10 @@ describe('the workflows', () => {
     const { steps, strategy } = readJobs('platforms.yml').readme;
     assert.deepEqual(
       steps.flatMap(({ run }: Step) => run ?? []),
-      readFileSync(join(ROOT, 'README.md'), 'utf8').match(/^npm (ci\b.*|run test:full)/gm),
+      [
+        ...(readFileSync(join(ROOT, 'README.md'), 'utf8').match(/^npm ci\b.*/gm) ?? []),
+        'npm run test:full',
+      ],
     );
     assert.match(strategy.matrix.os.join(), /ubuntu.*macos.*windows/);
   });

@@ -56,11 +56,14 @@ function applyEdit(file: string, diff: string): void {
 }
 
 /**
- * A line that begins with `$ ` is a command, and a trailing `\` continues it. The rest is output.
+ * A line that begins with `$ ` is a command, and a trailing `\` continues it. The rest is output,
+ * in which one line with only `…` can stand for any lines.
  */
 function runBlock(body: string, session: Session): string {
   const typed = [...body.matchAll(/^\$ (?:.*\\\n)*.*\n/gm)].map(([line]) => line);
-  return typed.map((line) => line + runCommand(line.slice(2), session)).join('');
+  const printed = typed.map((line) => line + runCommand(line.slice(2), session)).join('');
+  const [start = '', end] = body.split(/^ *…\n/m);
+  return end !== undefined && printed.startsWith(start) && printed.endsWith(end) ? body : printed;
 }
 
 function runCommand(typed: string, session: Session): string {
