@@ -50,10 +50,7 @@ const UNREADABLE_SECRET = `Resources:
 for (const steps of SAMPLES) {
   test(`the fault of ${steps.at(-1)} takes at most 25 lines of 80 columns`, (t) => {
     const folder = createTempDir(t);
-    const scenario = join(folder, 'one-instance.yml');
-    writeFileSync(scenario, 'world: { instances: [{ cluster: edge, count: 1 }] }');
     const common = ['--stack-name', 'web', '--state-dir', join(folder, 'state')];
-    if (steps.length > 1) common.push('--scenario', scenario);
     const result = steps
       .map((step) => overcastJson(['deploy', ...`templates/${step}`.split(' '), ...common]).result)
       .at(-1);

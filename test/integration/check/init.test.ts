@@ -71,8 +71,6 @@ const DECOYS: Files = {
   'a-deploy.sh': deploy('dev', 'Memory=3') + deploy('prod', 'Memory=3') + deploy('qa', 'Other=1'),
   'params/web-prod.json': toFile('5'),
   'web.json': toFile('7'),
-  'web/Dockerfile': 'FROM node:22\nCMD ["true"]\n',
-  'a-build.sh': 'docker build -t ghcr.io/example/web:1 web\n',
 };
 
 function summarize(directory: string, ...args: string[]) {

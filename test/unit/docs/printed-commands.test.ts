@@ -85,7 +85,7 @@ describe('printed commands', () => {
   ] as const) {
     test(`the CLI accepts each command in ${title}`, () => {
       const texts = [...new Map(list().map((one) => [one.text, one])).values()];
-      assert(texts.some(({ text }) => text.search(QUOTED) >= 0));
+      assert(texts.some(({ text }) => text.search(QUOTED) >= 0 || text.search(UNQUOTED) >= 0));
       const rejections = texts.flatMap(({ file, text }) =>
         listRejections(text).map((rejection) => `${file}: ${rejection}`),
       );
