@@ -196,24 +196,41 @@ test('only output/result writes a verdict or decides the exit code', () => {
 
 const CHECK = 'features/check/';
 
-test('in check, only conclude/ writes findings, compares, suppresses or judges', () => {
+test('in check, only conclude/ and simulate/results/ write findings, and only conclude/ judges', () => {
   const uses = FILES.filter(({ file }) => file.startsWith(CHECK)).flatMap(({ file }) =>
     listConclusions(readFileSync(join(SOURCE, file), 'utf8')).map(
       (name) => `${file.slice(CHECK.length)} ${name}`,
     ),
   );
   assert.deepEqual(
-    uses.filter((use) => !use.startsWith('conclude/')),
+    uses.filter((use) => !/^(conclude|simulate\/results)\//.test(use)),
     [],
   );
   assert.deepEqual(uses.filter((use) => !/ (diagnosis|suppressed)$/.test(use)).sort(), [
+    'conclude/compare-with-base.ts markFindings',
     'conclude/conclude-check.ts applyFailurePolicy',
     'conclude/conclude-check.ts judgeEnvironment',
     'conclude/conclude-check.ts judgeResult',
-    'conclude/mark-run.ts markFindings',
-    'conclude/mark-run.ts markResult',
     'conclude/suppress.ts readIgnoredCodes',
+    'simulate/results/mark-run.ts markFindings',
+    'simulate/results/mark-run.ts markResult',
   ]);
+});
+
+const listFilesWith = (pattern: RegExp) =>
+  FILES.map(({ file }) => file).filter((file) =>
+    pattern.test(readFileSync(join(SOURCE, file), 'utf8')),
+  );
+
+test('no earlier stage of check imports conclude/', () => {
+  const importers = listFilesWith(/\/conclude\//).filter(
+    (file) => !file.startsWith(`${CHECK}explain/`),
+  );
+  assert.deepEqual(importers, [`${CHECK}run-check.ts`]);
+});
+
+test('only one module says whether a finding is new', () => {
+  assert.deepEqual(listFilesWith(/\bintroduced: /), ['deploy/pipeline/new-findings.ts']);
 });
 
 for (const [code, ...expected] of [

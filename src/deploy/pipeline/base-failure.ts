@@ -10,6 +10,7 @@ import {
 } from '../../output/result/index.ts';
 import { isDeployed } from '../outcomes/stack-outcome.ts';
 import type { Outcome } from '../requests/index.ts';
+import { markAge } from './new-findings.ts';
 
 /** Why some stacks of a base cannot be updated. */
 export interface InvalidBase {
@@ -111,7 +112,7 @@ export function createBaseWarning(
     },
     stackName,
   );
-  return { ...toFindingResult(finding), introduced: false };
+  return markAge(toFindingResult(finding), true);
 }
 
 /** Says that a stack was updated from an earlier commit, because the base could not be deployed. */

@@ -26,13 +26,21 @@ const RANKS = { note: 0, warning: 1, error: 2 } as const;
 const NOTE_HINT =
   'This would stop a new stack. The base is taken as deployed, so it does not stop the update. If the base is not deployed, check without a base.';
 
+/** The only writer of `introduced`: a finding is new unless the base had it. */
+export function markAge<Item extends object>(
+  finding: Item,
+  isInBase: boolean,
+): Item & { readonly introduced: boolean } {
+  return { ...finding, introduced: !isInBase };
+}
+
 /** Turns the errors of creating the base into notes, unless the update reports them too. */
 export function listBaseNotes(result: BaseRun, base: BaseRun): Findings {
   const listErrors = (run: BaseRun) => run.diagnosis.filter(({ severity }) => severity === 'error');
   const reported = new Set(listErrors(result).map((one) => identifySubject(one, result.stacks)));
   return listErrors(base)
     .filter((one) => !reported.has(identifySubject(one, base.stacks)))
-    .map(toBaseNote)
+    .map((one) => markAge(toBaseNote(one), true))
     .filter(({ stackName }) => result.stacks.some((stack) => stack.stackName === stackName));
 }
 
@@ -53,7 +61,7 @@ export function markFindings(
     ),
   );
   const added = new Set(faults.filter((one) => !existing.has(one)).map(({ finding }) => finding));
-  return result.diagnosis.map((one) => ({ ...one, introduced: added.has(one) }));
+  return result.diagnosis.map((one) => markAge(one, !added.has(one)));
 }
 
 /** Also marks the suppressed findings, because one can leave a stack undetermined. */
@@ -67,10 +75,9 @@ export function markResult(
       [...diagnosis, ...suppressed].map((one) => identifySubject(one, stacks)),
     ),
   );
-  const suppressed = result.suppressed?.map((one) => ({
-    ...one,
-    introduced: !known.has(identifySubject(one, result.stacks)),
-  }));
+  const suppressed = result.suppressed?.map((one) =>
+    markAge(one, known.has(identifySubject(one, result.stacks))),
+  );
   const diagnosis = markFindings(result, before, directories);
   return { ...result, diagnosis, ...(suppressed && { suppressed }) };
 }
@@ -121,6 +128,5 @@ function toBaseNote({
     where: null,
     evidence: [],
     hint: NOTE_HINT,
-    introduced: false,
   };
 }

@@ -4,9 +4,9 @@ import { type CheckRequest, type Outcome, omitProgress } from '../../deploy/requ
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
-import { annotateAccounts } from './conclude/annotate.ts';
 import { concludeCheck } from './conclude/conclude-check.ts';
 import { findCauses, nameStacks, showFiles, verifyFixes } from './explain/steps.ts';
+import { annotateAccounts } from './inspect/annotate.ts';
 import { addSettingLines } from './inspect/annotations/missing-values.ts';
 import { qualifyFailures } from './inspect/annotations/stand-in-failures.ts';
 import { markUntouchedApp } from './inspect/annotations/untouched-apps.ts';

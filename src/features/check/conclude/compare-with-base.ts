@@ -1,25 +1,23 @@
 // Marks the findings that `check` makes outside an update, which compares its own.
 
 import { areFaultsKnown } from '../../../base/findings/index.ts';
+import { markAge, markFindings } from '../../../deploy/pipeline/new-findings.ts';
 import { type FindingResult, getFaults } from '../../../output/result/index.ts';
-import type { Report, SimulatedProject } from '../inspect/source.ts';
-import { markRun } from './mark-run.ts';
+import type { Report, SimulatedProject, SubjectFindings } from '../inspect/source.ts';
 
 /** Sets `introduced`, and keeps of a validation only the errors that nothing else reports. */
 export function compareWithBase(
   reports: readonly Report[],
   { all, base, loaded }: SimulatedProject,
-): readonly Report[] {
+): readonly SubjectFindings[] {
   const directories = [loaded.files.directory, ...(base ? [base.files.directory] : [])];
   const errors = all
     .flatMap(({ parts }) => parts.flatMap(({ result }) => result.diagnosis))
     .filter(isNewError);
   return reports.map((report) => {
-    const { subject, baseRuns } = report;
-    const stacks = subject && 'result' in subject ? subject.result.stacks : [];
-    const marked = baseRuns
-      ? markRun({ diagnosis: report.findings, stacks }, baseRuns, directories).diagnosis
-      : report.findings;
+    // Without a revision, the deployed version is the base of a start.
+    const hasBase = base !== undefined || (report.subject && 'services' in report.subject);
+    const marked = hasBase ? markReport(report, directories) : report.findings;
     if (!report.isValidation) return { ...report, findings: marked };
     const findings = marked.filter(
       (one) => isNewError(one) && !errors.some((other) => isSame(one, other)),
@@ -27,6 +25,14 @@ export function compareWithBase(
     errors.push(...findings);
     return { ...report, findings };
   });
+}
+
+function markReport(report: Report, directories: readonly string[]): readonly FindingResult[] {
+  const { subject, findings } = report;
+  if (!('baseRuns' in report))
+    return findings.map((one) => markAge(one, 'inBase' in report && report.inBase.includes(one)));
+  const stacks = subject && 'result' in subject ? subject.result.stacks : [];
+  return markFindings({ diagnosis: findings, stacks }, report.baseRuns, directories);
 }
 
 export function isNewError({ severity, introduced }: FindingResult): boolean {

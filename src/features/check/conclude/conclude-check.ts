@@ -11,7 +11,7 @@ import {
 } from '../../../output/result/index.ts';
 import { addChangedImages } from '../inspect/changed-images.ts';
 import { listUncheckedChanges } from '../inspect/review-changes.ts';
-import type { Report, SimulatedProject } from '../inspect/source.ts';
+import type { Report, SimulatedProject, SubjectFindings } from '../inspect/source.ts';
 import { listOwnParts } from '../select/select-deployments.ts';
 import { compareWithBase, isNewError } from './compare-with-base.ts';
 import { describeInputs } from './describe-inputs.ts';
@@ -47,7 +47,7 @@ export async function concludeCheck(
 
 function summarizeProject(
   project: SimulatedProject,
-  reports: readonly Report[],
+  reports: readonly SubjectFindings[],
   getJudged: (stack: StackResult) => StackResult,
 ): ProjectSummary {
   const { first, all, selected, loaded, request } = project;

@@ -1,8 +1,9 @@
 import { formatFault, omitSuffixes } from '../../../base/findings/index.ts';
+import type { Draft } from '../../../deploy/documents/finding-list.ts';
+import { markAge } from '../../../deploy/pipeline/new-findings.ts';
 import type { ProjectChoice } from '../../../input/discovery/index.ts';
 import { type FindingResult, findOwningStack, getFaults } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
-import type { Draft } from './finding-list.ts';
 import { listStackNames, mergeResults, renameStacks } from './merge-results.ts';
 
 /** Stands for the settings that apply without an environment. */
@@ -33,7 +34,7 @@ export function mergeDeployments(
       const fault = identifyInAnyEnvironment(found, environment);
       // A new environment inherits the warnings of its templates.
       const isInherited = isNew && found.severity === 'warning' && old.has(fault);
-      const finding = isInherited ? { ...found, introduced: false } : found;
+      const finding = isInherited ? markAge(found, true) : found;
       const key = `${finding.introduced} ${fault}`;
       const environments = (faults.get(key) ?? new Set<string>()).add(environment);
       faults.set(key, environments);

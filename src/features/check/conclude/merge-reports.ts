@@ -2,7 +2,9 @@
 
 import { basename } from 'node:path';
 import { resolve } from '../../../base/host/index.ts';
+import { type Draft, omitFindings } from '../../../deploy/documents/finding-list.ts';
 import { buildResultDocument, summarizeRuns } from '../../../deploy/documents/result-document.ts';
+import { markAge } from '../../../deploy/pipeline/new-findings.ts';
 import { listTemplateUses } from '../../../input/discovery/index.ts';
 import {
   addRisks,
@@ -20,7 +22,6 @@ import {
 } from '../open/unchecked.ts';
 import { listOwnParts } from '../select/select-deployments.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
-import { type Draft, omitFindings } from './finding-list.ts';
 import { mergeDeployments } from './merge-deployments.ts';
 import { mergeResults } from './merge-results.ts';
 import type { FilteredReport } from './suppress.ts';
@@ -94,12 +95,10 @@ function addReports(result: Draft, reports: readonly FilteredReport[]): Draft {
     reports.flatMap((one) => (one.isLeading === isLeading ? one.findings : []));
   const suppressed = reports
     .flatMap((one) => one.suppressed)
-    .map(({ code, stackName, logicalId, introduced }) => ({
-      code,
-      stackName,
-      logicalId,
-      ...(introduced !== undefined && { introduced }),
-    }));
+    .map(({ code, stackName, logicalId, introduced }) => {
+      const subject = { code, stackName, logicalId };
+      return introduced === undefined ? subject : markAge(subject, !introduced);
+    });
   return {
     ...result,
     diagnosis: [...list(true), ...result.diagnosis, ...list(undefined)],

@@ -1,8 +1,9 @@
 import { assertDefined } from '../../../base/common/index.ts';
 import { mergeAssumptions } from '../../../deploy/documents/assumptions.ts';
+import type { Draft } from '../../../deploy/documents/finding-list.ts';
 import { mergeProofs } from '../../../deploy/documents/proof.ts';
+import { markAge } from '../../../deploy/pipeline/new-findings.ts';
 import { type ResultDocument, UNCHANGED } from '../../../output/result/index.ts';
-import type { Draft } from './finding-list.ts';
 
 interface Part {
   readonly origin: string;
@@ -19,7 +20,7 @@ export function mergeResults(parts: readonly Part[]): Draft {
   const bases = results.flatMap((result) => result.base ?? []);
   // A finding that was not compared with the base counts as new.
   const diagnosis = collect((result) => result.diagnosis).map((finding) =>
-    bases.length === 0 ? finding : { ...finding, introduced: finding.introduced ?? true },
+    bases.length === 0 ? finding : markAge(finding, finding.introduced === false),
   );
   const skippedStacks = collect((result) => result.skippedStacks);
   const suppressed = collect((result) => result.suppressed);

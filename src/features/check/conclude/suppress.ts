@@ -6,17 +6,20 @@ import { readIgnoredCodes } from '../../../deploy/pipeline/warning-policy.ts';
 import { parseNestedTemplate } from '../../../deploy/targets/parse-nested.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
-import type { Report, SimulatedProject } from '../inspect/source.ts';
+import type { SimulatedProject, SubjectFindings } from '../inspect/source.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 
-export interface FilteredReport extends Report {
+export interface FilteredReport extends SubjectFindings {
   readonly suppressed: readonly FindingResult[];
 }
 
 /** An error of a stack remains, because it explains the verdict. A project can keep a faulty script. */
-export function suppressFindings(report: Report, project: SimulatedProject): FilteredReport {
+export function suppressFindings(
+  report: SubjectFindings,
+  project: SimulatedProject,
+): FilteredReport {
   const { subject, findings } = report;
   const checked =
     project.all.find((one) => one === subject || one.parts.some((part) => part === subject)) ??

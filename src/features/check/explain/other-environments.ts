@@ -1,6 +1,7 @@
 // A template serves every environment of a project, so `--apply` changes all of them.
 
 import { resolve } from '../../../base/host/index.ts';
+import { annotateInTurn } from '../../../deploy/documents/finding-list.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
@@ -18,7 +19,6 @@ import {
   type ResultDocument,
 } from '../../../output/result/index.ts';
 import { deployEphemeral, deployOnce } from '../../stacks/index.ts';
-import { annotateInTurn } from '../conclude/finding-list.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import { type Environment, openEnvironments } from '../open/open-environments.ts';
 import type { StackGroup } from '../open/stack-groups.ts';

@@ -45,11 +45,10 @@ export const reportCommands: FindingSource = async ({
     const key = JSON.stringify([file, line, parameter ? '' : fault.key, isNew, mayRun]);
     groups.set(key, [fault, ...(groups.get(key) ?? [])]);
   }
-  const findings = [...groups.values()].map((group) => ({
-    ...toFindingResult(toFinding(group, head.project)),
-    ...(base && { introduced: group[0].isNew }),
-  }));
-  return [{ findings }];
+  return [...groups.values()].map((group) => {
+    const findings = [toFindingResult(toFinding(group, head.project))];
+    return { findings, inBase: group[0].isNew ? [] : findings };
+  });
 };
 
 /** The omitted parameters of one command share a finding. */

@@ -1,5 +1,6 @@
 // Reports the affected services that did not start in Docker, or only with a problem.
 
+import { isExcused } from '../simulate/checked-service.ts';
 import type { FindingSource, Report } from './source.ts';
 
 export const reportStarts: FindingSource = async ({ all }) => {
@@ -10,11 +11,16 @@ export const reportStarts: FindingSource = async ({ all }) => {
       if (isHealthy && tried.start.findings.length === 0) continue;
       const { describeStart } = await import('./start-findings.ts');
       const findings = await describeStart(tried, subject.result.stacks);
-      reports.push({ subject, findings, ...(!isHealthy && { isLeading: true }) });
+      const inBase = isExcused(tried.judgment) ? findings : [];
+      reports.push({ subject, findings, inBase, ...(!isHealthy && { isLeading: true }) });
     }
     for (const tried of subject.separate ?? []) {
       const { describeSeparateStart } = await import('./start-findings.ts');
-      reports.push({ subject, findings: await describeSeparateStart(tried, subject.result) });
+      reports.push({
+        subject,
+        findings: await describeSeparateStart(tried, subject.result),
+        inBase: [],
+      });
     }
   }
   return reports;

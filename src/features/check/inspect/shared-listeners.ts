@@ -52,7 +52,7 @@ export const reportPriorityConflicts: FindingSource = async ({ all, loaded, base
       evidence: [],
       hint: 'A listener accepts each priority once, so the later deployment fails. Give each environment its own Priority.',
     };
-    return { subject, findings: [{ ...toFindingResult(finding), introduced: true }] };
+    return { subject, findings: [toFindingResult(finding)], belongsToChange: true as const };
   });
 };
 

@@ -21,11 +21,23 @@ export type FindingSource = (
   project: SimulatedProject,
 ) => readonly Report[] | Promise<readonly Report[]>;
 
+/** What a source found, and what the base had of it. Without a base, the latter is ignored. */
+export type Report = SubjectFindings & BaseStatement;
+
+type BaseStatement =
+  /** Those of `findings` that the base has too. */
+  | { readonly inBase: readonly FindingResult[] }
+  /** What the same source finds in the base. */
+  | { readonly baseRuns: readonly BaseRun[] }
+  /** The source reports only what the change or the command adds. */
+  | { readonly belongsToChange: true };
+
+/** The report of a source that Ctrl-C ended. */
+export const INTERRUPTED: Report = { findings: [], inBase: [], interrupted: true };
+
 /** Findings that have the same subject. */
-export interface Report {
+export interface SubjectFindings {
   readonly findings: readonly FindingResult[];
-  /** What the source finds in the base. Without it, the source sets `introduced`. */
-  readonly baseRuns?: readonly BaseRun[];
   /**
    * The account or the environment whose findings these follow, and whose stack names they use.
    * Findings without a subject are about the project's files, and come last.

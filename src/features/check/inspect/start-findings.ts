@@ -18,8 +18,8 @@ import {
 } from '../../../output/result/index.ts';
 import { describeUncheckedStart, type TaskStandIn } from '../../../runtime/containers/index.ts';
 import { type LocatedChange, locateChange } from '../explain/locate-change.ts';
-import { hasStarted, isProven, type TriedService } from '../simulate/checked-service.ts';
-import { findOutageLine, isExcused } from '../simulate/judge-start.ts';
+import { hasStarted, isExcused, isProven, type TriedService } from '../simulate/checked-service.ts';
+import { findOutageLine } from '../simulate/judge-start.ts';
 
 type Evidence = FindingResult['evidence'];
 
@@ -52,7 +52,6 @@ export async function describeStart(
       ...(locatedIn !== undefined && !change.where && { locatedIn: rename(locatedIn) }),
       ...(change.where && { ...nameFixedFiles(finding), where: { ...change.where, path: '' } }),
       ...(change.hint && { hint: [change.hint, finding.hint].filter(Boolean).join(' ') }),
-      introduced: !isOld,
     }),
   );
 }
@@ -75,9 +74,9 @@ export async function describeSeparateStart(
       ? one.where !== null && one.where.file === other.where?.file
       : one.code === other.code && one.logicalId === other.logicalId;
   const isUnbuilt = !hasStarted(tried.start);
-  return (await describeStart(tried, stacks))
-    .filter((one) => !(isUnbuilt && diagnosis.some((other) => isRepeat(one, other))))
-    .map(({ introduced, ...finding }) => finding);
+  return (await describeStart(tried, stacks)).filter(
+    (one) => !(isUnbuilt && diagnosis.some((other) => isRepeat(one, other))),
+  );
 }
 
 /** A fix without a file changes the file of its finding, which a changed line replaces. */

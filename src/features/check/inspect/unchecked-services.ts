@@ -18,6 +18,7 @@ export const reportUncheckedServices: FindingSource = ({ base, first: { parts } 
   return parts.map((subject) => ({
     subject,
     isLeading: true,
+    inBase: [],
     findings: listAbsentServices(subject.group?.stacks ?? [], subject.result)
       .filter(isUndecided)
       .map((one) => toFindingResult(toFinding(one))),

@@ -11,6 +11,8 @@ export const reportUnmatchedStacks: FindingSource = ({ all }) =>
   all.flatMap(({ parts, unmatched }) =>
     parts.map((subject) => ({
       subject,
+      // It is this change whose update was not checked.
+      belongsToChange: true,
       findings: unmatched
         .filter(
           ({ stackName }) =>

@@ -2,6 +2,7 @@
 
 import {
   type ContainerPlace,
+  escapeRegExp,
   filterObjects,
   getAtPath,
   isEcsServiceType,
@@ -10,6 +11,7 @@ import {
   suggestName,
 } from '../../../base/common/index.ts';
 import { toFindingTarget } from '../../../base/findings/index.ts';
+import { readFootprint } from '../../../deploy/planning/stack-footprint.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { type StackResult, toFindingResult } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
@@ -18,18 +20,41 @@ import type { FindingSource } from './source.ts';
 const CANDIDATES_SHOWN = 20;
 
 /** An entry is used if any environment that was checked has its container. */
-export const reportUnusedEntries: FindingSource = ({ first, all, interrupted }) => {
+export const reportUnusedEntries: FindingSource = ({ first, all, base, interrupted }) => {
   const spans = Object.entries(first.project.containerSpans ?? {});
   if (spans.length === 0 || interrupted || first.project.isPartial) return [];
   const found = all.flatMap(listContainers);
   const places = found.filter((one) => one !== undefined);
   if (places.length === 0 || places.length < found.length) return [];
   const keys = places.flatMap(listContainerKeys);
-  const findings = spans
+  const earlier = all.flatMap(({ baseStacks }) => baseStacks);
+  const current = all.flatMap(({ groups }) => groups.flatMap(({ stacks }) => stacks));
+  // A change that renames a container, a service or a stack makes an old entry unused.
+  const losesName = (name: string): boolean =>
+    countDeclarations(name, earlier) > countDeclarations(name, current);
+  return spans
     .filter(([key]) => !keys.includes(key))
-    .map(([key, span]) => toFinding(key, span, places));
-  return [{ findings }];
+    .map(([key, span]) => {
+      const findings = [toFinding(key, span, places)];
+      const isOld =
+        Object.hasOwn(base?.project.containers ?? {}, key) && !key.split('/').some(losesName);
+      return { findings, inBase: isOld ? findings : [] };
+    });
 };
+
+/** Counts the stacks, logical IDs and `Name` properties that have a name. */
+function countDeclarations(name: string, stacks: readonly StackTarget[]): number {
+  const quoted = escapeRegExp(JSON.stringify(name));
+  const text = JSON.stringify(
+    stacks.map((stack) => ({
+      Name: stack.stackName,
+      bodies: [stack.template, ...readFootprint(stack, () => undefined).nested].map(
+        ({ body }) => body,
+      ),
+    })),
+  );
+  return text.match(new RegExp(`"(Name|Default)":${quoted}|${quoted}:`, 'g'))?.length ?? 0;
+}
 
 /** Undefined stands for containers whose names are unknown. */
 function listContainers({ parts, unaffected }: CheckedDeployment): (ContainerPlace | undefined)[] {

@@ -23,6 +23,5 @@ export const reportUnusedImages: FindingSource = ({ all, first, request, interru
     stackName,
   );
   // The option belongs to the change.
-  const mark = first.comparison && { introduced: true };
-  return [{ findings: findings.map((one) => ({ ...toFindingResult(one), ...mark })) }];
+  return [{ findings: findings.map(toFindingResult), belongsToChange: true }];
 };

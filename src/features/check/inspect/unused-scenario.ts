@@ -1,17 +1,18 @@
+import { UserError } from '../../../base/common/index.ts';
+import type { Finding } from '../../../base/findings/index.ts';
 import { toFindingResult } from '../../../output/result/index.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
+import { resolveProjectPath } from '../open/open-project.ts';
 import type { FindingSource } from './source.ts';
 
 /** An entry is used if any environment that has the scenario has its image, in either version. */
 export const reportUnusedScenario: FindingSource = async (project) => {
-  const { all, first, request, interrupted } = project;
+  const { all, first, base, request, interrupted } = project;
   const inputs = all.map((one) => toDeployRequest(one.project, request).scenario);
   const scenarios = [...new Set(inputs)].filter((input) => input !== undefined);
   if (scenarios.length === 0 || interrupted) return [];
   const { reviewScenarioImages } = await import('../../../deploy/checks/unused-scenario.ts');
   const stackName = first.parts[0]?.result.stacks[0]?.stackName ?? '';
-  // The option belongs to the change.
-  const mark = first.comparison && request.scenario !== undefined && { introduced: true };
   return scenarios.map((input) => {
     const users = all.filter((_, index) => inputs[index] === input);
     const stacks = users.flatMap(({ groups, baseStacks, unaffected }) => [
@@ -27,6 +28,26 @@ export const reportUnusedScenario: FindingSource = async (project) => {
     const use = { stacks, isPartial, isProject, stackName };
     const { findings, notes } = reviewScenarioImages(input, use);
     for (const note of notes) request.note?.(note);
-    return { findings: findings.map((one) => ({ ...toFindingResult(one), ...mark })) };
+    const found = findings.map(toFindingResult);
+    // The option belongs to the change, whereas a configured scenario has a version in the base.
+    if (!base || request.scenario !== undefined || found.length === 0)
+      return { findings: found, belongsToChange: true };
+    const path = users[0]?.project.scenario ?? '';
+    const earlier =
+      base.files.read(path) === undefined ? undefined : resolveProjectPath(base.project, path);
+    const known = listUnusedKeys(() =>
+      earlier ? reviewScenarioImages(earlier, use).findings : [],
+    );
+    return { findings: found, inBase: found.filter(({ where }) => known.includes(where?.path)) };
   });
 };
+
+/** A scenario that the base cannot read has no old findings. */
+function listUnusedKeys(review: () => readonly Finding[]): readonly (string | undefined)[] {
+  try {
+    return review().map(({ where }) => where?.path.join('/'));
+  } catch (error) {
+    if (error instanceof UserError) return [];
+    throw error;
+  }
+}

@@ -7,7 +7,7 @@ import type { FindingResult } from '../../../output/result/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import type { Command } from '../load/command.ts';
 import { checkDeployment } from '../simulate/check-deployment.ts';
-import type { Report } from './source.ts';
+import { INTERRUPTED, type Report } from './source.ts';
 
 /**
  * Only a certain error or a loss of data counts against such a stack. Most of its resources and
@@ -38,13 +38,19 @@ export async function updateAlone(
     { names: [name], includesUnchanged: true },
   );
   const [subject] = update.parts;
-  if (update.interrupted) return { findings: [], interrupted: true };
+  if (update.interrupted) return INTERRUPTED;
   if (!subject?.result.base?.deployed) return undefined;
   const { diagnosis, verdict } = subject.result;
   const isFault = (one: FindingResult) =>
     one.introduced && (one.severity === 'error' || one.code === 'DATA-LOSS') && isCertain(one, use);
-  if (diagnosis.some(isFault)) return { subject, update, findings: diagnosis };
-  return verdict === 'stable' ? { subject, update, findings: [] } : undefined;
+  if (diagnosis.some(isFault))
+    return {
+      subject,
+      update,
+      findings: diagnosis,
+      inBase: diagnosis.filter((one) => !one.introduced),
+    };
+  return verdict === 'stable' ? { subject, update, findings: [], inBase: [] } : undefined;
 }
 
 /** Whether a finding holds for any values that the deployment of the template can have. */

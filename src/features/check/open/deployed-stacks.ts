@@ -1,6 +1,7 @@
 // Matches the stacks of a project with those of a scenario that describes an AWS account.
 
 import { type Environment, getMember, toArray } from '../../../base/common/index.ts';
+import type { Draft } from '../../../deploy/documents/finding-list.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
@@ -14,7 +15,6 @@ import {
   readProjectConfig,
 } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import type { Draft } from '../conclude/finding-list.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import type { OpenedPart } from './open-app.ts';
 import type { StackGroup } from './stack-groups.ts';

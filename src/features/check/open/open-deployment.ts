@@ -1,3 +1,4 @@
+import type { Draft } from '../../../deploy/documents/finding-list.ts';
 import { describesAccount, describeUncheckedFacts } from '../../../deploy/pipeline/unread-facts.ts';
 import { validateWarningOptions } from '../../../deploy/pipeline/warning-policy.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
@@ -8,7 +9,7 @@ import type { Project, ProjectApp } from '../../../input/discovery/index.ts';
 import { importsExistingResources } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { validateOptions } from '../../stacks/index.ts';
-import type { Draft } from '../conclude/finding-list.ts';
+import type { BaseRevision } from '../load/base-revision.ts';
 import type { Command } from '../load/command.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
@@ -34,6 +35,13 @@ export interface Scope {
   readonly includesUnchanged: boolean;
 }
 
+/** What the stacks of an environment are deployed over. */
+export type RunMode =
+  | { readonly kind: 'creation' }
+  | { readonly kind: 'revision'; readonly base: BaseRevision }
+  /** The account says what is deployed, and a base says what is new. */
+  | { readonly kind: 'account'; readonly facts: Scenario; readonly base: BaseRevision | undefined };
+
 /** The stacks of one environment, ready to deploy. */
 export interface OpenedDeployment extends MatchedPart {
   readonly command: Command;
@@ -41,6 +49,7 @@ export interface OpenedDeployment extends MatchedPart {
   readonly project: Project;
   /** What the deployments of all groups have in common. */
   readonly shared: ResolvedDeploy;
+  readonly mode: RunMode;
   readonly scenario: Scenario | undefined;
   /** The scenario as it was read, if it describes an account. */
   readonly facts: Scenario | undefined;
@@ -57,6 +66,11 @@ export interface OpenedDeployment extends MatchedPart {
 /** Whether the command has the facts of its first environment, and compares the others with a base. */
 export function readsOnlyFirst({ base, request: { fromAws, scenario } }: Command): boolean {
   return base !== undefined && (fromAws || describesAccount(readScenario(scenario)));
+}
+
+function selectMode(base: BaseRevision | undefined, facts: Scenario | undefined): RunMode {
+  if (facts) return { kind: 'account', facts, base };
+  return base ? { kind: 'revision', base } : { kind: 'creation' };
 }
 
 function omitAccount({ account, region, ...scenario }: Scenario): Scenario {
@@ -133,6 +147,7 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     scope,
     project,
     shared: imports ? { ...shared, importExistingResources: true } : shared,
+    mode: selectMode(base, facts && (supplied?.scenario ?? scenario)),
     scenario: supplied?.scenario ?? scenario,
     facts,
     localScenario: facts ? toLocalScenario(facts) : scenario,

@@ -1,9 +1,9 @@
-import type { CheckRequest, ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import { type Draft, omitFindings } from '../../../deploy/documents/finding-list.ts';
+import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { lacksRuntime, receiveSignals } from '../../stacks/index.ts';
-import { type Draft, omitFindings } from '../conclude/finding-list.ts';
 import type { NewDependency } from '../inspect/outside/new-dependencies.ts';
 import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
 import type { LoadedProject } from '../load/load-project.ts';
@@ -17,13 +17,12 @@ import {
   describeAbsentServices,
   listAbsentServices,
 } from './absent-services.ts';
-import { createAncestors } from './ancestors.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
 import { runWithGuesses } from './guessed-links.ts';
-import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
-import type { GroupStarter, StartedOutcome } from './start-services.ts';
+import { type LocalInputs, type Route, selectRoute } from './select-route.ts';
+import type { StartedOutcome } from './start-services.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
-import { type Change, createGroupUpdater, type GroupUpdater } from './update-group.ts';
+import type { GroupUpdater } from './update-group.ts';
 
 /** What a trial needs to repeat the comparison of one deployment with its base. */
 export interface Comparison extends Pick<GroupUpdater, 'update'> {
@@ -31,7 +30,7 @@ export interface Comparison extends Pick<GroupUpdater, 'update'> {
   readonly base: BaseRevision;
   readonly request: CheckRequest;
   readonly outdir: string;
-  readonly inputs: Parameters<typeof createGroupDeployer>[2];
+  readonly inputs: LocalInputs;
 }
 
 /** What the check of one deployment found, before it is merged with the rest of the project. */
@@ -80,24 +79,8 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const stacks = groups.flatMap((group) => group.stacks);
   const runtimeReason = request.runtime === 'docker' ? 'as requested' : 'no containers are run';
   const inputs = { scenario: localScenario, runtimeReason };
-  const revisions = base && { base, earlier: createAncestors(base, loaded, request, outdir) };
-  const starting =
-    (base ?? facts) && shared.runtime === 'docker'
-      ? await import('./start-services.ts')
-      : undefined;
-  const simulated = await starting?.prepareSimulation(workspace, shared);
-  const options = simulated ?? shared;
-  const change = revisions && { ...revisions, groups, request };
-  const updater = await createUpdater(opened, options, inputs, change);
-  const start =
-    starting === undefined && shared.runtime === 'docker'
-      ? (await import('./continue-failures.ts')).createFailureStarter(opened)
-      : simulated && updater && starting?.createGroupStarter({ ...opened, updater });
-  // Without a daemon, the change is rejected as it is without a base, which is not at fault.
-  const lacksDaemon = starting !== undefined && simulated === undefined;
-  const creation = lacksDaemon ? inputs : { ...inputs, scenario };
-  const deploy =
-    updater && !lacksDaemon ? updater.deploy : createGroupDeployer(workspace, shared, creation);
+  const route = await selectRoute(opened, inputs);
+  const { updater, change } = route;
   const isUnaffected = (group: StackGroup) =>
     scope?.includesUnchanged === false &&
     request.runtime !== 'docker' && // An image that is no asset leaves the assembly as it is.
@@ -124,11 +107,7 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   );
   const unaffected = listUnaffected(affected);
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
-  const { parts, interrupted, declined, absent } = await runGroups(
-    affected,
-    { deploy, start },
-    project,
-  );
+  const { parts, interrupted, declined, absent } = await runGroups(affected, route, project);
   const listed = interrupted
     ? project.choices
     : await describeUnusedStacks(
@@ -141,7 +120,7 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const listedParts = [...unchecked, ...omitBorrowedStacks(parts)];
   if (base && listedParts.length === 0 && unaffected.length > 0)
     listedParts.push(reportUnchanged(project, base.revision.name));
-  const copies = (revisions ? [revisions.base, ...revisions.earlier.opened] : []).flatMap(
+  const copies = (change ? [change.base, ...change.earlier.opened] : []).flatMap(
     listTemporaryPaths,
   );
   return {
@@ -164,21 +143,6 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   };
 }
 
-/** Returns undefined if there is no earlier version to compare with. */
-async function createUpdater(
-  { command: { workspace }, facts, scenario }: OpenedDeployment,
-  options: ResolvedDeploy,
-  inputs: Comparison['inputs'],
-  change: Change | undefined,
-): Promise<GroupUpdater | undefined> {
-  if (!facts || !scenario) return change && createGroupUpdater(workspace, options, inputs, change);
-  if (!change && !options.precedesStarts) return undefined;
-  const { createAccountUpdater, createDeployedUpdater } = await import('./update-account.ts');
-  return change
-    ? createAccountUpdater(workspace, options, scenario, change)
-    : createDeployedUpdater(workspace, options, scenario);
-}
-
 /** The stacks to simulate of each group. */
 type Selection = ReadonlyMap<StackGroup, StackGroup['stacks']>;
 
@@ -195,11 +159,7 @@ function listUnaffected(selection: Selection): StackGroup['stacks'] {
   );
 }
 
-async function runGroups(
-  selection: Selection,
-  { deploy, start }: { readonly deploy: GroupDeployer; readonly start: GroupStarter | undefined },
-  project: Project,
-) {
+async function runGroups(selection: Selection, { deploy, start }: Route, project: Project) {
   const groups = [...selection].filter(([, stacks]) => stacks.length > 0);
   const declined: ProjectChoice[] = [];
   const parts: PartialResult[] = [];

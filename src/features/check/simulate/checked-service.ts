@@ -36,3 +36,9 @@ export function isProven({ start: { findings, doubts }, judgment }: TriedService
     findings.some(({ severity, restsOn = [] }) => severity === 'error' && !restsOn.some(isGuess))
   );
 }
+
+/** Whether the base fails at least as badly, so that `--only-new` passes. */
+export function isExcused(judgment: StartJudgment): boolean {
+  const { kind } = judgment;
+  return kind === 'not-started' ? judgment.isOld : kind === 'old' || kind === 'further';
+}

@@ -3,12 +3,12 @@
 import { formatServiceId, type ServiceId } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { ResultDocument, StackResult } from '../../../output/result/index.ts';
-import { joinFailedStacks, listFailedStacks } from '../conclude/join-failed-stacks.ts';
 import type { OpenedDeployment } from '../open/open-deployment.ts';
 import { listAffectedServices } from '../select/affected-services.ts';
 import { describeContinued, type ServiceVersion } from '../select/watch-update.ts';
 import type { TriedService } from './checked-service.ts';
 import { judgeStart } from './judge-start.ts';
+import { joinFailedStacks, listFailedStacks } from './results/join-failed-stacks.ts';
 import { createGroupDeployer, runGroup } from './run-group.ts';
 import { type GroupStarter, observeOnce, prepareSimulation } from './start-services.ts';
 

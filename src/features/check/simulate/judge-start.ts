@@ -65,12 +65,6 @@ export function judgeStart(change: Start, base: Start | undefined): StartJudgmen
   return { kind: base.obstacle ? 'no-control' : 'different' };
 }
 
-/** Whether the base fails at least as badly, so that `--only-new` passes. */
-export function isExcused(judgment: StartJudgment): boolean {
-  const { kind } = judgment;
-  return kind === 'not-started' ? judgment.isOld : kind === 'old' || kind === 'further';
-}
-
 /** Returns the last line of a failed build that shows a problem with a registry. */
 export function findOutageLine({ reason, output }: StartFailure): string | undefined {
   return [reason, ...output].findLast((line) => REGISTRY_OUTAGE.test(line));

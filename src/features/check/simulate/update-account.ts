@@ -8,13 +8,13 @@ import type { AgreementCheck } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
 import { type Deploy, deployEphemeral, deployOnce, deployOnFacts } from '../../stacks/index.ts';
-import { markAccountUpdate } from '../conclude/mark-run.ts';
 import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
 import { openAccountBase, preferDeployedImages } from '../open/account-base.ts';
 import { addHarmlessValues, openDeployedControl, toLocalScenario } from '../open/local-inputs.ts';
 import type { GroupBase } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { watchUpdate } from '../select/watch-update.ts';
+import { markAccountUpdate } from './results/mark-run.ts';
 import { runGroup } from './run-group.ts';
 import {
   type Change,

@@ -1,3 +1,4 @@
+import { annotateFindings } from '../../../deploy/documents/finding-list.ts';
 import type { InvalidBase } from '../../../deploy/pipeline/base-failure.ts';
 import {
   type CheckRequest,
@@ -15,8 +16,6 @@ import {
   type OpenedInputs,
   updateBase,
 } from '../../stacks/index.ts';
-import { annotateFindings } from '../conclude/finding-list.ts';
-import { markRun } from '../conclude/mark-run.ts';
 import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
 import { type GroupBase, type OpenedBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
@@ -25,6 +24,7 @@ import { type UpdateWatch, watchUpdate } from '../select/watch-update.ts';
 import type { Ancestors } from './ancestors.ts';
 import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
+import { markRun } from './results/mark-run.ts';
 import type { GroupDeployer } from './run-group.ts';
 
 export interface Change {

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, quoteShellWord } from '../../../../base/common/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
+import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { listReplacedResources } from '../../../../deploy/fixes/review.ts';
 import type { CheckRequest, Outcome } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
@@ -20,7 +21,6 @@ import {
   judgeTrial,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
-import { annotateFindings } from '../../conclude/finding-list.ts';
 import { listNamedInputs } from '../../inspect/review-changes.ts';
 import type { CheckedDeployment } from '../../simulate/check-deployment.ts';
 import {

@@ -1,13 +1,13 @@
 // Finds the changed lines behind the new findings of a CDK app, without running it again.
 
 import { isDotenvFile } from '../../../../base/common/index.ts';
+import { annotateInTurn } from '../../../../deploy/documents/finding-list.ts';
 import { listChangedFiles } from '../../../../input/discovery/index.ts';
 import {
   type FindingResult,
   findOwningStack,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
-import { annotateInTurn } from '../../conclude/finding-list.ts';
 import { type Change, listSecrets, toFile } from './add-causes.ts';
 import { describeEdits } from './describe-edits.ts';
 import { areAdjacent, type FileEdit, listUndoEdits } from './edits.ts';

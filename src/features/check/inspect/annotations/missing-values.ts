@@ -1,7 +1,7 @@
 // Says how to supply a missing parameter value in `overcast-cfn.yml`.
 
 import { isGuess } from '../../../../base/common/index.ts';
-import type { AccountAnnotator } from '../../conclude/annotate.ts';
+import type { AccountAnnotator } from '../annotate.ts';
 
 export function describeSetting(stackName: string, parameters: readonly string[]): string {
   const values = parameters.map((name) => `${name}: <value>`).join(', ');

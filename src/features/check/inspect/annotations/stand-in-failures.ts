@@ -7,7 +7,7 @@ import { locateStandIn } from '../../../../deploy/origins/stand-ins.ts';
 import { describeDoubt } from '../../../../deploy/pipeline/policy/guesses.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import { type FindingResult, findOwningStack } from '../../../../output/result/index.ts';
-import type { AccountAnnotator } from '../../conclude/annotate.ts';
+import type { AccountAnnotator } from '../annotate.ts';
 
 const UNSET_INPUTS_MAX = 5;
 

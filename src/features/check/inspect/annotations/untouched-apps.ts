@@ -1,5 +1,6 @@
+import { markAge } from '../../../../deploy/pipeline/new-findings.ts';
 import { listChangedFiles } from '../../../../input/discovery/index.ts';
-import type { AccountAnnotator } from '../../conclude/annotate.ts';
+import type { AccountAnnotator } from '../annotate.ts';
 
 const DOCUMENT = /\.(md|rst|adoc)$|(^|\/)(?!requirements|constraints)[^/]*\.txt$/i;
 
@@ -16,6 +17,5 @@ export const markUntouchedApp: AccountAnnotator = (
   const isInput = (path: string): boolean => path.startsWith(prefix) && !DOCUMENT.test(path);
   if (!head.paths.some(isInput) || listChangedFiles(base.files, head, isInput).length > 0)
     return undefined;
-  return (finding) =>
-    finding.code === 'APP-NOT-SYNTHESIZED' ? { ...finding, introduced: false } : finding;
+  return (finding) => (finding.code === 'APP-NOT-SYNTHESIZED' ? markAge(finding, true) : finding);
 };

@@ -4,7 +4,7 @@ import { getAtPath, getMember, jsonEquals, UNKNOWN_PART } from '../../../../base
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
-import { toFindingResult } from '../../../../output/result/index.ts';
+import { type FindingResult, toFindingResult } from '../../../../output/result/index.ts';
 import type { BaseRevision } from '../../load/base-revision.ts';
 import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
 import type { StackGroup } from '../../open/stack-groups.ts';
@@ -57,6 +57,7 @@ async function findFaults(
   const after = await compare(head, ({ stacks }) => stacks);
   const base = after.some(({ fault }) => fault) ? getBase() : undefined;
   const before = base ? await compare(base, (group) => checked?.getBaseStacks?.(group) ?? []) : [];
+  const inBase: FindingResult[] = [];
   const findings = after.flatMap(({ action, aspect, fault, doubts }) => {
     if (!fault) return [];
     const old = before.find(
@@ -95,9 +96,10 @@ async function findFaults(
       evidence: [],
       hint: fault.hint,
     });
-    return { ...finding, ...(base && { introduced: !isOld }) };
+    if (isOld) inBase.push(finding);
+    return finding;
   });
-  return { findings, settings: head.project };
+  return { findings, inBase, settings: head.project };
 }
 
 function identify({ pipeline, stage, name }: PipelineAction): string {

@@ -40,8 +40,8 @@ export function reportDependencies({
       .filter(({ need }) => !isReported(need, result))
       .filter(({ need, severity }) => severity !== 'note' || !isStartedImage(need, services))
       .flatMap((one) => toFindings(one, findStackName(one.need, result)))
-      .map((one) => ({ ...toFindingResult(one), introduced: true }));
-    return { subject, findings };
+      .map(toFindingResult);
+    return { subject, findings, belongsToChange: true };
   });
 }
 

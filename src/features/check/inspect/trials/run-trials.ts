@@ -10,15 +10,15 @@ import {
   isUpdateCost,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
-import { markRun } from '../../conclude/mark-run.ts';
 import { toDeployRequest } from '../../load/deploy-request.ts';
 import {
   type CheckedDeployment,
   type Comparison,
   checkDeployment,
 } from '../../simulate/check-deployment.ts';
+import { markRun } from '../../simulate/results/mark-run.ts';
 import { createGroupDeployer, runGroup } from '../../simulate/run-group.ts';
-import type { Report, SimulatedProject } from '../source.ts';
+import { INTERRUPTED, type Report, type SimulatedProject } from '../source.ts';
 import { planGuessedLinks } from './guessed-links.ts';
 import { planNewDefaults } from './new-defaults.ts';
 import { planNewRivals } from './new-rivals.ts';
@@ -51,7 +51,7 @@ export async function runTrials({
     const known = new Set(checked.parts.flatMap(({ result }) => listNewSubjects(result)));
     for (const trial of await planTrials(comparison, checked)) {
       const tried = await runVariation(workspace, comparison, checked, trial);
-      if (tried.interrupted) return [...reports, { findings: [], interrupted: true }];
+      if (tried.interrupted) return [...reports, INTERRUPTED];
       for (const run of tried.runs) {
         const faults = listFaults(run, trial).filter(
           (one) => !known.has(identifySubject(one, run.stacks)),
@@ -192,5 +192,5 @@ function reportWarning(
     ...(trial.explanation && { hint: [trial.explanation, fault.hint].filter(Boolean).join(' ') }),
     ...trial.replacement,
   };
-  return { findings: [warning], subject: part ?? checked };
+  return { findings: [warning], subject: part ?? checked, belongsToChange: true };
 }

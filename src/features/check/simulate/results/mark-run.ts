@@ -1,5 +1,9 @@
-import { type BaseRun, markFindings, markResult } from '../../../deploy/pipeline/new-findings.ts';
-import type { ResultDocument } from '../../../output/result/index.ts';
+import {
+  type BaseRun,
+  markFindings,
+  markResult,
+} from '../../../../deploy/pipeline/new-findings.ts';
+import type { ResultDocument } from '../../../../output/result/index.ts';
 
 /**
  * Sets `introduced` on the findings of a run that was no update. An update compares its own.

@@ -1,13 +1,13 @@
 // Joins the result of a simulated update with the starts of its services.
 
-import { getPolicy, isFindingCode, omitSuffixes } from '../../../base/findings/index.ts';
+import { getPolicy, isFindingCode, omitSuffixes } from '../../../../base/findings/index.ts';
 import {
   type FindingResult,
   markFailedStart,
   type ResultDocument,
   type StackResult,
-} from '../../../output/result/index.ts';
-import { type CheckedService, isProven, type TriedService } from '../simulate/checked-service.ts';
+} from '../../../../output/result/index.ts';
+import { type CheckedService, isProven, type TriedService } from '../checked-service.ts';
 
 /**
  * Removes what the simulation made of an observed failure, which `inspect` then reports once.

@@ -1,9 +1,9 @@
 // An annotation changes one finding. It can neither add nor remove one.
 
-import type { SimulatedProject } from '../inspect/source.ts';
+import { type Annotation, annotateFindings } from '../../../deploy/documents/finding-list.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
-import { type Annotation, annotateFindings } from './finding-list.ts';
+import type { SimulatedProject } from './source.ts';
 
 /** Returns the annotation for the findings of one account, if they need one. */
 export type AccountAnnotator = (

@@ -1,14 +1,14 @@
 // Joins the result of stacks that failed in Docker with what was checked apart from them.
 
-import { getPolicy, isFindingCode, omitSuffixes } from '../../../base/findings/index.ts';
-import { isDeployed } from '../../../deploy/outcomes/stack-outcome.ts';
+import { getPolicy, isFindingCode, omitSuffixes } from '../../../../base/findings/index.ts';
+import { isDeployed } from '../../../../deploy/outcomes/stack-outcome.ts';
 import {
   type FindingResult,
   findOwningStack,
   markFailedStart,
   type ResultDocument,
-} from '../../../output/result/index.ts';
-import { isProven, type TriedService } from '../simulate/checked-service.ts';
+} from '../../../../output/result/index.ts';
+import { isProven, type TriedService } from '../checked-service.ts';
 
 /** Any other reason not to begin an operation is a refused option, or Docker itself. */
 const CONTINUED_REJECTIONS = ['ValidationError', 'ImageNotBuilt'];

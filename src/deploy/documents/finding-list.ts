@@ -1,6 +1,6 @@
 // The changes that `check` can make to the list of findings in a result.
 
-import type { FindingResult, ResultDocument } from '../../../output/result/index.ts';
+import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
 
 /** A result whose findings are not complete, so that it has no verdict yet. */
 export type Draft = Omit<ResultDocument, 'verdict' | 'localVerdict'>;

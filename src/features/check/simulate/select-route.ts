@@ -1,0 +1,69 @@
+// Chooses, from the mode of a run, how its groups are deployed and how their services are started.
+
+import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import type { BaseRevision } from '../load/base-revision.ts';
+import type { OpenedDeployment, RunMode } from '../open/open-deployment.ts';
+import { createAncestors } from './ancestors.ts';
+import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
+import type { GroupStarter } from './start-services.ts';
+import { type Change, createGroupUpdater, type GroupUpdater } from './update-group.ts';
+
+export type LocalInputs = Parameters<typeof createGroupDeployer>[2];
+
+export interface Route {
+  readonly deploy: GroupDeployer;
+  /** Set if containers run apart from the deployment. */
+  readonly start?: GroupStarter;
+  /** Set if there is an earlier version to compare with. */
+  readonly updater?: GroupUpdater;
+  /** Set if there is a base. */
+  readonly change?: Change;
+}
+
+export async function selectRoute(opened: OpenedDeployment, inputs: LocalInputs): Promise<Route> {
+  const {
+    mode,
+    shared,
+    scenario,
+    command: { workspace },
+  } = opened;
+  const isDocker = shared.runtime === 'docker';
+  if (mode.kind === 'creation' || (mode.base === undefined && !isDocker)) {
+    const deploy = createGroupDeployer(workspace, shared, { ...inputs, scenario });
+    if (!isDocker) return { deploy };
+    return { deploy, start: (await import('./continue-failures.ts')).createFailureStarter(opened) };
+  }
+  if (!isDocker) return routeUpdate(opened, mode, shared, inputs);
+  const { prepareSimulation, createGroupStarter } = await import('./start-services.ts');
+  const simulated = await prepareSimulation(workspace, shared);
+  const route = await routeUpdate(opened, mode, simulated ?? shared, inputs);
+  // Without a daemon, the change is rejected as it is without a base, which is not at fault.
+  return simulated
+    ? { ...route, start: createGroupStarter({ ...opened, updater: route.updater }) }
+    : { ...route, deploy: createGroupDeployer(workspace, shared, inputs) };
+}
+
+async function routeUpdate(
+  { command: { workspace, loaded, request, outdir }, groups }: OpenedDeployment,
+  mode: Exclude<RunMode, { kind: 'creation' }>,
+  options: ResolvedDeploy,
+  inputs: LocalInputs,
+): Promise<Route & { readonly updater: GroupUpdater }> {
+  const toChange = (base: BaseRevision): Change => ({
+    base,
+    earlier: createAncestors(base, loaded, request, outdir),
+    groups,
+    request,
+  });
+  if (mode.kind === 'revision') {
+    const change = toChange(mode.base);
+    const updater = await createGroupUpdater(workspace, options, inputs, change);
+    return { deploy: updater.deploy, updater, change };
+  }
+  const { createAccountUpdater, createDeployedUpdater } = await import('./update-account.ts');
+  const change = mode.base && toChange(mode.base);
+  const updater = change
+    ? await createAccountUpdater(workspace, options, mode.facts, change)
+    : createDeployedUpdater(workspace, options, mode.facts);
+  return { deploy: updater.deploy, updater, ...(change && { change }) };
+}
