@@ -24,6 +24,9 @@ inputs:
   fail-on:
     description: With "warning", also fail if a stable result has warnings
     default: error
+  strict:
+    description: With "true", also fail on warnings, and on anything affected that was not checked
+    default: "false"
   only-new:
     description: With "true", fail only on findings that the base does not have
     default: "false"
@@ -112,6 +115,7 @@ runs:
         INPUT_ALL_ENVIRONMENTS: ${{ inputs.all-environments }}
         INPUT_ALLOW_APP_CREDENTIALS: ${{ inputs.allow-app-credentials }}
         INPUT_STACKS: ${{ inputs.stacks }}
+        INPUT_STRICT: ${{ inputs.strict }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_ONLY_NEW: ${{ inputs.only-new }}
         INPUT_IGNORE: ${{ inputs.ignore }}

@@ -80,6 +80,7 @@ function buildSharedOptions() {
     '--progress=none',
     ...toOptions('report', ['github', `json=${resultFile}`]),
     ...toOptions('fail-on', [env.INPUT_FAIL_ON]),
+    ...(env.INPUT_STRICT === 'true' ? ['--strict'] : []),
     ...(env.INPUT_ONLY_NEW === 'true' ? ['--only-new'] : []),
     ...toOptions('runtime', [env.INPUT_RUNTIME || (images.length > 0 ? 'docker' : 'simulation')]),
     ...toOptions('image', images),

@@ -65,6 +65,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .option('--init', 'Write what was found to overcast-cfn.yml instead of checking it')
     .option('--base <revision>', 'Check the work tree as an update of this Git revision')
     .option('--only-new', 'Fail only on findings that the base does not have')
+    .option('--strict', 'Also fail on warnings, and on anything affected that was not checked')
     .option('-c, --context <key=value>', 'Context value for CDK apps', collectContext)
     .option('--no-synth', 'Run no CDK app, and check its existing assembly')
     .addOption(createAppCredentialsOption())

@@ -23,6 +23,12 @@ export const EXIT_BLOCKED = 1;
 export const EXIT_INTERNAL_ERROR = 70;
 export const EXIT_INTERRUPTED = 130;
 
-export function getExitCode({ verdict, failedOnWarnings, failsLikeBase }: ResultDocument): number {
+export function getExitCode({
+  verdict,
+  failedOnWarnings,
+  failedOnUnchecked,
+  failsLikeBase,
+}: ResultDocument): number {
+  if (failedOnUnchecked) return EXIT_CODES.undetermined;
   return failedOnWarnings ? EXIT_WARNINGS : EXIT_CODES[failsLikeBase ? 'stable' : verdict];
 }

@@ -86,6 +86,7 @@ export interface DeployFlags
   readonly ephemeral?: true;
   readonly base?: string;
   readonly onlyNew?: boolean;
+  readonly strict?: true;
   readonly baseParameters?: KeyValueOptions;
   readonly execute: boolean;
   readonly changeSet?: string;
@@ -118,6 +119,7 @@ export interface CheckFlags
   readonly init?: true;
   readonly base?: string;
   readonly onlyNew?: boolean;
+  readonly strict?: true;
   readonly context?: KeyValueOptions;
   readonly synth?: boolean;
   readonly allowAppCredentials?: true;

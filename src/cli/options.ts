@@ -187,6 +187,7 @@ export function addDeployOptions(command: Command): Command {
       (text, previous?: KeyValueOptions) => collectParameter(text, previous, '--base-parameters'),
     )
     .option('--only-new', 'Fail only on findings that the base does not have')
+    .option('--strict', 'Also fail on warnings, and on anything affected that was not checked')
     .option('--watch', 'Deploy again whenever an input file changes (ephemeral)')
     .option('--rm', 'Delete the stack afterward, even on failure');
   addVerificationOptions(command)

@@ -127,6 +127,7 @@ export function toDeployRequest(
       base: flags.base,
       baseParameters: flags.baseParameters,
       onlyNew: flags.onlyNew,
+      strict: flags.strict,
       fromAws: flags.fromAws,
       profile: flags.profile,
       endpointUrl: flags.endpointUrl,
@@ -284,7 +285,7 @@ export function toExecuteRequest(
     stackName,
     predict: flags.predict,
     ...(flags.disableRollback === true && { disableRollback: true }),
-    ...omitUndefined({ failOn: flags.failOn, ignore: flags.ignore }),
+    ...omitUndefined({ failOn: flags.failOn, strict: flags.strict, ignore: flags.ignore }),
     ...omitUndefined({ stabilizeTimeoutMs: flags.stabilizeTimeout, failFast: flags.failFast }),
   };
 }

@@ -80,7 +80,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     ...(flags.allowAppCredentials && { allowAppCredentials: true }),
     ...(flags.allEnvironments && { allEnvironments: true }),
     ...omitUndefined({ config, environment, base, context, parameterOverrides }),
-    ...omitUndefined({ region, account, scenario, failOn, ignore }),
+    ...omitUndefined({ region, account, scenario, failOn, strict: flags.strict, ignore }),
     ...omitUndefined({ roleArn: flags.roleArn, parametersFile: flags.parametersFile }),
     ...omitUndefined({ assembly: flags.assembly, baseAssembly: flags.baseAssembly }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),

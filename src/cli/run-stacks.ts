@@ -107,6 +107,7 @@ function omitFixed(outcome: Outcome, code: string): Outcome | undefined {
   const diagnosis = result.diagnosis.filter((one) => !fixed.some((own) => isSolvedBy(one, own)));
   const severity = result.failedOnWarnings ? 'warning' : 'error';
   const remains =
+    (result.strict && result.checklist?.some((one) => one.status === 'unchecked' && !one.waiver)) ||
     diagnosis.some((one) => one.severity === severity) ||
     fixed.some(({ fix }) => fix?.tried.verdict !== 'stable');
   return remains ? { ...outcome, result: { ...result, diagnosis } } : undefined;

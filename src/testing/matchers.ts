@@ -9,6 +9,8 @@ import { addHints } from './errors.ts';
 export interface MatcherOptions {
   /** With `warning`, a warning is a failure too. */
   readonly failOn?: 'error' | 'warning';
+  /** Whether a warning, or a stack that was not checked, is a failure too. */
+  readonly strict?: boolean;
 }
 
 /** The argument of `toFailWith`. */
@@ -34,7 +36,8 @@ interface MatcherResult {
 export const matchers = {
   toStabilize(received: unknown, options: MatcherOptions = {}): MatcherResult {
     const result = applyOptions(requireResult(received, 'toStabilize'), options, 'toStabilize');
-    const pass = result.verdict === 'stable' && result.failedOnWarnings !== true;
+    const pass =
+      result.verdict === 'stable' && !result.failedOnWarnings && !result.failedOnUnchecked;
     const condition = result.failedOnWarnings ? ' without warnings' : '';
     return createMatcherResult(pass, `to stabilize${condition}`, result);
   },
@@ -42,7 +45,11 @@ export const matchers = {
   toFailWith(received: unknown, expected: ExpectedFailure): MatcherResult {
     const given = requireResult(received, 'toFailWith');
     const code = requireCode(expected);
-    const result = applyOptions(given, { failOn: expected.failOn }, 'toFailWith');
+    const result = applyOptions(
+      given,
+      { failOn: expected.failOn, strict: expected.strict },
+      'toFailWith',
+    );
     return createMatcherResult(listCauses(result).includes(code), `to fail with ${code}`, result);
   },
 };
@@ -58,15 +65,18 @@ export function extendGlobalExpect(): void {
 }
 
 function applyOptions(result: ResultDocument, options: unknown, matcher: string): ResultDocument {
-  const { failOn, ...others } = hasMembers(options) ? options : { failOn: null };
-  const isValid = failOn === undefined || failOn === 'error' || failOn === 'warning';
+  const given = hasMembers(options) ? options : { failOn: null };
+  const earlier = result.failedOnWarnings && !result.strict ? 'warning' : 'error';
+  const { failOn = earlier, strict = result.strict ?? false, ...others } = given;
+  const isValid = (failOn === 'error' || failOn === 'warning') && typeof strict === 'boolean';
   if (!isValid || Object.keys(others).length > 0) {
     throw createError(
-      `${matcher}() accepts only the option failOn, with "error" or "warning"`,
+      `${matcher}() accepts only failOn ("error" or "warning") and strict (true or false)`,
       'Pass other options to simulate().',
     );
   }
-  return failOn ? applyFailurePolicy(result, { failOn, onlyNew: result.base?.onlyNew }) : result;
+  if (Object.values(given).every((value) => value === undefined)) return result;
+  return applyFailurePolicy(result, { failOn, strict, onlyNew: result.base?.onlyNew });
 }
 
 function listCauses({ verdict, diagnosis, failedOnWarnings }: ResultDocument): readonly string[] {
@@ -102,7 +112,7 @@ function isResult(value: unknown): value is ResultDocument {
 }
 
 function requireCode(expected: unknown): string {
-  const { code, failOn, ...others } = hasMembers(expected) ? expected : {};
+  const { code, failOn, strict, ...others } = hasMembers(expected) ? expected : {};
   if (typeof code !== 'string' || Object.keys(others).length > 0) {
     throw createError(
       'toFailWith() needs an object with only a finding code',

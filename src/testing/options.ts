@@ -28,6 +28,8 @@ export interface SimulateOptions {
   readonly invent?: boolean;
   /** With `warning`, `toStabilize` also fails if there are warnings. @default 'error' */
   readonly failOn?: 'error' | 'warning';
+  /** Whether `toStabilize` also fails on warnings, and if a stack was not checked. @default false */
+  readonly strict?: boolean;
   /** The codes of warnings and notes to suppress. @default [] */
   readonly ignore?: readonly FindingCode[];
   /** The random seed. @default - derived from the stack name */
@@ -60,6 +62,7 @@ const RULES: Readonly<Record<keyof SimulateOptions, OptionRule>> = {
   dockerfiles: ['an object of paths', isMapOf(isString)],
   images: ['an object of image references', isMapOf(isString)],
   invent: ['true or false', (value) => typeof value === 'boolean'],
+  strict: ['true or false', (value) => typeof value === 'boolean'],
   failOn: ['"error" or "warning"', matches(/^(error|warning)$/)],
   ignore: ['a list of finding codes', (value) => Array.isArray(value) && value.every(isString)],
   seed: ['a whole number', (value) => Number.isSafeInteger(value) && Number(value) >= 0],

@@ -224,6 +224,7 @@ export interface WorldScenario {
     readonly services?: ByName<{
       readonly task_definition?: string;
       readonly desired_count?: number;
+      readonly running_count?: number;
       readonly images?: ByName<string>;
       readonly digests?: ByName<string>;
       readonly released?: readonly string[];

@@ -1,6 +1,6 @@
 import ts from 'typescript';
 
-const FIELD = /\b(verdict|localVerdict|failsLikeBase|failedOnWarnings)\b/;
+const FIELD = /\b(verdict|localVerdict|failsLikeBase|failedOnWarnings|failedOnUnchecked)\b/;
 
 /** Lists the fields of a judgment that the source puts in an object or assigns. */
 export function listJudgmentWrites(text: string): readonly string[] {

@@ -186,6 +186,7 @@ test('only output/result writes a verdict or decides the exit code', () => {
     'features/stacks/diff.ts failedOnWarnings', // Copies it into the document of a diff.
     'output/result/build.ts verdict', // How an operation ended.
     'output/result/combine.ts verdict',
+    'output/result/failure-policy.ts failedOnUnchecked',
     'output/result/failure-policy.ts failedOnWarnings',
     'output/result/failure-policy.ts failsLikeBase',
     'output/result/judgment.ts localVerdict',

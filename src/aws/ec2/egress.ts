@@ -107,8 +107,22 @@ function mayUseOtherEndpoint(
       name.endsWith(`.${service}`) && isPrivateName(topology, name.split('.').reverse().join('.'))
     );
   });
-  const hasOwn = endpoints.some(({ VpcEndpointType }) => VpcEndpointType === 'Interface');
+  // GuardDuty creates its endpoint in every VPC that it monitors, including the spokes of a hub.
+  const hasOwn = endpoints.some(
+    ({ VpcEndpointType, ServiceName }) =>
+      VpcEndpointType === 'Interface' && !String(ServiceName).includes('.guardduty-data'),
+  );
   return hasZone || (!hasOwn && hasRouteToOtherNetwork(topology, subnet));
+}
+
+/** Whether a subnet can use endpoints through another network, or through names that another account resolves. */
+export function isPartlyKnown(topology: NetworkTopology, subnet: string): boolean {
+  const vpc = findVpcId(topology, { subnets: [subnet], securityGroups: [] });
+  const hasCustomNames = (topology.endpoints.get(vpc ?? '') ?? []).some(
+    ({ VpcEndpointType, PrivateDnsEnabled }) =>
+      VpcEndpointType === 'Interface' && String(PrivateDnsEnabled) !== 'true',
+  );
+  return hasCustomNames || hasRouteToOtherNetwork(topology, subnet);
 }
 
 function describeMissingEndpoint(

@@ -4,7 +4,7 @@ export { checkConnection, findConnectionProblem } from './connections.ts';
 export { DEFAULT_VPC } from './default-vpc.ts';
 export { isPrivateName } from './dns.ts';
 export type { EgressDestination, NetworkInterface } from './egress.ts';
-export { checkEgress, mayReachIpv4Service } from './egress.ts';
+export { checkEgress, isPartlyKnown, mayReachIpv4Service } from './egress.ts';
 export { computeKeyFingerprint, formatFingerprint } from './key-fingerprint.ts';
 export { listNetworkHops } from './network-path.ts';
 export { instanceHasPublicIp, isFetchedByFargate } from './platform.ts';

@@ -28,6 +28,7 @@ export interface Finding {
   readonly restsOn?: readonly Origin[];
   readonly firstCreationOnly?: true;
   readonly awaitsSecret?: true;
+  readonly stopsTasks?: 'running' | 'next';
   /** The stack whose template has `where` and the fix, if it is not `stackName`. */
   readonly locatedIn?: string;
   readonly hint?: string;

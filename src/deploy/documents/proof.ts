@@ -2,6 +2,7 @@ import type { Path } from '../../base/common/index.ts';
 import type { TracedInput } from '../../input/language/index.ts';
 import {
   type AreaCoverage,
+  type ChecklistStatus,
   combineCoverage,
   type Proof,
   type ProofArea,
@@ -13,6 +14,14 @@ import { type AssumingReport, mapTopics } from './assumptions.ts';
 /** What the account shows about a deployed stack and its nested stacks. */
 export interface StackCoverage {
   readonly areas: readonly AreaCoverage[];
+  readonly services: readonly {
+    /** The logical ID, after those of any nested stacks. */
+    readonly path: string;
+    /** Whether the task definition is neither in a stack nor in a file of the project. */
+    readonly lacksDefinition: boolean;
+    /** Applies only with containers. */
+    readonly start: ChecklistStatus;
+  }[];
   /** The images of its services that did not run and that no scenario describes. */
   readonly unknownImages: readonly UnknownImage[];
   /** Whether a role, a network or instances are outside the stacks. */

@@ -39,7 +39,8 @@ export const tryTasks: TaskTrial = async (world, services, before) => {
 
 const tryTogether: TaskTrial = async (world, services, before) => {
   const forked = forkAsSimulatedWorld(world);
-  if (before !== undefined) replaceChangedInstances(forked, before);
+  const isRepeated = services.some(({ isUnchanged, startsTask }) => isUnchanged && startsTask);
+  if (isRepeated || before) replaceChangedInstances(forked, isRepeated ? undefined : before);
   const trials = services
     .map((service) => findCounterpart(forked, service))
     .map((service) => service && beginTrial(forked, service));
@@ -47,13 +48,21 @@ const tryTogether: TaskTrial = async (world, services, before) => {
   return trials.map((diagnose) => diagnose?.() ?? []);
 };
 
-/** Without an update policy, a change to a group takes effect with its next instance. */
-function replaceChangedInstances(forked: World, before: World): void {
-  for (const key of Object.keys(before.accounts) as EnvironmentKey[]) {
-    const [now, earlier] = [createScalingContext(forked, key), createScalingContext(before, key)];
+/**
+ * Without an update policy, a change to a group takes effect with its next instance.
+ *
+ * @param before - Without it, any group can have been changed by an earlier command
+ */
+function replaceChangedInstances(forked: World, before: World | undefined): void {
+  for (const key of Object.keys((before ?? forked).accounts) as EnvironmentKey[]) {
+    const now = createScalingContext(forked, key);
+    const earlier = before && createScalingContext(before, key);
     for (const fleet of Object.values(now.state.fleets)) {
-      const old = earlier.state.fleets[fleet.name];
-      if (old && describeNextInstance(earlier, old) !== describeNextInstance(now, fleet))
+      const old = earlier?.state.fleets[fleet.name];
+      if (
+        !earlier ||
+        (old && describeNextInstance(earlier, old) !== describeNextInstance(now, fleet))
+      )
         relaunchInstances(now, fleet);
     }
   }

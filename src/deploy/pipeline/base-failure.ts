@@ -55,7 +55,7 @@ export function buildBaseFailure(
   target: string,
   instruction = 'Correct the base or its inputs (--base-parameters), or replace --base with --ephemeral to check the new version alone.',
 ): Outcome {
-  const { suppressed, failedOnWarnings, ...document } = result;
+  const { suppressed, failedOnWarnings, checklist, ...document } = result;
   const failed = result.stacks.filter((stack) => !exists(stack));
   const stacks = (failed.length > 0 ? failed : result.stacks).map((stack): StackResult => {
     const { onAws, ...local } = stack;

@@ -18,6 +18,7 @@ import {
   partial,
   unchecked,
 } from './coverage-infrastructure.ts';
+import { listServiceStatuses } from './service-status.ts';
 
 type Levels = { readonly [Area in ProofArea]?: Level };
 
@@ -93,6 +94,7 @@ function assessStack(
         return level === undefined ? [] : [{ area, ...level }];
       }),
     ),
+    services: listServiceStatuses(outcome, root),
     unknownImages: services.flatMap(({ unknownImages = [] }) => unknownImages),
     usesExternalResources: services.some(({ usesExternalResources }) => usesExternalResources),
     isRealTime: isRealTime(world),

@@ -5,6 +5,8 @@ import type { StackTarget } from '../targets/targets.ts';
 
 /** A stack whose links to other stacks of the command are not in its template. */
 export interface LinkedTarget extends StackTarget {
+  /** The parameters that got a placeholder only because their default cannot work. */
+  readonly doubtedDefaults?: readonly string[];
   /** The names of the stacks to deploy first. */
   readonly dependsOn?: readonly string[];
   /** Parameters that take an output of one of those stacks. */

@@ -5,7 +5,10 @@ import type { DeployRequest, WarningOptions } from './operations.ts';
 /** Options for `check`. They override the project's configuration. */
 export interface CheckRequest
   extends Pick<CommonOptions, 'region' | 'account' | 'scenario'>,
-    Pick<DeployRequest, 'dockerfiles' | 'images' | 'predict' | 'onlyNew' | 'allowAppCredentials'>,
+    Pick<
+      DeployRequest,
+      'dockerfiles' | 'images' | 'predict' | 'onlyNew' | 'strict' | 'allowAppCredentials'
+    >,
     Pick<DeployRequest, 'tags' | 'runFunctions' | 'checkImages' | 'importExistingResources'>,
     Pick<
       DeployRequest,

@@ -130,6 +130,10 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, K
   readonly base?: string;
   /** Fail only on findings that the base does not have. Without a base, all are new. @default false */
   readonly onlyNew?: boolean;
+  /** Also fail on warnings, and on each unchecked entry of `checklist` that is not waived. @default false */
+  readonly strict?: boolean;
+  /** The reasons why subjects of `checklist` may stay unchecked with `strict`. @default {} */
+  readonly waivers?: { readonly [subject: string]: string };
   /** Parameter values for the base only, which override all others. @default {} */
   readonly baseParameters?: { readonly [name: string]: string };
   /**
@@ -157,7 +161,7 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, K
 export interface ExecuteRequest
   extends RolloutOptions,
     WarningOptions,
-    Pick<DeployRequest, 'watchMs'> {
+    Pick<DeployRequest, 'watchMs' | 'strict'> {
   /** The name of the stored change set. */
   readonly changeSet: string;
   /** The stack that it belongs to. */

@@ -1,6 +1,7 @@
 import { MASK, type StackId } from '../../base/common/index.ts';
 import { judgeResult, type ResultDocument, type StackResult } from '../../output/result/index.ts';
 import { getLatestOperation, listAllStacks } from '../../runtime/world/index.ts';
+import { concludeChecklist } from '../documents/checklist.ts';
 import { maskForStorage } from '../masking/masked-call.ts';
 import type { Outcome } from '../requests/index.ts';
 import type { Transaction } from './transaction.ts';
@@ -11,7 +12,7 @@ export function saveResults(
   outcome: Outcome,
   command?: readonly string[],
 ): Outcome {
-  const { result } = outcome;
+  const { result } = outcome.result.checklist ? concludeChecklist(outcome, {}) : outcome;
   // The proof describes the whole command, and its next step depends on the state at that time.
   const { proof: _, ...saved } = result;
   for (const member of result.stacks) {
@@ -67,6 +68,9 @@ function filterDocument(result: ResultDocument, stack: StackResult): ResultDocum
   return judgeResult({
     ...rest,
     ...(skippedStacks.length > 0 && { skippedStacks }),
+    ...(result.checklist && {
+      checklist: result.checklist.filter(({ stackName = '' }) => blocking.has(stackName)),
+    }),
     stacks,
     diagnosis: result.diagnosis.filter(({ stackName }) => names.has(stackName)),
   });

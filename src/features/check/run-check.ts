@@ -12,6 +12,8 @@ import { qualifyFailures } from './inspect/annotations/stand-in-failures.ts';
 import { markUntouchedApp } from './inspect/annotations/untouched-apps.ts';
 import { reportCommands } from './inspect/command-findings.ts';
 import { reportEcsActions } from './inspect/ecs-actions/index.ts';
+import { reportFileFaults } from './inspect/file-faults.ts';
+import { reportKeptDefaults } from './inspect/kept-defaults.ts';
 import { reportOutsideDependencies } from './inspect/outside/index.ts';
 import { reportStarts } from './inspect/service-starts.ts';
 import { reportPriorityConflicts } from './inspect/shared-listeners.ts';
@@ -47,7 +49,9 @@ const STAGES = {
     // Findings with the same subject are listed in this order.
     sources: [
       reportStarts,
+      reportFileFaults,
       runTrials,
+      reportKeptDefaults,
       reportOutsideDependencies,
       reportUnmatchedStacks,
       reportUncheckedServices,

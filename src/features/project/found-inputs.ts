@@ -81,6 +81,7 @@ async function listOtherValues(
     'the scenario': options.scenario && request.scenario === undefined,
     'the deploying role': options.roleArn && request.roleArn === undefined,
     'the ignored warnings': options.ignore.some((code) => !request.ignore?.includes(code)),
+    'the waivers': options.waivers && 'strict' in request,
     'the selected stacks': options.stacks?.length && !request.stacks?.length,
     'the context': Object.keys(options.context ?? {}).some((key) => !request.context?.[key]),
     "the app's variables": Object.keys(options.variables ?? {}).some((key) => !process.env[key]),

@@ -29,6 +29,7 @@ export function toProjectOptions(
     ...(runtime === 'docker' && { localContainers }),
     ...(app?.stacks && { stacks: app.stacks }),
     ...(app && !app.isAssembly && toAppInputs(app, environment !== undefined)),
+    ...(project.waivers && { waivers: project.waivers }),
     ignore: ignore ?? [],
     capabilities,
   };

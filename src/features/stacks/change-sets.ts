@@ -1,5 +1,6 @@
 import { UserError } from '../../base/common/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
+import { concludeChecklist } from '../../deploy/documents/checklist.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { createRunner } from '../../deploy/execution/run-operation.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
@@ -32,7 +33,8 @@ export async function runChangeSet(
   try {
     return await runTransaction(workspace, request, `deploy --change-set ${name}`, async (tx) => {
       const env = findStackEnvironment(tx.worlds, stackName, request);
-      return saveResults(tx, await execute(tx, request, { name, stackName, place: env }));
+      const outcome = await execute(tx, request, { name, stackName, place: env });
+      return concludeChecklist(saveResults(tx, outcome), request);
     });
   } catch (error) {
     return buildRejectedOutcome(error, stackName, 0);

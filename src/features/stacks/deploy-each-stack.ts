@@ -3,6 +3,7 @@ import { findRootName } from '../../deploy/planning/placeholder-survey.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import {
+  type ChecklistEntry,
   findOwningStack,
   judgeResult,
   type ResultDocument,
@@ -102,6 +103,7 @@ export function omitStacks(result: ResultDocument, roots: readonly StackResult[]
     stacks: stacks.filter(isKept),
     diagnosis: diagnosis.filter(isKept),
     suppressed: suppressed.filter(isKept),
+    checklist: (result.checklist ?? []).filter(({ stackName = '' }) => !names.has(stackName)),
   };
 }
 
@@ -116,6 +118,15 @@ export function joinResults(first: ResultDocument, second: ResultDocument): Resu
     inventions: [...new Map(inventions.map((one) => [JSON.stringify(one), one])).values()],
     stacks: [...first.stacks, ...second.stacks],
     diagnosis: [...first.diagnosis, ...second.diagnosis],
+    checklist: [...omitEntries(first, second), ...omitEntries(second, first)],
     ...(suppressed.length > 0 && { suppressed }),
   });
+}
+
+/** An attempt also lists the stacks that it did not reach, and that the other one reports. */
+function omitEntries(
+  { checklist = [] }: ResultDocument,
+  other: ResultDocument,
+): readonly ChecklistEntry[] {
+  return checklist.filter(({ stackName = '' }) => !hasStack(other.stacks, { stackName }));
 }

@@ -1,5 +1,4 @@
 import { getMember, isObject, type JsonValue, UserError } from '../../base/common/index.ts';
-import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { describeDrift } from '../../deploy/pipeline/account-assumptions.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
@@ -14,10 +13,10 @@ import {
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import { checkRollback, warnOfRollback } from './rolled-back-stacks.ts';
+import { addRefusals } from './refused-stacks.ts';
+import { warnOfRollback } from './rolled-back-stacks.ts';
 import { type Deploy, updateBase } from './update-base.ts';
 
-const NOT_UPDATABLE = /_IN_PROGRESS$|^(DELETE|\w*ROLLBACK)_FAILED$/;
 const BASE_INSTRUCTION =
   'To check the new version alone, save the facts with --save-scenario, remove world.stacks from the file, and use it with --scenario.';
 
@@ -48,11 +47,6 @@ export async function deployOnFacts(
     const deployed = findDeployedStack(world, stack.stackName);
     return deployed === undefined ? [] : [{ stack, deployed }];
   });
-  for (const stack of head.stacks) {
-    const status = getMember(findDeployedStack(world, stack.stackName), 'status');
-    const error = checkRollback(stack, world) ?? checkStatus(stack, String(status));
-    if (error !== undefined) return buildRejectedOutcome(error, stack.stackName, input.seed ?? 0);
-  }
   const entries = pairs.map(({ deployed }) => deployed);
   const base = addDeployedTemplates(
     {
@@ -75,7 +69,8 @@ export async function deployOnFacts(
     runtimeReason: 'a local copy of the AWS account; nothing is deployed to AWS',
   };
   const workspace = createWorkspace({ clock });
-  if (pairs.length === 0) return deploy(workspace, request, inputs);
+  if (pairs.length === 0)
+    return addRefusals(await deploy(workspace, request, inputs), head.stacks, world, request);
   const versions = {
     head: inputs,
     base,
@@ -84,7 +79,12 @@ export async function deployOnFacts(
     assumptions: pairs.flatMap(({ stack, deployed }) => listBaseAssumptions(stack, deployed)),
     instruction: BASE_INSTRUCTION,
   };
-  return updateBase(workspace, request, versions, deploy);
+  return addRefusals(
+    await updateBase(workspace, request, versions, deploy),
+    head.stacks,
+    world,
+    request,
+  );
 }
 
 const CAPABILITIES = ['CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
@@ -103,14 +103,6 @@ function listLinks(
     dependsOn: dependsOn.filter((name) => findDeployedStack(world, name) !== undefined),
     ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
   };
-}
-
-function checkStatus({ stackName }: StackTarget, status: string): UserError | undefined {
-  if (!NOT_UPDATABLE.test(status)) return undefined;
-  const message = `Stack:${stackName} is in ${status} state and can not be updated.`;
-  return new UserError('ValidationError', message, {
-    hint: `Run "overcast-cfn explain ${stackName} --from-aws" for the cause and the command that frees the stack.`,
-  });
 }
 
 function listBaseAssumptions({ stackName, template }: StackTarget, deployed: JsonValue): string[] {

@@ -1,4 +1,5 @@
 import { toEnvironmentKey, UserError } from '../../base/common/index.ts';
+import { concludeChecklist } from '../../deploy/documents/checklist.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { markInterrupted, type StackReport } from '../../deploy/documents/result-document.ts';
 import { useLocalImages } from '../../deploy/execution/local-images.ts';
@@ -73,6 +74,10 @@ export async function runDeploy(
   validateKubernetesOptions(request);
   validateBuildDirectories(request);
   validateWarningOptions(request);
+  return concludeChecklist(await deployInAccount(workspace, request), request);
+}
+
+async function deployInAccount(workspace: Workspace, request: ResolvedDeploy): Promise<Outcome> {
   if (request.fromAws) {
     const { deployFromAws } = await import('./deploy-from-aws.ts');
     return deployFromAws(workspace, request, deployOnce);

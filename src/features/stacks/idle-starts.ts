@@ -3,6 +3,7 @@
 import { findBuiltImage } from '../../aws/task-runtime/index.ts';
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
 import { runsPipelineDefinition } from '../../deploy/checks/next-tasks/pipeline-deployment.ts';
+import { suggestStartRemedy } from '../../deploy/documents/checklist.ts';
 import { observeServices, type RequestedStart } from '../../deploy/execution/observe-services.ts';
 import { applyPipelineDefinitions } from '../../deploy/execution/pipeline-starts.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
@@ -13,7 +14,7 @@ import { addCoverage } from '../../deploy/pipeline/coverage.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { formatServiceId, type ServiceStart } from '../../deploy/requests/index.ts';
 import { findPipelineDefinition } from '../../deploy/targets/pipeline-definition.ts';
-import { markFailedStart } from '../../output/result/index.ts';
+import { markFailedStart, markUnchecked } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { selectBuiltImages } from '../../runtime/loop/built-images.ts';
 import type { World } from '../../runtime/world/index.ts';
@@ -48,7 +49,24 @@ export async function addIdleStarts(
         return start ? addStart(current, one, start, assumptions) : current;
       }, outcome),
   );
-  return addCoverage(added, context);
+  return addCoverage(added, context).map((outcome) => recordStarts(outcome, starts));
+}
+
+/** A start that fails is checked only if it fails the stack. */
+function recordStarts(outcome: StackOutcome, starts: readonly ServiceStart[]): StackOutcome {
+  const { coverage, result } = outcome;
+  if (coverage === undefined) return outcome;
+  const services = coverage.services.map((one) => {
+    const start = starts.find(
+      ({ service }) => formatServiceId(service) === `${result.stackName}/${one.path}`,
+    );
+    if (start === undefined || start.outcome === 'healthy') return one;
+    if (start.outcome === 'failed' && result.verdict === 'failed')
+      return { ...one, start: { status: 'checked' } as const };
+    const reason = start.obstacle?.reason ?? start.failure?.reason ?? 'no task was started';
+    return { ...one, start: markUnchecked('start', reason, suggestStartRemedy(start)) };
+  });
+  return { ...outcome, coverage: { ...coverage, services } };
 }
 
 function isIdle(world: World, service: StackService): boolean {

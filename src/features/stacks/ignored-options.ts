@@ -115,6 +115,7 @@ const IGNORED_OPTIONS: readonly IgnoredOptions[] = [
       'base',
       'onlyNew',
       'failOn',
+      'strict',
       'report',
       'timing',
       'stabilizeTimeoutMs',

@@ -1,4 +1,5 @@
 import { isErrorFinding } from '../../base/findings/index.ts';
+import { recordChecklist } from '../../deploy/documents/checklist.ts';
 import { buildProof } from '../../deploy/documents/proof.ts';
 import {
   buildResultDocument,
@@ -185,10 +186,16 @@ export async function buildDeployResult(
   const { ignore = [], failOn = 'error' } = request;
   const omitted = request.skipsSuppression ? [...omit, 'suppressions' as const] : omit;
   const options = { targets, worlds: tx.worlds, request, scenario, ignore, omit: omitted, reused };
-  const summary = summarizeRuns(worlds, await completeFindings(reports, options), defaultRuntime);
+  const completed = await completeFindings(reports, options);
+  const summary = summarizeRuns(worlds, completed, defaultRuntime);
+  const checklist = recordChecklist(
+    reused?.targets ?? targets,
+    completed,
+    summary.runtime !== 'simulation',
+  );
   const { seed = 0, timing = 'local' } = settings ?? request;
   const result = buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });
-  return { ...result, ...describeUncheckedFacts(scenario) };
+  return { ...result, checklist: maskNoEchoDeep(checklist), ...describeUncheckedFacts(scenario) };
 }
 
 function listUnreached(

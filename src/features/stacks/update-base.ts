@@ -15,6 +15,7 @@ import {
   type ResolvedDeploy,
 } from '../../deploy/requests/index.ts';
 import { applyDrift } from '../../deploy/seeding/apply-drift.ts';
+import { listRefutedFaults } from '../../deploy/seeding/running-tasks.ts';
 import { omitGivenImages } from '../../deploy/targets/base-images.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { Targets } from '../../deploy/targets/targets.ts';
@@ -321,6 +322,7 @@ function finishBase(
       if (base === undefined) continue;
       base.isDeploying = false;
       applyDrift(world, scenario);
+      base.disproved.push(...listRefutedFaults(world, scenario));
       for (const key of base.hasFaults ? (Object.keys(accounts) as EnvironmentKey[]) : [])
         base.disproved.push(...listTaskFaults(createEcsContext(world, key), hasFacts));
       tx.session(kind).commit();

@@ -24,7 +24,7 @@ export function applyProjectConfig(
   validatePaths(config, discovered);
   const { account, region, scenario, ignore, images, apps, containers, taskDefinitions } =
     config.settings;
-  const { roleArn } = config.settings;
+  const { roleArn, waivers } = config.settings;
   const discover = restrictSources(discovered, config, files);
   const { choices, ...linked } = configureStacks(discover, config, files);
   return {
@@ -33,6 +33,7 @@ export function applyProjectConfig(
     ...(region !== undefined && { region }),
     ...(scenario !== undefined && { scenario }),
     ...(roleArn !== undefined && { roleArn }),
+    ...(waivers !== undefined && { waivers }),
     ...(ignore !== undefined && { ignore }),
     ...(images !== undefined && { images: images.map((image) => completeImage(files, image)) }),
     ...(containers !== undefined && {

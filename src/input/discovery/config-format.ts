@@ -216,6 +216,10 @@ const SETTINGS = {
     stringMatching(ROLE_ARN, 'the ARN of an IAM role', 'arn:aws:iam::123456789012:role/deploy'),
   ),
   scenario: documented('A scenario file.', path),
+  waivers: documented(
+    'The stacks and starts that --strict accepts unchecked, each with the reason.',
+    orNone(mapOf(stringMatching(/\S/, 'a reason', 'It needs the VPN'))),
+  ),
   ignore: documented('The codes of warnings to suppress.', orNone(listOf(findingCode))),
   parameters: documented('Values for every stack that declares the parameter.', values),
   stacks: documented(

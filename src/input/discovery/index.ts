@@ -106,5 +106,5 @@ export async function loadBuildComparison() {
   const parse = await loadInstructionParser();
   return { compareBuilds: compareBuilds.bind(undefined, parse), listChangedSources };
 }
-export { findUpdatingScript } from './deploy-commands.ts';
+export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';
 export { importsExistingResources } from './imports-existing.ts';

@@ -26,6 +26,8 @@ export interface Project {
   readonly region?: string;
   /** The codes of warnings to suppress. */
   readonly ignore: readonly string[];
+  /** Reasons by subject of the checklist. */
+  readonly waivers?: { readonly [subject: string]: string };
   readonly choices: readonly ProjectChoice[];
   /** The templates before they were linked, for a configuration that changes their links. */
   readonly candidates?: readonly ParsedStack[];

@@ -156,6 +156,7 @@ const missing = shape({
 const runningService = shape({
   task_definition: text,
   desired_count: count,
+  running_count: count,
   images: documented('Images by container.', keysAndValues),
   digests: documented('Image digests by container.', keysAndValues),
   released: documented(

@@ -26,7 +26,7 @@ export function summarizeFirstCreation(
   return ['only a first creation is affected', isSettled ? count : unreached];
 }
 
-/** The last line of a deployment, whose verdict comes first. */
+/** Precedes the last line of a deployment. */
 export function renderFirstCreation(result: ResultDocument, width: number | undefined): string[] {
   const text = summarizeFirstCreation(result.stacks, result).join('; ');
   return text === '' ? [] : wrapText(`${text.charAt(0).toUpperCase()}${text.slice(1)}`, 0, width);

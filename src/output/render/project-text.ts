@@ -1,7 +1,7 @@
 import type { ProjectChoiceResult, ResultDocument } from '../result/index.ts';
+import { describeUncheckedEntries } from './checklist-text.ts';
 import { createPaint } from './paint.ts';
 import type { TextOptions } from './render-context.ts';
-import { listUncheckedStarts } from './start-text.ts';
 import { wrapText } from './text.ts';
 import { listUncheckedChanges, UNCHECKED_CHANGE } from './unchecked-changes.ts';
 
@@ -18,7 +18,7 @@ export function renderProject(result: ResultDocument, options: TextOptions): str
   return [
     ...render(paint.faint('Project'), [...(result.base?.unreproduced ?? []), ...choices]),
     ...render(paint.warn(UNCHECKED_CHANGE), listUncheckedChanges(result)),
-    ...render(paint.warn('Not checked'), listUncheckedStarts(result)),
+    ...render(paint.warn('Not checked'), describeUncheckedEntries(result)),
   ];
 }
 

@@ -4,11 +4,12 @@ import { getCombinedVerdict } from '../result/index.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
 import { renderLimits } from './check/limits.ts';
 import { omitSimulatedIds } from './check/simulated-ids.ts';
+import { describeUncheckedEntries, findAlert } from './checklist-text.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases } from './database-text.ts';
 import { renderFindings } from './finding-text.ts';
 import { renderFirstCreation } from './first-creation.ts';
-import { renderFooter } from './footer-text.ts';
+import { renderFooter, renderList } from './footer-text.ts';
 import { renderFragment } from './fragment-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
 import {
@@ -40,6 +41,7 @@ import {
   explainVerdict,
   formatClosingVerdict,
   formatCriticalPath,
+  formatShortVerdict,
   formatStackHeading,
   formatTotals,
   isCollateral,
@@ -72,11 +74,13 @@ export function renderResult(document: ResultDocument, options: TextOptions): st
   const isBrief = !options.verbose && result.runtime.kind !== 'aws';
   const canOmit = isBrief && width !== undefined && hasOneFault(result);
   const scope = renderFirstCreation(result, width);
-  const room = SCREEN_LINES - scope.length;
-  const lines = canOmit ? renderScreen(result, options, room) : renderLines(result, options);
   const paint = createPaint(options.color);
-  const closing = lines.length <= room ? [] : ['', formatClosingVerdict(result, { paint, width })];
-  return `${[...lines, ...closing, ...scope].join('\n')}\n`;
+  // A deployment and a validation end with their verdict, because a log is read from its end.
+  const end = (result.checklist ?? findAlert(result)) ? [formatShortVerdict(result, paint)] : [];
+  const room = SCREEN_LINES - scope.length - end.length;
+  const lines = canOmit ? renderScreen(result, options, room) : renderLines(result, options);
+  const closing = lines.length <= room ? end : ['', formatClosingVerdict(result, { paint, width })];
+  return `${[...lines, ...scope, ...(lines.length > 1 ? closing : [])].join('\n')}\n`;
 }
 
 /** Omits the least useful details until the result fits, and then restores those that have room. */
@@ -120,7 +124,10 @@ function useOwnNames(result: ResultDocument, { verbose }: TextOptions): ResultDo
 }
 
 function renderEnd(result: ResultDocument, options: TextOptions): string[] {
-  if (options.verbose) return renderFooter(result, options);
+  if (options.verbose) {
+    const unchecked = result.project ? [] : describeUncheckedEntries(result);
+    return [...renderList('Not checked', unchecked, options), ...renderFooter(result, options)];
+  }
   const { omits = [], color } = options;
   const quiet = omits.includes('assumptions');
   const details = quiet ? 'details and assumptions' : 'details';
@@ -159,6 +166,7 @@ export function renderProblems(document: ResultDocument, options: TextOptions): 
       createRenderContext(options, null),
     ),
     ...renderSuppression(result, options),
+    ...(result.failedOnUnchecked ? renderLimits(result, { ...options, quiet: true }) : []),
   ];
   if (result.verdict === 'stable' && lines.length === 0) return '';
   const hasHeadline = blocks.length > 0 && !needsTotals(result);

@@ -1,18 +1,7 @@
-// Says which services of a change ran in Docker, and which starts were not checked.
+// Says which services of a change ran in Docker.
 
 import type { ResultDocument, StackResult } from '../result/index.ts';
-import { pluralize, sanitizeText } from './text.ts';
-
-/** Returns `the start of <service> (reason)` for each affected service whose start shows nothing. */
-export function listUncheckedStarts({ project }: ResultDocument): string[] {
-  return (project?.services ?? []).flatMap(
-    ({ stackName, logicalId, environment, uncheckedReason }) => {
-      if (uncheckedReason === undefined) return [];
-      const place = environment === undefined ? '' : ` in ${environment}`;
-      return sanitizeText(`the start of ${stackName}/${logicalId}${place} (${uncheckedReason})`);
-    },
-  );
-}
+import { pluralize } from './text.ts';
 
 /** Returns the remarks for a headline, such as `1 of 3 services was affected and ran`. */
 export function countStarts({ project }: ResultDocument): string[] {
@@ -21,12 +10,8 @@ export function countStarts({ project }: ResultDocument): string[] {
   const affected = all.filter((one) => one.affected);
   if (affected.length === 0) return ['no service was affected, so none ran'];
   const ran = affected.filter(({ started }) => started).length;
-  const unchecked = affected.filter((one) => one.uncheckedReason !== undefined).length;
   const subject = `${affected.length} of ${pluralize(all.length, 'service')} ${affected.length === 1 ? 'was' : 'were'} affected`;
-  return [
-    ran === affected.length ? `${subject} and ran` : `${subject}, and ${ran || 'none'} ran`,
-    ...(unchecked > 0 ? [`${pluralize(unchecked, 'start')} not checked`] : []),
-  ];
+  return [ran === affected.length ? `${subject} and ran` : `${subject}, and ${ran || 'none'} ran`];
 }
 
 /** Explains a verdict that comes from the start of a service, and not from the stack's operation. */

@@ -16,6 +16,7 @@ import {
   VERDICTS,
   type Verdict,
 } from '../result/index.ts';
+import { countUncheckedEntries, findAlert } from './checklist-text.ts';
 import { listConstructNames } from './constructs.ts';
 import { coversEnvironments, describeEnvironments } from './environment-text.ts';
 import { summarizeFirstCreation } from './first-creation.ts';
@@ -56,7 +57,15 @@ export function formatClosingVerdict(
   const heading = formatTotals(result, paint);
   const error = result.diagnosis.find(({ severity }) => severity === 'error');
   if (error === undefined) return heading;
-  return [heading, ...wrapText(`${error.stackName}: ${error.title}`, 2, width)].join('\n');
+  return [...wrapText(`${error.stackName}: ${error.title}`, 0, width, 2), heading].join('\n');
+}
+
+/** Repeats the start of the headline, for a result that still shows all of it. */
+export function formatShortVerdict(result: ResultDocument, paint: Paint): string {
+  const [stack] = result.stacks;
+  return stack === undefined || needsTotals(result)
+    ? colorOverallVerdict(result, paint)
+    : `${colorHeading(stack, result, paint)}  ${paint.strong(stack.stackName)}`;
 }
 
 /** Whether the result describes the base, because the new version was not tried. */
@@ -64,7 +73,22 @@ export function isBaseFailure({ base }: ResultDocument): boolean {
   return base?.deployed === false && !base.createdInstead;
 }
 
+/** For example, `NOT CHECKED (verdict STABLE)`. Returns undefined if the verdict says it all. */
+export function formatAlert(result: ResultDocument): string | undefined {
+  const alert = findAlert(result);
+  return alert && `${alert} (verdict ${toLabel(result.verdict)})`;
+}
+
+/** The heading of the only stack is also the headline of its result. */
+export function colorHeading(stack: StackResult, result: ResultDocument, paint: Paint): string {
+  return !needsTotals(result) && findAlert(result)
+    ? colorOverallVerdict(result, paint)
+    : colorStackVerdict(stack, paint);
+}
+
 export function colorOverallVerdict(result: ResultDocument, paint: Paint): string {
+  const alert = formatAlert(result);
+  if (alert !== undefined) return paint.warn(paint.strong(alert));
   return isBaseFailure(result)
     ? paint.warn(paint.strong('BASE FAILED'))
     : colorVerdict(result.verdict, paint);
@@ -153,7 +177,9 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
       owners.map(({ stackName }) => stackName),
       result,
     ),
-    ...(stacks.length === result.stacks.length ? countStarts(result) : []),
+    ...(stacks.length === result.stacks.length
+      ? [...countStarts(result), ...countUncheckedEntries(result)]
+      : []),
     ...(isSimulated ? [`containers not run${fallback ? FALLBACKS[fallback] : ''}`] : []),
   ];
 }
@@ -182,11 +208,11 @@ function summarizeConditions(
 
 /** States what the exit code says, where the verdict alone can suggest the opposite. */
 export function describeDecision(result: ResultDocument): string | undefined {
-  const { verdict, base, project, failsLikeBase, failedOnWarnings, diagnosis } = result;
+  const { verdict, base, project, failsLikeBase, diagnosis } = result;
+  const isBlocked = result.failedOnWarnings ?? result.failedOnUnchecked;
   const isUnclear = project && (verdict === 'undetermined' || verdict === 'reverted');
-  if (!(base || failedOnWarnings || isUnclear)) return undefined;
-  if (failedOnWarnings || !(verdict === 'stable' || failsLikeBase))
-    return 'The check does not pass';
+  if (!(base || isBlocked || isUnclear)) return undefined;
+  if (isBlocked || !(verdict === 'stable' || failsLikeBase)) return 'The check does not pass';
   const { length } = diagnosis.filter((one) => one.severity === 'warning' && one.introduced);
   return `The check passes${length > 0 ? `, but review ${pluralize(length, 'new warning')}` : ''}`;
 }
@@ -194,7 +220,7 @@ export function describeDecision(result: ResultDocument): string | undefined {
 /** Counts the warnings of some stacks and names data loss and downtime: `2 warnings (DOWNTIME)`. */
 export function summarizeWarnings(
   stackNames: readonly string[],
-  document: Pick<ResultDocument, 'diagnosis' | 'suppressed' | 'failedOnWarnings'>,
+  document: Pick<ResultDocument, 'diagnosis' | 'suppressed' | 'failedOnWarnings' | 'strict'>,
 ): string[] {
   const isOwn = ({ stackName }: Pick<FindingResult, 'stackName'>) => stackNames.includes(stackName);
   const warnings = document.diagnosis
@@ -205,7 +231,7 @@ export function summarizeWarnings(
   const remarks = [
     ...(added < warnings.length ? [`${added || 'none'} new`] : []),
     ...new Set(warnings.filter(isUpdateCost).map(({ code }) => code)),
-    ...(document.failedOnWarnings ? ['--fail-on warning'] : []),
+    ...(document.failedOnWarnings ? [document.strict ? '--strict' : '--fail-on warning'] : []),
   ];
   const suffix = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`;
   return [
@@ -244,7 +270,7 @@ export function formatStackHeading(
   const nested = stack.parent === null ? '' : ` (in ${parseStackName(stack.parent)})`;
   const name = `${paint.strong(stack.stackName)}${nested}`;
   const join = (details: readonly string[]) => {
-    const [title, text] = [`${colorStackVerdict(stack, paint)}  ${name}`, details.join('; ')];
+    const [title, text] = [`${colorHeading(stack, result, paint)}  ${name}`, details.join('; ')];
     const line = `${title}  ${text}`;
     return fitsWidth(line, width) ? line : [title, ...wrapText(text, 2, width)].join('\n');
   };

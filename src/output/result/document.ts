@@ -2,6 +2,7 @@ import { type NetworkHop, type Origin, quoteShellWord } from '../../base/common/
 import type { DetailedStatus, NetworkBinding } from '../../base/events/index.ts';
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../../base/findings/index.ts';
 import type { DecisiveAssumption, UncheckedFact } from './assumptions.ts';
+import type { ChecklistEntry } from './checklist.ts';
 import type { ProjectSummary } from './project.ts';
 import type { Proof } from './proof.ts';
 
@@ -41,6 +42,12 @@ export interface ResultDocument {
   readonly suppressed?: readonly SuppressedFinding[];
   /** Set if `failOn` is `warning` and a stable result has warnings. The CLI exits with code 6. */
   readonly failedOnWarnings?: true;
+  /** Set with `strict` if nothing else fails, and an entry of `checklist` is unchecked and not waived. The CLI exits with code 5. */
+  readonly failedOnUnchecked?: true;
+  /** Set if the result was judged with `strict`. */
+  readonly strict?: true;
+  /** What `check` or `deploy` had to check, and whether it did. */
+  readonly checklist?: readonly ChecklistEntry[];
   /** Set with `onlyNew` if the base has every cause of a verdict other than `stable`. The CLI exits with code 0. */
   readonly failsLikeBase?: true;
   /** Set with `base`. If it was not `deployed`, the update was not tried. */
@@ -441,6 +448,8 @@ export interface FindingResult {
   readonly firstCreationOnly?: true;
   /** Set if a value must be stored in a secret of an earlier stack before this stack is deployed. */
   readonly awaitsSecret?: true;
+  /** Set if the stack completes, but a service's running tasks fail or its next task does not start. */
+  readonly stopsTasks?: 'running' | 'next';
   /** If `check` simulated several environments, those with this finding. Each has its own entry. */
   readonly environments?: readonly string[];
   /** Set with a base: true if the change causes the finding, and false if the base has it too. */

@@ -2,18 +2,20 @@
 
 import { getPolicy, isFindingCode } from '../../base/findings/index.ts';
 import { getCombinedVerdict } from './build.ts';
+import { listUncheckedEntries } from './checklist.ts';
 import type { ResultDocument } from './document.ts';
 import { type JudgedFinding, mapCauses } from './judgment.ts';
 
 export interface FailureOptions {
+  readonly strict?: boolean | undefined;
   readonly failOn?: 'error' | 'warning' | undefined;
   readonly onlyNew?: boolean | undefined;
 }
 
-/** Sets `failedOnWarnings` and `failsLikeBase`, which together with the verdict are the exit code. */
+/** Sets `failedOnWarnings`, `failedOnUnchecked` and `failsLikeBase`, which together with the verdict are the exit code. */
 export function applyFailurePolicy(
-  { failedOnWarnings, failsLikeBase, ...result }: ResultDocument,
-  { failOn, onlyNew }: FailureOptions,
+  { failedOnWarnings, failedOnUnchecked, failsLikeBase, strict: _, ...result }: ResultDocument,
+  { failOn, onlyNew, strict }: FailureOptions,
 ): ResultDocument {
   const counted = result.diagnosis.filter((finding) => !(onlyNew && isOld(finding)));
   const has = (severity: string): boolean => counted.some((one) => one.severity === severity);
@@ -26,12 +28,20 @@ export function applyFailurePolicy(
     [...mapCauses(result)].every(
       ([stack, causes]) => getCombinedVerdict(stack) === 'stable' || isExcusedByBase(causes),
     );
-  const failsOnWarnings = failOn === 'warning' && (isStable || isExcused) && has('warning');
+  const passes = isStable || isExcused;
+  const failsOnWarnings = passes && (strict || failOn === 'warning') && has('warning');
+  const failsOnUnchecked =
+    passes &&
+    strict &&
+    !failsOnWarnings &&
+    listUncheckedEntries(result).some(({ waiver }) => waiver === undefined);
   return {
     ...result,
     ...(onlyNew && result.base && { base: { ...result.base, onlyNew } }),
     ...(isExcused && { failsLikeBase: true }),
     ...(failsOnWarnings && { failedOnWarnings: true }),
+    ...(failsOnUnchecked && { failedOnUnchecked: true }),
+    ...(strict && { strict }),
   };
 }
 

@@ -37,6 +37,7 @@ export function toFindingResult(finding: Finding): FindingResult {
     ...(restsOn && { restsOn }),
     ...(finding.firstCreationOnly && { firstCreationOnly: true }),
     ...(finding.awaitsSecret && { awaitsSecret: true }),
+    ...(finding.stopsTasks && { stopsTasks: finding.stopsTasks }),
     ...(finding.locatedIn !== undefined && { locatedIn: finding.locatedIn }),
     ...(hint !== undefined && { hint }),
     ...(networkPath && { networkPath }),

@@ -25,6 +25,19 @@ export {
 } from './build.ts';
 export type { ChangeResult, ChangesDocument, RolloutPlan, StackChanges } from './changes.ts';
 export { buildEmptyChanges, buildStackChanges, toPreviewResult } from './changes.ts';
+export {
+  applyWaiver,
+  type ChecklistEntry,
+  type ChecklistStatus,
+  type ChecklistSubject,
+  listUncheckedEntries,
+  markUnchecked,
+  NOT_REACHED,
+  type Obstacle,
+  toStackSubject,
+  toStartSubject,
+  type UncheckedStatus,
+} from './checklist.ts';
 export { addAppRunnerRollbacks, addFailedRemoval, inheritRootVerdict } from './combine.ts';
 export type {
   DeleteHandler,
@@ -90,4 +103,5 @@ export {
 } from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';
 export type { Schedule } from './schedule.ts';
+export { createStackReview } from './stack-status.ts';
 export { describeVolume, type LocalVolume } from './volumes.ts';

@@ -1,7 +1,11 @@
 // The base of an update is known to be deployed, so what would stop its creation today is waived.
 
-import type { EcsContext } from '../../aws/ecs/index.ts';
-import { checkServicePreconditions, type TaskStartFailure } from '../../aws/ecs/index.ts';
+import {
+  checkServicePreconditions,
+  type EcsContext,
+  type ServiceState,
+  type TaskStartFailure,
+} from '../../aws/ecs/index.ts';
 import type { AssumedResources } from '../../aws/resources/index.ts';
 import { createRecord } from '../../base/events/index.ts';
 
@@ -44,15 +48,27 @@ export function identifyTaskFault(failure: TaskStartFailure): string {
  * @param hasFacts - whether a scenario says what exists today, which running tasks do not disprove
  */
 export function listTaskFaults(ecs: EcsContext, hasFacts: boolean): readonly string[] {
+  const services = Object.values(ecs.state.services).filter(({ status }) => status === 'ACTIVE');
+  return collectTaskFaults(
+    ecs,
+    services,
+    ({ kind, contents }) => !hasFacts || kind !== 'missing' || contents !== undefined,
+  );
+}
+
+/** Identifies the wanted faults of the services, including those that an earlier one would hide. */
+export function collectTaskFaults(
+  ecs: EcsContext,
+  services: readonly ServiceState[],
+  isWanted: (failure: TaskStartFailure) => boolean,
+): readonly string[] {
   const faults = new Set<string>();
   const waiveTaskFault = (failure: TaskStartFailure): boolean => {
-    const isFact = hasFacts && failure.kind === 'missing' && failure.contents === undefined;
-    if (!isFact) faults.add(identifyTaskFault(failure));
+    if (isWanted(failure)) faults.add(identifyTaskFault(failure));
     return true;
   };
   const account = { ...ecs.account, waiveTaskFault, canBeFilled: () => false };
   const scratch = { ...ecs, record: createRecord(), account };
-  for (const service of Object.values(ecs.state.services))
-    if (service.status === 'ACTIVE') checkServicePreconditions(scratch, service);
+  for (const service of services) checkServicePreconditions(scratch, service);
   return [...faults];
 }

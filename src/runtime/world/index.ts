@@ -12,6 +12,7 @@ export {
 } from './contexts.ts';
 export { type Continuation, isContinued, type RejectedPart } from './continuation.ts';
 export {
+  collectTaskFaults,
   createDeployedBase,
   type DeployedBase,
   listTaskFaults,

@@ -25,13 +25,17 @@ export async function addNextTaskWarnings(
     const { settings, ended } = outcome;
     const root = getLiveStack(outcome);
     if (root === undefined) return [];
-    const isAffected = isShared || changesImages(before?.settings[root.stackId], settings);
+    // Repeating a command must not clear a fault. A base has its own comparison.
+    const isUnchanged = ended === undefined && !world.base && !settings.isScenarioUntried;
+    const isAffected =
+      isShared || isUnchanged || changesImages(before?.settings[root.stackId], settings);
     return listStackServices(world, root).map(
       (service): RunningService & { readonly outcome: StackOutcome } => ({
         ...service,
         outcome,
         // What was deleted before the operation is not its fault.
-        hasOperation: ended !== undefined && listDeleted(world, root).length === 0,
+        hasOperation: (ended !== undefined || isUnchanged) && listDeleted(world, root).length === 0,
+        isUnchanged,
         isReached: isAffected || isUpdated(outcome),
         startsTask: isAffected && !settings.isScenarioUntried,
       }),

@@ -48,10 +48,18 @@ export async function findNextTaskProblems(
     const earlier = before && findCounterpart(before, service);
     const findNew = (find: typeof findStartFailures): readonly Finding[] => {
       const found = isReached ? find(world, service) : [];
-      return earlier && found.length > 0 ? omitKnown(found, find(before, earlier)) : found;
+      return earlier && world.base && found.length > 0
+        ? omitKnown(found, find(before, earlier))
+        : found;
     };
-    const warn = (effect: string, findings: readonly Finding[]): readonly Finding[] =>
-      findings.map((finding) => toWarning(finding, `${logicalId} ${effect}`));
+    const warn = (
+      effect: string,
+      findings: readonly Finding[],
+      stopsTasks?: Finding['stopsTasks'],
+    ): readonly Finding[] =>
+      findings.map((finding) =>
+        toWarning({ ...finding, ...(stopsTasks && { stopsTasks }) }, `${logicalId} ${effect}`),
+      );
     const unmet = hasOperation ? findStartFailures(world, service) : findNew(findStartFailures);
     const own = omitKnown(failures.get(service) ?? [], unmet);
     const next = omitKnown(own, outages.get(service) ?? []);
@@ -60,14 +68,23 @@ export async function findNextTaskProblems(
     const pull = earlier && isReached ? findLostPull([before, earlier], [world, service]) : [];
     const route = hasOperation && unmet.length === 0 ? findAssumedRoute(world, service) : [];
     return [
-      ...warn(NEXT_TASK, [...unmet, ...pull]),
+      ...warn(NEXT_TASK, [...unmet, ...pull], 'next'),
       ...warn('may not start on AWS', route),
       ...warn('would fail its next deployment', rejection),
       ...warn('may fail its next deployment', denials),
       // Tasks behind a detached target group fail as a consequence.
       ...(rejection.length > 0
         ? []
-        : [...warn('fails after this update', omitKnown(own, next)), ...warn(NEXT_TASK, next)]),
+        : [
+            ...warn(
+              before === undefined && service.isUnchanged
+                ? 'is failing'
+                : 'fails after this update',
+              omitKnown(own, next),
+              'running',
+            ),
+            ...warn(NEXT_TASK, next, 'next'),
+          ]),
     ];
   });
 }
@@ -95,7 +112,7 @@ export async function addStartWarnings<T extends Pick<OperationOutcome, 'result'
   return { ...outcome, findings: [...outcome.findings, ...warnings] };
 }
 
-/** Repeats a failed trial in the earlier world, to omit the failures that the change did not cause. */
+/** A base is taken to work, so its own failures are omitted. A stack that the user deployed keeps them. */
 async function findNewFailures(
   world: World,
   services: readonly TriedService[],
@@ -103,7 +120,7 @@ async function findNewFailures(
 ): Promise<Problems> {
   const found = await tryTasks(world, services, before);
   const failed = new Map(services.map((service, index) => [service, found[index] ?? []]));
-  if (before === undefined || found.flat().length === 0) return failed;
+  if (before === undefined || !world.base || found.flat().length === 0) return failed;
   const earlier = services.flatMap(
     (current) => findCounterpart(before, { ...current, current }) ?? [],
   );

@@ -6,6 +6,8 @@ import type { DeployContext } from '../../planning/plan-stacks.ts';
 export interface TriedService extends StackService {
   /** If false, the trial only watches the running tasks. */
   readonly startsTask: boolean;
+  /** Set if its stack has no changes, and is examined for the faults that it still has. */
+  readonly isUnchanged?: boolean;
   /** Deploys another task definition in the copy, instead of replacing a task. */
   deploy?(world: World, service: StackService): readonly Finding[];
 }

@@ -83,6 +83,7 @@ async function readServices(facts: Facts, batch: readonly OwnService[]) {
       recordResourceFacts(facts, own, 'services', {
         ...(definition !== undefined && { task_definition: definition }),
         desired_count: desiredCount,
+        ...(runningCount > 0 && { running_count: runningCount }),
       });
       return definition === undefined ? [] : { ...own, definition, hasTasks: runningCount > 0 };
     }

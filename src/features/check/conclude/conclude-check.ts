@@ -15,10 +15,10 @@ import type { Report, SimulatedProject, SubjectFindings } from '../inspect/sourc
 import { listOwnParts } from '../select/select-deployments.ts';
 import { compareWithBase, isNewError } from './compare-with-base.ts';
 import { describeInputs } from './describe-inputs.ts';
+import { fillChecklist } from './fill-checklist.ts';
 import { mergeChoices } from './merge-deployments.ts';
 import { mergeReports } from './merge-reports.ts';
 import { markIncompleteBase, qualifyUnchanged } from './merge-results.ts';
-import { summarizeServices } from './summarize-services.ts';
 import { suppressFindings } from './suppress.ts';
 
 /** Builds the result from those of the deployments and from what the sources found. */
@@ -29,18 +29,17 @@ export async function concludeCheck(
   const { all, base, request, interrupted } = project;
   const reports = compareWithBase(found, project).map((one) => suppressFindings(one, project));
   const { draft, stacks } = mergeReports(project, reports);
-  const result = applyFailurePolicy(
-    judgeResult({ ...draft, ...(interrupted && { interrupted }) }),
-    request,
-  );
+  const judged = judgeResult({ ...draft, ...(interrupted && { interrupted }) });
+  const result = markIncompleteBase(judged, (await base?.listUnreproduced()) ?? []);
   const getJudged = (stack: StackResult) => result.stacks[stacks.indexOf(stack)] ?? stack;
   const inputs = new Map(
     request.describesInputs ? all.flatMap((one) => describeInputs(one, getJudged)) : [],
   );
+  const { checklist, summary } = await fillChecklist(project, reports, result, getJudged);
   const summarized = {
-    ...markIncompleteBase(result, (await base?.listUnreproduced()) ?? []),
+    ...applyFailurePolicy({ ...result, checklist }, request),
     stacks: result.stacks.map((one) => (inputs.has(one) ? { ...one, ...inputs.get(one) } : one)),
-    project: summarizeProject(project, reports, getJudged),
+    project: { ...summarizeProject(project, reports, getJudged), ...summary },
   };
   return qualifyUnchanged(await addChangedImages(summarized, project));
 }
@@ -57,25 +56,17 @@ function summarizeProject(
   ].filter(isNewError);
   const updates = reports.flatMap(({ update }) => update ?? []);
   const uncheckedChanges = listUncheckedChanges(project, errors, updates);
-  const unaffectedStacks = all.flatMap((one) =>
-    one.unaffected.map(({ stackName }) =>
-      one === first ? stackName : `${stackName} (${one.project.environment})`,
-    ),
-  );
   const deployments = selected.map((one) => {
     if (one.summary.state !== 'checked') return one.summary;
     const parts = one.isFirst ? first.parts : listOwnParts(one);
     const stacks = parts.flatMap(({ result }) => result.stacks.map(getJudged));
     return { ...one.summary, ...judgeEnvironment(stacks) };
   });
-  const services = summarizeServices(all, getJudged);
   return {
     directory: first.project.directory,
     ...(request.environment !== undefined && { environment: request.environment }),
     choices: [...listUnreadFiles(first.project, loaded.files), ...mergeChoices(all)],
     ...(uncheckedChanges.length > 0 && { uncheckedChanges }),
-    ...(unaffectedStacks.length > 0 && { unaffectedStacks }),
-    ...(services && { services }),
     ...(deployments.length > 0 && { deployments }),
   };
 }

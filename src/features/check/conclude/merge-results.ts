@@ -74,6 +74,11 @@ export function renameStacks<Result extends Draft>(
     ...(project?.services && {
       project: { ...project, services: project.services.map(renameItem) },
     }),
+    ...(result.checklist && {
+      checklist: result.checklist.map((one) =>
+        one.stackName ? { ...one, stackName: rename(one.stackName) } : one,
+      ),
+    }),
     stacks: stacks.map((stack) => ({
       ...renameItem(stack),
       parent: stack.parent && rename(stack.parent),

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { CONFIG_FILES } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
+import { findRecordedStatus } from '../../../deploy/documents/checklist.ts';
 import { isDeployed } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { ChangedInput } from '../../../input/discovery/index.ts';
 import type { ResultDocument, StackResult } from '../../../output/result/index.ts';
@@ -118,18 +119,17 @@ function feedsApp({ path, kind, uses }: ChangedInput, directory: string): boolea
   );
 }
 
-function rateStack(
-  stack: StackResult,
-  { diagnosis }: ResultDocument,
-  { status }: ChangedInput,
-): Coverage {
+function rateStack(stack: StackResult, result: ResultDocument, { status }: ChangedInput): Coverage {
   const { stackName, operation, verdict, duration, parent, changes } = stack;
-  const hasNewProblem = diagnosis.some(
+  const hasNewProblem = result.diagnosis.some(
     (one) => one.stackName === stackName && one.severity !== 'note' && one.introduced !== false,
   );
   if (hasNewProblem) return 'covered';
   if (operation === 'UPDATE' && (parent === null ? duration === null : changes === 0))
     return 'unchanged';
+  // The update of a stack that refuses updates for now was simulated nevertheless.
+  if (operation === null && findRecordedStatus(result, stackName).status === 'checked')
+    return 'covered';
   const isComplete = verdict === 'stable' || stack.status === `${operation}_COMPLETE`;
   return isComplete && (operation === 'UPDATE' || status === 'added') ? 'covered' : 'blocked';
 }

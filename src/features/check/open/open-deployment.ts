@@ -26,6 +26,7 @@ import { probeBaseApp } from './open-base.ts';
 import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
 import { validateConfiguredServices } from './pipeline-definitions.ts';
 import { prepareGroups } from './prepare-groups.ts';
+import type { StackGroup } from './stack-groups.ts';
 
 /** What to check of a further environment. */
 export interface Scope {
@@ -50,6 +51,8 @@ export interface OpenedDeployment extends MatchedPart {
   /** What the deployments of all groups have in common. */
   readonly shared: ResolvedDeploy;
   readonly mode: RunMode;
+  /** The stacks that must be checked. A stack that only a guessed link needs is not among them. */
+  readonly subjects: StackGroup['stacks'];
   readonly scenario: Scenario | undefined;
   /** The scenario as it was read, if it describes an account. */
   readonly facts: Scenario | undefined;
@@ -66,6 +69,14 @@ export interface OpenedDeployment extends MatchedPart {
 /** Whether the command has the facts of its first environment, and compares the others with a base. */
 export function readsOnlyFirst({ base, request: { fromAws, scenario } }: Command): boolean {
   return base !== undefined && (fromAws || describesAccount(readScenario(scenario)));
+}
+
+function listSubjects(
+  { stacks, borrowed = [] }: StackGroup,
+  project: Project,
+): StackGroup['stacks'] {
+  const optional = project.stacks.flatMap(({ name, isOptional }) => (isOptional ? name : []));
+  return stacks.filter(({ stackName }) => ![...borrowed, ...optional].includes(stackName));
 }
 
 function selectMode(base: BaseRevision | undefined, facts: Scenario | undefined): RunMode {
@@ -147,6 +158,7 @@ export async function openDeployment(command: Command, scope?: Scope): Promise<O
     scope,
     project,
     shared: imports ? { ...shared, importExistingResources: true } : shared,
+    subjects: groups.flatMap((group) => listSubjects(group, project)),
     mode: selectMode(base, facts && (supplied?.scenario ?? scenario)),
     scenario: supplied?.scenario ?? scenario,
     facts,

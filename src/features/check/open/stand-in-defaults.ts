@@ -14,6 +14,7 @@ import {
 import { getDeployedParameters } from '../../../deploy/targets/deployed-targets.ts';
 import {
   findReadableSecretPrefix,
+  isComputedByDeployment,
   listSecretParameters,
   listStandInImages,
   type ProjectChoice,
@@ -27,6 +28,8 @@ interface Replacement {
   readonly value: string;
   readonly reason: string;
   readonly guessed?: boolean;
+  /** Whether the only evidence against the default is that it fails. */
+  readonly isDoubted?: boolean;
 }
 
 /** Templates rarely have priorities near the maximum, so placeholders count down from it. */
@@ -57,6 +60,7 @@ export async function replaceStandInDefaults(
         name,
         value: String(Math.max(1, max - ++count)),
         reason: 'no listener rule can have its default, 0',
+        isDoubted: !isComputedByDeployment(files, stack.template.file, name),
       }));
       const { enabling = [] } = discovered.find(({ name }) => name === stackName) ?? {};
       const replacements = [
@@ -80,7 +84,8 @@ function listImageReplacements(
 ): readonly Replacement[] {
   const ecr = `${accountId}.dkr.ecr.${region}.${getUrlSuffix(region)}`;
   return listStandInImages(files, { name: stackName, template, parameters }).map(
-    ({ parameter, repository, needsEcr, reason }) => ({
+    ({ parameter, repository, needsEcr, reason, isDoubted = false }) => ({
+      isDoubted,
       name: parameter,
       value: `${needsEcr ? ecr : PLACEHOLDER_REGISTRY}/${repository}:latest`,
       reason,
@@ -155,7 +160,19 @@ function applyReplacements(stack: LinkedTarget, list: readonly Replacement[]): L
   return {
     ...stack,
     parameters: { ...stack.parameters, ...values },
+    doubtedDefaults: list.flatMap(({ name, isDoubted }) => (isDoubted ? name : [])),
     invented: [...(stack.invented ?? []), ...Object.values(values)],
     inventions: [...(stack.inventions ?? []), ...inventions],
+  };
+}
+
+/** Gives the parameters the defaults of their template again. */
+export function restoreDefaults(stack: LinkedTarget, names: readonly string[]): LinkedTarget {
+  return {
+    ...stack,
+    parameters: Object.fromEntries(
+      Object.entries(stack.parameters).filter(([name]) => !names.includes(name)),
+    ),
+    inventions: (stack.inventions ?? []).filter(({ name }) => !names.includes(name)),
   };
 }

@@ -1,6 +1,6 @@
 // Decides which environments a command checks besides its first, and checks them.
 
-import { UserError } from '../../../base/common/index.ts';
+import { quoteShellWord, UserError } from '../../../base/common/index.ts';
 import { join } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
@@ -9,7 +9,12 @@ import {
   namesEnvironment,
   type Project,
 } from '../../../input/discovery/index.ts';
-import type { DeploymentSummary } from '../../../output/result/index.ts';
+import {
+  type DeploymentSummary,
+  markUnchecked,
+  NOT_REACHED,
+  type UncheckedStatus,
+} from '../../../output/result/index.ts';
 import { lacksRuntime } from '../../stacks/index.ts';
 import { type BaseRevision, toBaseDockerfiles } from '../load/base-revision.ts';
 import type { Command } from '../load/command.ts';
@@ -23,7 +28,8 @@ import { listFurtherApps } from './further-apps.ts';
 /** The most environments that one command simulates. */
 const MAX_ENVIRONMENTS = 20;
 const NOT_READ = 'its account was not read, so it was compared with the base alone';
-const NO_STACK = 'it has no stack of its own to check';
+const UNUSABLE = 'its settings are unusable, as in the base';
+const EMPTY: Selection = { state: 'not-checked', reason: 'it has no stack of its own to check' };
 
 /** What became of one environment. */
 export interface SelectedDeployment {
@@ -34,6 +40,8 @@ export interface SelectedDeployment {
   readonly unusable?: PartialResult | undefined;
   /** Absent for the first environment, and if no stack had to be opened. */
   readonly checked?: CheckedDeployment | undefined;
+  /** Set if the command asked for stacks of it that were not opened. */
+  readonly gap?: UncheckedStatus | undefined;
   /** Whether the base lacks the environment. */
   readonly isNew?: boolean | undefined;
 }
@@ -115,17 +123,17 @@ export async function checkOtherDeployments(
       project.apps.length > 0 &&
       !findSelectingOption(project, request) &&
       done.every(({ parts }) => parts.length === 0);
-    if (!(isNeeded || isRequested(environment, project, request)) || done.some(hasStopped))
-      return { state: 'not-checked' };
+    if (!isNeeded && !isRequested(environment, project, request)) return { state: 'not-checked' };
+    if (done.some(hasStopped)) return { state: 'not-checked', gap: NOT_REACHED };
     check ??= createChecker(command, first);
     return (await check)(environment, done.length, isNeeded).catch((error: unknown) =>
       reportUnloadable(error, environment, command),
     );
   };
   for (const { environment, statedIn } of project.deployments) {
-    const { isFirst, unusable, checked, isNew, ...state } = await select(environment);
+    const { isFirst, unusable, checked, isNew, gap, ...state } = await select(environment);
     const summary = { environment, statedIn, ...state };
-    selected.push({ isFirst, unusable, checked, isNew, summary });
+    selected.push({ isFirst, unusable, checked, isNew, gap, summary });
   }
   return selected;
 }
@@ -182,7 +190,13 @@ async function createChecker(command: Command, first: CheckedDeployment) {
   return async (environment: string, count: number, isNeeded: boolean): Promise<Selection> => {
     const request = { ...command.request, environment };
     const found = await loadDeployment(loaded, environment, request);
-    const skip = (reason: string): Selection => ({ state: 'not-checked', reason });
+    const toGap = (reason: string | false) =>
+      reason ? markUnopened(reason, environment) : undefined;
+    const skip = (reason: string): Selection => ({
+      state: 'not-checked',
+      reason,
+      gap: toGap(reason),
+    });
     const further = request.assembly
       ? found.project.apps
       : listFurtherApps(found.project, first.project, first.groups);
@@ -191,7 +205,7 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     const version = { ...found, project: { ...found.project, apps, unused: [] } };
     const before = base?.select(version, request);
     const inputs = await listStackInputs(version, before, request);
-    if (inputs.length + apps.length === 0) return skip(unrun || NO_STACK);
+    if (inputs.length + apps.length === 0) return unrun ? skip(unrun) : EMPTY;
     const wanted = inputs.filter(
       ({ next, old }) =>
         request.allEnvironments ||
@@ -203,7 +217,7 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     const summarize = (reason: string | false, hasResult = false): Selection => {
       if (wanted.length === 0 && !hasResult) return reason ? skip(reason) : { state: 'unaffected' };
       const gaps = [reason, readsOnlyFirst(command) && NOT_READ].filter(Boolean).join('; ');
-      return { state: 'checked', ...(gaps && { reason: gaps }) };
+      return { state: 'checked', gap: toGap(reason), ...(gaps && { reason: gaps }) };
     };
     if (names.length + apps.length === 0) return summarize(unrun);
     if (count >= MAX_ENVIRONMENTS) return skip(`the limit is ${MAX_ENVIRONMENTS} environments`);
@@ -215,7 +229,7 @@ async function createChecker(command: Command, first: CheckedDeployment) {
     if (isUnaffected(checked) && !reason) return { state: 'unaffected', checked };
     const isEmpty = inputs.length + checked.groups.length === 0;
     if (checked.parts.length === 0)
-      return { ...summarize(reason || (isEmpty && NO_STACK)), checked };
+      return { ...(isEmpty && !reason ? EMPTY : summarize(reason)), checked };
     const isNew = base !== undefined && !base.environments.includes(environment);
     return { ...summarize(reason, true), checked, isNew };
   };
@@ -250,8 +264,13 @@ async function reportUnloadable(
       .then((version) => describeInputs(version, request))
       .catch(ignoreUserError);
     if (inputs === undefined)
-      return { state: 'not-checked', reason: 'its settings are unusable, as in the base' };
+      return { state: 'not-checked', reason: UNUSABLE, gap: markUnopened(UNUSABLE, environment) };
   }
   const result = reportUnusable(new UserError('InvalidTarget', error.message, error), environment);
   return { state: 'checked', unusable: { origin: environment, result } };
+}
+
+function markUnopened(reason: string, environment: string): UncheckedStatus {
+  const remedy = `To see what it needs, run the check with --environment ${quoteShellWord(environment)}.`;
+  return markUnchecked('not-deployed', reason, remedy);
 }

@@ -25,7 +25,7 @@ import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
 import type { GroupUpdater } from './update-group.ts';
 
 /** What a trial needs to repeat the comparison of one deployment with its base. */
-export interface Comparison extends Pick<GroupUpdater, 'update'> {
+export interface Comparison extends Pick<GroupUpdater, 'update' | 'updateFromFiles'> {
   readonly loaded: LoadedProject;
   readonly base: BaseRevision;
   readonly request: CheckRequest;
@@ -43,6 +43,9 @@ export interface CheckedDeployment {
   readonly facts: Scenario | undefined;
   /** The stacks of the groups that `onlyAffected` left out. */
   readonly unaffected: StackGroup['stacks'];
+  readonly subjects: OpenedDeployment['subjects'];
+  /** Compares the inputs of the stacks with the base, whether or not they were simulated. */
+  findUnaffected(): Promise<StackGroup['stacks']>;
   readonly parts: readonly PartialResult[];
   /** What the change needs from outside the project, and the base does not. */
   readonly newDependencies: readonly NewDependency[];
@@ -96,15 +99,20 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
   const needs =
     (base && outside?.findNewDependencies({ ...versions, baseFiles: base.files })) ?? [];
   const roots = needs.map(({ need }) => need.root);
-  // The facts leave out what any stack of the group creates.
-  const changes =
-    request.onlyAffected && !facts ? await import('../select/changed-stacks.ts') : undefined;
-  const select = base && (await changes?.createStackSelector(version, base, request, roots));
-  const affected = new Map(
-    groups
-      .filter((group) => !isUnaffected(group))
-      .map((group) => [group, select?.(group.stacks, getBaseStacks(group)) ?? group.stacks]),
-  );
+  const createSelector = async (options: CheckRequest) => {
+    // The facts leave out what any stack of the group creates.
+    if (opened.mode.kind !== 'revision') return undefined;
+    const { createStackSelector } = await import('../select/changed-stacks.ts');
+    return createStackSelector(version, opened.mode.base, options, roots);
+  };
+  const selectGroups = (selector: Awaited<ReturnType<typeof createSelector>>): Selection =>
+    new Map(
+      groups
+        .filter((group) => !isUnaffected(group))
+        .map((group) => [group, selector?.(group.stacks, getBaseStacks(group)) ?? group.stacks]),
+    );
+  const select = request.onlyAffected ? await createSelector(request) : undefined;
+  const affected = selectGroups(select);
   const unaffected = listUnaffected(affected);
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
   const { parts, interrupted, declined, absent } = await runGroups(affected, route, project);
@@ -128,9 +136,16 @@ export async function simulateDeployment(opened: OpenedDeployment): Promise<Chec
     groups,
     baseStacks,
     unaffected,
+    subjects: opened.subjects,
+    async findUnaffected() {
+      // Whether a start is affected is decided separately.
+      const selector =
+        select ?? (await createSelector({ ...request, runtime: 'simulation', onlyNew: true }));
+      const equal = groups.filter(isUnaffected).flatMap((group) => group.stacks);
+      return [...equal, ...listUnaffected(selectGroups(selector))];
+    },
     getBaseStacks: updater?.getBaseStacks,
-    comparison: base &&
-      updater && { loaded, base, request, outdir, inputs, update: updater.update },
+    comparison: base && updater && { ...updater, loaded, base, request, outdir, inputs },
     facts,
     parts: listedParts,
     newDependencies: needs,

@@ -62,12 +62,10 @@ export async function createAccountUpdater(
   const localBases = [...bases.groups].map(
     ([group, own]) => [group, { ...own, stacks: toLocal(own.stacks) }] as const,
   );
-  const local = await createGroupUpdater(
-    workspace,
-    shared,
-    { scenario: toLocalScenario(facts), runtimeReason: '' },
-    { ...change, bases: { ...bases, groups: new Map(localBases) } },
-  );
+  const localChange = { ...change, bases: { ...bases, groups: new Map(localBases) } };
+  const createLocal = (scenario: Scenario) =>
+    createGroupUpdater(workspace, shared, { scenario, runtimeReason: '' }, localChange);
+  const local = await createLocal(toLocalScenario(facts));
   const update = async (
     group: StackGroup | undefined,
     stacks: readonly StackTarget[],
@@ -101,6 +99,15 @@ export async function createAccountUpdater(
   return {
     ...local,
     update,
+    async updateFromFiles(group, stacks) {
+      const { precedesStarts, ...quiet } = omitProgress(shared, 'interruptible');
+      const files = await createLocal({ ...toLocalScenario(facts), images: facts.images });
+      return files.update(group, toLocal(stacks), {
+        ...quiet,
+        runtime: 'simulation',
+        onlyNew: true,
+      });
+    },
     findUpdate: (stack) => updates.get(stack),
     async deploy(stacks) {
       const group = findGroup(groups, stacks);

@@ -55,6 +55,8 @@ export interface GroupUpdater {
     stacks: readonly StackTarget[],
     options: ResolvedDeploy,
   ): Promise<Outcome>;
+  /** With an account and a base: the update of the base, as the files alone show it. */
+  updateFromFiles?(group: StackGroup, stacks: readonly StackTarget[]): Promise<Outcome>;
   getBaseStacks(group: StackGroup): GroupBase['stacks'];
   /** Marks the findings of a template that cannot be opened, which the base can have too. */
   compareUnchecked(part: PartialResult): PartialResult;

@@ -14,6 +14,8 @@ export interface StandInImage {
   /** Whether a service accepts only an image in a private repository of Amazon ECR. */
   readonly needsEcr: boolean;
   readonly reason: string;
+  /** Set if nothing supplies another image, so that only its failure speaks against the default. */
+  readonly isDoubted?: boolean;
 }
 
 /** Sample images, which serve port 80 or nothing. */
@@ -87,7 +89,11 @@ function listUnusedDefaults(files: ProjectFiles, stack: ImageStack): readonly Im
       (needsEcr ? 'the service needs an image in Amazon ECR' : undefined) ??
       describeOtherPort(users) ??
       (hasOwnImage ? undefined : describeDockerfile(files, users));
-    return reason === undefined ? [] : { parameter, needsEcr, reason: `${origin}, and ${reason}` };
+    if (reason === undefined) return [];
+    const isSupplied =
+      isComputedByDeployment(files, stack.template.file, parameter) ||
+      (!hasOwnImage && describeDockerfile(files, users) !== undefined);
+    return { parameter, needsEcr, reason: `${origin}, and ${reason}`, isDoubted: !isSupplied };
   });
 }
 

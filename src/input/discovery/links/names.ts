@@ -19,7 +19,7 @@ interface NameLink {
 
 /**
  * Finds, for each name that the consumer uses, the only stack of its environment that creates it,
- * and the deployed stacks that add to it.
+ * and the stacks that add to it.
  */
 export function linkNames(
   consumer: StackInterface,
@@ -64,8 +64,7 @@ export function linkNames(
         !listStacks('creates').includes(one) &&
         !all.some((other) => isCopyOf(one, other)),
     );
-    // The role would lack a policy that somebody can deploy by hand.
-    if (!extenders.every(isStated)) continue;
+    // A policy that no command deploys can be deployed by hand, so it counts too.
     links.push(
       { provider, reason: `creates the ${noun} that it names` },
       ...extenders.map((one) => ({ provider: one, reason: `adds to the ${noun} that it names` })),

@@ -1,5 +1,6 @@
 import type { ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
+import { describeUncheckedEntries } from '../checklist-text.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { createPaint } from '../paint.ts';
@@ -8,7 +9,6 @@ import { describeCoverage, describeNextStep } from '../proof-text.ts';
 import { explainStack, outlineStacks, type StackOutline } from '../reports/outline.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from '../severities.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
-import { listUncheckedStarts } from '../start-text.ts';
 import { describeSuppression } from '../suppression-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, truncateText } from '../text.ts';
 import { listChangeMessages } from '../unchecked-changes.ts';
@@ -66,7 +66,7 @@ export function toBriefResult(
     ...(apply !== undefined && { apply }),
     ...(suppression && { suppression: `${shorten(suppression.lead)} ${suppression.code}` }),
     notChecked: [
-      ...take(listUncheckedStarts(result), 'unchecked start'),
+      ...take(describeUncheckedEntries(result), 'unchecked subject'),
       ...take(listUncheckedFacts(result), 'unchecked fact'),
       ...take(listChangeMessages(result), 'changed file'),
       ...take(listUnchecked(result), 'unchecked input'),

@@ -1,6 +1,6 @@
 import { formatParameterOverrides, type ResultDocument } from '../../result/index.ts';
 import { sanitizeText } from '../text.ts';
-import { toLabel } from '../verdict-text.ts';
+import { formatAlert, toLabel } from '../verdict-text.ts';
 import { toBriefResult } from './build.ts';
 import type { BriefFinding, BriefFix, BriefOptions } from './document.ts';
 
@@ -13,7 +13,7 @@ export function formatBrief(result: ResultDocument, options: BriefOptions = {}):
   const { verdict, summary, stacks, findings, apply, suppression, next, omitted } = brief;
   const rest = `Not shown: ${omitted.join('; ')}. To see all, run the command with --verbose.`;
   const blocks = [
-    [`${toLabel(verdict)}  ${summary}`, ...stacks.map(formatItem)],
+    [`${formatAlert(result) ?? toLabel(verdict)}  ${summary}`, ...stacks.map(formatItem)],
     ...findings.map(formatFinding),
     [apply, suppression].flatMap((text) => (text === undefined ? [] : indent('', text))),
     [

@@ -2,10 +2,10 @@
 
 import type { ProjectChoiceResult, ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
+import { describeUncheckedEntries } from '../checklist-text.ts';
 import { listAreas, renderList, renderNextStep } from '../footer-text.ts';
 import { listPlaceholders } from '../origin-text.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
-import { listUncheckedStarts } from '../start-text.ts';
 import { joinFirst } from '../text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES } from '../unchecked-changes.ts';
 import { listUncheckedFacts } from '../unchecked-facts.ts';
@@ -21,7 +21,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   const describe = (isWanted: (choice: ProjectChoiceResult) => boolean): string[] =>
     (project?.choices ?? []).filter(isWanted).map((choice) => describeChoice(choice, options));
   const unread = [
-    ...listUncheckedStarts(result),
+    ...describeUncheckedEntries(result),
     ...listUncheckedFacts(result, options),
     ...listUncheckedChanges(result, SHOWN_CHANGES).map((text) => `the change to ${text}`),
     ...(base?.unreproduced ?? []),

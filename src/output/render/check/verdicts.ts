@@ -13,6 +13,7 @@ import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { joinFirst, pluralize, sanitizeText, wrapText } from '../text.ts';
 import { describeUnchanged } from '../unchecked-changes.ts';
 import {
+  colorHeading,
   colorOverallVerdict,
   colorStackVerdict,
   describeDecision,
@@ -113,7 +114,7 @@ export function renderVerdictLine(result: ResultDocument, options: TextOptions):
     ...listCaveats([stack], result),
   ];
   const text = `${stack.stackName}  ${join(details.filter(Boolean).join('; '))}`;
-  return renderLine(colorStackVerdict(stack, paint), text, options);
+  return renderLine(colorHeading(stack, result, paint), text, options);
 }
 
 /** Wrapping removes colors, so the label gets its own back. */

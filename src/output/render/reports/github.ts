@@ -1,5 +1,6 @@
 import { escapeLogCommands } from '../../../base/common/index.ts';
 import type { FindingResult, Position, ResultDocument } from '../../result/index.ts';
+import { describeUncheckedEntries } from '../checklist-text.ts';
 import { describeEnvironments, omitRepeatedFaults } from '../environment-text.ts';
 import { findErrorEvidence } from '../error-evidence.ts';
 import { formatOrigins } from '../origin-text.ts';
@@ -29,6 +30,10 @@ export function renderGithubAnnotations(
       ),
     ...listSkipMessages(result).map(
       (text) => `::warning title=Stack skipped::${escapeCommandData(text)}`,
+    ),
+    ...describeUncheckedEntries(result).map(
+      (text) =>
+        `::${result.failedOnUnchecked ? 'error' : 'warning'} title=Not checked::${escapeCommandData(text)}`,
     ),
     ...listChangeMessages(result).map((text) => `::notice::${escapeCommandData(text)}`),
   ];

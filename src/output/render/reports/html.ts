@@ -65,7 +65,7 @@ export function renderHtmlReport(document: ResultDocument): string {
   const result = omitRepeatedFaults(document);
   const skipped = describeSkippedStacks(result);
   const names = [...result.stacks, ...skipped].map(({ stackName }) => stackName).join(', ');
-  const title = `${result.verdict}: ${names}`;
+  const title = `${outlineTotals(result)?.alert ?? result.verdict}: ${names}`;
   const filterReason = createReasonFilter(
     result.diagnosis.flatMap(({ title, hint = '', evidence }) => [
       title,
@@ -94,7 +94,7 @@ function renderTotals(result: ResultDocument): readonly string[] {
   if (totals === undefined) return [];
   return [
     `<header class="${result.verdict}">`,
-    `<h1><span class="${result.verdict}">${totals.verdict}</span></h1>`,
+    `<h1><span class="${totals.alert ? 'undetermined' : result.verdict}">${totals.alert ?? totals.verdict}</span></h1>`,
     `<p>${escapeMarkup(totals.text)}</p>`,
     renderLabeledList(summarizeInputs(result)),
     '</header>',

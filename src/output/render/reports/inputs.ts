@@ -1,10 +1,11 @@
 /** What a report states under its headline: where the stacks ran, and with which guesses. */
+
 import type { ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
+import { describeUncheckedEntries } from '../checklist-text.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { describeChoice } from '../project-text.ts';
 import { describeCoverage } from '../proof-text.ts';
-import { listUncheckedStarts } from '../start-text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES, UNCHECKED_CHANGE } from '../unchecked-changes.ts';
 import { listUncheckedFacts } from '../unchecked-facts.ts';
 
@@ -35,7 +36,7 @@ export function summarizeInputs(result: ResultDocument): readonly LabeledText[] 
       label: UNCHECKED_CHANGE,
       text,
     })),
-    ...[...listUncheckedStarts(result), ...listUncheckedFacts(result)].map((text) => ({
+    ...[...describeUncheckedEntries(result), ...listUncheckedFacts(result)].map((text) => ({
       label: 'Not checked',
       text,
     })),

@@ -1,6 +1,7 @@
 import { parseDurationMs } from '../../../base/common/index.ts';
 import type { FindingResult, ResultDocument, StackResult } from '../../result/index.ts';
 import { getCombinedVerdict, isExcusedByBase, mapCauses } from '../../result/index.ts';
+import { describeEntry, listShownEntries } from '../checklist-text.ts';
 import { formatFix } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
@@ -14,6 +15,8 @@ import {
   formatStackSummary,
   listFindingsBySeverity,
 } from './summaries.ts';
+
+const NOT_CHECKED = 'Not checked';
 
 interface TestCase {
   readonly name: string;
@@ -30,8 +33,25 @@ interface TestCase {
  * Renders a test suite per stack, with a test case for the stack itself and one for each resource.
  */
 export function renderJunitReport(result: ResultDocument): string {
-  const suites = result.stacks.map((stack) => renderSuite(stack, result));
+  const unchecked = listShownEntries(result);
+  const failing = unchecked.filter(({ waiver }) => result.strict && waiver === undefined);
+  const suites = [
+    ...result.stacks.map((stack) => renderSuite(stack, buildCases(stack, result))),
+    ...failing.map((entry) => {
+      const failure = {
+        type: entry.status,
+        message: sanitizeText(entry.reason),
+        text: describeEntry(entry, result),
+      };
+      return renderSuite({ stackName: entry.subject, duration: null }, [
+        { name: NOT_CHECKED, failure, output: '' },
+      ]);
+    }),
+  ];
   const skipped = [
+    ...unchecked
+      .filter((entry) => !failing.includes(entry))
+      .map((entry) => renderSkippedSuite(entry.subject, NOT_CHECKED, describeEntry(entry, result))),
     ...describeSkippedStacks(result).map(({ stackName, why }) =>
       renderSkippedSuite(stackName, 'Stack status', why),
     ),
@@ -50,8 +70,10 @@ export function renderJunitReport(result: ResultDocument): string {
   ].join('\n')}\n`;
 }
 
-function renderSuite(stack: StackResult, result: ResultDocument) {
-  const cases = buildCases(stack, result);
+function renderSuite(
+  stack: Pick<StackResult, 'stackName' | 'duration'>,
+  cases: readonly TestCase[],
+) {
   const seconds = (parseDurationMs(stack.duration ?? 'PT0S') ?? 0) / 1000;
   const name = escapeMarkup(stack.stackName);
   const text = [

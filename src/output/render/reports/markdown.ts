@@ -1,5 +1,6 @@
 import type { FindingResult, ResultDocument, Verdict } from '../../result/index.ts';
 import { getCombinedVerdict } from '../../result/index.ts';
+import { findAlert } from '../checklist-text.ts';
 import { groupResources } from '../constructs.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
 import { formatFix, omitRepeatedCode } from '../fix-text.ts';
@@ -39,7 +40,8 @@ export function renderMarkdownReport(document: ResultDocument): string {
   const unassigned = listUnassignedFindings(result).map(renderFinding);
   if (
     result.stacks.length + skipped.length + unassigned.length === 0 &&
-    result.verdict === 'stable'
+    result.verdict === 'stable' &&
+    findAlert(result) === undefined
   )
     return 'Nothing to do.\n';
   const filterReason = createReasonFilter(
@@ -79,7 +81,7 @@ function renderTotals(result: ResultDocument): readonly string[] {
   if (totals === undefined) return [];
   const hasWarnings = result.diagnosis.some(({ severity }) => severity === 'warning');
   return [
-    `# ${getVerdictIcon(result.verdict, hasWarnings)} ${totals.verdict.toUpperCase()}`,
+    `# ${getVerdictIcon(result.verdict, hasWarnings || !!totals.alert)} ${totals.alert ?? totals.verdict.toUpperCase()}`,
     escapeMarkdown(totals.text),
     renderInputs(result),
   ];

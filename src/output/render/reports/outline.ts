@@ -14,6 +14,7 @@ import {
   describeTotals,
   explainAwsDifference,
   explainVerdict,
+  formatAlert,
   isBaseFailure,
   needsTotals,
 } from '../verdict-text.ts';
@@ -30,6 +31,8 @@ export interface StackOutline {
 
 /** The headline of a report as a whole. */
 export interface Totals {
+  /** Replaces the verdict in the headline. */
+  readonly alert: string | undefined;
   readonly verdict: string;
   readonly text: string;
 }
@@ -44,9 +47,11 @@ const CANCELLED = /^Resource (creation|update) cancelled$/;
 
 /** Returns undefined if the heading of the only stack is the headline. */
 export function outlineTotals(result: ResultDocument): Totals | undefined {
-  if (!needsTotals(result)) return undefined;
+  const alert = formatAlert(result);
+  if (alert === undefined && !needsTotals(result)) return undefined;
   return {
     verdict: isBaseFailure(result) ? 'base failed' : result.verdict,
+    alert,
     text: describeTotals(result),
   };
 }

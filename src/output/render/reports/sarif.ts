@@ -1,5 +1,6 @@
 import { computeDigest, escapeControlCharacters } from '../../../base/common/index.ts';
 import type { FindingResult, ResultDocument } from '../../result/index.ts';
+import { describeUncheckedEntries } from '../checklist-text.ts';
 import { formatFix } from '../fix-text.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { truncateText } from '../text.ts';
@@ -31,6 +32,10 @@ export function renderSarifReport(result: ResultDocument, context: ReportContext
   const driver = { name: 'overcast-cfn', semanticVersion: context.version, rules };
   const skipped = [
     ...listSkipMessages(result).map((text) => ({ level: 'warning', message: { text } })),
+    ...describeUncheckedEntries(result).map((text) => ({
+      level: result.failedOnUnchecked ? 'error' : 'warning',
+      message: { text: `Not checked: ${text}` },
+    })),
     ...listChangeMessages(result).map((text) => ({ level: 'note', message: { text } })),
   ];
   const invocations = [

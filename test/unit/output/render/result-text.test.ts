@@ -146,7 +146,7 @@ const firstLines: readonly { when: string; change: Partial<StackResult>; gives: 
   {
     when: 'that passes validation',
     change: { operation: null, status: null, duration: null, changes: 0 },
-    gives: 'STABLE  demo  No problems found (static checks only)',
+    gives: 'NOT DEPLOYED (verdict STABLE)  demo  No problems found (static checks only)',
   },
   {
     when: 'that fails validation',

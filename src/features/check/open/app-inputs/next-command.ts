@@ -57,6 +57,7 @@ export function formatRepeatedCommand(
     ...listOptions(request),
     ...listContext(request),
     ...(request.onlyNew ? ['--only-new'] : []),
+    ...(request.strict ? ['--strict'] : []),
     ...(request.failOn ? [`--fail-on ${request.failOn}`] : []),
   ];
   const end = words.includes('--') ? words.indexOf('--') : words.length;

@@ -1,0 +1,121 @@
+// Lists what a deployment has to check, and fills in what its reports show.
+
+import { isContainerServiceType } from '../../base/common/index.ts';
+import {
+  applyFailurePolicy,
+  applyWaiver,
+  type ChecklistEntry,
+  type ChecklistStatus,
+  createStackReview,
+  markUnchecked,
+  NOT_REACHED,
+  type ResultDocument,
+  toStackSubject,
+  toStartSubject,
+} from '../../output/result/index.ts';
+import type { DeployRequest, Outcome, ServiceStart } from '../requests/index.ts';
+import type { StackReport } from './result-document.ts';
+
+/** Records how far the run of each target got. `concludeChecklist` adds what the judged result shows. */
+export function recordChecklist(
+  targets: readonly { readonly stackName: string }[],
+  reports: readonly StackReport[],
+  runsContainers: boolean,
+): readonly ChecklistEntry[] {
+  return targets.flatMap(({ stackName }) => {
+    const report = reports.find(({ result }) => result.stackName === stackName);
+    const stack = { ...toStackSubject(stackName), ...(report ? rateRun(report) : NOT_REACHED) };
+    return [stack, ...(report && runsContainers ? listStarts(report) : [])];
+  });
+}
+
+function rateRun({ result, coverage }: StackReport): ChecklistStatus {
+  if (result.operation === null && result.failure === null)
+    return markUnchecked('not-deployed', 'it was not deployed', 'Execute its change set.');
+  if (coverage === undefined) return NOT_REACHED;
+  const unseen = coverage.services.filter(({ lacksDefinition }) => lacksDefinition);
+  if (unseen.length === 0) return { status: 'checked' };
+  return markUnchecked(
+    'task-definition',
+    `the task definition of ${unseen.map(({ path }) => path).join(', ')} is outside the project`,
+    'Add the stack that defines it, or list its file under taskDefinitions in overcast-cfn.yml.',
+  );
+}
+
+function listStarts({ result, coverage, compiled }: StackReport): readonly ChecklistEntry[] {
+  const { stackName, services, appRunnerServices = [] } = result;
+  if (coverage !== undefined)
+    return coverage.services.flatMap(({ path, start, lacksDefinition }) =>
+      coverage.isRealTime && !lacksDefinition
+        ? { ...toStartSubject(stackName, path), ...start }
+        : [],
+    );
+  // A stack that failed has watched the tasks that it started, unless this machine stopped them.
+  const watched =
+    result.verdict === 'undetermined'
+      ? []
+      : [...services.filter(({ tasks }) => tasks.length > 0), ...appRunnerServices];
+  return Object.values(compiled?.model.resources ?? {})
+    .filter(({ type }) => isContainerServiceType(type))
+    .map(({ logicalId }) => ({
+      ...toStartSubject(stackName, logicalId),
+      ...(watched.some((one) => one.logicalId === logicalId) ? { status: 'checked' } : NOT_REACHED),
+    }));
+}
+
+export function findRecordedStatus(
+  { checklist = [] }: Pick<ResultDocument, 'checklist'>,
+  stackName: string,
+): ChecklistStatus {
+  const entry = checklist.find((one) => one.kind === 'stack' && one.stackName === stackName);
+  if (entry === undefined) return NOT_REACHED;
+  return entry.status === 'unchecked'
+    ? markUnchecked(entry.obstacle, entry.reason, entry.remedy)
+    : { status: entry.status };
+}
+
+/** Whether an update of a base left every stack as it was. */
+export function changesNothing({ base, stacks }: ResultDocument): boolean {
+  return (
+    base?.deployed === true &&
+    stacks.every(({ operation, duration }) => operation === 'UPDATE' && duration === null)
+  );
+}
+
+/** Completes the checklist of `deploy`, and applies `strict`. */
+export function concludeChecklist(
+  outcome: Outcome,
+  request: Pick<DeployRequest, 'strict' | 'onlyNew' | 'waivers'>,
+): Outcome {
+  const { result } = outcome;
+  const { checklist: recorded = [], skippedStacks = [] } = result;
+  const roots = result.stacks.filter(({ parent }) => parent === null);
+  const review = createStackReview(result);
+  // A request can be rejected before its targets are known.
+  const names = new Set(
+    [...recorded, ...roots, ...skippedStacks].flatMap(({ stackName }) => stackName ?? []),
+  );
+  const checklist = [...names].flatMap((name): readonly ChecklistEntry[] => {
+    const stack = roots.find(({ stackName }) => stackName === name);
+    const status = stack ? review(stack, findRecordedStatus(result, name)) : NOT_REACHED;
+    return [
+      {
+        ...toStackSubject(name),
+        ...(stack && changesNothing(result) ? { status: 'unaffected' } : status),
+      },
+      ...recorded.filter(({ kind, stackName }) => kind === 'start' && stackName === name),
+    ];
+  });
+  const listed = {
+    ...result,
+    checklist: checklist.map((one) => applyWaiver(one, request.waivers)),
+  };
+  return { ...outcome, result: request.strict ? applyFailurePolicy(listed, request) : listed };
+}
+
+export function suggestStartRemedy({ doubts }: Pick<ServiceStart, 'doubts'>): string {
+  return (
+    doubts[0]?.hint ??
+    'Pass a working image with --image, or give the container test values under containers in overcast-cfn.yml.'
+  );
+}

@@ -1,0 +1,55 @@
+// Says for each service of a deployed stack whether its task definition was seen and a task was started.
+
+import { type TaskId, toEnvironmentKey } from '../../base/common/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import { type ChecklistStatus, markUnchecked } from '../../output/result/index.ts';
+import { getServicePath } from '../../runtime/loop/known-images.ts';
+import { getAccount } from '../../runtime/world/index.ts';
+import type { StackCoverage } from '../documents/proof.ts';
+import type { StackOutcome } from '../outcomes/stack-outcome.ts';
+import { listStackServices, type StackService } from '../outcomes/stack-services.ts';
+import { findPipelineDefinition } from '../targets/pipeline-definition.ts';
+
+export function listServiceStatuses(outcome: StackOutcome, root: Stack): StackCoverage['services'] {
+  const { world, plan } = outcome;
+  return listStackServices(world, root).map((service) => {
+    const { stack, logicalId, arn } = service;
+    const { services, taskDefinitions } = getAccount(world, toEnvironmentKey(stack.place)).ecs;
+    const revision = services[arn]?.deployments[0]?.revision;
+    const path = getServicePath(world, stack, logicalId);
+    const nestedPath = path.split('/').slice(0, -1);
+    const isOutside =
+      revision !== undefined && taskDefinitions[revision.taskDefinition]?.assumed === true;
+    const lacksDefinition =
+      isOutside && !findPipelineDefinition(plan?.target, { nestedPath, logicalId });
+    return { path, lacksDefinition, start: rateStart(outcome, service) };
+  });
+}
+
+function rateStart(
+  { world, result, nested = [], placeholderImages = [] }: StackOutcome,
+  { stack, logicalId, arn }: StackService,
+): ChecklistStatus {
+  const placeholder = placeholderImages.find(
+    ({ service }) => service.stackName === stack.stackName && service.logicalId === logicalId,
+  );
+  if (placeholder !== undefined)
+    return markUnchecked(
+      'start',
+      'its image is a placeholder',
+      `Pass the image with --image ${placeholder.name}=<image>.`,
+    );
+  const { services, tasks } = getAccount(world, toEnvironmentKey(stack.place)).ecs;
+  const service = services[arn];
+  const hasRun = service
+    ? Object.keys(service.taskIds).some((id) => tasks[id as TaskId]?.startedAtMs)
+    : [result, ...nested].some(({ appRunnerServices = [] }) =>
+        appRunnerServices.some((one) => one.serviceArn === arn && one.image),
+      );
+  if (hasRun) return { status: 'checked' };
+  return markUnchecked(
+    'start',
+    'none of its tasks ran',
+    'Deploy it with an image and a DesiredCount above 0, or use "overcast-cfn check --runtime docker".',
+  );
+}

@@ -1,0 +1,183 @@
+// Fills in the checklist of a project. A subject without a result or a comparison stays unchecked.
+
+import { changesNothing, findRecordedStatus } from '../../../deploy/documents/checklist.ts';
+import {
+  applyWaiver,
+  type ChecklistEntry,
+  type ChecklistStatus,
+  createStackReview,
+  markUnchecked,
+  NOT_REACHED,
+  type ProjectSummary,
+  type ResultDocument,
+  type StackResult,
+  toStackSubject,
+} from '../../../output/result/index.ts';
+import { isSimulated } from '../inspect/change-coverage.ts';
+import { reviewChanges } from '../inspect/review-changes.ts';
+import type { SimulatedProject, SubjectFindings } from '../inspect/source.ts';
+import type { PartialResult } from '../open/unchecked.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import { listStartEntries, type StartEntry } from './start-entries.ts';
+
+type Entry = StartEntry & {
+  /** Set for a stack that `onlyAffected` left out. */
+  readonly isOmitted?: true;
+};
+
+interface Evidence {
+  readonly project: SimulatedProject;
+  readonly result: ResultDocument;
+  readonly review: ReturnType<typeof createStackReview>;
+  /** Returns a stack of an account as the result has it. */
+  getJudged(stack: StackResult): StackResult;
+}
+
+interface FilledChecklist {
+  readonly checklist: readonly ChecklistEntry[];
+  /** The fields of earlier releases that repeat parts of the checklist. */
+  readonly summary: Pick<ProjectSummary, 'unaffectedStacks' | 'services'>;
+}
+
+const UNAFFECTED: ChecklistStatus = { status: 'unaffected' };
+
+export async function fillChecklist(
+  project: SimulatedProject,
+  reports: readonly SubjectFindings[],
+  result: ResultDocument,
+  getJudged: Evidence['getJudged'],
+): Promise<FilledChecklist> {
+  const { all, first, selected } = project;
+  const evidence = { project, result, getJudged, review: createStackReview(result) };
+  const updates = reports.flatMap(({ update }) => update ?? []);
+  const entries: Entry[] = [];
+  for (const checked of [...all, ...updates]) {
+    const own = await listDeployment(checked, evidence);
+    entries.push(...own.map((one) => applyWaiver(one, checked.project.waivers)));
+  }
+  const environments = selected.flatMap(({ summary: { environment }, gap }): Entry | [] =>
+    gap ? { kind: 'environment', subject: environment, environment, ...gap } : [],
+  );
+  for (const one of [...environments, ...listValidated(project, updates)])
+    entries.push(applyWaiver(one, first.project.waivers));
+  const hasStarts = all.some(({ parts }) => parts.some(({ services }) => services));
+  return {
+    checklist: entries.map(({ run, isOmitted, ...entry }) => entry),
+    summary: summarizeEntries(entries, hasStarts),
+  };
+}
+
+async function listDeployment(
+  checked: CheckedDeployment,
+  evidence: Evidence,
+): Promise<readonly Entry[]> {
+  const { parts, subjects, unaffected } = checked;
+  // Most checks leave nothing open, and need no comparison.
+  let comparison: ReturnType<CheckedDeployment['findUnaffected']> | undefined;
+  const findUnaffected = () => (comparison ??= checked.findUnaffected());
+  const entries: Entry[] = [];
+  const open = new Set([...unaffected, ...subjects]);
+  for (const part of parts) {
+    for (const stack of part.result.stacks.filter(({ parent }) => parent === null)) {
+      const name = stack.stackName;
+      const target = (part.borrowed?.includes(name) ? subjects : part.group?.stacks)?.find(
+        (one) => one.stackName === name,
+      );
+      if (target) open.delete(target);
+      const judged = evidence.getJudged(stack);
+      const status = evidence.review(judged, findRecordedStatus(part.result, name));
+      const isUnaffected =
+        status.status === 'unchecked' &&
+        !evidence.result.base?.unreproduced &&
+        (isUntouched(part, name, checked, evidence) ||
+          (await findUnaffected()).some((one) => one === target));
+      const own = [
+        { ...toStackSubject(name), ...(isUnaffected ? UNAFFECTED : status) },
+        ...listStartEntries(
+          part,
+          name,
+          evidence.result.diagnosis.filter((one) => one.stackName === judged.stackName),
+        ),
+      ];
+      const { stackName, environment } = judged;
+      entries.push(
+        ...own.map((one) => ({ ...one, stackName, ...(environment && { environment }) })),
+      );
+    }
+  }
+  const environment = checked === evidence.project.first ? undefined : checked.project.environment;
+  for (const target of open) {
+    const isOmitted = unaffected.includes(target);
+    entries.push({
+      ...toStackSubject(target.stackName),
+      ...(environment && { environment }),
+      ...(isOmitted || (await findUnaffected()).includes(target) ? UNAFFECTED : NOT_REACHED),
+      ...(isOmitted && { isOmitted }),
+    });
+  }
+  return entries;
+}
+
+/** Compares what the selection of stacks cannot: the update of an account, and a template that did not open. */
+function isUntouched(
+  part: PartialResult,
+  stackName: string,
+  checked: CheckedDeployment,
+  { project }: Evidence,
+): boolean {
+  if (part.group)
+    return (
+      checked.facts !== undefined && checked.parts.every(({ result }) => changesNothing(result))
+    );
+  const template = checked.project.stacks.find(({ name }) => name === stackName)?.template;
+  const changes = template && !part.app ? reviewChanges(project)?.changes : undefined;
+  return (
+    changes?.every(({ path, coverage }) => path !== template && coverage !== 'blocked') ?? false
+  );
+}
+
+/** Lists the changed stacks that the project deploys, and that were only validated. */
+function listValidated(
+  project: SimulatedProject,
+  updates: readonly CheckedDeployment[],
+): readonly Entry[] {
+  const uses = [...(reviewChanges(project)?.validated ?? [])].filter(
+    ({ isDeployed, stack }) =>
+      isDeployed && !isSimulated(stack.template, [...project.all, ...updates]),
+  );
+  return [...new Map(uses.map(({ stack }) => [stack.name, stack.template]))].map(
+    ([name, template]) => ({
+      ...toStackSubject(name),
+      ...markUnchecked(
+        'not-deployed',
+        'no service needs it, so it had static checks only',
+        `To simulate it, list ${template} with the other stacks under stacks in overcast-cfn.yml.`,
+      ),
+    }),
+  );
+}
+
+function summarizeEntries(
+  entries: readonly Entry[],
+  hasStarts: boolean,
+): FilledChecklist['summary'] {
+  const unaffectedStacks = entries
+    .filter(({ isOmitted }) => isOmitted)
+    .map(({ subject, environment }) => (environment ? `${subject} (${environment})` : subject));
+  const services = entries.flatMap((entry) => {
+    const { stackName = '', logicalId = '', environment, run } = entry;
+    if (run === undefined) return [];
+    return {
+      stackName,
+      logicalId,
+      ...(environment && { environment }),
+      affected: entry.status !== 'unaffected',
+      ...run,
+      ...(entry.status === 'unchecked' && { uncheckedReason: entry.reason }),
+    };
+  });
+  return {
+    ...(unaffectedStacks.length > 0 && { unaffectedStacks }),
+    ...(hasStarts && { services }),
+  };
+}

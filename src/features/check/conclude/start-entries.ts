@@ -1,0 +1,99 @@
+// Lists the starts of one stack for the checklist.
+
+import { assertNever } from '../../../base/common/index.ts';
+import { suggestStartRemedy } from '../../../deploy/documents/checklist.ts';
+import {
+  type ChecklistEntry,
+  type ChecklistStatus,
+  type FindingResult,
+  markUnchecked,
+  type ServiceStartResult,
+  toStartSubject,
+} from '../../../output/result/index.ts';
+import type { PartialResult } from '../open/unchecked.ts';
+import {
+  type CheckedService,
+  hasStarted,
+  isProven,
+  type TriedService,
+} from '../simulate/checked-service.ts';
+
+export type StartEntry = ChecklistEntry & {
+  /** Set if the start follows a simulated update. */
+  readonly run?: Pick<ServiceStartResult, 'started' | 'outcome' | 'baseOutcome'>;
+};
+
+/** @param findings - Those of the stack, which can name the step that lets a service start */
+export function listStartEntries(
+  { result, services, separate = [] }: PartialResult,
+  stackName: string,
+  findings: readonly FindingResult[],
+): readonly StartEntry[] {
+  const toEntry = ({ service, tried }: CheckedService): ChecklistEntry => ({
+    ...toStartSubject(service.stackName, [...service.nestedPath, service.logicalId].join('/')),
+    ...(tried ? rateStart(tried, findings) : { status: 'unaffected' }),
+  });
+  const entries: readonly StartEntry[] = [
+    ...(result.checklist ?? []).filter(({ kind }) => kind === 'start'),
+    ...separate.map((tried) => toEntry({ service: tried.start.service, tried })),
+    ...(services ?? []).map((one) => ({ ...toEntry(one), run: describeRun(one) })),
+  ];
+  // A separate start replaces the entry of a service that its stack did not reach.
+  const own = entries.filter((one) => one.stackName === stackName);
+  return [...new Map(own.map((one) => [one.subject, one])).values()];
+}
+
+function describeRun({ tried, needed }: CheckedService): NonNullable<StartEntry['run']> {
+  const start = tried?.start ?? needed;
+  return {
+    started: start !== undefined && hasStarted(start),
+    ...(start && { outcome: start.outcome }),
+    ...(tried?.base && { baseOutcome: tried.base.outcome }),
+  };
+}
+
+function rateStart(tried: TriedService, findings: readonly FindingResult[]): ChecklistStatus {
+  const { start, judgment } = tried;
+  const reason = explainUnchecked(tried);
+  if (reason === undefined) return { status: 'checked' };
+  if (judgment.kind === 'healthy')
+    return markUnchecked(
+      'start',
+      reason,
+      'Remove those values under containers in overcast-cfn.yml.',
+    );
+  const { hint } =
+    findings.find(
+      ({ code, logicalId }) =>
+        code === 'START-NOT-CHECKED' && logicalId === start.service.logicalId,
+    ) ?? {};
+  return markUnchecked('start', reason, hint ?? suggestStartRemedy(start));
+}
+
+function explainUnchecked(tried: TriedService): string | undefined {
+  const { judgment, start, affected } = tried;
+  switch (judgment.kind) {
+    case 'healthy':
+      return affected.hiddenEdits.length > 0
+        ? `the configuration replaces what the change edits: ${affected.hiddenEdits.join(', ')}`
+        : undefined;
+    case 'new':
+      return undefined;
+    case 'old':
+      return 'the base fails here in the same way';
+    case 'different':
+      return 'the base fails here too, in another way';
+    case 'further':
+      return 'it gets further than the base, but fails here too';
+    case 'outage':
+      return 'its build cannot download from a registry';
+    case 'stand-in':
+      return 'it needs something new that is not available here';
+    case 'no-control':
+      return isProven(tried) ? undefined : 'it fails here, and no base ran for comparison';
+    case 'not-started':
+      return start.obstacle?.reason ?? 'no task was started';
+    default:
+      return assertNever(judgment);
+  }
+}

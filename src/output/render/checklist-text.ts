@@ -1,0 +1,67 @@
+// Says what the checklist leaves unchecked, and what must precede the verdict in a headline.
+
+import { listUncheckedEntries, type ResultDocument } from '../result/index.ts';
+import { pluralize, sanitizeText } from './text.ts';
+
+type UncheckedEntry = ReturnType<typeof listUncheckedEntries>[number];
+
+/** Returns what is wrong with a result whose verdict alone would not say it. */
+export function findAlert(result: ResultDocument): string | undefined {
+  const { verdict, failsLikeBase, diagnosis, stacks, runtime } = result;
+  if (runtime.kind === 'aws' || (verdict !== 'stable' && !failsLikeBase)) return undefined;
+  const added = diagnosis.filter((one) => one.severity === 'warning' && one.introduced !== false);
+  if (added.some(({ stopsTasks }) => stopsTasks === 'running')) return 'SERVICE DOWN';
+  if (added.some(({ stopsTasks }) => stopsTasks === 'next')) return 'SERVICE AT RISK';
+  if (added.some(({ code }) => code === 'DOWNTIME')) return 'DOWNTIME';
+  if (result.failedOnWarnings) return 'WARNINGS';
+  if (
+    !result.project &&
+    stacks.length > 0 &&
+    stacks.every(
+      ({ operation, failure, verdict }) =>
+        operation === null && failure === null && verdict === 'stable',
+    )
+  )
+    return 'NOT DEPLOYED';
+  return listUncheckedEntries(result).length > 0 ? 'NOT CHECKED' : undefined;
+}
+
+/** Lists the unchecked entries, except those that the verdict of a failed command already explains. */
+export function listShownEntries(result: ResultDocument): readonly UncheckedEntry[] {
+  const hasFailed = result.verdict !== 'stable' && !result.failsLikeBase;
+  return listUncheckedEntries(result).filter(
+    ({ obstacle }) => !hasFailed || obstacle === 'start' || obstacle === 'task-definition',
+  );
+}
+
+/** For example, `the start of web/Service (its image is a placeholder)`. With `strict`, the remedy follows. */
+export function describeEntry(
+  entry: UncheckedEntry,
+  { strict, failedOnUnchecked }: ResultDocument,
+): string {
+  const { kind, subject, stackName, logicalId, environment, reason, remedy, waiver } = entry;
+  const place = environment === undefined ? '' : ` in ${environment}`;
+  const name = {
+    stack: `stack ${stackName}${place}`,
+    start: `the start of ${stackName}/${logicalId}${place}`,
+    environment: `environment ${subject}`,
+  }[kind];
+  if (waiver !== undefined) return sanitizeText(`${name} (${reason}; waived: ${waiver})`);
+  const acceptance = failedOnUnchecked
+    ? ` To accept this, add to overcast-cfn.yml: waivers: { ${JSON.stringify(subject)}: <reason> }`
+    : '';
+  return sanitizeText(`${name} (${reason})${strict ? `. ${remedy}${acceptance}` : ''}`);
+}
+
+export function describeUncheckedEntries(result: ResultDocument): string[] {
+  return listShownEntries(result).map((entry) => describeEntry(entry, result));
+}
+
+/** Returns the remarks for a headline, such as `1 start not checked`. */
+export function countUncheckedEntries(result: ResultDocument): string[] {
+  return (['environment', 'stack', 'start'] as const).flatMap((kind) => {
+    const own = listShownEntries(result).filter((entry) => entry.kind === kind);
+    const remark = own.every(({ waiver }) => waiver !== undefined) ? ' (waived)' : '';
+    return own.length === 0 ? [] : `${pluralize(own.length, kind)} not checked${remark}`;
+  });
+}

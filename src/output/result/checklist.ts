@@ -1,0 +1,77 @@
+// What a command had to check. Every entry is unchecked until a run or a comparison says otherwise.
+
+/** Why a subject was not checked. */
+export type Obstacle =
+  | 'not-reached'
+  | 'not-deployed'
+  | 'failure'
+  | 'base'
+  | 'inconclusive'
+  | 'task-definition'
+  | 'start';
+
+/** Something that a command had to check. */
+export interface ChecklistSubject {
+  /** A `start` is listed only with containers, and an `environment` only if some of its stacks were not opened. */
+  readonly kind: 'stack' | 'start' | 'environment';
+  /** The name by which the configuration waives it, such as `web` or `web/Service`. */
+  readonly subject: string;
+  /** The root stack, as the result names it. Absent for an environment. */
+  readonly stackName?: string;
+  /** The service of a start. It follows the logical IDs of any nested stacks, as in `Tenant/Web`. */
+  readonly logicalId?: string;
+  /** Set if `check` simulated several environments. */
+  readonly environment?: string;
+}
+
+/** The status of a subject that was affected, or may have been, and was not checked. */
+export interface UncheckedStatus {
+  readonly status: 'unchecked';
+  readonly obstacle: Obstacle;
+  readonly reason: string;
+  /** The step that removes the obstacle. */
+  readonly remedy: string;
+  /** The configuration's reason to accept this. */
+  readonly waiver?: string;
+}
+
+/** A `checked` subject can have findings. An `unaffected` one has the same inputs as before. */
+export type ChecklistStatus = { readonly status: 'checked' | 'unaffected' } | UncheckedStatus;
+
+/** A subject with its status. */
+export type ChecklistEntry = ChecklistSubject & ChecklistStatus;
+
+export const NOT_REACHED = markUnchecked(
+  'not-reached',
+  'the command ended before it was reached',
+  'Correct what stopped the command, and run it again.',
+);
+
+export function markUnchecked(obstacle: Obstacle, reason: string, remedy: string): UncheckedStatus {
+  return { status: 'unchecked', obstacle, reason, remedy };
+}
+
+export function toStackSubject(stackName: string): ChecklistSubject {
+  return { kind: 'stack', subject: stackName, stackName };
+}
+
+export function toStartSubject(stackName: string, logicalId: string): ChecklistSubject {
+  return { kind: 'start', subject: `${stackName}/${logicalId}`, stackName, logicalId };
+}
+
+export function listUncheckedEntries({
+  checklist = [],
+}: {
+  readonly checklist?: readonly ChecklistEntry[];
+}): readonly (ChecklistSubject & UncheckedStatus)[] {
+  return checklist.filter((entry) => entry.status === 'unchecked');
+}
+
+/** @param waivers - Reasons by subject. That of a stack does not cover its starts. */
+export function applyWaiver<Entry extends ChecklistEntry>(
+  entry: Entry,
+  waivers: { readonly [subject: string]: string } = {},
+): Entry {
+  const isWaived = entry.status === 'unchecked' && Object.hasOwn(waivers, entry.subject);
+  return isWaived ? { ...entry, waiver: waivers[entry.subject] } : entry;
+}

@@ -1,0 +1,164 @@
+// @slow
+// Laws over the samples of findings. Each seed gives a sample one old fault and one state of the account.
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { parse } from 'yaml';
+import { createTempDir, overcastJson } from '../../support/command.ts';
+import { listSeeds, SEEDS } from '../../support/seeds.ts';
+import { writeFiles } from '../check/sample-project.ts';
+import { createRepository } from '../check/sample-repository.ts';
+import { buildProject, CASES, isUpdate, TEMPLATE } from './cases.ts';
+
+type Files = Record<string, string>;
+type Run = ReturnType<typeof overcastJson>;
+
+const GATE = ['check', '--base', 'HEAD', '--only-new', '--fail-on', 'warning'];
+const DEPLOY = ['deploy', TEMPLATE, '--invent', '--runtime', 'simulation', '--fail-on', 'warning'];
+
+function add(files: Files, section: string, members: object): Files {
+  const template = JSON.parse(files[TEMPLATE] ?? '');
+  const changed = { ...template, [section]: { ...template[section], ...members } };
+  return { ...files, [TEMPLATE]: JSON.stringify(changed, null, 2) };
+}
+
+const addOld = (Type: string, Properties: object) => (files: Files) =>
+  add(files, 'Resources', { Old: { Type, Properties } });
+
+const OLD_FAULTS = Object.entries<(files: Files) => Files>({
+  'a rejected value': addOld('AWS::Logs::LogGroup', { RetentionInDays: 2 }),
+  'a misspelled property': addOld('AWS::SNS::Topic', { TopicNmae: 'news' }),
+  'an unresolved reference': addOld('AWS::SNS::Topic', { TopicName: { Ref: 'Nothing' } }),
+  'a resource that is not simulated': addOld('Shop::Edge::Router', {}),
+  'an unused setting': (files) => ({
+    'overcast-cfn.yml': 'containers: { gone: { image: gone } }\n',
+    ...files,
+  }),
+  'a malformed template': (files) => ({
+    ...files,
+    'old.yml': 'Resources:\n  Old:\n    Type: AWS::ECS::Service\n   Properties: {}\n',
+  }),
+});
+const ACCOUNTS = [
+  'UPDATE_COMPLETE',
+  'UPDATE_IN_PROGRESS',
+  'UPDATE_ROLLBACK_FAILED',
+  'a deleted parameter',
+];
+
+function run(directory: string, files: Files, command: readonly string[]): Run {
+  const scenario = 'scenario.yml' in files && !command.includes('--scenario');
+  return overcastJson(
+    [
+      ...command,
+      ...(scenario ? ['--scenario', 'scenario.yml'] : []),
+      ...('Dockerfile' in files ? ['--dockerfile', 'shop/web=Dockerfile'] : []),
+    ],
+    directory,
+  );
+}
+
+const runGate = (t: TestContext, base: Files, head: Files, ...options: string[]) =>
+  run(createRepository(t, base, head), head, [...GATE, ...options]);
+
+/** Checks the change against saved facts, in which the base is deployed. */
+function runInAccount(
+  t: TestContext,
+  versions: readonly Files[],
+  state: string,
+  ...options: string[]
+) {
+  const isStatus = /^[A-Z_]+$/.test(state);
+  const Gone = { Type: 'AWS::SSM::Parameter::Value<String>', Default: '/gone' };
+  const [base = {}, head = {}] = versions.map((one) =>
+    isStatus ? one : add(one, 'Parameters', { Gone }),
+  );
+  const own = parse(head['scenario.yml'] ?? '') ?? {};
+  const web = {
+    template: base[TEMPLATE],
+    ...(isStatus ? { status: state } : { ssm: { '/gone': 'on' } }),
+  };
+  const world = {
+    ...own.world,
+    missing: { ssm: ['/gone'], ...own.world?.missing },
+    stacks: { web },
+  };
+  const folder = writeFiles(createTempDir(t), { 'facts.json': JSON.stringify({ ...own, world }) });
+  return runGate(t, base, head, '--scenario', join(folder, 'facts.json'), ...options);
+}
+
+const summarize = ({ code, result }: Run) =>
+  `exit code ${code}: ${result.diagnosis.map((one) => `${one.introduced === false ? 'old ' : ''}${one.severity} ${one.code}`)}`;
+
+const isBlocked = ({ code: exitCode, result }: Run, code: string) =>
+  exitCode !== 0 &&
+  result.diagnosis.some(
+    (one) => one.code === code && one.severity !== 'note' && one.introduced !== false,
+  );
+
+describe('a pass is earned', () => {
+  const samples = Object.entries(CASES).filter(
+    ([, one]) => !(one.reason ?? one.command ?? one.calls),
+  );
+  for (const [index, [code, sample]] of samples.entries()) {
+    const failing = buildProject(sample, 'failing');
+    const sound = buildProject(sample, isUpdate(sample) ? 'deployed' : 'corrected');
+    for (const seed of listSeeds(Math.ceil(SEEDS / 200))) {
+      const [fault, plant] = OLD_FAULTS[(index + seed) % OLD_FAULTS.length] ?? assert.fail();
+      const state = ACCOUNTS[(index + seed) % ACCOUNTS.length] ?? assert.fail();
+
+      test(`${code} is kept beside ${fault}, and in an account with ${state} (SEED=${seed})`, (t) => {
+        const control = runGate(t, sound, failing);
+        if (!isBlocked(control, code))
+          return seed === 1 ? assert.fail(`control: ${summarize(control)}`) : undefined;
+        const beside = runGate(t, plant(sound), plant(failing), '--strict');
+        const account = runInAccount(t, [sound, failing], state);
+        // Without a valid base, nothing shows the cost of an update.
+        const lacksBase =
+          beside.code !== 0 &&
+          beside.result.checklist?.some((one) => 'obstacle' in one && one.obstacle === 'base');
+        assert.ok(
+          isBlocked(beside, code) || (isUpdate(sample) && lacksBase),
+          `files: ${summarize(beside)}`,
+        );
+        assert.ok(isBlocked(account, code), `account: ${summarize(account)}`);
+      });
+
+      test(`a harmless edit passes beside ${code} and ${fault}, and with ${state} (SEED=${seed})`, (t) => {
+        const edit = (files: Files) => add(files, 'Outputs', { Team: { Value: 'shop' } });
+        const base = plant(failing);
+        for (const one of [
+          runGate(t, base, edit(base), '--strict'),
+          runInAccount(t, [failing, edit(failing)], state, '--strict'),
+        ]) {
+          const isChecked = one.result.checklist?.every(({ status }) => status !== 'unchecked');
+          assert.deepEqual(
+            [one.code, one.result.failedOnUnchecked],
+            isChecked ? [0, undefined] : [5, true],
+            summarize(one),
+          );
+        }
+      });
+    }
+
+    if (isUpdate(sample)) continue;
+    test(`${code} is kept by deploy, also when the command is repeated`, (t) => {
+      const directory = writeFiles(createTempDir(t), failing);
+      const checked = isBlocked(run(directory, failing, ['check', '--strict']), code);
+      const created = run(directory, failing, DEPLOY);
+      assert.equal(isBlocked(created, code), checked, `created: ${summarize(created)}`);
+      const again = run(directory, failing, DEPLOY);
+      assert.equal(isBlocked(again, code), checked, `repeated: ${summarize(again)}`);
+      const other = writeFiles(createTempDir(t), sound);
+      run(other, sound, DEPLOY);
+      const update = run(writeFiles(other, failing), failing, DEPLOY);
+      const repeated = run(other, failing, DEPLOY);
+      // A stack whose rollback failed refuses the next update.
+      assert.ok(
+        !isBlocked(update, code) || repeated.code === 2 || isBlocked(repeated, code),
+        `updated: ${summarize(repeated)}`,
+      );
+    });
+  }
+});
