@@ -72,6 +72,7 @@ export {
 } from './output/render/index.ts';
 export type {
   ChangesDocument,
+  ChecklistEntry,
   DeletionDocument,
   FindingResult as Finding,
   LocalVolume,

@@ -177,6 +177,7 @@ describe('the GitHub Action', () => {
     assert.deepEqual([code, outputs['verdict']], [6, 'stable'], log);
     assert.equal(readResult(outputs).stacks[0]?.operation, 'UPDATE');
     assert.match(log, /^::warning file=stack.yml,.*DATA-LOSS/m);
+    assert.equal(runDeployStep(job, { ...inputs, 'fail-on': 'error', strict: 'true' }).code, 6);
     assert.equal(runDeployStep(job, { ...inputs, ignore: 'DATA-LOSS\n' }).code, 0);
   });
 
@@ -274,8 +275,8 @@ describe('the GitHub Action', () => {
       return { status, stdout };
     };
     assert.deepEqual(lint(workflows), { status: 0, stdout: '' });
-    const misspelled = workflows.map((text) => text.replace('fail-on:', 'fail-in:'));
-    assert.match(lint(misspelled).stdout, /input "fail-in" is not defined/);
+    const misspelled = workflows.map((text) => text.replace('strict:', 'strikt:'));
+    assert.match(lint(misspelled).stdout, /input "strikt" is not defined/);
   });
 
   test('the scripts of the steps pass shellcheck', () => {

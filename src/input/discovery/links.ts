@@ -189,9 +189,11 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
       resolvePattern(pattern, variables, selection.bindings),
     );
     const matches = selection.matches.map(({ provider, isGuess }) => ({ provider, isGuess }));
-    for (const { provider, reason } of byName.links) {
+    const optional = new Set<StackInterface>();
+    for (const { provider, reason, isOptional } of byName.links) {
       if (excluded.has(provider) || matches.some((one) => one.provider === provider)) continue;
       matches.push({ provider, isGuess: false });
+      if (isOptional) optional.add(provider);
       choices.push({
         kind: 'dependency',
         subject: getPath(consumer),
@@ -199,9 +201,14 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
         reason,
       });
     }
-    const needed = [...matches, ...outputs.filter(({ isGuess }) => !isGuess)];
+    const needed = [
+      ...matches.filter(({ provider }) => !optional.has(provider)),
+      ...outputs.filter(({ isGuess }) => !isGuess),
+    ];
     const known = [...declared, ...needed.map(({ provider }) => provider)];
-    const providers = [...new Set([...known, ...outputs.map(({ provider }) => provider)])];
+    const providers = [
+      ...new Set([...known, ...optional, ...outputs.map(({ provider }) => provider)]),
+    ];
     certain.set(consumer, known);
     passed.set(consumer, outputs);
     found.set(

@@ -75,6 +75,9 @@ test('a base that needs credentials is reported, and no ancestor replaces it', a
     assert.match(JSON.stringify(result.diagnosis), /--base-assembly/);
     assert.deepEqual(findCommand(result, 'BASE-FAILED'), [...args, ...options, ALLOW]);
   }
+  const { result: strict } = await run(cwd, [...args, '--only-new', '--strict']);
+  assert.equal(strict.failedOnUnchecked, true);
+  assert.match(JSON.stringify(strict.checklist), /"obstacle":"base".*--allow-app-credentials/);
   const { result, calls } = await run(cwd, [...args, '--only-new', ALLOW]);
   assert.deepEqual([result.base?.deployed, calls], [true, ['new own none', 'old own none']]);
 });

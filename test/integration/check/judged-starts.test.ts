@@ -203,6 +203,30 @@ async function checkVersions(t: TestContext, base: string, change: string, conta
   return { ...checked, passes: getExitCode(checked.result) === 0 };
 }
 
+test('strict fails on a start that the base fails too, unless that start is waived', async (t) => {
+  for (const [subject, code] of [
+    ['api', 5],
+    ['api/Service', 0],
+  ] as const) {
+    const base = {
+      'api/app.txt': 'crash-1',
+      'overcast-cfn.yml': `waivers: { ${subject}: It needs the VPN }`,
+    };
+    const { result, text } = await checkChange(
+      t,
+      base,
+      { 'api/app.txt': 'crash-2' },
+      { strict: true, onlyNew: true },
+    );
+    assert.deepEqual(
+      result.checklist?.map(({ kind, status }) => `${kind} ${status}`),
+      ['stack checked', 'start unchecked'],
+    );
+    assert.equal(getExitCode(result), code, text);
+    assert.match(text, /^NOT CHECKED /m);
+  }
+});
+
 for (const obstacle of ['agent', 'loopback', 'heap', 'disk', 'refused-limit']) {
   test(`the local obstacle "${obstacle}" does not block if the base meets it too`, async (t) => {
     const { passes, text } = await checkVersions(t, `${obstacle}-1`, `${obstacle}-2`);

@@ -45,8 +45,23 @@ describe('links by literal names', () => {
     ['a role', WITH_ROLE, 2],
     [
       'a role that a third template extends',
-      { ...WITH_ROLE, 'more.yml': formatOne('IAM::Policy', 'Roles: [app]') },
-      1,
+      {
+        ...WITH_ROLE,
+        'more.yml': formatOne(
+          'IAM::Policy',
+          "PolicyName: more, Roles: [app], PolicyDocument: { Statement: [{ Effect: Allow, Action: 'xray:*', Resource: '*' }] }",
+        ),
+      },
+      3,
+    ],
+    [
+      'a role that a broken template extends, which no command deploys',
+      {
+        ...WITH_ROLE,
+        'more.yml': formatOne('IAM::Policy', 'Roles: [app]'),
+        'deploy.sh': 'aws cloudformation deploy --template-file web.yml --stack-name web',
+      },
+      2,
     ],
   ];
   for (const [title, files, count] of cases) {

@@ -76,7 +76,8 @@ test('the verdict says that only a first creation is affected, and how the servi
     overcast(args, writeProject(t, CLUSTER + service + worker))
       .stdout.trimEnd()
       .split('\n')
-      .at(-1) ?? '';
+      .slice(-2)
+      .join('\n');
   const healthy = toFargateService({});
   assert.match(
     readEnd(healthy, 'check'),

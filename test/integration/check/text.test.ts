@@ -116,7 +116,7 @@ describe('the text of check', () => {
     assert.match(text, /^Also in the base\n {2}error\[ECS-TASK-SIZE\] a\.yml:9: .*\n\n/m);
     assert.match(
       text.replaceAll('\n  ', ' '),
-      /\nFAILED .*The check passes, but review 1 new warning\n$/,
+      /\nNOT CHECKED \(verdict FAILED\) .*The check passes, but review 1 new warning\n$/,
     );
     assert.match(
       await show(directory, ...PULL_REQUEST, '--fail-on=warning'),

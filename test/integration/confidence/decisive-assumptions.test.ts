@@ -141,7 +141,7 @@ test('check keeps the order across stacks, and its next command has only its own
   write('c.yml', { Resources: createServiceResources({ task: { Cpu: '3' } }) });
   const { result: failed } = await check({ directory: folder });
   assert.deepEqual(failed.decisiveAssumptions, result.decisiveAssumptions);
-  assert.match(render(failed), /\n\nFAILED {2}3 stacks: 1 failed, 2 stable.*\n {2}c: .*\n$/);
+  assert.match(render(failed), /\n\nc: .*\nFAILED {2}3 stacks: 1 failed, 2 stable.*\n$/);
 });
 
 test('a report of several stacks has one headline, the environment and the placeholders', async (t) => {

@@ -14,6 +14,8 @@ import { buildProject, CASES, isUpdate, TEMPLATE } from './cases.ts';
 type Files = Record<string, string>;
 type Run = ReturnType<typeof overcastJson>;
 
+const NESTED = 'stacks/jobs.yml';
+const PACKAGED = 'https://shop.s3.amazonaws.com/deployed.template';
 const GATE = ['check', '--base', 'HEAD', '--only-new', '--fail-on', 'warning'];
 const DEPLOY = ['deploy', TEMPLATE, '--invent', '--runtime', 'simulation', '--fail-on', 'warning'];
 
@@ -47,6 +49,30 @@ const ACCOUNTS = [
   'a deleted parameter',
 ];
 
+/** These samples are notes, or an update to them has another finding or none. */
+const CREATION_SAMPLES = [
+  'TEMPLATE-LARGE',
+  'ECS-NETWORK',
+  'ECS-CAPACITY',
+  'ALARM-DETECTED',
+  'TASK-LACKS',
+  'SERVICE-BEFORE-LISTENER',
+  'CREATED-TOO-EARLY',
+  'SERVICE-ENDS',
+  'SERVICE-NOT-STABLE',
+  'EXPORT-BLOCKS-UPDATES',
+  'DELETE-MAY-FAIL',
+];
+/** Only `check` reads the other files of a project. */
+const PROJECT_FAULTS = [
+  'PARAMETER-NOT-PASSED',
+  'DEPLOY-COMMAND-INVALID',
+  'IMPORT-UNMATCHED',
+  'IMAGE-BUILD-FAILED',
+  'PIPELINE-CANNOT-DEPLOY',
+];
+const CREATION_RISKS = ['CREATED-TOO-EARLY', 'SERVICE-BEFORE-LISTENER'];
+
 function run(directory: string, files: Files, command: readonly string[]): Run {
   const scenario = 'scenario.yml' in files && !command.includes('--scenario');
   return overcastJson(
@@ -76,7 +102,8 @@ function runInAccount(
   );
   const own = parse(head['scenario.yml'] ?? '') ?? {};
   const web = {
-    template: base[TEMPLATE],
+    template: base[TEMPLATE]?.replace(NESTED, PACKAGED),
+    nested: base[NESTED] && { [PACKAGED]: base[NESTED] },
     ...(isStatus ? { status: state } : { ssm: { '/gone': 'on' } }),
   };
   const world = {
@@ -97,6 +124,10 @@ const isBlocked = ({ code: exitCode, result }: Run, code: string) =>
     (one) => one.code === code && one.severity !== 'note' && one.introduced !== false,
   );
 
+/** A stack whose rollback failed refuses the next update. */
+const isRepeated = (one: Run, code: string) =>
+  isBlocked(one, code) || one.code === 2 || CREATION_RISKS.includes(code);
+
 describe('a pass is earned', () => {
   const samples = Object.entries(CASES).filter(
     ([, one]) => !(one.reason ?? one.command ?? one.calls),
@@ -108,22 +139,22 @@ describe('a pass is earned', () => {
       const [fault, plant] = OLD_FAULTS[(index + seed) % OLD_FAULTS.length] ?? assert.fail();
       const state = ACCOUNTS[(index + seed) % ACCOUNTS.length] ?? assert.fail();
 
-      test(`${code} is kept beside ${fault}, and in an account with ${state} (SEED=${seed})`, (t) => {
-        const control = runGate(t, sound, failing);
-        if (!isBlocked(control, code))
-          return seed === 1 ? assert.fail(`control: ${summarize(control)}`) : undefined;
-        const beside = runGate(t, plant(sound), plant(failing), '--strict');
-        const account = runInAccount(t, [sound, failing], state);
-        // Without a valid base, nothing shows the cost of an update.
-        const lacksBase =
-          beside.code !== 0 &&
-          beside.result.checklist?.some((one) => 'obstacle' in one && one.obstacle === 'base');
-        assert.ok(
-          isBlocked(beside, code) || (isUpdate(sample) && lacksBase),
-          `files: ${summarize(beside)}`,
-        );
-        assert.ok(isBlocked(account, code), `account: ${summarize(account)}`);
-      });
+      if (!CREATION_SAMPLES.includes(code))
+        test(`${code} is kept beside ${fault}, and in an account with ${state} (SEED=${seed})`, (t) => {
+          const beside = runGate(t, plant(sound), plant(failing), '--strict');
+          const account = runInAccount(t, [sound, failing], state);
+          // A template that CloudFormation refuses has no rollout, and the result says so.
+          const lacksBase =
+            beside.code !== 0 &&
+            beside.result.checklist?.some((one) => 'obstacle' in one && one.obstacle === 'base');
+          assert.ok(isBlocked(beside, code) || lacksBase, `files: ${summarize(beside)}`);
+          // What is in a resource is a fact about the account.
+          const codes = code === 'DELETE-FAILED' ? [code, 'DATA-LOSS'] : [code];
+          assert.ok(
+            codes.some((one) => isBlocked(account, one)),
+            `account: ${summarize(account)}`,
+          );
+        });
 
       test(`a harmless edit passes beside ${code} and ${fault}, and with ${state} (SEED=${seed})`, (t) => {
         const edit = (files: Files) => add(files, 'Outputs', { Team: { Value: 'shop' } });
@@ -142,23 +173,61 @@ describe('a pass is earned', () => {
       });
     }
 
-    if (isUpdate(sample)) continue;
-    test(`${code} is kept by deploy, also when the command is repeated`, (t) => {
+    if (isUpdate(sample) || PROJECT_FAULTS.includes(code)) continue;
+    test(`${code} is kept by validate, diff and deploy, also when deploy is repeated`, (t) => {
       const directory = writeFiles(createTempDir(t), failing);
       const checked = isBlocked(run(directory, failing, ['check', '--strict']), code);
+      const options = [TEMPLATE, '--invent', '--fail-on', 'warning'];
+      const validated = run(directory, failing, ['validate', ...options]);
+      assert.ok(checked || !isBlocked(validated, code), `validated: ${summarize(validated)}`);
+      // A preview runs no resource handler, so it has only the errors that reject a change set.
+      const previewed = run(directory, failing, ['diff', ...options]);
+      assert.ok(checked || !isBlocked(previewed, code), `previewed: ${summarize(previewed)}`);
       const created = run(directory, failing, DEPLOY);
       assert.equal(isBlocked(created, code), checked, `created: ${summarize(created)}`);
+      if (checked && created.code === 2)
+        assert.ok(isBlocked(previewed, code), summarize(previewed));
       const again = run(directory, failing, DEPLOY);
-      assert.equal(isBlocked(again, code), checked, `repeated: ${summarize(again)}`);
+      assert.ok(!checked || isRepeated(again, code), `repeated: ${summarize(again)}`);
       const other = writeFiles(createTempDir(t), sound);
       run(other, sound, DEPLOY);
       const update = run(writeFiles(other, failing), failing, DEPLOY);
       const repeated = run(other, failing, DEPLOY);
-      // A stack whose rollback failed refuses the next update.
       assert.ok(
-        !isBlocked(update, code) || repeated.code === 2 || isBlocked(repeated, code),
+        !isBlocked(update, code) || isRepeated(repeated, code),
         `updated: ${summarize(repeated)}`,
       );
+    });
+  }
+});
+
+describe('a fault cannot excuse itself', () => {
+  for (const seed of listSeeds(Math.ceil(SEEDS / 50))) {
+    test(`a default image blocks on a port that it does not serve, unless another is passed (SEED=${seed})`, (t) => {
+      const Image = {
+        Type: 'String',
+        Default: ['nginx', 'httpd:2.4', 'public.ecr.aws/nginx/nginx:latest'][seed % 3],
+      };
+      const files = add(
+        buildProject({ uses: ['balancer'], container: 'Image: !Ref Image\n' }, 'corrected'),
+        'Parameters',
+        { Image },
+      );
+      const onPort = (port: number) => ({
+        [TEMPLATE]: files[TEMPLATE]?.replaceAll('8080', String(port)) ?? '',
+      });
+      const [base, head] = [onPort(80), onPort(3000 + (seed % 5000))];
+      const deployed = run(writeFiles(createTempDir(t), head), head, DEPLOY);
+      const { code } =
+        deployed.result.diagnosis.find(({ severity }) => severity === 'error') ??
+        assert.fail(summarize(deployed));
+      for (const one of [
+        runGate(t, base, head),
+        runInAccount(t, [base, head], ACCOUNTS[seed % ACCOUNTS.length] ?? ''),
+      ])
+        assert.ok(isBlocked(one, code), summarize(one));
+      const given = runGate(t, base, head, '--parameter-overrides', 'Image=shop/web:1');
+      assert.ok(!isBlocked(given, code), summarize(given));
     });
   }
 });

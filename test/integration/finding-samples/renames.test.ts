@@ -17,7 +17,7 @@ function rename(template: string): string {
   const names = [
     ...items.flatMap(({ Name }) => Name ?? []),
     ...[...template.matchAll(NAME)].map(([, name]) => name),
-    ...Object.keys(Parameters),
+    ...Object.keys(Parameters).filter((name) => !(name in (Resources.Task?.Properties ?? {}))),
   ];
   return [...new Set(names)].reduce(
     (text, name) => text.replace(new RegExp(`(?<=["{])${name}(?=["}])`, 'g'), `${name}2`),
@@ -28,7 +28,13 @@ function rename(template: string): string {
 const listFaults = ({ diagnosis }: ResultDocument) =>
   diagnosis.filter(({ severity }) => severity !== 'note');
 
-describe('a consistent rename introduces no finding', () => {
+/** An update reports these only for a resource that it creates. */
+const ABOUT_NEW_RESOURCES = ['TASK-LACKS', 'CERTIFICATE-WAITS', 'SERVICE-ENDS'];
+
+const hasCode = (run: { result: ResultDocument } | undefined, code: string) =>
+  run?.result.diagnosis.some((one) => one.code === code);
+
+describe('a consistent rename neither introduces nor loses a finding', () => {
   for (const [code, sample] of Object.entries(CASES)) {
     if (sample.reason || sample.command || sample.calls || isUpdate(sample)) continue;
     // A deployed stack has a value for the old name only.
@@ -39,13 +45,21 @@ describe('a consistent rename introduces no finding', () => {
       const argv = ['check', '--base', 'HEAD', '--only-new', '--no-predict'];
       if ('scenario.yml' in base) argv.push('--scenario', 'scenario.yml');
       if ('Dockerfile' in base) argv.push('--dockerfile', 'shop/web=Dockerfile');
-      const added = listFaults(overcastJson(argv, directory).result).filter(
-        (one) => one.introduced && one.code === code,
-      );
+      const { result } = overcastJson(argv, directory);
+      const added = listFaults(result).filter((one) => one.introduced && one.code === code);
       assert.deepEqual(
         added.map(({ title }) => title),
         [],
       );
+      const alone = argv.filter(
+        (word) => !['--base', 'HEAD', '--only-new', '--no-predict'].includes(word),
+      );
+      const control = createRepository(t, base);
+      for (const command of ABOUT_NEW_RESOURCES.includes(code) ? [alone] : [argv, alone]) {
+        const [before, after] = [control, directory].map((one) => overcastJson(command, one));
+        assert.ok(!hasCode(before, code) || hasCode(after, code), command.join(' '));
+        if (command === alone) assert.equal(after?.code, before?.code);
+      }
     });
   }
 });

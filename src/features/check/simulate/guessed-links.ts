@@ -77,8 +77,7 @@ export async function runWithGuesses(
 ): Promise<GroupRun> {
   let run: GroupRun = { stacks, outcomes: await runGroup(stacks, deploy), choices: [] };
   for (const step of [omitBrokenProviders, omitHarmfulLinks]) {
-    if (run.stacks.some(hasGuess) && !isInterrupted(run.outcomes))
-      run = await step(run, deploy, project);
+    if (!isInterrupted(run.outcomes)) run = await step(run, deploy, project);
   }
   return run;
 }
@@ -89,7 +88,14 @@ async function omitBrokenProviders(
   project: Project,
 ): Promise<GroupRun> {
   const describe = (name: string) =>
-    listProblems(run, name, project, 'placeholders replace the outputs that were linked by name');
+    listProblems(
+      run,
+      name,
+      project,
+      run.stacks.some(hasGuess)
+        ? 'placeholders replace the outputs that were linked by name'
+        : 'it is left out, because no command deploys it',
+    );
   const broken = listOptional(project).filter((name) => describe(name).length > 0);
   if (broken.length === 0) return run;
   const stacks = omitLinks(run.stacks, project, (_, provider) => broken.includes(provider));

@@ -14,7 +14,7 @@ import { addHarmlessValues, openDeployedControl, toLocalScenario } from '../open
 import type { GroupBase } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { watchUpdate } from '../select/watch-update.ts';
-import { markAccountUpdate } from './results/mark-run.ts';
+import { isOldWarning, markAccountUpdate, markSourceWarnings } from './results/mark-run.ts';
 import { runGroup } from './run-group.ts';
 import {
   type Change,
@@ -66,6 +66,18 @@ export async function createAccountUpdater(
   const createLocal = (scenario: Scenario) =>
     createGroupUpdater(workspace, shared, { scenario, runtimeReason: '' }, localChange);
   const local = await createLocal(toLocalScenario(facts));
+  const updateFromFiles = async (
+    group: StackGroup,
+    stacks: readonly StackTarget[],
+  ): Promise<Outcome> => {
+    const { precedesStarts, ...quiet } = omitProgress(shared, 'interruptible');
+    const files = await createLocal({ ...toLocalScenario(facts), images: facts.images });
+    return files.update(group, toLocal(stacks), {
+      ...quiet,
+      runtime: 'simulation',
+      onlyNew: true,
+    });
+  };
   const update = async (
     group: StackGroup | undefined,
     stacks: readonly StackTarget[],
@@ -90,24 +102,21 @@ export async function createAccountUpdater(
       updateStacks(workspace, rest, baseOptions, facts),
     );
     const results = runs.map(({ result }) => result);
+    const result = compareResult(outcome.result, results, before, base);
+    const interrupted = [outcome, ...runs].some((one) => one.interrupted);
+    if (!group || interrupted || !hasSources(old) || !result.diagnosis.some(isOldWarning))
+      return { result, interrupted };
+    const files = await updateFromFiles(group, stacks);
     return {
-      result: compareResult(outcome.result, results, before, base),
-      interrupted: [outcome, ...runs].some(({ interrupted }) => interrupted),
+      result: markSourceWarnings(result, files.result),
+      interrupted: files.interrupted,
     };
   };
   const updates = new Map<StackTarget, WatchedUpdate | undefined>();
   return {
     ...local,
     update,
-    async updateFromFiles(group, stacks) {
-      const { precedesStarts, ...quiet } = omitProgress(shared, 'interruptible');
-      const files = await createLocal({ ...toLocalScenario(facts), images: facts.images });
-      return files.update(group, toLocal(stacks), {
-        ...quiet,
-        runtime: 'simulation',
-        onlyNew: true,
-      });
-    },
+    updateFromFiles,
     findUpdate: (stack) => updates.get(stack),
     async deploy(stacks) {
       const group = findGroup(groups, stacks);
@@ -139,6 +148,10 @@ function selectStacks(options: ResolvedDeploy, stacks: readonly StackTarget[]): 
   return { ...options, stacks: names, stackName: names[0] ?? '' };
 }
 
+function hasSources(stacks: readonly StackTarget[]): boolean {
+  return stacks.some(({ profiles = {} }) => Object.keys(profiles).length > 0);
+}
+
 /** A deployed template has no sources, so those of the change are compared with the base's. */
 async function recordContainers(
   workspace: Workspace,
@@ -148,7 +161,7 @@ async function recordContainers(
   { sources }: BaseRevision,
 ): Promise<AgreementCheck> {
   const agreements: AgreementCheck = { versions: sources, deployed: new Map() };
-  if (stacks.every(({ profiles = {} }) => Object.keys(profiles).length === 0)) return agreements;
+  if (!hasSources(stacks)) return agreements;
   const request = { ...options, agreements, baseRole: 'deployed', predict: false } as const;
   await deployEphemeral(workspace, selectStacks(request, stacks), (account, resolved) =>
     deployOnce(account, resolved, { stacks, scenario: toLocalScenario(facts), notes: [] }),

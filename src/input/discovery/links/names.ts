@@ -15,6 +15,8 @@ const OWN_ARN = /^arn:[^:]*:(?:ecs|iam):[^:]*:[^:\d]+:.*\//;
 interface NameLink {
   readonly provider: StackInterface;
   readonly reason: string;
+  /** Set if the project deploys the consumer, but not this provider. Its own faults then fail nothing. */
+  readonly isOptional?: boolean;
 }
 
 /**
@@ -67,7 +69,11 @@ export function linkNames(
     // A policy that no command deploys can be deployed by hand, so it counts too.
     links.push(
       { provider, reason: `creates the ${noun} that it names` },
-      ...extenders.map((one) => ({ provider: one, reason: `adds to the ${noun} that it names` })),
+      ...extenders.map((one) => ({
+        provider: one,
+        reason: `adds to the ${noun} that it names`,
+        isOptional: isStated(consumer) && !isStated(one),
+      })),
     );
   }
   return { links, ambiguities: [...ambiguities.values()] };

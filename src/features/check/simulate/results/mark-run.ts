@@ -1,9 +1,11 @@
+import { identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
 import {
   type BaseRun,
+  markAge,
   markFindings,
   markResult,
 } from '../../../../deploy/pipeline/new-findings.ts';
-import type { ResultDocument } from '../../../../output/result/index.ts';
+import type { FindingResult, ResultDocument } from '../../../../output/result/index.ts';
 
 /**
  * Sets `introduced` on the findings of a run that was no update. An update compares its own.
@@ -47,4 +49,28 @@ function keepOld<Item extends { readonly introduced?: boolean }>(
   compared: readonly Item[],
 ): readonly Item[] {
   return compared.map((one, index) => (own[index]?.introduced === false ? own[index] : one));
+}
+
+export function isOldWarning({ severity, introduced }: FindingResult): boolean {
+  return severity === 'warning' && introduced === false;
+}
+
+/**
+ * A deployed template can have a warning only because its sources are unknown.
+ *
+ * @param files - The update of the base without the account. What is new there stays new.
+ */
+export function markSourceWarnings(result: ResultDocument, files: ResultDocument): ResultDocument {
+  const compared = files.base?.deployed ? files.diagnosis : [];
+  const isNewInFiles = (finding: FindingResult): boolean =>
+    compared.some(
+      (one) =>
+        one.introduced &&
+        one.title === finding.title &&
+        identifySubject(one, files.stacks) === identifySubject(finding, result.stacks),
+    );
+  const diagnosis = result.diagnosis.map((one) =>
+    isOldWarning(one) ? markAge(one, !isNewInFiles(one)) : one,
+  );
+  return { ...result, diagnosis };
 }
