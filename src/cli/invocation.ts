@@ -70,7 +70,8 @@ export function localizeCommands(message: string, launch: Launch): string {
 
 /** Returns a copy for display, in which only the advice differs. */
 export function localizeResult<
-  Document extends Pick<ResultDocument, 'diagnosis'> & Partial<Pick<ResultDocument, 'proof'>>,
+  Document extends Pick<ResultDocument, 'diagnosis'> &
+    Partial<Pick<ResultDocument, 'proof' | 'checklist'>>,
 >(document: Document, launch: Launch): Document {
   if (launch.script === undefined && !launch.env['OVERCAST_CFN_COMMAND']) return document;
   const localize = <Advice extends { readonly hint?: unknown; readonly command?: unknown }>(
@@ -86,10 +87,17 @@ export function localizeResult<
     ...localize(finding),
     ...(finding.suggestedUndo && { suggestedUndo: localize(finding.suggestedUndo) }),
   });
-  const { diagnosis, proof } = document;
+  const { diagnosis, proof, checklist } = document;
   return {
     ...document,
     diagnosis: diagnosis.map(localizeFinding),
+    ...(checklist && {
+      checklist: checklist.map((entry) =>
+        entry.status === 'unchecked'
+          ? { ...entry, remedy: localizeCommands(entry.remedy, launch) }
+          : entry,
+      ),
+    }),
     ...(proof?.next && { proof: { ...proof, next: localize(proof.next) } }),
   };
 }

@@ -14,8 +14,10 @@ import { detectColorLevel, type Terminal } from './terminal.ts';
 
 type RecordedEvents = Parameters<NonNullable<Progress['recorded']>>[0];
 
+export type DisplayedProgress = Progress & Required<Omit<Progress, 'recorded'>>;
+
 export interface ProgressDisplay {
-  readonly progress: Required<Progress>;
+  readonly progress: DisplayedProgress;
   /** Removes the live tree and the signal handlers. Call it before printing the result. */
   end(): void;
 }
@@ -42,7 +44,10 @@ export function createProgressDisplay(
       note: (text) => {
         if (!flags.quiet) printLine(localizeCommands(text, terminal));
       },
-      recorded: events,
+      // Events are masked on their way here, which is wasted if none is printed.
+      ...((flags.output === 'jsonl' || mode === 'events' || mode === 'errors') && {
+        recorded: events,
+      }),
       view(snapshot) {
         const { stderr, env } = terminal;
         tree?.show(() =>

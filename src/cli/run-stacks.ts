@@ -31,7 +31,7 @@ import {
   printResult,
   toTextOptions,
 } from './print-result.ts';
-import { createProgressDisplay } from './progress.ts';
+import { createProgressDisplay, type DisplayedProgress } from './progress.ts';
 import {
   openReports,
   type ReportTargets,
@@ -273,7 +273,7 @@ export async function runStacks(
   target: string,
   flags: DisplayFlags,
   context: CliContext,
-  call: (app: App, progress: Required<Progress>) => Promise<Outcome | undefined>,
+  call: (app: App, progress: DisplayedProgress) => Promise<Outcome | undefined>,
 ): Promise<void> {
   const reports = openReports(flags, context.terminal);
   const app = await context.loadApp();

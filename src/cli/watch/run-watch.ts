@@ -1,11 +1,12 @@
 import { observeInputs, UserError } from '../../base/common/index.ts';
 import { relative } from '../../base/host/index.ts';
-import type { DeployRequest, Progress } from '../../features/index.ts';
+import type { DeployRequest } from '../../features/index.ts';
 import { sanitizeText } from '../../output/render/index.ts';
 import type { CliContext } from '../app.ts';
 import { EXIT_INTERRUPTED } from '../exit-codes.ts';
 import type { DeployFlags } from '../flags.ts';
 import { printError } from '../print-result.ts';
+import type { DisplayedProgress } from '../progress.ts';
 import type { Terminal } from '../terminal.ts';
 import { resolveAppSources } from './app-sources.ts';
 import { createChangeDetector } from './change-detector.ts';
@@ -18,7 +19,7 @@ const POLL_MS = 100;
 /** Connects one run to the watch. */
 export interface WatchedRun {
   /** Lets a change interrupt the run. */
-  wrap(progress: Required<Progress>): Required<Progress>;
+  wrap(progress: DisplayedProgress): DisplayedProgress;
   /** Whether the inputs have changed since the run started. */
   isOutdated(): boolean;
 }

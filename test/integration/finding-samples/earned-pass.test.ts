@@ -224,8 +224,10 @@ describe('a fault cannot excuse itself', () => {
       for (const one of [
         runGate(t, base, head),
         runInAccount(t, [base, head], ACCOUNTS[seed % ACCOUNTS.length] ?? ''),
-      ])
+      ]) {
         assert.ok(isBlocked(one, code), summarize(one));
+        assert.doesNotMatch(summarize(one), /OUTSIDE-DEPENDENCY/);
+      }
       const given = runGate(t, base, head, '--parameter-overrides', 'Image=shop/web:1');
       assert.ok(!isBlocked(given, code), summarize(given));
     });

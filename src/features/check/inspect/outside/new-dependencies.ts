@@ -1,6 +1,6 @@
 // Finds what a change needs, that its base did not need, and that no stack creates.
 
-import { toObject, toStrings } from '../../../../base/common/index.ts';
+import { PLACEHOLDER_REGISTRY, toObject, toStrings } from '../../../../base/common/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import { listTemplateUses, type ProjectFiles } from '../../../../input/discovery/index.ts';
@@ -46,7 +46,10 @@ export function findNewDependencies(versions: Versions): readonly NewDependency[
   const head = readStackNames(versions.head, versions.base);
   const existing = [...head.created, ...listScenarioNames(scenario)];
   const outside = head.needed.filter(
-    (need) => isStated(need) && !existing.some((one) => isSame(one, need)),
+    (need) =>
+      isStated(need) &&
+      !need.name.startsWith(`${PLACEHOLDER_REGISTRY}/`) &&
+      !existing.some((one) => isSame(one, need)),
   );
   if (outside.length === 0) return [];
   const base = readStackNames(versions.base, []);
