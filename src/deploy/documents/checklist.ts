@@ -6,10 +6,9 @@ import {
   applyWaiver,
   type ChecklistEntry,
   type ChecklistStatus,
-  createStackReview,
   markUnchecked,
   NOT_REACHED,
-  type ResultDocument,
+  reviewChecklist,
   toStackSubject,
   toStartSubject,
 } from '../../output/result/index.ts';
@@ -63,52 +62,15 @@ function listStarts({ result, coverage, compiled }: StackReport): readonly Check
     }));
 }
 
-export function findRecordedStatus(
-  { checklist = [] }: Pick<ResultDocument, 'checklist'>,
-  stackName: string,
-): ChecklistStatus {
-  const entry = checklist.find((one) => one.kind === 'stack' && one.stackName === stackName);
-  if (entry === undefined) return NOT_REACHED;
-  return entry.status === 'unchecked'
-    ? markUnchecked(entry.obstacle, entry.reason, entry.remedy)
-    : { status: entry.status };
-}
-
-/** Whether an update of a base left every stack as it was. */
-export function changesNothing({ base, stacks }: ResultDocument): boolean {
-  return (
-    base?.deployed === true &&
-    stacks.every(({ operation, duration }) => operation === 'UPDATE' && duration === null)
-  );
-}
-
 /** Completes the checklist of `deploy`, and applies `strict`. */
 export function concludeChecklist(
   outcome: Outcome,
   request: Pick<DeployRequest, 'strict' | 'onlyNew' | 'waivers'>,
 ): Outcome {
   const { result } = outcome;
-  const { checklist: recorded = [], skippedStacks = [] } = result;
-  const roots = result.stacks.filter(({ parent }) => parent === null);
-  const review = createStackReview(result);
-  // A request can be rejected before its targets are known.
-  const names = new Set(
-    [...recorded, ...roots, ...skippedStacks].flatMap(({ stackName }) => stackName ?? []),
-  );
-  const checklist = [...names].flatMap((name): readonly ChecklistEntry[] => {
-    const stack = roots.find(({ stackName }) => stackName === name);
-    const status = stack ? review(stack, findRecordedStatus(result, name)) : NOT_REACHED;
-    return [
-      {
-        ...toStackSubject(name),
-        ...(stack && changesNothing(result) ? { status: 'unaffected' } : status),
-      },
-      ...recorded.filter(({ kind, stackName }) => kind === 'start' && stackName === name),
-    ];
-  });
   const listed = {
     ...result,
-    checklist: checklist.map((one) => applyWaiver(one, request.waivers)),
+    checklist: reviewChecklist(result).map((one) => applyWaiver(one, request.waivers)),
   };
   return { ...outcome, result: request.strict ? applyFailurePolicy(listed, request) : listed };
 }

@@ -1,7 +1,11 @@
 import { MASK, type StackId } from '../../base/common/index.ts';
-import { judgeResult, type ResultDocument, type StackResult } from '../../output/result/index.ts';
+import {
+  judgeResult,
+  type ResultDocument,
+  reviewChecklist,
+  type StackResult,
+} from '../../output/result/index.ts';
 import { getLatestOperation, listAllStacks } from '../../runtime/world/index.ts';
-import { concludeChecklist } from '../documents/checklist.ts';
 import { maskForStorage } from '../masking/masked-call.ts';
 import type { Outcome } from '../requests/index.ts';
 import type { Transaction } from './transaction.ts';
@@ -12,7 +16,10 @@ export function saveResults(
   outcome: Outcome,
   command?: readonly string[],
 ): Outcome {
-  const { result } = outcome.result.checklist ? concludeChecklist(outcome, {}) : outcome;
+  const result = {
+    ...outcome.result,
+    ...(outcome.result.checklist && { checklist: reviewChecklist(outcome.result) }),
+  };
   // The proof describes the whole command, and its next step depends on the state at that time.
   const { proof: _, ...saved } = result;
   for (const member of result.stacks) {

@@ -103,5 +103,10 @@ export {
 } from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';
 export type { Schedule } from './schedule.ts';
-export { createStackReview } from './stack-status.ts';
+export {
+  changesNothing,
+  createStackReview,
+  findRecordedStatus,
+  reviewChecklist,
+} from './stack-status.ts';
 export { describeVolume, type LocalVolume } from './volumes.ts';

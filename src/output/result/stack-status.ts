@@ -1,7 +1,13 @@
 // Decides whether a stack was checked, from how far its run got and from the judged result.
 
 import { getCombinedVerdict } from './build.ts';
-import { type ChecklistStatus, markUnchecked, NOT_REACHED } from './checklist.ts';
+import {
+  type ChecklistEntry,
+  type ChecklistStatus,
+  markUnchecked,
+  NOT_REACHED,
+  toStackSubject,
+} from './checklist.ts';
 import type { FindingResult, ResultDocument, StackResult } from './document.ts';
 import { mapCauses } from './judgment.ts';
 
@@ -56,4 +62,45 @@ function findBaseGap(
     'the base is incomplete, so its changes are unknown',
     'Synthesize the base as your pipeline does, and run "overcast-cfn check --base-assembly <directory>".',
   );
+}
+
+export function findRecordedStatus(
+  { checklist = [] }: Pick<ResultDocument, 'checklist'>,
+  stackName: string,
+): ChecklistStatus {
+  const entry = checklist.find((one) => one.kind === 'stack' && one.stackName === stackName);
+  if (entry === undefined) return NOT_REACHED;
+  return entry.status === 'unchecked'
+    ? markUnchecked(entry.obstacle, entry.reason, entry.remedy)
+    : { status: entry.status };
+}
+
+/** Whether an update of a base left every stack as it was. */
+export function changesNothing({ base, stacks }: ResultDocument): boolean {
+  return (
+    base?.deployed === true &&
+    stacks.every(({ operation, duration }) => operation === 'UPDATE' && duration === null)
+  );
+}
+
+/** Adds what the judged result of a deployment shows to the entries that its run recorded. */
+export function reviewChecklist(result: ResultDocument): readonly ChecklistEntry[] {
+  const { checklist: recorded = [], skippedStacks = [] } = result;
+  const roots = result.stacks.filter(({ parent }) => parent === null);
+  const review = createStackReview(result);
+  // A request can be rejected before its targets are known.
+  const names = new Set(
+    [...recorded, ...roots, ...skippedStacks].flatMap(({ stackName }) => stackName ?? []),
+  );
+  return [...names].flatMap((name): readonly ChecklistEntry[] => {
+    const stack = roots.find(({ stackName }) => stackName === name);
+    const status = stack ? review(stack, findRecordedStatus(result, name)) : NOT_REACHED;
+    return [
+      {
+        ...toStackSubject(name),
+        ...(stack && changesNothing(result) ? { status: 'unaffected' } : status),
+      },
+      ...recorded.filter(({ kind, stackName }) => kind === 'start' && stackName === name),
+    ];
+  });
 }

@@ -1,11 +1,12 @@
 // Fills in the checklist of a project. A subject without a result or a comparison stays unchecked.
 
-import { changesNothing, findRecordedStatus } from '../../../deploy/documents/checklist.ts';
 import {
   applyWaiver,
   type ChecklistEntry,
   type ChecklistStatus,
+  changesNothing,
   createStackReview,
+  findRecordedStatus,
   markUnchecked,
   NOT_REACHED,
   type ProjectSummary,

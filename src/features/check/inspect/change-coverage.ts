@@ -3,10 +3,13 @@
 import { posix } from 'node:path';
 import { CONFIG_FILES } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
-import { findRecordedStatus } from '../../../deploy/documents/checklist.ts';
 import { isDeployed } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { ChangedInput } from '../../../input/discovery/index.ts';
-import type { ResultDocument, StackResult } from '../../../output/result/index.ts';
+import {
+  findRecordedStatus,
+  type ResultDocument,
+  type StackResult,
+} from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 import type { CheckedService } from '../simulate/checked-service.ts';
 

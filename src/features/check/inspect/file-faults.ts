@@ -1,10 +1,10 @@
 // An account only adds evidence. If an old fault in it stops a simulation, the files still decide.
 
-import { findRecordedStatus } from '../../../deploy/documents/checklist.ts';
 import { identifySubject } from '../../../deploy/pipeline/finding-identity.ts';
 import {
   type FindingResult,
   findOwningStack,
+  findRecordedStatus,
   getCombinedVerdict,
   type ResultDocument,
 } from '../../../output/result/index.ts';
