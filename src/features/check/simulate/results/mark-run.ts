@@ -1,4 +1,3 @@
-import { identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
 import {
   type BaseRun,
   markAge,
@@ -61,16 +60,12 @@ export function isOldWarning({ severity, introduced }: FindingResult): boolean {
  * @param files - The update of the base without the account. What is new there stays new.
  */
 export function markSourceWarnings(result: ResultDocument, files: ResultDocument): ResultDocument {
-  const compared = files.base?.deployed ? files.diagnosis : [];
-  const isNewInFiles = (finding: FindingResult): boolean =>
-    compared.some(
-      (one) =>
-        one.introduced &&
-        one.title === finding.title &&
-        identifySubject(one, files.stacks) === identifySubject(finding, result.stacks),
-    );
-  const diagnosis = result.diagnosis.map((one) =>
-    isOldWarning(one) ? markAge(one, !isNewInFiles(one)) : one,
+  const added = files.base?.deployed ? files.diagnosis.filter((one) => one.introduced) : [];
+  const isAdded = markFindings(result, [{ ...files, diagnosis: added }]).map(
+    (one) => !one.introduced,
+  );
+  const diagnosis = result.diagnosis.map((one, index) =>
+    isOldWarning(one) ? markAge(one, !isAdded[index]) : one,
   );
   return { ...result, diagnosis };
 }
