@@ -14,6 +14,8 @@ import { buildImage, callDaemon, type ImageFiles, pushImage } from '../docker/im
 import { ROOT } from '../support/root.ts';
 import { waitUntil } from '../support/shop.ts';
 
+const KUBECTL_LIMIT_MS = 180_000;
+
 const requireEnv = (name: string) =>
   assertDefined(process.env[name], 'scripts/with-kubernetes.sh is running');
 
@@ -50,8 +52,6 @@ export interface Namespace {
 
 export type KubernetesCli = Cli & Namespace;
 type Node = 'node-1' | 'node-2';
-
-const KUBECTL_LIMIT_MS = 180_000;
 
 /** Runs kubectl as an administrator and returns its output. A string is split at spaces. */
 export async function kubectl(args: string | readonly string[], input = ''): Promise<string> {

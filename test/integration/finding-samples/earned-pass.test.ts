@@ -73,6 +73,11 @@ const PROJECT_FAULTS = [
 ];
 const CREATION_RISKS = ['CREATED-TOO-EARLY', 'SERVICE-BEFORE-LISTENER'];
 
+/** All samples take minutes, so they run only if SEEDS or SEED is set. */
+const STRIDE = (process.env['SEEDS'] ?? process.env['SEED']) ? 1 : 5;
+/** Each of these takes a route of its own. */
+const ALWAYS = ['HOST-NOT-ALLOWED', 'NO-INSTANCES', 'NO-ROOM', 'VALUE-INVENTED', 'DATA-LOSS'];
+
 function run(directory: string, files: Files, command: readonly string[]): Run {
   const scenario = 'scenario.yml' in files && !command.includes('--scenario');
   return overcastJson(
@@ -133,6 +138,7 @@ describe('a pass is earned', () => {
     ([, one]) => !(one.reason ?? one.command ?? one.calls),
   );
   for (const [index, [code, sample]] of samples.entries()) {
+    if (index % STRIDE !== 0 && !ALWAYS.includes(code)) continue;
     const failing = buildProject(sample, 'failing');
     const sound = buildProject(sample, isUpdate(sample) ? 'deployed' : 'corrected');
     for (const seed of listSeeds(Math.ceil(SEEDS / 200))) {
