@@ -18,6 +18,12 @@ import {
 import { findStackFacts } from '../targets/deployed-resources.ts';
 import { seedWorld } from './seed-world.ts';
 
+interface Refutation {
+  readonly faults: readonly string[];
+  /** The assumption that the result lists in their place. */
+  readonly observation: string;
+}
+
 /**
  * Identifies the network faults that the deployed services seem to have, although their tasks run.
  * Each identity includes the path, so a change that needs another path is still judged.
@@ -25,7 +31,7 @@ import { seedWorld } from './seed-world.ts';
 export function listRefutedFaults(
   deployed: World,
   scenario: Scenario | undefined,
-): readonly string[] {
+): readonly Refutation[] {
   const running = Object.values(deployed.engine.stacks).flatMap((stack) => {
     const facts = findStackFacts(deployed, stack, scenario?.world['deployed']);
     if (facts === undefined) return [];
@@ -33,7 +39,8 @@ export function listRefutedFaults(
       .filter(({ logicalId }) =>
         getAtPath(facts.entry, ['services', facts.prefix + logicalId, 'running_count']),
       )
-      .map(({ physicalId }) => ({
+      .map(({ logicalId, physicalId }) => ({
+        name: `${stack.stackName}/${logicalId}`,
         key: toEnvironmentKey(stack.place),
         arn: physicalId as ServiceArn,
       }));
@@ -41,7 +48,7 @@ export function listRefutedFaults(
   if (running.length === 0) return [];
   const world = forkWorld(deployed);
   for (const key of new Set(running.map((one) => one.key))) seedWorld(world, key, scenario);
-  return running.flatMap(({ key, arn }) => {
+  return running.flatMap(({ name, key, arn }) => {
     const { other, ec2, ecs } = getAccount(world, key);
     const service = ecs.services[arn];
     const subnets = toStrings(
@@ -50,10 +57,12 @@ export function listRefutedFaults(
     const topology = getNetworkTopology(other, ec2);
     if (!service || subnets.length === 0 || !subnets.every((one) => isPartlyKnown(topology, one)))
       return [];
-    return collectTaskFaults(
+    const faults = collectTaskFaults(
       createEcsContext(world, key),
       [service],
       ({ kind }) => kind === 'network',
     );
+    const observation = `Tasks of ${name} run on AWS, so their subnets have a path that could not be read`;
+    return faults.length > 0 ? { faults, observation } : [];
   });
 }

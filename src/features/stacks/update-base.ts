@@ -317,12 +317,16 @@ function finishBase(
   scenario: Scenario | undefined,
 ): Promise<{ readonly hasFaults: boolean; readonly assumptions: readonly string[] }> {
   return runTransaction(workspace, { lockTimeoutMs }, 'deploy', async (tx) => {
+    const observations: string[] = [];
     for (const world of tx.worlds) {
       const { base, accounts, kind } = world;
       if (base === undefined) continue;
       base.isDeploying = false;
       applyDrift(world, scenario);
-      base.disproved.push(...listRefutedFaults(world, scenario));
+      for (const { faults, observation } of listRefutedFaults(world, scenario)) {
+        base.disproved.push(...faults);
+        observations.push(observation);
+      }
       for (const key of base.hasFaults ? (Object.keys(accounts) as EnvironmentKey[]) : [])
         base.disproved.push(...listTaskFaults(createEcsContext(world, key), hasFacts));
       tx.session(kind).commit();
@@ -335,7 +339,8 @@ function finishBase(
         .map(
           ({ label, message }) =>
             `${label} is deployed and works, although creating it fails: ${message}`,
-        ),
+        )
+        .concat(observations),
     };
   });
 }

@@ -74,6 +74,13 @@ const EXCUSES: Record<string, Excuse> = {
     files: { 'overcast-cfn.yml': 'containers: { gone: { image: gone } }' },
     trace: /SETTING-NOT-USED/,
   },
+  'an unused image in the scenario of the base': {
+    files: {
+      'overcast-cfn.yml': 'scenario: scenario.yml',
+      'scenario.yml': 'images: { shop/wbe:1: { pull: not-found } }',
+    },
+    trace: /"introduced":false/,
+  },
   'a default that the base also replaces': {
     old: [
       add('Parameters', { Image: { Type: 'String', Default: 'CHANGE_ME' } }),
@@ -135,7 +142,7 @@ const EXCUSES: Record<string, Excuse> = {
       resources: describeSpoke(),
       stacks: { web: { template, ...SERVICE_FACTS } },
     }),
-    trace: /"verdict":"stable"/,
+    trace: /Tasks of web\/Service run on AWS/,
   },
 };
 

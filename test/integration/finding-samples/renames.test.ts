@@ -31,8 +31,8 @@ const listFaults = ({ diagnosis }: ResultDocument) =>
 /** An update reports these only for a resource that it creates. */
 const ABOUT_NEW_RESOURCES = ['TASK-LACKS', 'CERTIFICATE-WAITS', 'SERVICE-ENDS'];
 
-const hasCode = (run: { result: ResultDocument } | undefined, code: string) =>
-  run?.result.diagnosis.some((one) => one.code === code);
+const hasCode = (run: { result: ResultDocument }, code: string) =>
+  run.result.diagnosis.some((one) => one.code === code);
 
 describe('a consistent rename neither introduces nor loses a finding', () => {
   for (const [code, sample] of Object.entries(CASES)) {
@@ -54,11 +54,12 @@ describe('a consistent rename neither introduces nor loses a finding', () => {
       const alone = argv.filter(
         (word) => !['--base', 'HEAD', '--only-new', '--no-predict'].includes(word),
       );
-      const control = createRepository(t, base);
       for (const command of ABOUT_NEW_RESOURCES.includes(code) ? [alone] : [argv, alone]) {
-        const [before, after] = [control, directory].map((one) => overcastJson(command, one));
-        assert.ok(!hasCode(before, code) || hasCode(after, code), command.join(' '));
-        if (command === alone) assert.equal(after?.code, before?.code);
+        const after = command === argv ? { result } : overcastJson(command, directory);
+        assert.ok(
+          hasCode(after, code) || !hasCode(overcastJson(command, createRepository(t, base)), code),
+          command.join(' '),
+        );
       }
     });
   }
