@@ -6,25 +6,50 @@ import {
   applyWaiver,
   type ChecklistEntry,
   type ChecklistStatus,
+  listUncheckedEntries,
+  markBlocked,
   markUnchecked,
   NOT_REACHED,
   reviewChecklist,
+  type SkippedStack,
   toStackSubject,
   toStartSubject,
 } from '../../output/result/index.ts';
 import type { DeployRequest, Outcome, ServiceStart } from '../requests/index.ts';
 import type { StackReport } from './result-document.ts';
 
-/** Records how far the run of each target got. `concludeChecklist` adds what the judged result shows. */
+/**
+ * Records how far the run of each target got. `concludeChecklist` adds what the judged result shows.
+ *
+ * @param blockers - The failed dependency of each stack that has one
+ */
 export function recordChecklist(
   targets: readonly { readonly stackName: string }[],
   reports: readonly StackReport[],
   runsContainers: boolean,
+  blockers?: ReadonlyMap<string, string>,
 ): readonly ChecklistEntry[] {
   return targets.flatMap(({ stackName }) => {
     const report = reports.find(({ result }) => result.stackName === stackName);
-    const stack = { ...toStackSubject(stackName), ...(report ? rateRun(report) : NOT_REACHED) };
-    return [stack, ...(report && runsContainers ? listStarts(report) : [])];
+    const subject = toStackSubject(stackName);
+    if (report !== undefined)
+      return [{ ...subject, ...rateRun(report) }, ...(runsContainers ? listStarts(report) : [])];
+    const blocker = blockers?.get(stackName);
+    return { ...subject, ...(blocker ? markBlocked(blocker) : NOT_REACHED) };
+  });
+}
+
+/** Derives `skippedStacks`: the stacks of the checklist that have no report. */
+export function listSkippedStacks(
+  checklist: readonly ChecklistEntry[],
+  reports: readonly StackReport[],
+): readonly SkippedStack[] {
+  const reported = new Set(reports.map(({ result }) => result.stackName));
+  return listUncheckedEntries({ checklist }).flatMap(({ stackName, blockedBy }) => {
+    if (stackName === undefined || reported.has(stackName)) return [];
+    return blockedBy
+      ? { stackName, reason: 'dependency', blockedBy }
+      : { stackName, reason: 'aborted' };
   });
 }
 

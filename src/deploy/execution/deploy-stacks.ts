@@ -46,14 +46,14 @@ import { tryTasks } from './try-tasks.ts';
  * Deploys independent stacks in parallel. A failed stack blocks only its dependents.
  *
  * @param planned - The plans made before the first stack started
- * @param skipped - Receives the stacks that are not deployed
+ * @param blockers - Receives the failed dependency of each stack that has one
  */
 export async function deployStacks(
   context: DeployContext,
   targets: readonly StackTarget[],
   planned: readonly StackPlan[],
   runner: OperationRunner,
-  skipped: SkippedStack[] = [],
+  blockers?: Map<string, string>,
 ): Promise<readonly StackOutcome[]> {
   const order = computeDeployOrder(planned, getRegistry());
   const pending: PendingStack[] = [];
@@ -71,7 +71,7 @@ export async function deployStacks(
   const finished = settled.flatMap((end) => {
     if (end.status === 'rejected') throw end.reason;
     if ('result' in end.value) return end.value;
-    skipped.push(end.value);
+    if (end.value.blockedBy) blockers?.set(end.value.stackName, end.value.blockedBy);
     return [];
   });
   const isSkipped = context.inspectsOnlyFailures && finished.every(isStableEverywhere);

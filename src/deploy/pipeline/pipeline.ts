@@ -23,7 +23,7 @@ import { settleUnappliedChanges } from '../checks/update-cost/later-restarts.ts'
 import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
-import type { DeployContext } from '../planning/plan-stacks.ts';
+import { type DeployContext, markSettled } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy, WarningOptions } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { addAccountAssumptions } from './account-assumptions.ts';
@@ -153,9 +153,10 @@ const PIPELINE = {
 
 /** Runs the first part of the pipeline on stacks whose operations have ended. */
 export async function inspectStacks(done: Outcomes, context: InspectionContext): Promise<Outcomes> {
+  const settled = markSettled(context);
   let current = done;
   for (const stage of Object.values<InspectionStage>(PIPELINE.inspect))
-    current = await stage(current, context);
+    current = await stage(current, settled);
   return current;
 }
 

@@ -1,4 +1,4 @@
-import { deriveSeed, UserError } from '../../base/common/index.ts';
+import { deriveSeed, memoize, UserError } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { UNKNOWN } from '../../input/images/index.ts';
@@ -46,7 +46,11 @@ export interface DeployContext {
   readonly reused?: ReusedReports | undefined;
   /** Called before `--rm` deletes the stacks. */
   beforeRemoval?(): void;
+  /** Set by `markSettled`. It does not apply to a fork of the transaction. */
+  readonly settled?: { readonly tx: Transaction; listNested(plan: StackPlan): NestedStacks };
 }
+
+type NestedStacks = ReturnType<typeof compileDeployedNested>;
 
 export function getSession(
   { tx, defaultRuntime }: DeployContext,
@@ -123,10 +127,17 @@ export function listPlannedTree(
   return compileStackTree(world, registry, planned, options, pending);
 }
 
-export function listDeployedNested(context: DeployContext, { target, stackId }: StackPlan) {
-  const [world, registry, , options] = toPlanArguments(context, target);
-  const stack = world.engine.stacks[stackId];
+export function listDeployedNested(context: DeployContext, plan: StackPlan): NestedStacks {
+  if (context.settled?.tx === context.tx) return context.settled.listNested(plan);
+  const [world, registry, , options] = toPlanArguments(context, plan.target);
+  const stack = world.engine.stacks[plan.stackId];
   return stack === undefined ? [] : compileDeployedNested(world, registry, stack, options);
+}
+
+/** Declares that the operations have ended, so that each nested stack is compiled only once. */
+export function markSettled<Context extends DeployContext>(context: Context): Context {
+  const listNested = memoize((plan: StackPlan) => listDeployedNested(context, plan));
+  return { ...context, settled: { tx: context.tx, listNested } };
 }
 
 export function expandNestedRejections(

@@ -1,5 +1,5 @@
 import { isErrorFinding } from '../../base/findings/index.ts';
-import { recordChecklist } from '../../deploy/documents/checklist.ts';
+import { listSkippedStacks, recordChecklist } from '../../deploy/documents/checklist.ts';
 import { buildProof } from '../../deploy/documents/proof.ts';
 import {
   buildResultDocument,
@@ -31,7 +31,7 @@ import {
   type Transaction,
 } from '../../deploy/workspace/transaction.ts';
 import { maskNoEchoDeep } from '../../input/language/index.ts';
-import type { ResultDocument, SkippedStack } from '../../output/result/index.ts';
+import type { ResultDocument } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getStackSettings, type StackSettings, type World } from '../../runtime/world/index.ts';
 
@@ -56,13 +56,13 @@ export async function runPlans(
   const beforeRemoval = (): void => {
     after = forkTransaction(tx);
   };
-  const skippedStacks: SkippedStack[] = [];
+  const blockers = new Map<string, string>();
   const done = await deployStacks(
     before ? { ...context, beforeRemoval } : context,
     targets,
     planned,
     runner,
-    skippedStacks,
+    blockers,
   );
   const rerun: PredictedContext = {
     ...context,
@@ -84,13 +84,9 @@ export async function runPlans(
     before === undefined || isAborted(runner)
       ? { targets, reports: outcomes }
       : await continuePastFailures({ ...rerun, tx: before }, targets, outcomes);
-  const added = all.reports.slice(outcomes.length).map(({ result }) => result.stackName);
-  const result = await buildDeployResult(context, all.targets, all.reports, {
-    ...run,
-    skippedStacks: skippedStacks.filter(({ stackName }) => !added.includes(stackName)),
-  });
+  const result = await buildDeployResult(context, all.targets, all.reports, { ...run, blockers });
   // Ctrl-C is the usual end of `--follow`, which starts only after the deployment.
-  const isFollowed = request.follow && skippedStacks.length === 0 && result.verdict === 'stable';
+  const isFollowed = request.follow && !result.skippedStacks && result.verdict === 'stable';
   if (runner.interrupted && !isFollowed)
     return { result: markInterrupted(result), interrupted: true };
   const covered = context.reused?.join(outcomes) ?? outcomes;
@@ -173,15 +169,15 @@ interface DeployRun extends Pick<ReportOptions, 'omit'> {
   /** The worlds in which the stacks ran. */
   readonly worlds: readonly World[];
   readonly settings?: Pick<StackSettings, 'seed' | 'timing'> | undefined;
-  /** Defaults to the targets without a report. */
-  readonly skippedStacks?: readonly SkippedStack[];
+  /** The failed dependency of each stack that has one. Absent if the deployment did not begin. */
+  readonly blockers?: ReadonlyMap<string, string>;
 }
 
 export async function buildDeployResult(
   { tx, request, scenario, defaultRuntime, reused }: DeployContext,
   targets: readonly StackTarget[],
   reports: readonly StackReport[],
-  { worlds, settings, omit = [], skippedStacks = listUnreached(targets, reports) }: DeployRun,
+  { worlds, settings, omit = [], blockers }: DeployRun,
 ): Promise<ResultDocument> {
   const { ignore = [], failOn = 'error' } = request;
   const omitted = request.skipsSuppression ? [...omit, 'suppressions' as const] : omit;
@@ -192,18 +188,11 @@ export async function buildDeployResult(
     reused?.targets ?? targets,
     completed,
     summary.runtime !== 'simulation',
+    blockers,
   );
+  const skippedStacks =
+    blockers || targets.length > 1 ? listSkippedStacks(checklist, completed) : [];
   const { seed = 0, timing = 'local' } = settings ?? request;
   const result = buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });
   return { ...result, checklist: maskNoEchoDeep(checklist), ...describeUncheckedFacts(scenario) };
-}
-
-function listUnreached(
-  targets: readonly StackTarget[],
-  reports: readonly StackReport[],
-): readonly SkippedStack[] {
-  if (targets.length < 2) return [];
-  return targets
-    .filter(({ stackName }) => !reports.some(({ result }) => result.stackName === stackName))
-    .map(({ stackName }) => ({ stackName, reason: 'aborted' }));
 }

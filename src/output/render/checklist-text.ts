@@ -37,7 +37,7 @@ export function listShownEntries(result: ResultDocument): readonly UncheckedEntr
 /** For example, `the start of web/Service (its image is a placeholder)`. With `strict`, the remedy follows. */
 export function describeEntry(
   entry: UncheckedEntry,
-  { strict, failedOnUnchecked }: ResultDocument,
+  { strict, failedOnUnchecked, project }: ResultDocument,
 ): string {
   const { kind, subject, stackName, logicalId, environment, reason, remedy, waiver } = entry;
   const place = environment === undefined ? '' : ` in ${environment}`;
@@ -47,8 +47,9 @@ export function describeEntry(
     environment: `environment ${subject}`,
   }[kind];
   if (waiver !== undefined) return sanitizeText(`${name} (${reason}; waived: ${waiver})`);
+  const step = project ? '' : 'deploy the template with --config overcast-cfn.yml, and ';
   const acceptance = failedOnUnchecked
-    ? ` To accept this, add to overcast-cfn.yml: waivers: { ${JSON.stringify(subject)}: <reason> }`
+    ? ` To accept this, ${step}add to overcast-cfn.yml: waivers: { ${JSON.stringify(subject)}: <reason> }`
     : '';
   return sanitizeText(`${name} (${reason})${strict ? `. ${remedy}${acceptance}` : ''}`);
 }

@@ -3,13 +3,12 @@
 import { isGuess } from '../../base/common/index.ts';
 import type { FindingResult, ResultDocument, StackResult } from '../result/index.ts';
 import { formatFix } from './fix-text.ts';
+import { describeOutcomeOnAws, formatCriticalPath } from './prediction-text.ts';
 import { formatFindingTitle, selectEvidence } from './reports/summaries.ts';
 import { sanitizeText } from './text.ts';
 import {
-  describeOutcomeOnAws,
   explainVerdict,
   formatCombinedVerdict,
-  formatCriticalPath,
   isCollateral,
   listCaveats,
 } from './verdict-text.ts';

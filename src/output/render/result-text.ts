@@ -13,6 +13,13 @@ import { renderFooter, renderList } from './footer-text.ts';
 import { renderFragment } from './fragment-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
 import {
+  describeExpressMode,
+  describeOutcomeOnAws,
+  describePrediction,
+  explainAwsDifference,
+  formatCriticalPath,
+} from './prediction-text.ts';
+import {
   createRenderContext,
   DETAILS,
   type RenderContext,
@@ -34,13 +41,8 @@ import {
   wrapText,
 } from './text.ts';
 import {
-  describeExpressMode,
-  describeOutcomeOnAws,
-  describePrediction,
-  explainAwsDifference,
   explainVerdict,
   formatClosingVerdict,
-  formatCriticalPath,
   formatShortVerdict,
   formatStackHeading,
   formatTotals,

@@ -1,15 +1,9 @@
-import {
-  assertNever,
-  extractName,
-  isContainerServiceType,
-  MINUTE_MS,
-} from '../../base/common/index.ts';
+import { assertNever, extractName, isContainerServiceType } from '../../base/common/index.ts';
 import {
   type FindingResult,
   findManualStep,
   getCombinedVerdict,
   isUpdateCost,
-  type PredictedPause,
   type ResultDocument,
   type RuntimeSummary,
   type StackResult,
@@ -17,20 +11,15 @@ import {
   type Verdict,
 } from '../result/index.ts';
 import { countUncheckedEntries, findAlert } from './checklist-text.ts';
-import { listConstructNames } from './constructs.ts';
 import { coversEnvironments, describeEnvironments } from './environment-text.ts';
 import { summarizeFirstCreation } from './first-creation.ts';
 import type { Paint } from './paint.ts';
+import { describePrediction, summarizeOtherCourse } from './prediction-text.ts';
 import type { RenderContext } from './render-context.ts';
 import { isOld } from './severities.ts';
 import { countStarts, explainFailedStart } from './start-text.ts';
 import { fitsWidth, pluralize, sanitizeText, wrapText } from './text.ts';
-import {
-  formatIsoDuration,
-  formatMinuteRange,
-  formatRoughMinutes,
-  formatShortDuration,
-} from './time-text.ts';
+import { formatIsoDuration } from './time-text.ts';
 import { countUncheckedChanges, describeUnchanged } from './unchecked-changes.ts';
 import { explainUndetermined } from './undetermined-text.ts';
 
@@ -307,104 +296,6 @@ export function isRejected({ verdict, operation, failure }: StackResult): boolea
   const isRefused = operation === null && failure?.code === 'ValidationError';
   return verdict === 'invalid' || (verdict === 'undetermined' && isRefused);
 }
-
-/** For example, `On AWS: completes in 4 to 7 min`. */
-export function describeOutcomeOnAws(stack: StackResult): string | undefined {
-  const { onAws, operation, changes, failure } = stack;
-  if (onAws === undefined || operation === null || changes === 0) return undefined;
-  // A nested stack, or a service's next task, can fail although this operation does not.
-  if (failure === null && ['failed', 'would-hang'].includes(stack.verdict)) return undefined;
-  const { verdict, status, minutes, risks, pauses = [] } = onAws;
-  const time = formatMinuteRange(minutes);
-  const outcomes: { readonly [V in Verdict]: string } = {
-    stable: risks
-      ? `may fail or hang (${risks.join(', ')}); otherwise takes ${time}`
-      : `completes in ${time}`,
-    failed: `fails after ${time} (${status})`,
-    'would-hang': `${failure?.hang === 'likely' ? 'very likely ' : ''}hangs for up to ${formatRoughMinutes(minutes.high)}, then ${status}`,
-    reverted: `reports ${status} after ${time}, although the service rolls back`,
-    undetermined: failure === null ? `inconclusive (${status})` : 'inconclusive',
-    invalid: 'the request is rejected',
-  };
-  return [`On AWS: ${outcomes[verdict]}`, ...pauses.map((one) => describePause(one, stack))].join(
-    '; ',
-  );
-}
-
-const PAUSE_ENDINGS: { readonly [Action in PredictedPause['onTimeout']]: string } = {
-  CONTINUE: 'continues',
-  ROLLBACK: 'rolls back',
-  FAIL: 'CloudFormation times out',
-};
-
-function describePause(pause: PredictedPause, { resources }: StackResult): string {
-  const { logicalId, stage, timeoutMinutes, onTimeout } = pause;
-  const name = listConstructNames(resources).get(logicalId) ?? logicalId;
-  const timeout = formatShortDuration(timeoutMinutes * MINUTE_MS);
-  return `${name} waits at ${stage} for ContinueServiceDeployment, and ${PAUSE_ENDINGS[onTimeout]} after ${timeout} without it`;
-}
-
-/** Leads the heading if the verdict is the local one, but AWS takes another course. */
-function summarizeOtherCourse(stack: StackResult): string[] {
-  const { onAws, verdict, failure } = stack;
-  if (onAws === undefined || failure === null || onAws.verdict === verdict) return [];
-  if (getCombinedVerdict(stack) !== verdict) return [];
-  if (onAws.verdict === 'would-hang')
-    return [`hangs for up to ${formatRoughMinutes(onAws.minutes.high)} on AWS`];
-  const time = formatMinuteRange(onAws.minutes);
-  if (onAws.verdict === 'failed') return [`fails after ${time} on AWS`];
-  return onAws.verdict === 'reverted' ? [`rolls back after ${time} on AWS`] : [];
-}
-
-/** Adds what takes most of the time to the outcome. */
-export function describePrediction(stack: StackResult): string | undefined {
-  const { onAws, resources } = stack;
-  const outcome = describeOutcomeOnAws(stack);
-  if (outcome === undefined || onAws === undefined || onAws.minutes.high <= 1 || onAws.pauses)
-    return outcome;
-  const names = listConstructNames(resources);
-  return `${outcome}; ${onAws.dominatedBy.replace(/\w+/g, (word) => names.get(word) ?? word)}`;
-}
-
-export function describeExpressMode({ onAws }: StackResult): string | undefined {
-  if (onAws?.express === undefined) return undefined;
-  const { status, minutes } = onAws.express;
-  return `Express mode does not wait for stabilization and would report ${status} in ${formatMinuteRange(minutes)}.`;
-}
-
-/** For example, `Vpc 13 s → Gateway 105 s → Service 75 s`. */
-export function formatCriticalPath({ onAws }: StackResult): string | undefined {
-  const path = onAws?.criticalPath ?? [];
-  if (path.length < 2) return undefined;
-  const steps = path.map(
-    ({ logicalId, seconds }) => `${logicalId} ${formatShortDuration(seconds * 1000)}`,
-  );
-  return `Critical path on AWS: ${steps.join(' → ')}`;
-}
-
-/** Explains why a stack that is stable locally is not expected to stabilize on AWS. */
-export function explainAwsDifference(
-  stack: StackResult,
-  findings: readonly FindingResult[],
-): string | undefined {
-  const worse = getCombinedVerdict(stack);
-  const cause = findings.find(({ severity }) => severity === 'error');
-  if (stack.verdict !== 'stable' || worse === 'stable' || cause === undefined) return undefined;
-  const [evidence] = cause.evidence;
-  // These findings only state that a resource failed; the reason is in the evidence.
-  const isGeneric =
-    cause.code === 'RESOURCE-FAILED' || (cause.code === 'SERVICE-NOT-STABLE' && worse === 'failed');
-  const reason = isGeneric && evidence !== undefined ? evidence.text : cause.title;
-  // A container that fails after the local deployment has completed does not work here either.
-  const hasCrashed = cause.code === 'CONTAINER-EXITED' || cause.code === 'OUT-OF-MEMORY';
-  return `${hasCrashed ? 'Completes' : 'Works'} locally, but ${AWS_OUTCOMES[worse] ?? 'fails'} on AWS: ${reason}`;
-}
-
-const AWS_OUTCOMES: { readonly [V in Verdict]?: string } = {
-  'would-hang': 'hangs',
-  reverted: 'rolls back',
-  undetermined: 'may fail',
-};
 
 /** Returns undefined for self-explanatory verdicts. */
 export function explainVerdict(stack: StackResult, result: ResultDocument): string | undefined {

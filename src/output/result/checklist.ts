@@ -31,6 +31,8 @@ export interface UncheckedStatus {
   readonly reason: string;
   /** The step that removes the obstacle. */
   readonly remedy: string;
+  /** The failed stack that kept this one from being deployed. */
+  readonly blockedBy?: string;
   /** The configuration's reason to accept this. */
   readonly waiver?: string;
 }
@@ -49,6 +51,14 @@ export const NOT_REACHED = markUnchecked(
 
 export function markUnchecked(obstacle: Obstacle, reason: string, remedy: string): UncheckedStatus {
   return { status: 'unchecked', obstacle, reason, remedy };
+}
+
+export function markBlocked(blockedBy: string): UncheckedStatus {
+  const reason = `it needs ${blockedBy}, which did not deploy`;
+  return {
+    ...markUnchecked('not-reached', reason, `Correct the error of ${blockedBy}.`),
+    blockedBy,
+  };
 }
 
 export function toStackSubject(stackName: string): ChecklistSubject {

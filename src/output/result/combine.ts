@@ -41,3 +41,8 @@ export function inheritRootVerdict(nested: StackResult, { verdict }: StackResult
     (verdict !== 'stable' || isLeftBehind);
   return isCollateral ? { ...nested, verdict } : nested;
 }
+
+export function findRootStack(stack: StackResult, all: readonly StackResult[]): StackResult {
+  const parent = all.find(({ stackId }) => stackId !== null && stackId === stack.parent);
+  return parent ? findRootStack(parent, all) : stack;
+}

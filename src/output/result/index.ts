@@ -31,6 +31,7 @@ export {
   type ChecklistStatus,
   type ChecklistSubject,
   listUncheckedEntries,
+  markBlocked,
   markUnchecked,
   NOT_REACHED,
   type Obstacle,
@@ -38,7 +39,12 @@ export {
   toStartSubject,
   type UncheckedStatus,
 } from './checklist.ts';
-export { addAppRunnerRollbacks, addFailedRemoval, inheritRootVerdict } from './combine.ts';
+export {
+  addAppRunnerRollbacks,
+  addFailedRemoval,
+  findRootStack,
+  inheritRootVerdict,
+} from './combine.ts';
 export type {
   DeleteHandler,
   DeletionDependent,

@@ -70,9 +70,9 @@ export function findRecordedStatus(
 ): ChecklistStatus {
   const entry = checklist.find((one) => one.kind === 'stack' && one.stackName === stackName);
   if (entry === undefined) return NOT_REACHED;
-  return entry.status === 'unchecked'
-    ? markUnchecked(entry.obstacle, entry.reason, entry.remedy)
-    : { status: entry.status };
+  if (entry.status !== 'unchecked') return { status: entry.status };
+  const { obstacle, reason, remedy, blockedBy } = entry;
+  return { ...markUnchecked(obstacle, reason, remedy), ...(blockedBy && { blockedBy }) };
 }
 
 /** Whether an update of a base left every stack as it was. */
@@ -85,16 +85,15 @@ export function changesNothing({ base, stacks }: ResultDocument): boolean {
 
 /** Adds what the judged result of a deployment shows to the entries that its run recorded. */
 export function reviewChecklist(result: ResultDocument): readonly ChecklistEntry[] {
-  const { checklist: recorded = [], skippedStacks = [] } = result;
+  const { checklist: recorded = [] } = result;
   const roots = result.stacks.filter(({ parent }) => parent === null);
   const review = createStackReview(result);
   // A request can be rejected before its targets are known.
-  const names = new Set(
-    [...recorded, ...roots, ...skippedStacks].flatMap(({ stackName }) => stackName ?? []),
-  );
+  const names = new Set([...recorded, ...roots].flatMap(({ stackName }) => stackName ?? []));
   return [...names].flatMap((name): readonly ChecklistEntry[] => {
     const stack = roots.find(({ stackName }) => stackName === name);
-    const status = stack ? review(stack, findRecordedStatus(result, name)) : NOT_REACHED;
+    const own = findRecordedStatus(result, name);
+    const status = stack ? review(stack, own) : own;
     return [
       {
         ...toStackSubject(name),

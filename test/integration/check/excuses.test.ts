@@ -116,7 +116,7 @@ const EXCUSES: Record<string, Excuse> = {
         set('Service', { Cluster: { 'Fn::ImportValue': 'cluster' }, ServiceName: 'web' }),
       ),
     },
-    trace: /"subject":"cluster"/,
+    trace: /a separate account/,
   },
   'a service without tasks, whose repository is empty': {
     old: [

@@ -140,3 +140,51 @@ test('a repeated deployment keeps the fault and the status, until the fault is c
   deploy(broken);
   assert.equal(overcastJson(DEPLOY, directory).result.stacks[0]?.status, 'UPDATE_COMPLETE');
 });
+
+test('a stack whose dependency fails names it in the checklist and in skippedStacks', (t) => {
+  const toArtifact = (name: string, dependencies: string[]) => ({
+    type: 'aws:cloudformation:stack',
+    environment: 'aws://unknown-account/unknown-region',
+    properties: { templateFile: `${name}.json` },
+    dependencies,
+  });
+  const artifacts = { api: toArtifact('api', []), web: toArtifact('web', ['api']) };
+  const directory = writeFiles(createTempDir(t), {
+    'manifest.json': JSON.stringify({ version: '36.0.0', artifacts }),
+    'api.json': writeService(NO_POLICY),
+    'web.json': writeService(),
+  });
+  const { result } = overcastJson(['deploy', '.', '--all', '--runtime', 'simulation'], directory);
+  assert.deepEqual(result.skippedStacks, [
+    { stackName: 'web', reason: 'dependency', blockedBy: 'api' },
+  ]);
+  assert.match(
+    JSON.stringify(result.checklist?.[1]),
+    /"unchecked".*"it needs api, which did not deploy"/,
+  );
+});
+
+test('a stack that had only static checks is checked once the configuration lists it', (t) => {
+  const writeQueue = (DelaySeconds: number) =>
+    JSON.stringify({
+      Resources: { Jobs: { Type: 'AWS::SQS::Queue', Properties: { DelaySeconds } } },
+    });
+  const script = ['web', 'jobs'].map(
+    (name) =>
+      `aws cloudformation deploy --stack-name ${name} --template-file ${name}.json --capabilities CAPABILITY_IAM\n`,
+  );
+  const base = {
+    'web.json': writeService(),
+    'deploy.sh': `${script[0]}`,
+    'deploy-jobs.sh': `${script[1]}`,
+  };
+  const directory = createRepository(t, base, { 'jobs.json': writeQueue(2) });
+  const { end, text } = run([...GATE, '--strict'], directory);
+  assert.equal(end, '5 NOT CHECKED (verdict STABLE)', text);
+  assert.match(text, /list jobs.json with the other stacks under stacks/);
+  writeFiles(directory, {
+    'overcast-cfn.yml': 'stacks: { web: { template: web.json }, jobs: { template: jobs.json } }',
+  });
+  const listed = run([...GATE, '--strict'], directory);
+  assert.equal(listed.end, '0 STABLE', listed.text);
+});

@@ -191,8 +191,8 @@ describe('a pass is earned', () => {
       assert.ok(checked || !isBlocked(previewed, code), `previewed: ${summarize(previewed)}`);
       const created = run(directory, failing, DEPLOY);
       assert.equal(isBlocked(created, code), checked, `created: ${summarize(created)}`);
-      if (checked && created.code === 2)
-        assert.ok(isBlocked(previewed, code), summarize(previewed));
+      for (const early of checked && created.code === 2 ? [validated, previewed] : [])
+        assert.ok(isBlocked(early, code), summarize(early));
       const again = run(directory, failing, DEPLOY);
       assert.ok(!checked || isRepeated(again, code), `repeated: ${summarize(again)}`);
       const other = writeFiles(createTempDir(t), sound);

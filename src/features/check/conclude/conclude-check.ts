@@ -10,10 +10,9 @@ import {
   type StackResult,
 } from '../../../output/result/index.ts';
 import { addChangedImages } from '../inspect/changed-images.ts';
-import { listUncheckedChanges } from '../inspect/review-changes.ts';
-import type { Report, SimulatedProject, SubjectFindings } from '../inspect/source.ts';
+import type { Report, SimulatedProject } from '../inspect/source.ts';
 import { listOwnParts } from '../select/select-deployments.ts';
-import { compareWithBase, isNewError } from './compare-with-base.ts';
+import { compareWithBase } from './compare-with-base.ts';
 import { describeInputs } from './describe-inputs.ts';
 import { fillChecklist } from './fill-checklist.ts';
 import { mergeChoices } from './merge-deployments.ts';
@@ -39,23 +38,16 @@ export async function concludeCheck(
   const summarized = {
     ...applyFailurePolicy({ ...result, checklist }, request),
     stacks: result.stacks.map((one) => (inputs.has(one) ? { ...one, ...inputs.get(one) } : one)),
-    project: { ...summarizeProject(project, reports, getJudged), ...summary },
+    project: { ...summarizeProject(project, getJudged), ...summary },
   };
   return qualifyUnchanged(await addChangedImages(summarized, project));
 }
 
 function summarizeProject(
   project: SimulatedProject,
-  reports: readonly SubjectFindings[],
   getJudged: (stack: StackResult) => StackResult,
 ): ProjectSummary {
   const { first, all, selected, loaded, request } = project;
-  const errors = [
-    ...all.flatMap(({ parts }) => parts.flatMap(({ result }) => result.diagnosis)),
-    ...reports.flatMap(({ subject, findings }) => (subject ? findings : [])),
-  ].filter(isNewError);
-  const updates = reports.flatMap(({ update }) => update ?? []);
-  const uncheckedChanges = listUncheckedChanges(project, errors, updates);
   const deployments = selected.map((one) => {
     if (one.summary.state !== 'checked') return one.summary;
     const parts = one.isFirst ? first.parts : listOwnParts(one);
@@ -66,7 +58,6 @@ function summarizeProject(
     directory: first.project.directory,
     ...(request.environment !== undefined && { environment: request.environment }),
     choices: [...listUnreadFiles(first.project, loaded.files), ...mergeChoices(all)],
-    ...(uncheckedChanges.length > 0 && { uncheckedChanges }),
     ...(deployments.length > 0 && { deployments }),
   };
 }

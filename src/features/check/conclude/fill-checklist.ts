@@ -7,6 +7,7 @@ import {
   changesNothing,
   createStackReview,
   findRecordedStatus,
+  findRootStack,
   markUnchecked,
   NOT_REACHED,
   type ProjectSummary,
@@ -14,16 +15,19 @@ import {
   type StackResult,
   toStackSubject,
 } from '../../../output/result/index.ts';
-import { isSimulated } from '../inspect/change-coverage.ts';
+import { isSimulated } from '../inspect/change-readers.ts';
 import { reviewChanges } from '../inspect/review-changes.ts';
 import type { SimulatedProject, SubjectFindings } from '../inspect/source.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 import { listStartEntries, type StartEntry } from './start-entries.ts';
+import { listUncheckedChanges } from './unchecked-changes.ts';
 
 type Entry = StartEntry & {
   /** Set for a stack that `onlyAffected` left out. */
   readonly isOmitted?: true;
+  /** The simulated stack of this entry, and its nested stacks. */
+  readonly stacks?: readonly StackResult[];
 };
 
 interface Evidence {
@@ -37,7 +41,7 @@ interface Evidence {
 interface FilledChecklist {
   readonly checklist: readonly ChecklistEntry[];
   /** The fields of earlier releases that repeat parts of the checklist. */
-  readonly summary: Pick<ProjectSummary, 'unaffectedStacks' | 'services'>;
+  readonly summary: Pick<ProjectSummary, 'uncheckedChanges' | 'unaffectedStacks' | 'services'>;
 }
 
 const UNAFFECTED: ChecklistStatus = { status: 'unaffected' };
@@ -62,9 +66,16 @@ export async function fillChecklist(
   for (const one of [...environments, ...listValidated(project, updates)])
     entries.push(applyWaiver(one, first.project.waivers));
   const hasStarts = all.some(({ parts }) => parts.some(({ services }) => services));
+  const statuses = new Map(
+    entries.flatMap((entry) => (entry.stacks ?? []).map((stack) => [stack, entry] as const)),
+  );
+  const uncheckedChanges = listUncheckedChanges(project, reports, statuses);
   return {
-    checklist: entries.map(({ run, isOmitted, ...entry }) => entry),
-    summary: summarizeEntries(entries, hasStarts),
+    checklist: entries.map(({ run, isOmitted, stacks, ...entry }) => entry),
+    summary: {
+      ...(uncheckedChanges.length > 0 && { uncheckedChanges }),
+      ...summarizeEntries(entries, hasStarts),
+    },
   };
 }
 
@@ -93,7 +104,11 @@ async function listDeployment(
         (isUntouched(part, name, checked, evidence) ||
           (await findUnaffected()).some((one) => one === target));
       const own = [
-        { ...toStackSubject(name), ...(isUnaffected ? UNAFFECTED : status) },
+        {
+          ...toStackSubject(name),
+          ...(isUnaffected ? UNAFFECTED : status),
+          stacks: part.result.stacks.filter((one, _, all) => findRootStack(one, all) === stack),
+        },
         ...listStartEntries(
           part,
           name,
@@ -109,10 +124,16 @@ async function listDeployment(
   const environment = checked === evidence.project.first ? undefined : checked.project.environment;
   for (const target of open) {
     const isOmitted = unaffected.includes(target);
+    const recorded = parts
+      .filter(({ group }) => group?.stacks.includes(target))
+      .map(({ result }) => findRecordedStatus(result, target.stackName))
+      .find((one) => 'blockedBy' in one);
     entries.push({
       ...toStackSubject(target.stackName),
       ...(environment && { environment }),
-      ...(isOmitted || (await findUnaffected()).includes(target) ? UNAFFECTED : NOT_REACHED),
+      ...(isOmitted || (await findUnaffected()).includes(target)
+        ? UNAFFECTED
+        : (recorded ?? NOT_REACHED)),
       ...(isOmitted && { isOmitted }),
     });
   }
@@ -133,7 +154,11 @@ function isUntouched(
   const template = checked.project.stacks.find(({ name }) => name === stackName)?.template;
   const changes = template && !part.app ? reviewChanges(project)?.changes : undefined;
   return (
-    changes?.every(({ path, coverage }) => path !== template && coverage !== 'blocked') ?? false
+    changes?.every(
+      ({ path, readers }) =>
+        path !== template &&
+        !readers.some((one) => one.kind !== 'omitted' && one.result === part.result),
+    ) ?? false
   );
 }
 

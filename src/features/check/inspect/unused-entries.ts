@@ -13,7 +13,7 @@ import {
 import { toFindingTarget } from '../../../base/findings/index.ts';
 import { readFootprint } from '../../../deploy/planning/stack-footprint.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { type StackResult, toFindingResult } from '../../../output/result/index.ts';
+import { findRootStack, type StackResult, toFindingResult } from '../../../output/result/index.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
 import type { FindingSource } from './source.ts';
 
@@ -63,7 +63,7 @@ function listContainers({ parts, unaffected }: CheckedDeployment): (ContainerPla
     if (result.skippedStacks?.length || result.stacks.some(({ status }) => status === null))
       return [undefined];
     return result.stacks.flatMap((stack) => {
-      const { stackName } = findRoot(stack, result.stacks);
+      const { stackName } = findRootStack(stack, result.stacks);
       const target = group?.stacks.find((one) => one.stackName === stack.stackName);
       const isComplete = stack.verdict === 'stable' || stack.parent !== null;
       const places = stack.resources.flatMap(({ type, logicalId: service }) =>
@@ -75,11 +75,6 @@ function listContainers({ parts, unaffected }: CheckedDeployment): (ContainerPla
       return isComplete ? places : [undefined];
     });
   });
-}
-
-function findRoot(stack: StackResult, all: readonly StackResult[]): StackResult {
-  const parent = all.find(({ stackId }) => stackId !== null && stackId === stack.parent);
-  return parent ? findRoot(parent, all) : stack;
 }
 
 function listNames(

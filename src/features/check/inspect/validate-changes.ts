@@ -14,7 +14,7 @@ import { validateTargets } from '../../stacks/validate.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { openTemplates } from '../open/open-project.ts';
-import { isSimulated } from './change-coverage.ts';
+import { isSimulated } from './change-readers.ts';
 import { reviewChanges } from './review-changes.ts';
 import type { FindingSource, Report } from './source.ts';
 import { isCertain, updateAlone } from './update-alone.ts';

@@ -8,6 +8,7 @@ import {
   VERDICTS,
 } from '../../result/index.ts';
 import { createPaint } from '../paint.ts';
+import { describeOutcomeOnAws } from '../prediction-text.ts';
 import type { TextOptions } from '../render-context.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { joinFirst, pluralize, sanitizeText, wrapText } from '../text.ts';
@@ -17,7 +18,6 @@ import {
   colorOverallVerdict,
   colorStackVerdict,
   describeDecision,
-  describeOutcomeOnAws,
   describeTotals,
   explainVerdict,
   isCollateral,

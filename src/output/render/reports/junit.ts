@@ -4,10 +4,10 @@ import { getCombinedVerdict, isExcusedByBase, mapCauses } from '../../result/ind
 import { describeEntry, listShownEntries } from '../checklist-text.ts';
 import { formatFix } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
+import { describePrediction } from '../prediction-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
 import { UNCHECKED_CHANGE } from '../unchecked-changes.ts';
-import { describePrediction } from '../verdict-text.ts';
 import { escapeMarkup } from './markup.ts';
 import {
   formatFindingLocation,

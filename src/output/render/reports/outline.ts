@@ -1,4 +1,5 @@
 /** Decides what a report leads with and what it folds. */
+
 import {
   type FindingResult,
   getCombinedVerdict,
@@ -8,11 +9,10 @@ import {
   VERDICTS,
 } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
+import { describePrediction, explainAwsDifference } from '../prediction-text.ts';
 import { sanitizeText } from '../text.ts';
 import {
-  describePrediction,
   describeTotals,
-  explainAwsDifference,
   explainVerdict,
   formatAlert,
   isBaseFailure,
