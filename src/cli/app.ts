@@ -13,6 +13,7 @@ export type App = Pick<
   | 'validate'
   | 'explain'
   | 'explainEvidence'
+  | 'isProjectPath'
   | 'explainFromAws'
   | 'explainService'
   | 'applyFix'

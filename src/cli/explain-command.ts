@@ -19,6 +19,10 @@ Examples:
   overcast-cfn explain web --print-scenario > scenario.yml
     Replay without Docker: overcast-cfn deploy web.yml --scenario scenario.yml
 
+To explain a failure on AWS, in the directory of its project:
+  overcast-cfn explain "ECS Deployment Circuit Breaker was triggered"
+  overcast-cfn explain --evidence deploy.log --template cdk.out
+
 To explain a stack that hangs on AWS:
   overcast-cfn explain web --from-aws --profile prod
   overcast-cfn explain web --from-aws --watch --save evidence
@@ -40,13 +44,17 @@ template. Without --watch, the exit code is 0 regardless of the verdict.`;
 export function addExplainCommand(program: Command, context: CliContext): void {
   const command = program
     .command('explain')
-    .argument('[stack]', 'Stack name (optional if there is only one stack), or a finding code')
+    .argument(
+      '[stack]',
+      'A local stack, a finding code, or output from AWS: a file, a quoted message or -',
+    )
     .description("Explain the outcome of a stack's last operation and suggest fixes.")
     .option('--code <code>', 'Explain a finding code instead of a stack')
     .option('--result <file>', 'Explain a saved result document instead of a stack')
     .option('--apply <code>', "Apply a finding's verified fix to the template")
     .option('--print-scenario', "Print the stack's image behavior as a scenario file")
-    .option('--template <file>', 'Template of the stack on AWS (with --evidence or --from-aws)')
+    .option('--template <file>', 'Template, assembly or project of the stack on AWS')
+    .option('--no-project', 'Do not look for the template in the working directory')
     .option(
       '--evidence <file...>',
       'Saved AWS output: files, a directory, or - for stdin',
@@ -70,10 +78,12 @@ export function addExplainCommand(program: Command, context: CliContext): void {
       const { runExplainCode } = await import('./explain-code.ts');
       return runExplainCode(command, context.terminal);
     }
-    const { runExplain } = await import('./run-stacks.ts');
-    await runExplain(stack, command.opts<ExplainFlags>(), context).catch(async (error: unknown) => {
-      const { explainCodeInstead } = await import('./explain-code.ts');
-      explainCodeInstead(error, command, context.terminal);
-    });
+    const { explainInput } = await import('./explain-input.ts');
+    await explainInput(stack, command.opts<ExplainFlags>(), context).catch(
+      async (error: unknown) => {
+        const { explainCodeInstead } = await import('./explain-code.ts');
+        explainCodeInstead(error, command, context.terminal);
+      },
+    );
   });
 }

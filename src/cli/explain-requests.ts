@@ -32,6 +32,7 @@ export function toEvidenceRequest(
   return {
     ...toCommonOptions(flags),
     evidence,
+    ...(flags.project === false && { project: false }),
     ...omitUndefined({ template, stackName, parameterOverrides, parametersFile }),
   };
 }
@@ -70,6 +71,7 @@ export function toAwsExplainRequest(
   return {
     ...access,
     stack,
+    ...(flags.project === false && { project: false }),
     ...omitUndefined({
       watch,
       save,

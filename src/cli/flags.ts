@@ -137,6 +137,7 @@ export interface ExplainFlags extends CommonFlags, ReportFlags, AccountFlags {
   readonly apply?: string;
   readonly template?: string;
   readonly evidence?: readonly string[];
+  readonly project?: boolean;
   readonly stackName?: string;
   readonly parameterOverrides?: KeyValueOptions;
   readonly parametersFile?: string;

@@ -194,11 +194,16 @@ export async function runValidate(
   await reportOutcome(outcome, { target, reports }, flags, context);
 }
 
-/** Exits with code 0 regardless of the verdict, except with `--watch`. */
+/**
+ * Exits with code 0 regardless of the verdict, except with `--watch`.
+ *
+ * @param message - Takes the place of standard input
+ */
 export async function runExplain(
   stack: string | undefined,
   flags: ExplainFlags,
   context: CliContext,
+  message?: string,
 ): Promise<void> {
   const { terminal, setExitCode } = context;
   const remote = toServiceExplainRequest(stack, flags) ?? toAwsExplainRequest(stack, flags);
@@ -212,7 +217,9 @@ export async function runExplain(
     setExitCode(0);
     return;
   }
-  const input = evidence?.evidence.includes('-') ? await readInput('-', terminal) : {};
+  const input = evidence?.evidence.includes('-')
+    ? { standardInput: message ?? (await terminal.readStandardInput()) }
+    : {};
   const explanation = await (remote
     ? 'service' in remote
       ? app.explainService({ ...remote, ...notes })

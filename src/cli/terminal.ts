@@ -22,6 +22,10 @@ export interface Terminal {
   /** The file that Node.js started. Without it, printed commands have the plain name. */
   readonly script?: string | undefined;
   readStandardInput(): Promise<string>;
+  /** Resolves to whether standard input is redirected, and has data within the time. It consumes none. */
+  hasInput?(timeoutMs: number): Promise<boolean>;
+  /** Whether standard input is the pipe of a shell. */
+  isPiped?(): boolean;
   /** The underlying streams, for a command that passes bytes through. */
   getStreams(): { stdin: Readable & { isTTY?: boolean }; stdout: Writable; stderr: Writable };
   /** Wall-clock time, used to throttle redraws. */
@@ -51,6 +55,8 @@ export function createProcessTerminal(): Terminal {
       }
       return decodeText(Buffer.concat(chunks));
     },
+    hasInput,
+    isPiped: () => process.getBuiltinModule('node:fs').fstatSync(0).isFIFO(),
     getStreams: () => process,
     nowMs: Date.now,
     onSignal(signal, handler) {
@@ -59,6 +65,19 @@ export function createProcessTerminal(): Terminal {
     },
     exit: (code) => process.exit(code),
   };
+}
+
+async function hasInput(timeoutMs: number): Promise<boolean> {
+  const { stdin } = process;
+  if (stdin.isTTY) return false;
+  let timer: NodeJS.Timeout | undefined;
+  await new Promise((resolve, reject) => {
+    timer = setTimeout(resolve, timeoutMs);
+    stdin.once('readable', resolve).once('end', resolve).once('error', reject);
+  }).finally(() => clearTimeout(timer));
+  // An open pipe would keep the process alive.
+  if (stdin.readableLength === 0) stdin.destroy();
+  return stdin.readableLength > 0;
 }
 
 /**

@@ -167,6 +167,11 @@ export async function explainEvidence(request: EvidenceRequest): Promise<Outcome
   );
 }
 
+/** @internal Tells the CLI whether the argument of `explain` is a template or a project, as opposed to evidence. */
+export async function isProjectPath(path: string): Promise<boolean> {
+  return (await import('../deploy/targets/evidence-files.ts')).holdsTemplates(path);
+}
+
 /** Checks the installation, the state directory and Docker, and finds orphaned containers. */
 export async function doctor(request: DoctorRequest): Promise<readonly DoctorItem[]> {
   return runDoctor(openWorkspace(request), request);

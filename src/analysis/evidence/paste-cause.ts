@@ -2,10 +2,12 @@
 import { findErrorLines, maskOutput } from '../../base/common/index.ts';
 import {
   type CauseMessage,
+  countSurvivedLines,
   DEPLOYMENT_ERRORS,
   findLastSentence,
   findMessage,
   findOutputCause,
+  isHarmlessLine,
   isWholeCause,
   PLACEMENT_REFUSALS,
   PULL_ERRORS,
@@ -46,6 +48,12 @@ const REASON =
   /\b[Rr]eason"? ?[:=] ?\S|\((?:reason|error) |^[✘❌]|(?:rolled back|failed|stopped) (?:because|due to) |An error occurred/;
 const COMPLAINT =
   /\b(?:cannot|can't|could not|unable to|failed to|invalid|denied|not found|not supported|must (?:be|have)|does not exist|segmentation fault)\b/i;
+/** A rejection of an API is often quoted alone, without the name of its exception. */
+const BARE_MESSAGE_LINES = 3;
+const API_TERM =
+  /property|parameter|task|container|service|volume|fargate|network|launch|capacity|placement|deployment|target|load ?balancer|log (?:driver|conf)|port\b/i;
+const OBJECTION =
+  /\b(?:but|not|must|should|requires?|required|only|missing|duplicate|unsupported|incompatible|inconsistent|exceeds?|at (?:least|most))\b/i;
 /** Says only that something failed, or is the prose around a log. */
 const OUTCOME =
   /exit(?:ed with)? (?:code|status|error)|Latest \d* ?(?:failure|stopped)|(?:[Dd]eployment|Command|update) failed\W*$|^\S*(?: \S+)?$|[?:]$|\] Error \d+$|^npm |ELIFECYCLE|\b(?:I|[Ww]e|[Mm]y) [a-z]/;
@@ -65,11 +73,14 @@ export function findStatedCause(all: readonly RestoredLine[]): StatedCause | und
     : first < 0 && has(APP_FAILURE)
       ? 'APP-NOT-SYNTHESIZED'
       : undefined;
-  const own = lines.filter(
-    ({ prefix, text }) =>
-      !AWS_MESSAGE.test(text.replace('AccessDeniedException', '')) &&
-      (tool || !/#\d+ /.test(prefix)),
-  );
+  const survived = countSurvivedLines(lines.map(({ prefix, text }) => prefix + text));
+  const own = lines
+    .slice(survived)
+    .filter(
+      ({ prefix, text }) =>
+        !AWS_MESSAGE.test(text.replace('AccessDeniedException', '')) &&
+        (tool || !/#\d+ /.test(prefix)),
+    );
   const output = findOutputCause(
     own.filter(({ sources }) => sources.has('output')).map(restoreLevel),
   );
@@ -84,7 +95,7 @@ export function findStatedCause(all: readonly RestoredLine[]): StatedCause | und
     /Essential container|^Traceback|^panic: |Exception in thread|Unhandled exception/,
   );
   const isTelling = (text: string) => !OUTCOME.test(text) && !SYMPTOM.test(text);
-  const texts = own.map(restoreLevel).filter(isTelling);
+  const texts = own.map(restoreLevel).filter((text) => isTelling(text) && !isHarmlessLine(text));
   const [index = -1] = findErrorLines(texts).slice(-1);
   const reasons = lines
     .map(({ text }) => text)
@@ -99,7 +110,17 @@ export function findStatedCause(all: readonly RestoredLine[]): StatedCause | und
     texts[index] ??
     texts.findLast((text) => REASON.test(text)) ??
     reasons.at(-1) ??
-    texts.findLast((text) => (first < 0 || isCrash) && COMPLAINT.test(text));
+    // A program that printed more went on after its complaint.
+    texts
+      .slice(isCrash ? -1 : 0)
+      .findLast((text) => (first < 0 || isCrash) && COMPLAINT.test(text)) ??
+    texts.find(
+      (text) =>
+        first < 0 &&
+        all.length <= BARE_MESSAGE_LINES &&
+        API_TERM.test(text) &&
+        OBJECTION.test(text),
+    );
   return line === undefined
     ? undefined
     : quoteReason(line, tool ?? (isCrash ? 'CONTAINER-EXITED' : 'DEPLOYMENT-FAILED'));

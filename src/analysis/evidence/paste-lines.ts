@@ -18,7 +18,7 @@ const MAX_PREFIX_LENGTH = 256;
 const MAX_LINE_LENGTH = 2_000;
 /** A time, an ID, a tag or a log level. */
 const PREFIX_END = /0|[\]|:>]$|^(?:[AP]M|ERROR|FATAL|INFO|WARN)$/;
-const MESSAGE_WORD = /^[("]|^service$|Error|Exception|(?:sh|word|token|secret|key):$/;
+const MESSAGE_WORD = /^[("]|^#\/|^service$|Error|Exception|(?:sh|word|token|secret|key):$/;
 
 export interface Line {
   /** What a log put before the text. */

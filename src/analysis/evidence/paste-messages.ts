@@ -51,6 +51,8 @@ const LABEL =
 const END = /\t| [|│┃║](?: |$)| {3}|["'](?:, ?["']\w+["']:|,$| ?[}\]]| \w+=)|`(?:$|[ .,])/;
 const NEXT_EVENT =
   /\(service [^\s()]{1,255}\) |\bservice [\w-]{1,255} (?:has (?:started|stopped|reached|begun)|(?:is|was) (?:un|not|holding)|port \d)/;
+/** What people paste below the closed quote of a handler's message is not a wrapped part of it. */
+const NEXT_MESSAGE = new RegExp(`(?<=[\\w.]") ?(?:Stopped reason|Task stopped|${STARTS.stop})`);
 /** Other programs also print these words. */
 const AMBIGUOUS_STOP =
   /^(?:InternalError|Task failed to start|OutOfMemoryError(?!: Container)|Cannot(?!\w*(?:Container|Volume)))/;
@@ -168,7 +170,7 @@ export function cutMessage(kind: FoundMessage['kind'], all: string, index: numbe
   const code = REASON_END.exec(line);
   const ends = [
     line.search(END),
-    kind === 'failure' ? 0 : line.slice(1).search(NEXT_EVENT) + 1,
+    kind === 'failure' ? line.search(NEXT_MESSAGE) : line.slice(1).search(NEXT_EVENT) + 1,
     code ? code.index + code[0].length : 0,
   ];
   const text = line.slice(0, Math.min(line.length, ...ends.filter((end) => end > 0))).trimEnd();

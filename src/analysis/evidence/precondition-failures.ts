@@ -20,6 +20,7 @@ import {
   parseStartStep,
   START_ERROR_PATTERNS,
   START_ERRORS,
+  START_TRAPS,
   type StartErrorKind,
 } from '../../base/messages/index.ts';
 import type { ObservedService } from './views.ts';
@@ -58,7 +59,12 @@ export function inferPreconditionFailures(
   const kind = classifyStartError(reason?.text ?? '');
   if (reason === undefined || kind === undefined) return [];
   const base = { kind, container: reason.container, reason: reason.text };
-  return [{ ...base, ...PARSERS[kind](reason, resources) }];
+  const parsed = PARSERS[kind](reason, resources);
+  // A timeout, a Deny statement and an unusable key are not about the name.
+  const isAboutName =
+    kind !== 'network' && !OTHER_POLICY.test(reason.text) && !reason.text.includes('KMS');
+  const trap = isAboutName ? findMessage(START_TRAPS, reason.text) : undefined;
+  return [{ ...base, ...parsed, ...(trap && { hint: `${trap.hint} Otherwise: ${parsed.hint}` }) }];
 }
 
 function classifyStartError(text: string): StartErrorKind | undefined {

@@ -115,3 +115,15 @@ export function findNearMiss(
   }
   return undefined;
 }
+
+const UNKNOWN_KEYS: ConditionKeys = new Map();
+
+/** Whether a statement can be about an action, through `Action` or `NotAction`. */
+export function coversAction(statement: JsonObject, action: string): boolean {
+  return matchElement(statement, 'Action', [action], UNKNOWN_KEYS) !== 'no';
+}
+
+/** Compares `Resource` or `NotResource` with an ARN. A policy variable gives `maybe`. */
+export function matchResource(statement: JsonObject, arn: string): PolicyMatch {
+  return matchElement(statement, 'Resource', [arn], UNKNOWN_KEYS);
+}

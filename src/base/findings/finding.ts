@@ -29,6 +29,10 @@ export interface Finding {
   readonly firstCreationOnly?: true;
   readonly awaitsSecret?: true;
   readonly stopsTasks?: 'running' | 'next';
+  readonly support?: 'confirmed' | 'consistent';
+  readonly affects?: readonly string[];
+  /** The resources whose failure led to the finding. */
+  readonly failedResources?: readonly string[];
   /** The stack whose template has `where` and the fix, if it is not `stackName`. */
   readonly locatedIn?: string;
   readonly hint?: string;
@@ -87,6 +91,13 @@ export function hasWarningFix({ remedies = [] }: Finding): boolean {
   return remedies.some(({ succeedsIf }) => succeedsIf === 'fewer-findings');
 }
 
+export function listFailedResources({
+  failedResources = [],
+  merged = [],
+}: RawFinding): readonly string[] {
+  return [...new Set([...failedResources, ...merged.flatMap(listFailedResources)])];
+}
+
 export function isErrorFinding({ severity }: Pick<Finding, 'severity'>): boolean {
   return severity === 'error';
 }
@@ -101,6 +112,8 @@ export interface FindingFacts {
   readonly isNamed?: true;
   /** What the message of the failure leaves open. */
   readonly openQuestion?: string;
+  /** What a pasted text does not say. The rest of the hint is the command that reads it. */
+  readonly gap?: string;
   /** The cause is a listener rule that is now correct, or that a printed command corrects. */
   readonly isRuleRepaired?: true;
   readonly missingProgram?: string;

@@ -21,6 +21,7 @@ export {
   type FixCandidate,
   hasWarningFix,
   isErrorFinding,
+  listFailedResources,
   locateProperty,
   type RawFinding,
   toFindingTarget,

@@ -227,8 +227,47 @@ const MATCHED_LENGTH = 4_000;
 const HARMLESS =
   /^.{0,80}(?:\b(?:WARN(?:ING)?|INFO|DEBUG|NOTICE)\b|\b(?:[Ww]arn(?:ing)?|info|debug|notice)[\]:"])/;
 
+const TOLERATED =
+  /\b(?:using (?:the )?defaults?|falling back|ignoring|skipping|continuing)\b|to suppress this message/i;
+const READY =
+  /\b(?:listening (?:on|at)|(?:server|app|application) (?:is )?(?:started|running|ready)|(?:running|started|serving) (?:on|at) (?:port|http)|started \w+ in \d|ready (?:for start up|to (?:accept|handle)|in \d)|resuming normal operations|startup complete|start worker process|connected to)/i;
+const FAILED = /error|exception|fail|\b(?:not|cannot|unable)\b|\?/i;
+const FATAL = /\b(?:fatal|emerg|panic|uncaught|unhandled|traceback)\b|^Node\.js v\d/i;
+const TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?/;
+
+/** Whether a line says itself that the program goes on. */
+export function isHarmlessLine(line: string): boolean {
+  return (
+    (HARMLESS.test(line) || TOLERATED.test(line)) && !/^.{0,40}\b(?:FATAL|CRITICAL)\b/.test(line)
+  );
+}
+
+/** Counts the lines before the one in which a program says that it is ready. */
+export function countSurvivedLines(lines: readonly string[]): number {
+  const times = lines.flatMap((line) => TIME.exec(line) ?? []);
+  // The console lists the newest line first.
+  if ((times[0] ?? '') > (times.at(-1) ?? '')) return 0;
+  const seen = new Set<string>();
+  let count = 0;
+  for (const [index, line] of lines.entries()) {
+    const ready = FAILED.test(line) ? undefined : READY.exec(line)?.[0];
+    // What follows a fatal line, or repeats the start, is the output of the next task.
+    if (FATAL.test(line) || seen.has(ready ?? '')) break;
+    if (ready === undefined) continue;
+    seen.add(ready);
+    count = index;
+  }
+  return count;
+}
+
+/** Omits the lines that cannot say why a program ended. */
+export function omitSurvivedLines(lines: readonly string[]): readonly string[] {
+  return lines.slice(countSurvivedLines(lines)).filter((line) => !isHarmlessLine(line));
+}
+
 /** Omits the lines before the last error, because the program has survived them. */
-export function selectFinalLines(lines: readonly string[]): readonly string[] {
+export function selectFinalLines(all: readonly string[]): readonly string[] {
+  const lines = all.slice(countSurvivedLines(all));
   const [error = 0] = findErrorLines(lines);
   return lines.slice(Math.max(0, error - LINES_BEFORE_ERROR));
 }
@@ -240,7 +279,7 @@ export function findOutputCause(
   const errors = findErrorLines(lines).flatMap((index) => lines[index] ?? []);
   for (const line of [...lines, ...errors].reverse()) {
     const message = findMessage(CONTAINER_OUTPUT, line.slice(0, MATCHED_LENGTH));
-    if (message !== undefined && !HARMLESS.test(line)) return { ...message, line };
+    if (message !== undefined && !isHarmlessLine(line)) return { ...message, line };
   }
   return undefined;
 }

@@ -13,9 +13,12 @@ export {
 export { APP_RUNNER_MESSAGES } from './apprunner.ts';
 export {
   CONTAINER_OUTPUT,
+  countSurvivedLines,
   findOutputCause,
+  isHarmlessLine,
   MYSQL_REFUSAL,
   NO_TEMPORARY_DIRECTORY,
+  omitSurvivedLines,
   POSTGRES_REFUSAL,
   PROGRAM_FAULT,
   READ_ONLY,
@@ -40,6 +43,7 @@ export {
   type StartErrorKind,
 } from './start-errors.ts';
 export { parseStartStep, STEPS } from './start-steps.ts';
+export { START_TRAPS } from './start-traps.ts';
 export { STARTS, STOP_CLAUSES } from './starts.ts';
 export { STATUS_REASONS, SYMPTOM } from './status-reasons.ts';
 export { parseStopCode } from './stop-reasons.ts';

@@ -20,6 +20,14 @@ export const STATUS_REASONS: readonly Message[] = [
     hint: 'The service was deleted, or is being deleted. If the stack still has it, change its logical ID so that CloudFormation creates a new service.',
   },
   {
+    pattern: /has configuredAtLaunch volume but no volume configuration/,
+    hint: 'Add VolumeConfigurations with a ManagedEBSVolume for that volume to the service.',
+  },
+  {
+    pattern: /no matching configuredAtLaunch volume found/,
+    hint: 'Set ConfiguredAtLaunch to true on the volume in the task definition.',
+  },
+  {
     pattern: /TaskDefinition is inactive/,
     hint: 'The revision was deregistered, and a service cannot be updated to it. Change the task definition so that a new revision is registered, and deploy the service with that one.',
   },

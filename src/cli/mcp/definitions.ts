@@ -85,7 +85,7 @@ export const EXPLAIN_EVIDENCE = {
   description: [
     'Explains why a CloudFormation stack or ECS service failed or hangs on AWS, from text that you already have.',
     'It reads the output of cdk deploy or sam deploy, a CI log, stack events, service events, a stop reason, and the output of "aws cloudformation describe-stack-events", "aws ecs describe-services" and "aws ecs describe-tasks". Stopped tasks are the most useful.',
-    'Returns the verdict first, then the cause, or the AWS CLI command that finds it. It masks the secrets that it recognizes, changes no file, runs no program and reads no AWS account.',
+    'It also checks the template, and says whether the text confirms each fault. Returns the verdict first, then the cause, or the command that finds it. It masks the secrets that it recognizes, changes no file, runs no program and reads no AWS account.',
   ].join('\n'),
   inputSchema: z.strictObject({
     text: z
@@ -94,7 +94,7 @@ export const EXPLAIN_EVIDENCE = {
       .describe('The unchanged output. Join the outputs of several commands with line breaks'),
     template: word
       .describe(
-        'The deployed template, relative to the project. It adds source locations and verified fixes',
+        'The deployed template, cloud assembly or directory, relative to the project. Default: the matching stack of the project',
       )
       .optional(),
     parameters: values.describe("Values of the template's parameters by name").optional(),

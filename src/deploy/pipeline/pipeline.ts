@@ -27,6 +27,7 @@ import { type DeployContext, markSettled } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy, WarningOptions } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { addAccountAssumptions } from './account-assumptions.ts';
+import { addAffectedServices } from './affected-resources.ts';
 import { addAppSources } from './app-sources.ts';
 import { restateCandidates } from './candidates/index.ts';
 import { toCdkTerms } from './cdk-terms.ts';
@@ -148,6 +149,8 @@ const PIPELINE = {
     'app-sources': (reports, { targets, reused }) =>
       addAppSources(reports, reused?.targets ?? targets),
     'endangered-stacks': moveToEndangeredStacks,
+    'affected-services': (reports, { request, worlds }) =>
+      request?.namesAffected ? addAffectedServices(reports, worlds) : reports,
   } satisfies Record<string, ReportStage>,
 };
 

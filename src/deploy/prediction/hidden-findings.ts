@@ -6,6 +6,7 @@ import {
   type Finding,
   identifyProblem,
   isErrorFinding,
+  listFailedResources,
   listFaults,
 } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
@@ -188,14 +189,16 @@ function mergeFindings(
     .map((finding) => localizeFinding(names, stripTimestamps(finding)));
   const errors = hidden.filter((one) => isErrorFinding(one) && !isKnown(one, report.findings));
   const known = [
-    ...report.findings.filter((one) => !errors.some((error) => replaces(error, one))),
+    ...report.findings
+      .filter((one) => !errors.some((error) => replaces(error, one)))
+      .map((one) => addFailedResources(one, hidden)),
     ...errors,
   ];
   const warnings = hidden.filter((one) => !isErrorFinding(one) && !isKnown(one, known));
   const models = tree
     .slice(1)
     .map(({ stackName, model }) => [names.get(stackName) ?? stackName, model] as const);
-  if (errors.length + warnings.length === 0) return report;
+  if (errors.length + warnings.length === 0) return { ...report, findings: known };
   return {
     ...report,
     // A model without the rejected parts would give their errors other sites than in a base.
@@ -207,6 +210,15 @@ function mergeFindings(
     ],
     nestedModels: new Map([...models, ...(report.nestedModels ?? [])]),
   };
+}
+
+/** The first service that fails cancels the others that share its fault. */
+function addFailedResources(finding: Finding, hidden: readonly Finding[]): Finding {
+  if (finding.failedResources === undefined) return finding;
+  const merged = hidden.filter(
+    (one) => one.stackName === finding.stackName && isRepeat(one, finding),
+  );
+  return { ...finding, failedResources: listFailedResources({ ...finding, merged }) };
 }
 
 /** Lists the nested stacks that have findings but no result. */

@@ -16,8 +16,13 @@ export interface EvidenceRequest
   extends CommonOptions,
     Pick<Progress, 'note'>,
     Pick<ValidateRequest, 'parameterOverrides' | 'parametersFile'> {
-  /** The template file that was deployed to AWS. @default - the one in the evidence, if any */
+  /**
+   * The template, cloud assembly or project directory that was deployed to AWS.
+   * @default - the template in the evidence, or the matching one of the working directory
+   */
   readonly template?: string;
+  /** Whether to look for the template in the working directory. @default true */
+  readonly project?: boolean;
   /** Files or directories with the output of AWS describe calls. `-` stands for `standardInput`. */
   readonly evidence: readonly string[];
   /** The text of the evidence file `-`. */
@@ -32,11 +37,12 @@ export interface EvidenceRequest
 export interface AwsExplainRequest
   extends AwsAccess,
     Pick<CommonOptions, 'region' | 'scenario'>,
+    Pick<EvidenceRequest, 'project'>,
     Pick<ValidateRequest, 'parameterOverrides' | 'parametersFile'>,
     Pick<Progress, 'note'> {
   /** The name or ID of the stack on AWS. A deleted stack requires its ID. */
   readonly stack: string;
-  /** A local copy of the root stack's template. @default - the deployed template */
+  /** The root stack's template, cloud assembly or project directory. @default - the deployed template */
   readonly template?: string;
   /** Whether to wait until the operation ends or can no longer succeed. @default false */
   readonly watch?: boolean;

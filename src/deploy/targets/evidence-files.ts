@@ -6,8 +6,14 @@ import {
   readPaste,
   readStringField,
 } from '../../analysis/evidence/index.ts';
-import { getMember, isObject, isScalar, type JsonValue } from '../../base/common/index.ts';
-import { join, readdirSync } from '../../base/host/index.ts';
+import {
+  CONFIG_FILES,
+  getMember,
+  isObject,
+  isScalar,
+  type JsonValue,
+} from '../../base/common/index.ts';
+import { existsSync, join, readdirSync, statSync } from '../../base/host/index.ts';
 import { parseData, parseResponse } from '../../input/template/index.ts';
 import type { EvidenceRequest } from '../requests/index.ts';
 import { createEvidenceReader } from './evidence-reader.ts';
@@ -29,6 +35,7 @@ type Parsed =
   | { readonly documents: readonly JsonValue[] }
   | { readonly problem: string; readonly format?: 'JSON' | 'YAML' | 'columns' };
 
+const PROJECT_FILES = [...CONFIG_FILES, 'manifest.json', 'cdk.json', 'Dockerfile', '.git'];
 const UNSUPPORTED = 'it is not the output of a supported command';
 /** `[10:01:02]` and `[Container]` start lines of a log, not arrays. */
 const JSON_START = /^\s*(\{|\[\s*([[{"\]]|$)|")/;
@@ -157,6 +164,14 @@ export function listFiles(directory: string): readonly string[] {
   } catch (cause) {
     throw createEvidenceError(directory, describeFileError(cause));
   }
+}
+
+/** Whether a path is a template, an assembly or a project, as opposed to evidence. */
+export function holdsTemplates(path: string): boolean {
+  if (isFolder(path))
+    return path === '.' || PROJECT_FILES.some((name) => existsSync(join(path, name)));
+  // A named pipe can be read only once.
+  return statSync(path).isFile() && isTemplate(createEvidenceReader([path], '')(path));
 }
 
 function isTemplate(text: string): boolean {

@@ -4,7 +4,6 @@ export { keepsFailing } from './deployment-outlook.ts';
 export { addResource, createFacts, type Facts } from './facts/facts.ts';
 export { findLogGroup } from './facts/named-resources.ts';
 export { readNetwork } from './facts/network.ts';
-export { coversAction } from './facts/policy-simulation.ts';
 export { readFacts } from './facts/read-facts.ts';
 export { decodePolicy, readManagedPolicy, readRole } from './facts/roles.ts';
 export { saveScenario } from './facts/save-scenario.ts';

@@ -73,7 +73,9 @@ export function selectDeploymentEvidence(
     .filter((task) => !own.includes(task) && task.desiredStatus === 'RUNNING')
     .map(({ containers = [], ...task }) => ({
       ...pickMembers(task, ['taskDefinitionArn', 'createdAt', 'lastStatus', 'healthStatus']),
-      containers: containers.map((container) => pickMembers(container, ['name', 'imageDigest'])),
+      containers: containers.map((container) =>
+        pickMembers(container, ['name', 'image', 'imageDigest']),
+      ),
     }));
   const description = {
     ...service,

@@ -8,3 +8,9 @@ export { applyImages } from './open/apply-images.ts';
 export { findStackImages, listProjectImages } from './open/group-images.ts';
 export { openTemplates, resolveProjectPath } from './open/open-project.ts';
 export { addPipelineDefinitions } from './open/pipeline-definitions.ts';
+export type { CheckableStack } from './single-stack.ts';
+
+/** Loads all stages, which `deploy` and `diff` do not need. */
+export async function loadSingleStackCheck() {
+  return (await import('./single-stack.ts')).openProjectStacks;
+}

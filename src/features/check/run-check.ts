@@ -127,7 +127,7 @@ async function repeatCheck(
   return (await judgeProject({ workspace, loaded, base: paired, request, outdir, facts })).result;
 }
 
-async function checkProject(
+export async function checkProject(
   workspace: Workspace,
   loaded: LoadedProject,
   request: CheckRequest,

@@ -60,7 +60,7 @@ async function explainSnapshot(
     },
   ];
   if (save !== undefined) saveEvidence(save, responses);
-  const outcome = await explainResponses({ responses }, options);
+  const outcome = await explainResponses({ responses }, { project: true, ...options });
   // One task that was replaced shortly before the end leaves the verdict open.
   const succeeded =
     /^(CREATE|UPDATE|DELETE|IMPORT)_COMPLETE$/.test(snapshot.root.description.StackStatus ?? '') &&

@@ -9,7 +9,6 @@ import { runUntilAborted } from '../../deploy/documents/abortable.ts';
 import type { EvidenceRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readEvidenceFiles } from '../../deploy/targets/evidence-files.ts';
 import { explainResponses } from './explain-responses.ts';
-import { addNextCommand } from './paste-advice.ts';
 
 export async function runExplainEvidence({
   host = {},
@@ -32,12 +31,13 @@ async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
   const [paste] = responses.length === 1 ? files.pastes : [];
   const region = request.region ?? paste?.names.region;
   const options = {
+    project: true,
     ...request,
     ...(region && { region }),
     ...(template !== undefined && { template }),
   };
   const assumed = assumeFinishedStack(described);
-  const outcome = await explainResponses(
+  return explainResponses(
     {
       responses: assumed === undefined ? responses : [...responses, assumed.response],
       gaps: [...(assumed?.gaps ?? []), ...files.gaps],
@@ -45,6 +45,4 @@ async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
     options,
     paste,
   );
-  const result = paste ? addNextCommand(outcome.result, paste) : outcome.result;
-  return { ...outcome, result };
 }

@@ -21,7 +21,10 @@ export interface MovedTag {
   readonly fails: string;
   /** The image with the digest that works. */
   readonly pinned: string;
+  /** The task definition of the serving tasks. */
   readonly definitionArn: string;
+  /** Whether the failing tasks have that task definition too. */
+  readonly isOnlyChange: boolean;
 }
 
 /** ECS stops the other containers of a task with these codes. */
@@ -50,9 +53,12 @@ export function addMovedTag(
   );
   const target = own.findLast(isErrorFinding) ?? own.find(({ cause }) => cause);
   if (target === undefined) return findings;
-  const { name, image, works, fails, pinned } = moved;
-  const text = `The tag of ${image} has moved: with the same task definition, the running tasks have ${works}, and the failing tasks have ${fails}`;
-  const advice = `The tag has moved to another image. To run the one that works, set the image of container ${name} to ${pinned}.`;
+  const { name, image, works, fails, pinned, isOnlyChange } = moved;
+  const text = `The tag of ${image} has moved: ${isOnlyChange ? 'with the same task definition, ' : ''}the running tasks have ${works}, and the failing tasks have ${fails}`;
+  const change = isOnlyChange
+    ? ''
+    : ', and the task definition has changed. Either can be the cause';
+  const advice = `The tag has moved to another image${change}. To run the one that works, set the image of container ${name} to ${pinned}.`;
   return findings.with(findings.indexOf(target), {
     ...target,
     evidence: target.evidence.toSpliced(1, 0, { source: 'inference', atMs: null, text }),
@@ -77,7 +83,6 @@ export function findMovedTag(
   if (failed === undefined) return undefined;
   const serving = tasks.filter(
     (task) =>
-      task['taskDefinitionArn'] === failed['taskDefinitionArn'] &&
       task['lastStatus'] === 'RUNNING' &&
       task['desiredStatus'] !== 'STOPPED' &&
       task['healthStatus'] !== 'UNHEALTHY' &&
@@ -89,15 +94,23 @@ export function findMovedTag(
   for (const container of exited.length > 0 ? exited : containers) {
     const read = (member: string) => readStringField(container, member);
     const [name, image, fails] = [read('name'), read('image'), read('imageDigest')];
-    const digests = serving
-      .flatMap((task) => readObjects(task, 'containers'))
-      .filter((item) => item['name'] === name)
-      .map((item) => readStringField(item, 'imageDigest'));
+    const same = serving.flatMap((task) => {
+      const isSameDefinition = task['taskDefinitionArn'] === failed['taskDefinitionArn'];
+      return readObjects(task, 'containers')
+        .filter((item) => item['name'] === name && (isSameDefinition || item['image'] === image))
+        .map((item) => ({
+          digest: readStringField(item, 'imageDigest'),
+          isSameDefinition,
+          definitionArn: readStringField(task, 'taskDefinitionArn'),
+        }));
+    });
+    const digests = same.map(({ digest }) => digest);
     const works = digests.find(Boolean);
     if (!works || !fails || !image || image.includes('@') || digests.includes(fails)) continue;
     const pinned = `${image.replace(/:[^:/]+$/, '')}@${works}`;
-    const definitionArn = readStringField(failed, 'taskDefinitionArn');
-    return { name, image, works, fails, pinned, definitionArn };
+    const definitionArn = same.find(({ digest }) => digest === works)?.definitionArn ?? '';
+    const isOnlyChange = same.some(({ isSameDefinition }) => isSameDefinition);
+    return { name, image, works, fails, pinned, definitionArn, isOnlyChange };
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 /** Tells the causes of an access error apart, from the role that the error names. */
 
 import { type NamedResource, readObjects } from '../../analysis/evidence/index.ts';
-import { matchesGlob, matchServicePrincipal } from '../../aws/iam/index.ts';
+import { coversAction, matchResource, matchServicePrincipal } from '../../aws/iam/index.ts';
 import { getMember, type JsonObject, toStrings } from '../../base/common/index.ts';
 import {
   type AccessError,
@@ -9,7 +9,6 @@ import {
   type Denial,
   type Distrust,
 } from '../../base/messages/index.ts';
-import { coversAction } from '../account/index.ts';
 
 interface RoleJudgment {
   /** What the role shows now. A rollback or a person may have changed it since the error. */
@@ -71,17 +70,15 @@ function judgeTrust({ arn, service }: Distrust, role: JsonObject, name: string):
 
 function judgeDenial(error: Denial, role: JsonObject, name: string): RoleJudgment | undefined {
   const { action, resource, deniedBy, missingIn } = error;
-  const applies = (one: JsonObject) => {
-    const patterns = list(one['Resource'] ?? one['NotResource']);
-    const isListed = patterns.some((pattern) => matchesGlob(pattern, resource ?? '*'));
-    return coversAction(one, action) && isListed === 'Resource' in one;
-  };
+  const match = (one: JsonObject) => matchResource(one, resource ?? '*');
+  const applies = (one: JsonObject) => coversAction(one, action) && match(one) !== 'no';
+  const isCertain = (one: JsonObject) => match(one) === 'yes' && isUnconditional(one);
   const statements = readObjects(role, 'statements').filter(applies);
   const boundary = readObjects(role, 'boundary').filter(applies);
   const advise = (cause: Partial<Denial>) =>
     deniedBy || missingIn ? {} : { hint: adviseOnAccessError({ ...error, ...cause }, name).hint };
   const denies = select([...statements, ...boundary], 'Deny');
-  const deny = denies.find(isUnconditional) ?? (deniedBy ? denies[0] : undefined);
+  const deny = denies.find(isCertain) ?? (deniedBy ? denies[0] : undefined);
   if (deny !== undefined)
     return {
       fact: `Policy ${deny['policy']} of ${name} has a Deny statement for ${action}`,
@@ -109,8 +106,16 @@ function judgeDenial(error: Denial, role: JsonObject, name: string): RoleJudgmen
       fact: `The permissions boundary of ${name} does not allow ${action}`,
       ...advise({ missingIn: 'permissions boundary' }),
     };
-  const [allow] = [...allows.filter(isUnconditional), ...allows];
+  const [allow] = [...allows.filter(isCertain), ...allows];
   if (allow === undefined) return undefined;
+  if (match(allow) === 'maybe')
+    return {
+      fact: `Whether policy ${allow['policy']} of ${name} allows ${call} depends on a policy variable`,
+      ...(!deniedBy &&
+        !missingIn && {
+          hint: `Check the values of the variables in ${list(allow['Resource'] ?? allow['NotResource']).join(', ')}, such as the tags of ${name}.`,
+        }),
+    };
   const keys = listKeys([allow]);
   const fact = `Policy ${allow['policy']} of ${name} now allows ${call}${keys && `, with a condition on ${keys}`}`;
   if (deniedBy || missingIn) return { fact };

@@ -24,11 +24,13 @@ import {
 import { addVerifiedFix } from '../../deploy/fixes/try-fixes.ts';
 import { diagnoseStack } from '../../deploy/outcomes/findings.ts';
 import { enrichFindings } from '../../deploy/pipeline/failure-locations.ts';
+import { lintPlannedStack } from '../../deploy/planning/check-request.ts';
 import { type DryRun, prepareDryRun } from '../../deploy/prediction/dry-run.ts';
 import { keepReproducedCandidates, predictDeploy } from '../../deploy/prediction/predict.ts';
 import { forkTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { buildStackResult, type StackResult, type Verdict } from '../../output/result/index.ts';
+import { compareRejection } from './files/symptoms.ts';
 import { addManagedFailures, diagnoseManagedResources, selectHolding } from './managed-failures.ts';
 import { addMovedTag } from './moved-tags.ts';
 import { applyAppRunnerVerdicts, recordAppRunnerFailures } from './observed-apprunner.ts';
@@ -63,6 +65,8 @@ export interface StackExplanation {
   /** `findings` already includes these. */
   readonly losses?: readonly Loss[] | undefined;
   readonly inventory?: StackInventory;
+  /** The assumptions that ask for more evidence. */
+  readonly requests?: readonly string[];
 }
 
 /** Diagnoses one stack on AWS, without its nested stacks. */
@@ -237,7 +241,7 @@ function diagnoseOperation(
   // The dry run creates the stack, so its checks take every repository to be empty.
   const isEmptyRepository = ({ code, facts }: Finding) =>
     code === 'IMAGE-NOT-PULLED' && facts?.creationFault === 'contents';
-  const enriched = (dryRun ? enrichFindings(own, dryRun.planned) : own).filter(
+  const enriched = (dryRun ? enrichObserved(own, dryRun.planned) : own).filter(
     (finding) => kind !== 'UPDATE' || !isEmptyRepository(finding) || own.some(isEmptyRepository),
   );
   // A static check can replace the finding of a resource that AWS rejected. Its other errors are dropped.
@@ -258,6 +262,20 @@ function diagnoseOperation(
     findings: findings.map((finding) => omitLocalCommand(nameCause(finding, kind))),
     explained,
   };
+}
+
+/** An error of the template takes the place of AWS's reason only if that reason is about it. */
+function enrichObserved(own: readonly Finding[], planned: DryRun['planned']): readonly Finding[] {
+  const linted = own.some(isErrorFinding)
+    ? (planned.lintFindings ?? lintPlannedStack(planned))
+    : [];
+  const reasons = own.flatMap(({ evidence }) => evidence.map(({ text }) => text));
+  const lintFindings = linted.filter(
+    (one) =>
+      !isErrorFinding(one) ||
+      reasons.some((text) => compareRejection(one, text) !== 'contradicted'),
+  );
+  return enrichFindings(own, { ...planned, lintFindings });
 }
 
 /** Static checks normally name these causes, but a rollback has replaced the template that failed. */

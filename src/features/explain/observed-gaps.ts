@@ -77,7 +77,15 @@ export function describeMissingEvidence(observed: ObservedStack, aws: AwsStack):
 }
 
 /** Asks for the stack events and stopped tasks that would improve the diagnosis. */
-export function listEvidenceRequests(
+export function listEvidenceRequests(observed: ObservedStack, aws: AwsStack): readonly string[] {
+  const withoutEvents =
+    aws.services.length === 0
+      ? 'The evidence has no stack events, services or tasks'
+      : 'The stack is being created and is waiting for its service (no stack events were provided)';
+  return [...(observed.operation ? [] : [withoutEvents]), ...listTaskRequests(observed, aws)];
+}
+
+export function listTaskRequests(
   { operation, responses }: ObservedStack,
   { stack, services }: AwsStack,
 ): readonly string[] {
@@ -93,26 +101,18 @@ export function listEvidenceRequests(
       isEcsServiceType(type) && type !== ECS_DAEMON && ids.includes(logicalId),
   );
   const arn = services[0]?.observed.view.serviceArn ?? awaited?.physicalId;
-  const texts: string[] = [];
-  if (operation === undefined && services.length === 0)
-    texts.push('The evidence has no stack events, services or tasks');
-  else if (operation === undefined) {
-    texts.push(
-      'The stack is being created and is waiting for its service (no stack events were provided)',
-    );
-  }
   if (
     arn !== undefined &&
     responses.tasks.every((task) => !('stoppedReason' in task || 'stopCode' in task))
   ) {
     const [cluster, name] = parseServiceArn(arn ?? '');
-    texts.push(
+    return [
       responses.readAtMs !== undefined
         ? `No stopped tasks of ${name} were found. ECS keeps them for about an hour`
         : `No stopped tasks were provided. They are the best evidence, and AWS keeps them for one hour: run "aws ecs list-tasks --cluster ${cluster} --service-name ${name} --desired-status STOPPED", then "aws ecs describe-tasks"`,
-    );
+    ];
   }
-  return texts;
+  return [];
 }
 
 function parseServiceArn(arn: string): readonly [cluster: string, name: string] {

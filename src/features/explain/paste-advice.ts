@@ -7,15 +7,17 @@ import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
 import { SYMPTOM } from '../../base/messages/index.ts';
 import type { DocumentParts } from '../../deploy/documents/result-document.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
+import { suggestAccount } from './files/next-commands.ts';
 import { findOmittedClause } from './last-clauses.ts';
+import { isFragment, type PastedText } from './paste-fragment.ts';
 
-const CUT_SHORT = /(?:\.\.\.|…)$|^Resource handler returned message:?(?: "[^"]*)?$/;
+export const CUT_SHORT = /(?:\.\.\.|…)$|^Resource handler returned message:?(?: "[^"]*)?$/;
 const RUN_COMMAND = 'Run this command, and pass its output to --evidence';
 
 /** Adds the cause that the text states. Without one, the first error gets the command that finds it. */
 export function adviseOnPaste(
   { findings: all, stacks }: Pick<DocumentParts, 'findings' | 'stacks'>,
-  paste: Paste,
+  paste: PastedText,
   stackName: string,
 ): readonly Finding[] {
   if (paste.completion !== undefined) return all.map(toPastProblem);
@@ -60,10 +62,30 @@ export function adviseOnPaste(
   }
   if (first === undefined || !errors.every(describeGap) || errors.some(findOmittedClause))
     return findings;
-  const command = formatCommand(paste);
+  const gap = describeGap(first) ?? '';
+  const step = findAccountStep(paste);
+  const command = step?.command ?? formatCommand(paste);
   const expiry = paste.source === 'tasks' ? '. ECS keeps stopped tasks for one hour' : '';
-  const hint = `${describeGap(first)} ${RUN_COMMAND}${expiry}:\n${command}`;
-  return findings.map((item) => (item === first ? { ...item, hint, command } : item));
+  const hint = `${gap} ${step ? `To ${step.purpose}` : RUN_COMMAND + expiry}:\n${command}`;
+  return findings.map((item) =>
+    item === first ? { ...item, hint, command, facts: { ...item.facts, gap } } : item,
+  );
+}
+
+/** Reading the account replaces a command that would repeat the text, or whose blanks it can look up. */
+export function findAccountStep(paste: PastedText): ReturnType<typeof suggestAccount> | undefined {
+  const { source, names, documents } = paste;
+  const isRepeat = {
+    'stack-events': documents.some(
+      (item) => item['ResourceStatusReason'] === 'User Initiated' || 'StackEvents' in item,
+    ),
+    'service-events':
+      documents.filter((item) => 'createdAt' in item && 'message' in item).length > 1,
+    tasks: documents.some((item) => 'tasks' in item) && !isFragment(paste, undefined),
+    'apprunner-log': false,
+  }[source];
+  const canLookUp = names.stack !== undefined && formatCommand(paste).includes('<');
+  return isRepeat || canLookUp ? suggestAccount(names.stack, names.region) : undefined;
 }
 
 function hasSucceeded(stacks: ResultDocument['stacks']): boolean {
@@ -112,9 +134,10 @@ function describeGap({ code, command, cause, facts }: Finding): string | undefin
 
 /** Adds the AWS CLI command that finds the cause, if the text shows neither an error nor a success. */
 export function addNextCommand(result: ResultDocument, paste: Paste): ResultDocument {
-  const { fragment, diagnosis, stacks } = result;
+  const { fragment, diagnosis, stacks, investigation } = result;
   if (diagnosis.some(isErrorFinding) || hasSucceeded(stacks) || paste.completion !== undefined)
     return result;
+  if (investigation?.next) return result;
   const command = formatCommand(paste);
   if (fragment) return { ...result, fragment: { ...fragment, command } };
   const request = `The text states no cause. ${RUN_COMMAND}: ${command}`;

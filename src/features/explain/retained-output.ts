@@ -3,7 +3,7 @@
 import { readObjects, readStringField } from '../../analysis/evidence/index.ts';
 import { findErrorLines, maskOutput, summarizeOutput } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import { findOutputCause } from '../../base/messages/index.ts';
+import { findOutputCause, omitSurvivedLines } from '../../base/messages/index.ts';
 import type { AwsStack, ObservedStack } from './observed-stack.ts';
 
 const LOG_LINES_SHOWN = 3;
@@ -23,8 +23,9 @@ export function addRetainedOutput(
   const outputs = [...new Set(events.map(({ container }) => container))].map((container) => {
     const own = events.filter((event) => event['container'] === container);
     const lines = own.map((event) => maskOutput(readStringField(event, 'message')));
-    const hasError = findErrorLines(lines).length > 0;
-    return { first: own[0], lines, hasError, cause: findOutputCause(lines) };
+    const final = omitSurvivedLines(lines);
+    const hasError = findErrorLines(final).length > 0;
+    return { first: own[0], lines, hasError, cause: findOutputCause(final) };
   });
   const output =
     outputs.find(({ cause }) => cause) ?? outputs.find(({ hasError }) => hasError) ?? outputs[0];

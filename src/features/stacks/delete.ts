@@ -1,3 +1,5 @@
+import { UserError } from '../../base/common/index.ts';
+import { existsSync, join } from '../../base/host/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import {
@@ -22,7 +24,7 @@ import {
   type ResolvedDelete,
   type WorkspaceRequest,
 } from '../../deploy/requests/index.ts';
-import { readScenario } from '../../deploy/targets/targets.ts';
+import { readScenario, resolveStackName } from '../../deploy/targets/targets.ts';
 import { deleteReviewStack } from '../../deploy/workspace/review-stacks.ts';
 import { findStackEnvironment } from '../../deploy/workspace/stack-environment.ts';
 import { saveResults } from '../../deploy/workspace/stored-results.ts';
@@ -37,6 +39,7 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { maskNoEcho } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { SkippedStack, StackResult } from '../../output/result/index.ts';
+import { listAllStacks } from '../../runtime/world/index.ts';
 import { runAndPredict } from './run-and-predict.ts';
 
 export async function runDelete(
@@ -159,6 +162,7 @@ function resolveTargets(
       // Deleting an unknown stack succeeds (CloudFormation rule T41).
       const planned = deleteReviewStack(tx, env, name);
       if (planned !== undefined) reviewed.push(planned);
+      else if (isTemplatePath(name)) throw createPathError(name, tx);
       else note?.(`Stack ${name} does not exist${request.volumes ? '' : '; nothing to delete'}`);
     } else found.set(stack, session);
   }
@@ -168,6 +172,23 @@ function resolveTargets(
     (a, b) => creationOrder.indexOf(b.stack.stackId) - creationOrder.indexOf(a.stack.stackId),
   );
   return computeDeleteOrder(targets, getRegistry());
+}
+
+/** No stack name has a dot or a slash. A directory can have the name of a stack that is already deleted. */
+function isTemplatePath(name: string): boolean {
+  return (/[./\\]/.test(name) && !name.startsWith('arn:')) || existsSync(join(name, 'tree.json'));
+}
+
+function createPathError(path: string, { worlds }: Transaction): UserError {
+  const names = listAllStacks(worlds)
+    .filter(({ deletedAtMs, parentId }) => deletedAtMs === null && parentId === undefined)
+    .map(({ stackName }) => stackName);
+  const own = names.find((name) => name === resolveStackName({ target: path }));
+  const others =
+    names.length === 0 ? 'There are no local stacks.' : `Local stacks: ${names.join(', ')}.`;
+  return new UserError('InvalidOption', `delete takes the name of a stack, but ${path} is a path`, {
+    hint: own ? `To delete its stack, run "overcast-cfn delete ${own}".` : others,
+  });
 }
 
 async function deleteAll(

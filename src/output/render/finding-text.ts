@@ -10,7 +10,7 @@ import type { RenderContext } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from './severities.ts';
 import { formatCause, formatSourceLocation, renderSourceLine } from './source-text.ts';
 import { joinToWidth, sanitizeText, wrapText } from './text.ts';
-import { formatAge } from './verdict-text.ts';
+import { formatRemarks } from './verdict-text.ts';
 
 interface FindingOptions {
   readonly sources?: ProjectSources | undefined;
@@ -111,7 +111,12 @@ export function renderFinding(
   page.printed.add(title);
   const label = `${severity}[${code}]`;
   const color = { error: paint.bad, warning: paint.warn, note: paint.faint }[severity];
-  const [first = '', ...more] = wrapText(`${label}: ${title}${formatAge(finding)}`, 0, width, 2);
+  const [first = '', ...more] = wrapText(
+    `${label}: ${title}${formatRemarks(finding)}`,
+    0,
+    width,
+    2,
+  );
   const { at, own, lineText } = locateFinding(finding, sources);
   const path =
     finding.cdkFix?.find((one) => at && one.appSource === at)?.constructPath ?? constructPath;

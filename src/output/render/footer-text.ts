@@ -2,6 +2,7 @@
 
 import type { ResultDocument } from '../result/index.ts';
 import { outlineAssumptions } from './assumption-text.ts';
+import { describeInvestigation, findNextStep } from './investigation-text.ts';
 import { describePlaceholders } from './origin-text.ts';
 import { createPaint } from './paint.ts';
 import { describeCoverage, describeNextStep } from './proof-text.ts';
@@ -18,6 +19,9 @@ export function renderFooter(result: ResultDocument, options: TextOptions): stri
   const repeatable = deterministic ? `Seed ${seed}` : 'Not deterministic';
   return [
     '',
+    ...describeInvestigation(result).flatMap(({ label, text }) =>
+      renderList(label, [text], options),
+    ),
     ...renderList('Checked', listAreas(result, 'Checked'), options),
     ...renderList(
       'Not checked',
@@ -38,12 +42,13 @@ export function listAreas({ proof }: ResultDocument, wanted: string): string[] {
 
 /** The command is never wrapped, so that it can be copied. */
 export function renderNextStep(
-  { proof }: ResultDocument,
+  result: ResultDocument,
   label: string,
   options: TextOptions,
 ): string[] {
-  if (proof?.next === undefined) return [];
-  const { lead, code } = describeNextStep(proof.next);
+  const next = findNextStep(result);
+  if (next === undefined) return [];
+  const { lead, code } = describeNextStep(next);
   return [...renderList(label, [lead], options), `${' '.repeat(label.length)}  ${code}`];
 }
 

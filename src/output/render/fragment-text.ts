@@ -1,15 +1,17 @@
 import type { FindingResult, FragmentResult, ResultDocument } from '../result/index.ts';
 import { renderFindings } from './finding-text.ts';
+import { summarizeCause } from './investigation-text.ts';
 import { createRenderContext, type TextOptions } from './render-context.ts';
 import { joinToWidth, sanitizeText, wrapText } from './text.ts';
 import { colorVerdict } from './verdict-text.ts';
 
 /** Renders what a pasted fragment states, its cause and the next command. It has no times or counts. */
 export function renderFragment(
-  { verdict, diagnosis }: ResultDocument,
+  result: ResultDocument,
   { stackName, status, resource, messages, command }: FragmentResult,
   options: TextOptions,
 ): string[] {
+  const { verdict, diagnosis, investigation } = result;
   const page = createRenderContext(options, null);
   const { paint, width } = page;
   const names = [stackName, status].flatMap((part) => (part ? sanitizeText(part) : []));
@@ -17,10 +19,13 @@ export function renderFragment(
     ...(resource === undefined ? [] : [paint.strong(sanitizeText(resource))]),
     ...messages.flatMap((message) => wrapText(message, 2, width)),
   ];
-  const advice =
-    'The text states no cause. Run this command, and pass its output to "explain --evidence":';
+  const gap = investigation ? 'states no cause' : 'shows no failure of a stack or a service';
+  const advice = `The text ${gap}. Run this command, and pass its output to "explain --evidence":`;
   return [
-    ...joinToWidth([colorVerdict(verdict, paint), ...names, '(from pasted text)'], width),
+    ...joinToWidth(
+      [colorVerdict(verdict, paint), ...names, '(from pasted text)', ...summarizeCause(result)],
+      width,
+    ),
     ...(stated.length === 0 ? [] : ['', ...stated]),
     ...renderFindings(
       diagnosis.map((finding) => omitRepeats(finding, messages)),

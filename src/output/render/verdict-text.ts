@@ -13,6 +13,7 @@ import {
 import { countUncheckedEntries, findAlert } from './checklist-text.ts';
 import { coversEnvironments, describeEnvironments } from './environment-text.ts';
 import { summarizeFirstCreation } from './first-creation.ts';
+import { formatSupport, summarizeCause } from './investigation-text.ts';
 import type { Paint } from './paint.ts';
 import { describePrediction, summarizeOtherCourse } from './prediction-text.ts';
 import type { RenderContext } from './render-context.ts';
@@ -153,6 +154,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
   // A finding about a deploy command can belong to no stack.
   const owners = stacks.length === result.stacks.length ? [...stacks, ...result.diagnosis] : stacks;
   return [
+    ...(isHeadline ? summarizeCause(result) : []),
     ...(result.project ? summarizeFirstCreation(stacks, result) : []),
     ...summarizeConditions(stacks, result),
     ...(environment ? [environment] : []),
@@ -230,10 +232,12 @@ export function summarizeWarnings(
 }
 
 /** Returns a suffix for a title that says which environments have the finding, and if the base does. */
-export function formatAge(finding: FindingResult): string {
+export function formatRemarks(finding: FindingResult): string {
   const { severity, environments } = finding;
   const places = environments ? ` (in ${sanitizeText(environments.join(', '))})` : '';
-  return isOld(finding) && severity !== 'note' ? `${places} (also in the base)` : places;
+  return isOld(finding) && severity !== 'note'
+    ? `${places} (also in the base)`
+    : places + formatSupport(finding);
 }
 
 function hasDeployed({ operation, duration }: StackResult): boolean {

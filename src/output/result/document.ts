@@ -3,6 +3,7 @@ import type { DetailedStatus, NetworkBinding } from '../../base/events/index.ts'
 import type { CdkChange, Fix, SuggestedFix, Verdict } from '../../base/findings/index.ts';
 import type { DecisiveAssumption, UncheckedFact } from './assumptions.ts';
 import type { ChecklistEntry } from './checklist.ts';
+import type { Investigation } from './investigation.ts';
 import type { ProjectSummary } from './project.ts';
 import type { Proof } from './proof.ts';
 
@@ -65,6 +66,8 @@ export interface ResultDocument {
   readonly project?: ProjectSummary;
   /** Set if the evidence is a fragment of text. Any name, status, time or count in `stacks` may then be a placeholder. */
   readonly fragment?: FragmentResult;
+  /** Set if the result explains a deployment on AWS that has not succeeded. */
+  readonly investigation?: Investigation;
 }
 
 /** What a fragment of text states. */
@@ -450,6 +453,10 @@ export interface FindingResult {
   readonly awaitsSecret?: true;
   /** Set if the stack completes, but a service's running tasks fail or its next task does not start. */
   readonly stopsTasks?: 'running' | 'next';
+  /** Set if `explain` found the fault in the files. The evidence shows its symptom, or only fits it. */
+  readonly support?: 'confirmed' | 'consistent';
+  /** @internal Only for `explain`. The logical IDs of the services that the fault can stop. */
+  readonly affects?: readonly string[];
   /** If `check` simulated several environments, those with this finding. Each has its own entry. */
   readonly environments?: readonly string[];
   /** Set with a base: true if the change causes the finding, and false if the base has it too. */

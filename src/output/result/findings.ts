@@ -38,6 +38,8 @@ export function toFindingResult(finding: Finding): FindingResult {
     ...(finding.firstCreationOnly && { firstCreationOnly: true }),
     ...(finding.awaitsSecret && { awaitsSecret: true }),
     ...(finding.stopsTasks && { stopsTasks: finding.stopsTasks }),
+    ...(finding.support && { support: finding.support }),
+    ...(finding.affects && { affects: finding.affects }),
     ...(finding.locatedIn !== undefined && { locatedIn: finding.locatedIn }),
     ...(hint !== undefined && { hint }),
     ...(networkPath && { networkPath }),

@@ -81,6 +81,8 @@ export type {
 export { formatParameterOverrides } from './document.ts';
 export { applyFailurePolicy, type FailureOptions, isExcusedByBase } from './failure-policy.ts';
 export { fromFindingResult, getFaults, omitFaults, toFindingResult } from './findings.ts';
+export { mapGeneratedIds } from './generated-ids.ts';
+export type { Investigation } from './investigation.ts';
 export {
   findOwningStack,
   judgeEnvironment,

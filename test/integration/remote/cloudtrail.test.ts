@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { explainEvidence, explainFromAws, type ResultDocument } from '../../../src/index.ts';
+import type { ResultDocument } from '../../../src/index.ts';
 import { renderResult } from '../../../src/output/render/index.ts';
 import { createTempDir } from '../../support/command.ts';
+import { explainEvidence, explainFromAws } from '../../support/evidence-alone.ts';
 import {
   createStoppedTask,
   startStubAccount,

@@ -8,8 +8,9 @@ import { describe, it } from 'node:test';
 import { openAccountReader } from '../../../src/base/sdk/index.ts';
 import { main } from '../../../src/cli/main.ts';
 import { ApiError } from '../../../src/features/serve/protocol/index.ts';
-import { explainEvidence, explainFromAws, type ResultDocument } from '../../../src/index.ts';
+import type { ResultDocument } from '../../../src/index.ts';
 import { createTempDir } from '../../support/command.ts';
+import { explainEvidence, explainFromAws } from '../../support/evidence-alone.ts';
 import { supports } from '../../support/platform.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import {

@@ -3,13 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { ECS } from '@aws-sdk/client-ecs';
-import {
-  type AwsOutcome,
-  explainEvidence,
-  explainFromAws,
-  explainService,
-} from '../../../src/index.ts';
+import { type AwsOutcome, explainService } from '../../../src/index.ts';
 import { renderResult } from '../../../src/output/render/index.ts';
+import { explainEvidence, explainFromAws } from '../../support/evidence-alone.ts';
 import { poll } from '../../support/poll.ts';
 import { callCloudFormation, startTestServer } from '../../support/serve.ts';
 import {

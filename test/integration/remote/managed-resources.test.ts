@@ -1,14 +1,11 @@
 // @slow
+
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { JsonObject } from '../../../src/base/common/index.ts';
-import {
-  explainEvidence,
-  explainFromAws,
-  explainService,
-  type ResultDocument,
-} from '../../../src/index.ts';
+import { explainService, type ResultDocument } from '../../../src/index.ts';
 import { createTempDir } from '../../support/command.ts';
+import { explainEvidence, explainFromAws } from '../../support/evidence-alone.ts';
 import {
   createStoppedTask,
   startStubAccount,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainEvidence } from '../../../src/index.ts';
+import { explainEvidence } from '../../support/evidence-alone.ts';
 import { createServiceResources, createStackFolder } from '../../support/stack-folder.ts';
 
 test('a scenario supplies the healthy path that the evidence cannot show', async (t) => {

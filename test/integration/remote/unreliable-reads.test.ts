@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { ApiError } from '../../../src/features/serve/protocol/index.ts';
-import { explainFromAws, explainService } from '../../../src/index.ts';
+import { explainService } from '../../../src/index.ts';
+import { explainFromAws } from '../../support/evidence-alone.ts';
 import { isolateAwsEnvironment, startStubAccount } from '../../support/stub-account.ts';
 import { startRouter } from '../../terraform/router.ts';
 

@@ -3,9 +3,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { explainResponses } from '../../../src/features/explain/explain-responses.ts';
-import { deploy, explainFromAws, type ResultDocument } from '../../../src/index.ts';
+import { deploy, type ResultDocument } from '../../../src/index.ts';
 import { openCloudFormation } from '../../support/cloudformation-api.ts';
 import { createTempDir } from '../../support/command.ts';
+import { explainFromAws } from '../../support/evidence-alone.ts';
 import { isolateAwsEnvironment } from '../../support/stub-account.ts';
 
 const INVALID = `Resources:

@@ -11,6 +11,7 @@ import { writeFiles } from '../../integration/check/sample-project.ts';
 import { createRepository } from '../../integration/check/sample-repository.ts';
 import { createTempDir, overcast } from '../../support/command.ts';
 import { setEnvironment } from '../../support/environment.ts';
+import { explainEvidence, explainFromAws } from '../../support/evidence-alone.ts';
 import { MARK } from '../../support/secret-sources.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
 import { toDockerHost } from '../../support/sockets.ts';
@@ -76,10 +77,10 @@ describe('a password in a log on AWS is masked', () => {
     const { stack, ...access } = request;
     const paste = `Essential container in task exited\n${state.output}`;
     const outputs = {
-      stack: await app.explainFromAws({ ...request, save }),
+      stack: await explainFromAws({ ...request, save }),
       service: await app.explainService({ ...access, service: 'shop/api' }),
-      evidence: await app.explainEvidence({ evidence: [save] }),
-      paste: await app.explainEvidence({ evidence: ['-'], standardInput: paste }),
+      evidence: await explainEvidence({ evidence: [save] }),
+      paste: await explainEvidence({ evidence: ['-'], standardInput: paste }),
       saved: readAll(save),
     };
     for (const [name, output] of Object.entries(outputs)) {

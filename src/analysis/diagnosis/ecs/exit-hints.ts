@@ -2,6 +2,7 @@ import { filterObjects, findErrorLines } from '../../../base/common/index.ts';
 import {
   findOutputCause,
   NO_TEMPORARY_DIRECTORY,
+  omitSurvivedLines,
   selectFinalLines,
 } from '../../../base/messages/index.ts';
 import { getUnknownHostHint } from './host-names.ts';
@@ -80,7 +81,7 @@ export function adviseOnOutput(
 ): string | undefined {
   const known = findOutputCause(selectFinalLines(logTail));
   if (known && !(known.isInDefinition && hasDefinition)) return `${known.title}. ${known.hint}`;
-  if (!known && findErrorLines(logTail).length === 0) return undefined;
+  if (!known && findErrorLines(omitSurvivedLines(logTail)).length === 0) return undefined;
   return 'Correct what its output names, in the image, the command or the configuration.';
 }
 

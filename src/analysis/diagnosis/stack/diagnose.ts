@@ -125,8 +125,12 @@ export function diagnoseFailure(
   return [{ ...first, evidence: [...specific, ...supporting], cause: event.cause }, ...others];
 }
 
-/** Failed preconditions take priority over causes inferred from tasks and events. */
 function diagnoseService(context: DiagnosisContext, event: ResourceEvent): readonly RawFinding[] {
+  return findCauses(context, event).map((one) => ({ ...one, failedResources: [event.logicalId] }));
+}
+
+/** Failed preconditions take priority over causes inferred from tasks and events. */
+function findCauses(context: DiagnosisContext, event: ResourceEvent): readonly RawFinding[] {
   const { atMs } = event;
   // The tasks of a service cannot start while those of a critical daemon fail.
   const daemon = event.cause?.detail?.values?.['daemon'];

@@ -17,7 +17,7 @@ const BALANCER_NOT_FOUND = defineFailure(
 );
 const LISTENER_NOT_FOUND = defineFailure('listener-not-found', 'One or more listeners not found', {
   path: ['ListenerArn'],
-  hint: 'Specify a listener that exists in this account and Region. A listener that was replaced has a new ARN.',
+  hint: 'The listener does not exist. Specify one in this account and Region. A listener that was replaced has a new ARN.',
 });
 const GROUP_NOT_FOUND = defineFailure(
   'target-group-not-found',

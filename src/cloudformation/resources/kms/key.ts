@@ -1,8 +1,5 @@
-import {
-  containsUnresolved,
-  isDeferredValue,
-  toKnownString,
-} from '../../../aws/resources/index.ts';
+import { coversAction } from '../../../aws/iam/index.ts';
+import { containsUnresolved, isDeferredValue } from '../../../aws/resources/index.ts';
 import {
   defineFailure,
   getMember,
@@ -42,18 +39,11 @@ function allowsPolicyUpdate(statement: JsonValue): boolean {
   if (effect === 'Deny') return false;
   const isAwsPrincipal =
     !isObject(principal) || isDeferredValue(principal) || principal['AWS'] !== undefined;
-  const actions = Array.isArray(action) ? action : [action ?? '*'];
   return (
     isAwsPrincipal &&
-    (containsUnresolved(action) ||
-      actions.some((item) => matchesPutKeyPolicy(toKnownString(item) ?? '')))
+    (containsUnresolved(action ?? statement['NotAction']) ||
+      coversAction(statement, 'kms:PutKeyPolicy'))
   );
-}
-
-function matchesPutKeyPolicy(action: string): boolean {
-  const literal = action.replaceAll(/[^\w:*?]/g, '\\$&');
-  const pattern = literal.replaceAll(/\*+/g, '.*').replaceAll('?', '.');
-  return new RegExp(`^${pattern}$`, 'i').test('kms:PutKeyPolicy');
 }
 
 export const kmsKey: ResourceDefinition = {

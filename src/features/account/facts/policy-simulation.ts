@@ -1,6 +1,6 @@
 // Asks IAM's policy simulation, and keeps only the denials that hold for the real request.
 
-import { matchesGlob } from '../../../aws/iam/index.ts';
+import { coversAction, matchesGlob, matchResource } from '../../../aws/iam/index.ts';
 import {
   filterObjects,
   isObject,
@@ -156,15 +156,8 @@ export function judgeAnswer(
 }
 
 /** Whether the statement is about every resource that the ARN can stand for. */
-function covers({ Resource }: JsonObject, arn: string): boolean {
-  return toTexts(Resource).some((pattern) => matchesGlob(pattern, arn));
-}
-
-export function coversAction({ Action, NotAction }: JsonObject, action: string): boolean {
-  const isListed = toTexts(Action ?? NotAction).some((pattern) =>
-    matchesGlob(pattern.toLowerCase(), action.toLowerCase()),
-  );
-  return isListed === (Action !== undefined);
+function covers(statement: JsonObject, arn: string): boolean {
+  return 'Resource' in statement && matchResource(statement, arn) === 'yes';
 }
 
 export function listConditionKeys({ Condition }: JsonObject): readonly string[] {

@@ -57,7 +57,7 @@ export function keepPredecessors(base: ProjectVersion, head: ProjectVersion): Pr
   return keepStacks(base.project, [...findSuccessors(head, base).keys()]);
 }
 
-function keepStacks(project: Project, roots: readonly ProjectStack[]): Project {
+export function keepStacks(project: Project, roots: readonly ProjectStack[]): Project {
   const { linking } = project;
   const stacks = listNeeded(
     roots.map(({ name }) => name),

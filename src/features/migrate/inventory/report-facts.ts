@@ -1,5 +1,6 @@
 /** The statements of the report about the service. None contains an environment value. */
 
+import { coversAction } from '../../../aws/iam/index.ts';
 import {
   collectAtPath,
   filterObjects,
@@ -123,7 +124,9 @@ export function* describeRebuild(facts: RebuildFacts): Generator<string> {
   if (keptStacks.length > 0) yield `These stacks of the application remain: ${join(keptStacks)}.`;
   const topics = (instanceRole?.policies ?? [])
     .flatMap((policy) => filterObjects([...collectAtPath(policy, 'Statement')]))
-    .filter((statement) => statement['Effect'] === 'Allow' && allowsPublish(statement))
+    .filter(
+      (statement) => statement['Effect'] === 'Allow' && coversAction(statement, 'sns:Publish'),
+    )
     .flatMap((statement) => ('NotResource' in statement ? '*' : pick(statement, 'Resource')))
     .filter((resource) => resource === '*' || /^arn:[^:]+:(sns|\*)/.test(resource));
   if (topics.length > 0)
@@ -132,14 +135,4 @@ export function* describeRebuild(facts: RebuildFacts): Generator<string> {
     yield `With alb: shared, the service uses ${shared.arn} (${shared.address} in ${facts.handoff.root}). Its idle timeout is ${shared.idleTimeoutSeconds} seconds, and a different idle_timeout applies to every service behind it. Of several rebuilds, the longest one applies.`;
   yield 'A rollback leaves the task definition revisions of the new family registered, so deregister them manually. It also leaves the log group, and a validation record that the rebuild created, without an owner.';
   yield 'That the provider stores the name of an alias record in lowercase without a trailing dot is unconfirmed on AWS.';
-}
-
-function allowsPublish(statement: JsonObject): boolean {
-  const matches = (action: string) =>
-    action.includes('*')
-      ? 'sns:publish'.startsWith(action.toLowerCase().split('*')[0] ?? '')
-      : action.toLowerCase() === 'sns:publish';
-  return 'NotAction' in statement
-    ? !pick(statement, 'NotAction').some(matches)
-    : pick(statement, 'Action').some(matches);
 }

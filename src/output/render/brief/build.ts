@@ -2,6 +2,7 @@ import type { ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
 import { describeUncheckedEntries } from '../checklist-text.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
+import { describeInvestigation, findNextStep, summarizeCause } from '../investigation-text.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { createPaint } from '../paint.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
@@ -61,7 +62,10 @@ export function toBriefResult(
   return {
     verdict: result.verdict,
     summary: [summarize(result), describeDecision(result)].filter(Boolean).join('. '),
-    stacks: take(describeStacks(result), 'stack'),
+    stacks: [
+      ...take(describeStacks(result), 'stack'),
+      ...describeInvestigation(result).map(({ label, text }) => `${label}: ${text}`),
+    ],
     findings: isUnnamed ? findings.map(({ stackName, ...finding }) => finding) : findings,
     ...(apply !== undefined && { apply }),
     ...(suppression && { suppression: `${shorten(suppression.lead)} ${suppression.code}` }),
@@ -83,7 +87,7 @@ export function toBriefResult(
 }
 
 function summarize(result: ResultDocument): string {
-  if (result.fragment) return 'From pasted text';
+  if (result.fragment) return ['From pasted text', ...summarizeCause(result)].join('; ');
   const totals = describeTotals(result);
   return isBaseFailure(result) ? `${totals}; the base failed, so the update was not tried` : totals;
 }
@@ -139,10 +143,12 @@ function listAmbiguousChoices({ project }: ResultDocument): string[] {
     .map((choice) => describeChoice(choice, { verbose: false }));
 }
 
-function describeNext({ proof, fragment }: ResultDocument): string | undefined {
+function describeNext(result: ResultDocument): string | undefined {
+  const { fragment } = result;
   if (fragment?.command !== undefined)
     return `To find the cause, explain the output of: ${sanitizeText(fragment.command)}`;
-  if (proof?.next === undefined) return undefined;
-  const { lead, code } = describeNextStep(proof.next);
+  const next = findNextStep(result);
+  if (next === undefined) return undefined;
+  const { lead, code } = describeNextStep(next);
   return `${lead} ${code}`;
 }

@@ -4,7 +4,7 @@ import { renderDiff } from '../diff-text.ts';
 import { findErrorEvidence } from '../error-evidence.ts';
 import { findAppPosition, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
-import { formatAge } from '../verdict-text.ts';
+import { formatRemarks } from '../verdict-text.ts';
 import type { BriefFinding, BriefFix } from './document.ts';
 
 /** Makes a text safe to print, and limits its length. */
@@ -56,7 +56,7 @@ function describeFinding(finding: FindingResult, shorten: Shorten): BriefFinding
     severity,
     code,
     stackName,
-    title: `${shorten(title)}${formatAge(finding)}`,
+    title: `${shorten(title)}${formatRemarks(finding)}`,
     ...(position && { location: `${position.file}:${position.line}` }),
     ...(resource !== null && { resource }),
     ...(observation && { evidence: shorten(observation.text) }),

@@ -4,6 +4,7 @@ import type { ProjectChoiceResult, ResultDocument } from '../../result/index.ts'
 import { outlineAssumptions } from '../assumption-text.ts';
 import { describeUncheckedEntries } from '../checklist-text.ts';
 import { listAreas, renderList, renderNextStep } from '../footer-text.ts';
+import { describeInvestigation } from '../investigation-text.ts';
 import { listPlaceholders } from '../origin-text.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
 import { joinFirst } from '../text.ts';
@@ -47,6 +48,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   const hinted = hasError ? -1 : shown.findIndex((one) => one.hint);
   if (hinted >= 0) assumed.splice(hinted + 1, 0, `→ ${shown[hinted]?.hint}`);
   return [
+    ...describeInvestigation(result).flatMap(({ label, text }) => render(label, [text])),
     ...render('Not checked', [
       ...unread,
       ...take(

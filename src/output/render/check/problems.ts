@@ -13,7 +13,7 @@ import { createPaint } from '../paint.ts';
 import { createRenderContext, type TextOptions } from '../render-context.ts';
 import { isOld, isProminent, sortFindings } from '../severities.ts';
 import { joinFirst, truncateText, wrapText } from '../text.ts';
-import { formatAge, needsTotals } from '../verdict-text.ts';
+import { formatRemarks, needsTotals } from '../verdict-text.ts';
 
 export interface CheckOptions extends TextOptions {
   /** Show only what needs attention. */
@@ -59,7 +59,7 @@ function groupEqual(findings: readonly FindingResult[]): Problem[] {
     // A title such as "Service failed" leaves the reason to the evidence.
     const texts = [title, hint || (evidence[0]?.text ?? '')];
     const general = texts.map((text) => text.replaceAll(`${stackName}/`, ''));
-    const place = [where?.path, where?.lineText.trim(), formatAge(finding)];
+    const place = [where?.path, where?.lineText.trim(), formatRemarks(finding)];
     let key = JSON.stringify([code, severity, general, place]);
     while (groups.get(key)?.some((one) => one.stackName === stackName)) key += '+';
     groups.set(key, [...(groups.get(key) ?? []), finding] as Problem);

@@ -1,10 +1,8 @@
-import type { ResultDocument } from '../../result/index.ts';
+import { mapGeneratedIds, type ResultDocument } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 
 const REQUEST_OR_TASK =
   / \((?:Service: [^()]*Request ID|RequestToken|SDK Attempt Count): [^()]*\)|(?<!:) \(task [\da-f]{32}\)| \(deployment ecs-svc\/\d+\)/g;
-/** The random end of a name that CloudFormation generates. */
-const RANDOM_SUFFIX = /-[A-Za-z\d]{12}$/;
 const ARN = /arn:[\w:/!-]*[\w-]/g;
 /** RDS creates this secret, so it is no resource of a stack. */
 const MANAGED_SECRET = /^arn:[\w-]+:secretsmanager:[\w-]+:0{12}:secret:rds!(db|cluster)-/;
@@ -12,15 +10,8 @@ const NAME = /[\w-]+/g;
 
 /** Removes the IDs and times that exist only in the throwaway account. Resources get their own names. */
 export function omitSimulatedIds(result: ResultDocument): ResultDocument {
-  const names = new Map<string, string>();
-  for (const resource of result.stacks.flatMap(({ resources }) => resources)) {
-    if (resource.physicalId?.startsWith('arn:'))
-      names.set(resource.physicalId, getResourceName(resource));
-    const id = resource.physicalId?.match(NAME)?.findLast((part) => RANDOM_SUFFIX.test(part));
-    // An ARN can contain the name of another resource, and a long logical ID is shortened.
-    if (id?.includes(`-${resource.logicalId.slice(0, 3)}`))
-      names.set(id, getResourceName(resource));
-  }
+  const owners = mapGeneratedIds(result.stacks.flatMap(({ resources }) => resources));
+  const names = new Map([...owners].map(([id, resource]) => [id, getResourceName(resource)]));
   const rename = (id: string): string => names.get(id) ?? nameManagedSecret(id, result) ?? id;
   const clean = (text: string): string =>
     text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);

@@ -3,6 +3,7 @@
 import type { ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
 import { describeUncheckedEntries } from '../checklist-text.ts';
+import { describeInvestigation } from '../investigation-text.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { describeChoice } from '../project-text.ts';
 import { describeCoverage } from '../proof-text.ts';
@@ -43,6 +44,8 @@ export function summarizeInputs(result: ResultDocument): readonly LabeledText[] 
     ...summarizeList('Placeholders', describePlaceholders(result)),
     ...summarizeList('Not read', files),
     ...(result.base?.unreproduced ?? []).map((text) => ({ label: 'Base incomplete', text })),
+    ...describeInvestigation(result),
+    ...summarizeList('Next', [result.investigation?.next?.command ?? []].flat()),
     ...decisive.map((text) => ({ label: 'Assumed', text })),
   ];
 }

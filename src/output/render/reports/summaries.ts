@@ -5,12 +5,12 @@ import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { sanitizeText } from '../text.ts';
 import { formatIsoDuration } from '../time-text.ts';
-import { describeFailedRemoval, formatAge, isRejected, listCaveats } from '../verdict-text.ts';
+import { describeFailedRemoval, formatRemarks, isRejected, listCaveats } from '../verdict-text.ts';
 
 /** Prefixes the title with the construct or logical ID unless it already contains it. */
 export function formatFindingTitle(finding: FindingResult): string {
   const { title, logicalId, constructPath } = finding;
-  const text = `${sanitizeText(title)}${formatAge(finding)}`;
+  const text = `${sanitizeText(title)}${formatRemarks(finding)}`;
   const name = constructPath?.replace(/\/(Resource|Default|Service|ASG)$/, '') ?? logicalId;
   return name === null || text.includes(name) ? text : `${sanitizeText(name)}: ${text}`;
 }

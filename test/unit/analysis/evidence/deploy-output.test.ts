@@ -1,10 +1,11 @@
 // @slow
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { readResponses } from '../../../../src/analysis/evidence/index.ts';
 import { parseEvidence } from '../../../../src/deploy/targets/evidence-files.ts';
-import { explainEvidence } from '../../../../src/features/index.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 import { getFindingText } from '../../../support/finding-text.ts';
 
 const STACK = 'AWS::CloudFormation::Stack';

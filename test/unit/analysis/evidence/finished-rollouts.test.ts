@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assumeFinishedStack, readResponses } from '../../../../src/analysis/evidence/index.ts';
-import { explainEvidence } from '../../../../src/features/index.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 
 const at = (minute: number) => new Date(Date.UTC(2026, 4, 6, 7, minute)).toISOString();
 const toEvent = (minute: number, text: string) => ({

@@ -1,4 +1,5 @@
 // @slow
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,11 +12,12 @@ import { readResourcesToImport } from '../../../../src/deploy/targets/resources-
 import { readSecrets } from '../../../../src/deploy/targets/secret-values.ts';
 import { readScenario } from '../../../../src/deploy/targets/targets.ts';
 import { openWorkspace } from '../../../../src/deploy/workspace/workspace.ts';
-import { applyFix, explainEvidence } from '../../../../src/features/index.ts';
+import { applyFix } from '../../../../src/features/index.ts';
 import { runDeploy } from '../../../../src/features/stacks/deploy.ts';
 import { parseTemplate } from '../../../../src/input/template/index.ts';
 import { createAwsResponses } from '../../../support/aws-responses.ts';
 import { createTempDir, overcast } from '../../../support/command.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 
 const toUtf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const ENCODINGS: { readonly [name: string]: (text: string) => Buffer } = {

@@ -1,4 +1,5 @@
 // @slow
+
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,10 +14,11 @@ import {
 } from '../../../../src/base/common/index.ts';
 import { parseEvidence } from '../../../../src/deploy/targets/evidence-files.ts';
 import { explainResponses } from '../../../../src/features/explain/explain-responses.ts';
-import { deploy, explainEvidence } from '../../../../src/features/index.ts';
+import { deploy } from '../../../../src/features/index.ts';
 import { omitFaults, type ResultDocument } from '../../../../src/output/result/index.ts';
 import { createAwsResponses, GROUP, SERVICE } from '../../../support/aws-responses.ts';
 import { createTempDir } from '../../../support/command.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 import { getFindingText } from '../../../support/finding-text.ts';
 import { toDescribeResponses } from '../../../support/simulated-evidence.ts';
 

@@ -1,10 +1,11 @@
 // @slow
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { JsonObject } from '../../../../src/base/common/index.ts';
-import { deploy, explainEvidence } from '../../../../src/features/index.ts';
+import { deploy } from '../../../../src/features/index.ts';
 import type { ResultDocument } from '../../../../src/output/result/index.ts';
 import {
   type AwsResponses,
@@ -13,6 +14,7 @@ import {
   GROUP,
 } from '../../../support/aws-responses.ts';
 import { createTempDir } from '../../../support/command.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 import { getFindingText } from '../../../support/finding-text.ts';
 
 // AWS's responses about a stack must lead to the same cause as a simulation of the same behavior.

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { type JsonObject, nextInt, seedRandom } from '../../../../src/base/common/index.ts';
 import { CONTAINER_OUTPUT } from '../../../../src/base/messages/index.ts';
 import { explainResponses } from '../../../../src/features/explain/explain-responses.ts';
-import { explainEvidence } from '../../../../src/features/index.ts';
 import type { ResultDocument } from '../../../../src/output/result/index.ts';
 import { listCatalogSamples } from '../../../support/catalog-messages.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 import { listSeeds, SEEDS } from '../../../support/seeds.ts';
 
 /** The catalog has none of these. */

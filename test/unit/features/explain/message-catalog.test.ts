@@ -1,9 +1,10 @@
 // @slow
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nextInt, seedRandom } from '../../../../src/base/common/index.ts';
-import { explainEvidence } from '../../../../src/features/index.ts';
 import { listCatalogSamples } from '../../../support/catalog-messages.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 import { listSeeds, SEEDS } from '../../../support/seeds.ts';
 
 const PREFIXES = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainEvidence } from '../../../../src/features/index.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 
 const ECR = '111122223333.dkr.ecr.eu-north-1.amazonaws.com';
 const IMAGE = `${ECR}/ink:7`;

@@ -1,10 +1,12 @@
 // @slow
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { explainEvidence, type ResultDocument } from '../../../../src/index.ts';
+import type { ResultDocument } from '../../../../src/index.ts';
 import { createTempDir } from '../../../support/command.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 import {
   explainIncident,
   FUNCTION,

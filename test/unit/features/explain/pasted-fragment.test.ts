@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainEvidence } from '../../../../src/features/index.ts';
 import { renderResult } from '../../../../src/output/render/index.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 
 const MEMORY = 'OutOfMemoryError: Container killed due to memory usage';
 const NO_ROOM =

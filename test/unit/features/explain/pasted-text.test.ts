@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nextInt, seedRandom } from '../../../../src/base/common/index.ts';
-import { explainEvidence } from '../../../../src/features/index.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 import { listSeeds, SEEDS } from '../../../support/seeds.ts';
 
 const ARN = 'arn:aws:ecs:eu-north-1:111122223333:service/press/ink';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainEvidence } from '../../../../src/features/index.ts';
+import { explainEvidence } from '../../../support/evidence-alone.ts';
 
 const EXITED = 'Essential container in task exited';
 const BREAKER = `Press | 3/9 | 7:13:42 PM | CREATE_FAILED | AWS::ECS::Service | Ink Resource handler returned message: "Error occurred during operation 'ECS Deployment Circuit Breaker was triggered'." (RequestToken: 0a1b, HandlerErrorCode: GeneralServiceException)`;

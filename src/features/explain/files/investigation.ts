@@ -1,0 +1,158 @@
+// Says whether the cause is known. If not, says what the files rule out, and which command decides.
+
+import { dirname } from 'node:path';
+import type { Paste } from '../../../analysis/evidence/index.ts';
+import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
+import type { DocumentParts } from '../../../deploy/documents/result-document.ts';
+import type {
+  AreaCoverage,
+  Investigation,
+  NextStep,
+  StackResult,
+} from '../../../output/result/index.ts';
+import type { Options } from '../explain-tree.ts';
+import { suggestAccount, toStep } from './next-commands.ts';
+import { canRunTasks, listFailures, type RankedFinding, statesCause } from './rank-findings.ts';
+import type { CheckedFiles, StackSelection } from './select-stack.ts';
+
+export interface Inquiry {
+  readonly stacks: readonly StackResult[];
+  /** Includes the ranked findings that fit. */
+  readonly findings: readonly Finding[];
+  readonly ranked: readonly RankedFinding[];
+  readonly selection: StackSelection;
+  readonly checked: CheckedFiles | undefined;
+  readonly options: Options;
+  readonly stackName: string | undefined;
+  readonly region: string | undefined;
+  readonly hasReadAccount: boolean;
+  /** Set if reading the account is the best step for a pasted text. */
+  readonly accountStep: NextStep | undefined;
+}
+
+/** No file shows what a program does. */
+const PROGRAM_AREAS: readonly AreaCoverage['area'][] = ['container-start', 'health'];
+
+export function concludeInquiry(inquiry: Inquiry): Investigation {
+  const { stacks, findings, ranked, selection, checked } = inquiry;
+  const cause = rateCause(findings);
+  const otherErrors = ranked.filter(
+    ({ support, fault }) => support === 'contradicted' && isErrorFinding(fault),
+  ).length;
+  const isOpen = cause === 'unknown' && checked !== undefined;
+  const isAboutTasks = stacks
+    .flatMap((stack) => listFailures(stack, findings))
+    .some(({ type, isAccepted }) => isAccepted && canRunTasks(type));
+  const areas = isOpen && isAboutTasks ? listAreas(checked, findings) : undefined;
+  // An error has that command in its hint.
+  const unasked = findings.some(isErrorFinding) ? undefined : inquiry.accountStep;
+  const next = isOpen ? suggestNextStep(inquiry, checked, isAboutTasks) : unasked;
+  return {
+    cause,
+    ...(checked && { template: checked.stack.target.template.file }),
+    ...(selection.kind === 'unused' && { unusedReason: selection.reason }),
+    ...(otherErrors > 0 && { otherErrors }),
+    ...(areas && { areas }),
+    ...(next && { next }),
+  };
+}
+
+export function rateCause(findings: readonly Finding[]): Investigation['cause'] {
+  // A line in unknown words has no evidence besides its title.
+  const isQuote = ({ evidence, cause, support }: Finding): boolean =>
+    evidence.length === 0 && !cause && !support;
+  const stated = findings.filter(statesCause);
+  if (!stated.every(isQuote)) return 'found';
+  return stated.length > 0 || findings.some((one) => one.support && isErrorFinding(one))
+    ? 'likely'
+    : 'unknown';
+}
+
+/** AWS has accepted the requests, so they are not listed. */
+function listAreas(
+  { result }: CheckedFiles,
+  findings: readonly Finding[],
+): readonly AreaCoverage[] | undefined {
+  // A warning that fits can be about any area.
+  if (findings.some(({ support }) => support)) return undefined;
+  return result.proof?.areas
+    .filter(({ area }) => area !== 'requests')
+    .map((one) =>
+      PROGRAM_AREAS.includes(one.area)
+        ? { area: one.area, status: 'unchecked', reasons: ['containers not run'] }
+        : one,
+    );
+}
+
+/** An account still has the tasks of an operation in progress. After a rollback, Docker gets the log again. */
+function suggestNextStep(
+  inquiry: Inquiry,
+  { stack, result }: CheckedFiles,
+  isAboutTasks: boolean,
+): NextStep | undefined {
+  const { stacks, selection, hasReadAccount, findings } = inquiry;
+  const { template: given, parametersFile, parameterOverrides = {} } = inquiry.options;
+  const hasLog = findings.some(({ evidence }) =>
+    evidence.some(({ source }) => source === 'container-log'),
+  );
+  const hasFailed = stacks.some(({ events }) =>
+    events.some(({ status }) => /FAILED|ROLLBACK/.test(status)),
+  );
+  const canRun =
+    isAboutTasks && selection.kind === 'selected' && result.proof?.next?.options.includes('docker');
+  if (canRun && (hasReadAccount || (hasFailed && !hasLog))) {
+    const { target, environment } = stack;
+    const path = target.fromAssembly ? dirname(target.template.file) : target.template.file;
+    const options = [
+      ...(environment ? ['--environment', environment] : []),
+      ...(parametersFile ? ['--parameters-file', parametersFile] : []),
+      '--runtime',
+      'docker',
+    ];
+    // A value can be a secret, so it is not printed.
+    const values =
+      Object.keys(parameterOverrides).length > 0 ? ' and your --parameter-overrides' : '';
+    return toStep(
+      `start the containers here and see their logs (needs Docker${values})`,
+      ['check', path].flat(),
+      options,
+    );
+  }
+  if (hasReadAccount) return undefined;
+  const name =
+    inquiry.stackName ?? (stack.target.fromAssembly ? stack.target.stackName : undefined);
+  return suggestAccount(name, inquiry.region, given);
+}
+
+/** Whether the evidence shows a creation or an update that has not succeeded. */
+export function needsCause(
+  { stacks: [root], findings }: DocumentParts,
+  paste: Paste | undefined,
+): boolean {
+  if (root === undefined || root.operation === 'DELETE') return false;
+  if (findings.some(isErrorFinding)) return true;
+  return (
+    root.status !== `${root.operation}_COMPLETE` &&
+    !paste?.isUnrelated &&
+    paste?.completion === undefined
+  );
+}
+
+/** Removes the other requests for evidence if the files show a cause or give the next command. */
+export function omitRequests(
+  parts: DocumentParts,
+  investigation: Investigation | undefined,
+  requests: readonly string[],
+): DocumentParts {
+  if (!investigation?.next && !parts.findings.some((one) => one.support && isErrorFinding(one)))
+    return parts;
+  const omitCommand = ({ command, ...finding }: Finding): Finding => ({
+    ...finding,
+    hint: finding.facts?.gap ?? '',
+  });
+  return {
+    ...parts,
+    findings: parts.findings.map((one) => (one.facts?.gap ? omitCommand(one) : one)),
+    assumptions: parts.assumptions.filter((text) => !requests.includes(text)),
+  };
+}

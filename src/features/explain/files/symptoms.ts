@@ -1,0 +1,250 @@
+// Compares what a fault of the files would make AWS report with what AWS did report.
+
+import { parseFailure } from '../../../analysis/evidence/index.ts';
+import { findErrorLines } from '../../../base/common/index.ts';
+import { isFailureKind } from '../../../base/events/index.ts';
+import type { Finding, FindingCode } from '../../../base/findings/index.ts';
+import {
+  findOutputCause,
+  omitSurvivedLines,
+  parseStartStep,
+} from '../../../base/messages/index.ts';
+
+export type Support = 'confirmed' | 'consistent' | 'contradicted';
+
+interface TaskFault {
+  /** The findings that the evidence of this fault can give, besides its own code. */
+  readonly showsAs?: readonly FindingCode[];
+  /** What a program prints if it fails for this reason. */
+  readonly output?: RegExp;
+  /** Set if no task starts. */
+  readonly preventsStart?: true;
+}
+
+const UNHEALTHY = ['TARGET-UNHEALTHY', 'CHECK-FAILS'] as const;
+const BROKEN = ['CONTAINER-EXITED', ...UNHEALTHY] as const;
+const NO_ANSWER = /time(d)? ?out|connect|reach|link failure/i;
+const DENIED = /denied|EACCES|not permitted|not authorized/i;
+
+/** The faults that let ECS accept a service, and then keep it from stabilizing. */
+const TASK_FAULTS: { readonly [Code in FindingCode]?: TaskFault } = {
+  'NO-INSTANCES': { showsAs: ['NO-ROOM'], preventsStart: true },
+  'NO-ROOM': {},
+  'PORT-TAKEN': { showsAs: ['NO-ROOM'] },
+  'ECS-ROLLOUT-HOLDS': {},
+  'TASK-CANNOT-REACH': { preventsStart: true },
+  'TASK-NOT-ALLOWED': { showsAs: ['IMAGE-NOT-PULLED'], preventsStart: true },
+  'TASK-LACKS': { showsAs: ['TASK-NOT-ALLOWED'], preventsStart: true },
+  'IMAGE-NOT-PULLED': { preventsStart: true },
+  'CONTAINER-REFUSED': { preventsStart: true },
+  'CONTAINER-WAITS': { showsAs: ['CONTAINER-EXITED', 'CHECK-FAILS'] },
+  'PROGRAM-MISSING': { showsAs: ['CONTAINER-EXITED'], output: /not found|no such file/i },
+  'WRONG-PLATFORM': { showsAs: ['CONTAINER-EXITED'], output: /exec format/ },
+  'CONTAINER-EXITED': {},
+  'ESSENTIAL-ENDED': { showsAs: ['CONTAINER-EXITED'] },
+  'IMAGE-ENDS': { showsAs: ['ESSENTIAL-ENDED', 'CONTAINER-EXITED'] },
+  'OUT-OF-MEMORY': { showsAs: ['CONTAINER-EXITED'], output: /memory/i },
+  'HEAP-EXCEEDS-MEMORY': { showsAs: ['OUT-OF-MEMORY'], output: /memory/i },
+  'PORT-PRIVILEGED': { showsAs: BROKEN, output: DENIED },
+  'VOLUME-NOT-WRITABLE': { showsAs: BROKEN, output: /denied|EACCES|read-only/i },
+  'CONNECTION-BLOCKED': { showsAs: BROKEN, output: NO_ANSWER },
+  'RESOURCE-UNREACHABLE': { showsAs: BROKEN, output: NO_ANSWER },
+  'RESOURCE-NOT-GRANTED': {
+    showsAs: [...BROKEN, 'AWS-CALL-DENIED'],
+    output: /denied|not authorized|credentials/i,
+  },
+  'NAMES-UNRESOLVED': { showsAs: BROKEN, output: /resol|ENOTFOUND|host|not known/i },
+  'TARGET-UNHEALTHY': {},
+  'CHECK-FAILS': {},
+  'PORT-NOT-EXPOSED': { showsAs: UNHEALTHY },
+  'PATH-NOT-SERVED': { showsAs: UNHEALTHY },
+  'HOST-NOT-ALLOWED': { showsAs: UNHEALTHY, output: /host/i },
+  'INSTANCES-RECYCLED': { showsAs: ['TARGET-UNHEALTHY', 'NO-INSTANCES'] },
+  'AWS-CALL-DENIED': {},
+  'ALARM-DETECTED': {},
+};
+
+/** Two messages with different values for one of these are about different faults. */
+const DETAILS = {
+  action: /not (?:authorized to perform:|allowed to call) ([\w-]+:\w+)|(assume) the [\w ]*role/,
+  // A dynamic host port has five digits, and differs for each task.
+  port: /\bport (\d{1,4})\b/,
+  answer: /(?:these codes: \[|returns )(\d{3})|Request (timed out)|(Availability Zone) that/,
+  exitCode: /exit code (\d+)/,
+  shortage:
+    /(?:insufficient |RESOURCE:|already using a |missing an )(memory|cpu|gpu|eni|port|attribute)/i,
+  jsonKey: /json key ([\w.-]*\w)/,
+  program: /exec: \\?"([^"\\]+)/,
+  missing: /(log group|secret|parameter)(?!s or registry)/i,
+  pull: /(not found|toomanyrequests|no space left)/,
+};
+
+type Details = { readonly [Name in keyof typeof DETAILS]?: string };
+
+/** What a warning predicts, although no simulation shows it. */
+const PREDICTED: { readonly [Code in FindingCode]?: Details } = {
+  'IMAGE-ENDS': { exitCode: '0' },
+  'PATH-NOT-SERVED': { answer: '404' },
+  'PORT-NOT-EXPOSED': { answer: 'timed out' },
+};
+
+export function isTaskFault({ code }: Finding): boolean {
+  return Object.hasOwn(TASK_FAULTS, code);
+}
+
+export function preventsStart(fault: Finding): boolean {
+  return TASK_FAULTS[toSymptomCode(fault)]?.preventsStart === true;
+}
+
+/** A closed port and a missing route share a code, but only the first fails health checks. */
+export function toSymptomCode({ code, networkPath }: Finding): FindingCode {
+  return code === 'TASK-CANNOT-REACH' && networkPath?.[0]?.kind === 'load-balancer'
+    ? 'TARGET-UNHEALTHY'
+    : code;
+}
+
+/** Returns the line in which the program says why it failed, if the finding quotes one. */
+export function findPrintedError({ evidence, title, code, cause }: Finding): string | undefined {
+  const all = evidence.flatMap(({ source, text }) =>
+    source === 'container-log' ? text.split('\n') : [],
+  );
+  // A pasted error in unknown words is its own title.
+  if (code === 'CONTAINER-EXITED' && evidence.length === 0 && !cause) return title;
+  const lines = omitSurvivedLines(all);
+  return findOutputCause(lines)?.line ?? lines[findErrorLines(lines).at(-1) ?? -1];
+}
+
+export function readDetails(finding: Finding, messages: readonly string[] = []): Details {
+  const code = toSymptomCode(finding);
+  // The title of a closed port comes from the template, also in a finding about the evidence.
+  const text = [...messages, joinEvidence(finding), finding.title].join('\n');
+  const omitted = [
+    code !== 'TASK-LACKS' && 'missing',
+    code !== 'IMAGE-NOT-PULLED' && 'pull',
+    finding.code === 'CONNECTION-BLOCKED' && 'port',
+  ];
+  return Object.fromEntries(
+    Object.entries(DETAILS).flatMap(([name, pattern]) => {
+      const value = omitted.includes(name) ? undefined : pattern.exec(text)?.findLast(Boolean);
+      return value === undefined ? [] : [[name, value.toLowerCase()]];
+    }),
+  );
+}
+
+function joinEvidence({ evidence }: Finding): string {
+  return evidence
+    .flatMap(({ source, text }) => (source === 'container-log' ? [] : text))
+    .join('\n');
+}
+
+/**
+ * @param observed - What the evidence alone says about the tasks of the same service
+ * @param messages - The events of that service that give the load balancer's reason
+ */
+export function compareSymptoms(
+  fault: Finding,
+  observed: Finding,
+  messages: readonly string[],
+): Support {
+  const [code, seen] = [toSymptomCode(fault), toSymptomCode(observed)];
+  const { showsAs = [], output } = TASK_FAULTS[code] ?? {};
+  const printed = findPrintedError(observed);
+  const isUnspecific = observed.facts?.openQuestion !== undefined && preventsStart(fault);
+  const fitsOutput = printed !== undefined && output?.test(printed) === true;
+  if (
+    code !== seen &&
+    !showsAs.includes(seen) &&
+    !isUnspecific &&
+    !(fitsOutput && seen === 'SERVICE-NOT-STABLE')
+  )
+    return 'contradicted';
+  const expected = {
+    ...readDetails(fault),
+    ...PREDICTED[code],
+    ...(code !== fault.code && { answer: 'timed out' }),
+  };
+  const actual = readDetails(observed, seen === 'TARGET-UNHEALTHY' ? messages : []);
+  const pairs = Object.entries(expected).map(
+    ([name, value]) => [name, value, actual[name as keyof Details]] as const,
+  );
+  // A role can lack several permissions, of which AWS reports only the first.
+  const isMentioned = (value: string): boolean =>
+    fault.hint?.toLowerCase().includes(value) ?? false;
+  if (
+    pairs.some(
+      ([name, value, other]) =>
+        other && other !== value && !(name === 'action' && isMentioned(other)),
+    )
+  )
+    return 'contradicted';
+  if (code !== seen && ((actual.action && !expected.action && !output) || actual.pull))
+    return 'contradicted';
+  if (printed !== undefined && seen === 'CONTAINER-EXITED') {
+    const own = findPrintedError(fault);
+    if (own && quotesMessage(printed, own)) return 'confirmed';
+    return fitsOutput || (code === seen && !own) ? 'consistent' : 'contradicted';
+  }
+  const isShown = pairs.every(
+    ([name, , other]) => other !== undefined || ['port', 'exitCode'].includes(name),
+  );
+  // Almost any fault of a program ends its container.
+  const isDistinct = code === seen && code !== 'CONTAINER-EXITED' && !isUnspecific;
+  return isDistinct && isShown && hasSameObject(fault, observed) ? 'confirmed' : 'consistent';
+}
+
+/** Whether both are about the same step of a start, and the same secret, parameter or repository. */
+function hasSameObject(fault: Finding, observed: Finding): boolean {
+  if (!preventsStart(fault)) return true;
+  const [expected = '', actual = ''] = [fault, observed].map(joinEvidence);
+  const [step, other] = [expected, actual].map(
+    (text) => parseStartStep(text.replace(/^.*?(?=CannotPull)/s, ''))?.destination,
+  );
+  const name = /(?::secret:|:parameter\/|:repository\/|\.amazonaws\.com\/)([\w/.]+)/.exec(
+    expected,
+  )?.[1];
+  return (!step || step === other) && (!name || actual.includes(name));
+}
+
+/** AWS changes a word of a message from time to time. */
+const SHARED_WORDS_MIN = 0.8;
+
+/** Whether a text has the numbers and bracketed names of a message, and most of its words. */
+export function quotesMessage(text: string, message: string): boolean {
+  const split = (part: string): readonly string[] =>
+    part
+      .replace(
+        /arn:\S+|\((Service|RequestToken): [^)]*\)|Resource handler returned message|Invalid request provided|\b[a-z]+-[\da-f]{17}\b/g,
+        '',
+      )
+      .toLowerCase()
+      .match(/\w+/g) ?? [];
+  const known = new Set(split(text));
+  const words = split(message);
+  const values = split(
+    message
+      .match(/\b\d+\b(?<!(?:arn:\S*|\((?:Service|RequestToken): [^)]*))|\[\w+\]/g)
+      ?.join(' ') ?? '',
+  );
+  return (
+    words.length > 0 &&
+    values.every((one) => known.has(one)) &&
+    words.filter((one) => known.has(one)).length >= words.length * SHARED_WORDS_MIN
+  );
+}
+
+/** Compares a fault for which AWS rejects a request with the reason that it gave. */
+export function compareRejection(
+  { code, title, message, evidence, where }: Finding,
+  reason: string,
+): Support {
+  const predicted = [
+    message ?? [],
+    title.replace(/^\w+ \([\w:]+\)[^:]*: /, ''),
+    evidence.map(({ text }) => text),
+  ].flat();
+  if (predicted.some((text) => quotesMessage(reason, text))) return 'confirmed';
+  if (code === 'NAME-TAKEN' && isFailureKind(parseFailure(reason), 'name-conflict'))
+    return 'consistent';
+  const property = where?.path.slice(3).findLast((step) => typeof step === 'string');
+  return property && reason.split(/\W+/).includes(property) ? 'consistent' : 'contradicted';
+}

@@ -1,0 +1,16 @@
+/** The random end of a name that CloudFormation generates. */
+const RANDOM_SUFFIX = /-[A-Za-z\d]{12}$/;
+
+/** Maps the ARN and the generated name of each simulated resource to the resource. */
+export function mapGeneratedIds<
+  Resource extends { readonly logicalId: string; readonly physicalId: string | null },
+>(resources: readonly Resource[]): Map<string, Resource> {
+  const owners = new Map<string, Resource>();
+  for (const resource of resources) {
+    if (resource.physicalId?.startsWith('arn:')) owners.set(resource.physicalId, resource);
+    const id = resource.physicalId?.match(/[\w-]+/g)?.findLast((part) => RANDOM_SUFFIX.test(part));
+    // An ARN can contain the name of another resource, and a long logical ID is shortened.
+    if (id?.includes(`-${resource.logicalId.slice(0, 3)}`)) owners.set(id, resource);
+  }
+  return owners;
+}
