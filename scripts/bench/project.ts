@@ -108,6 +108,9 @@ const COMMANDS = {
   'deploy, 1 template': `deploy templates-1/web0.json ${DEPLOY}`,
   'check, 1 template': 'check templates-1',
   'check, web service': 'check web-service',
+  'explain, web service': 'explain --evidence failure.txt --template web-service',
+  'check, closed port': 'check closed-port',
+  'explain, closed port': 'explain --evidence failure.txt --template closed-port',
   'deploy, 5 stacks': `deploy assembly-5/cdk.out ${DEPLOY}`,
   'check, 5 stacks': 'check assembly-5',
   'check, 5 templates': 'check templates-5',
@@ -130,7 +133,8 @@ type Title = keyof typeof COMMANDS;
 /** The groups of short commands that are compared with each other. */
 const SHORT: readonly (readonly Title[])[] = [
   ['deploy, 1 template', 'check, 1 template'],
-  ['check, web service'],
+  ['check, web service', 'explain, web service'],
+  ['check, closed port', 'explain, closed port'],
   ['deploy, 5 stacks', 'check, 5 stacks'],
   ['check --base, repository of 1', 'check, repository of 1'],
   ['check --base, repository of 5', 'check, repository of 5'],
@@ -152,6 +156,8 @@ for (const count of [10, 100]) writeNestedStacks(count);
 for (const count of [10, 100]) writeLinkedStacks(count);
 writeEnvironments(10);
 write(root, 'web-service/web.yml', WEB_SERVICE);
+write(root, 'closed-port/web.yml', WEB_SERVICE.replace(/(From|To)Port: \d+/g, '$1Port: 9'));
+write(root, 'failure.txt', 'ECS Deployment Circuit Breaker was triggered');
 
 const baseline = readOptions().baseline ?? buildBaseline(BASELINE_COMMIT);
 const medians = new Map<string, (figure: string) => number>();
@@ -164,7 +170,11 @@ async function measureGroup(
 ): Promise<void> {
   const cases: Cases = {};
   for (const title of titles) {
-    const measure = (build: string) => measureCommand(toCli(COMMANDS[title], build), { cwd: root });
+    const measure = (build: string) =>
+      measureCommand(toCli(COMMANDS[title], build), {
+        cwd: root,
+        exitCodes: title === 'check, closed port' ? [1, 3] : [0],
+      });
     cases[title] = () => measure(ROOT);
     if (COMPARED.includes(title)) cases[`baseline ${title}`] = () => measure(baseline);
   }
@@ -192,3 +202,5 @@ compare('check, 10 environments', 'check, 1 environment', 'cpuMs', 10);
 for (const count of [1, 5])
   compare(`check --base, repository of ${count}`, `check, repository of ${count}`, 'cpuMs', 2.2);
 for (const title of COMPARED) compare(title, `baseline ${title}`, 'cpuMs', 1.05);
+for (const subject of ['web service', 'closed port'])
+  compare(`explain, ${subject}`, `check, ${subject}`, 'cpuMs', 1.3);

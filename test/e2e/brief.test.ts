@@ -145,7 +145,10 @@ test('pasted text that names no stack gets no placeholder name', (t) => {
       '(service web) was unable to place a task. Reason: CannotPullContainerError: pull image manifest has been retried 5 time(s): failed to resolve ref example.com/web:1: not found.',
   });
   const { stdout } = run('explain', '--evidence', 'paste.txt', '--output', 'brief');
-  assert.match(stdout, /^UNDETERMINED {2}From pasted text\n.*^error IMAGE-NOT-PULLED web$/ms);
+  assert.match(
+    stdout,
+    /^UNDETERMINED {2}From pasted text; cause found\n.*^error IMAGE-NOT-PULLED web$/ms,
+  );
 });
 
 test('--quiet prints nothing for a stable result, and keeps problems, documents and exit codes', (t) => {

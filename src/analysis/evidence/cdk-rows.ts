@@ -53,7 +53,9 @@ export function parseCdkRow(line: string): CdkRow | undefined {
   const time = LOCALE_TIME.test(before.at(-1) ?? '') ? before.pop() : '';
   const isCounted = COUNT.test(before.at(-1) ?? '');
   // An unknown prefix of a CI system may precede the name.
-  const stackName = /(?:^|\s)([A-Za-z][\w-]*)$/.exec(before.at(isCounted ? -2 : -1) ?? '')?.[1];
+  const stackName = /(?:^|\s)((?!UTC-\d)[A-Za-z][\w-]*)$/.exec(
+    before.at(isCounted ? -2 : -1) ?? '',
+  )?.[1];
   return {
     stackName: stackName ?? '',
     logicalId: name[1] ?? '',
@@ -94,7 +96,9 @@ export function parseCdkRows(lines: readonly string[]): readonly PrintedEvent[] 
     if (position === undefined || earlier === undefined) positions.set(key, rows.push(row) - 1);
     else if (!earlier.isCounted) rows[position] = row;
   }
-  return restoreStatuses(nameRootStack(rows));
+  // A table of the console, pasted as Markdown, has the same columns. It has a zone, and the newest row first.
+  const isFromConsole = lines.some((line, index) => parsed[index] && /UTC[+-]\d{4} +\|/.test(line));
+  return restoreStatuses(nameRootStack(isFromConsole ? rows.toReversed() : rows));
 }
 
 /**

@@ -148,7 +148,10 @@ function findKnownCause(
 
 /** A start error names its steps first and its reason last, unless it is cut short. */
 function quoteStartError(lines: readonly RestoredLine[]): StatedCause | undefined {
-  const [error = ''] = lines.flatMap(({ text }) => START_ERROR.exec(text)?.[0] ?? []);
+  // The list of tasks in the console shows only the first words, in parentheses.
+  const [error = ''] = lines
+    .filter(({ text }) => !text.includes('STOPPED ('))
+    .flatMap(({ text }) => START_ERROR.exec(text)?.[0] ?? []);
   const quote = maskOutput(error).replace(/: unknown\W*$/, '');
   const clauses = quote.split(': ').slice(1);
   if (!isWholeCause(clauses.at(-1) ?? '')) return undefined;

@@ -71,7 +71,8 @@ export function addOutput(
 }
 
 export function toFailedEvent({ text, before }: FoundMessage, names: PastedNames): JsonObject {
-  const isService = /Circuit Breaker|:service\/\S+ did not|Exceeded attempts/.test(text);
+  const isService =
+    /Circuit Breaker|Service arn:\S+ did not|:service\/\S+ did not|Exceeded attempts/.test(text);
   const near = before.split('\n').slice(-4).join('\n');
   const type = findLast(TYPE, near) ?? findLast(TYPE, text) ?? (isService ? SERVICE_TYPE : '');
   const status = findLast(/\b(?:CREATE|UPDATE|DELETE)_FAILED/g, near);

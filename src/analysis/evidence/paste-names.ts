@@ -9,11 +9,16 @@ export interface PastedNames {
   /** The value of a `LogicalResourceId` member. */
   readonly logicalId: string | undefined;
   readonly failedResource: string | undefined;
+  /** The logical IDs of all resources that the messages say have failed. */
+  readonly failedResources: readonly string[];
   /** The only exit code of a container, other than 0. */
   readonly exitCode: number | undefined;
   readonly operation: 'CREATE' | 'UPDATE';
   readonly isAboutEcs: boolean;
 }
+
+const FAILED_RESOURCES =
+  /failed to (?:create|update): \[(\w[\w, ]{0,2000})\]|validation failed for resource (\w+)/g;
 
 export function findNames(text: string): PastedNames {
   const find = (pattern: RegExp) => {
@@ -56,6 +61,13 @@ export function findNames(text: string): PastedNames {
     appRunnerArn: find(/arn:aws:apprunner:[\w:-]{1,40}:service\/[\w-]+\/[\da-f]{32}/g),
     logicalId: findSetting('LogicalResourceId'),
     failedResource: find(/failed to (?:create|update|delete): \[(\w+)\]/g),
+    failedResources: [
+      ...new Set(
+        [...text.matchAll(FAILED_RESOURCES)].flatMap(
+          (match) => match.findLast(Boolean)?.split(/, ?/) ?? [],
+        ),
+      ),
+    ],
     exitCode: exitCode === undefined ? undefined : Number(exitCode),
     operation: /UPDATE_(?:ROLLBACK|FAILED|IN_)|\[update |failed to update/.test(text)
       ? 'UPDATE'

@@ -13,7 +13,7 @@ export const STATUS_REASONS: readonly Message[] = [
   },
   {
     pattern: /referenced cluster was inactive|Cluster not found|ClusterNotFoundException/,
-    hint: 'The cluster was deleted, or does not exist in this account and Region. Set Cluster to an ACTIVE cluster. A service without that property uses the cluster named default.',
+    hint: 'The cluster was deleted, or does not exist in this account and Region. Set Cluster to an ACTIVE cluster. A service without that property uses the cluster named default. So does the ECS agent of an instance, if its user data has not set ECS_CLUSTER.',
   },
   {
     pattern: /Service was not ACTIVE|ServiceNotActiveException|ServiceNotFoundException/,

@@ -135,7 +135,8 @@ const PIPELINE = {
     },
     'invented-imports': (reports, { targets, reused }) =>
       addImportWarnings(reports, reused?.targets ?? targets),
-    'first-creation': (reports) => reports.map(markFirstCreation),
+    'first-creation': (reports, { request }) =>
+      reports.map((report) => markFirstCreation(report, !request?.isForExplain)),
     'unused-scenario': addUnusedScenarioWarnings,
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds, reports)),
@@ -150,7 +151,7 @@ const PIPELINE = {
       addAppSources(reports, reused?.targets ?? targets),
     'endangered-stacks': moveToEndangeredStacks,
     'affected-services': (reports, { request, worlds }) =>
-      request?.namesAffected ? addAffectedServices(reports, worlds) : reports,
+      request?.isForExplain ? addAffectedServices(reports, worlds) : reports,
   } satisfies Record<string, ReportStage>,
 };
 

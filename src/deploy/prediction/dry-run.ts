@@ -54,7 +54,7 @@ export async function performDryRun(
   const context = { ...prepared, request };
   const planned = planTarget(context, target);
   const runner = createRunner(context.tx, request, context.known, {});
-  await deployStacks(context, [target], [planned], runner);
+  await deployStacks({ ...context, inspectsOnlyFailures: true }, [target], [planned], runner);
   const { world } = context.tx.session('simulation');
   const stack = findStack(world.engine, target.place, target.stackName);
   return { context, planned, world, stack };

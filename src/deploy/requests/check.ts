@@ -79,8 +79,8 @@ export interface CheckRequest
   readonly saveScenario?: string;
   /** @internal Sets `inputs` on each root stack of the result. */
   readonly describesInputs?: true;
-  /** @internal Sets `affects` on each error and warning. */
-  readonly namesAffected?: true;
+  /** @internal Sets `affects` on each error and warning, and offers no `--base`. */
+  readonly isForExplain?: true;
   /** Command-line arguments for the suggested next command to repeat. @default - none */
   readonly command?: readonly string[];
   /** @internal Adds `sources` to the outcome. */

@@ -65,8 +65,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly omitsSteps?: true;
   /** Adds notes on what would stop a later update or deletion. */
   readonly notesLaterOperations?: true;
-  /** Sets `affects` on each error and warning. */
-  readonly namesAffected?: true;
+  /** Sets `affects` on each error and warning, and offers no `--base`. */
+  readonly isForExplain?: true;
   /** Containers get placeholders for the secrets and SSM parameters outside the stacks. */
   readonly inventsSecrets?: true;
   /** What the configuration gives containers. Set, even if empty, for a command that reads one. */

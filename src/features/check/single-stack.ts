@@ -48,7 +48,7 @@ export async function openProjectStacks(
   { isolated, ...input }: StackRequest,
   stackName: string | undefined,
 ): Promise<ProjectStacks> {
-  const given = resolveTarget({ ...input, synthesize: false, namesAffected: true });
+  const given = resolveTarget({ ...input, synthesize: false, isForExplain: true });
   const found = await (isolated ? loadAlone(given) : loadProject(given));
   const environment = await findEnvironment(found, given, stackName);
   const request = environment

@@ -161,11 +161,14 @@ export async function explainResponses(
   const name = target.stackName ?? paste?.names.stack;
   const text = paste && { ...paste, names: { ...paste.names, stack: name } };
   const observed = text
-    ? addCauses({ ...advised, findings: adviseOnPaste(advised, text, stackName) })
+    ? addCauses({
+        ...advised,
+        findings: adviseOnPaste(advised, text, files.root.evidence.stackName),
+      })
     : advised;
   const isOpen = needsCause(observed, paste);
   const { findings, ranked, checks } = isOpen
-    ? await checkFiles(files, runs, observed, paste?.names.failedResource)
+    ? await checkFiles(files, runs, observed, paste?.names.failedResources ?? [])
     : { findings: observed.findings, ranked: [], checks: [] };
   const investigation = isOpen
     ? concludeInquiry({

@@ -317,12 +317,28 @@ describe('explain --from-aws reports a tag that moved', () => {
     assert.equal(wait?.command, undefined);
   });
 
-  it('only if an older, healthy task of the same task definition has another digest', async (t) => {
+  it('as one of two possible causes if the task definition has changed too', async (t) => {
+    const { explain, explainAlone } = await openTasks(
+      t,
+      { taskDefinitionArn: `${DEFINITION}0` },
+      OLD,
+    );
+    for (const result of [await explain(), await explainAlone()])
+      assert.match(toText(result), new RegExp(`Either can be the cause.*api@${OLD}`));
+  });
+
+  it('only if an older, healthy task with the same tag has another digest', async (t) => {
     const twins: readonly [JsonObject, string][] = [
       [{}, NEW],
       [{ healthStatus: 'UNHEALTHY' }, OLD],
       [{ createdAt: ago(0) }, OLD],
-      [{ taskDefinitionArn: `${DEFINITION}0` }, OLD],
+      [
+        {
+          taskDefinitionArn: `${DEFINITION}0`,
+          containers: [{ name: 'api', image: 'api:old', imageDigest: OLD }],
+        },
+        OLD,
+      ],
     ];
     for (const twin of twins)
       assert.doesNotMatch(toText(await (await openTasks(t, ...twin)).explain()), /has moved/);

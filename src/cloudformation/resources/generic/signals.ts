@@ -40,7 +40,10 @@ const SIGNAL_HINT =
 export const SIGNALS_MISSING = defineFailure(
   'signals-missing',
   'Failed to receive {missing} resource signal(s) within the specified duration',
-  { variants: /resource signal\(s\) within the specified duration/, hint: SIGNAL_HINT },
+  {
+    variants: /resource signal\(s\) (?:within the specified duration|for the current batch)/,
+    hint: SIGNAL_HINT,
+  },
 );
 export const GROUP_SIGNALS_MISSING = defineFailure(
   'group-signals-missing',

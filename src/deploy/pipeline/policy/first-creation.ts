@@ -15,14 +15,14 @@ const EXPLANATIONS: { readonly [Fault in CreationFault]: string } = {
 };
 
 /** Marks the faults of a new stack. An update that has such a fault really repeats the request. */
-export function markFirstCreation(report: StackReport): StackReport {
+export function markFirstCreation(report: StackReport, offersBase = true): StackReport {
   const { operation } = report.result;
   if (operation !== null && operation !== 'CREATE') return report;
   const findings = report.findings.map((finding): Finding => {
     const fault = findCreationFault(finding);
     if (fault === undefined) return finding;
     const { hint, command } = finding;
-    const scope = `This concerns only the first creation. ${EXPLANATIONS[fault]} To check an existing stack, add --base with its deployed version.`;
+    const scope = `This concerns only the first creation. ${EXPLANATIONS[fault]}${offersBase ? ' To check an existing stack, add --base with its deployed version.' : ''}`;
     // A command stays on the last line of its hint.
     const parts = command === undefined ? [hint, scope] : [scope, hint];
     return { ...finding, firstCreationOnly: true, hint: parts.filter(Boolean).join(' ') };

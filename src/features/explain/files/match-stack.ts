@@ -5,6 +5,7 @@ import {
   type ObservedService,
   type Paste,
   readStringField,
+  STACK_TYPE,
   type StackEvidence,
 } from '../../../analysis/evidence/index.ts';
 import {
@@ -39,6 +40,12 @@ interface DeclaredResource extends NamedResource {
   readonly serviceName?: JsonValue | undefined;
 }
 
+interface Declarations {
+  readonly declared: readonly DeclaredResource[];
+  /** Set if only a deployment shows which template a nested stack has. */
+  readonly isPartial?: boolean;
+}
+
 export function collectClues(
   { stackName }: Pick<StackEvidence, 'stackName'>,
   operation: ObservedOperation | undefined,
@@ -52,9 +59,11 @@ export function collectClues(
       status: readStringField(event, 'ResourceStatus'),
     }))
     .concat(
-      names?.failedResource
-        ? { logicalId: names.failedResource, type: '', status: 'CREATE_FAILED' }
-        : [],
+      (names?.failedResources ?? []).map((logicalId) => ({
+        logicalId,
+        type: '',
+        status: 'CREATE_FAILED',
+      })),
     )
     .filter(
       ({ logicalId, status }) =>
@@ -84,7 +93,7 @@ export function findMismatch(
   clues: StackClues,
   isChosen: boolean,
 ): string | undefined {
-  const declared = listDeclared(target);
+  const { declared, isPartial } = listDeclared(target);
   const missing = clues.resources.filter(
     ({ logicalId, type }) =>
       !logicalId.includes('CDKMetadata') &&
@@ -94,10 +103,12 @@ export function findMismatch(
   const absent =
     missing.find(({ logicalId }) => clues.unfinished.includes(logicalId)) ??
     (missing.length * 2 > clues.resources.length ? missing[0] : undefined);
-  if (absent) return `it has no ${absent.type || 'resource'} named ${absent.logicalId}`;
+  if (absent && !isPartial)
+    return `it has no ${absent.type || 'resource'} named ${absent.logicalId}`;
   if (isChosen || target.stackName === clues.stackName) return undefined;
   if (hasOtherName(target, clues.stackName))
     return `its stack is ${target.stackName}, not ${clues.stackName}`;
+  if (isPartial) return undefined;
   const services = declared.filter(({ type }) => isContainerServiceType(type));
   const [name] = clues.serviceNames;
   if (name && !services.some((one) => clues.serviceNames.some((other) => canBeNamed(one, other))))
@@ -152,7 +163,7 @@ function canBeNamed({ logicalId, serviceName }: DeclaredResource, name: string):
 }
 
 /** Includes nested stacks and generated resources, and those whose condition can be true on AWS. */
-function listDeclared(target: StackTarget): readonly DeclaredResource[] {
+function listDeclared(target: StackTarget): Declarations {
   const listWritten = ({ template }: StackTarget): DeclaredResource[] =>
     Object.entries(toObject(template.body['Resources'])).map(([logicalId, resource]) => ({
       logicalId,
@@ -160,21 +171,24 @@ function listDeclared(target: StackTarget): readonly DeclaredResource[] {
       serviceName: getMember(getMember(resource, 'Properties'), 'ServiceName'),
     }));
   if (!/Transform|AWS::CloudFormation::Stack/.test(target.template.text))
-    return listWritten(target);
+    return { declared: listWritten(target) };
   try {
     const context = prepareDryRun(target, undefined);
-    return listPlannedTree(context, planTarget(context, target), createPendingOutputs()).flatMap(
-      (stack) => [
-        ...listWritten(stack.target),
-        ...Object.values(stack.compiled.model.resources).map((one) => ({
-          ...one,
-          serviceName: one.properties['ServiceName'],
-        })),
-      ],
-    );
+    const tree = listPlannedTree(context, planTarget(context, target), createPendingOutputs());
+    const nested = tree
+      .flatMap(({ compiled }) => Object.values(compiled.model.resources))
+      .filter(({ type }) => type === STACK_TYPE);
+    const declared = tree.flatMap((stack) => [
+      ...listWritten(stack.target),
+      ...Object.values(stack.compiled.model.resources).map((one) => ({
+        ...one,
+        serviceName: one.properties['ServiceName'],
+      })),
+    ]);
+    return { declared, isPartial: nested.length >= tree.length };
   } catch (error) {
     // The check reports why the template is rejected.
-    if (error instanceof UserError) return listWritten(target);
+    if (error instanceof UserError) return { declared: listWritten(target) };
     throw error;
   }
 }

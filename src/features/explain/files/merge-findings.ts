@@ -15,20 +15,20 @@ import {
   statesCause,
 } from './rank-findings.ts';
 import type { CheckedFiles } from './select-stack.ts';
-import { isTaskFault, toSymptomCode } from './symptoms.ts';
+import { compareRejection, isTaskFault, toSymptomCode } from './symptoms.ts';
 
 export interface ObservedTree {
   /** The stack whose template was checked, and then its nested stacks. */
   readonly stacks: readonly StackResult[];
   readonly findings: readonly Finding[];
-  /** The resource that the text names outside any event. */
-  readonly failedResource: string | undefined;
+  /** The resources that the text names outside any event. */
+  readonly failedResources: readonly string[];
 }
 
 /** Ranks each error and warning of the checked stack, and moves it to the matching stack on AWS. */
 export function rankCheckedFiles(
   { stack: { target }, result }: CheckedFiles,
-  { stacks, findings, failedResource }: ObservedTree,
+  { stacks, findings, failedResources }: ObservedTree,
 ): readonly RankedFinding[] {
   const roots = result.stacks.filter(({ parent }) => parent === null);
   const root = roots.find((one) => (one.deployedName ?? one.stackName) === target.stackName);
@@ -49,7 +49,7 @@ export function rankCheckedFiles(
       rest.length === 0 ||
       id === rest[0] ||
       !root?.resources.some(({ logicalId }) => logicalId === id);
-    const failures = (isFailing ? listFailures(holder, findings, failedResource) : []).filter(
+    const failures = (isFailing ? listFailures(holder, findings, failedResources) : []).filter(
       ({ logicalId }) => canHoldFault(logicalId),
     );
     const message = getFaults(finding)[0]?.message ?? '';
@@ -99,12 +99,7 @@ export function mergeFindings(
       (support === 'consistent' && !isErrorFinding(fault) && isSettled(one))
     )
       return [];
-    const isExplained = (other: Finding): boolean =>
-      other === twin ||
-      (support === 'confirmed'
-        ? !other.facts?.isNamed &&
-          (toSymptomCode(other) === toSymptomCode(fault) || !isTaskFault(other))
-        : isErrorFinding(fault) && !isTaskFault(other) && !statesCause(other));
+    const isExplained = (other: Finding): boolean => other === twin || replacesSymptom(one, other);
     const symptoms =
       failure?.observed.filter((other) => other.code !== 'STACK-WAITS' && isExplained(other)) ?? [];
     for (const symptom of symptoms) replaced.add(symptom);
@@ -118,6 +113,17 @@ export function mergeFindings(
     ...added.filter((one) => !isErrorFinding(one)),
   ];
   return added.length === 0 ? kept : all.toSorted((a, b) => rank(a) - rank(b));
+}
+
+function replacesSymptom({ fault, support }: RankedFinding, symptom: Finding): boolean {
+  const isSilent =
+    !statesCause(symptom) && (!isTaskFault(symptom) || symptom.facts?.gap !== undefined);
+  if (support !== 'confirmed') return isErrorFinding(fault) && isSilent;
+  if (symptom.facts?.isNamed) return false;
+  if (isTaskFault(fault)) return isSilent || toSymptomCode(symptom) === toSymptomCode(fault);
+  // One validation can report several faults.
+  const messages = [symptom.title, ...symptom.evidence.map(({ text }) => text)];
+  return isSilent || messages.some((text) => compareRejection(fault, text) === 'confirmed');
 }
 
 /** The events and task counts of the simulation did not happen on AWS, so they are removed. */

@@ -48,6 +48,12 @@ export interface RankedFinding {
 }
 
 const SUPPORTS: readonly Support[] = ['confirmed', 'consistent'];
+/** CloudFormation names a service `<stack>-<logical ID>-<random characters>`. */
+const GENERATED_NAME =
+  /(?:^|service\/(?:[\w-]+\/)?)[\w-]+-([A-Za-z\d]+)-(?![\da-z]+\b)[A-Za-z\d]{12,13}(?![\w/-])/;
+/** The resource or the stack waited in vain. */
+const UNANSWERED =
+  /resource signal|FAILURE signal|did not receive a response|did not stabilize|Exceeded attempts/i;
 const CANCELED = /^Resource \w+ cancell?ed/i;
 /** These reasons say where to look, and not what is wrong. */
 const REFERRAL =
@@ -57,11 +63,11 @@ const NOT_STABLE =
 /** The faults that keep a resource other than a service in progress. */
 const WAITS: readonly Finding['code'][] = ['STACK-WAITS', 'CERTIFICATE-WAITS', 'RESOURCE-FAILED'];
 
-/** @param named - The resource that the text names outside any event */
+/** @param named - The resources that the text names outside any event */
 export function listFailures(
   stack: StackResult,
   findings: readonly Finding[],
-  named?: string,
+  named: readonly string[] = [],
 ): readonly Failure[] {
   const { events, services, stackName } = stack;
   const own = findings.filter((one) => one.stackName === stackName && !one.facts?.isDuringRollback);
@@ -80,7 +86,7 @@ export function listFailures(
     ...awaited,
     ...errors.flatMap(listFailedResources),
   ]);
-  return (ids.size > 0 ? [...ids] : [named]).map((id): Failure => {
+  return (ids.size > 0 ? [...ids] : [undefined]).flatMap((id): readonly Failure[] => {
     const event = failed.find(({ logicalId }) => logicalId === id);
     const service = services.find(({ logicalId }) => logicalId === id || ids.size === 0);
     const observed = errors.filter(
@@ -95,8 +101,10 @@ export function listFailures(
     const hasRun =
       service?.tasks.some(({ startedAt }) => startedAt) ||
       messages.some((text) => parseEventKind(text) === 'registered-targets');
-    return {
-      logicalId: id !== undefined && isStatedId(id) ? id : named,
+    const known =
+      id !== undefined && isStatedId(id) ? id : GENERATED_NAME.exec(`${id} ${stated}`)?.[1];
+    return (known || named.length === 0 ? [known] : named).map((logicalId) => ({
+      logicalId,
       type: stack.resources.find(({ logicalId }) => logicalId === id)?.type ?? '',
       reason: REFERRAL.test(stated) ? '' : stated,
       isAccepted:
@@ -110,7 +118,7 @@ export function listFailures(
         .filter((text) => parseEventKind(text) === 'unhealthy-target')
         .slice(-1),
       observed,
-    };
+    }));
   });
 }
 
@@ -148,11 +156,9 @@ function rateSupport(fault: Finding, path: readonly string[], failure: Failure):
     const isOwn =
       logicalId === undefined ||
       [fault.logicalId ?? '', ...path].some((one) => isSameId(one, logicalId));
-    if (failure.isAccepted)
-      return isOwn &&
-        (isGeneral || /signal/i.test(reason)) &&
-        WAITS.includes(fault.code) &&
-        !canRunTasks(type)
+    const isWaiting = failure.isAccepted || UNANSWERED.test(reason);
+    if (isWaiting)
+      return isOwn && WAITS.includes(fault.code) && !isService(failure)
         ? 'consistent'
         : 'contradicted';
     return isOwn && isErrorFinding(fault) ? (isGeneral ? 'consistent' : support) : 'contradicted';
@@ -168,6 +174,12 @@ function rateSupport(fault: Finding, path: readonly string[], failure: Failure):
       : 'contradicted';
   const all = symptoms.map((one) => compareSymptoms(fault, one, failure.healthEvents));
   return SUPPORTS.find((one) => all.includes(one)) ?? 'contradicted';
+}
+
+function isService({ type, reason, observed }: Failure): boolean {
+  return type === ''
+    ? NOT_STABLE.test(reason) || observed.some(isTaskFault)
+    : isContainerServiceType(type);
 }
 
 export function canRunTasks(type: string): boolean {
@@ -200,6 +212,8 @@ export function statesCause(finding: Finding): boolean {
   const reason = cause?.reason ?? finding.title;
   return (
     !REFERRAL.test(reason) &&
+    !UNANSWERED.test(reason) &&
+    cause?.limit === undefined &&
     !(facts?.isUnknownMessage && (SYMPTOM.test(reason) || CUT_SHORT.test(reason)))
   );
 }

@@ -95,9 +95,10 @@ export async function openFiles(
   if (!own) return opened;
   const deployed = keepDeclared({ ...evidence.parameters, ...parameterOverrides }, own);
   const parameters = { ...own.parameters, ...deployed, ...named?.parameters };
+  const adopted = stackName || named ? evidence : { ...evidence, stackName: own.stackName };
   const target = {
     ...(named ?? own),
-    stackName: evidence.stackName,
+    stackName: adopted.stackName,
     place: analysis.place,
     parameters,
   };
@@ -105,7 +106,7 @@ export async function openFiles(
     const dryRun = await performDryRun(target, analysis.scenario);
     return {
       ...opened,
-      root: { evidence, options: { ...options, template: target.template.file }, dryRun },
+      root: { evidence: adopted, options: { ...options, template: target.template.file }, dryRun },
     };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
@@ -132,13 +133,13 @@ export async function checkFiles(
   { selection, request, root }: OpenedFiles,
   runs: TreeExplanation['runs'],
   { stacks, findings }: Pick<DocumentParts, 'stacks' | 'findings'>,
-  failedResource: string | undefined,
+  failedResources: readonly string[],
 ): Promise<FileFindings> {
   const checks: CheckedFiles[] = [];
   const ranked: RankedFinding[] = [];
   const rank = (checked: CheckedFiles, own: readonly StackResult[]): readonly RankedFinding[] => {
     checks.push(checked);
-    return rankCheckedFiles(checked, { stacks: own, findings, failedResource });
+    return rankCheckedFiles(checked, { stacks: own, findings, failedResources });
   };
   if (selection.kind === 'selected') {
     const { stack } = selection;

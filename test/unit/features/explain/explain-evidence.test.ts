@@ -420,7 +420,7 @@ test('a single response is enough evidence, and the missing ones are named', asy
   const byEvents = await explainResponses(t, TEMPLATE, { stackEvents });
   assert.equal(byEvents.verdict, 'undetermined');
   assert.equal(byEvents.diagnosis[0]?.hint, undefined, 'it may still stabilize');
-  assert.match(byEvents.assumptions[0] ?? '', /--service-name press-Printer-x9Zt --desired-status/);
+  assert.match(byEvents.investigation?.next?.command ?? '', /explain press --from-aws/);
   const byService = await explainResponses(t, TEMPLATE, { services });
   assert.equal(byService.verdict, 'would-hang');
 });

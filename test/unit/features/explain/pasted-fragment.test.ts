@@ -30,7 +30,10 @@ const FRAGMENTS = [
 for (const [message, verdict, commands] of FRAGMENTS) {
   test(`the report shows only what is stated by: ${message.slice(0, 60)}`, async () => {
     const { text } = await explain(message);
-    assert.equal(text.split('\n')[0], `${verdict}  (from pasted text)`);
+    assert.equal(
+      text.split('\n')[0],
+      `${verdict}  (from pasted text)${commands === 0 ? '  cause found' : ''}`,
+    );
     assert.equal(text.split(message.slice(0, 35)).length - 1, 1, text);
     assert.doesNotMatch(text, UNSTATED);
     assert.equal(text.split('\n').filter((line) => /\baws ecs/.test(line)).length, commands, text);
