@@ -6,7 +6,9 @@ const VALUE_GAP = '\ue001';
 export const TEXT_GAP = '\ue002';
 export const GAPS = /([\ue000-\ue002]+)/;
 
-const TOKEN = /\\.|\[(?:\\.|[^\]])*\]|\((?:\?(?:<?[=!]|<\w+>|:))?|(?:[?*+]|\{[\d,]+\})\??|./g;
+/** A run of plain characters is one token, except for a last one that has a quantifier. */
+const TOKEN =
+  /[\w ,:;'"=-]+(?![?*+{])|\\.|\[(?:\\.|[^\]])*\]|\((?:\?(?:<?[=!]|<\w+>|:))?|(?:[?*+]|\{[\d,]+\})\??|./g;
 const QUANTIFIER = /^(?:[?*+]|\{\d)/;
 
 /** Lists the texts that a pattern or a message template matches, with a gap for each variable part. */
@@ -34,5 +36,5 @@ function readAtom(token: string, next: string): string[] {
   if (token === '\\s') return [' '];
   if (/^\[[^\\^]{2}\]$/.test(token) && !/^[*+{]/.test(next)) return [...token.slice(1, -1)];
   if (/^[.[]|^\\[a-zA-Z]/.test(token)) return [new RegExp(token).test(' ') ? TEXT_GAP : NAME_GAP];
-  return [token.slice(-1)];
+  return [token.replace(/^\\/, '')];
 }
