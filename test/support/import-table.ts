@@ -24,6 +24,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   chalk: ['render'],
   'jsonc-parser': ['template'],
   diff: ['template'],
+  '@balena': ['images'],
   'dockerfile-ast': ['images'],
   '@kubernetes': ['kubernetes'],
   dockerode: ['docker'],

@@ -1,5 +1,7 @@
 /** Where an input value comes from. */
 export interface Origin {
+  /** Set for a Dockerfile that no file ties to the image, if nothing else can produce that image. */
+  readonly inferred?: true;
   /**
    * - `given`: an option, a file or a setting that the user named, or a deployed stack.
    * - `default`: the template's default.

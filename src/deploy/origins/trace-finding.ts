@@ -266,7 +266,13 @@ function findDockerfile(
   const [match, source] = [profiles?.[key]?.match, projectBuilds?.[key]?.name];
   if (match === undefined || source === undefined) return [];
   const kind = ({ configured: 'given', stated: 'discovered', guessed: 'assumed' } as const)[match];
-  const origin: Origin = { kind, input: 'dockerfile', name, source };
+  const origin: Origin = {
+    kind,
+    input: 'dockerfile',
+    name,
+    source,
+    ...(profiles?.[key]?.isInferred && { inferred: true }),
+  };
   return [{ stackName, input: toInputKey(origin), origin }];
 }
 

@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { formatActorAssumption } from '../../aws/actors/index.ts';
 import { listAvailabilityZones } from '../../aws/ec2/index.ts';
 import { getParameter, isAssumedParameter } from '../../aws/ssm/index.ts';
@@ -21,13 +20,14 @@ import {
 } from '../../cloudformation/schemas/index.ts';
 import {
   createPendingToken,
+  expandStack,
   type StackOutputReference,
   type TemplateLookups,
 } from '../../input/language/index.ts';
 import { findDeployedActor, listAllStacks, type World } from '../../runtime/world/index.ts';
 import { EXPORT_PREFIX } from '../seeding/cross-region-references.ts';
+import { getTargetSources } from '../targets/expand-target.ts';
 import { readIncludedFile, type TemplateFiles } from '../targets/included-files.ts';
-import { readNestedCandidates } from '../targets/nested-template.ts';
 import {
   createPendingOutputs,
   getPendingOutputs,
@@ -158,8 +158,7 @@ export function createLookups(
       ];
     },
     includedFile: (location) => readIncludedFile(location, files),
-    listNestedTemplates: (url, parent, isOwn) =>
-      readNestedCandidates(url, parent, isOwn ? files : { ...files, folder: dirname(parent) }),
+    expand: (template, values) => expandStack(template, values, getTargetSources(files)),
   };
 }
 

@@ -1,6 +1,5 @@
 // Reads what a stack and its nested stacks need, provide and claim, without compiling them.
 
-import { dirname } from 'node:path';
 import {
   getAtPath,
   getMember,
@@ -12,13 +11,11 @@ import {
   toEnvironmentKey,
   toObject,
   UNKNOWN_PART,
-  UserError,
 } from '../../base/common/index.ts';
 import { NESTED_STACK } from '../../cloudformation/resources/index.ts';
-import { createPartialEvaluator, parseIntrinsic } from '../../input/language/index.ts';
+import { type ExpandedStack, parseIntrinsic, viewStack } from '../../input/language/index.ts';
 import type { Template } from '../../input/template/index.ts';
-import { readNestedCandidates } from '../targets/nested-template.ts';
-import { parseNestedTemplate } from '../targets/parse-nested.ts';
+import { expandTarget } from '../targets/expand-target.ts';
 import { getDeclarations, getDefault } from '../workspace/stored-parameters.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import type { LinkedTarget } from './parameter-sources.ts';
@@ -75,7 +72,7 @@ export function readFootprint(stack: LinkedTarget, lookUp: LookUp): Footprint {
     ],
   );
   const values = { ...parameters, ...Object.fromEntries(passed) };
-  for (const [name, text] of readTemplate(reading, [template], stackName, values))
+  for (const [name, text] of readTemplate(reading, expandTarget(stack), stackName, values))
     provide(reading, 'output', `${stackName}.${name}`, text);
   if (versions.size >= KEPT_MAX) versions.clear();
   if (footprint.nested.length === 0 && !footprint.isIncomplete)
@@ -112,24 +109,20 @@ function need(reading: Reading, kind: string, name: string): string {
   return facts.includes(name) ? toUnknown(facts) : PLACEHOLDER;
 }
 
-/**
- * @param templates - The template to read, followed by those that enclose it
- * @returns the outputs
- */
+/** @returns the outputs */
 function readTemplate(
   reading: Reading,
-  templates: readonly [Template, ...Template[]],
+  expanded: ExpandedStack,
   path: string,
   values: JsonObject,
 ): ReadonlyMap<string, string> {
   const { stack, footprint } = reading;
-  const [template] = templates;
+  const { template } = expanded;
   const { body } = template;
-  const resources = toObject(body['Resources']);
   const children = new Map<string, ReadonlyMap<string, string>>();
   const { region, accountId } = stack.place;
   const pseudo = new Map([
-    ['AWS::StackName', templates.length === 1 ? path : toToken(path)],
+    ['AWS::StackName', path === stack.stackName ? path : toToken(path)],
     ['AWS::StackId', toToken(path)],
     ['AWS::Region', region],
     ['AWS::AccountId', accountId],
@@ -137,15 +130,18 @@ function readTemplate(
     ['AWS::URLSuffix', 'amazonaws.com'],
     ['AWS::NoValue', ''],
   ]);
-  const { evaluate, selectBranch, testCondition } = createPartialEvaluator(body, {
-    resolve: (name) => ({ text: pseudo.get(name) ?? resolve(name), sources: [] }),
-    resolveImport: (name) => ({ text: need(reading, 'export', name), sources: [] }),
-    toDecidingText: hideTokens,
-  });
+  const { evaluate, selectBranch, findResource, listResources, listOutputs } = viewStack(
+    expanded,
+    () => ({
+      resolve: (name) => ({ text: pseudo.get(name) ?? resolve(name), sources: [] }),
+      resolveImport: (name) => ({ text: need(reading, 'export', name), sources: [] }),
+      toDecidingText: hideTokens,
+    }),
+  );
 
   function resolve(name: string): string {
     const [id = '', ...attribute] = name.split('.');
-    const { Type, Properties } = toObject(getOwnMember(resources, id));
+    const { Type, Properties } = findResource(id)?.declaration ?? {};
     if (Type === undefined) return readParameter(reading, template, name, values);
     if (Type === NESTED_STACK) return readChild(id).get(attribute[1] ?? '') ?? UNKNOWN_PART;
     const keys = attribute.length > 0 ? attribute : getRegistry().facts(String(Type))?.ref;
@@ -191,24 +187,24 @@ function readTemplate(
   function readChild(id: string): ReadonlyMap<string, string> {
     if (!children.has(id)) {
       children.set(id, new Map()); // Ends a circular reference.
-      const { TemplateURL, Parameters } = toObject(getMember(resources[id], 'Properties'));
-      const child = openChild(hideTokens(evaluate(TemplateURL).text), template, stack);
-      if (child && templates.every(({ file }) => file !== child.file)) {
-        footprint.nested.push(child);
-        const given = convertObject(Parameters);
-        children.set(id, readTemplate(reading, [child, ...templates], `${path}.${id}`, given));
+      const child = expanded.findChild(id);
+      if (child) {
+        footprint.nested.push(child.written);
+        const given = convertObject(findResource(id)?.properties['Parameters']);
+        children.set(id, readTemplate(reading, child, `${path}.${id}`, given));
       } else footprint.isIncomplete = true;
     }
     return children.get(id) ?? new Map();
   }
 
   footprint.isIncomplete ||=
-    'Transform' in body || /(Fn::|!)(Transform|GetStackOutput)/.test(template.text);
-  const own = Object.keys(resources).map((id) => toToken(`${path}.${id}`));
+    'Transform' in expanded.written.body ||
+    /(Fn::|!)(Transform|GetStackOutput)/.test(template.text);
+  const own = listResources('all').map(({ logicalId: id }) => toToken(`${path}.${id}`));
   footprint.effects.push({ subjects: [], claims: [], mentions: own });
-  for (const [id, resource] of Object.entries(resources)) {
-    const { Type, Condition, Properties } = toObject(resource);
-    if (testCondition(Condition) === false || Type === 'AWS::CDK::Metadata') continue;
+  for (const { logicalId: id, declaration } of listResources()) {
+    const { Type, Properties } = declaration;
+    if (Type === 'AWS::CDK::Metadata') continue;
     const facts = getRegistry().facts(String(Type));
     if (Type === NESTED_STACK) readChild(id);
     else if (!facts || UNREADABLE.test(String(Type))) footprint.isIncomplete = true;
@@ -223,9 +219,8 @@ function readTemplate(
   // CloudFormation resolves an SSM parameter even if nothing refers to it.
   for (const name of Object.keys(getDeclarations({ template }))) evaluate({ Ref: name });
   const outputs = new Map<string, string>();
-  for (const [name, output] of Object.entries(toObject(body['Outputs']))) {
-    const { Value = null, Export, Condition } = toObject(output);
-    if (testCondition(Condition) === false) continue;
+  for (const { logicalId: name, declaration } of listOutputs()) {
+    const { Value = null, Export } = declaration;
     const text = toText(Value);
     outputs.set(name, text);
     if (Export) provide(reading, 'export', toText(getMember(Export, 'Name') ?? null), text);
@@ -249,19 +244,4 @@ function readParameter(
     return String(Type).startsWith('AWS::SSM::') ? need(reading, 'parameter', text) : text;
   const isFree = fallback === undefined && AllowedValues === undefined && Type !== 'Number';
   return isFree ? PLACEHOLDER : toUnknown(PLACEHOLDER, ...toArray(AllowedValues).map(String));
-}
-
-/** Returns undefined unless the URL can mean only one readable file. */
-export function openChild(
-  url: string,
-  { file }: Template,
-  { files }: LinkedTarget,
-): Template | undefined {
-  try {
-    const [only, other] = readNestedCandidates(url, file, { ...files, folder: dirname(file) });
-    return only && !other ? parseNestedTemplate(only.text, only.file) : undefined;
-  } catch (error) {
-    if (error instanceof UserError) return undefined; // The deployment reports the error.
-    throw error;
-  }
 }

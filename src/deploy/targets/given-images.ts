@@ -7,6 +7,7 @@ import type { ProjectFiles } from '../../input/discovery/index.ts';
 import { fitsPattern, UNKNOWN } from '../../input/images/index.ts';
 import { isImageToken } from '../../input/language/index.ts';
 import type { DeployRequest } from '../requests/index.ts';
+import { getTargetSources } from './expand-target.ts';
 import { createContextReader } from './image-profiles.ts';
 import type { GivenImage, StackTarget, UnusedImages } from './targets.ts';
 
@@ -108,7 +109,12 @@ export async function addGivenImages<Stack extends StackTarget>(
 export function toImageStack(stack: StackTarget) {
   const { stackName: name, parameters, place, files } = stack;
   const pseudo = { 'AWS::AccountId': place.accountId, 'AWS::Region': place.region };
-  return { ...stack, name, parameters: { ...parameters, ...pseudo }, assets: files.assets };
+  return {
+    ...stack,
+    name,
+    parameters: { ...parameters, ...pseudo },
+    sources: getTargetSources(files),
+  };
 }
 
 export function listKnownTemplates(stacks: readonly StackTarget[]): ProjectFiles {

@@ -5,7 +5,11 @@ import { existsSync, join } from '../../base/host/index.ts';
 import { listKnownTemplates, toImageStack } from '../../deploy/targets/given-images.ts';
 import type { ProjectInputs } from '../../deploy/targets/open-app.ts';
 import { isFolder, type StackTarget, type Targets } from '../../deploy/targets/targets.ts';
-import { classifyImage, listStackContainers } from '../../input/discovery/own-images.ts';
+import {
+  classifyImage,
+  listStackContainers,
+  mayBeBuilt,
+} from '../../input/discovery/own-images.ts';
 import { findContainerKey } from '../../input/images/index.ts';
 import {
   findSearchArea,
@@ -84,8 +88,8 @@ function listUnknownContainers(
     const { containers, isComplete } = listStackContainers(files, toImageStack(stack));
     const kinds = containers
       .filter(({ name, image }) => findContainerKey(stack.profiles, name, image.text) === undefined)
-      .map(classifyImage)
-      .filter((kind) => kind === 'private' || kind === 'public');
+      .filter(mayBeBuilt)
+      .map(classifyImage);
     // A nested template that was not read can have any image.
     const nested = isComplete ? [] : [{ isPrivate: false }];
     return [...kinds.map((kind) => ({ isPrivate: kind === 'private' })), ...nested];

@@ -11,10 +11,10 @@ import {
 } from './environments/select.ts';
 import { findSurvey, type NamedSurvey, surveyEnvironments } from './environments/survey.ts';
 import { findApps } from './find-apps.ts';
-import { createNestedOpener } from './links/nested.ts';
 import { type LinkedStacks, linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
 import type { StackSettings } from './parameter-values.ts';
+import { getProjectSources } from './project-sources.ts';
 import { recoverExports } from './recover-exports.ts';
 import type { RootTemplate } from './root-templates.ts';
 import { measureNameRoom } from './stack-name-room.ts';
@@ -143,13 +143,13 @@ function* createStacks(
       stackName: stackName ?? (isFree(aliases[index]) ? aliases[index] : undefined),
     })),
   );
-  const openNested = createNestedOpener(files);
+  const templateSources = getProjectSources(files);
   const names = fitStackNames(
     unfitted,
     roots.map(({ template, values, fields, stackName }, index) =>
       unfitted[index] === stackName
         ? Number.POSITIVE_INFINITY
-        : measureNameRoom(template, values, fields.region, openNested),
+        : measureNameRoom(template, values, fields.region, templateSources),
     ),
   );
   const entries = roots.flatMap(

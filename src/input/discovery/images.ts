@@ -13,7 +13,7 @@ import {
 import { inferContext, isDeployable, isDockerfile } from './images/dockerfiles.ts';
 import { hideInventedNames, revealInventedNames } from './images/invented-names.ts';
 import { type Candidate, findCandidate, type ImageMatch, matchImage } from './images/match.ts';
-import { classifyImage, isKnown, splitImageName } from './images/names.ts';
+import { isKnown, mayBeBuilt, splitImageName } from './images/names.ts';
 import type { ProjectChoice, ProjectFiles, ProjectImage } from './model.ts';
 
 export interface FoundImages {
@@ -70,7 +70,7 @@ function matchContainers(
   const containers = marked.flatMap((one) =>
     one.containers.map((item) => mapNames(item, hideInventedNames)),
   );
-  const isOwn = containers.map(classifyImage).some((kind) => /private|public/.test(kind));
+  const isOwn = containers.some(mayBeBuilt);
   const builds = isOwn ? listDescribedBuilds(files, new Set(dockerfiles)) : [];
   const evidence = { files, dockerfiles, builds, containers };
   const found = containers.map((item) => matchImage(item, evidence));
@@ -93,6 +93,7 @@ function matchContainers(
         stack: stack.name,
         ...describeBuild(files, candidate),
         match: match.isCertain ? 'stated' : 'guessed',
+        ...(match.isInferred && { isInferred: true }),
         ...(listRivals(container, deployed, matches).some((one) => selects(key, one)) && {
           needsStack: true,
         }),

@@ -58,9 +58,8 @@ export { isSidecarName } from './images/names.ts';
 export { hasRepository, matchImageNames, mayReplaceOthers } from './images/option-names.ts';
 export { findImagePusher } from './images/pushes.ts';
 export { listStandInImages } from './images/stand-ins.ts';
-export { createTextEvaluator } from './images/template-text.ts';
+export { listFrameValues, toTextOptions } from './images/template-text.ts';
 export { describeDockerfileBuild, findImages, listDeployableDockerfiles } from './images.ts';
-export { createNestedOpener } from './links/nested.ts';
 export type * from './model.ts';
 export {
   findBaseApp,
@@ -77,6 +76,7 @@ export {
   splitWords,
 } from './path-words.ts';
 export { findProjectDirectory } from './project-directory.ts';
+export { getProjectSources } from './project-sources.ts';
 export { mapReportedNames } from './reported-stacks.ts';
 export { findReadableSecretPrefix, listSecretParameters } from './secret-parameters.ts';
 export { listSourcedValues } from './sourced-values.ts';

@@ -4,7 +4,6 @@ import { assertDefined, type Origin } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
 import { linkNames } from './links/names.ts';
-import { createNestedOpener } from './links/nested.ts';
 import { linkOutputs, type OutputLink } from './links/outputs.ts';
 import { type Bindings, listVariables } from './links/patterns.ts';
 import { findCopies, takesPrecedence } from './links/precedence.ts';
@@ -26,6 +25,7 @@ import type {
   ProjectFiles,
   ProjectStack,
 } from './model.ts';
+import { getProjectSources } from './project-sources.ts';
 
 export interface LinkedStacks {
   readonly stacks: ProjectStack[];
@@ -49,7 +49,7 @@ export function* linkStacks(
   const pseudoParameters = new Map(
     PSEUDO_PARAMETERS.map((name) => [name, addVariable(variables, { kind: 'fixed' })]),
   );
-  const context = { variables, pseudoParameters, openNested: createNestedOpener(files) };
+  const context = { variables, pseudoParameters, sources: getProjectSources(files) };
   const all = (yield* mapInSteps(parsed, (stack) => readInterface(stack, context))).sort(
     compareCommands,
   );

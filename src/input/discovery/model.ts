@@ -225,6 +225,8 @@ export interface ProjectImage {
   readonly unknownArgs?: readonly string[];
   /** Set by discovery: whether the project's files establish that this build produces the image. */
   readonly match?: 'stated' | 'guessed';
+  /** Set if no file states the match, but nothing else can produce the image. */
+  readonly isInferred?: true;
   /** Set by discovery if `image` would select another image in another stack. */
   readonly needsStack?: true;
 }

@@ -2,5 +2,5 @@
 
 export { listStackContainers } from './images/containers.ts';
 export { isDockerfile } from './images/dockerfiles.ts';
-export { classifyImage } from './images/names.ts';
+export { classifyImage, mayBeBuilt } from './images/names.ts';
 export { findProjectDirectory } from './project-directory.ts';

@@ -1,9 +1,8 @@
 // Measures how long a stack name can be before a resource name that contains it is too long.
 
 import { getAtPath, toObject, UNKNOWN_PART } from '../../base/common/index.ts';
-import { createPartialEvaluator } from '../language/index.ts';
+import { expandStack, type TemplateSources, viewStack, walkStack } from '../language/index.ts';
 import type { Template } from '../template/index.ts';
-import type { InterfaceContext } from './links/stack-interface.ts';
 
 type Values = { readonly [name: string]: string };
 
@@ -28,45 +27,46 @@ const LIMITS: ReadonlyMap<unknown, readonly [property: string, length: number]> 
 ]);
 /** Stands for the stack name. A condition that compares it is unknown. */
 const MARK = `${UNKNOWN_PART}\0`;
-const DEPTH_MAX = 3;
 
 /** An unknown value counts as one character. A resource name that no stack name fits is ignored. */
 export function measureNameRoom(
   root: Template | undefined,
   parameters: Values,
   region: string | undefined,
-  openNested: InterfaceContext['openNested'],
+  sources: TemplateSources,
 ): number {
   const place = {
     'AWS::AccountId': UNKNOWN_PART.repeat(12),
     'AWS::Region': region ?? UNKNOWN_PART.repeat('us-east-1'.length),
   };
-  const measure = (template: Template, given: Values, name: string, depth: number): number[] => {
-    const { body } = template;
-    const values = new Map(Object.entries({ ...given, ...place, 'AWS::StackName': name }));
-    const { evaluate, testCondition } = createPartialEvaluator(body, {
-      resolve(key, evaluator) {
-        const { Default: fallback, Type: type } = toObject(getAtPath(body, ['Parameters', key]));
-        const isStored = String(type).startsWith('AWS::SSM::');
-        return evaluator.evaluate(isStored ? null : (values.get(key) ?? fallback));
-      },
-      fromLiteral: (text) => (text.includes('{{resolve:') ? UNKNOWN_PART : text),
-      mergeBranches: (a, b) => [a, b].find((text) => text.includes(MARK)) ?? UNKNOWN_PART,
-    });
-    return Object.entries(toObject(body['Resources'])).flatMap(([id, resource]) => {
-      const { Type: type, Condition: condition, Properties: properties } = toObject(resource);
-      if (testCondition(condition) === false) return [];
-      const child = depth < DEPTH_MAX && openNested(template, resource);
-      if (child) {
-        const passed = Object.entries(toObject(toObject(properties)['Parameters']));
-        const texts = Object.fromEntries(passed.map(([key, one]) => [key, evaluate(one).text]));
-        return measure(child, texts, `${name}-${id}-${UNKNOWN_PART.repeat(12)}`, depth + 1);
-      }
-      const [property = '', length = 0] = LIMITS.get(type) ?? [];
-      const parts = evaluate(toObject(properties)[property]).text.split(MARK);
+  if (root === undefined) return Number.POSITIVE_INFINITY;
+  const view = viewStack(
+    expandStack(root, parameters, sources),
+    ({ template, parent, path, getPassed }) => {
+      const name = [MARK, ...path.map((id) => `${id}-${UNKNOWN_PART.repeat(12)}`)].join('-');
+      const values = new Map(
+        Object.entries({ ...(!parent && parameters), ...place, 'AWS::StackName': name }),
+      );
+      return {
+        resolve(key, { evaluate }) {
+          const { Default: fallback, Type: type } = toObject(
+            getAtPath(template.body, ['Parameters', key]),
+          );
+          const isStored = String(type).startsWith('AWS::SSM::');
+          return evaluate(isStored ? null : (getPassed(key)?.text ?? values.get(key) ?? fallback));
+        },
+        fromLiteral: (text) => (text.includes('{{resolve:') ? UNKNOWN_PART : text),
+        mergeBranches: (a, b) => [a, b].find((text) => text.includes(MARK)) ?? UNKNOWN_PART,
+      };
+    },
+  );
+  const rooms = walkStack(view).flatMap(({ listResources, evaluate }) =>
+    listResources().flatMap((resource) => {
+      const [property, length = 0] = LIMITS.get(resource.type) ?? [];
+      const parts = property ? evaluate(resource.properties[property]).text.split(MARK) : [];
       const room = parts.length > 1 ? (length - parts.join('').length) / (parts.length - 1) : 0;
       return room >= 1 ? Math.floor(room) : [];
-    });
-  };
-  return Math.min(...(root ? measure(root, parameters, MARK, 0) : []));
+    }),
+  );
+  return Math.min(...rooms);
 }

@@ -11,11 +11,11 @@ import { findUnreadDeployer } from './deploy/unread-deployments.ts';
 import { listDeployCommands, skipMergedParts } from './deploy-commands.ts';
 import { findSurvey } from './environments/survey.ts';
 import { listLocalChildren, NESTED_TYPE, tryParse } from './find-templates.ts';
-import { createNestedOpener } from './links/nested.ts';
 import type { ProjectFiles, ProjectStack } from './model.ts';
 import { isExample, matchParameterFiles } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
 import { namesEnvironment, rankEnvironment, splitWords } from './path-words.ts';
+import { getProjectSources } from './project-sources.ts';
 import { readSamConfigs } from './sam-config.ts';
 import { scanFiles } from './scan-files.ts';
 import { measureNameRoom } from './stack-name-room.ts';
@@ -25,6 +25,7 @@ import { type Survey, surveyProject } from './survey.ts';
 export interface TemplateUse {
   readonly stack: ProjectStack;
   /** Undefined if the template is malformed or skipped. */
+  readonly template: Template | undefined;
   readonly body: JsonObject | undefined;
   readonly settings?: StackSettings;
   /** The files that state its values. */
@@ -84,10 +85,10 @@ function findUses(files: ProjectFiles): readonly TemplateUse[] {
   } = isComplete ? survey : completeSurvey(survey, files);
   const paths = templates.map(({ path }) => path);
   const roots = new Set(survey.roots.map(({ path }) => path));
-  const openNested = createNestedOpener(files);
+  const templateSources = getProjectSources(files);
   const names = fitStackNames(
     nameStacks(paths.map((path) => ({ path }))),
-    templates.map(({ template }) => measureNameRoom(template, {}, undefined, openNested)),
+    templates.map(({ template }) => measureNameRoom(template, {}, undefined, templateSources)),
   );
   const serverless = files.paths
     .filter((path) => /(^|\/)serverless\.\w+$/.test(path))
@@ -104,6 +105,7 @@ function findUses(files: ProjectFiles): readonly TemplateUse[] {
     );
     const plain: TemplateUse = {
       stack: { name: names[index] ?? path, template: path },
+      template,
       body: template?.body,
       sources: [],
       hasUnknownValues:

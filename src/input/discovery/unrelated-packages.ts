@@ -2,7 +2,8 @@
 
 import { basename, dirname, sep } from 'node:path';
 import { getMember, parseObject, toObject } from '../../base/common/index.ts';
-import { existsSync, join, toForwardSlashes } from '../../base/host/index.ts';
+import { existsSync, join, relative, toForwardSlashes } from '../../base/host/index.ts';
+import { parseDockerignore } from '../images/index.ts';
 import { listParents } from './base-packages.ts';
 import { readSmallFile } from './read-file.ts';
 import { findRealPath, isInside, toBasePath, type WorkTreeCopy } from './work-tree-copy.ts';
@@ -57,12 +58,8 @@ export function listUnrelatedPackages(
 
 /** Lists the deferred packages that can be part of an asset's hash. */
 export function listAssetPackages(copy: WorkTreeCopy, asset: string): readonly string[] {
-  const rules = readSmallFile(join(asset, '.dockerignore')) ?? '';
-  const isIgnored = (path: string) =>
-    !/^!.*node_modules/m.test(rules) &&
-    (dirname(path) === asset ? /^(\*\*)?\/?node_modules\/?$/m : /^\*\*\/node_modules\/?$/m).test(
-      rules,
-    );
+  const isExcluded = parseDockerignore(readSmallFile(join(asset, '.dockerignore')) ?? '');
+  const isIgnored = (path: string) => isExcluded(relative(asset, path), false);
   const included = [...copy.copied].filter(
     (path) =>
       basename(path) === 'node_modules' &&

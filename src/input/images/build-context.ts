@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import { isDotenvFile, isObject, mayHoldSecret } from '../../base/common/index.ts';
 import { getProgramCatalog } from './catalog.ts';
+import { listCopySources } from './copy-sources.ts';
+import { parseDockerignore } from './dockerignore.ts';
 import type { ImageProfile } from './profile.ts';
 
 /** Returns the text of a file in the build context, if it exists. */
@@ -36,19 +38,9 @@ export function findConfiguredSettings(
 
 /** Whether `COPY . .` or a similar instruction copies a file at the top of the build context. */
 function isCopiedWithContext(file: string, dockerfile: string, read: ContextReader): boolean {
-  const copies = dockerfile.match(/^[ \t]*(COPY|ADD)\s(?!.*--from).*/gim) ?? [];
-  const sources = copies.flatMap((line) => line.match(/[^\s"[\],]+/g)?.slice(1, -1) ?? []);
+  const sources = listCopySources(dockerfile);
   if (!sources.some((source) => /^(\.|\.?\/|(\.\/)?\.?\*)$/.test(source))) return false;
-  // The last pattern that matches decides.
-  const patterns = (read('.dockerignore') ?? '').split('\n').map((line) => line.trim());
-  const last = patterns.findLast((pattern) => matchesName(pattern.replace(/^!/, ''), file));
-  return (last === undefined || last.startsWith('!')) && read(file) !== undefined;
-}
-
-function matchesName(pattern: string, name: string): boolean {
-  const plain = pattern.replace(/^\.?\//, '').replace(/^\*\*\//, '');
-  const expression = plain.replaceAll('.', '\\.').replaceAll('?', '.').replace(/\*+/g, '.*');
-  return /^[\w.*?-]{1,30}$/.test(plain) && new RegExp(`^${expression}$`).test(name);
+  return !parseDockerignore(read('.dockerignore') ?? '')(file, true) && read(file) !== undefined;
 }
 
 function readManifestScripts(read: ContextReader): object | undefined {

@@ -51,3 +51,5 @@ export async function loadDockerfileParser() {
 export async function loadInstructionParser() {
   return (await import('./dockerfile.ts')).listInstructions;
 }
+export { listCopySources } from './copy-sources.ts';
+export { parseDockerignore, WILDCARDS_MAX } from './dockerignore.ts';

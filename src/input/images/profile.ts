@@ -7,6 +7,8 @@ export interface ImageProfile {
   readonly origin: string;
   /** How `check` chose the Dockerfile. What follows from a `guessed` one is never proven. */
   readonly match?: 'configured' | 'stated' | 'guessed';
+  /** Set if no file states the match, but nothing else can produce the image. */
+  readonly isInferred?: true;
   /** False if the registry reports that the tag does not exist. */
   readonly exists?: boolean;
   /** The registry refuses a pull without credentials, which a Fargate task of the stack makes. */

@@ -128,16 +128,8 @@ export interface TemplateLookups {
   ): readonly { readonly path: Path; readonly message: string }[];
   /** Reads an AWS::Include location: `s3://bucket/key`, or a path relative to the template. */
   includedFile(location: string): IncludedFile;
-  /**
-   * Reads the files that a TemplateURL can mean. The URL can have unknown parts.
-   *
-   * @param isOwn - Whether `parent` is the file that is compiled, as opposed to a nested one
-   */
-  listNestedTemplates?(
-    url: string,
-    parent: string,
-    isOwn: boolean,
-  ): readonly { readonly text: string; readonly file: string }[];
+  /** Expands a template, to follow a value into its nested stacks. */
+  expand?(template: Template, values: { readonly [name: string]: string }): ExpandedStack;
 }
 
 /** A file, or the reason it is unavailable. `unknown` means that it may exist. */
@@ -206,4 +198,14 @@ export interface CompileReport {
   preflightHint: string | undefined;
   preflightPath: Path | undefined;
   preflightSpan?: SourceSpan;
+}
+
+export interface ExpandedStack {
+  readonly written: Template;
+  /** After its transforms. Its locations are in the written files. */
+  readonly template: Template;
+  /** False if a macro, an unavailable file or an unknown collection can add resources. */
+  readonly isComplete: boolean;
+  /** Returns undefined unless the resource is a nested stack, and exactly one template fits it. */
+  findChild(logicalId: string): ExpandedStack | undefined;
 }

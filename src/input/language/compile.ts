@@ -54,7 +54,18 @@ export function compile(
   inputs: CompileInputs,
   lookups: TemplateLookups,
 ): CompiledTemplate {
-  const report: CompileReport = {
+  const report = createCompileReport(template);
+  const request = { template: redirectModuleReferences(template), inputs, lookups, report };
+  try {
+    return hasTransforms(template) ? compileTransformed(request) : compilePlain(request);
+  } catch (error) {
+    if (error instanceof UserError) recordRejection(error, request);
+    throw error;
+  }
+}
+
+export function createCompileReport(template: Template): CompileReport {
+  return {
     inventions: [],
     assumptions: [...template.warnings],
     storedValueAssumptions: [],
@@ -66,13 +77,6 @@ export function compile(
     preflightHint: undefined,
     preflightPath: undefined,
   };
-  const request = { template: redirectModuleReferences(template), inputs, lookups, report };
-  try {
-    return hasTransforms(template) ? compileTransformed(request) : compilePlain(request);
-  } catch (error) {
-    if (error instanceof UserError) recordRejection(error, request);
-    throw error;
-  }
 }
 
 function compilePlain(request: CompileRequest): CompiledTemplate {

@@ -10,6 +10,7 @@ export type {
   CompiledTemplate,
   CompileInputs,
   EnclosingStack,
+  ExpandedStack,
   GeneratedPlaceholder,
   IncludedFile,
   ParentStackResource,
@@ -18,6 +19,16 @@ export type {
   Substitutions,
   TemplateLookups,
 } from './compile-types.ts';
+export { expandStack, NO_SOURCES, type TemplateSources } from './expansion/expand-stack.ts';
+export {
+  isFullyExpanded,
+  type StackEntry,
+  type StackFrame,
+  type StackReader,
+  type StackView,
+  viewStack,
+  walkStack,
+} from './expansion/view-stack.ts';
 export type { DynamicReference } from './intrinsics/dynamic-references.ts';
 export { replaceDynamicReferences } from './intrinsics/dynamic-references.ts';
 export { parseIntrinsic } from './intrinsics/functions.ts';
@@ -73,6 +84,7 @@ export type { ParameterReference } from './parameters/references.ts';
 export {
   createPartialEvaluator,
   type PartialEvaluator,
+  type PartialOptions,
   type PartialText,
   toUnknownText,
 } from './partial.ts';

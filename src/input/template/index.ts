@@ -15,6 +15,8 @@ export {
 export { formatExcerpt } from './excerpt.ts';
 export {
   describeNestedMismatch,
+  getNestedLocation,
+  isNestedType,
   listClosestFiles,
   listNestedCandidates,
   listNestedReferences,

@@ -23,6 +23,16 @@ const LOCATION_PROPERTIES: ReadonlyMap<unknown, string> = new Map([
   ['AWS::Serverless::Application', 'Location'],
 ]);
 
+export function isNestedType(type: unknown): boolean {
+  return LOCATION_PROPERTIES.has(type);
+}
+
+/** Returns the unresolved location of the template, if the resource is a nested stack. */
+export function getNestedLocation(resource: JsonValue | undefined): JsonValue | undefined {
+  const name = LOCATION_PROPERTIES.get(getMember(resource, 'Type'));
+  return name && getMember(getMember(resource, 'Properties'), name);
+}
+
 export function listNestedReferences(body: JsonObject): readonly NestedReference[] {
   return Object.entries(toObject(body['Resources'])).flatMap(([id, resource]) => {
     const name = LOCATION_PROPERTIES.get(getMember(resource, 'Type'));

@@ -23,6 +23,8 @@ export function formatOrigins({ restsOn = [], code, severity }: FindingResult): 
 
 function describeInput(origin: Origin): string {
   const { kind, input, name, source } = origin;
+  if (origin.inferred)
+    return `${source}, inferred to build the image of ${name} because nothing else does (if it does not, list the images in overcast-cfn.yml)`;
   if (kind !== 'discovered' || input !== 'link') return describeOrigin(origin);
   return `stack ${name}${source === undefined ? '' : ` (${source})`}, which provides the value`;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addGivenImages } from '../../../src/deploy/targets/given-images.ts';
 import { openTargets } from '../../../src/deploy/targets/targets.ts';
-import { findImages } from '../../../src/input/discovery/index.ts';
+import { findImages, getProjectSources } from '../../../src/input/discovery/index.ts';
 import { findProfileKey, selectsContainer } from '../../../src/input/images/index.ts';
 import { parseTemplate } from '../../../src/input/template/index.ts';
 import { listSeeds } from '../../support/seeds.ts';
@@ -85,7 +85,12 @@ function discover(text: string) {
     read: () => 'FROM node:22',
   };
   return findImages(files, [
-    { name: 'web', template: parseTemplate(text, 'web.json'), parameters: {} },
+    {
+      name: 'web',
+      template: parseTemplate(text, 'web.json'),
+      parameters: {},
+      sources: getProjectSources(files),
+    },
   ]);
 }
 

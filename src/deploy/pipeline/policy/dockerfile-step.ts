@@ -22,7 +22,7 @@ export function describeDockerfileStep(
 
 /** The name of a stack can differ between environments, so an entry has it only if it must. */
 function toEntry(
-  { image, stack, needsStack, match, ...build }: ProjectImage,
+  { image, stack, needsStack, isInferred, match, ...build }: ProjectImage,
   confirmed: readonly string[],
 ): object {
   const isOpen = match === 'guessed' && !confirmed.includes(build.dockerfile);

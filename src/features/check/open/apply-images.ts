@@ -84,5 +84,9 @@ async function readProfile(
   }
   const marked = await markLocalScripts(profile, directory);
   const { platforms: _platforms, ...portable } = marked;
-  return { ...(match === 'guessed' ? portable : marked), match: match ?? 'configured' };
+  return {
+    ...(match === 'guessed' ? portable : marked),
+    match: match ?? 'configured',
+    ...(image.isInferred && match === 'stated' && { isInferred: true }),
+  };
 }

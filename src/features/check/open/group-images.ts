@@ -1,5 +1,6 @@
 import { join, relative } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { getTargetSources } from '../../../deploy/targets/expand-target.ts';
 import { addGivenImages } from '../../../deploy/targets/given-images.ts';
 import {
   addImageProfiles,
@@ -68,7 +69,7 @@ export function findStackImages(
     template: stack.template,
     parameters: omitLocalNames(stack),
     parameterSources: stack.parameterSources,
-    assets: stack.files.assets,
+    sources: getTargetSources(stack.files),
     pipelineDefinitions: stack.pipelineDefinitions,
   }));
   return findImages(files, views, given);

@@ -7,25 +7,17 @@ import {
   type JsonObject,
   toArray,
 } from '../../../base/common/index.ts';
-import { relative } from '../../../base/host/index.ts';
-import {
-  createNestedOpener,
-  isSidecarName,
-  keepBest,
-  type TaskDefinitionUse,
-} from '../../../input/discovery/index.ts';
+import { isSidecarName, keepBest, type TaskDefinitionUse } from '../../../input/discovery/index.ts';
 import { UNKNOWN } from '../../../input/images/index.ts';
 import { toAppStack } from '../inspect/ecs-actions/open-stacks.ts';
 import {
   type DeclaredResource,
-  type DeclaredStack,
   evaluateName,
   findName,
   listDeclaredResources,
   mayEqual,
 } from '../inspect/ecs-actions/resources.ts';
 import type { LoadedProject } from '../load/load-project.ts';
-import { resolveProjectPath } from './open-project.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 /** An ECS service before its deployment. A name that is not known yet is `UNKNOWN`. */
@@ -47,13 +39,8 @@ const CONTAINER_SCORE = 2;
 
 export function listDeclaredServices(
   groups: readonly StackGroup[],
-  { project, files }: LoadedProject,
+  { project }: LoadedProject,
 ): readonly DeclaredService[] {
-  const open = createNestedOpener(files);
-  const openNested: DeclaredStack['openNested'] = (parent, resource) => {
-    const child = open({ ...parent, file: relative(project.directory, parent.file) }, resource);
-    return child && { ...child, file: resolveProjectPath(project, child.file) };
-  };
   const targets = new Map(
     groups.flatMap(({ stacks }) => stacks.map((one) => [one.stackName, one])),
   );
@@ -65,7 +52,6 @@ export function listDeclaredServices(
       const unknown = computed.filter((name) => !Object.hasOwn(target.parameters, name));
       return {
         target,
-        openNested,
         unknown: found?.isNameDerived ? [...unknown, 'AWS::StackName'] : unknown,
       };
     }),

@@ -12,6 +12,7 @@ import {
   type LinkedTarget,
 } from '../../../deploy/planning/parameter-sources.ts';
 import { getDeployedParameters } from '../../../deploy/targets/deployed-targets.ts';
+import { getTargetSources } from '../../../deploy/targets/expand-target.ts';
 import {
   findReadableSecretPrefix,
   isComputedByDeployment,
@@ -79,18 +80,21 @@ export async function replaceStandInDefaults(
 }
 
 function listImageReplacements(
-  { stackName, template, parameters, place: { accountId, region } }: LinkedTarget,
+  { stackName, template, parameters, files: own, place: { accountId, region } }: LinkedTarget,
   files: ProjectFiles,
 ): readonly Replacement[] {
   const ecr = `${accountId}.dkr.ecr.${region}.${getUrlSuffix(region)}`;
-  return listStandInImages(files, { name: stackName, template, parameters }).map(
-    ({ parameter, repository, needsEcr, reason, isDoubted = false }) => ({
-      isDoubted,
-      name: parameter,
-      value: `${needsEcr ? ecr : PLACEHOLDER_REGISTRY}/${repository}:latest`,
-      reason,
-    }),
-  );
+  return listStandInImages(files, {
+    name: stackName,
+    template,
+    parameters,
+    sources: getTargetSources(own),
+  }).map(({ parameter, repository, needsEcr, reason, isDoubted = false }) => ({
+    isDoubted,
+    name: parameter,
+    value: `${needsEcr ? ecr : PLACEHOLDER_REGISTRY}/${repository}:latest`,
+    reason,
+  }));
 }
 
 /** A template often creates its service only once a command passes the image. */
@@ -110,7 +114,11 @@ function listEnablingImages(
 
 /** A role from another stack often may read only the secrets whose names have a certain prefix. */
 function listSecretReplacements(stack: LinkedTarget, group: StackGroup): readonly Replacement[] {
-  const toNamed = (target: LinkedTarget) => ({ ...target, name: target.stackName });
+  const toNamed = (target: LinkedTarget) => ({
+    ...target,
+    name: target.stackName,
+    sources: getTargetSources(target.files),
+  });
   const secrets = listSecretParameters(toNamed(stack));
   if (secrets.length === 0) return [];
   const [own, ...imported] = [

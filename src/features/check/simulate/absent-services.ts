@@ -8,8 +8,9 @@ import {
   toObject,
 } from '../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import { openChild } from '../../../deploy/planning/stack-footprint.ts';
+import { expandTarget } from '../../../deploy/targets/expand-target.ts';
 import type { ProjectChoice } from '../../../input/discovery/index.ts';
+import { type StackView, viewStack } from '../../../input/language/index.ts';
 import type { Template } from '../../../input/template/index.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
 
@@ -27,8 +28,6 @@ export interface AbsentService {
   readonly isNested: boolean;
 }
 
-const NESTED_TYPES = ['AWS::CloudFormation::Stack', 'AWS::Serverless::Application'];
-
 /** Lists the conditional services and nested stacks that a completed creation does not have. */
 export function listAbsentServices(
   stacks: readonly LinkedTarget[],
@@ -36,19 +35,22 @@ export function listAbsentServices(
 ): readonly AbsentService[] {
   const visit = (
     stack: LinkedTarget,
-    template: Template,
+    { template, listResources, findChild }: StackView,
     created: (typeof results)[number] | undefined,
     toRootNames: (names: readonly string[]) => readonly string[],
   ): readonly AbsentService[] => {
     if (created?.status !== 'CREATE_COMPLETE' || created.operation !== 'CREATE') return [];
     const { body } = template;
-    return Object.entries(toObject(body['Resources'])).flatMap(([logicalId, resource]) => {
-      const { Type: type, Condition: condition, Properties } = toObject(resource);
-      const isNested = NESTED_TYPES.includes(String(type));
+    return listResources('all').flatMap((resource) => {
+      const {
+        logicalId,
+        type,
+        isNested,
+        declaration: { Condition: condition },
+      } = resource;
       const deployed = created.resources.find((one) => one.logicalId === logicalId);
       if (deployed === undefined) {
-        if (typeof condition !== 'string' || !(isNested || isContainerServiceType(String(type))))
-          return [];
+        if (typeof condition !== 'string' || !(isNested || isContainerServiceType(type))) return [];
         const own = listParameters(body, condition);
         const parameters = toRootNames(own);
         const { stackName } = created;
@@ -56,15 +58,14 @@ export function listAbsentServices(
         if (own.length > 0 && parameters.length === 0) return [];
         return { stack, stackName, template, logicalId, condition, parameters, isNested };
       }
-      const { TemplateURL, Location: url = TemplateURL, Parameters: passed } = toObject(Properties);
-      const child = isNested && typeof url === 'string' && openChild(url, template, stack);
+      const child = findChild(logicalId);
       if (!child) return [];
       const result = results.find(({ stackId }) => stackId === deployed.physicalId);
       return visit(stack, child, result, (names) =>
         toRootNames(
           selectParameters(
             body,
-            names.map((name) => getMember(passed, name) ?? null),
+            names.map((name) => getMember(resource.properties['Parameters'], name) ?? null),
           ),
         ),
       );
@@ -72,7 +73,7 @@ export function listAbsentServices(
   };
   return stacks.flatMap((stack) => {
     const created = results.find(({ stackName }) => stackName === stack.stackName);
-    return visit(stack, stack.template, created, (names) => names);
+    return visit(stack, viewStack(expandTarget(stack)), created, (names) => names);
   });
 }
 

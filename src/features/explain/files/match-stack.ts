@@ -5,20 +5,12 @@ import {
   type ObservedService,
   type Paste,
   readStringField,
-  STACK_TYPE,
   type StackEvidence,
 } from '../../../analysis/evidence/index.ts';
-import {
-  getMember,
-  isContainerServiceType,
-  type JsonValue,
-  toObject,
-  UserError,
-} from '../../../base/common/index.ts';
-import { createPendingOutputs } from '../../../deploy/planning/pending-outputs.ts';
-import { listPlannedTree, planTarget } from '../../../deploy/planning/plan-stacks.ts';
-import { prepareDryRun } from '../../../deploy/prediction/dry-run.ts';
+import { isContainerServiceType, type JsonValue } from '../../../base/common/index.ts';
+import { expandTarget } from '../../../deploy/targets/expand-target.ts';
 import { resolveStackName, type StackTarget } from '../../../deploy/targets/targets.ts';
+import { isFullyExpanded, viewStack, walkStack } from '../../../input/language/index.ts';
 
 interface NamedResource {
   readonly logicalId: string;
@@ -42,7 +34,7 @@ interface DeclaredResource extends NamedResource {
 
 interface Declarations {
   readonly declared: readonly DeclaredResource[];
-  /** Set if only a deployment shows which template a nested stack has. */
+  /** Set if a macro or an unavailable template can add resources. */
   readonly isPartial?: boolean;
 }
 
@@ -97,8 +89,7 @@ export function findMismatch(
   const missing = clues.resources.filter(
     ({ logicalId, type }) =>
       !logicalId.includes('CDKMetadata') &&
-      // A narrow table cuts long IDs and types.
-      !declared.some((one) => isSameId(one.logicalId, logicalId) && one.type.startsWith(type)),
+      !declared.some((one) => declares(one, { logicalId, type })),
   );
   const absent =
     missing.find(({ logicalId }) => clues.unfinished.includes(logicalId)) ??
@@ -162,33 +153,23 @@ function canBeNamed({ logicalId, serviceName }: DeclaredResource, name: string):
   return typeof serviceName === 'string' ? serviceName === name : serviceName !== undefined;
 }
 
-/** Includes nested stacks and generated resources, and those whose condition can be true on AWS. */
+/** Includes the resources whose condition is false here, because it can be true on AWS. */
 function listDeclared(target: StackTarget): Declarations {
-  const listWritten = ({ template }: StackTarget): DeclaredResource[] =>
-    Object.entries(toObject(template.body['Resources'])).map(([logicalId, resource]) => ({
+  const views = walkStack(viewStack(expandTarget(target)), 'all');
+  const declared = views
+    .flatMap((view) => view.listResources('all'))
+    .map(({ logicalId, type, properties }) => ({
       logicalId,
-      type: String(getMember(resource, 'Type')),
-      serviceName: getMember(getMember(resource, 'Properties'), 'ServiceName'),
+      type,
+      serviceName: properties['ServiceName'],
     }));
-  if (!/Transform|AWS::CloudFormation::Stack/.test(target.template.text))
-    return { declared: listWritten(target) };
-  try {
-    const context = prepareDryRun(target, undefined);
-    const tree = listPlannedTree(context, planTarget(context, target), createPendingOutputs());
-    const nested = tree
-      .flatMap(({ compiled }) => Object.values(compiled.model.resources))
-      .filter(({ type }) => type === STACK_TYPE);
-    const declared = tree.flatMap((stack) => [
-      ...listWritten(stack.target),
-      ...Object.values(stack.compiled.model.resources).map((one) => ({
-        ...one,
-        serviceName: one.properties['ServiceName'],
-      })),
-    ]);
-    return { declared, isPartial: nested.length >= tree.length };
-  } catch (error) {
-    // The check reports why the template is rejected.
-    if (error instanceof UserError) return { declared: listWritten(target) };
-    throw error;
-  }
+  return { declared, isPartial: !views.every((view) => isFullyExpanded(view, 'all')) };
+}
+
+/** SAM names what it generates after the source resource, or with the prefix `Serverless`. */
+function declares(own: NamedResource, { logicalId, type }: NamedResource): boolean {
+  if (own.type.startsWith('AWS::Serverless::'))
+    return logicalId.startsWith(own.logicalId) || logicalId.startsWith('Serverless');
+  // A narrow table cuts long IDs and types.
+  return isSameId(own.logicalId, logicalId) && own.type.startsWith(type);
 }

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { escapeRegExp } from '../../../base/common/index.ts';
 import { relative } from '../../../base/host/index.ts';
+import { listCopySources, parseDockerignore } from '../../images/index.ts';
 import { isDockerfile } from '../images/dockerfiles.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { ContainerTerms } from './model.ts';
@@ -26,10 +27,8 @@ export function createSourceTest(
     const parts = path.split(/\*\*\/?/).map((part) => part.split(/[*?]+/).map(escapeRegExp));
     return new RegExp(path && `^${parts.map((part) => part.join('[^/]*')).join('.*')}(/|$)`);
   };
-  const text = (files.read(dockerfile) ?? '').replace(/\\\r?\n/g, ' ');
-  const sources = (text.match(/^[ \t]*(COPY|ADD)\s(?!.*--from).*/gim) ?? [])
-    .flatMap((line) => line.match(/[^\s"[\],]+/g)?.slice(1, -1) ?? [])
-    .filter((source) => !/^(--|<<|\w+:)/.test(source));
+  const text = files.read(dockerfile) ?? '';
+  const sources = listCopySources(text);
   const copied = (text.includes('type=bind') ? ['.'] : sources).map(toPattern);
   const isPrebuilt = sources
     .filter((source) =>
@@ -37,8 +36,10 @@ export function createSourceTest(
     )
     .map(toPattern)
     .some((pattern) => !files.paths.some((path) => pattern.test(path)));
-  const rules = (files.read(posix.join(context, '.dockerignore'))?.match(/^[^#\s]\S*/gm) ?? []).map(
-    (rule) => ({ isIgnored: !rule.startsWith('!'), pattern: toPattern(rule.replace(/^!/, '')) }),
+  const isExcluded = parseDockerignore(
+    files.read(`${dockerfile}.dockerignore`) ??
+      files.read(posix.join(context, '.dockerignore')) ??
+      '',
   );
   const dockerfiles = new Set(files.paths.filter(isDockerfile));
   const others = [...dockerfiles]
@@ -51,6 +52,6 @@ export function createSourceTest(
     // In a monorepo, each image can copy all applications.
     const isCopied = (pattern: RegExp) =>
       pattern.test(path) && !(other && pattern.test(posix.dirname(other)));
-    return copied.some(isCopied) && !rules.findLast(({ pattern }) => pattern.test(path))?.isIgnored;
+    return copied.some(isCopied) && !isExcluded(posix.relative(`/${context}`, `/${path}`), true);
   };
 }

@@ -11,7 +11,7 @@ import {
   statSync,
 } from '../../../base/host/index.ts';
 import { isAssetCopy } from '../../assembly/index.ts';
-import type { DockerfileInstruction } from '../../images/index.ts';
+import { type DockerfileInstruction, parseDockerignore } from '../../images/index.ts';
 import type { SourceVersions } from '../agreements/model.ts';
 import { listUntouched } from '../agreements/source-lines.ts';
 import { listChangedFiles } from '../changed-files.ts';
@@ -19,7 +19,7 @@ import { listProjectFiles } from '../files.ts';
 import type { ProjectFiles } from '../model.ts';
 import { ignoreUnreadable, readSmallFile } from '../read-file.ts';
 import { findAssetSource } from './asset-source.ts';
-import { findImagePath, isCopied, isExcluded, listCopies } from './context-sources.ts';
+import { findImagePath, isCopied, listCopies } from './context-sources.ts';
 
 export interface ImageBuild {
   readonly context: string;
@@ -145,10 +145,11 @@ function readBuild(parse: Parser, build: ImageBuild, project: ProjectFiles | und
     readSmallFile(`${dockerfile}.dockerignore`) ??
     readSmallFile(resolve(context, '.dockerignore')) ??
     '';
+  const isExcluded = parseDockerignore(rules);
   const copies = listCopies(parse(text), target);
   const paths = listContext(context, project);
   const isSource = (path: string) =>
-    copies.some((copy) => isCopied(copy, path)) && !isExcluded(rules, path, true);
+    copies.some((copy) => isCopied(copy, path)) && !isExcluded(path, true);
   return {
     dockerfile: relative(context, dockerfile),
     rules: rules.replaceAll('\r\n', '\n'),

@@ -2,7 +2,12 @@
 
 import { posix } from 'node:path';
 import { memoize } from '../../../base/common/index.ts';
-import { type DockerfileInstruction, loadInstructionParser, UNKNOWN } from '../../images/index.ts';
+import {
+  type DockerfileInstruction,
+  loadInstructionParser,
+  parseDockerignore,
+  UNKNOWN,
+} from '../../images/index.ts';
 import { listProjectCommands, type ProjectCommand, readCommandFile } from '../commands/index.ts';
 import { type CommandFault, isForOther } from '../deploy/command-faults.ts';
 import { findSimilarPath, isWritten, listNamedPaths } from '../deploy/named-files.ts';
@@ -11,7 +16,7 @@ import type { ProjectFiles } from '../model.ts';
 import type { ProjectVersion } from '../pair-projects.ts';
 import { judgeAbsence } from './absent-inputs.ts';
 import { readOptions } from './build-commands.ts';
-import { isExcluded, listContextSources } from './context-sources.ts';
+import { listContextSources } from './context-sources.ts';
 import { checkDockerArguments } from './docker-arguments.ts';
 import { isAuxiliaryName } from './dockerfiles.ts';
 
@@ -208,7 +213,7 @@ function checkInstructions(
     if (inner === '') return [];
     const path = posix.join(context, inner);
     const place = { file, line, command, path };
-    if (rules && isExcluded(patterns, inner, files.paths.includes(path))) {
+    if (rules && parseDockerignore(patterns)(inner, files.paths.includes(path))) {
       const hint = `The builder does not receive excluded files. Stop copying it, or add !${inner} to the end of ${rules} if it belongs in the image.`;
       return command && isWritten(rules, command, files)
         ? []

@@ -2,12 +2,12 @@
 
 import { posix } from 'node:path';
 import { existsSync, join, relative, resolve } from '../../../base/host/index.ts';
+import { parseDockerignore } from '../../images/index.ts';
 import { listProjectFiles } from '../files.ts';
 import { findRepository } from '../git-index.ts';
 import { createIgnoreTest, parseIgnoreRules } from '../ignore-rules.ts';
 import type { ProjectFiles } from '../model.ts';
 import { readSmallFile } from '../read-file.ts';
-import { isExcluded } from './context-sources.ts';
 import { isDockerfile } from './dockerfiles.ts';
 
 /** What compilers and package managers write without a command that names it, and local settings. */
@@ -41,7 +41,7 @@ export function mayProvidePath(
     .map((name) => readSmallFile(resolve(context, name)))
     .find((text) => text !== undefined);
   // The builder would not receive a generated file either.
-  if (!isGuessed && rules !== undefined && isExcluded(rules, path, false)) return false;
+  if (!isGuessed && rules !== undefined && parseDockerignore(rules)(path, false)) return false;
   if (USUAL_OUTPUT.test(path) || /[*?[]/.test(path)) return true;
   const files = listRepositoryFiles(project);
   const inProject = relative(files.directory, resolve(context, path));

@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import {
   filterObjects,
   getAtPath,
@@ -6,21 +5,28 @@ import {
   getMemberInAnyCase,
   type JsonObject,
   type JsonValue,
-  memoize,
   memoizeWeakly,
   replacePipelineTokens,
   toArray,
-  toObject,
   UserError,
 } from '../../../base/common/index.ts';
-import { existsSync, readFileSync, relative, resolve } from '../../../base/host/index.ts';
+import { relative, resolve } from '../../../base/host/index.ts';
 import { APP_RUNNER_PATHS, fitsPattern, UNKNOWN } from '../../images/index.ts';
-import type { PartialEvaluator, PartialText } from '../../language/index.ts';
+import {
+  expandStack,
+  isFullyExpanded,
+  type PartialText,
+  type StackEntry,
+  type StackView,
+  type TemplateSources,
+  viewStack,
+  walkStack,
+} from '../../language/index.ts';
 import { parseTemplate, type Template } from '../../template/index.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
 import { findOwnWords } from '../path-words.ts';
 import { markInventedName, revealInventedNames } from './invented-names.ts';
-import { createTextEvaluator, type TemplateScope } from './template-text.ts';
+import { listFrameValues, toTextOptions } from './template-text.ts';
 
 export interface ImageStack {
   readonly name: string;
@@ -30,8 +36,7 @@ export interface ImageStack {
   readonly appDirectory?: string | undefined;
   readonly template: Template;
   readonly parameters: NamedValues;
-  /** The files that a cloud assembly uploads, by object key. They include nested templates. */
-  readonly assets?: { readonly [key: string]: { readonly path?: string } };
+  readonly sources: TemplateSources;
   readonly pipelineDefinitions?: readonly DeployedFile[] | undefined;
   /** Parameters that take an output of another stack. */
   readonly parameterSources?:
@@ -79,6 +84,8 @@ export interface StackContainer {
   readonly needsEcr?: boolean;
   /** Set for a container of a task definition file: its image as written, and as simulated. */
   readonly inFile?: { readonly written: string; readonly filled: string };
+  /** Set if a pull through cache rule of the stack supplies its image. */
+  readonly isCached?: true;
   /** Whether a task definition file replaces its task definition. */
   readonly isReplaced?: true;
   /** Set if it stands for any number of containers that a loop or a transform defines. */
@@ -91,9 +98,9 @@ export interface StackContainers {
   readonly isComplete: boolean;
 }
 
-interface Visit extends PartialEvaluator, TemplateScope {
-  /** The templates from the root stack to this one. */
-  readonly paths: readonly string[];
+interface Visit extends StackView {
+  /** The path of its template in the project. */
+  readonly file: string;
   readonly owners: readonly string[];
 }
 
@@ -105,10 +112,8 @@ interface RepositoryOutput {
   readonly text: string;
 }
 
+const REPOSITORY = 'AWS::ECR::Repository';
 const TASK_DEFINITION = 'AWS::ECS::TaskDefinition';
-const NESTED_TYPES = ['AWS::CloudFormation::Stack', 'AWS::Serverless::Application'];
-/** Limits the work for templates that nest each other many times. */
-const NESTED_STACKS_MAX = 500;
 
 /**
  * Lists the containers of a stack and of the stacks nested in it.
@@ -120,32 +125,35 @@ export function listStackContainers(
   stack: ImageStack,
   all: readonly ImageStack[] = [],
 ): StackContainers {
-  const containers: StackContainer[] = [];
-  let isComplete = true;
-  const visits = [openRoot(files, stack, all)];
-  for (const visit of visits) {
-    for (const [logicalId, resource] of Object.entries(toObject(visit.body['Resources']))) {
-      const { Type: type, Condition, Properties } = toObject(resource);
-      if (logicalId.startsWith('Fn::')) {
-        isComplete = false;
-        if (JSON.stringify(resource).includes(`"${TASK_DEFINITION}"`))
-          containers.push(...listContainers(logicalId, TASK_DEFINITION, {}, visit));
-      }
-      if (visit.testCondition(Condition) === false) continue;
-      const properties = toObject(Properties);
-      containers.push(...listContainers(logicalId, String(type), properties, visit));
-      if (!NESTED_TYPES.includes(String(type))) continue;
-      const nested =
-        visits.length < NESTED_STACKS_MAX && openNested(files, stack, properties, visit);
-      if (nested) visits.push({ ...nested, owners: [logicalId, ...visit.owners] });
-      else isComplete = false;
-    }
-  }
+  const views = walkStack(openRoot(stack, all));
+  const toPath = ({ file }: Template): string => relative(files.directory, resolve(file));
+  const rootName = stack.isNameInvented
+    ? findOwnWords(toPath(stack.template)).join('-')
+    : stack.name;
+  const containers = views.flatMap((view) => {
+    const visit = {
+      ...view,
+      file: toPath(view.written),
+      owners: [...view.path.toReversed(), rootName],
+    };
+    return view
+      .listResources()
+      .flatMap((one) =>
+        /^AWS::(ECS|AppRunner)::/.test(one.type) ? listContainers(one, visit) : [],
+      );
+  });
+  const isComplete = views.every((view) => isFullyExpanded(view));
   const { pipelineDefinitions: deployed = [] } = stack;
+  const caches = views.flatMap(({ listResources, evaluate }) =>
+    listResources()
+      .filter(({ type }) => type === 'AWS::ECR::PullThroughCacheRule')
+      .map(({ properties }) => evaluate(properties['EcrRepositoryPrefix']).text),
+  );
   const own = containers.map(
     (one): StackContainer => ({
       ...one,
       appDirectory: stack.appDirectory,
+      ...(caches.some((prefix) => one.image.text.includes(`/${prefix}/`)) && { isCached: true }),
       ...(deployed.some(({ replaces }) => replaces === one.logicalId) && { isReplaced: true }),
     }),
   );
@@ -182,20 +190,14 @@ function listFileContainers(
 }
 
 const listRepositoryStacks = memoizeWeakly((all: readonly ImageStack[]) =>
-  all.filter(({ template }) =>
-    Object.values(toObject(template.body['Resources'])).some(isRepository),
-  ),
+  all.filter(({ template }) => template.text.includes(REPOSITORY)),
 );
 
-function isRepository(resource: JsonValue | undefined): boolean {
-  return toObject(resource)['Type'] === 'AWS::ECR::Repository';
-}
-
-function openRoot(files: ProjectFiles, stack: ImageStack, all: readonly ImageStack[]): Visit {
+function openRoot(stack: ImageStack, all: readonly ImageStack[]): StackView {
   let outputs: readonly RepositoryOutput[] | undefined;
   const find = (isWanted: (output: RepositoryOutput) => boolean) => {
     outputs ??= listRepositoryStacks(all).flatMap((one) =>
-      listRepositoryOutputs(openRoot(files, one, []), one.name),
+      listRepositoryOutputs(openRoot(one, []), one.name),
     );
     const [only, other] = new Set(outputs.filter(isWanted).map(({ text }) => text));
     return other === undefined ? only : undefined;
@@ -206,63 +208,48 @@ function openRoot(files: ProjectFiles, stack: ImageStack, all: readonly ImageSta
     return text ? [[name, text]] : [];
   });
   const stackName = stack.isNameInvented ? markInventedName(stack.name) : stack.name;
-  const given = [
-    ...linked,
-    ...Object.entries({ ...stack.parameters, 'AWS::StackName': stackName }),
-  ];
-  const scope = {
-    body: stack.template.body,
-    parameters: Object.fromEntries(given.map(([name, text]) => [name, { text, sources: [] }])),
-    resolveImport: (name: string) =>
-      name.includes(UNKNOWN)
-        ? undefined
-        : find(({ exportName }) => exportName === revealInventedNames(name)),
-  };
-  const root = relative(files.directory, resolve(stack.template.file));
-  return createVisit(files, stack, scope, [root]);
-}
-
-function createVisit(
-  files: ProjectFiles,
-  stack: ImageStack,
-  scope: TemplateScope,
-  paths: readonly string[],
-): Visit {
-  // Only the root's children are opened for their outputs, which limits the work.
-  const listOutputs = memoize((logicalId: string) => {
-    const properties = toObject(getAtPath(scope.body, ['Resources', logicalId, 'Properties']));
-    const nested = paths.length === 1 && openNested(files, stack, properties, visit);
-    return nested ? listRepositoryOutputs(nested, stack.name) : [];
-  });
-  const resolveOutput = (logicalId: string, output: string): string | undefined =>
-    /ecr|repo|registry|image/i.test(`${logicalId} ${output}`)
-      ? listOutputs(logicalId).find(({ key }) => key === output)?.text
-      : undefined;
-  const visit: Visit = {
-    ...scope,
-    ...createTextEvaluator({ ...scope, resolveOutput }),
-    paths,
-    owners: [stack.isNameInvented ? findOwnWords(paths[0] ?? '').join('-') : stack.name],
-  };
-  return visit;
+  const given = { ...Object.fromEntries(linked), ...stack.parameters, 'AWS::StackName': stackName };
+  const resolveImport = (name: string): string | undefined =>
+    name.includes(UNKNOWN)
+      ? undefined
+      : find(({ exportName }) => exportName === revealInventedNames(name));
+  const expanded = expandStack(
+    stack.template,
+    { ...stack.parameters, 'AWS::StackName': stack.name },
+    stack.sources,
+  );
+  return viewStack(expanded, (frame) =>
+    toTextOptions({
+      body: frame.template.body,
+      parameters: listFrameValues(frame, given),
+      resolveImport,
+      resolveOutput(logicalId, output) {
+        const child = frame.findChild(logicalId);
+        const all = child?.written.text.includes(REPOSITORY)
+          ? listRepositoryOutputs(child, stack.name)
+          : [];
+        return all.find(({ key }) => key === output)?.text;
+      },
+    }),
+  );
 }
 
 function listRepositoryOutputs(
-  { body, evaluate }: Visit,
+  { listOutputs, findResource, evaluate }: StackView,
   stack: string,
 ): readonly RepositoryOutput[] {
-  return Object.entries(toObject(body['Outputs'])).flatMap(([key, output]) => {
-    const { text, sources } = evaluate(toObject(output)['Value']);
-    const exportName = revealInventedNames(evaluate(getAtPath(output, ['Export', 'Name'])).text);
-    const isOwn = sources.some((name) => isRepository(getAtPath(body, ['Resources', name])));
+  return listOutputs().flatMap(({ logicalId: key, declaration }) => {
+    const { text, sources } = evaluate(declaration['Value']);
+    const exportName = revealInventedNames(
+      evaluate(getAtPath(declaration, ['Export', 'Name'])).text,
+    );
+    const isOwn = sources.some((name) => findResource(name)?.type === REPOSITORY);
     return isOwn ? { stack, key, exportName, text } : [];
   });
 }
 
 function listContainers(
-  logicalId: string,
-  type: string,
-  properties: JsonObject,
+  { logicalId, type, properties }: StackEntry,
   visit: Visit,
 ): readonly StackContainer[] {
   const toContainer = (name: JsonValue | undefined, image: JsonValue | undefined) => ({
@@ -275,7 +262,7 @@ function listContainers(
       logicalId,
       ...visit.owners,
     ],
-    template: visit.paths.at(-1) ?? '',
+    template: visit.file,
   });
   if (type === 'AWS::ECS::ExpressGatewayService')
     return [toContainer('Main', getAtPath(properties, ['PrimaryContainer', 'Image']))];
@@ -290,15 +277,16 @@ function listContainers(
     return image === undefined ? [] : [{ ...toContainer(UNKNOWN, image), needsEcr }];
   }
   if (type !== TASK_DEFINITION) return [];
-  const definitions = listBranches(getMemberInAnyCase(properties, 'ContainerDefinitions'), visit)
+  const definitions = listBranches(getMemberInAnyCase(properties, 'ContainerDefinitions'))
     .flat()
-    .flatMap((item) => listBranches(item, visit));
+    .flatMap(listBranches);
   // Both branches of a condition can have the same container.
   const distinct = new Map(definitions.map((one) => [JSON.stringify(one), one]));
   return [...distinct.values()].map((definition): StackContainer => {
     const read = (key: string) => getMemberInAnyCase(definition, key);
     const container = toContainer(read('Name'), read('Image'));
-    if ((read('Name') ?? read('Image')) === undefined) return { ...container, isUnread: true };
+    if ((read('Name') ?? read('Image')) === undefined || logicalId.includes(UNKNOWN))
+      return { ...container, isUnread: true };
     const ports = [visit.selectBranch(read('PortMappings')) ?? []]
       .flat()
       .map((mapping) => visit.evaluate(getMemberInAnyCase(mapping, 'ContainerPort')).text)
@@ -307,17 +295,11 @@ function listContainers(
   });
 }
 
-/** Follows `Fn::If`, into both branches if its condition is unknown. */
-function listBranches(
-  value: JsonValue | undefined,
-  visit: Visit,
-): readonly (JsonValue | undefined)[] {
+/** Follows both branches of each condition that is unknown. */
+function listBranches(value: JsonValue | undefined): readonly (JsonValue | undefined)[] {
   if (getMember(value, 'Ref') === 'AWS::NoValue') return [];
-  const [condition, whenTrue, whenFalse] = toArray(getMember(value, 'Fn::If'));
-  if (condition === undefined) return [value];
-  const isTrue = visit.testCondition(condition);
-  const branches = isTrue === undefined ? [whenTrue, whenFalse] : [isTrue ? whenTrue : whenFalse];
-  return branches.flatMap((branch) => listBranches(branch, visit));
+  const [condition, ...branches] = toArray(getMember(value, 'Fn::If'));
+  return condition === undefined ? [value] : branches.flatMap(listBranches);
 }
 
 /** A list with a function in it is unknown as a whole, because an item can be absent. */
@@ -326,55 +308,6 @@ function readCommandLine(definition: JsonValue | undefined, visit: Visit): strin
     (key) => visit.selectBranch(getMemberInAnyCase(definition, key) ?? []) ?? [null],
   );
   return words.every((word) => typeof word !== 'object') ? words.join(' ') : UNKNOWN;
-}
-
-function openNested(
-  files: ProjectFiles,
-  stack: ImageStack,
-  properties: JsonObject,
-  parent: Visit,
-): Visit | undefined {
-  const location = parent.evaluate(properties['TemplateURL'] ?? properties['Location']);
-  const url = revealInventedNames(location.text);
-  const asset = Object.entries(stack.assets ?? {}).find(([key]) => url.endsWith(`/${key}`))?.[1]
-    .path;
-  const path = asset ?? findTemplatePath(files, url, parent.paths);
-  if (path === undefined || parent.paths.includes(path)) return undefined;
-  const text = asset && existsSync(asset) ? readFileSync(asset, 'utf8') : files.read(path);
-  const body = readTemplateBody(text ?? '', path);
-  const parameters = Object.entries(toObject(properties['Parameters'])).map(([name, value]) => [
-    name,
-    parent.evaluate(value),
-  ]);
-  const place = Object.entries(parent.parameters).filter(([name]) =>
-    /^AWS::(AccountId|Region)$/.test(name),
-  );
-  const scope = body && {
-    body,
-    parameters: Object.fromEntries([...place, ...parameters]),
-    resolveImport: parent.resolveImport,
-  };
-  return scope && createVisit(files, stack, scope, [...parent.paths, path]);
-}
-
-/** Resolves a relative path, or finds the only file that shares the most segments with a URL. */
-function findTemplatePath(
-  { paths }: ProjectFiles,
-  url: string,
-  enclosing: readonly string[],
-): string | undefined {
-  const local = posix.join(posix.dirname(enclosing.at(-1) ?? ''), url);
-  if (paths.includes(local)) return local;
-  const segments = url.split(new RegExp(`[/${UNKNOWN}]`));
-  let found = paths;
-  for (let count = 1; count <= segments.length; count += 1) {
-    const suffix = segments.slice(-count).join('/');
-    found = found.filter(
-      (path) => (path === suffix || path.endsWith(`/${suffix}`)) && !enclosing.includes(path),
-    );
-    if (found.length <= 1) break;
-  }
-  return found.length === 1 ? found[0] : undefined;
 }
 
 /** Returns undefined for a malformed template, which is reported if it is deployed. */

@@ -1,11 +1,9 @@
-// What a Dockerfile takes from its build context, and what `.dockerignore` keeps from it.
+// What a Dockerfile takes from its build context.
 
 import { posix } from 'node:path';
-import type { DockerfileInstruction } from '../../images/index.ts';
+import { type DockerfileInstruction, WILDCARDS_MAX } from '../../images/index.ts';
 
 const COPY = /^(?:COPY|ADD)(?: --(?:chown|chmod|link)\S*)* (?!--)(.*)/;
-/** More wildcards could make a match slow. */
-const WILDCARDS_MAX = 4;
 
 /** Lists the literal sources of a stage and of those that it needs. BuildKit skips the other stages. */
 export function listContextSources(
@@ -105,21 +103,6 @@ export function findImagePath(
   if (matched === undefined || destination === undefined) return undefined;
   if (matched !== path) return posix.join(destination, path.slice(matched.length));
   return destination.endsWith('/') ? posix.join(destination, posix.basename(path)) : destination;
-}
-
-/** Whether nothing at or below a path is sent to the builder. Unlike in Git, every pattern starts at the root. */
-export function isExcluded(dockerignore: string, path: string, isFile: boolean): boolean {
-  for (const line of dockerignore.split('\n').reverse()) {
-    if (/^#|^\s*$/.test(line)) continue;
-    const isException = line.trim().startsWith('!');
-    const pattern = posix.join('/', line.replace(/^\s*!/, '').trim()).replace(/^\/|\/$/g, '');
-    const matches = toExpression(pattern)?.test(path);
-    const [start = ''] = pattern.split(/[*?]/);
-    const isBelow = start.startsWith(`${path}/`) || (start !== pattern && path.startsWith(start));
-    if (isException && (matches !== false || (isBelow && !isFile))) return false;
-    if (matches) return true;
-  }
-  return false;
 }
 
 /** Returns undefined for a pattern that is not understood. */

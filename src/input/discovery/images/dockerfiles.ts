@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { listCopySources } from '../../images/index.ts';
 import type { ProjectFiles } from '../model.ts';
 import { isSidecarName, listKeywords, splitWords } from './names.ts';
 
@@ -82,10 +83,8 @@ export function listDockerfileKeywords(dockerfile: string): readonly string[] {
 
 /** Returns the nearest directory, from the Dockerfile's upward, with the most files that it copies. */
 export function inferContext(files: ProjectFiles, dockerfile: string): string {
-  const copies = files.read(dockerfile)?.match(/^[ \t]*(COPY|ADD)\s(?!.*--from).*/gim) ?? [];
-  const sources = copies
-    .flatMap((line) => line.match(/[^\s"[\],]+/g)?.slice(1, -1) ?? [])
-    .filter((source) => !/^(--|\.\/?$)/.test(source))
+  const sources = listCopySources(files.read(dockerfile) ?? '')
+    .filter((source) => !/^\.\/?$/.test(source))
     .map((source) => source.replace(/\/?(\*.*)?$/, ''));
   const countFound = (directory: string): number =>
     sources.filter((source) => {

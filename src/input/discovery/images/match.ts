@@ -12,7 +12,15 @@ import {
   listDockerfileKeywords,
   packagesServer,
 } from './dockerfiles.ts';
-import { classifyImage, isKnown, listKeywords, splitImageName, splitWords } from './names.ts';
+import {
+  classifyImage,
+  isKnown,
+  isPlaceholderName,
+  listKeywords,
+  mayBeBuilt,
+  splitImageName,
+  splitWords,
+} from './names.ts';
 
 /** A Dockerfile and stage, with the builds of the project that use them. */
 export interface Candidate {
@@ -27,6 +35,8 @@ export interface ImageMatch {
   readonly reason: string;
   /** Whether the project's files establish that this build produces the image. */
   readonly isCertain?: boolean;
+  /** Set if no file states that, but nothing else can produce the image. */
+  readonly isInferred?: boolean;
 }
 
 export interface ImageEvidence {
@@ -53,24 +63,87 @@ export function matchImage(
   container: StackContainer,
   evidence: ImageEvidence,
 ): ImageMatch | undefined {
-  const kind = classifyImage(container);
-  if (container.isUnread || (kind !== 'private' && kind !== 'public')) return undefined;
+  if (container.isUnread || !mayBeBuilt(container)) return undefined;
   const candidates = listCandidates(container, evidence);
-  const tagged = matchRepository(container, candidates, evidence);
+  return (
+    findStatedBuild(container, candidates, evidence) ??
+    guessFromNames(container, candidates, evidence)
+  );
+}
+
+/** The words in a name decide between builds, but never rule out the only one that fits. */
+function findStatedBuild(
+  container: StackContainer,
+  likely: readonly Candidate[],
+  evidence: ImageEvidence,
+): ImageMatch | undefined {
+  const kind = classifyImage(container);
+  const usual =
+    kind === 'other'
+      ? undefined
+      : (matchRepository(container, likely, evidence) ??
+        (kind === 'private'
+          ? (matchParameter(container, likely, evidence) ??
+            matchImageDefinition(container, likely, evidence))
+          : undefined));
+  if (usual?.isCertain && kind === 'private') return usual;
+  const pushed = matchFullName(container, indexDockerfiles(evidence).commands, likely);
+  if (pushed?.isCertain) return pushed;
   // A published image can be older than the Dockerfile.
-  if (kind === 'public') return tagged && { ...tagged, isCertain: false };
-  const stated =
-    tagged ??
-    matchParameter(container, candidates, evidence) ??
-    matchImageDefinition(container, candidates, evidence);
-  if (stated !== undefined) return stated;
+  if (usual) return { ...usual, isCertain: false };
+  return pushed ?? matchParameter(container, indexDockerfiles(evidence).commands, evidence);
+}
+
+/** Finds the commands that tag a build for the registry and the repository of the image. */
+function matchFullName(
+  { image }: StackContainer,
+  commands: readonly Candidate[],
+  likely: readonly Candidate[],
+): ImageMatch | undefined {
+  const { registry, repository, tag } = splitImageName(image.text);
+  if (!isKnown(repository) || (registry === '' && !repository.includes('/'))) return undefined;
+  const isPrivate = (host: string): boolean => host.includes('.dkr.ecr.') || host === UNKNOWN;
+  const select = (isTag: (other: string) => boolean): readonly Candidate[] =>
+    selectBuilds(commands, ({ tags }) =>
+      tags
+        .map(splitImageName)
+        .some(
+          (one) =>
+            one.repository === repository &&
+            (one.registry === registry || [one.registry, registry].every(isPrivate)) &&
+            isTag(one.tag),
+        ),
+    );
+  const exact = select((other) => other === tag);
+  // A tag such as `bootstrap` names an image that is only there until the first build.
+  const all =
+    exact.length > 0 || isPlaceholderName(tag)
+      ? exact
+      : select((other) => !isKnown(other) || !isKnown(tag));
+  const preferred = all.filter((one) =>
+    likely.some(({ dockerfile }) => dockerfile === one.dockerfile),
+  );
+  const candidates = preferred.length > 0 ? preferred : all;
+  const build = candidates[0]?.builds[0];
+  if (build === undefined) return undefined;
+  const isCertain =
+    registry !== '' && (exact.length > 0 || isPrivate(registry)) && !hasVariant(build, likely);
+  return { candidates, reason: `${build.file} builds it under the image's name`, isCertain };
+}
+
+function guessFromNames(
+  container: StackContainer,
+  candidates: readonly Candidate[],
+  evidence: ImageEvidence,
+): ImageMatch | undefined {
+  if (classifyImage(container) !== 'private') return undefined;
   const named = matchNames(container, candidates, evidence);
   const match = named ?? matchOnlyImage(container, candidates, evidence);
   if (match === undefined) return undefined;
   const isCertain =
     isOnlyBuild(match, container, candidates, evidence) ||
     isOnlyServer(container, candidates, evidence, named !== undefined);
-  return { ...match, isCertain };
+  return { ...match, isCertain, isInferred: isCertain };
 }
 
 /**
@@ -175,6 +248,7 @@ function matchParameter(
 /** Every container is compared with every Dockerfile, so each is interpreted only once. */
 const indexDockerfiles = memoizeWeakly((evidence: ImageEvidence) => ({
   getKeywords: memoize(listDockerfileKeywords),
+  commands: listCommandCandidates(evidence),
   entries: evidence.dockerfiles.map((dockerfile) => ({
     dockerfile,
     getCandidates: memoize((shared: number) =>
@@ -182,6 +256,21 @@ const indexDockerfiles = memoizeWeakly((evidence: ImageEvidence) => ({
     ),
   })),
 }));
+
+/** Lists what the commands of the project build, whatever the names of their files and stages. */
+function listCommandCandidates({ files, builds }: ImageEvidence): readonly Candidate[] {
+  const found = new Map<string, Candidate>();
+  for (const build of builds.filter(
+    ({ service, target }) => !service && !target?.includes(UNKNOWN),
+  )) {
+    const { dockerfile } = build;
+    const target =
+      build.target && build.target !== findLastStage(files, dockerfile) ? build.target : undefined;
+    const key = `${dockerfile} ${target}`;
+    found.set(key, { dockerfile, target, builds: [...(found.get(key)?.builds ?? []), build] });
+  }
+  return [...found.values()];
+}
 
 function listCandidates(
   { template }: StackContainer,
@@ -393,7 +482,7 @@ function isOnlyImage(container: StackContainer, containers: readonly StackContai
 function matchOnlyImage(
   container: StackContainer,
   all: readonly Candidate[],
-  { containers }: ImageEvidence,
+  { files, containers }: ImageEvidence,
 ): ImageMatch | undefined {
   const own = containers.filter((other) => classifyImage(other) === 'private');
   const isOnly = isOnlyImage(container, containers);
@@ -409,11 +498,32 @@ function matchOnlyImage(
     return undefined;
   const which = isLeftOver ? ' that is not built under another name' : ' that is built';
   const nearest = preferNearest(candidates, container);
+  if (!nearest.some((one) => isLinked(one, container, files))) return undefined;
   const subject =
     nearest.length < candidates.length
       ? 'the nearest Dockerfile'
       : `the only Dockerfile${all.length > 1 ? which : ''}`;
   return { candidates: nearest, reason: `${subject}, for the only private image` };
+}
+
+/** Being the only Dockerfile is no link. A build, a port, or a path that names nothing else is one. */
+function isLinked(
+  { dockerfile, builds }: Candidate,
+  container: StackContainer,
+  files: ProjectFiles,
+): boolean {
+  const own = dockerfile.split('/').slice(countSharedDirectories(dockerfile, toPlace(container)));
+  const words = [
+    ...own.slice(0, -1).flatMap(listKeywords),
+    ...listDockerfileKeywords(own.at(-1) ?? ''),
+  ];
+  return (
+    builds.length > 0 ||
+    words.every((word) =>
+      [GENERIC_WORD, SERVER_WORD, INFRASTRUCTURE_WORD].some((one) => one.test(word)),
+    ) ||
+    packagesServer(files, dockerfile, container.ports ?? [])
+  );
 }
 
 function hasSpecificName({ dockerfile }: Candidate): boolean {

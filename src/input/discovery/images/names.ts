@@ -13,7 +13,7 @@ export interface ImageName {
 /** Agents and proxies that run beside an application, and come from their vendor. */
 const SIDECAR =
   /(^| )(x ?ray|data ?dog|envoy|app ?mesh|fluent ?(bit|d)|fire ?lens|log ?router|otel|adot|open ?telemetry|(cloud ?watch|cw|ssm) ?agent|new ?relic|dynatrace|splunk|sidecar)( |$)/;
-const PULL_THROUGH_CACHE = /^(ecr-public|docker-?hub|quay|k8s|github|ghcr)\//;
+const PULL_THROUGH_CACHE = /^(ecr-public|docker-?hub|quay|k8s|github|ghcr)\/|\/library\//;
 const PLACEHOLDER = /(^| )(placeholder|bootstrap|seed|dummy)( |$)/;
 const CDK_ASSET = /container-assets-|aws-cdk\/assets|:[\w-]*[0-9a-f]{64}$/;
 /** Words that say what kind of thing is named, or where it is deployed. */
@@ -64,18 +64,30 @@ export const classifyImage = memoizeWeakly(readImageKind);
 
 function readImageKind({
   name,
+  isCached,
   image: { text, sources },
 }: StackContainer): 'private' | 'public' | 'asset' | 'other' {
   const { registry, repository, tag } = splitImageName(text);
   if (CDK_ASSET.test(text)) return 'asset';
   const isToken = isKnown(text) && isImageToken(text);
-  const isPlaceholder = [...sources, ...(isToken ? [] : [repository, tag])].some((item) =>
-    PLACEHOLDER.test(splitWords(item).join(' ')),
-  );
+  const isPlaceholder = [...sources, ...(isToken ? [] : [repository, tag])].some(isPlaceholderName);
   const isSidecar = [name, repository, ...sources].some(isSidecarName);
-  if (isPlaceholder || isSidecar || PULL_THROUGH_CACHE.test(repository)) return 'other';
+  if (isPlaceholder || isSidecar || isCached || PULL_THROUGH_CACHE.test(repository)) return 'other';
   if (text === '' || isToken || text.startsWith(UNKNOWN) || registry.includes('.dkr.ecr.'))
     return 'private';
   if (registry === PLACEHOLDER_REGISTRY) return 'private';
   return repository.includes('/') && !/(^|\/)library\//.test(repository) ? 'public' : 'other';
+}
+
+export function isPlaceholderName(name: string): boolean {
+  return PLACEHOLDER.test(splitWords(name).join(' '));
+}
+
+/** Whether a build of the project can produce the image, whatever its name suggests. */
+export function mayBeBuilt(container: StackContainer): boolean {
+  const kind = classifyImage(container);
+  const { text } = container.image;
+  return kind === 'other'
+    ? /[/\uFFFD]/.test(text) && !/^public\.ecr\.aws\/|(^|\/)library\//.test(text)
+    : kind !== 'asset';
 }

@@ -3,7 +3,9 @@ import { UNKNOWN } from '../../images/index.ts';
 import {
   createPartialEvaluator,
   type PartialEvaluator,
+  type PartialOptions,
   type PartialText,
+  type StackFrame,
   toUnknownText,
 } from '../../language/index.ts';
 import { revealInventedNames } from './invented-names.ts';
@@ -18,13 +20,17 @@ export interface TemplateScope {
 
 /** Evaluates names and images with the known parameters, the defaults and the template's repositories. */
 export function createTextEvaluator(scope: TemplateScope): PartialEvaluator {
-  return createPartialEvaluator(scope.body, {
+  return createPartialEvaluator(scope.body, toTextOptions(scope));
+}
+
+export function toTextOptions(scope: TemplateScope): PartialOptions {
+  return {
     resolve: (name, evaluator) => evaluateReference(name, scope, evaluator),
     fromLiteral: (text) => (text.includes('{{resolve:') ? UNKNOWN : text),
     resolveImport: (name) => ({ text: scope.resolveImport?.(name) ?? UNKNOWN, sources: [name] }),
     toDecidingText: revealInventedNames,
     assumesSupplied: true,
-  });
+  };
 }
 
 function evaluateReference(
@@ -50,4 +56,21 @@ function evaluateReference(
   const { text } = evaluate(getAtPath(resource, ['Properties', 'RepositoryName']));
   const registry = attribute.length > 0 ? `${UNKNOWN}.dkr.ecr.${UNKNOWN}/` : '';
   return { text: `${registry}${text}`, sources: [name] };
+}
+
+/** A nested stack gets what its parent passes, and the account and Region of the root. */
+export function listFrameValues(
+  { parent, getPassed, template }: StackFrame,
+  root: { readonly [name: string]: string },
+): TemplateScope['parameters'] {
+  const own = Object.entries(root).filter(
+    ([name]) => !parent || /^AWS::(AccountId|Region)$/.test(name),
+  );
+  const values: { [name: string]: PartialText } = Object.fromEntries(
+    own.map(([name, text]) => [name, { text, sources: [] }]),
+  );
+  // A passed value can read the outputs of other nested stacks, so it is evaluated on demand.
+  for (const name of parent ? Object.keys(toObject(template.body['Parameters'])) : [])
+    Object.defineProperty(values, name, { get: () => getPassed(name), configurable: true });
+  return values;
 }

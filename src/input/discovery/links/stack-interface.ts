@@ -7,10 +7,19 @@ import {
   toArray,
   toObject,
 } from '../../../base/common/index.ts';
-import { parseIntrinsic, readParameters } from '../../language/index.ts';
-import type { Template } from '../../template/index.ts';
+import {
+  expandStack,
+  parseIntrinsic,
+  readParameters,
+  type StackEntry,
+  type StackFrame,
+  type StackView,
+  type TemplateSources,
+  viewStack,
+  walkStack,
+} from '../../language/index.ts';
 import type { ParsedStack } from '../model.ts';
-import { createEvaluator, type Evaluator } from './evaluate.ts';
+import { type Evaluator, toKnownName, toPatternOptions } from './evaluate.ts';
 import { type Pattern, toPattern } from './patterns.ts';
 import { listResourceNames, type ResourceName } from './resource-names.ts';
 import { addVariable, resolvePattern, type Variables } from './variables.ts';
@@ -46,13 +55,11 @@ export interface InterfaceContext {
   readonly variables: Variables;
   /** The values of pseudo parameters that all stacks share. */
   readonly pseudoParameters: ReadonlyMap<string, Pattern | undefined>;
-  /** Returns undefined if the project does not have the template of a nested stack. */
-  openNested(parent: Template, resource: JsonValue): Template | undefined;
+  readonly sources: TemplateSources;
 }
 
 type References = ReadonlyMap<string, Pattern | undefined>;
 
-const MAX_NESTED_STACKS = 200;
 const SSM_REFERENCE = /\{\{resolve:ssm:((?:\$\{[^{}]*\}|[\w./-])+)/g;
 const NAME_PROPERTY = /^(\w*?)(?:Name|Identifier|Id)$/;
 const NUMBER_PROPERTIES: ReadonlyMap<JsonValue | undefined, string> = new Map([
@@ -92,60 +99,66 @@ export function readInterface(parsed: ParsedStack, context: InterfaceContext): S
     claims: [],
     names: [],
   };
-  for (const output of Object.keys(toObject(parsed.template.body['Outputs'])))
+  const root = viewStack(
+    expandStack(parsed.template, parsed.parameters, context.sources),
+    (frame) => {
+      const values = listReferences(
+        frame,
+        new Map([...context.pseudoParameters, ...(frame.parent ? [] : references)]),
+        found,
+      );
+      return toPatternOptions(
+        (key) => values.get(key),
+        (pattern) => resolvePattern(pattern, variables, new Map()),
+      );
+    },
+  );
+  for (const output of Object.keys(toObject(root.template.body['Outputs'])))
     add(found.offers, 'output', toPattern(output) && `${name}.${output}`);
-  const pending = [{ template: parsed.template, references }];
-  for (const scope of pending) {
-    const nested = readTemplate(scope.template, scope.references, found, context);
-    if (pending.length < MAX_NESTED_STACKS) pending.push(...nested);
-  }
+  for (const view of walkStack(root)) readStack(view, found);
   return found;
 }
 
-/** Adds to `found`, and returns the nested stacks. */
-function readTemplate(
-  template: Template,
+/** Adds the SSM parameters that supply values to `found`. */
+function listReferences(
+  { written, getPassed }: StackFrame,
   given: References,
   found: StackInterface,
-  { variables, pseudoParameters, openNested }: InterfaceContext,
-) {
-  const references = new Map([...pseudoParameters, ...given]);
-  for (const [key, { kind, defaultValue }] of readParameters(template, [])) {
-    if (!given.has(key) && defaultValue !== undefined) references.set(key, toPattern(defaultValue));
+): References {
+  const references = new Map(given);
+  for (const [key, { kind, defaultValue }] of readParameters(written, [])) {
+    const passed = getPassed(key);
+    if (passed) references.set(key, toKnownName(passed));
+    else if (!given.has(key) && defaultValue !== undefined)
+      references.set(key, toPattern(defaultValue));
     if (!kind.fromSsm) continue;
     add(found.needs, 'ssm', references.get(key));
     references.delete(key);
   }
-  const evaluator = createEvaluator(
-    template.body,
-    (key) => references.get(key),
-    (pattern) => resolvePattern(pattern, variables, new Map()),
-  );
-  const listActive = (section: string) =>
-    Object.values(toObject(template.body[section])).filter(
-      (entry) => evaluator.testCondition(getMember(entry, 'Condition')) !== false,
-    );
-  const [resources, outputs] = [listActive('Resources'), listActive('Outputs')];
-  collectNeeds([resources, outputs, template.body['Globals'] ?? null], evaluator, found.needs);
-  for (const output of outputs) {
-    const pattern = evaluator.toName(getMember(getMember(output, 'Export'), 'Name'));
+  return references;
+}
+
+function readStack(view: StackView, found: StackInterface): void {
+  const evaluator: Evaluator = {
+    testCondition: view.testCondition,
+    toName: (value) => toKnownName(view.evaluate(value)),
+  };
+  const [resources, outputs] = [view.listResources(), view.listOutputs()];
+  const declarations = [...resources, ...outputs].map(({ declaration }) => declaration);
+  collectNeeds([declarations, view.template.body['Globals'] ?? null], evaluator, found.needs);
+  for (const { declaration } of outputs) {
+    const pattern = evaluator.toName(getMember(declaration['Export'], 'Name'));
     add(found.offers, 'export', pattern);
     if (pattern !== undefined) found.claims.push({ what: 'export name', isName: true, pattern });
   }
-  return resources.flatMap((resource) => {
-    readResource(resource, evaluator, found);
-    const child = openNested(template, resource);
-    if (child === undefined) return [];
-    const passed = toObject(getMember(getMember(resource, 'Properties'), 'Parameters'));
-    const values = Object.entries(passed).map(([k, v]) => [k, evaluator.toName(v)] as const);
-    return [{ template: child, references: new Map(values) }];
-  });
+  for (const resource of resources) readResource(resource, evaluator, found);
 }
 
-function readResource(resource: JsonValue, { toName }: Evaluator, found: StackInterface): void {
-  const type = getMember(resource, 'Type');
-  const properties = toObject(getMember(resource, 'Properties'));
-  if (typeof type !== 'string') return;
+function readResource(
+  { type, properties }: StackEntry,
+  { toName }: Evaluator,
+  found: StackInterface,
+): void {
   found.names.push(...listResourceNames(type, properties, toName));
   if (type === 'AWS::SSM::Parameter') add(found.offers, 'ssm', toName(properties['Name']));
   for (const [key, value] of Object.entries(properties)) {

@@ -8,12 +8,12 @@ import {
   isScalar,
   type JsonObject,
   type JsonValue,
+  memoizeWeakly,
   toObject,
   UNKNOWN_PART,
 } from '../../../base/common/index.ts';
-import { describeNestedMismatch, parseTemplate, type Template } from '../../template/index.ts';
-import { tryOrCollect } from '../collect-errors.ts';
-import type { EnclosingStack } from '../compile-types.ts';
+import type { Template } from '../../template/index.ts';
+import type { EnclosingStack, ExpandedStack } from '../compile-types.ts';
 import { parseIntrinsic } from '../intrinsics/functions.ts';
 import type { StackModel } from '../model.ts';
 import { type ParameterDeclaration, readParameters } from '../parameters/declarations.ts';
@@ -25,6 +25,8 @@ export interface Frame {
   readonly template: Template;
   readonly values: { readonly [parameter: string]: string };
   readonly evaluator: PartialEvaluator;
+  /** Set for a nested stack. */
+  readonly expanded?: ExpandedStack;
   /** The stack that reads the outputs, and its resource for this one. */
   readonly parent: { readonly frame: Frame; readonly logicalId: string } | undefined;
 }
@@ -110,53 +112,21 @@ export function openNestedFrame(
   logicalId: string,
   context: FittingContext,
 ): (Frame & NestedTemplate) | undefined {
-  const { template: parent } = frame;
-  const { TemplateURL, Parameters } = toObject(
-    getAtPath(parent.body, ['Resources', logicalId, 'Properties']),
+  const { template, values: known, evaluator } = frame;
+  const own =
+    frame.expanded ??
+    context.lookups.expand?.(template, { 'AWS::Region': context.inputs.region, ...known });
+  const expanded = own?.findChild(logicalId);
+  if (expanded === undefined) return undefined;
+  const passed = toObject(
+    getAtPath(template.body, ['Resources', logicalId, 'Properties', 'Parameters']),
   );
-  const known = { 'AWS::Region': context.inputs.region, ...frame.values };
-  const url = createUrlEvaluator(parent, known).evaluate(TemplateURL).text;
-  const passed = Object.entries(toObject(Parameters));
-  const names = passed.map(([name]) => name);
-  // The deployment of the nested stack reports the errors of its template.
-  const files =
-    tryOrCollect([], () =>
-      context.lookups.listNestedTemplates?.(url, parent.file, parent === context.template),
-    ) ?? [];
-  const [only, other] = files
-    .flatMap(({ text, file }) => tryOrCollect([], () => parseNested(parent, text, file)) ?? [])
-    .filter(({ template }) => describeNestedMismatch(template.body, names) === undefined);
-  if (only === undefined || other !== undefined) return undefined;
   const values = Object.fromEntries(
-    passed.map(([name, value]) => [name, frame.evaluator.evaluate(value).text]),
+    Object.entries(passed).map(([name, value]) => [name, evaluator.evaluate(value).text]),
   );
-  const child = createFrame(only.template, values, { frame, logicalId }, context);
-  return { ...child, declarations: only.declarations };
+  const child = createFrame(expanded.template, values, { frame, logicalId }, context);
+  return { ...child, expanded, declarations: readDeclarations(expanded.written) };
 }
 
-function createUrlEvaluator({ body }: Template, values: Frame['values']): PartialEvaluator {
-  const getName = (url: string) => url.slice(url.lastIndexOf('/') + 1);
-  return createPartialEvaluator(body, {
-    resolve(name) {
-      const { Default, AllowedValues } = toObject(getAtPath(body, ['Parameters', name]));
-      const value = getAtPath(values, [name]) ?? Default ?? getAtPath(AllowedValues, [0]) ?? null;
-      return {
-        text: value !== null && isScalar(value) ? String(value) : UNKNOWN_PART,
-        sources: [],
-      };
-    },
-    mergeBranches: (a, b) => `${UNKNOWN_PART}${getName(a) === getName(b) ? getName(a) : ''}`,
-  });
-}
-
-/** Every parameter of a parent asks for the same files in each compilation. */
-const parsed = new WeakMap<Template, Map<string, NestedTemplate>>();
-
-function parseNested(parent: Template, text: string, file: string): NestedTemplate {
-  const known = parsed.get(parent)?.get(file);
-  if (known?.template.text === text) return known;
-  const template = parseTemplate(text, file);
-  const child = { template, declarations: readParameters(template, []) };
-  parsed.set(parent, (parsed.get(parent) ?? new Map()).set(file, child));
-  return child;
-}
+/** Every parameter of a parent asks for the same templates in each compilation. */
+const readDeclarations = memoizeWeakly((template: Template) => readParameters(template, []));

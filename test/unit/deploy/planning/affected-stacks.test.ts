@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import { describe, it } from 'node:test';
 import { selectAffectedStacks } from '../../../../src/deploy/planning/affected-stacks.ts';
 import type { LinkedTarget } from '../../../../src/deploy/planning/parameter-sources.ts';
@@ -10,7 +11,7 @@ function toStack(stackName: string, text: string, file = `${stackName}.yml`): Li
     stackName,
     place: { accountId: '123456789012', region: 'us-east-1' },
     template: parseTemplate(text, file),
-    files: { folder: '.', assets: {}, world: {} },
+    files: { folder: dirname(file), assets: {}, world: {} },
     parameters: {},
     tags: {},
     fromAssembly: false,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { findImages } from '../../../../src/input/discovery/index.ts';
+import { findImages, getProjectSources } from '../../../../src/input/discovery/index.ts';
 import { parseTemplate } from '../../../../src/input/template/index.ts';
 import { listSeeds } from '../../../support/seeds.ts';
 
@@ -23,7 +23,9 @@ function find(containers: readonly object[], texts: Texts, stack = {}, file = 'e
     Resources: { Task: { Type: 'AWS::ECS::TaskDefinition', Properties } },
   };
   const template = parseTemplate(JSON.stringify(body), file);
-  return findImages(files, [{ name: 'prod', template, parameters: {}, ...stack }]);
+  return findImages(files, [
+    { name: 'prod', template, parameters: {}, sources: getProjectSources(files), ...stack },
+  ]);
 }
 
 async function summarize(...input: Parameters<typeof find>): Promise<string> {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
-import { findImages } from '../../../../src/input/discovery/index.ts';
+import { findImages, getProjectSources } from '../../../../src/input/discovery/index.ts';
 import { parseTemplate } from '../../../../src/input/template/index.ts';
 
 const ECR = '111122223333.dkr.ecr.us-east-1.amazonaws.com';
@@ -30,7 +30,14 @@ function find(template: string, texts: Texts, given: Texts = {}) {
   };
   return findImages(
     files,
-    [{ name: 'shop', template: parseTemplate(template, 'shop.yml'), parameters: {} }],
+    [
+      {
+        name: 'shop',
+        template: parseTemplate(template, 'shop.yml'),
+        parameters: {},
+        sources: getProjectSources(files),
+      },
+    ],
     given,
   );
 }

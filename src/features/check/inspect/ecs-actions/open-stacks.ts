@@ -1,21 +1,17 @@
-import { isGuess, toObject, UserError } from '../../../../base/common/index.ts';
-import { relative } from '../../../../base/host/index.ts';
+import { isGuess, toObject } from '../../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
-import { parseNestedTemplate } from '../../../../deploy/targets/parse-nested.ts';
-import { readText } from '../../../../deploy/targets/read-text.ts';
-import { readScenario, toDisplayPath } from '../../../../deploy/targets/targets.ts';
-import { createNestedOpener } from '../../../../input/discovery/index.ts';
+import { readScenario } from '../../../../deploy/targets/targets.ts';
 import { toDeployRequest } from '../../load/deploy-request.ts';
 import type { LoadedProject } from '../../load/load-project.ts';
-import { openTemplates, resolveProjectPath } from '../../open/open-project.ts';
+import { openTemplates } from '../../open/open-project.ts';
 import type { DeclaredStack } from './resources.ts';
 
 const RELEVANT = /AWS::(CodePipeline|CodeBuild|ECS|CloudFormation::Stack)/;
 
 /** Includes the templates without a service. */
 export async function openTemplateStacks(
-  { project, files }: LoadedProject,
+  { project }: LoadedProject,
   { note, ...request }: CheckRequest,
 ): Promise<{ readonly stacks: readonly DeclaredStack[]; readonly unusable: readonly string[] }> {
   const { candidates = [] } = project;
@@ -28,11 +24,6 @@ export async function openTemplateStacks(
   const stacks = [...project.stacks, ...others];
   const scenario = readScenario(toDeployRequest(project, request).scenario);
   const { groups, unchecked } = await openTemplates({ ...project, stacks }, request, scenario);
-  const open = createNestedOpener(files);
-  const openNested: DeclaredStack['openNested'] = (parent, resource) => {
-    const child = open({ ...parent, file: relative(project.directory, parent.file) }, resource);
-    return child && { ...child, file: resolveProjectPath(project, child.file) };
-  };
   const targets = new Map(
     groups.flatMap((group) => group.stacks.map((one) => [one.stackName, one])),
   );
@@ -48,7 +39,6 @@ export async function openTemplateStacks(
     );
     return {
       target,
-      openNested,
       unknown: isNameDerived ? [...unknown, 'AWS::StackName'] : unknown,
     };
   });
@@ -56,16 +46,5 @@ export async function openTemplateStacks(
 }
 
 export function toAppStack(target: LinkedTarget): DeclaredStack {
-  const openNested: DeclaredStack['openNested'] = (_parent, resource) => {
-    const url = JSON.stringify(toObject(resource['Properties'])['TemplateURL'] ?? '');
-    const path = Object.entries(target.files.assets).find(([key]) => url.includes(key))?.[1].path;
-    if (path === undefined) return undefined;
-    try {
-      return parseNestedTemplate(readText(path, 'Synthesize the app again.'), toDisplayPath(path));
-    } catch (error) {
-      if (!(error instanceof UserError)) throw error;
-      return undefined; // The deployment of the parent reports it.
-    }
-  };
-  return { target, unknown: [], openNested };
+  return { target, unknown: [] };
 }

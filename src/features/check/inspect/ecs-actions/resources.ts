@@ -11,11 +11,16 @@ import {
   UNKNOWN_PART,
 } from '../../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
 import {
-  createPartialEvaluator,
+  isFullyExpanded,
   type PartialEvaluator,
   type PartialText,
+  type StackFrame,
+  type StackView,
   toUnknownText,
+  viewStack,
+  walkStack,
 } from '../../../../input/language/index.ts';
 import type { Template } from '../../../../input/template/index.ts';
 
@@ -23,7 +28,6 @@ export interface DeclaredStack {
   readonly target: LinkedTarget;
   /** The parameters whose values are only known at deployment, and `AWS::StackName` if that is. */
   readonly unknown: readonly string[];
-  openNested(parent: Template, resource: JsonObject): Template | undefined;
 }
 
 export interface DeclaredResource extends PartialEvaluator {
@@ -47,90 +51,98 @@ const NAME_PROPERTIES: ReadonlyMap<unknown, string> = new Map([
   ['AWS::ECS::TaskDefinition', 'Family'],
   ['AWS::CodeBuild::Project', 'Name'],
 ]);
-const NESTED = /^AWS::(CloudFormation::Stack|Serverless::Application)$/;
-const STACKS_MAX = 500;
-
-type Lookup = (name: string) => PartialText | undefined;
 
 export function listDeclaredResources(
   stacks: readonly DeclaredStack[],
 ): readonly DeclaredResource[] {
-  const resources: DeclaredResource[] = [];
-  const outputs = new Map<string, Lookup>();
-  const exports: { readonly output: JsonValue; readonly evaluate: PartialEvaluator['evaluate'] }[] =
-    [];
   const imported = new Map<string, PartialText>();
+  let views: readonly (readonly [DeclaredStack, StackView])[] = [];
 
   function resolveImport(name: string): PartialText {
     if (!imported.has(name)) {
       imported.set(name, toUnknownText()); // Ends a circular definition.
-      const [only, rival] = exports.filter(({ output, evaluate }) =>
-        mayEqual(name, evaluate(getAtPath(output, ['Export', 'Name'])).text),
+      const [only, rival] = views.flatMap(([, view]) =>
+        view
+          .listOutputs()
+          .flatMap(({ logicalId, declaration: { Export } }) =>
+            Export && mayEqual(name, view.evaluate(getMember(Export, 'Name')).text)
+              ? { view, logicalId }
+              : [],
+          ),
       );
       if (only && !rival && name !== UNKNOWN_PART)
-        imported.set(name, only.evaluate(getMember(only.output, 'Value')));
+        imported.set(name, readOutput(only.view, only.logicalId));
     }
     return imported.get(name) ?? toUnknownText();
   }
 
-  function visit(stack: DeclaredStack, template: Template, path: string, getGiven: Lookup): void {
-    const { Parameters, Resources, Outputs } = template.body;
-    const resolve = (name: string, { evaluate }: PartialEvaluator): PartialText => {
-      const [logicalId = '', , output] = name.split('.');
-      const id = `${path}/${logicalId}`;
-      if (output !== undefined) return outputs.get(id)?.(output) ?? toUnknownText();
-      const { Type: type, Properties } = toObject(getOwnMember(Resources, logicalId));
-      if (type !== undefined)
-        return {
-          text: evaluate(getMember(Properties, NAME_PROPERTIES.get(type) ?? '')).text,
-          sources: [id],
-        };
-      const { Type, Default, NoEcho } = toObject(getOwnMember(Parameters, name));
-      if (String(NoEcho).toLowerCase() === 'true' || String(Type).startsWith('AWS::SSM::'))
-        return toUnknownText();
-      return getGiven(name) ?? { text: evaluate(Default).text, sources: [PARAMETER] };
-    };
-    const evaluator = createPartialEvaluator(template.body, { resolve, resolveImport });
-    const { evaluate, testCondition } = evaluator;
-    outputs.set(path, (name) => evaluate(getAtPath(Outputs, [name, 'Value'])));
-    for (const output of Object.values(toObject(Outputs)))
-      if (getMember(output, 'Export')) exports.push({ output, evaluate });
-    for (const [logicalId, value] of Object.entries(toObject(Resources))) {
-      const { Type = UNREAD, Properties, Condition } = toObject(value);
-      if (testCondition(Condition) === false) continue;
-      const [id, properties] = [`${path}/${logicalId}`, toObject(Properties)];
-      const isNested = NESTED.test(String(Type));
-      const child =
-        isNested && outputs.size < STACKS_MAX && stack.openNested(template, toObject(value));
-      const type = isNested && !child ? UNREAD : String(Type);
-      resources.push({
-        ...evaluator,
-        id,
-        root: stack.target,
-        template,
-        logicalId,
-        type,
-        properties,
-      });
-      if (!child) continue;
-      visit(stack, child, id, (name) => {
-        const passed = getOwnMember(properties['Parameters'], name);
-        return passed === undefined ? undefined : evaluate(passed);
-      });
-    }
+  function getGiven({ target, unknown }: DeclaredStack, name: string): PartialText | undefined {
+    const source = target.parameterSources?.[name];
+    if (source)
+      return readOutput(
+        roots.find(([one]) => one.target.stackName === source.stack)?.[1],
+        source.output,
+      );
+    if (unknown.includes(name)) return toUnknownText();
+    const text = name === 'AWS::StackName' ? target.stackName : target.parameters[name];
+    return typeof text === 'string' ? { text, sources: [PARAMETER] } : undefined;
   }
 
-  for (const stack of stacks) {
-    const { template, stackName, parameters, parameterSources } = stack.target;
-    visit(stack, template, stackName, (name) => {
-      const source = parameterSources?.[name];
-      if (source) return outputs.get(source.stack)?.(source.output) ?? toUnknownText();
-      if (stack.unknown.includes(name)) return toUnknownText();
-      const text = name === 'AWS::StackName' ? stackName : parameters[name];
-      return typeof text === 'string' ? { text, sources: [PARAMETER] } : undefined;
-    });
+  function resolve(
+    stack: DeclaredStack,
+    frame: StackFrame,
+    name: string,
+    { evaluate }: PartialEvaluator,
+  ): PartialText {
+    const [logicalId = '', , output] = name.split('.');
+    if (output !== undefined) return readOutput(frame.findChild(logicalId), output);
+    const resource = frame.findResource(logicalId);
+    if (resource !== undefined) {
+      const { text } = evaluate(
+        getMember(resource.declaration['Properties'], NAME_PROPERTIES.get(resource.type) ?? ''),
+      );
+      return { text, sources: [toId(stack, frame, logicalId)] };
+    }
+    const { Type, Default, NoEcho } = toObject(
+      getOwnMember(frame.template.body['Parameters'], name),
+    );
+    if (String(NoEcho).toLowerCase() === 'true' || String(Type).startsWith('AWS::SSM::'))
+      return toUnknownText();
+    const given = frame.parent ? frame.getPassed(name) : getGiven(stack, name);
+    return given ?? { text: evaluate(Default).text, sources: [PARAMETER] };
   }
-  return resources;
+
+  const roots: typeof views = stacks.map((stack) => [
+    stack,
+    viewStack(expandTarget(stack.target), (frame) => ({
+      resolve: (name, evaluator) => resolve(stack, frame, name, evaluator),
+      resolveImport,
+    })),
+  ]);
+  views = roots.flatMap(([stack, root]) => walkStack(root).map((view) => [stack, view] as const));
+  // The conditions of nested stacks were tested before any export was known.
+  imported.clear();
+  return views.flatMap(([stack, view]) => {
+    const unread = isFullyExpanded(view) ? [] : [{ logicalId: '', type: UNREAD, properties: {} }];
+    return [...view.listResources(), ...unread].map(({ logicalId, type, properties }) => ({
+      ...view,
+      id: toId(stack, view, logicalId),
+      root: stack.target,
+      logicalId,
+      type,
+      properties,
+    }));
+  });
+}
+
+function toId({ target }: DeclaredStack, { path }: StackFrame, logicalId: string): string {
+  return [target.stackName, ...path, logicalId].join('/');
+}
+
+function readOutput(view: StackView | undefined, name: string): PartialText {
+  return (
+    view?.evaluate(getAtPath(view.template.body, ['Outputs', name, 'Value'])) ?? toUnknownText()
+  );
 }
 
 export function mayEqual(a: string, b: string): boolean {

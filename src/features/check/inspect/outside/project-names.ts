@@ -1,14 +1,15 @@
-import { memoizeWeakly, toObject, UNKNOWN_PART } from '../../../../base/common/index.ts';
+import { memoizeWeakly, toObject } from '../../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
-import { openChild } from '../../../../deploy/planning/stack-footprint.ts';
+import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
 import { getDeclarations, getDefault } from '../../../../deploy/workspace/stored-parameters.ts';
 import {
   listProjectCommands,
   listTemplateUses,
   type ProjectFiles,
 } from '../../../../input/discovery/index.ts';
+import { expandStack, NO_SOURCES } from '../../../../input/language/index.ts';
 import type { Template } from '../../../../input/template/index.ts';
-import { isStated, type Kind, type Named, parseName, VARIABLE } from './names.ts';
+import { isStated, type Kind, type Named, parseName } from './names.ts';
 import {
   type Mention,
   OWN,
@@ -77,16 +78,8 @@ export function readStackNames(
       region: !one.region || one.region === place.region ? region : one.region,
       account: one.account ?? account,
     });
-    const visit = (
-      template: Template,
-      values: Values,
-      nesting: string[],
-      above: string[],
-    ): void => {
-      const { needed, created, passed, nested } = readTemplateNames(
-        template.body,
-        new Map([...values, ...pseudo]),
-      );
+    const tree = readTemplateNames(expandTarget(root), listValues(root, deployed), pseudo);
+    for (const { needed, created, passed, template, path: nesting } of tree) {
       for (const one of needed) {
         const slot = [stackName, ...nesting, one.slot].join(' ');
         all.needed.push({ ...complete(one), slot, root, nesting, template });
@@ -95,13 +88,7 @@ export function readStackNames(
         all.created.push({ ...one, owner: `stack ${stackName}` });
       all.passed.push(...passed);
       all.templates.push(template);
-      for (const { logicalId, url, values: given } of nested) {
-        const child = openChild(url.replace(VARIABLE, UNKNOWN_PART), template, root);
-        if (child && !above.includes(child.file))
-          visit(child, given, [...nesting, logicalId], [...above, child.file]);
-      }
-    };
-    visit(root.template, listValues(root, deployed), [], [root.template.file]);
+    }
   }
   return all;
 }
@@ -128,10 +115,10 @@ export function listTemplateCreations(
   files: ProjectFiles,
   isWanted: (path: string) => boolean,
 ): readonly Creation[] {
-  return listTemplateUses(files).flatMap(({ stack, body, skipReason, settings }) => {
-    if (body === undefined || skipReason || !isWanted(stack.template)) return [];
+  return listTemplateUses(files).flatMap(({ stack, template, skipReason, settings }) => {
+    if (template === undefined || skipReason || !isWanted(stack.template)) return [];
     const open = new Map(
-      Object.keys(toObject(body['Parameters'])).map((name) => [name, toVariable(name)]),
+      Object.keys(toObject(template.body['Parameters'])).map((name) => [name, toVariable(name)]),
     );
     const known = new Map(
       [...(settings?.entries ?? [])].map(([name, value]) => [
@@ -139,8 +126,10 @@ export function listTemplateCreations(
         typeof value === 'string' ? toText(value) : toVariable(name),
       ]),
     );
+    const expanded = expandStack(template, {}, NO_SOURCES);
     return [known, open]
-      .flatMap((values) => readTemplateNames(body, values).created)
+      .flatMap((values) => readTemplateNames(expanded, values))
+      .flatMap(({ created }) => created)
       .filter(isStated)
       .map((one) => ({ ...one, owner: stack.template }));
   });

@@ -1,10 +1,8 @@
 // Lists what a template needs and creates by name. The template need not be valid.
 
 import {
-  getAtPath,
   getMember,
   getOwnMember,
-  isObject,
   type JsonObject,
   type JsonValue,
   type Path,
@@ -14,9 +12,14 @@ import {
   UNKNOWN_PART,
 } from '../../../../base/common/index.ts';
 import {
-  createPartialEvaluator,
+  type ExpandedStack,
   type PartialEvaluator,
   type PartialText,
+  type StackEntry,
+  type StackFrame,
+  type StackView,
+  viewStack,
+  walkStack,
 } from '../../../../input/language/index.ts';
 import { type Kind, type Named, parseName, VARIABLE } from './names.ts';
 
@@ -33,12 +36,11 @@ export interface Mention extends Named {
   readonly sources: readonly string[];
 }
 
-export interface TemplateNames {
+export interface TemplateNames extends Pick<StackView, 'template' | 'path'> {
   readonly needed: Mention[];
   readonly created: (Named & { readonly isRetained?: boolean })[];
   /** The texts that custom resources receive. Their functions can create anything. */
   readonly passed: string[];
-  readonly nested: { readonly logicalId: string; readonly url: string; readonly values: Values }[];
 }
 
 interface Reader extends TemplateNames, PartialEvaluator {}
@@ -51,7 +53,6 @@ const CREATORS = new Map<unknown, readonly [Kind, string]>([
 ]);
 const CONTAINER_TYPE = /^AWS::(ECS|AppRunner)::/;
 const OWNER_TYPE = /^AWS::(SecretsManager|SSM|Logs|ECR|RDS|CloudFormation::Stack$)/;
-const NESTED_TYPE = /^AWS::(CloudFormation::Stack|Serverless::Application)$/;
 const SLOTS: readonly (readonly [RegExp, Kind])[] = [
   [/ (ValueFrom|RuntimeEnvironmentSecrets \S+ Value)$/, 'parameter'],
   [/ CredentialsParameter$/, 'secret'],
@@ -64,41 +65,55 @@ export const toText = (text: string): PartialText => ({ text, sources: [] });
 export const toVariable = (name: string): PartialText =>
   toText(`<${name.replace(/^AWS|\W/g, '')}>`);
 
-export function readTemplateNames(body: JsonObject, values: Values): TemplateNames {
-  const getDeclaration = (name: string) => toObject(getOwnMember(body['Parameters'], name));
-  const isStored = (name: string) =>
-    /^AWS::SSM::Parameter::V/.test(`${getDeclaration(name)['Type']}`);
-  const getValue = (name: string): PartialText => {
-    const { Default, NoEcho } = getDeclaration(name);
+/**
+ * Reads a stack and each stack that is nested in it.
+ *
+ * @param pseudo - The values that nested stacks have too
+ */
+export function readTemplateNames(
+  stack: ExpandedStack,
+  values: Values,
+  pseudo: Values = new Map(),
+): readonly TemplateNames[] {
+  const getDeclaration = ({ template }: StackFrame, name: string): JsonObject =>
+    toObject(getOwnMember(template.body['Parameters'], name));
+  const isStored = (frame: StackFrame, name: string): boolean =>
+    /^AWS::SSM::Parameter::V/.test(`${getDeclaration(frame, name)['Type']}`);
+  const getValue = (frame: StackFrame, name: string): PartialText => {
+    const { Default, NoEcho } = getDeclaration(frame, name);
     if (parseGoBool(NoEcho)) return toVariable(name);
-    return values.get(name) ?? (Default === undefined ? toVariable(name) : toText(`${Default}`));
+    const given = pseudo.get(name) ?? (frame.parent ? frame.getPassed(name) : values.get(name));
+    return given ?? (Default === undefined ? toVariable(name) : toText(`${Default}`));
   };
-  const evaluator = createPartialEvaluator(body, {
+  const root = viewStack(stack, (frame) => ({
     resolve(name) {
-      const type = getAtPath(body, ['Resources', name.replace(/\..*/, ''), 'Type']);
-      if (OWNER_TYPE.test(String(type))) return toText(OWN);
-      return isStored(name) ? toVariable(name) : getValue(name);
+      if (OWNER_TYPE.test(frame.findResource(name.replace(/\..*/, ''))?.type ?? ''))
+        return toText(OWN);
+      return isStored(frame, name) ? toVariable(name) : getValue(frame, name);
     },
     toDecidingText: (text) => text.replace(VARIABLE, UNKNOWN_PART).replace(OWN, UNKNOWN_PART),
+  }));
+  return walkStack(root).map((view) => {
+    const reader: Reader = { ...view, needed: [], created: [], passed: [] };
+    for (const name of Object.keys(toObject(view.template.body['Parameters'])))
+      if (isStored(view, name))
+        reader.needed.push(
+          toMention('parameter', getValue(view, name), ['Parameters', name], name),
+        );
+    readSection(reader, view.listResources(), 'Resources');
+    readSection(reader, view.listOutputs(), 'Outputs');
+    return reader;
   });
-  const reader: Reader = { ...evaluator, needed: [], created: [], passed: [], nested: [] };
-  for (const name of Object.keys(toObject(body['Parameters'])).filter(isStored))
-    reader.needed.push(toMention('parameter', getValue(name), ['Parameters', name], name));
-  for (const section of ['Resources', 'Outputs']) readSection(reader, body[section], [section]);
-  return reader;
 }
 
 function toMention(kind: Kind, { text, sources }: PartialText, path: Path, slot: string): Mention {
   return { ...parseName(kind, text.replace(DYNAMIC_REFERENCE, UNKNOWN_PART)), path, slot, sources };
 }
 
-function readSection(reader: Reader, section: JsonValue | undefined, path: Path): void {
+function readSection(reader: Reader, entries: readonly StackEntry[], section: string): void {
   const { evaluate, created } = reader;
-  for (const [logicalId, entry] of Object.entries(toObject(section))) {
-    if (Array.isArray(entry)) readSection(reader, entry[2], [...path, logicalId, 2]); // Fn::ForEach
-    const { Type, Properties, Condition, Export, DeletionPolicy, UpdateReplacePolicy } =
-      toObject(entry);
-    if (!isObject(entry) || reader.testCondition(Condition) === false) continue;
+  for (const { logicalId, declaration: entry } of entries) {
+    const { Type, Properties, Export, DeletionPolicy, UpdateReplacePolicy } = entry;
     const properties = toObject(Properties ?? Export);
     const [kind, key = 'Name'] = Export ? (['export'] as const) : (CREATORS.get(Type) ?? []);
     const isRetained = JSON.stringify([DeletionPolicy, UpdateReplacePolicy]).includes('Retain');
@@ -113,16 +128,10 @@ function readSection(reader: Reader, section: JsonValue | undefined, path: Path)
         JSON.stringify(properties),
         ...Object.values(properties).map((one) => evaluate(one).text),
       );
-    if (NESTED_TYPE.test(String(Type))) {
-      const { TemplateURL, Location, Parameters } = properties;
-      const passed = Object.entries(toObject(Parameters));
-      const values = new Map(passed.map(([name, value]) => [name, evaluate(value)]));
-      reader.nested.push({ logicalId, url: evaluate(TemplateURL ?? Location).text, values });
-    }
     const slots = CONTAINER_TYPE.test(String(Type)) ? SLOTS : [];
     const member = Type ? 'Properties' : 'Value';
     readValue(reader, entry[member], {
-      path: [...path, logicalId, member],
+      path: [section, logicalId, member],
       slot: logicalId,
       slots,
     });

@@ -1,11 +1,12 @@
 // An update runs without guessed links, because a guess that differs in the base would look like a change.
 
-import { toObject, UserError } from '../../../../base/common/index.ts';
+import { UserError } from '../../../../base/common/index.ts';
 import {
-  createNestedOpener,
+  getProjectSources,
   type Project,
   type ProjectStack,
 } from '../../../../input/discovery/index.ts';
+import { expandStack, viewStack, walkStack } from '../../../../input/language/index.ts';
 import { findOwningStack } from '../../../../output/result/index.ts';
 import { type LoadedProject, loadDeployment } from '../../load/load-project.ts';
 import { listNeeded } from '../../load/stack-order.ts';
@@ -21,12 +22,11 @@ export async function planGuessedLinks(
   { project, parts, facts }: CheckedDeployment,
 ): Promise<readonly Trial[]> {
   if (base.isGiven || facts) return [];
-  const openNested = createNestedOpener(loaded.files);
+  const sources = getProjectSources(loaded.files);
   const changed = (loaded.project.candidates ?? []).flatMap(({ stack, template, hasService }) => {
-    const templates = new Set([template]);
-    for (const parent of templates)
-      for (const resource of Object.values(toObject(parent.body['Resources'])))
-        templates.add(openNested(parent, toObject(resource)) ?? parent);
+    const templates = new Set(
+      walkStack(viewStack(expandStack(template, {}, sources))).map(({ written }) => written),
+    );
     const lines = [...templates].flatMap(({ file }) => listChangedLines(file, base, loaded));
     return lines.some((line) => !hasService || USES_LINK.test(line)) ? stack.template : [];
   });

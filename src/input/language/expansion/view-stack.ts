@@ -1,0 +1,142 @@
+// Presents an expanded stack to a reader, which says only what stands for an unknown value.
+
+import {
+  getMember,
+  getOwnMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  memoize,
+  toObject,
+} from '../../../base/common/index.ts';
+import { isNestedType } from '../../template/index.ts';
+import type { ExpandedStack } from '../compile-types.ts';
+import {
+  createPartialEvaluator,
+  type PartialEvaluator,
+  type PartialOptions,
+  type PartialText,
+  toUnknownText,
+} from '../partial.ts';
+import { isNoValue } from './expand-stack.ts';
+
+/** A resource or an output. */
+export interface StackEntry {
+  readonly logicalId: string;
+  /** Empty for an output. */
+  readonly type: string;
+  readonly isNested: boolean;
+  /** As it is in the template of its view. */
+  readonly declaration: JsonObject;
+  /** Without `AWS::NoValue`, and with the selected branch of each condition that is known. */
+  readonly properties: JsonObject;
+}
+
+export interface StackFrame extends Omit<ExpandedStack, 'findChild'> {
+  /** The logical IDs of the nested stacks that lead to it. */
+  readonly path: readonly string[];
+  readonly parent: { readonly view: StackView; readonly resource: StackEntry } | undefined;
+  /** Evaluates what the parent passes for a parameter, if it passes anything. */
+  getPassed(name: string): PartialText | undefined;
+  /** Finds a resource, whatever its condition. */
+  findResource(logicalId: string): StackEntry | undefined;
+  findChild(logicalId: string): StackView | undefined;
+  /** Omits the resources whose condition is false, unless `all` are asked for. */
+  listResources(selection?: 'all'): readonly StackEntry[];
+  listOutputs(): readonly StackEntry[];
+}
+
+export interface StackView extends StackFrame, PartialEvaluator {}
+
+/** Says how the references of one stack of the tree are read. It must not evaluate anything of that stack yet. */
+export type StackReader = (frame: StackFrame) => PartialOptions;
+
+/** @param reader - By default, every reference is unknown */
+export function viewStack(
+  stack: ExpandedStack,
+  reader: StackReader = () => ({ resolve: () => toUnknownText() }),
+  parent?: StackFrame['parent'],
+): StackView {
+  const { body } = stack.template;
+  const isConditional = 'Conditions' in body || stack.template.text.includes('AWS::NoValue');
+  const toEntry = (logicalId: string, value: JsonValue): StackEntry => {
+    const declaration = toObject(value);
+    const { Type: type = '', Properties = {} } = declaration;
+    let properties = isConditional ? undefined : toObject(Properties);
+    return {
+      logicalId,
+      type: String(type),
+      isNested: isNestedType(type),
+      declaration,
+      get properties() {
+        properties ??= toObject(selectBranches(Properties, view));
+        return properties;
+      },
+    };
+  };
+  const isEnabled = ({ declaration }: StackEntry): boolean =>
+    view.testCondition(declaration['Condition']) !== false;
+  const resources = new Map(
+    Object.entries(toObject(body['Resources'])).map(([id, value]) => [id, toEntry(id, value)]),
+  );
+  const frame: StackFrame = {
+    ...stack,
+    parent,
+    path: parent ? [...parent.view.path, parent.resource.logicalId] : [],
+    getPassed(name) {
+      const value = getOwnMember(parent?.resource.properties['Parameters'], name);
+      return value === undefined ? undefined : parent?.view.evaluate(value);
+    },
+    findResource: (logicalId) => resources.get(logicalId),
+    findChild: memoize((logicalId: string) => {
+      const resource = resources.get(logicalId);
+      const child = resource?.isNested && stack.findChild(logicalId);
+      return child ? viewStack(child, reader, { view, resource }) : undefined;
+    }),
+    listResources: (selection) =>
+      [...resources.values()].filter((one) => selection === 'all' || isEnabled(one)),
+    listOutputs: () =>
+      Object.entries(toObject(body['Outputs']))
+        .map(([id, value]) => toEntry(id, value))
+        .filter(isEnabled),
+  };
+  const view: StackView = { ...frame, ...createPartialEvaluator(body, reader(frame)) };
+  return view;
+}
+
+/** Lists a stack and the stacks that are nested in it, parents first. */
+export function walkStack(root: StackView, selection?: 'all'): readonly StackView[] {
+  const views = [root];
+  for (const view of views)
+    for (const { logicalId, isNested } of view.listResources(selection)) {
+      const child = isNested && view.findChild(logicalId);
+      if (child) views.push(child);
+    }
+  return views;
+}
+
+/** Whether the resources and the nested templates of a stack are all known. */
+export function isFullyExpanded(view: StackView, selection?: 'all'): boolean {
+  return (
+    view.isComplete &&
+    view
+      .listResources(selection)
+      .every(({ isNested, logicalId }) => !isNested || view.findChild(logicalId))
+  );
+}
+
+/** An unknown condition keeps both branches in their places. */
+function selectBranches(value: JsonValue, evaluator: PartialEvaluator): JsonValue {
+  if (typeof value !== 'object' || value === null) return value;
+  const chosen = evaluator.selectBranch(value) ?? value;
+  const select = (member: JsonValue): JsonValue => selectBranches(member, evaluator);
+  if (Array.isArray(chosen)) return chosen.map(select).filter((item) => !isNoValue(item));
+  if (!isObject(chosen)) return chosen;
+  const branches = getMember(chosen, 'Fn::If');
+  if (Array.isArray(branches)) return { 'Fn::If': branches.map(select) };
+  return Object.fromEntries(
+    Object.entries(chosen)
+      .map(([key, member]) => [key, select(member)] as const)
+      .filter(([, member]) => !isNoValue(member)),
+  );
+}
