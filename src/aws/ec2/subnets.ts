@@ -1,4 +1,4 @@
-import { isObject, type JsonValue } from '../../base/common/index.ts';
+import { getOwnMember, isObject, type JsonValue } from '../../base/common/index.ts';
 import {
   findResource,
   isZoneUnknown,
@@ -79,10 +79,12 @@ export function describeMissingNetworkId(
   );
 }
 
-/** Returns undefined for external subnets and for subnets whose zone AWS chooses. */
+/** Returns undefined for outside subnets that nothing describes, and for subnets whose zone AWS chooses. */
 export function findSubnetZone(store: ResourceStore, id: string): string | undefined {
   if (isZoneUnknown(store, id)) return undefined;
-  const zone = toKnownString(findResource(store, SUBNET, id)?.['AvailabilityZone']);
+  const zone = toKnownString(
+    findResource(store, SUBNET, id)?.['AvailabilityZone'] ?? getOwnMember(store.zones, id),
+  );
   // Any other name is a placeholder, such as the attribute of a custom resource.
   return /^[a-z]+(-[a-z]+)+-\d/.test(zone ?? '') ? zone : undefined;
 }

@@ -11,6 +11,8 @@ export interface ResourceStore {
   readonly deleted?: { [typeName: string]: string[] };
   /** Subnets without an explicit Availability Zone. AWS may choose a different zone for them. */
   readonly unplaced?: { [identifier: string]: true };
+  /** The Availability Zones of the outside subnets that a CDK app has looked up. */
+  zones?: { readonly [subnet: string]: string };
   /** The digest of a Lambda function at the time each version was published. */
   readonly published?: { [version: string]: string };
   /** The tags of the resources that ECS authorizes against, by type and identifier. */

@@ -16,11 +16,19 @@ export function findLiteralParts(
 ): LiteralParts | undefined {
   if (typeof value !== 'string' || value.includes('{{')) return undefined;
   const found = placeholders.filter((text) => containsPlaceholder(value, [text]));
-  // Such text is only the start or the end of a placeholder.
-  if (found.length === 0 || found.some((text) => /^-|-$/.test(text))) return undefined;
-  const parts = found
+  const isFragment = (text: string): boolean => /^-|-$/.test(text);
+  // The default text of an attribute is known by its start, `Id-`, and its end, `-Attribute`.
+  const fragments = found.filter(isFragment);
+  const joined = fragments.flatMap((start) =>
+    fragments.flatMap((end) =>
+      start.endsWith('-') && end.startsWith('-') ? start + end.slice(1) : [],
+    ),
+  );
+  const parts = [...found.filter((text) => !isFragment(text)), ...joined]
     .toSorted((a, b) => b.length - a.length)
     .reduce((all, text) => all.flatMap((part) => part.split(text)), [value]);
+  if (parts.length < 2 || parts.some((part) => fragments.some((text) => part.includes(text))))
+    return undefined;
   return parts.some(Boolean) && parts.length <= PLACEHOLDERS_MAX + 1 ? parts : undefined;
 }
 

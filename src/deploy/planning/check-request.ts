@@ -18,6 +18,7 @@ import {
   type CompileInputs,
   compile,
   type GeneratedPlaceholder,
+  readPlaceholderTable,
 } from '../../input/language/index.ts';
 import { omitSecrets, type Template } from '../../input/template/index.ts';
 import {
@@ -36,6 +37,7 @@ import { describeRetainedParameters, needsRecreation } from '../workspace/stored
 import { getRegistry } from '../workspace/transaction.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';
 import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
+import { describeChangedValues } from './placeholder-table.ts';
 import { omitRejectedParts } from './rejected-parts.ts';
 import { describeUnfilledParameters, isFirstSsmValue } from './ssm-origins.ts';
 import { findUnknownAttributes } from './unknown-attributes.ts';
@@ -52,6 +54,7 @@ export interface CheckedStack {
 export interface PlanOptions {
   readonly invent: boolean;
   readonly onChoice?: CompileInputs['onChoice'];
+  readonly onUnknown?: CompileInputs['onUnknown'];
   readonly capabilities: readonly string[];
   readonly rollbackDisabled?: boolean;
   /**
@@ -195,7 +198,9 @@ function compileRequest(
     origins: { ...target.origins, ...indexOrigins((target.inventions ?? []).map(toOrigin)) },
     substitutions: files.substitutions,
     deployed: isRepeated ? existing.model : undefined,
+    earlier: isNew ? undefined : readPlaceholderTable(existing.model),
     onChoice: options.onChoice,
+    onUnknown: options.onUnknown,
     ...(target.parentResource && { parentResource: target.parentResource }),
     enclosing: files.enclosing,
     digest: (name, value) => digestSecret(stackId, name, value),
@@ -235,6 +240,7 @@ function compileRequest(
     assumptions: [
       ...(target.assumptions ?? []),
       ...describeRetainedParameters(target),
+      ...(isNew ? [] : describeChangedValues(existing.model, model)),
       ...assumed.texts,
       ...compiled.assumptions,
     ],

@@ -3,7 +3,7 @@
 import { UserError } from '../../base/common/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import type { Registry } from '../../cloudformation/schemas/index.ts';
-import type { PlaceholderChoice, StackModel } from '../../input/language/index.ts';
+import type { PlaceholderChoice, StackModel, UnknownValue } from '../../input/language/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { listDefaultChoices } from '../workspace/base-parameters.ts';
@@ -22,6 +22,7 @@ export interface Survey {
   /** By stack name. */
   readonly models: ReadonlyMap<string, StackModel>;
   readonly choices: readonly PlaceholderChoice[];
+  readonly unknowns: readonly UnknownValue[];
 }
 
 /** Surveys stacks that are deployed together, in their order. */
@@ -59,9 +60,13 @@ function surveyStack(
       .map(([name, source]) => [`parameter ${name}`, toSourceOrigin(source)]),
   );
   const choices = [...listDefaultChoices(target)];
+  const unknowns: UnknownValue[] = [];
   const listening = {
     ...options,
     onChoice: (choice: PlaceholderChoice) => void choices.push(choice),
+    onUnknown(unknown: UnknownValue) {
+      if (!Object.hasOwn(linked, unknown.key)) unknowns.push(unknown);
+    },
   };
   try {
     const root = checkRequest(world, registry, target, listening, pending);
@@ -77,10 +82,15 @@ function surveyStack(
       inputs: { ...model.origins?.inputs, ...linked },
     };
     models.set(target.stackName, { ...model, origins });
-    return { tree, models, choices: choices.filter(({ input }) => !Object.hasOwn(linked, input)) };
+    return {
+      tree,
+      models,
+      unknowns,
+      choices: choices.filter(({ input }) => !Object.hasOwn(linked, input)),
+    };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return { tree: [], models: new Map(), choices }; // The attempt reports the error.
+    return { tree: [], models: new Map(), choices, unknowns: [] }; // The attempt reports the error.
   }
 }
 

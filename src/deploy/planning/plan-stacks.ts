@@ -28,6 +28,7 @@ import {
 } from './nested-plans.ts';
 import { applyParameterSources } from './parameter-sources.ts';
 import { addPending, createPendingOutputs, type PendingOutputs } from './pending-outputs.ts';
+import { hasDifferentValues } from './placeholder-table.ts';
 import type { StackPlan } from './plan-deploy.ts';
 import { assertWithinTaskLimit } from './task-limit.ts';
 
@@ -62,6 +63,8 @@ export function getSession(
 export interface DeployPlan {
   readonly all: readonly StackPlan[];
   readonly pending: PendingOutputs;
+  /** Whether two of the stacks, or of their nested stacks, disagree about a placeholder. */
+  readonly hasDifferentValues?: boolean;
 }
 
 /** Plans every stack before any is deployed. One rejection rejects them all. */
@@ -81,8 +84,10 @@ export function planAll(
       return { rejection: reportRejection(error, target.stackName, target.template), seed };
     }
   }
-  assertWithinTaskLimit(all.flatMap((planned) => listPlannedTree(context, planned, pending)));
-  return { all, pending };
+  const trees = all.flatMap((planned) => listPlannedTree(context, planned, pending));
+  assertWithinTaskLimit(trees);
+  const models = trees.map(({ compiled }) => compiled.model);
+  return { all, pending, hasDifferentValues: hasDifferentValues(models) };
 }
 
 /**
@@ -212,6 +217,7 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...(target.files.projectTemplates && { projectTemplates: target.files.projectTemplates }),
     ...(target.files.readObject && { readsS3: true }),
     ...(target.files.changed && { changedTemplates: target.files.changed }),
+    ...(target.importers && { importers: target.importers }),
     ...(target.builds && { builds: target.builds }),
     ...(target.profiles && { profiles: target.profiles }),
     ...(request.invent && { invents: true }),

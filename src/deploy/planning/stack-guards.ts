@@ -1,4 +1,4 @@
-import { isObject, toEnvironmentKey, UserError } from '../../base/common/index.ts';
+import { getOwnMember, toEnvironmentKey, UserError } from '../../base/common/index.ts';
 import { ENGINE_FAILURES, type Stack } from '../../cloudformation/engine/index.ts';
 import {
   findLateReferences,
@@ -43,16 +43,23 @@ export function listImporters(
   );
   const names = [
     ...importers.map(({ stackName }) => stackName),
-    ...listScenarioImporters(worlds, stack, exportName),
+    ...listOutsideImporters(worlds, stack, exportName),
   ];
   return [...new Set(names)];
 }
 
-function listScenarioImporters(worlds: readonly World[], stack: Stack, exportName: string) {
-  const scenario = worlds.map((world) => getStackSettings(world, stack)?.scenario).find(Boolean);
-  const importers = scenario?.world['importers'];
-  const names = isObject(importers) ? importers[exportName] : undefined;
-  return Array.isArray(names) ? names.map(String) : [];
+/** What a scenario or an account says outranks the files of the project. */
+function listOutsideImporters(
+  worlds: readonly World[],
+  stack: Stack,
+  exportName: string,
+): readonly string[] {
+  const { scenario, importers = [] } =
+    worlds.map((world) => getStackSettings(world, stack)).find(Boolean) ?? {};
+  const names = getOwnMember(scenario?.world['importers'], exportName);
+  return Array.isArray(names)
+    ? names.map(String)
+    : importers.flatMap((one) => (one.exportName === exportName ? one.stackName : []));
 }
 
 function holdsResources({ deletedAtMs, resources }: Stack): boolean {

@@ -30,6 +30,8 @@ export function seedWorld(
   const account = ensureEnvironment(world, key);
   // Keep other apps' lookups, because their services may still exist.
   if (lookedUp !== undefined) account.ec2.lookedUp = { ...account.ec2.lookedUp, ...lookedUp };
+  for (const [id, { zone }] of Object.entries(lookedUp ?? {}))
+    if (zone !== undefined) account.other.zones = { ...account.other.zones, [id]: zone };
   // Each key that is present is an exhaustive list, unless the scenario lists what is missing.
   const isPartial = scenario?.world['missing'] !== undefined;
   const {

@@ -80,6 +80,7 @@ export interface StackTarget {
   readonly deployScript?: string;
   /** Existing subnets from the CDK app's context lookups. */
   readonly lookedUp?: ContextSubnets;
+  readonly importers?: StackSettings['importers'];
   readonly builds?: ImageBuilds;
   readonly imageAssets?: StackArtifact['images'];
   /** How `check` builds the project's images, by their key in `profiles`. */

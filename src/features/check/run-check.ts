@@ -11,12 +11,13 @@ import { addSettingLines } from './inspect/annotations/missing-values.ts';
 import { qualifyFailures } from './inspect/annotations/stand-in-failures.ts';
 import { markUntouchedApp } from './inspect/annotations/untouched-apps.ts';
 import { reportCommands } from './inspect/command-findings.ts';
+import { reportEarlyImports } from './inspect/early-imports.ts';
 import { reportEcsActions } from './inspect/ecs-actions/index.ts';
 import { reportFileFaults } from './inspect/file-faults.ts';
 import { reportKeptDefaults } from './inspect/kept-defaults.ts';
 import { reportOutsideDependencies } from './inspect/outside/index.ts';
 import { reportStarts } from './inspect/service-starts.ts';
-import { reportPriorityConflicts } from './inspect/shared-listeners.ts';
+import { reportSharedNames } from './inspect/shared-names.ts';
 import type { Report } from './inspect/source.ts';
 import { runTrials } from './inspect/trials/run-trials.ts';
 import { reportUncheckedServices } from './inspect/unchecked-services.ts';
@@ -57,8 +58,9 @@ const STAGES = {
       reportUncheckedServices,
       validateChanges,
       reportEcsActions,
-      reportPriorityConflicts,
+      reportSharedNames,
       reportCommands,
+      reportEarlyImports,
       reportUnusedEntries,
       reportUnusedImages,
       reportUnusedScenario,

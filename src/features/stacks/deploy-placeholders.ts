@@ -7,6 +7,7 @@ import {
 } from '../../deploy/planning/placeholder-retries.ts';
 import { searchPlaceholders } from '../../deploy/planning/placeholder-search.ts';
 import { createSurveyor, findRootName } from '../../deploy/planning/placeholder-survey.ts';
+import { sharePlaceholders } from '../../deploy/planning/placeholder-table.ts';
 import {
   type DeployContext,
   getSession,
@@ -16,7 +17,12 @@ import {
 import { type PredictedRun, predictDeploy } from '../../deploy/prediction/predict.ts';
 import type { TrialBaseline } from '../../deploy/prediction/trial-stacks.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { forkTransaction, type Transaction } from '../../deploy/workspace/transaction.ts';
+import {
+  forkTransaction,
+  runTransaction,
+  type Transaction,
+} from '../../deploy/workspace/transaction.ts';
+import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 
 type Plan = ReturnType<typeof planAll>;
@@ -38,9 +44,12 @@ export async function planWithPlaceholders(
 ): Promise<PlannedAttempt> {
   const { invent, predict, execute, runFunctions } = context.request;
   const survey = createSurveyor((target) => toPlanArguments(context, target));
-  const initial = requested.map((target) => inheritChoices(context, target));
+  const inherited = requested.map((target) => inheritChoices(context, target));
+  const separate = planStacks(inherited);
+  const differs = 'all' in separate && separate.hasDifferentValues;
+  const initial = differs ? sharePlaceholders(survey(inherited)) : inherited;
   const needsPrediction = predict && execute && !runFunctions;
-  const plan = planStacks(initial);
+  const plan = initial.every((one) => inherited.includes(one)) ? separate : planStacks(initial);
   await receiveAbort();
   if (!invent || (!needsPrediction && survey(initial).every(({ choices }) => choices.length === 0)))
     return { targets: initial, plan, findings: [] };
@@ -118,4 +127,25 @@ function omitWaivers(tx: Transaction): Transaction {
   const fork = forkTransaction(tx);
   for (const world of fork.worlds) delete world.base;
   return fork;
+}
+
+/** Returns the base with placeholders that the new version can keep, if they differ from its own. */
+export function fitBaseToUpdate(
+  { clock }: Workspace,
+  { request, scenario }: Pick<DeployContext, 'request' | 'scenario'>,
+  base: readonly StackTarget[],
+  head: readonly StackTarget[],
+): Promise<readonly StackTarget[] | undefined> {
+  return runTransaction(createWorkspace({ clock }), request, 'deploy', async (tx) => {
+    const context = {
+      tx,
+      request,
+      scenario,
+      known: { hidden: {}, secrets: {} },
+      defaultRuntime: 'simulation',
+    } as const;
+    const survey = createSurveyor((target) => toPlanArguments(context, target));
+    const fitted = sharePlaceholders([...survey(base), ...survey(head)]).slice(0, base.length);
+    return fitted.every((one) => base.includes(one)) ? undefined : fitted;
+  });
 }

@@ -8,6 +8,7 @@ import {
   type InvalidBase,
 } from '../../deploy/pipeline/base-failure.ts';
 import { type BaseRun, listBaseNotes, markResult } from '../../deploy/pipeline/new-findings.ts';
+import { isChangedValue } from '../../deploy/planning/placeholder-table.ts';
 import {
   type Outcome,
   omitProgress,
@@ -35,6 +36,7 @@ import {
   replaceInvalid,
 } from './deploy-base.ts';
 import { deployEachStack, joinResults, omitStacks } from './deploy-each-stack.ts';
+import { fitBaseToUpdate } from './deploy-placeholders.ts';
 
 /** Inputs of a deployment that were already read. */
 export interface OpenedInputs extends Targets {
@@ -65,6 +67,8 @@ interface Versions {
   readonly baseOptions?: Partial<ResolvedDeploy>;
   readonly assumptions: readonly string[];
   readonly memory?: BaseMemory | undefined;
+  /** Set if the placeholders of the base were already fitted to the new version. */
+  readonly isFitted?: boolean;
   /** The base that `target` names, if `base` has earlier versions of stacks that it did not deploy. */
   readonly undeployed?: {
     readonly stacks: OpenedInputs['stacks'];
@@ -114,6 +118,20 @@ export async function updateBase(
   if (failure && !(mayCreate && (versions.acceptInvalid?.(invalid) ?? true)))
     return buildBaseFailure({ result: failure.result, interrupted: false }, target, instruction);
   const first = await updateAccount(account, comparison);
+  const fitted =
+    !(first.interrupted || versions.isFitted || isSlow(request)) &&
+    first.result.assumptions.some(isChangedValue) &&
+    (await fitBaseToUpdate(
+      workspace,
+      { request, scenario: head.scenario },
+      base.stacks,
+      head.stacks,
+    ));
+  if (fitted) {
+    const repeated = { ...versions, base: { ...base, stacks: fitted }, isFitted: true };
+    const quiet = omitProgress(request, 'interruptible');
+    return updateBase(createWorkspace({ clock: workspace.clock }), quiet, repeated, deploy);
+  }
   const before: BaseRun[] = [...unreadable, ...(outcome ? [outcome] : [])].map((one) => one.result);
   const mark = (result: ResultDocument) => markResult(result, before, directories);
   const listNew = () => {

@@ -16,6 +16,7 @@ export interface ContextSubnets {
 interface ContextSubnet {
   /** Omitted for the default, which is egress through NAT. */
   readonly kind?: 'public' | 'isolated';
+  readonly zone?: string;
   readonly block?: string; // 10.20.0.0/20
 }
 
@@ -60,10 +61,15 @@ export function readContextSubnets(folder: string): ContextSubnets {
     key.startsWith('vpc-provider:') && isObject(vpc) ? filterObjects(vpc['subnetGroups']) : [],
   );
   const found = groups.flatMap(({ type, subnets }) =>
-    filterObjects(subnets).map(({ subnetId: id, cidr }): readonly [string, ContextSubnet] => {
-      const block = typeof cidr === 'string' ? { block: cidr } : {};
-      return [String(id), { ...KINDS.get(type), ...block }];
-    }),
+    filterObjects(subnets).map(
+      ({ subnetId: id, cidr, availabilityZone: zone }): readonly [string, ContextSubnet] => {
+        const block = typeof cidr === 'string' ? { block: cidr } : {};
+        return [
+          String(id),
+          { ...KINDS.get(type), ...block, ...(typeof zone === 'string' && { zone }) },
+        ];
+      },
+    ),
   );
   return { ...PUBLIC_DUMMIES, ...Object.fromEntries(found) };
 }

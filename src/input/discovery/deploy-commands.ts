@@ -93,9 +93,7 @@ export function findUpdatingScript(
   stackName: string,
   template: string | undefined,
 ): string | undefined {
-  const deleting = listProjectCommands(files)
-    .commands.filter(({ words }) => words.some((word) => /^delete(-stack)?$/.test(word)))
-    .map(({ entry }) => entry);
+  const deleting = listDeletions(files).map(({ entry }) => entry);
   return listSteps(files).find(({ role, command, written, stackName: name }) => {
     const isOwn =
       name === undefined || name.text.includes(UNKNOWN)
@@ -103,6 +101,21 @@ export function findUpdatingScript(
         : name.text === stackName;
     return role === 'deploy' && isOwn && !command.action && !deleting.includes(command.entry);
   })?.command.file;
+}
+
+/** Whether a script or job that deploys also deletes the stack. */
+export function deletesStack(files: ProjectFiles, stackName: string): boolean {
+  return listDeletions(files).some(
+    (command) =>
+      getOption(listArguments(command), /^--stack-name$/)[0]?.text === stackName &&
+      listSteps(files).some((step) => step.command.entry === command.entry),
+  );
+}
+
+function listDeletions(files: ProjectFiles): readonly ProjectCommand[] {
+  return listProjectCommands(files).commands.filter(({ words }) =>
+    words.some((word) => /^delete(-stack)?$/.test(word)),
+  );
 }
 
 /** Lists the files of the project that a command deploys as they are. */

@@ -106,5 +106,9 @@ export async function loadBuildComparison() {
   const parse = await loadInstructionParser();
   return { compareBuilds: compareBuilds.bind(undefined, parse), listChangedSources };
 }
+export { findEarlierCommand } from './deploy/stated-order.ts';
 export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';
 export { importsExistingResources } from './imports-existing.ts';
+export { mayShareExports } from './links.ts';
+export type { ProjectStack } from './model.ts';
+export { findOtherImporters } from './other-importers.ts';

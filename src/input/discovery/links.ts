@@ -8,6 +8,7 @@ import { linkOutputs, type OutputLink } from './links/outputs.ts';
 import { type Bindings, listVariables } from './links/patterns.ts';
 import { findCopies, takesPrecedence } from './links/precedence.ts';
 import { getPath, type SelectedMatch, selectProviders } from './links/providers.ts';
+import { shareParameters } from './links/shared-parameters.ts';
 import { readInterface, type StackInterface } from './links/stack-interface.ts';
 import {
   addVariable,
@@ -60,10 +61,11 @@ export function* linkStacks(
   const ordered = listInOrder(all.filter(isRoot), dependencies);
   const required = new Set(listInOrder(all.filter(isRoot), links.certain));
   const derived = ordered.filter((stack) => stack.parsed.isNameDerived).map(({ name }) => name);
-  const bindings = assertDefined(
+  const complete = assertDefined(
     completeBindings(variables, links.bindings, derived),
     'accepted bindings can be completed',
   );
+  const bindings = shareParameters(dependencies, variables, complete);
   const resolve = (pattern: string) => resolvePattern(pattern, variables, bindings);
   const getName = (stack: StackInterface) =>
     stack.parsed.isNameDerived ? resolve(stack.name) : stack.parsed.stack.name;
@@ -172,7 +174,8 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
     yield;
     // A stack that depends on the consumer would close a cycle.
     const excluded = new Set(listInOrder([consumer], dependents));
-    const isUsable = (stack: StackInterface) => isNearby(stack, consumer);
+    const isUsable = (stack: StackInterface) =>
+      mayShareExports(stack.parsed.stack, consumer.parsed.stack);
     const nearby = all.filter(
       (stack) =>
         isUsable(stack) &&
@@ -255,8 +258,6 @@ function compareCommands({ parsed: a }: StackInterface, { parsed: b }: StackInte
 }
 
 /** Exports are only visible in their own account and Region. */
-function isNearby({ parsed: a }: StackInterface, { parsed: b }: StackInterface): boolean {
-  return (['account', 'region'] as const).every(
-    (key) => !a.stack[key] || !b.stack[key] || a.stack[key] === b.stack[key],
-  );
+export function mayShareExports(a: ProjectStack, b: ProjectStack): boolean {
+  return (['account', 'region'] as const).every((key) => !a[key] || !b[key] || a[key] === b[key]);
 }

@@ -40,6 +40,8 @@ export interface Project {
   readonly copies?: readonly string[];
   /** The export names of all templates, as far as they are known before a deployment. */
   readonly exports?: readonly ProjectExport[];
+  /** With a base, the deployed stacks that are not among `stacks` and keep their imports. */
+  readonly otherImporters?: readonly OtherImporter[];
   /** All environments. Empty if the project has one unnamed deployment. */
   readonly deployments: readonly ProjectDeployment[];
   /** The environment that the stacks are for, also by default. Undefined if they are for no single one. */
@@ -58,6 +60,12 @@ export interface Project {
 export interface ProjectDeployment {
   readonly environment: string;
   readonly statedIn: { readonly file: string; readonly line?: number };
+}
+
+export interface OtherImporter {
+  readonly stack: ProjectStack;
+  /** The exports that it imports. */
+  readonly names: readonly string[];
 }
 
 export interface ProjectExport {
@@ -150,6 +158,8 @@ export interface ProjectStack {
   readonly enabling?: readonly string[];
   /** The parameters that its deploy command certainly leaves as they are. */
   readonly keptParameters?: readonly string[];
+  /** In a base, the name under which the change deploys the template. This stack then stays beside it. */
+  readonly renamedTo?: string;
   /** Set if only a guessed link needs it. */
   readonly isOptional?: true;
   /** These override the file. */

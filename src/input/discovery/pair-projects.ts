@@ -2,6 +2,8 @@
 
 import { isObject } from '../../base/common/index.ts';
 import { readTemplate } from './config-stacks.ts';
+import { deletesStack } from './deploy-commands.ts';
+import { findSurvey } from './environments/survey.ts';
 import type { Project, ProjectApp, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
 import { parseParameterFile } from './parameter-values.ts';
 import { isSameName, keepBest, namesEnvironment } from './path-words.ts';
@@ -54,12 +56,24 @@ export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPai
   const [headPaths, basePaths] = [new Set(head.files.paths), new Set(base.files.paths)];
   const successors = findSuccessors(head, base);
   const paired = new Set(successors.values());
-  const names = new Map([...successors].map(([old, next]) => [old.name, next.name]));
+  const left = new Map(
+    [...successors].filter(([old, next]) => isSecondStack(old, next, head, base)),
+  );
+  const updated = [...successors].filter(([old]) => !left.has(old));
+  const names = new Map(updated.map(([old, next]) => [old.name, next.name]));
   const taken = new Set(head.project.stacks.map(({ name }) => name));
   const unmatched = base.project.stacks.filter((old) => !successors.has(old));
   const renamed = base.project.stacks
     .filter((old) => successors.has(old) || !taken.has(old.name))
-    .map((old) => rename(old, names));
+    .map((old) => {
+      const next = left.get(old);
+      const isBeside =
+        next &&
+        old.account === next.account &&
+        old.region === next.region &&
+        !deletesStack(head.files, old.name);
+      return { ...rename(old, names), ...(isBeside && { renamedTo: next.name }) };
+    });
   // Discovery skips a template that had no service yet, but its stack is deployed all the same.
   const undiscovered = head.project.stacks
     .filter((next) => !paired.has(next) && basePaths.has(next.template))
@@ -69,10 +83,30 @@ export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPai
     .filter(({ template }) => !head.project.stacks.some((next) => next.template === template))
     .map((old) => keepExistingFiles(rename(old, names), headPaths));
   const choices = [
-    ...[...successors].flatMap(([old, next]) => describePair(old, next)),
+    ...updated.flatMap(([old, next]) => describePair(old, next)),
+    ...[...left].map(([old, next]) => describeSecondStack(old, next)),
     ...unmatched.filter(({ template }) => !headPaths.has(template)).map(describeRemoval),
   ];
   return { base: [...renamed, ...undiscovered], emptied, choices };
+}
+
+/** CloudFormation cannot rename a stack. A name that no deployment states is only a label. */
+function isSecondStack(
+  old: ProjectStack,
+  next: ProjectStack,
+  head: ProjectVersion,
+  base: ProjectVersion,
+): boolean {
+  const states = ({ files }: ProjectVersion, { name }: ProjectStack): boolean => {
+    const { stated = [], settings = [] } = findSurvey(files) ?? {};
+    return [...stated, ...settings].some(({ stackName }) => stackName === name);
+  };
+  return states(base, old) && states(head, next) && !states(head, old) && !states(base, next);
+}
+
+function describeSecondStack(old: ProjectStack, { name, template }: ProjectStack): ProjectChoice {
+  const reason = `a new stack, because a stack cannot be renamed; ${old.name} stays deployed until it is deleted`;
+  return { kind: 'template', subject: template, chosen: name, reason };
 }
 
 /** Finds the removed environment that has another spelling of the name, or most of the same values. */

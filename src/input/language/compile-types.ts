@@ -31,6 +31,9 @@ export interface CompileInputs extends Environment {
   readonly substitutions?: Substitutions | undefined;
   /** The stack that was deployed from the same template and values. It keeps its placeholders. */
   readonly deployed?: StackModel | undefined;
+  /** The placeholders of the stack's previous version. Each is kept if its uses still accept it. */
+  readonly earlier?: PlaceholderTable | undefined;
+  readonly onUnknown?: ((unknown: UnknownValue) => void) | undefined;
   /** Called for each value for which `--invent` has alternatives, even if compilation then fails. */
   readonly onChoice?: ((choice: PlaceholderChoice) => void) | undefined;
   /** For a nested stack, the resource that supplies all of its parameters. */
@@ -65,6 +68,21 @@ export interface Substitutions {
   readonly images?: { readonly [token: string]: string };
   /** The index of the value to use, by the key of a `PlaceholderChoice`. The default is 0. */
   readonly choices?: { readonly [key: string]: number };
+  /** The placeholders that also suit the other stacks and revisions. */
+  readonly values?: PlaceholderTable;
+}
+
+/** Placeholders by the kind and the name of what they stand for, such as `export shared-vpc`. */
+export type PlaceholderTable = { readonly [key: string]: string };
+
+/** A value that one template needs and nothing states. */
+export interface UnknownValue {
+  /** The key in a `PlaceholderTable`. */
+  readonly key: string;
+  readonly value: string;
+  accepts(value: string): boolean;
+  /** Returns the closest value that the template accepts. */
+  fit(value: string): string;
 }
 
 /** A value that `--invent` can choose differently. */

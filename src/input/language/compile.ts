@@ -82,7 +82,8 @@ export function createCompileReport(template: Template): CompileReport {
 function compilePlain(request: CompileRequest): CompiledTemplate {
   const { sections, sources, parameters } = runValidation((errors) => {
     const parsed = readTemplate(request, false, errors);
-    const context = { ...request, uses: parsed.uses, declarations: parsed.sections.parameters };
+    const usable = errors.length > 0 ? omitFitting(request) : request;
+    const context = { ...usable, uses: parsed.uses, declarations: parsed.sections.parameters };
     const values =
       tryOrCollect(errors, () => resolveParameterValues(context)) ??
       new Map<string, ResolvedParameter>();
@@ -97,6 +98,12 @@ function compilePlain(request: CompileRequest): CompiledTemplate {
     return buildPreflightFailure(error, scope, false);
   }
   return buildResult(compileModel(scope, false), scope);
+}
+
+/** No value repairs the structure of a template, so its placeholders are neither fitted nor varied. */
+function omitFitting({ inputs, lookups, ...rest }: CompileRequest): CompileRequest {
+  const { listPropertyErrors, ...cheap } = lookups;
+  return { ...rest, inputs: { ...inputs, onChoice: undefined }, lookups: cheap };
 }
 
 /** Errors during or after a transform fail the stack, not the request (CloudFormation rule F39). */

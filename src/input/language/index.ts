@@ -15,9 +15,11 @@ export type {
   IncludedFile,
   ParentStackResource,
   PlaceholderChoice,
+  PlaceholderTable,
   StackOutputReference,
   Substitutions,
   TemplateLookups,
+  UnknownValue,
 } from './compile-types.ts';
 export { expandStack, NO_SOURCES, type TemplateSources } from './expansion/expand-stack.ts';
 export {
@@ -94,6 +96,7 @@ export { inferEnvironmentFromMappings } from './placeholders/environment.ts';
 export { createFakeArn } from './placeholders/ids.ts';
 export { fillImageGaps, GAP, isImageToken } from './placeholders/images.ts';
 export { listReferencedNames } from './placeholders/influence.ts';
+export { getValueFormat, readPlaceholderTable } from './placeholders/known-values.ts';
 export {
   BLUE_GREEN_TRANSFORM_HINT,
   declaresBlueGreen,

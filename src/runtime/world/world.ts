@@ -272,6 +272,8 @@ export interface StackSettings {
   /** Whether `--invent` applies to nested stacks. */
   readonly invents?: true;
   readonly substitutions?: Substitutions;
+  /** The imports of the project's stacks that a check does not simulate. */
+  readonly importers?: readonly { readonly stackName: string; readonly exportName: string }[];
   readonly containers?: ContainerSettings;
 }
 

@@ -21,11 +21,22 @@ export function validatePortRanges(
   { name, portMappings }: JsonObject,
   at: Path,
 ): readonly EcsRequestError[] {
-  return list(portMappings).flatMap(({ containerPort, containerPortRange: range }, index) => {
+  return list(portMappings).flatMap((mapping, index) => {
+    const { containerPort, containerPortRange: range } = mapping;
     const path = [...at, 'portMappings', index, 'containerPortRange'];
     const { first, last } = parseRange(range) ?? { first: 0, last: 0 };
     const container = `container '${asText(name) ?? ''}'`;
     return [
+      // Source: the ECS team in aws/amazon-ecs-agent#3584. The message follows that of a range.
+      ...['containerPort', 'hostPort'].flatMap((member) => {
+        const port = asNumber(mapping[member]) ?? 0;
+        return errorIf(
+          port < 0 || port > MAX_PORT,
+          `Invalid '${member}' setting for ${container}.`,
+          path.with(-1, member),
+          `Use a port from 1 to ${MAX_PORT}.`,
+        );
+      }),
       ...errorIf(
         isSpecified(range) && isSpecified(containerPort),
         `Invalid port mapping for ${container}, cannot specify both single port and port range.`,

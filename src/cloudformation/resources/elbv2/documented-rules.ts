@@ -13,6 +13,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  jsonEquals,
   type Path,
 } from '../../../base/common/index.ts';
 import type { RuleViolation } from '../definition.ts';
@@ -253,8 +254,11 @@ function checkConditionValue(
 export function checkListenerSettings(listener: JsonObject): readonly RuleViolation[] {
   const protocol = toKnownString(listener['Protocol']);
   if (protocol === undefined) return [];
+  // AWS::NoValue can leave an item without members.
   const count = (member: string) =>
-    listEntries(listener[member]).filter(([, item]) => !isDeferredValue(item)).length;
+    listEntries(listener[member]).filter(
+      ([, item]) => !isDeferredValue(item) && !jsonEquals(item, {}),
+    ).length;
   const mutual = listener['MutualAuthentication'];
   return [
     ...warnIf(

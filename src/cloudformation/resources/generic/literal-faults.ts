@@ -10,7 +10,9 @@ import {
 } from '../../../base/common/index.ts';
 
 /** Applies rules to properties with placeholders, and returns the violations that no real value cures. */
-export function findCertainViolations<Violation extends { readonly path: Path }>(
+export function findCertainViolations<
+  Violation extends { readonly path: Path; readonly message?: string },
+>(
   validate: (properties: JsonObject) => readonly Violation[],
   properties: JsonObject,
   placeholders: readonly string[],
@@ -30,5 +32,14 @@ export function findCertainViolations<Violation extends { readonly path: Path }>
       return validate(changed as JsonObject).some(isHere);
     });
   });
-  return [...certain, ...literal];
+  // The length of a placeholder can break a further rule, which must not be reported first.
+  const dependsOnLength = ({ path, message }: Violation): number => {
+    const value = String(getAtPath(properties, path));
+    const short = findLiteralParts(value, placeholders)?.join('a') ?? value;
+    const found = validate(
+      mapStrings(properties, (one) => (one === value ? short : one)) as JsonObject,
+    );
+    return Number(!found.some((one) => one.message === message?.replaceAll(value, short)));
+  };
+  return [...certain, ...literal.toSorted((a, b) => dependsOnLength(a) - dependsOnLength(b))];
 }

@@ -10,6 +10,7 @@ import {
   addEarlierLinks,
   type BaseInstallation,
   countCommitsBehind,
+  findOtherImporters,
   findRenamedEnvironment,
   formatDownloadCommand,
   installBase,
@@ -98,6 +99,7 @@ export function readBaseRevision(
       head: {
         ...next.project,
         stacks: sortStacks([...next.project.stacks, ...(old.listsStacks ? [] : pairs.emptied)]),
+        otherImporters: isNew || old.listsStacks ? [] : findOtherImporters(next, old),
         choices: [...behind, ...next.project.choices, ...old.choices, ...pairs.choices],
       },
     };

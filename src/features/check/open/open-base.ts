@@ -119,9 +119,14 @@ export async function openBaseStacks(
     const part = parts.get(app);
     if (part === undefined) continue;
     const own = { ...part, groups: prepared.groups.filter((one) => one.app === app) };
+    const renamed = project.stacks.flatMap(({ name, renamedTo }) =>
+      stacks.some(({ stackName }) => stackName === renamedTo) ? name : [],
+    );
     bases.set(
       group,
-      app ? selectAppStacks(own, stacks, app) : selectTemplates(own, stacks, removed),
+      app
+        ? selectAppStacks(own, stacks, app)
+        : selectTemplates(own, stacks, [...removed, ...renamed]),
     );
   }
   return { groups: bases, unchecked: templates.unchecked };

@@ -8,6 +8,7 @@ import { addOrigins, openTargets, resolveStackName } from '../../../deploy/targe
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
 import {
   listProjectFiles,
+  mayShareExports,
   type Project,
   type ProjectApp,
   type ProjectChoice,
@@ -130,6 +131,11 @@ function openTemplate(
   );
   for (const note of notes) request.note?.(note);
   const given = { ...scenario?.parameters, ...request.parameterOverrides };
+  const importers = (project.otherImporters ?? [])
+    .filter((one) => one.stack.template !== stack.template && mayShareExports(one.stack, stack))
+    .flatMap(({ stack: { name: stackName }, names }) =>
+      names.map((exportName) => ({ stackName, exportName })),
+    );
   return stacks.map((opened) => {
     const sources = Object.entries(parameterSources).filter(
       ([key]) => Object.hasOwn(getDeclarations(opened), key) && !Object.hasOwn(given, key),
@@ -142,6 +148,7 @@ function openTemplate(
       openParameters: Object.keys(getDeclarations(opened)).filter(
         (key) => !stack.keptParameters?.includes(key),
       ),
+      ...(importers.length > 0 && { importers }),
       projectExports: project.exports ?? [],
       dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
       ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),

@@ -12,6 +12,7 @@ import { collectDemands, type Demands } from './demands.ts';
 import type { FittingValues } from './fitting.ts';
 import type { ValueUses } from './flows.ts';
 import { toShortSlug } from './ids.ts';
+import { reuseValue } from './known-values.ts';
 import type { FittingContext } from './property-use.ts';
 import { fitName } from './property-values.ts';
 import { hasSelectedParts, listSelectableValues } from './selections.ts';
@@ -37,15 +38,16 @@ export function createParameterPlaceholder(
   declaration: ParameterDeclaration,
   context: ParameterContext,
 ): string {
-  const { name, kind } = declaration;
+  const { name, kind, noEcho, allowedValues } = declaration;
+  const demands = collectParameterDemands(declaration, context);
+  const generated = generateParameterValue(declaration, context, demands);
+  const known =
+    kind.fromSsm || noEcho
+      ? generated
+      : reuseValue(`parameter ${name}`, generated, demands, context.inputs);
   const value = chooseValue(
-    {
-      kind: 'parameter',
-      name,
-      isClosed: declaration.allowedValues !== undefined,
-      fit: (other) => collectParameterDemands(declaration, context).fit(other),
-    },
-    generateParameterValue(declaration, context),
+    { kind: 'parameter', name, isClosed: allowedValues !== undefined, known, fit: demands.fit },
+    generated,
     () => (kind.fromSsm ? [] : listParameterAlternatives(declaration, context)),
     context.inputs,
   );
@@ -149,9 +151,10 @@ export function createTokenPlaceholder(
 export function generateParameterValue(
   declaration: ParameterDeclaration,
   context: ParameterContext,
+  demands: Demands = collectParameterDemands(declaration, context),
 ): string {
   const { name, kind } = declaration;
-  return kind.fromSsm ? `/invented/${name}` : generateForDeclaration(declaration, name, context);
+  return kind.fromSsm ? `/invented/${name}` : generateForDemands(name, name, demands, context);
 }
 
 /** Replaces any earlier placeholder for the same parameter. */
@@ -214,9 +217,14 @@ function generateSsmValue(
   // Drop the constraints, which apply only to the name (CloudFormation rule P12).
   const { at, type, kind, name, noEcho } = declaration;
   const stored = { at, type, kind, name, noEcho };
+  const demands = collectParameterDemands(stored, context);
+  const generated = generateForDemands(name, ssmName, demands, context);
+  const known = noEcho
+    ? generated
+    : reuseValue(`ssm ${ssmName}`, generated, demands, context.inputs);
   return chooseValue(
-    { kind: 'ssm', name, fit: (other) => collectParameterDemands(stored, context).fit(other) },
-    generateForDeclaration(stored, ssmName, context),
+    { kind: 'ssm', name, known, fit: demands.fit },
+    generated,
     () => listParameterAlternatives(stored, context),
     context.inputs,
   );
@@ -237,9 +245,11 @@ export function createCrossStackPlaceholder(
   const others = listRepeatedCalls(template, at).filter((path) => `${path}` !== `${at}`);
   const paths = [at, ...others];
   const demands = collectDemands({ template, name: shortName, paths }, context, name);
+  const generated = generateForDemands(shortName, name, demands, context);
+  const known = reuseValue(`${kind} ${name}`, generated, demands, context.inputs);
   const value = chooseValue(
-    { kind, name, fit: demands.fit },
-    generateForDemands(shortName, name, demands, context),
+    { kind, name, known, fit: demands.fit },
+    generated,
     () => listAlternatives(shortName, paths, context),
     context.inputs,
   );
@@ -266,9 +276,10 @@ export function createAttributePlaceholder(
     !isRequired && demands.fit(usual) === usual
       ? usual
       : generateForDemands(name, name, demands, context);
-  if (output === undefined) return first;
+  const known = reuseValue(`attribute ${name}`, first, demands, context.inputs);
+  if (output === undefined) return known;
   return chooseValue(
-    { kind: 'output', name: output, fit: demands.fit },
+    { kind: 'output', name: output, known, fit: demands.fit },
     first,
     () => listAlternatives(name, paths, context),
     context.inputs,
@@ -284,15 +295,6 @@ function generateForUses(
 ): string {
   const demands = collectDemands({ template: context.template, name, paths }, context, seed);
   return generateForDemands(name, seed, demands, context);
-}
-
-function generateForDeclaration(
-  declaration: ParameterDeclaration,
-  seed: string,
-  context: ParameterContext,
-): string {
-  const demands = collectParameterDemands(declaration, context);
-  return generateForDemands(declaration.name, seed, demands, context);
 }
 
 export function collectParameterDemands(
@@ -357,7 +359,8 @@ function generateItem(request: ValueRequest, item: number, context: PlaceholderC
     usage,
     item,
     seed: itemSeed,
-    ordinal: report.inventions.length,
+    // A new priority or address range must differ from those that are kept.
+    ordinal: report.inventions.length + Object.keys(inputs.earlier ?? {}).length,
     env: inputs,
     zones: lookups.availabilityZones(inputs.region),
   });

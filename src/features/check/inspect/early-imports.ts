@@ -1,0 +1,65 @@
+// The simulation deploys each stack after those that it needs. The commands of a project may not.
+
+import { isGuess } from '../../../base/common/index.ts';
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { findEarlierCommand, type ProjectStack } from '../../../input/discovery/index.ts';
+import { toFindingResult } from '../../../output/result/index.ts';
+import { resolveProjectPath } from '../open/open-project.ts';
+import type { CheckedDeployment } from '../simulate/check-deployment.ts';
+import type { FindingSource, Report } from './source.ts';
+
+/** Reports the exports and SSM parameters that a command needs before a later command creates them. */
+export const reportEarlyImports: FindingSource = async ({ all, loaded: { files }, base }) => {
+  const reports: Report[] = [];
+  for (const subject of all)
+    for (const user of subject.project.stacks)
+      for (const provider of subject.project.stacks.filter(({ name }) =>
+        user.dependsOn?.includes(name),
+      )) {
+        const command = findEarlierCommand(files, user, provider);
+        const names = command ? await listMissingNames(subject, user, provider) : [];
+        if (command === undefined || names.length === 0) continue;
+        const file = resolveProjectPath(subject.project, command.file);
+        const finding = toFindingResult({
+          code: 'DEPLOY-COMMAND-INVALID',
+          // Without a base, an earlier deployment can have created them.
+          severity: base ? 'error' : 'warning',
+          stackName: base ? command.file : user.name,
+          logicalId: null,
+          key: names,
+          title: `Stack ${user.name} needs the ${names.join(', ')} of stack ${provider.name}, which ${command.file} deploys later`,
+          where: { ...command, file, path: [] },
+          evidence: [],
+          hint: `Deploy ${provider.name} before ${user.name}. The command fails until ${provider.name} has been deployed with that value.`,
+        });
+        reports.push({ findings: [finding], belongsToChange: true });
+      }
+  return reports;
+};
+
+/** What the base provides or needs exists already, and so does what the account has. */
+async function listMissingNames(
+  { groups, baseStacks, facts }: CheckedDeployment,
+  user: ProjectStack,
+  provider: ProjectStack,
+): Promise<readonly string[]> {
+  const { readFootprint } = await import('../../../deploy/planning/stack-footprint.ts');
+  const read = (stack: LinkedTarget) => readFootprint(stack, () => undefined);
+  const [own, other] = [user, provider].map(({ name }) =>
+    groups.flatMap(({ stacks }) => stacks).find(({ stackName }) => stackName === name),
+  );
+  const isGuessed = user.origins?.some(
+    (one) => one.input === 'link' && one.name === provider.name && isGuess(one),
+  );
+  if (!own || !other || isGuessed) return [];
+  const earlier = baseStacks.map(read);
+  const described = JSON.stringify([facts?.world, own.files.world]);
+  return [...read(own).needs.keys()]
+    .filter((key) => read(other).provides.has(key))
+    .filter((key) => !earlier.some(({ provides, needs }) => provides.has(key) || needs.has(key)))
+    .flatMap((key) => {
+      const [, kind, name = ''] = /^\S+ (export|parameter) ([\w:./-]+)$/.exec(key) ?? [];
+      if (kind === undefined || described.includes(`${name}"`)) return [];
+      return `${kind === 'export' ? kind : 'SSM parameter'} ${name}`;
+    });
+}
