@@ -130,7 +130,8 @@ if (spawnSync('cfn-lint', ['--version']).status === 0) {
   await measureInTurns(1, { 'cfn-lint, 50 templates': lint });
 }
 compare('one fault', '50 templates', 'cpuMs', 1.3);
-compare('one edit with --only-new', '50 templates', 'cpuMs', 0.35);
+compare('one edit with --only-new', '50 templates', 'cpuMs', 0.3);
+report('one edit with --only-new', median('one edit with --only-new', 'megabytes'), 'MB', 250);
 changes.compare('a blocked change', 'a passing change', 'cpuMs', 2);
 changes.compare('an invalid base', 'a valid base', 'cpuMs', 2);
 compare('100 hanging services', '100 sound services', 'cpuMs', 3);

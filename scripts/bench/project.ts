@@ -104,7 +104,35 @@ function writeRepository(count: number): void {
   writeVersion(2);
 }
 
+/** Commits a template for five environments, and then adds a container variable in the given spelling. */
+function writeEdit(directory: string, property: string, parameter: string): void {
+  const names = Array.from({ length: 20 }, (_, index) => `Setting${index}`);
+  const writeVersion = (added: readonly object[]) => {
+    const { Resources } = createTemplate('web');
+    const Environment = [
+      ...['Stage', ...names].map((Name) => ({ Name, Value: { Ref: Name } })),
+      ...added,
+    ];
+    writeJson(`${directory}/web.json`, {
+      Parameters: {
+        ...Object.fromEntries(names.map((name) => [name, { Type: 'String' }])),
+        Stage: { Type: 'String', AllowedValues: ['dev', 'test', 'qa', 'staging', 'prod'] },
+      },
+      Resources: {
+        ...Resources,
+        Task: createTask({ Name: 'web', Image: 'example.com/web:1', Environment }),
+      },
+    });
+  };
+  writeVersion([]);
+  commitDirectory(join(root, directory));
+  writeVersion([{ Name: 'ADDED', [property]: { Ref: parameter } }]);
+}
+
 const COMMANDS = {
+  'check, sound edit': 'check edit-sound --base HEAD --only-new',
+  'check, misspelled Ref': 'check edit-ref --base HEAD --only-new',
+  'check, misspelled property': 'check edit-property --base HEAD --only-new',
   'deploy, 1 template': `deploy templates-1/web0.json ${DEPLOY}`,
   'check, 1 template': 'check templates-1',
   'check, web service': 'check web-service',
@@ -155,6 +183,9 @@ for (const count of [1, 5]) writeRepository(count);
 for (const count of [10, 100]) writeNestedStacks(count);
 for (const count of [10, 100]) writeLinkedStacks(count);
 writeEnvironments(10);
+writeEdit('edit-sound', 'Value', 'Stage');
+writeEdit('edit-ref', 'Value', 'Stgae');
+writeEdit('edit-property', 'Vaule', 'Stage');
 write(root, 'web-service/web.yml', WEB_SERVICE);
 write(root, 'closed-port/web.yml', WEB_SERVICE.replace(/(From|To)Port: \d+/g, '$1Port: 9'));
 write(root, 'failure.txt', 'ECS Deployment Circuit Breaker was triggered');
@@ -173,7 +204,7 @@ async function measureGroup(
     const measure = (build: string) =>
       measureCommand(toCli(COMMANDS[title], build), {
         cwd: root,
-        exitCodes: title === 'check, closed port' ? [1, 3] : [0],
+        exitCodes: /^check, (closed|misspelled)/.test(title) ? [1, 2, 3] : [0],
       });
     cases[title] = () => measure(ROOT);
     if (COMPARED.includes(title)) cases[`baseline ${title}`] = () => measure(baseline);
@@ -204,3 +235,5 @@ for (const count of [1, 5])
 for (const title of COMPARED) compare(title, `baseline ${title}`, 'cpuMs', 1.05);
 for (const subject of ['web service', 'closed port'])
   compare(`explain, ${subject}`, `check, ${subject}`, 'cpuMs', 1.3);
+for (const subject of ['Ref', 'property'])
+  compare(`check, misspelled ${subject}`, 'check, sound edit', 'cpuMs', 1.5);

@@ -258,3 +258,26 @@ test('the stages of check are its folders', () => {
   const folders = readdirSync(join(SOURCE, CHECK)).filter((name) => !name.endsWith('.ts'));
   assert.deepEqual(stages.sort(), folders.sort());
 });
+
+/** The files that read the resources as they are written, and why they do not use the expansion. */
+const READS_WRITTEN_RESOURCES = {
+  'They implement the language or the expansion': /^input\/(language|template)\//,
+  'They edit, redact or point at the text of a template':
+    /^(deploy\/fixes|analysis\/diagnosis\/fixes|features\/migrate|cli\/lsp|cdk)\/|\/(finding-sites|redact-template|construct-tree|restore-plan)\.ts$/,
+  'They identify a file, before it is a stack':
+    /\/(pair-projects|targets|base-targets|build-specs|code-pipeline)\.ts$/,
+  'They judge what CloudFormation receives': /\/(command-faults|lint\/references)\.ts$/,
+  'They search all text, whatever its form': /\/(local-inputs|secret-parameters)\.ts$/,
+};
+
+test('a reader takes the resources of a stack from its expansion', () => {
+  const walk = /(\b(entries|values|keys)\(|= ).*\['Resources'\]|\bResources\b.*\} = .*\bbody\b/;
+  assert.match("for (const one of Object.values(toObject(body['Resources']))) {", walk);
+  assert.deepEqual(
+    FILES.map(({ file }) => file)
+      .filter((file) => !Object.values(READS_WRITTEN_RESOURCES).some((one) => one.test(file)))
+      .filter((file) => walk.test(readFileSync(join(SOURCE, file), 'utf8'))),
+    [],
+    'Use viewStack and walkStack',
+  );
+});

@@ -2,7 +2,7 @@
 
 export { NESTED_STACK, toNestedStackRequest } from './cloudformation/stack.ts';
 export type { SignalSource } from './context.ts';
-export type { RuleViolation } from './definition.ts';
+export type { RuleViolation, UniqueKey } from './definition.ts';
 export { toDaemonPropertyPath } from './ecs/daemon-parts.ts';
 export { expandExpressServices, toExpressPropertyPath } from './ecs/express-parts.ts';
 export { formatResetHint, isInEffect, KEPT_PROPERTIES } from './ecs/kept-properties.ts';

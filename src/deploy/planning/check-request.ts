@@ -54,6 +54,7 @@ export interface CheckedStack {
 export interface PlanOptions {
   readonly invent: boolean;
   readonly onChoice?: CompileInputs['onChoice'];
+  readonly onChangedValue?: (() => void) | undefined;
   readonly onUnknown?: CompileInputs['onUnknown'];
   readonly capabilities: readonly string[];
   readonly rollbackDisabled?: boolean;
@@ -224,6 +225,8 @@ function compileRequest(
   const model = unknown
     ? addAttributePlaceholders(result.model, unknown, { template, inputs, lookups })
     : result.model;
+  const changed = isNew ? [] : describeChangedValues(existing.model, model);
+  if (changed.length > 0) options.onChangedValue?.();
   const inventions = [...(target.inventions ?? []), ...result.inventions];
   const body = {
     original,
@@ -240,7 +243,7 @@ function compileRequest(
     assumptions: [
       ...(target.assumptions ?? []),
       ...describeRetainedParameters(target),
-      ...(isNew ? [] : describeChangedValues(existing.model, model)),
+      ...changed,
       ...assumed.texts,
       ...compiled.assumptions,
     ],

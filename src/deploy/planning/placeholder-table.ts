@@ -14,8 +14,6 @@ interface StackUnknowns {
   readonly unknowns: readonly UnknownValue[];
 }
 
-const CHANGED = 'gets a new placeholder, because the template does not accept the previous one';
-
 /** Whether the stacks have different placeholders for one outside name. */
 export function hasDifferentValues(models: readonly StackModel[]): boolean {
   const entries = models.flatMap((model) => Object.entries(readPlaceholderTable(model)));
@@ -78,11 +76,7 @@ export function describeChangedValues(before: StackModel, after: StackModel): re
       (Object.hasOwn(before.resources, logicalId) &&
         JSON.stringify(before.resources).includes(attribute));
     return wasRead && old[key] !== value
-      ? `The ${key.replace(/^ssm/, 'SSM parameter')} ${CHANGED}`
+      ? `The ${key.replace(/^ssm/, 'SSM parameter')} gets a new placeholder, because the template does not accept the previous one`
       : [];
   });
-}
-
-export function isChangedValue(assumption: string): boolean {
-  return assumption.endsWith(CHANGED);
 }

@@ -182,8 +182,8 @@ export function toPlanArguments(context: DeployContext, target: StackTarget) {
   const withStored = resolveTarget(context, target);
   const { invent, capabilities, disableRollback, onFailure, execute } = context.request;
   const rollbackDisabled = disableRollback || onFailure === 'DO_NOTHING' || !execute;
-  const { importExistingResources: importsExisting } = context.request;
-  const known = { invent, capabilities, rollbackDisabled, importsExisting };
+  const { importExistingResources: importsExisting, onChangedValue } = context.request;
+  const known = { invent, capabilities, rollbackDisabled, importsExisting, onChangedValue };
   const options = { ...known, worlds: context.tx.worlds };
   return [world, registry, withStored, options] as const;
 }

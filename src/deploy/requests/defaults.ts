@@ -79,6 +79,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly skipsSuppression?: true;
   /** Set for the base of an update, which is either taken as `deployed` or `examined` for findings. */
   readonly baseRole?: 'deployed' | 'examined';
+  /** Called if a plan cannot keep a placeholder of the deployed stack. */
+  readonly onChangedValue?: () => void;
   /**
    * How the new version's images behaved in containers, which outranks what their files suggest.
    *

@@ -1,9 +1,5 @@
-import {
-  type Environment,
-  getMember,
-  isObject,
-  toEnvironmentKey,
-} from '../../base/common/index.ts';
+import { type Environment, getMember, toEnvironmentKey } from '../../base/common/index.ts';
+import { viewTemplate } from '../../input/language/index.ts';
 import type { Template } from '../../input/template/index.ts';
 
 /** Adds to each stack the SSM parameters that it or a later one creates. */
@@ -24,12 +20,13 @@ export function addPendingParameters<Stack extends { template: Template; place: 
 }
 
 /** Lists the unconditional SSM parameters that have literal names. */
-function listCreatedParameters({ body }: Template): readonly string[] {
-  const { Resources: resources } = body;
-  return Object.values(isObject(resources) ? resources : {}).flatMap((resource) => {
-    if (getMember(resource, 'Type') !== 'AWS::SSM::Parameter') return [];
-    const name = getMember(getMember(resource, 'Properties'), 'Name');
-    const isCertain = getMember(resource, 'Condition') === undefined;
-    return typeof name === 'string' && isCertain ? [name] : [];
-  });
+function listCreatedParameters(template: Template): readonly string[] {
+  return viewTemplate(template)
+    .listResources()
+    .flatMap(({ type, declaration }) => {
+      if (type !== 'AWS::SSM::Parameter') return [];
+      const name = getMember(declaration['Properties'], 'Name');
+      const isCertain = declaration['Condition'] === undefined;
+      return typeof name === 'string' && isCertain ? [name] : [];
+    });
 }

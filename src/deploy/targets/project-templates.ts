@@ -12,6 +12,7 @@ import {
   statSync,
   toInputPath,
 } from '../../base/host/index.ts';
+import { viewTemplate } from '../../input/language/index.ts';
 import { listNestedReferences, type Template } from '../../input/template/index.ts';
 
 const ENTRIES_MAX = 20_000;
@@ -35,7 +36,7 @@ export function listProjectTemplates(
   folder: string,
   invent: boolean,
 ): readonly string[] {
-  const isNeeded = listNestedReferences(template.body).some(
+  const isNeeded = listNestedReferences(viewTemplate(template).template.body).some(
     ({ location }) => invent || typeof location !== 'string' || location.includes('://'),
   );
   const hasInclude = invent && includesFiles(template);

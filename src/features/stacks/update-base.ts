@@ -8,7 +8,6 @@ import {
   type InvalidBase,
 } from '../../deploy/pipeline/base-failure.ts';
 import { type BaseRun, listBaseNotes, markResult } from '../../deploy/pipeline/new-findings.ts';
-import { isChangedValue } from '../../deploy/planning/placeholder-table.ts';
 import {
   type Outcome,
   omitProgress,
@@ -120,7 +119,7 @@ export async function updateBase(
   const first = await updateAccount(account, comparison);
   const fitted =
     !(first.interrupted || versions.isFitted || isSlow(request)) &&
-    first.result.assumptions.some(isChangedValue) &&
+    first.changesValue &&
     (await fitBaseToUpdate(
       workspace,
       { request, scenario: head.scenario },
@@ -248,14 +247,24 @@ function deployVersion(
 async function updateAccount(
   { workspace }: BaseAccount,
   { head, base, request, deploy }: Comparison,
-): Promise<Outcome & { readonly hasFaults: boolean }> {
+): Promise<Outcome & { readonly hasFaults: boolean; readonly changesValue: boolean }> {
   const waived = await finishBase(workspace, request, base.scenario !== undefined, head.scenario);
-  const { result, interrupted } = await deploy(workspace, request, {
+  let changesValue = false;
+  const onChangedValue = (): void => {
+    changesValue = true;
+  };
+  const watched = { ...request, onChangedValue };
+  const { result, interrupted } = await deploy(workspace, watched, {
     ...head,
     stacks: head.stacks.map((stack) => omitBaseParameters(stack, base.stacks)),
   });
   const assumptions = [...waived.assumptions, ...result.assumptions];
-  return { result: { ...result, assumptions }, interrupted, hasFaults: waived.hasFaults };
+  return {
+    result: { ...result, assumptions },
+    interrupted,
+    hasFaults: waived.hasFaults,
+    changesValue,
+  };
 }
 
 /** Collects the findings that `check` reports for the base alone. */

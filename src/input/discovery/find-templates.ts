@@ -1,12 +1,7 @@
 import { posix } from 'node:path';
-import {
-  getMember,
-  isContainerServiceType,
-  isObject,
-  toObject,
-  UserError,
-} from '../../base/common/index.ts';
+import { isContainerServiceType, isObject, UserError } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
+import { viewTemplate } from '../language/index.ts';
 import { SAVED_HEADER } from '../scenario/index.ts';
 import { listNestedReferences, parseTemplate, type Template } from '../template/index.ts';
 import { isAbsent } from './deploy/named-files.ts';
@@ -85,10 +80,12 @@ export function* findTemplates(
       const reason = error.span ? `malformed at line ${error.span.line}` : 'it is malformed';
       markUnread(files, { path, reason });
     }
-    const types = Object.values(toObject(template?.body['Resources'])).map((resource) =>
-      String(getMember(resource, 'Type')),
-    );
-    // The text also reveals a service inside Fn::ForEach, or one that is indented wrongly.
+    const types = template
+      ? viewTemplate(template)
+          .listResources('all')
+          .map(({ type }) => type)
+      : [];
+    // The text also reveals a service that is indented wrongly.
     const hasService =
       mentionsService ||
       types.some(isContainerServiceType) ||

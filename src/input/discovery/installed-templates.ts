@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { existsSync, join, type Steps } from '../../base/host/index.ts';
+import { viewTemplate } from '../language/index.ts';
 import { listNestedReferences } from '../template/index.ts';
 import { type FoundTemplate, findTemplates } from './find-templates.ts';
 import type { ProjectFiles } from './model.ts';
@@ -21,7 +22,9 @@ export function* addInstalledTemplates(
   const all = [...own];
   const seen = new Set<string>();
   for (const [index, parent] of all.entries()) {
-    for (const { location } of listNestedReferences(parent.template?.body ?? {})) {
+    for (const { location } of listNestedReferences(
+      parent.template ? viewTemplate(parent.template).template.body : {},
+    )) {
       if (typeof location !== 'string' || location.includes('://')) continue;
       const path = posix.join(posix.dirname(parent.path), location);
       const folder = PACKAGE.exec(path)?.[0];

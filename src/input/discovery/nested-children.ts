@@ -5,7 +5,7 @@ import {
   type JsonValue,
   UNKNOWN_PART,
 } from '../../base/common/index.ts';
-import { createPartialEvaluator } from '../language/index.ts';
+import { createPartialEvaluator, viewTemplate } from '../language/index.ts';
 import {
   describeNestedMismatch,
   listNestedCandidates,
@@ -25,7 +25,7 @@ export function findChildren(
   parent: FoundTemplate,
   templates: ReadonlyMap<string, FoundTemplate>,
 ): readonly FoundTemplate[] {
-  const body = parent.template?.body ?? {};
+  const body = parent.template ? viewTemplate(parent.template).template.body : {};
   return listNestedReferences(body).flatMap(
     (reference) =>
       findChild(parent.path, toText(reference.location, body), reference, templates) ?? [],

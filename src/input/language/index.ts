@@ -29,6 +29,7 @@ export {
   type StackReader,
   type StackView,
   viewStack,
+  viewTemplate,
   walkStack,
 } from './expansion/view-stack.ts';
 export type { DynamicReference } from './intrinsics/dynamic-references.ts';
@@ -105,5 +106,5 @@ export {
 export { SNAPSHOT_IGNORING_TYPES, SNAPSHOT_TYPES } from './sections/policies.ts';
 export { isCustomType, isModuleType, RESOURCE_KEYS } from './sections/resources.ts';
 export { TOP_LEVEL } from './sections/sections.ts';
-export { createModelPathMapper } from './source-path.ts';
+export { createModelPathMapper, toSourcePath } from './source-path.ts';
 export { summarizeTemplate } from './summarize.ts';

@@ -100,7 +100,9 @@ function feeds(
   return (
     [own.parametersFile, own.unread?.path, ...(kind === 'script' ? [] : sources)].includes(path) ||
     uses.some(
-      ({ settings }) => settings?.template === own.template && sources.includes(settings.source),
+      ({ settings }) =>
+        settings?.template === own.template &&
+        (sources.includes(settings.source) || settings.stackName === own.name),
     )
   );
 }

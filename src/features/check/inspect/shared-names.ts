@@ -9,10 +9,11 @@ import {
   UNKNOWN_PART,
 } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
-import { getResourceDefinition } from '../../../cloudformation/resources/index.ts';
+import { getResourceDefinition, type UniqueKey } from '../../../cloudformation/resources/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { expandTarget } from '../../../deploy/targets/expand-target.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { getRegistry } from '../../../deploy/workspace/transaction.ts';
 import {
   type StackEntry,
   type StackView,
@@ -174,7 +175,7 @@ function readName(
   { evaluate }: StackView,
   { stackName, place, parameters, unsetEnvFields = [] }: StackTarget,
 ): Claim | undefined {
-  const { unique } = getResourceDefinition(resource.type);
+  const { unique = toIdentifierKey(resource.type) } = getResourceDefinition(resource.type);
   if (typeof unique !== 'object' || unique.items || unique.conflicts) return undefined;
   const fields = SCOPE_FIELDS[unique.scope];
   if (
@@ -198,4 +199,13 @@ function readName(
     describe: (environments) => `The ${property} ${name} is used by both ${environments}`,
     hint: `The name must be unique ${scope}, so the later deployment fails. Add the environment to it.`,
   };
+}
+
+/** A name that is the primary identifier is unique without a rule of its own. */
+function toIdentifierKey(type: string): UniqueKey {
+  const key: UniqueKey['key'] = (properties) => {
+    const [name = '', other] = getRegistry().facts(type)?.primaryIdentifier ?? [];
+    return other === undefined && name.endsWith('Name') ? [properties[name]] : [];
+  };
+  return { scope: 'region', key };
 }

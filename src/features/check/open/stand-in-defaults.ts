@@ -12,7 +12,7 @@ import {
   type LinkedTarget,
 } from '../../../deploy/planning/parameter-sources.ts';
 import { getDeployedParameters } from '../../../deploy/targets/deployed-targets.ts';
-import { getTargetSources } from '../../../deploy/targets/expand-target.ts';
+import { expandTarget, getTargetSources } from '../../../deploy/targets/expand-target.ts';
 import {
   findReadableSecretPrefix,
   isComputedByDeployment,
@@ -22,6 +22,7 @@ import {
   type ProjectFiles,
   type ProjectStack,
 } from '../../../input/discovery/index.ts';
+import { viewStack } from '../../../input/language/index.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 interface Replacement {
@@ -137,10 +138,12 @@ function listSecretReplacements(stack: LinkedTarget, group: StackGroup): readonl
 }
 
 /** If a condition reads the parameter, 0 can mean that there is no rule. */
-function listZeroPriorities({ template: { body } }: LinkedTarget) {
-  const used = Object.values(toObject(body['Resources']))
-    .filter((rule) => getAtPath(rule, ['Type']) === 'AWS::ElasticLoadBalancingV2::ListenerRule')
-    .map((rule) => getAtPath(rule, ['Properties', 'Priority', 'Ref']));
+function listZeroPriorities(stack: LinkedTarget) {
+  const { body } = stack.template;
+  const used = viewStack(expandTarget(stack))
+    .listResources()
+    .filter(({ type }) => type === 'AWS::ElasticLoadBalancingV2::ListenerRule')
+    .map(({ properties }) => getAtPath(properties, ['Priority', 'Ref']));
   return Object.entries(toObject(body['Parameters'])).flatMap(([name, declaration]) => {
     const { Default, MaxValue = PRIORITY_MAX, AllowedValues } = toObject(declaration);
     const max = Math.min(Number(MaxValue), PRIORITY_MAX);

@@ -79,7 +79,8 @@ function toSettings(
   all: readonly DeployCommand[],
   files: ProjectFiles,
 ): CommandSettings | undefined {
-  const { path, template: { body = {} } = {} } = steps[0]?.template ?? {};
+  const { path, template } = steps[0]?.template ?? {};
+  const body = template?.body ?? {};
   const current = new Map<string, PassedValue>();
   const states = steps.map((step) => {
     const named = readNamedFiles(step, files);
@@ -88,7 +89,13 @@ function toSettings(
     for (const [name, value] of named.values) current.set(name, value);
     for (const [name, value] of step.values) if (value) current.set(name, { ...value, step });
     const texts = Object.fromEntries([...current].map(([name, { text }]) => [name, text]));
-    return { step, named, passed: new Map(current), texts, score: scoreServices(body, texts) };
+    return {
+      step,
+      named,
+      passed: new Map(current),
+      texts,
+      score: template ? scoreServices(template, texts) : 0,
+    };
   });
   const state = keepBest(states, ({ score }) => score).at(-1);
   if (path === undefined || state === undefined) return undefined;
@@ -97,7 +104,7 @@ function toSettings(
   const isOpenEnded = step.isOpenEnded || named.isIncomplete;
   // The other operations give an omitted parameter its default.
   const keepsOmitted = !isOpenEnded && command.words.includes('deploy');
-  const switches = listSwitches(body, texts);
+  const switches = template ? listSwitches(template, texts) : [];
   const outputs: Record<string, PassedOutputs> = {};
   const computed: string[] = [];
   for (const [name, value] of passed) {

@@ -1,6 +1,6 @@
 // Says what is not checked if it is unclear which template provides a value.
 
-import { getMember, toObject } from '../../../base/common/index.ts';
+import { viewTemplate } from '../../language/index.ts';
 import type { ProjectChoice } from '../model.ts';
 import type { StackInterface } from './stack-interface.ts';
 
@@ -22,8 +22,8 @@ export function describeAmbiguity(
   what: string,
 ): ProjectChoice {
   const types = providers
-    .flatMap(({ parsed }) => Object.values(toObject(parsed.template.body['Resources'])))
-    .map((resource) => String(getMember(resource, 'Type')));
+    .flatMap(({ parsed }) => viewTemplate(parsed.template).listResources())
+    .map(({ type }) => type);
   const checks = CHECKS.flatMap(([name, type]) =>
     types.some((one) => type.test(one)) ? name : [],
   );

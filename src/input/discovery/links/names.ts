@@ -1,6 +1,6 @@
 // Links a stack with the one that creates a resource which it only names.
 
-import { getMember, toObject } from '../../../base/common/index.ts';
+import { viewTemplate } from '../../language/index.ts';
 import type { ProjectChoice } from '../model.ts';
 import { findEnvironmentWord, keepBest, rankEnvironment } from '../path-words.ts';
 import { describeAmbiguity } from './ambiguity.ts';
@@ -82,9 +82,9 @@ export function linkNames(
 /** A template that nothing deploys is a copy of a deployed one that has one of its policies. */
 function isCopyOf(copy: StackInterface, original: StackInterface): boolean {
   const listPolicies = ({ parsed }: StackInterface): readonly string[] =>
-    Object.entries(toObject(parsed.template.body['Resources'])).flatMap(([id, resource]) =>
-      /^AWS::IAM::\w*Policy$/.test(String(getMember(resource, 'Type'))) ? id : [],
-    );
+    viewTemplate(parsed.template)
+      .listResources()
+      .flatMap(({ type, logicalId }) => (/^AWS::IAM::\w*Policy$/.test(type) ? logicalId : []));
   const policies = listPolicies(original);
   return (
     !isStated(copy) && isStated(original) && listPolicies(copy).some((id) => policies.includes(id))

@@ -9,7 +9,7 @@ import {
   memoize,
   toObject,
 } from '../../../base/common/index.ts';
-import { isNestedType } from '../../template/index.ts';
+import { isNestedType, type Template } from '../../template/index.ts';
 import type { ExpandedStack } from '../compile-types.ts';
 import {
   createPartialEvaluator,
@@ -18,7 +18,7 @@ import {
   type PartialText,
   toUnknownText,
 } from '../partial.ts';
-import { isNoValue } from './expand-stack.ts';
+import { expandStack, isNoValue, NO_SOURCES } from './expand-stack.ts';
 
 /** A resource or an output. */
 export interface StackEntry {
@@ -102,6 +102,11 @@ export function viewStack(
   };
   const view: StackView = { ...frame, ...createPartialEvaluator(body, reader(frame)) };
   return view;
+}
+
+/** Views a template with its defaults, before the files around it are known. */
+export function viewTemplate(template: Template, reader?: StackReader): StackView {
+  return viewStack(expandStack(template, {}, NO_SOURCES), reader);
 }
 
 /** Lists a stack and the stacks that are nested in it, parents first. */

@@ -6,8 +6,11 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  memoize,
+  memoizeWeakly,
   type Path,
 } from '../../../base/common/index.ts';
+import type { Template } from '../../template/index.ts';
 import { findConstraintViolation } from '../parameters/constraints.ts';
 import type { ParameterDeclaration } from '../parameters/declarations.ts';
 import { generateCandidates } from './candidates.ts';
@@ -59,6 +62,13 @@ export function createRequirement(
 const IDENTIFIER = /(Arn|Id)s?$|^(Subnets|SecurityGroups)$/;
 const IDENTIFIER_PREFIX = /^(arn:|(subnet|sg|vpc)-(?=0))/;
 
+type PropertyErrors = ReturnType<NonNullable<FittingContext['lookups']['listPropertyErrors']>>;
+
+const KNOWN_MAX = 1000;
+
+/** Each compilation of a template tries the same values, and each try validates a whole resource. */
+const getKnownErrors = memoizeWeakly((_: Template) => new Map<string, PropertyErrors>());
+
 function requireProperty(destination: PropertyDestination, context: FittingContext): Requirement {
   const { frame, type, at, property } = destination;
   const { lookups, inputs } = context;
@@ -71,7 +81,11 @@ function requireProperty(destination: PropertyDestination, context: FittingConte
   const listErrors = (value: JsonValue) => {
     const properties = getAtPath(frame.template.body, at.slice(0, 3));
     const placed = placeValue(properties, at.slice(3), value, frame);
-    return lookups.listPropertyErrors?.(type, placed) ?? [];
+    const validate = lookups.listPropertyErrors;
+    if (validate === undefined) return [];
+    const known = getKnownErrors(frame.template);
+    if (known.size >= KNOWN_MAX) known.clear();
+    return memoize(() => validate(type, placed), known)(type + JSON.stringify(placed));
   };
   let unrelated: readonly string[] | undefined;
   // An error that also occurs with an unknown value has another cause.

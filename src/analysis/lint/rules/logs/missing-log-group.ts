@@ -6,6 +6,7 @@ import {
   type JsonValue,
   parseGoBool,
 } from '../../../../base/common/index.ts';
+import { toSourcePath } from '../../../../input/language/index.ts';
 import { hasActorBefore } from '../../actors.ts';
 import type { LintResource } from '../../check-resources.ts';
 import { toPropertyPath } from '../../problems.ts';
@@ -38,7 +39,7 @@ export const missingLogGroupRule: LintRule = {
           const path = toPropertyPath(logicalId, 'ContainerDefinitions', index, ...option);
           const written = remote
             ? getAtPath(remote.template?.body, path.with(1, remote.logicalId))
-            : getAtPath(template.body, path);
+            : getAtPath(template.body, toSourcePath(template, context.model.conditions, path));
           if (typeof group !== 'string' || !isHardCoded(written)) return [];
           creatorsJson ??= JSON.stringify(
             [...resources, ...otherStacks.flatMap((stack) => stack.resources)].flatMap(

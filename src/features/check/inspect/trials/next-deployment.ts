@@ -1,8 +1,10 @@
 // A service that names a task family gets a new revision only when it is deployed again.
 
 import { isDeepStrictEqual } from 'node:util';
-import { getAtPath, type JsonValue, toObject } from '../../../../base/common/index.ts';
+import { getAtPath, type JsonValue } from '../../../../base/common/index.ts';
+import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import { viewStack } from '../../../../input/language/index.ts';
 import { type GroupChange, narrowChange, type Trial } from './trial.ts';
 
 /** Creates such services with both versions of the task definition. */
@@ -35,19 +37,20 @@ export function planNextDeployment(change: GroupChange): readonly Trial[] {
 }
 
 function namesFamily(stack: StackTarget): boolean {
-  const resources = toObject(stack.template.body['Resources']);
+  const { findResource } = viewStack(expandTarget(stack));
   return (
     !stack.fromAssembly &&
     listValues(stack, 'Service', 'TaskDefinition').some(
       (value) =>
-        !Object.hasOwn(resources, String(getAtPath(value, ['Ref']))) &&
+        !findResource(String(getAtPath(value, ['Ref']))) &&
         !/Fn::(GetAtt|ImportValue)/.test(JSON.stringify(value)),
     )
   );
 }
 
-function listValues({ template }: StackTarget, type: string, property: string): JsonValue[] {
-  return Object.values(toObject(template.body['Resources']))
-    .filter((one) => getAtPath(one, ['Type']) === `AWS::ECS::${type}`)
-    .flatMap((one) => getAtPath(one, ['Properties', property]) ?? []);
+function listValues(stack: StackTarget, type: string, property: string): JsonValue[] {
+  return viewStack(expandTarget(stack))
+    .listResources()
+    .filter((one) => one.type === `AWS::ECS::${type}`)
+    .flatMap(({ properties }) => properties[property] ?? []);
 }
