@@ -124,7 +124,9 @@ export interface LintContext extends LintInput {
 
 /** A stack model. For a template that does not compile, only the resources are available. */
 export interface LintModel
-  extends Partial<Pick<StackModel, 'outputs' | 'capabilities' | 'invented' | 'origins'>> {
+  extends Partial<
+    Pick<StackModel, 'conditions' | 'outputs' | 'capabilities' | 'invented' | 'origins'>
+  > {
   readonly resources: { readonly [logicalId: string]: LintResource };
 }
 

@@ -32,13 +32,13 @@ export function inferContainers(
   networkMode: string,
   context: TaskContext,
 ): readonly ContainerInference[] {
-  const inferences = inferFromProfiles(specs, networkMode, context);
+  const inferences = inferFromProfiles(specs, networkMode, context).map(markInferred);
   if (!inferences.some(({ spec }) => spec.profile?.match === 'guessed')) return inferences;
   const known = Object.entries(context.profiles ?? {}).filter(
     ([, { match }]) => match !== 'guessed',
   );
   const profiles = Object.fromEntries(known);
-  const certain = inferFromProfiles(specs, networkMode, { ...context, profiles });
+  const certain = inferFromProfiles(specs, networkMode, { ...context, profiles }).map(markInferred);
   return inferences.map((guessed, index) => ({
     ...guessed,
     start: limitProof(guessed.start, certain[index]?.start),
@@ -46,6 +46,19 @@ export function inferContainers(
     servesOnlyIndex: certain[index]?.servesOnlyIndex === true,
     checkTarget: (port) => limitProof(guessed.checkTarget(port), certain[index]?.checkTarget(port)),
   }));
+}
+
+/** A finding names a Dockerfile that no file states, so that the user can correct the match. */
+function markInferred(inference: ContainerInference): ContainerInference {
+  if (!inference.spec.profile?.isInferred) return inference;
+  const mark = <Fault extends InferredFault>(fault: Fault | undefined): Fault | undefined =>
+    fault && { ...fault, isFromDockerfile: true };
+  return {
+    ...inference,
+    start: mark(inference.start),
+    healthCheck: mark(inference.healthCheck),
+    checkTarget: (port) => mark(inference.checkTarget(port)),
+  };
 }
 
 /** A fault is proven only if it also follows without the Dockerfiles that were guessed. */

@@ -101,6 +101,22 @@ describe('a stated build is used', () => {
   }
 });
 
+test('a finding says that its Dockerfile is inferred', (t) => {
+  const container = {
+    Image: '000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:1',
+    PortMappings: [{ ContainerPort: 8080 }],
+    HealthCheck: { Command: ['CMD', 'curl', 'http://localhost:8080'] },
+  };
+  const files = {
+    'web.json': createService({ container }),
+    'server.js': '',
+    Dockerfile: 'FROM node:22-alpine\nCOPY . .\nEXPOSE 8080\nCMD ["node", "server.js"]\n',
+  };
+  const { result } = overcastJson(['check'], createRepository(t, toFiles(files)));
+  const { restsOn } = result.diagnosis.find(({ code }) => code === 'CHECK-FAILS');
+  assert.ok(restsOn.some(({ inferred }) => inferred));
+});
+
 describe('a new import of a new export', () => {
   const base = { 'web.json': createService(), 'mail.json': QUEUE };
   const changes = { 'web.json': createService(IMPORTS), 'mail.json': { ...QUEUE, ...EXPORTS } };

@@ -119,8 +119,9 @@ export async function openBaseStacks(
     const part = parts.get(app);
     if (part === undefined) continue;
     const own = { ...part, groups: prepared.groups.filter((one) => one.app === app) };
+    // An account shows whether the old stack still holds its names.
     const renamed = project.stacks.flatMap(({ name, renamedTo }) =>
-      stacks.some(({ stackName }) => stackName === renamedTo) ? name : [],
+      !request.fromAws && stacks.some(({ stackName }) => stackName === renamedTo) ? name : [],
     );
     bases.set(
       group,

@@ -254,3 +254,15 @@ aws cloudformation deploy --template-file shop.yml --stack-name shop --parameter
     ]);
   });
 });
+
+describe('a guess needs a link to the image', () => {
+  test('an image of a pull through cache has no Dockerfile', async () => {
+    const cached = toTask({ app: `${ECR}/docker-hub/library/httpd:2` });
+    assert.deepEqual(await summarize(cached, { Dockerfile: NODE }), []);
+  });
+
+  test('the only Dockerfile is not used if its path names something else', async () => {
+    assert.deepEqual(await summarize(ORDERS, { 'patterns/thumbnails/Dockerfile': NODE }), []);
+    assert.deepEqual(await summarize(ORDERS, { Dockerfile: NODE }), ['app Dockerfile guessed']);
+  });
+});

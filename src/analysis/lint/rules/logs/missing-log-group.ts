@@ -37,9 +37,17 @@ export const missingLogGroupRule: LintRule = {
           const option = ['LogConfiguration', 'Options', 'awslogs-group'];
           const group = getAtPath(container, option);
           const path = toPropertyPath(logicalId, 'ContainerDefinitions', index, ...option);
-          const written = remote
-            ? getAtPath(remote.template?.body, path.with(1, remote.logicalId))
-            : getAtPath(template.body, toSourcePath(template, context.model.conditions, path));
+          const home = remote ?? { template, model: context.model, logicalId };
+          const written =
+            home.template &&
+            getAtPath(
+              home.template.body,
+              toSourcePath(
+                home.template,
+                home.model.conditions ?? {},
+                path.with(1, home.logicalId),
+              ),
+            );
           if (typeof group !== 'string' || !isHardCoded(written)) return [];
           creatorsJson ??= JSON.stringify(
             [...resources, ...otherStacks.flatMap((stack) => stack.resources)].flatMap(
