@@ -80,6 +80,8 @@ export interface StackTarget {
   readonly deployScript?: string;
   /** Existing subnets from the CDK app's context lookups. */
   readonly lookedUp?: ContextSubnets;
+  /** In a base, the name under which the change creates a second stack from the template. */
+  readonly renamedTo?: string;
   readonly importers?: StackSettings['importers'];
   readonly builds?: ImageBuilds;
   readonly imageAssets?: StackArtifact['images'];

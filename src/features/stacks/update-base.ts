@@ -141,8 +141,12 @@ export async function updateBase(
   const found = listNew();
   const isInDoubt =
     first.hasFaults || invalid.length > 0 || !found.every((one) => isSurelyNew(one, first.result));
+  // A fault of a template stays old in a stack with a new name.
+  const renamed = base.stacks.map((one) =>
+    one.renamedTo ? { ...one, stackName: one.renamedTo } : one,
+  );
   if (isInDoubt && !first.interrupted)
-    before.push(await examineBase(workspace, base.stacks, comparison));
+    before.push(await examineBase(workspace, renamed, comparison));
   // What the named base has stays old, even if it was not deployed.
   if (undeployed && !first.interrupted && !listNew().every(isUpdateCost)) {
     const run = await examineBase(workspace, undeployed.stacks, comparison);

@@ -149,6 +149,7 @@ function openTemplate(
         (key) => !stack.keptParameters?.includes(key),
       ),
       ...(importers.length > 0 && { importers }),
+      ...(stack.renamedTo && { renamedTo: stack.renamedTo }),
       projectExports: project.exports ?? [],
       dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
       ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
