@@ -130,9 +130,9 @@ function writeEdit(directory: string, property: string, parameter: string): void
 }
 
 const COMMANDS = {
-  'check, sound edit': 'check edit-sound --base HEAD --only-new',
-  'check, misspelled Ref': 'check edit-ref --base HEAD --only-new',
-  'check, misspelled property': 'check edit-property --base HEAD --only-new',
+  'check, sound edit': 'check edit-sound --base HEAD --only-new --strict',
+  'check, misspelled Ref': 'check edit-ref --base HEAD --only-new --strict',
+  'check, misspelled property': 'check edit-property --base HEAD --only-new --strict',
   'deploy, 1 template': `deploy templates-1/web0.json ${DEPLOY}`,
   'check, 1 template': 'check templates-1',
   'check, web service': 'check web-service',
@@ -204,7 +204,7 @@ async function measureGroup(
     const measure = (build: string) =>
       measureCommand(toCli(COMMANDS[title], build), {
         cwd: root,
-        exitCodes: /^check, (closed|misspelled)/.test(title) ? [1, 2, 3] : [0],
+        exitCodes: /^check, (closed|misspelled)/.test(title) ? [1, 2, 3, 6] : [0],
       });
     cases[title] = () => measure(ROOT);
     if (COMPARED.includes(title)) cases[`baseline ${title}`] = () => measure(baseline);

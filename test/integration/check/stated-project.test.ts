@@ -2,7 +2,7 @@
 // A check uses the builds, stack names, order and accounts that the project states.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { overcastJson } from '../../support/command.ts';
+import { overcast, overcastJson } from '../../support/command.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
 import { FORMS } from '../finding-samples/template-forms.ts';
 import { createRepository } from './sample-repository.ts';
@@ -314,4 +314,20 @@ describe('a literal', () => {
       };
       assert.match(listFaults(t, files), expected);
     });
+});
+
+test('a name that is misspelled twice in five environments is printed once', (t) => {
+  const Parameters = {
+    Stage: { Type: 'String', AllowedValues: ['dev', 'test', 'qa', 'staging', 'prod'] },
+  };
+  const Queue = { Type: 'AWS::SQS::Queue', Properties: { QueueName: { Ref: 'Stgae' } } };
+  const [base, head] = [{}, { First: Queue, Second: Queue }].map((Resources) =>
+    toFiles({ 'web.json': createService({ Parameters, Resources }) }),
+  );
+  const { stdout } = overcast(
+    ['check', '--base', 'HEAD', '--only-new'],
+    createRepository(t, base, head),
+  );
+  assert.equal(stdout.match(/^error\[/gm).length, 1, stdout);
+  assert.match(stdout, /2 new errors/);
 });

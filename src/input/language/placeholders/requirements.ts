@@ -32,6 +32,8 @@ export interface Requirement {
 
 export const ANY_VALUE: Requirement = { accepts: () => true, suggest: () => [] };
 
+const VARIABLE = /^ContainerDefinitions\.\d+\.Environment\.\d+\.Value$/;
+
 type PropertyDestination = Extract<Destination, { readonly kind: 'property' }>;
 
 export function createRequirement(
@@ -42,6 +44,8 @@ export function createRequirement(
   if (destination.kind === 'property') {
     const isItem = steps.some(({ kind }) => kind === 'select');
     const isContainer = destination.type === 'AWS::ECS::TaskDefinition';
+    // A variable takes any text. Most parameters end there, and each test would validate the whole task.
+    if (isContainer && VARIABLE.test(destination.property.join('.'))) return ANY_VALUE;
     // The first choice of a whole value already agrees with the service.
     const use = { ...destination, owner: undefined, joined: undefined };
     const wanted = isItem && isContainer ? listCounterparts(use, destination.frame.template) : [];

@@ -21,7 +21,7 @@ export interface CheckOptions extends TextOptions {
   readonly sources?: ProjectSources | undefined;
 }
 
-/** Equal findings, of one stack each. */
+/** Equal findings, each in another stack or place. */
 type Problem = [FindingResult, ...FindingResult[]];
 
 const OLD_SHOWN = 5;
@@ -59,9 +59,11 @@ function groupEqual(findings: readonly FindingResult[]): Problem[] {
     // A title such as "Service failed" leaves the reason to the evidence.
     const texts = [title, hint || (evidence[0]?.text ?? '')];
     const general = texts.map((text) => text.replaceAll(`${stackName}/`, ''));
-    const place = [where?.path, where?.lineText.trim(), formatRemarks(finding)];
+    // A misspelled name is rejected with the same words at each of its uses.
+    const isRepeatable = code === 'TEMPLATE-REFUSED' && finding.fix === undefined;
+    const place = [!isRepeatable && where?.path, where?.lineText.trim(), formatRemarks(finding)];
     let key = JSON.stringify([code, severity, general, place]);
-    while (groups.get(key)?.some((one) => one.stackName === stackName)) key += '+';
+    while (!isRepeatable && groups.get(key)?.some((one) => one.stackName === stackName)) key += '+';
     groups.set(key, [...(groups.get(key) ?? []), finding] as Problem);
   }
   return [...groups.values()];
