@@ -129,13 +129,13 @@ function omitWaivers(tx: Transaction): Transaction {
   return fork;
 }
 
-/** Returns the base with placeholders that the new version can keep, if they differ from its own. */
-export function fitBaseToUpdate(
+/** Gives two revisions the placeholders that suit both. A stack that already has them is the same object. */
+export function fitRevisions(
   { clock }: Workspace,
   { request, scenario }: Pick<DeployContext, 'request' | 'scenario'>,
   base: readonly StackTarget[],
   head: readonly StackTarget[],
-): Promise<readonly StackTarget[] | undefined> {
+): Promise<Record<'base' | 'head', readonly StackTarget[]>> {
   return runTransaction(createWorkspace({ clock }), request, 'deploy', async (tx) => {
     const context = {
       tx,
@@ -145,7 +145,7 @@ export function fitBaseToUpdate(
       defaultRuntime: 'simulation',
     } as const;
     const survey = createSurveyor((target) => toPlanArguments(context, target));
-    const fitted = sharePlaceholders([...survey(base), ...survey(head)]).slice(0, base.length);
-    return fitted.every((one) => base.includes(one)) ? undefined : fitted;
+    const fitted = sharePlaceholders([...survey(base), ...survey(head)]);
+    return { base: fitted.slice(0, base.length), head: fitted.slice(base.length) };
   });
 }

@@ -15,6 +15,7 @@ export {
   describeRemovedStack,
 } from './deploy-ephemeral.ts';
 export { deployOnFacts } from './deploy-on-facts.ts';
+export { fitRevisions } from './deploy-placeholders.ts';
 export { type LinkedService, listLinkedServices } from './needed-services.ts';
 export { observeStarts } from './observe-starts.ts';
 export { createFaultLookup } from './service-faults.ts';

@@ -35,7 +35,7 @@ import {
   replaceInvalid,
 } from './deploy-base.ts';
 import { deployEachStack, joinResults, omitStacks } from './deploy-each-stack.ts';
-import { fitBaseToUpdate } from './deploy-placeholders.ts';
+import { fitRevisions } from './deploy-placeholders.ts';
 
 /** Inputs of a deployment that were already read. */
 export interface OpenedInputs extends Targets {
@@ -120,14 +120,9 @@ export async function updateBase(
   const fitted =
     !(first.interrupted || versions.isFitted || isSlow(request)) &&
     first.changesValue &&
-    (await fitBaseToUpdate(
-      workspace,
-      { request, scenario: head.scenario },
-      base.stacks,
-      head.stacks,
-    ));
-  if (fitted) {
-    const repeated = { ...versions, base: { ...base, stacks: fitted }, isFitted: true };
+    (await fitRevisions(workspace, { request, scenario: head.scenario }, base.stacks, head.stacks));
+  if (fitted && !fitted.base.every((one) => base.stacks.includes(one))) {
+    const repeated = { ...versions, base: { ...base, stacks: fitted.base }, isFitted: true };
     const quiet = omitProgress(request, 'interruptible');
     return updateBase(createWorkspace({ clock: workspace.clock }), quiet, repeated, deploy);
   }

@@ -14,7 +14,7 @@ import {
 import { omitGivenImages } from '../../../deploy/targets/base-images.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
-import { observeStarts } from '../../stacks/index.ts';
+import { fitRevisions, observeStarts } from '../../stacks/index.ts';
 import { noteStep } from '../load/note-step.ts';
 import type { OpenedDeployment } from '../open/open-deployment.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
@@ -123,12 +123,18 @@ async function startUpdate(
   const found = await listAffectedServices(recorded, { base, head, entries, isSourceUnknown });
   const affected = found.affected.filter(({ service }) => isOwn(service));
   const selected = affected.map(({ service }) => service);
-  const change = await observeOnce(shared, head, selected, context);
+  // Each revision starts in an account of its own, which would generate its own placeholders.
+  const inputs = { request: shared, scenario: context.localScenario };
+  const fitted =
+    selected.length > 0
+      ? await fitRevisions(context.command.workspace, inputs, base, head)
+      : update;
+  const change = await observeOnce(shared, fitted.head, selected, context);
   const doubted = affected.filter(
     ({ service, isNew }) =>
       !isNew && !change.interrupted && needsControl(findStart(change, service)),
   );
-  const control = await observeControls(update, doubted, change, context);
+  const control = await observeControls({ ...update, ...fitted }, doubted, change, context);
   const interrupted = change.interrupted || control.interrupted;
   const services = [...selected, ...found.unaffected.filter(isOwn)].map(
     (service): CheckedService => {

@@ -114,7 +114,7 @@ function suggestNextStep(
       Object.keys(parameterOverrides).length > 0 ? ' and your --parameter-overrides' : '';
     return toStep(
       `start the containers here and see their logs (needs Docker${values})`,
-      ['check', path].flat(),
+      ['check', path],
       options,
     );
   }

@@ -36,7 +36,7 @@ export function createValueSource(
       const value = inventSecret(secret, accounts, worlds);
       if (value === undefined) return undefined;
       const name = describeSecret(secret);
-      const invention = toInvention(secret);
+      const invention = toInvention(secret, value);
       invented.set(name, invention);
       report?.(name, invention.value);
       return value;

@@ -540,3 +540,24 @@ Resources:
   assert.deepEqual([url, whole, level], ['me:hunter2@db', '{"password":"hunter2"}', 'debug']);
   assert.match(String(key), /^[A-Za-z0-9]{12}$/);
 });
+
+test('a container gets the placeholder that a template has for an SSM parameter', async () => {
+  const session = createSession();
+  await deployText(
+    session,
+    `Parameters: { Owner: { Type: "AWS::SSM::Parameter::Value<String>", Default: /db/user } }
+Resources: { Jobs: { Type: AWS::SQS::Queue, Properties: { QueueName: !Ref Owner } } }`,
+  );
+  const [stack] = Object.values(session.world.engine.stacks);
+  const value = stack.model.resources.Jobs.properties.QueueName;
+  const values = createValueSource([session.world], {
+    hidden: {},
+    secrets: {},
+    invented: new Map(),
+  });
+  assert.equal(values.secret(SERVICE, '/db/user'), value);
+  assert.equal(values.secret(SERVICE, `${PARAMETER}/db/user`), value);
+  assert.equal(values.reveal(SERVICE, '{{resolve:ssm:/db/user}}'), value);
+  assert.notEqual(values.secret(SERVICE, '/db/other'), value);
+  assert.notEqual(values.secret(SERVICE.replace('us-east-1', 'eu-west-1'), '/db/user'), value);
+});
