@@ -84,7 +84,7 @@ export function* linkStacks(
     choices.push(...describeOutputLinks(stack, outputs));
     if (chosen.length > 0) {
       const keys = chosen.map(([key]) => key).join(', ');
-      const reason = 'set so that imports and exports agree';
+      const reason = 'set so that the linked stacks agree';
       choices.push({ kind: 'parameters', subject: given.template, chosen: keys, reason });
     }
     const origins: readonly Origin[] = [

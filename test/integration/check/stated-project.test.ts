@@ -180,7 +180,7 @@ describe('a new stack name', () => {
   for (const [title, files, lines, expected = /^$/] of [
     ['conflicts with the exports of the old stack', {}, [renamed], /already exported by stack web/],
     ['passes if nothing has a fixed name', { 'web.json': createService() }, [renamed]],
-    ['passes in another Region', {}, [`${renamed} --region eu-west-1`]],
+    ['passes if the Region may differ', {}, [`${renamed} --region eu-west-1`]],
     [
       'passes if the old stack is deleted',
       {},
