@@ -1,6 +1,8 @@
 // Measures `check --runtime docker` on a change to an application's code.
+
 import assert from 'node:assert/strict';
-import { VERDICT_MARGIN_MS } from './docker-waits.ts';
+import { START_WATCH_MS } from '../../src/deploy/requests/index.ts';
+import { createTemplate } from './docker-waits.ts';
 import {
   createDirectory,
   FAILED,
@@ -11,20 +13,49 @@ import {
   toCli,
   WOULD_HANG,
 } from './harness.ts';
-import { commitDirectory, createService, createTask, write } from './projects.ts';
+import { commitDirectory, write } from './projects.ts';
 
 const NAME = 'overcast-bench-check';
 const TAG = `${NAME}:${process.pid}`;
-const SOUND = "touch /tmp/ready; trap 'exit 0' TERM; sleep 600 & wait";
+const serve = (page: string): string =>
+  `mkdir /tmp/www; echo up >/tmp/www/${page}; httpd -f -p 8080 -h /tmp/www`;
+const SOUND = serve('index.html');
 const CRASH = 'echo "KeyError: REDIS_HOST" >&2; exit 1';
-/** The container has a health check, at the shortest interval. */
-const Task = createTask({
-  Name: 'app',
-  Image: 'registry.invalid/app:latest',
-  HealthCheck: { Command: ['CMD', 'test', '-f', '/tmp/ready'], Interval: 5 },
-});
+/** The shortest and the longest waits of a target group, in seconds. */
+const TIMINGS = [
+  { interval: 5, grace: 0 },
+  { interval: 300, grace: 3600 },
+];
+/** The limits count from the end of the change's build, and so include the build of the base. */
+const EDITS = [
+  {
+    name: 'a sound change',
+    script: SOUND,
+    exitCodes: [0],
+    shows: 'affected and ran',
+    limitMs: START_WATCH_MS + 5_000,
+  },
+  {
+    name: 'a crash',
+    script: CRASH,
+    exitCodes: [FAILED, WOULD_HANG],
+    shows: 'REDIS_HOST',
+    limitMs: 10_000,
+  },
+  {
+    name: 'a 404',
+    script: serve('other.html'),
+    exitCodes: [FAILED, WOULD_HANG],
+    shows: '404',
+    limitMs: 20_000,
+  },
+];
 
 export async function measureChecks(image: string): Promise<void> {
+  for (const timing of TIMINGS) await measureTiming(image, timing);
+}
+
+async function measureTiming(image: string, timing: (typeof TIMINGS)[number]): Promise<void> {
   const cwd = createDirectory();
   const docker = (args: string[], exitCodes = [0]) =>
     runCommand(['docker', ...args], { cwd, exitCodes });
@@ -61,32 +92,40 @@ export async function measureChecks(image: string): Promise<void> {
     }
   };
   write(cwd, 'app/Dockerfile', `FROM ${image}\nCOPY start.sh /start.sh\nCMD ["sh", "/start.sh"]\n`);
-  write(cwd, 'web.json', { Resources: { Task, Service: createService() } });
+  write(
+    cwd,
+    'web.json',
+    createTemplate('registry.invalid/app:latest', { isBalanced: true, timing }),
+  );
   write(cwd, 'overcast-cfn.yml', 'images: [{ image: app, dockerfile: app/Dockerfile }]\n');
   writeApp(SOUND);
   commitDirectory(cwd);
-  check(SOUND, []); // builds the pause image if it is missing
-  const [sound, crash] = ['check --base of a sound change', 'check --base of a crash'];
+  check(SOUND, ['--no-predict']); // builds the pause image if it is missing
+  const toTitle = (name: string): string =>
+    `check --base of ${name}, interval ${timing.interval} s, grace ${timing.grace} s`;
+  const measureEdit = ({ script, exitCodes, shows }: (typeof EDITS)[number]) => {
+    const result = check(script, ['--base', 'HEAD'], exitCodes);
+    assert(result.stdout.includes(shows), `No "${shows}" in:\n${result.stdout}`);
+    const [built] = listEvents(result, 'type=image', 'event=tag');
+    const starts = listEvents(result, 'event=start', 'label=overcast-cfn.container=web').length;
+    return { ...result.sample, starts, afterBuildMs: result.toMs - built.timeNano / 1e6 };
+  };
   const { median, max, compare } = await measureInTurns(getRuns(3), {
     'check without a base': () => check(SOUND, []).sample,
-    [sound]: () => {
-      const result = check(SOUND, ['--base', 'HEAD']);
-      const starts = listEvents(result, 'event=start', 'label=overcast-cfn.container=app').length;
-      assert(starts > 0, `The change did not start:\n${result.stdout}`);
-      return { ...result.sample, baseStarts: starts - 1 }; // The change starts one task.
-    },
-    [crash]: () => {
-      const result = check(CRASH, ['--base', 'HEAD'], [FAILED, WOULD_HANG]);
-      assert(result.stdout.includes('REDIS_HOST'), `No crash in:\n${result.stdout}`);
-      const [built] = listEvents(result, 'type=image', 'event=tag');
-      return { ...result.sample, afterBuildMs: result.toMs - built.timeNano / 1e6 };
-    },
+    ...Object.fromEntries(EDITS.map((edit) => [toTitle(edit.name), () => measureEdit(edit)])),
     'docker build of a sound change': () => build(SOUND),
     'docker run of a sound change': () => start(['--detach']),
     'docker build of a crash': () => build(CRASH),
     'docker run of a crash': () => start([], [1]),
   });
+  const sound = toTitle('a sound change');
   compare(sound, 'check without a base', 'wallMs', 1.2);
-  report(`${sound}, containers of the base`, max(sound, 'baseStarts'), '', 0);
-  report(`${crash}, after its build`, median(crash, 'afterBuildMs'), 'ms', VERDICT_MARGIN_MS);
+  report(`${sound}, containers of the base`, max(sound, 'starts') - 1, '', 0);
+  for (const { name, limitMs } of EDITS)
+    report(
+      `${toTitle(name)}, after its build`,
+      median(toTitle(name), 'afterBuildMs'),
+      'ms',
+      limitMs,
+    );
 }

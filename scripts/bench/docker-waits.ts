@@ -11,11 +11,18 @@ import {
 } from './harness.ts';
 import { createService, createTask, write } from './projects.ts';
 
-type Variant = { isBalanced: boolean; version?: number; port?: number; check?: object };
+type Variant = {
+  isBalanced: boolean;
+  version?: number;
+  port?: number;
+  check?: object;
+  /** In seconds. If it is set, the image runs its own command. */
+  timing?: { interval: number; grace: number };
+};
 
 /** Of the `local` preset. */
 export const SETTLE_MS = 3_000;
-export const VERDICT_MARGIN_MS = 15_000;
+const VERDICT_MARGIN_MS = 15_000;
 export const COMPOSE = [
   ...(process.env['COMPOSE'] ?? 'docker compose').split(' '),
   ...['--file', 'compose.json'],
@@ -82,12 +89,15 @@ function createProject(image: string, version: number) {
   return { name: `overcast-bench-${process.pid}`, services: { web } };
 }
 
-function createTemplate(image: string, { isBalanced, version = 0, port = PORT, check }: Variant) {
+export function createTemplate(
+  image: string,
+  { isBalanced, version = 0, port = PORT, check, timing }: Variant,
+) {
   const Subnets = ['subnet-0aa1', 'subnet-0aa2'];
   const Task = createTask({
     Name: 'web',
     Image: image,
-    EntryPoint: serve(port),
+    ...(!timing && { EntryPoint: serve(port) }),
     Environment: [{ Name: 'VERSION', Value: `${version}` }],
     PortMappings: [{ ContainerPort: PORT }],
     HealthCheck: check,
@@ -95,7 +105,7 @@ function createTemplate(image: string, { isBalanced, version = 0, port = PORT, c
   if (!isBalanced) return { Resources: { Task, Web: createService({}, Subnets) } };
   const TargetGroupArn = { Ref: 'Group' };
   const balancing = {
-    HealthCheckGracePeriodSeconds: GRACE_SECONDS,
+    HealthCheckGracePeriodSeconds: timing?.grace ?? GRACE_SECONDS,
     LoadBalancers: [{ ContainerName: 'web', ContainerPort: PORT, TargetGroupArn }],
   };
   return {
@@ -104,7 +114,16 @@ function createTemplate(image: string, { isBalanced, version = 0, port = PORT, c
       Balancer: { Type: `${ELB}::LoadBalancer`, Properties: { Subnets } },
       Group: {
         Type: `${ELB}::TargetGroup`,
-        Properties: { VpcId: 'vpc-0aa1', TargetType: 'ip', Protocol: 'HTTP', Port: PORT },
+        Properties: {
+          VpcId: 'vpc-0aa1',
+          TargetType: 'ip',
+          Protocol: 'HTTP',
+          Port: PORT,
+          ...(timing && {
+            HealthCheckIntervalSeconds: timing.interval,
+            HealthCheckTimeoutSeconds: 4,
+          }),
+        },
       },
       Listener: {
         Type: `${ELB}::Listener`,

@@ -1,5 +1,6 @@
 // The options of `check` that the clients of the language server and the MCP server can set.
 
+import { omitUndefined } from '../base/common/index.ts';
 import type { CheckRequest } from '../features/index.ts';
 import {
   collectContext,
@@ -8,7 +9,6 @@ import {
   parseAccountOption,
   parseRegionOption,
 } from './option-values.ts';
-import { omitUndefined } from './requests.ts';
 
 type OptionName =
   | 'directory'

@@ -1,7 +1,7 @@
-import { UserError } from '../base/common/index.ts';
+import { omitUndefined, UserError } from '../base/common/index.ts';
 import type { AwsExplainRequest, EvidenceRequest, ExplainRequest } from '../features/index.ts';
 import type { ExplainFlags } from './flags.ts';
-import { omitUndefined, toAwsAccess, toCommonOptions } from './requests.ts';
+import { toAwsAccess, toCommonOptions } from './requests.ts';
 
 /** Returns undefined if the command explains a local stack or a saved result. */
 export function toEvidenceRequest(

@@ -110,6 +110,7 @@ export interface CheckFlags
     Pick<DeployFlags, 'secretsFile' | 'roleArn' | 'publish' | 'awsEndpoint' | 'timing'>,
     AccountFlags,
     WarningFlags {
+  readonly startWatch?: number; // milliseconds
   readonly saveScenario?: string;
   readonly environment?: string;
   readonly allEnvironments?: boolean;

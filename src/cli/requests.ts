@@ -1,4 +1,4 @@
-import { UserError } from '../base/common/index.ts';
+import { omitUndefined, UserError } from '../base/common/index.ts';
 import type {
   AwsAccess,
   CommonOptions,
@@ -288,11 +288,4 @@ export function toExecuteRequest(
     ...omitUndefined({ failOn: flags.failOn, strict: flags.strict, ignore: flags.ignore }),
     ...omitUndefined({ stabilizeTimeoutMs: flags.stabilizeTimeout, failFast: flags.failFast }),
   };
-}
-
-type DefinedFields<T> = { [Key in keyof T]?: Exclude<T[Key], undefined> };
-
-export function omitUndefined<T extends object>(fields: T): DefinedFields<T> {
-  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries) as DefinedFields<T>; // `filter` does not narrow the type
 }

@@ -1,10 +1,10 @@
 import picomatch from 'picomatch';
-import { UserError } from '../base/common/index.ts';
+import { omitUndefined, UserError } from '../base/common/index.ts';
 import { sanitizeText } from '../output/render/index.ts';
 import type { CliContext } from './app.ts';
 import type { CdkFlags, CommonFlags, RunFlags } from './flags.ts';
 import { createNotePrinter } from './print-result.ts';
-import { omitUndefined, toCommonOptions } from './requests.ts';
+import { toCommonOptions } from './requests.ts';
 import { printItems, runQuery } from './run-query.ts';
 import { runDelete } from './run-stacks.ts';
 import { hasCdkJson, validateAllOption } from './target-arguments.ts';

@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { UserError } from '../base/common/index.ts';
+import { omitUndefined, UserError } from '../base/common/index.ts';
 import type { CheckRequest, Progress } from '../features/index.ts';
 import { sanitizeText } from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
 import type { CheckFlags } from './flags.ts';
 import { createNotePrinter, isText } from './print-result.ts';
-import { omitUndefined } from './requests.ts';
 import { runAndApply, runStacks, runWatchedStacks } from './run-stacks.ts';
 import { toTypedOptions } from './typed-options.ts';
 
@@ -85,6 +84,7 @@ export function toCheckRequest(directory: string, flags: CheckFlags): CheckReque
     ...omitUndefined({ assembly: flags.assembly, baseAssembly: flags.baseAssembly }),
     ...omitUndefined({ fromAws, profile, endpointUrl, mfaCodeProvider, saveScenario }),
     ...omitUndefined({ tags, runFunctions, checkImages, importExistingResources }),
+    ...omitUndefined({ startWatchMs: flags.startWatch }),
     ...omitUndefined({ secretsFile, publish, awsEndpoint, timing, stabilizeTimeoutMs }),
     ...omitUndefined({ dockerfiles: dockerfile, images: image, onlyNew: flags.onlyNew }),
   };

@@ -9,6 +9,7 @@ const FIELDS: { readonly [flag: string]: string } = {
   result: 'resultFile',
   rm: 'remove',
   stabilizeTimeout: 'stabilizeTimeoutMs',
+  startWatch: 'startWatchMs',
   synth: 'synthesize',
 };
 

@@ -1,4 +1,5 @@
 /** The laws of `check --runtime docker` for a pull request. `SEEDS=21` runs more projects. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
@@ -15,6 +16,7 @@ import { listSeeds } from '../support/seeds.ts';
 import { createCli, image, listObjects, type RunningCommand } from './docker-cli.ts';
 import { removeImage } from './images.ts';
 import { DOCKER_CLI } from './stand-ins.ts';
+import { addObstacle, OBSTACLES, type Obstacle } from './start-obstacles.ts';
 import {
   BASE,
   COVERING_SEEDS,
@@ -27,12 +29,15 @@ import {
 } from './started-project.ts';
 import { generateFiles, LABELS, toImageOptions } from './started-project-files.ts';
 
-const CHECK = 'check --runtime docker --base HEAD^ --only-new --fail-on warning';
+const CHECK = 'check --runtime docker --base HEAD^ --only-new --fail-on warning --start-watch 4s';
 const SEEDS = Number(process.env['SEEDS'] ?? COVERING_SEEDS);
 /** Its finding points at the source, and has a verified fix for the template. */
 const FIXED_ELSEWHERE_SEED = 9;
 /** The commands mostly wait for their containers. */
 const CONCURRENCY = 9;
+
+/** So little that only its waiting threads tell the container from an idle one. */
+const STARVED_NANO_CPUS = 30_000_000;
 
 const MOMENTS = ['the build', 'the start of the change', 'the start of the base'] as const;
 const INTERRUPT_DELAY_MS_MAX = 1_000;
@@ -50,12 +55,17 @@ async function beginCheck(
   t: TestContext,
   project: Project,
   change: Partial<Version>,
+  { obstacle, flags = [] }: { obstacle?: Obstacle; flags?: string[] } = {},
 ): Promise<RunningCheck> {
   t.diagnostic(describeProject(project));
   const baseImage = await image(t, 'false');
   const [folder, temporary] = [createTempDir(t), createTempDir(t)];
-  commitProject(writeFiles(folder, generateFiles(project, baseImage, BASE)));
-  writeFiles(folder, generateFiles(project, baseImage, { ...BASE, ...change }));
+  const generate = (version: Version) => {
+    const files = generateFiles(project, baseImage, version);
+    return obstacle ? addObstacle(files, obstacle, version === BASE) : files;
+  };
+  commitProject(writeFiles(folder, generate(BASE)));
+  writeFiles(folder, generate({ ...BASE, ...change }));
   git(folder, 'commit', '--all', '--message', 'Edit a service');
 
   const built = baseImage.replace(':1', '-ci:1');
@@ -64,10 +74,10 @@ async function beginCheck(
     await promisify(execFile)(DOCKER_CLI, ['build', '-t', built, project.edited], { cwd: folder });
     t.after(() => removeImage(built));
   }
-  const starts = await watchStarts(t, `${LABELS.base}=${baseImage}`);
+  const starts = await watchStarts(t, `${LABELS.base}=${baseImage}`, obstacle?.isStarved);
   const files = hashTree(folder);
   const cli = createCli(folder, true, { CDK_DOCKER: DOCKER_CLI, TMPDIR: temporary });
-  const command = cli.begin(options === undefined ? CHECK : `${CHECK} ${options}`);
+  const command = cli.begin([CHECK, options ?? [], flags].flat().join(' '));
   t.after(() => command.child.kill('SIGKILL'));
   return {
     ...command,
@@ -80,7 +90,11 @@ async function beginCheck(
 }
 
 /** Returns a list that grows with each start of a container that has the label. */
-async function watchStarts(t: TestContext, label: string): Promise<readonly Labels[]> {
+async function watchStarts(
+  t: TestContext,
+  label: string,
+  starves = false,
+): Promise<readonly Labels[]> {
   const { docker } = await connectToDaemon(process.env);
   const stop = new AbortController();
   const input = await docker.getEvents({
@@ -89,7 +103,16 @@ async function watchStarts(t: TestContext, label: string): Promise<readonly Labe
   });
   const starts: Labels[] = [];
   createInterface({ input })
-    .on('line', (line) => starts.push(JSON.parse(line).Actor.Attributes))
+    .on('line', (line) => {
+      const { ID, Attributes } = JSON.parse(line).Actor;
+      starts.push(Attributes);
+      // A lower limit takes CPU time from a container as other programs would. It can have exited.
+      if (starves)
+        docker
+          .getContainer(ID)
+          .update({ NanoCpus: STARVED_NANO_CPUS })
+          .catch((error) => t.diagnostic(error.message));
+    })
     .on('error', (error) => assert(stop.signal.aborted, error));
   t.after(() => stop.abort());
   return starts;
@@ -124,10 +147,52 @@ async function assertBreakingEditFails(t: TestContext, seed: number): Promise<vo
   const check = await beginCheck(t, project, change);
   const { code, stdout, stderr } = await check.ended;
   const output = `Exit code ${code}\n${stderr}${stdout}`;
-  // If the base fails too, but in another way, the result is undetermined.
-  const expected = project.secret === 'a rejected placeholder' ? [5] : [1, 3];
+  // If the base fails too, only a program that cannot be loaded is an error.
+  const expected = project.secret === 'a rejected placeholder' && change.variables ? [5] : [1, 3];
   assert(expected.includes(code ?? 0), output);
   assert.match(stdout, error, output);
+  check.assertFilesUnchanged();
+}
+
+function chooseObstacle(seed: number) {
+  const obstacle = deal(seed, 'obstacle', OBSTACLES);
+  const chosen = chooseProject(seed);
+  const project: Project = {
+    ...chosen,
+    delivery: deal(seed, 'count', ['the tag latest', 'a count of 0']),
+    layout: 'one stack',
+    secret: 'no secret',
+    services: ['orders'],
+    edited: 'orders',
+    needed: undefined,
+    hasConfiguration: false,
+    hasBalancer: obstacle.hasBalancer ?? chosen.hasBalancer,
+  };
+  return { obstacle, project };
+}
+
+async function assertObstacleBlocksNothing(t: TestContext, seed: number): Promise<void> {
+  const { obstacle, project } = chooseObstacle(seed);
+  const flags = obstacle.remedy ? [] : ['--strict', '--verbose'];
+  const check = await beginCheck(t, project, { firstLine: 'echo starting' }, { obstacle, flags });
+  const { code, stdout, stderr } = await check.ended;
+  assert.equal(code, 0, stderr + stdout);
+  assert.match(stderr + stdout, obstacle.remedy ?? obstacle.says ?? /was affected and ran/);
+  check.assertFilesUnchanged();
+}
+
+async function assertObstacleHidesNothing(t: TestContext, seed: number): Promise<void> {
+  const { obstacle, project } = chooseObstacle(seed);
+  const firstLine = deal(seed, 'crash', [
+    '. /app/settings.sh',
+    'echo "Error: the server is confused"; exit 3',
+  ]);
+  const check = await beginCheck(t, project, { firstLine }, { obstacle, flags: ['--strict'] });
+  const { code, stdout, stderr } = await check.ended;
+  assert(
+    (obstacle.remedy ? [5] : [1, 3]).includes(code ?? 0),
+    `Exit code ${code}\n${stderr}${stdout}`,
+  );
   check.assertFilesUnchanged();
 }
 
@@ -178,6 +243,18 @@ test('the check of a pull request in Docker', { concurrency: CONCURRENCY }, asyn
     t.test(`SEED=${seed}: ${law}`, (own) => verify(own, seed));
   const seeds = listSeeds(SEEDS);
   await Promise.all([
+    ...listSeeds(Math.max(SEEDS, OBSTACLES.length)).flatMap((seed) => [
+      run(
+        seed,
+        `a harmless edit passes with ${chooseObstacle(seed).obstacle.name}`,
+        assertObstacleBlocksNothing,
+      ),
+      run(
+        seed,
+        `a crash fails with ${chooseObstacle(seed).obstacle.name}`,
+        assertObstacleHidesNothing,
+      ),
+    ]),
     ...seeds.map((seed) =>
       run(seed, `a harmless ${chooseEdits(seed).harmless.name} passes`, assertHarmlessEditPasses),
     ),

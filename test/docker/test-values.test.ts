@@ -39,7 +39,7 @@ describe('check with the entries of containers', { concurrency: true }, () => {
       'overcast-cfn.yml',
       `containers: { api: { environment: { WORKERS: 2, DB_URL: x }, preStart: { command: ${command} } } }`,
     );
-    const { result, stdout } = await cli.json('check --runtime docker');
+    const { result, stdout } = await cli.json('check --runtime docker --start-watch 1s');
     assert.equal(result.stacks[0]?.onAws?.verdict, 'undetermined', stdout);
     const [finding] = result.diagnosis;
     assert.deepEqual([finding?.severity, finding?.code], ['error', 'CONTAINER-EXITED'], stdout);

@@ -3,20 +3,13 @@
 import type { TestContext } from 'node:test';
 import { assertDefined } from '../../src/base/common/index.ts';
 import { runWithHost } from '../../src/base/host/index.ts';
-import { loadWorlds } from '../../src/deploy/workspace/transaction.ts';
 import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
 import { readBaseRevision } from '../../src/features/check/load/base-revision.ts';
 import { loadProject } from '../../src/features/check/load/load-project.ts';
 import { openBaseStacks } from '../../src/features/check/open/open-base.ts';
 import { openDeployment } from '../../src/features/check/open/open-deployment.ts';
 import { listAffectedServices } from '../../src/features/check/select/affected-services.ts';
-import { watchUpdate } from '../../src/features/check/select/watch-update.ts';
-import {
-  deployEphemeral,
-  deployOnce,
-  listLinkedServices,
-  updateBase,
-} from '../../src/features/stacks/index.ts';
+import { describeServiceVersions } from '../../src/features/check/select/service-versions.ts';
 import { createTempDir } from './command.ts';
 
 /** The project must have one group of stacks. */
@@ -37,27 +30,14 @@ export function findAffected(t: TestContext, cwd: string, options: object = {}) 
     const { stacks } = group;
     const old =
       (await openBaseStacks(base, groups, request, scenario)).groups.get(group)?.stacks ?? [];
-    const watch = watchUpdate(deployOnce);
-    const agreements = { versions: base.sources, deployed: new Map() };
-    const versions = {
-      target: 'HEAD',
-      head: { stacks, notes: [], scenario },
-      base: { stacks: old, scenario },
-      assumptions: [],
-    };
-    const needs: Record<string, readonly string[]> = {};
-    const deployment = { ...shared, agreements, predict: false };
-    await deployEphemeral(workspace, deployment, async (account, resolved) => {
-      const outcome = await updateBase(account, resolved, versions, watch.deploy);
-      for (const one of loadWorlds(account.store).flatMap(listLinkedServices))
-        needs[one.logicalId] = one.needs.map(({ logicalId }) => logicalId);
-      return outcome;
-    });
+    const both = { base: old, head: stacks };
+    const versions = await describeServiceVersions(shared, both, scenario);
+    const needs = Object.fromEntries(
+      versions.after.map((one) => [one.id.logicalId, one.needs.map(({ logicalId }) => logicalId)]),
+    );
     const entries = { base: base.project.containers, head: loaded.project.containers };
-    return {
-      ...(await listAffectedServices(watch.update, { base: old, head: stacks, entries })),
-      needs,
-    };
+    const inputs = { ...both, entries, sources: base.sources, images: shared.images };
+    return { ...(await listAffectedServices(versions, inputs)), needs };
   });
 }
 

@@ -14,6 +14,7 @@ export {
 } from './controller.ts';
 export { AppRunnerException } from './exception.ts';
 export { apprunnerFailures } from './failures.ts';
+export { skipInstanceChecks } from './health-checks.ts';
 export {
   generateDomainName,
   generateIngressArn,

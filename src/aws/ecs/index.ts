@@ -82,6 +82,7 @@ export { listServicesWithInterfaceIn } from './network-interfaces.ts';
 export {
   findNextDeployment,
   replaceOneTask,
+  skipGracePeriod,
   startOneTask,
   validateNextDeployment,
 } from './next-task.ts';
@@ -111,7 +112,7 @@ export type { HookInvocation, HookResponse, LifecycleHooks } from './scheduler-c
 export { hasRegisteredTasks } from './service-registries.ts';
 export { switchToAwsTiming } from './services.ts';
 export { createEcsState, getTaskDefinition } from './state.ts';
-export { isDaemonDefinition } from './task-definition.ts';
+export { isDaemonDefinition, type TaskDefinition } from './task-definition.ts';
 export { findTaskDefinition } from './task-definition-operations.ts';
 export { parseTaskContents } from './task-definition-registration.ts';
 export type { AccountServices, TaskStartFailure } from './task-start/index.ts';

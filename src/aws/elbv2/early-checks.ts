@@ -1,5 +1,5 @@
-import { addMs, type EpochMs, SECOND_MS } from '../../base/common/index.ts';
-import { matchesStatusCode, type TargetHealthCheck } from './health-check.ts';
+import { addMs, type EpochMs, listDefiniteCodes, SECOND_MS } from '../../base/common/index.ts';
+import type { TargetHealthCheck } from './health-check.ts';
 import type { EarlyChecks, TargetState } from './state.ts';
 import type { TargetCheck } from './target-probe.ts';
 
@@ -10,9 +10,6 @@ import type { TargetCheck } from './target-probe.ts';
 export const EARLY_INTERVAL_MS = SECOND_MS;
 /** Early checks must pass for the settle window, because a program can listen and then crash. */
 const PASSING_MS = 3 * SECOND_MS;
-
-/** Codes that describe the request. A program that is not ready responds with 5XX or 429. */
-const DEFINITE_CODES = [301, 302, 303, 307, 308, 400, 401, 403, 404, 405];
 
 /** What is known about a target that its scheduled checks have not made healthy yet. */
 export interface NewTargetProgress
@@ -26,7 +23,7 @@ export interface NewTargetProgress
 
 export function describeEarlyCheck({ request }: TargetHealthCheck): TargetCheck['early'] {
   return {
-    definiteCodes: DEFINITE_CODES.filter((code) => !matchesStatusCode(request.codes, code)),
+    definiteCodes: listDefiniteCodes(request.codes),
   };
 }
 

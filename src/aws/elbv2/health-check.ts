@@ -95,14 +95,6 @@ function isAlbTargetGroup({ Protocol }: JsonObject): boolean {
   return Protocol === 'HTTP' || Protocol === 'HTTPS';
 }
 
-/** @param codes - such as `200,300-302` */
-export function matchesStatusCode(codes: string, code: number): boolean {
-  return codes.split(',').some((range) => {
-    const [from = 0, to = from] = range.split('-').map(Number);
-    return from <= code && code <= to;
-  });
-}
-
 export function getDeregistrationDelayMs({ TargetGroupAttributes }: JsonObject = {}): number {
   const attribute = filterObjects(TargetGroupAttributes).find(
     ({ Key }) => Key === 'deregistration_delay.timeout_seconds',

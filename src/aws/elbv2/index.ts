@@ -4,7 +4,7 @@
  */
 
 export type { NewTargetProgress } from './early-checks.ts';
-export { matchesStatusCode } from './health-check.ts';
+export { describeEarlyCheck } from './early-checks.ts';
 export { findLatticeCheck, hasLatticeListener, isLatticeGroup } from './lattice.ts';
 export type { TargetGroupSummary } from './listeners.ts';
 export {
@@ -48,6 +48,7 @@ export {
   type LoadBalancingContext,
   recheckIdleTargets,
   registerTarget,
+  skipTargetChecks,
   stepLoadBalancing,
   takeTargetChanges,
 } from './targets.ts';

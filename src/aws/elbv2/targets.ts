@@ -5,6 +5,7 @@ import {
   type EpochMs,
   enqueue,
   type JsonObject,
+  matchesStatusCode,
   popDue,
   pushDue,
   type TaskId,
@@ -21,7 +22,6 @@ import {
 } from './early-checks.ts';
 import {
   getDeregistrationDelayMs,
-  matchesStatusCode,
   parseTargetHealthCheck,
   type TargetHealthCheck,
 } from './health-check.ts';
@@ -115,6 +115,18 @@ export function describeNewTarget(
   if (target?.early === undefined) return undefined;
   const settings = getTargetHealthCheck(store, key.targetGroup, target.check);
   return describeProgress(target, target.early, settings, nowMs);
+}
+
+/** Takes all but one of the checks that make a target unhealthy as failed, and sends the last one now. */
+export function skipTargetChecks(
+  { state, store, nowMs }: Pick<LoadBalancingContext, 'state' | 'store' | 'nowMs'>,
+  key: TargetKey,
+): void {
+  const target = findTarget(state, key);
+  if (target?.standing.state !== 'initial') return;
+  const { unhealthyThreshold } = getTargetHealthCheck(store, key.targetGroup, target.check);
+  target.standing = { state: 'initial', passes: false, inARow: unhealthyThreshold - 1 };
+  scheduleCheck(state, key, target, nowMs);
 }
 
 /** Returns the time that in-flight requests have to finish after deregistration. */

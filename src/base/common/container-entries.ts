@@ -6,6 +6,30 @@ export interface ContainerEntry {
   readonly preStart?: PreStartCommand;
   /** Replaces an image that the project does not build. */
   readonly image?: string;
+  /** They stand for databases and caches outside the stacks. */
+  readonly servers?: readonly TestServer[];
+}
+
+const SERVER_PORTS = { postgres: 5432, mysql: 3306, mariadb: 3306, redis: 6379, valkey: 6379 };
+export const TEST_ENGINES: readonly string[] = Object.keys(SERVER_PORTS);
+/** The user, the password and the database of a test server. A cache has no login. */
+export const TEST_LOGIN = 'test';
+
+/** An empty database or cache. */
+export interface TestServer {
+  readonly engine: keyof typeof SERVER_PORTS;
+  readonly version?: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+export function createTestServer(engine: TestServer['engine'], version?: string): TestServer {
+  return {
+    engine,
+    ...(version && { version }),
+    host: `${engine}.test`,
+    port: SERVER_PORTS[engine],
+  };
 }
 
 /** Runs to completion before the first container of a service starts. */

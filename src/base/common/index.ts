@@ -9,9 +9,13 @@ export {
   type ContainerEntries,
   type ContainerEntry,
   type ContainerPlace,
+  createTestServer,
   listContainerKeys,
   mergeContainerEntries,
   type PreStartCommand,
+  TEST_ENGINES,
+  TEST_LOGIN,
+  type TestServer,
 } from './container-entries.ts';
 export { addMarkedColor, escapeControlCharacters } from './control-characters.ts';
 export { computeDigest } from './digest.ts';
@@ -107,6 +111,7 @@ export {
 } from './mask-output.ts';
 export { memoize, memoizeWeakly } from './memoize.ts';
 export type { NetworkHop } from './network-hop.ts';
+export { omitUndefined } from './omit-undefined.ts';
 export {
   describeOrigin,
   indexOrigins,
@@ -168,6 +173,7 @@ export {
   substituteOutput,
 } from './shell.ts';
 export type { SourceSpan } from './source-span.ts';
+export { listDefiniteCodes, matchesStatusCode } from './status-codes.ts';
 export { createTemporaryDirectory, createTemporaryDirectoryError } from './temporary-files.ts';
 export { decodeText, encodeTextLike } from './text-encoding.ts';
 export type { EpochMs } from './time.ts';

@@ -1,12 +1,11 @@
 import type { CallToolResult, McpServer, ServerContext } from '@modelcontextprotocol/server';
-import { UserError } from '../../base/common/index.ts';
+import { omitUndefined, UserError } from '../../base/common/index.ts';
 import { explainFindingCode } from '../../base/findings/index.ts';
 import type { CheckCache } from '../../features/index.ts';
 import { formatBrief, renderError } from '../../output/render/index.ts';
 import type { LoadApp } from '../app.ts';
 import { parseCheckOptions } from '../check-options.ts';
 import { formatInternalError } from '../internal-error.ts';
-import { omitUndefined } from '../requests.ts';
 import { defineCheck, EXPLAIN_EVIDENCE, EXPLAIN_FINDING } from './definitions.ts';
 
 /** What all calls share. */

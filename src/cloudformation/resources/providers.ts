@@ -36,6 +36,7 @@ export { getWaitLimitMs, type StabilizationOptions } from './ecs/stabilization.t
 export { getTaskSetServiceArn } from './ecs/task-set.ts';
 export { findServiceWait } from './ecs/waits.ts';
 export { hasResource } from './existing-resources.ts';
+export { wrapHandlers } from './generic/handlers.ts';
 
 /** Providers that definitions cannot import, because they load a scheduler. */
 const WORKLOAD_PROVIDERS: typeof ECS_PROVIDERS = {

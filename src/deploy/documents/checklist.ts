@@ -15,7 +15,7 @@ import {
   toStackSubject,
   toStartSubject,
 } from '../../output/result/index.ts';
-import type { DeployRequest, Outcome, ServiceStart } from '../requests/index.ts';
+import type { DeployRequest, Outcome } from '../requests/index.ts';
 import type { StackReport } from './result-document.ts';
 
 /**
@@ -98,11 +98,4 @@ export function concludeChecklist(
     checklist: reviewChecklist(result).map((one) => applyWaiver(one, request.waivers)),
   };
   return { ...outcome, result: request.strict ? applyFailurePolicy(listed, request) : listed };
-}
-
-export function suggestStartRemedy({ doubts }: Pick<ServiceStart, 'doubts'>): string {
-  return (
-    doubts[0]?.hint ??
-    'Pass a working image with --image, or give the container test values under containers in overcast-cfn.yml.'
-  );
 }

@@ -7,6 +7,7 @@ import {
   getAtPath,
   getNextWakeMs,
   type LogicalId,
+  seedRandom,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import type { ValidationError } from '../../base/events/index.ts';
@@ -21,6 +22,7 @@ import {
   createProviders,
   hasResource,
   type StabilizationOptions,
+  wrapHandlers,
 } from '../../cloudformation/resources/providers.ts';
 import type { Registry, ResourceProvider } from '../../cloudformation/schemas/index.ts';
 import type { DynamicReference, NoEchoValues } from '../../input/language/index.ts';
@@ -170,7 +172,9 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     const owner = stack.operation ?? stack;
     const create = factories.get(owner) ?? createFactory(stack);
     factories.set(owner, create);
-    return create(typeName);
+    return world.nameSeed === undefined
+      ? create(typeName)
+      : seedByResource(world, create(typeName));
   }
 
   function createFactory(stack: Stack) {
@@ -206,4 +210,17 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
       continues: isContinued(world, stack),
     });
   }
+}
+
+/** What is generated for a resource then does not depend on the other resources of its template. */
+function seedByResource(world: World, provider: ResourceProvider): ResourceProvider {
+  return wrapHandlers(provider, ['create'], ({ stackId, logicalId }, next) => {
+    const shared = [...world.random];
+    Object.assign(world.random, seedRandom(`${stackId} ${logicalId}`));
+    try {
+      return next();
+    } finally {
+      Object.assign(world.random, shared);
+    }
+  });
 }

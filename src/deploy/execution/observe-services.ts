@@ -6,6 +6,7 @@ import type { Finding } from '../../base/findings/index.ts';
 import { getTraits } from '../../runtime/backends/backends.ts';
 import { listStandIns } from '../../runtime/containers/index.ts';
 import { createDeployedBase, type World } from '../../runtime/world/index.ts';
+import { listObservedCalls, toResourcePath } from '../checks/aws-calls/observed.ts';
 import { offerDockerfiles } from '../checks/failed-pulls.ts';
 import { diagnosePlaceholderImages } from '../checks/placeholder-images.ts';
 import { listStackAssumptions } from '../outcomes/findings.ts';
@@ -18,15 +19,15 @@ import { extendCommand } from '../pipeline/next-step.ts';
 import { locateRemoteFindings } from '../pipeline/remote-findings.ts';
 import type { PlannedBuild } from '../planning/image-builds.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
-import type { ObservedStarts, ServiceId, ServiceStart } from '../requests/index.ts';
+import type { ObservedStarts, ServiceStart, StartControl } from '../requests/index.ts';
 import { findPipelineObstacle, locatePipelineFindings } from './pipeline-starts.ts';
 import type { OperationRunner } from './run-operation.ts';
 import { assignBuilds, buildStartImages } from './start-images.ts';
-import { type PlannedStart, type StartResult, startServices } from './start-services.ts';
-import { prepareTaskStart } from './task-start.ts';
+import type { StartResult } from './start-result.ts';
+import { startServices } from './start-services.ts';
+import { type PlannedStart, prepareTaskStart } from './task-start.ts';
 
 export interface RequestedStart extends Omit<PlannedStart, 'task'> {
-  readonly id: ServiceId;
   /** That of its root stack. */
   readonly outcome: StackOutcome;
   readonly faults?: ServiceFaults;
@@ -57,10 +58,10 @@ export async function observeServices(
   requested: readonly RequestedStart[],
   builds: readonly PlannedBuild[],
   runner: OperationRunner,
+  control?: StartControl,
 ): Promise<ObservedStarts> {
   const session = context.tx.session(context.defaultRuntime);
   const { world } = session;
-  const { record, base } = world;
   world.record = createRecord();
   // The simulation judges what a task needs from the account. Here, it would hide a crash.
   world.base ??= createDeployedBase();
@@ -85,7 +86,7 @@ export async function observeServices(
   for (const [{ service }, result] of unbuilt) results.set(service, result);
   for (const [service, result] of results) recordAbsence(world, service, result);
   const ready = planned.filter((one) => !unbuilt.has(one));
-  const started = await startServices(session, ready, context.request, runner);
+  const started = await startServices(session, ready, context.request, runner, control);
   for (const [index, { service }] of ready.entries()) {
     const result = started[index];
     if (result !== undefined) results.set(service, result);
@@ -96,8 +97,6 @@ export async function observeServices(
   });
   const [first] = requested;
   const assumptions = first ? listStackAssumptions(world, first.service.stack) : [];
-  world.record = record;
-  if (base === undefined) delete world.base;
   return { starts, assumptions, interrupted: runner.interrupted };
 }
 
@@ -138,6 +137,7 @@ function toServiceStart(
   const runs = observeStackTree(world, service.stack).filter((run) => run.service === service.arn);
   const locateAll = (all: readonly Finding[]) =>
     locate(context, done, { ...outcome, findings: locatePipelineFindings(outcome, service, all) });
+  const path = toResourcePath(world, service.stack, service.logicalId);
   const { inputs = [] } = faults ?? {};
   const isDoubtful = inputs.length > 0 && result.failure && result.failure.kind !== 'build';
   return {
@@ -146,6 +146,7 @@ function toServiceStart(
     ...result,
     ...(inputs.length > 0 && { faultyInputs: inputs }),
     ...(hasOutsideTargets(world, service) && { hasOutsideTargets: true }),
+    calls: listObservedCalls(world).filter((one) => one.service === path),
     findings: locateAll(findings),
     doubts: locateAll(isDoubtful ? [describeFaultyInputs(service, inputs), ...doubts] : doubts),
     images: inferImages(result.outcome === 'healthy' ? runs.map(omitReplacedTasks) : runs),

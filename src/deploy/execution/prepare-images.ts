@@ -73,6 +73,7 @@ export async function buildImages(
   const results = await runner.runCancelable('canceling the image builds', async (signal) =>
     server?.build?.(named, {
       holders,
+      mayBuildNatively: request.localContainers !== undefined,
       signal,
       registry,
       ...(request.note && { note: request.note }),
@@ -84,7 +85,7 @@ export async function buildImages(
     const result = results?.get(build.reference);
     if (result === undefined) continue;
     if ('image' in result) built.push({ build, image: result.image });
-    else failed.push(await attributeFailure(build, result, request.target));
+    else failed.push(await attributeFailure({ ...build, ...result.base }, result, request.target));
   }
   return { built, failed };
 }

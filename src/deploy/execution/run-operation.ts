@@ -34,6 +34,7 @@ import {
 } from './run-world.ts';
 import { type SettleOutcome, settleServices } from './settle-services.ts';
 import { type OperationRequest, type StartedOperation, startOperation } from './start-plan.ts';
+import type { WatchAges } from './unproven-tasks.ts';
 import { createWaitNotes } from './wait-notes.ts';
 import { watchTasks } from './watch-tasks.ts';
 import { createWorldLoop, type WorldLoop } from './world-loop.ts';
@@ -56,6 +57,7 @@ export interface RunnerOptions {
   readonly predict?: boolean;
   /** With `predict`, the age until which tasks without health checks are watched. 0 watches none. */
   readonly watchMs?: number;
+  readonly startWatchMs?: number;
   /** Replays function results in a prediction. */
   readonly functions?: FunctionRunner | undefined;
 }
@@ -71,6 +73,10 @@ export function resolveStabilization(
     giveUpOn: (failFast ?? stabilization.failFast) ? stabilization.hangCertainty : 'nothing',
     pollIntervalSeconds: stabilization.pollSeconds,
   };
+}
+
+export function resolveWatchAges({ predict, watchMs = 0, startWatchMs }: RunnerOptions): WatchAges {
+  return predict ? { ageMs: watchMs, checkedAgeMs: startWatchMs } : { ageMs: 0 };
 }
 
 const INTERRUPT_EFFECT = 'bringing the stack to a consistent state';
@@ -93,6 +99,8 @@ export interface OperationRunner {
   connect(session: Session): Promise<void>;
   /** Runs a world outside a stack operation, until the condition holds or the command is aborted. */
   advance(session: Session, isOver: () => boolean, wakeAtMs: () => EpochMs): Promise<void>;
+  /** Saves what the runtime has seen of the tasks, such as their AWS calls. */
+  flush(session: Session): Promise<void>;
   /** Runs work outside a stack operation. Ctrl-C aborts its signal. */
   runCancelable<T>(effect: string, work: (signal: AbortSignal) => Promise<T>): Promise<T>;
   readonly interrupted: boolean;
@@ -171,7 +179,7 @@ export function createRunner(
     const shared = { config, connection, clock, inbox, progress, isInterrupted: () => interrupted };
     if (!isRealTime(world)) return shared;
     const watching = {
-      ageMs: options.predict === true ? (options.watchMs ?? 0) : 0,
+      ...resolveWatchAges(options),
       start() {
         watches += 1;
         isWatchCanceled = interrupted;
@@ -271,6 +279,9 @@ export function createRunner(
       const context = await createContext(session);
       const until = () => interrupted || context.connection.lost !== undefined || isOver();
       await runWorld(session, context, until, () => undefined, wakeAtMs);
+    },
+    async flush(session) {
+      await (await createContext(session)).connection.flush?.();
     },
     async runCancelable(effect, work) {
       const cancel = new AbortController();

@@ -14,6 +14,7 @@ import type { Session } from '../workspace/transaction.ts';
 import { DEFAULT_CLOCK, type WorkspaceClock } from '../workspace/workspace.ts';
 import { type ControllerConfig, createControllers } from './controllers.ts';
 import { createStallDetector } from './stall-detection.ts';
+import type { WatchAges } from './unproven-tasks.ts';
 
 export interface RunContext {
   readonly config: ControllerConfig;
@@ -30,9 +31,7 @@ export interface RunContext {
 }
 
 /** Controls how containers are watched after their operation. */
-export interface TaskWatch {
-  /** The age at which a task without health checks counts as healthy. 0 turns watching off. */
-  readonly ageMs: number;
+export interface TaskWatch extends WatchAges {
   start(): void;
   /** Ctrl-C ends the watch but not the command. */
   isCanceled(): boolean;

@@ -10,7 +10,8 @@ import type { PlannedBuild } from '../planning/image-builds.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import { type BuiltImage, buildImages, selectBuilt } from './prepare-images.ts';
 import type { OperationRunner } from './run-operation.ts';
-import type { PlannedStart, StartResult } from './start-services.ts';
+import type { StartResult } from './start-result.ts';
+import type { PlannedStart } from './task-start.ts';
 
 /**
  * Lets each build stand for its image, so that a task selects it by the rules for built images.

@@ -5,31 +5,39 @@ import {
   type AppRunnerService,
   CONTAINER_NAME,
   createAppRunnerContext,
+  readHealthCheck,
   readImage,
+  skipInstanceChecks,
   startDeployment,
 } from '../../aws/apprunner/index.ts';
 import {
   createEcs,
   findNextDeployment,
+  getGraceMs,
+  getTaskDefinition,
   type ServiceState,
+  skipGracePeriod,
   startOneTask,
 } from '../../aws/ecs/index.ts';
+import { getTargetHealthCheck, skipTargetChecks } from '../../aws/elbv2/index.ts';
 import type { NamedContainer } from '../../aws/task-runtime/index.ts';
 import {
   assertDefined,
   SECOND_MS,
   type TaskDefinitionArn,
+  type TaskId,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { isFailedTask } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import type { ContainerTask } from '../../runtime/containers/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
 import { toEndedEvent } from '../outcomes/earlier-reverts.ts';
 import { diagnoseOutage, diagnoseStableServices, toStackFinding } from '../outcomes/findings.ts';
 import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
 import { describeInstanceFailure, describeTaskFailure } from '../outcomes/start-failure.ts';
-import type { StartFailure } from '../requests/index.ts';
+import type { ServiceId, StartFailure } from '../requests/index.ts';
 
 /** The next task of a service. */
 export interface TaskStart {
@@ -41,10 +49,26 @@ export interface TaskStart {
   isReady(): boolean;
   /** Whether enough tasks have failed to expect the same of the next one. */
   keepsFailing(): boolean;
+  /** Describes the earliest failure of a task so far. */
+  findFailure(): StartFailure | undefined;
+  /** How long AWS lets a new task fail its health checks. */
+  getAllowedMs(task: TaskId): number;
+  /** Takes the answers that a task gives now to last until AWS stops it. */
+  skipWait(task: ContainerTask): void;
   /** Stops replacing tasks and explains why none is healthy. Undefined if none has run or failed. */
   end(): { readonly failure: StartFailure; readonly findings: readonly Finding[] } | undefined;
   /** Warns about the tasks that failed before one became healthy. */
   listWarnings(): readonly Finding[];
+}
+
+export interface PlannedStart {
+  readonly id: ServiceId;
+  readonly service: StackService;
+  readonly task: TaskStart;
+  /** If false, the task runs only for as long as the others need it. */
+  readonly isSelected: boolean;
+  /** The services that it needs, also through others. */
+  readonly needs: readonly StackService[];
 }
 
 /** One failure proves little, because ECS replaces the task. */
@@ -77,6 +101,7 @@ function prepareTask(
   const { stack, arn } = service;
   const context = createEcsContext(world, toEnvironmentKey(stack.place));
   const ecs = createEcs(context);
+  const { balancing, other: store } = getAccount(world, toEnvironmentKey(stack.place));
   const sinceMs = world.nowMs;
   const describe = () => assertDefined(ecs.describeService(arn), 'a started service is listed');
   const listFailed = () =>
@@ -93,6 +118,30 @@ function prepareTask(
       );
       const isConclusive = findNextDeployment(state)?.alikeFailures.isConclusive === true;
       return isConclusive || failed.length >= FAILURES_MAX - Number(isSlow);
+    },
+    findFailure() {
+      const [first] = listFailed();
+      return first && describeTaskFailure(first, '');
+    },
+    getAllowedMs(id) {
+      const targets = Object.entries(context.state.tasks[id]?.health?.targets ?? {})
+        .map(([group, { check }]) => getTargetHealthCheck(store, group, check))
+        .map(({ intervalMs, unhealthyThreshold }) => intervalMs * unhealthyThreshold);
+      const commands = getTaskDefinition(context.state, taskDefinition)
+        .containerDefinitions.flatMap(
+          ({ essential, healthCheck }) => (essential && healthCheck) || [],
+        )
+        .map(({ startPeriodMs, intervalMs, retries }) => startPeriodMs + intervalMs * retries);
+      return Math.max(getGraceMs(state), ...targets, ...commands);
+    },
+    skipWait(running) {
+      const task = assertDefined(context.state.tasks[running.spec.task], 'ECS has a running task');
+      skipGracePeriod(context, task);
+      const { nowMs } = world;
+      for (const [targetGroup, { failure }] of Object.entries(running.probes ?? {}))
+        if (failure?.isDefinite)
+          skipTargetChecks({ state: balancing, store, nowMs }, { task: task.id, targetGroup });
+      running.skipsChecks = true;
     },
     end() {
       state.trial = 'held';
@@ -134,6 +183,12 @@ function prepareInstance(
       // The output of an instance is complete once it is gone.
       !state.instances.some(({ status }) => status === 'stopping') &&
       (getStatus() === 'ROLLBACK_SUCCEEDED' || state.failureCount >= FAILURES_MAX - 1),
+    findFailure: () => state.failures[0] && describeInstanceFailure(state.failures[0]),
+    getAllowedMs() {
+      const { intervalSeconds, unhealthyThreshold } = readHealthCheck(state.latest.settings);
+      return intervalSeconds * unhealthyThreshold * SECOND_MS;
+    },
+    skipWait: () => skipInstanceChecks(state, world.nowMs),
     end() {
       state.trial = 'held';
       const failure = state.failures.at(-1);

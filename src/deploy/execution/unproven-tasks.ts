@@ -14,6 +14,15 @@ import {
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
 
+export interface WatchAges {
+  /** The age at which a task without health checks counts as healthy. 0 turns watching off. */
+  readonly ageMs: number;
+  /** The age until which any other task is watched. By default, for as long as AWS waits for it. */
+  readonly checkedAgeMs?: number | undefined;
+}
+
+const FIXED_WATCH = 'a task must keep running for';
+
 export interface UnprovenTask {
   /** When AWS would stop waiting for it, if all goes well. */
   readonly provenAtMs: EpochMs;
@@ -26,13 +35,11 @@ export interface UnprovenTask {
 
 /**
  * Ignores tasks and App Runner instances that started after `sinceMs`, and those of services other than `only`.
- *
- * @param settleMs - The age at which a task without health checks counts as healthy
  */
 export function listUnprovenTasks(
   world: World,
   stack: Stack,
-  settleMs: number,
+  { ageMs: settleMs, checkedAgeMs }: WatchAges,
   sinceMs: EpochMs,
   only?: ServiceArn,
 ): readonly UnprovenTask[] {
@@ -57,6 +64,7 @@ export function listUnprovenTasks(
         'AWS counts a task without health checks as healthy after',
         getWatchedAgeMs(settleMs, lostMs, getBusyMs(world, stack, task)) - settleMs,
       );
+    if (checkedAgeMs) return waitForAge(startedAtMs, checkedAgeMs, FIXED_WATCH, lostMs);
     if (unconfirmed === undefined || (startedAtMs ?? nowMs) > sinceMs) return [];
     const targets = Object.keys(health.targets).flatMap(
       (targetGroup) => describeNewTarget({ state, store, nowMs }, { task: id, targetGroup }) ?? [],
@@ -75,8 +83,10 @@ export function listUnprovenTasks(
       listLiveInstances(service).flatMap(({ startedAtMs }) =>
         waitForAge(
           startedAtMs,
-          getAwsDeployMs(service),
-          'App Runner completes a deployment when its instances have run for about',
+          checkedAgeMs || getAwsDeployMs(service),
+          checkedAgeMs
+            ? FIXED_WATCH
+            : 'App Runner completes a deployment when its instances have run for about',
         ),
       ),
     );

@@ -30,7 +30,7 @@ export async function watchTasks(
   const { world } = session;
   const { watching, connection, progress, config } = context;
   if (watching === undefined || context.isInterrupted()) return;
-  const list = (sinceMs: EpochMs) => listUnprovenTasks(world, stack, watching.ageMs, sinceMs);
+  const list = (sinceMs: EpochMs) => listUnprovenTasks(world, stack, watching, sinceMs);
   const describeWait = ({ provenAtMs, why }: UnprovenTask) =>
     `for another ${Math.max(1, Math.ceil((provenAtMs - world.nowMs) / SECOND_MS))} s, because ${why}`;
   let last = findLast(list(world.nowMs));

@@ -8,6 +8,7 @@ import {
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import type { ContainerTask } from '../../runtime/containers/index.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
 import type { World } from '../../runtime/world/index.ts';
 
@@ -73,4 +74,14 @@ export function findCounterpart<T extends StackService>(world: World, service: T
   const stack = world.engine.stacks[service.stack.stackId];
   const arn = stack?.resources[service.logicalId]?.physicalId;
   return stack && arn ? { ...service, stack, arn } : undefined;
+}
+
+/** Returns the newest task of a service that runs or starts in containers. */
+export function findServiceTask(
+  { docker }: World,
+  { stack, arn }: StackService,
+): ContainerTask | undefined {
+  return Object.values(docker[toEnvironmentKey(stack.place)]?.tasks ?? {}).findLast(
+    ({ spec, phase }) => spec.owner === arn && phase !== 'ending',
+  );
 }

@@ -40,10 +40,17 @@ export function describeInstanceFailure({
   message,
   detail,
   container,
+  startedAtMs,
+  failedAtMs,
 }: InstanceFailure): StartFailure {
   const common = { container: CONTAINER_NAME, reason: message, output: container?.logTail ?? [] };
   if (detail.kind === apprunnerFailures.exited.kind)
-    return { ...common, kind: 'exit', exitCode: Number(detail.values?.['exitCode']) };
+    return {
+      ...common,
+      kind: 'exit',
+      uptimeMs: failedAtMs - (startedAtMs ?? failedAtMs),
+      exitCode: Number(detail.values?.['exitCode']),
+    };
   const isUnhealthy = detail.kind === apprunnerFailures.unhealthy.kind;
   return { ...common, kind: isUnhealthy ? 'target-health' : 'start' };
 }

@@ -30,6 +30,7 @@ interface ServiceCoverage {
 
 const SERVICE_AREAS = ['permissions', 'network', 'capacity', 'container-start', 'health'] as const;
 
+export const NO_TASK_REASONS = { idle: 'desired count of 0', unchanged: 'no new task was started' };
 const NO_HEALTH_CHECK = unchecked('a service has no health check');
 const OUTSIDE_TARGETS = unchecked(
   'target group outside the template: to check its path, include the stack that defines it',
@@ -145,7 +146,7 @@ function assessEcsService(
   const sinceMs = Date.parse(result.startedAt ?? '');
   if (!own.some(({ createdAtMs, startedAtMs }) => createdAtMs >= sinceMs && startedAtMs !== null)) {
     // Only the preconditions of the next task were evaluated.
-    const reason = service.desiredCount === 0 ? 'desired count of 0' : 'no new task was started';
+    const reason = service.desiredCount === 0 ? NO_TASK_REASONS.idle : NO_TASK_REASONS.unchanged;
     const tried = {
       permissions: limit(account.permissions, reason),
       network: limit(account.network, reason),

@@ -7,7 +7,11 @@ import { getServicePath } from '../../runtime/loop/known-images.ts';
 import { getAccount } from '../../runtime/world/index.ts';
 import type { StackCoverage } from '../documents/proof.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
-import { listStackServices, type StackService } from '../outcomes/stack-services.ts';
+import {
+  findServiceTask,
+  listStackServices,
+  type StackService,
+} from '../outcomes/stack-services.ts';
 import { findPipelineDefinition } from '../targets/pipeline-definition.ts';
 
 export function listServiceStatuses(outcome: StackOutcome, root: Stack): StackCoverage['services'] {
@@ -38,6 +42,13 @@ function rateStart(
       'start',
       'its image is a placeholder',
       `Pass the image with --image ${placeholder.name}=<image>.`,
+    );
+  const retrying = findServiceTask(world, { stack, logicalId, arn })?.retrying;
+  if (retrying)
+    return markUnchecked(
+      'start',
+      `it only keeps retrying, because it lacks ${retrying.name}`,
+      'Give the container test values under containers in overcast-cfn.yml.',
     );
   const { services, tasks } = getAccount(world, toEnvironmentKey(stack.place)).ecs;
   const service = services[arn];

@@ -23,6 +23,11 @@ export interface CheckRequest
    * assembly still supplies the configuration and the Dockerfiles. @default '.'
    */
   readonly directory?: string;
+  /**
+   * With Docker: how long a task must keep running after its start. Above the default, it is also
+   * how long a wrong answer to a health check may last. @default - 30000, or 40000 without health checks
+   */
+  readonly startWatchMs?: number;
   /** @internal The template that `directory` named, relative to the project. */
   readonly template?: string;
   /** The configuration file. @default - `overcast-cfn.yml` in the directory, if it exists */

@@ -1,6 +1,6 @@
 import type { ContainerEntries, JsonObject } from '../../base/common/index.ts';
 import type { AgreementCheck } from '../../input/discovery/index.ts';
-import type { StartedImages } from '../../runtime/world/index.ts';
+import type { ReplayedCall, StartedImages } from '../../runtime/world/index.ts';
 import type {
   DeleteRequest,
   DeployRequest,
@@ -71,8 +71,10 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly inventsSecrets?: true;
   /** What the configuration gives containers. Set, even if empty, for a command that reads one. */
   readonly localContainers?: ContainerEntries;
-  /** In a throwaway account with containers, each service without tasks starts one afterward. */
-  readonly startsIdleServices?: true;
+  /** If set, a task with health checks is watched for this long, whatever their intervals. */
+  readonly startWatchMs?: number;
+  /** The AWS calls that the containers of each version made when they started. */
+  readonly observedCalls?: { readonly [version in 'base' | 'head']: readonly ReplayedCall[] };
   /** Set for a trial, whose findings need no fixes. */
   readonly skipsFixes?: true;
   /** Set if the caller suppresses the findings that it keeps. */

@@ -3,6 +3,10 @@
 import type { Finding } from '../../base/findings/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { TaskStandIn } from '../../runtime/containers/index.ts';
+import type { ReplayedCall } from '../../runtime/world/index.ts';
+
+/** How long a task with health checks is watched by default. */
+export const START_WATCH_MS = 30_000;
 
 /** Identifies an ECS or App Runner service in any version of its stack. */
 export interface ServiceId {
@@ -42,8 +46,27 @@ export interface ServiceStart {
   readonly faultyInputs?: readonly string[];
   /** Set if the health check of one of its target groups is unknown. */
   readonly hasOutsideTargets?: true;
+  /** Set for a healthy task with health checks. */
+  readonly pace?: StartPace;
+  /** The AWS calls of a healthy task. */
+  readonly calls?: readonly ReplayedCall[];
   /** What a healthy start leaves open about the start of its containers. */
   readonly assumptions?: readonly string[];
+}
+
+export interface StartPace {
+  /** How long the task took to pass its health checks. */
+  readonly neededMs: number;
+  /** How long AWS lets it fail them. */
+  readonly allowedMs: number;
+}
+
+/** Starts another version of a service while this one is still observed. */
+export interface StartControl {
+  /** Called once, when a service first looks broken. A task that still runs has no failure yet. */
+  begin(start: Pick<ServiceStart, 'service' | 'failure' | 'standIns'>): void;
+  /** Returns undefined until that version is known to be healthy. */
+  findPace(service: ServiceId): StartPace | undefined;
 }
 
 /** Why nothing was learned about a service. */
@@ -65,11 +88,16 @@ export interface StartObstacle {
 export interface StartFailure {
   /** Null if the task failed as a whole. */
   readonly container: string | null;
-  /** `start` covers whatever keeps a container from running, such as a missing program or secret. */
-  readonly kind: 'build' | 'start' | 'exit' | 'health-check' | 'target-health';
+  /**
+   * `start` covers whatever keeps a container from running, such as a missing program or secret.
+   * With `retry`, the container keeps running, but only waits for a stand-in.
+   */
+  readonly kind: 'build' | 'start' | 'exit' | 'retry' | 'health-check' | 'target-health';
   readonly exitCode?: number;
-  /** How long a task ran before its container exited. */
+  /** How long a task ran before its container exited. 0 if it never passed its health checks. */
   readonly uptimeMs?: number;
+  /** Set if the rest of AWS's wait was simulated: how long the task was observed, and its limit on AWS. */
+  readonly skippedWait?: { readonly observedMs: number; readonly allowedMs: number };
   /** The message of ECS, the load balancer or the builder. */
   readonly reason: string;
   /** The last lines that the container or the build printed. */

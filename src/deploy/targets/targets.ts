@@ -30,7 +30,11 @@ import {
   selectStacks,
 } from '../../input/assembly/index.ts';
 import type { ProjectImage } from '../../input/discovery/index.ts';
-import type { ImageProfiles, ImageReplacement } from '../../input/images/index.ts';
+import type {
+  BuildPrerequisites,
+  ImageProfiles,
+  ImageReplacement,
+} from '../../input/images/index.ts';
 import {
   type GeneratedPlaceholder,
   inferEnvironmentFromMappings,
@@ -84,7 +88,7 @@ export interface StackTarget {
   readonly renamedTo?: string;
   readonly importers?: StackSettings['importers'];
   readonly builds?: ImageBuilds;
-  readonly imageAssets?: StackArtifact['images'];
+  readonly imageAssets?: { readonly [tag: string]: ImageAsset & BuildPrerequisites };
   /** How `check` builds the project's images, by their key in `profiles`. */
   readonly projectBuilds?: { readonly [key: string]: ProjectBuild };
   /** The paths of the Dockerfiles that `check` offers for an image without one. */
@@ -164,7 +168,8 @@ export interface DockerfileChoices {
 }
 
 export type ProjectBuild = Required<Pick<ImageAsset, 'name' | 'directory'>> &
-  Pick<ImageAsset, 'dockerFile' | 'target' | 'buildArgs'>;
+  Pick<ImageAsset, 'dockerFile' | 'target' | 'buildArgs'> &
+  BuildPrerequisites & { readonly unknownArgs?: readonly string[] };
 
 export type TargetOptions = WithDefaults<
   DiffRequest,

@@ -146,6 +146,7 @@ export function noteIgnoredOptions({ request }: DeployContext, kind: RuntimeKind
   const { follow, secretsFile, publish } = request;
   const input = {
     '--follow': follow,
+    '--start-watch': request.startWatchMs !== undefined,
     '--secrets-file': secretsFile !== undefined,
     '--publish': publish !== undefined,
     '--aws-endpoint': request.awsEndpoint !== undefined,

@@ -119,6 +119,7 @@ const IGNORED_OPTIONS: readonly IgnoredOptions[] = [
       'report',
       'timing',
       'stabilizeTimeoutMs',
+      'startWatchMs',
       'runFunctions',
       'checkImages',
       'importExistingResources',

@@ -18,6 +18,7 @@ export { deployOnFacts } from './deploy-on-facts.ts';
 export { fitRevisions } from './deploy-placeholders.ts';
 export { type LinkedService, listLinkedServices } from './needed-services.ts';
 export { observeStarts } from './observe-starts.ts';
+export { findStatedDefinition, replaceRejectedServices } from './rejected-services.ts';
 export { createFaultLookup } from './service-faults.ts';
 export { receiveSignals, withTemporaryDirectory } from './temporary-directory.ts';
 export { type Deploy, type OpenedInputs, updateBase } from './update-base.ts';

@@ -17,6 +17,7 @@ import {
   type ResolvedDeploy,
   type ServiceId,
   type ServiceStart,
+  type StartControl,
   type StartObstacle,
 } from '../../deploy/requests/index.ts';
 import { readSecrets } from '../../deploy/targets/secret-values.ts';
@@ -25,9 +26,16 @@ import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { type ContinuedStacks, deployContinued } from './continued-stacks.ts';
 import { withThrowawayAccount } from './deploy-ephemeral.ts';
+import { replaceRejectedServices } from './rejected-services.ts';
 import { listRequestedStarts } from './requested-starts.ts';
 import { createFaultLookup } from './service-faults.ts';
 import type { OpenedInputs } from './update-base.ts';
+
+interface StartOptions {
+  readonly control?: StartControl | undefined;
+  /** Calls with the same seed generate the same names and values. */
+  readonly nameSeed?: string;
+}
 
 /**
  * Says for each service whether one task becomes healthy in Docker. The faults of other resources
@@ -40,6 +48,7 @@ export async function observeStarts(
   input: ResolvedDeploy,
   { stacks, scenario }: OpenedInputs,
   selected: readonly ServiceId[],
+  { control, nameSeed }: StartOptions = {},
 ): Promise<ObservedStarts> {
   if (selected.length === 0) return { starts: [], assumptions: [], interrupted: false };
   const { timeoutInMinutes, ...options } = omitProgress(input, 'note', 'interruptible');
@@ -48,17 +57,18 @@ export async function observeStarts(
   const known = {
     hidden: {},
     secrets,
-    containers: request.localContainers,
+    containers: request.localContainers ?? {},
     ...(request.inventsSecrets && { invented: new Map() }),
   };
   return withThrowawayAccount(parent, request, (workspace) =>
     runTransaction(workspace, request, 'check', async (tx) => {
       const context = { tx, request, scenario, known, defaultRuntime: 'docker' } as const;
       const runner = createRunner(tx, { ...request, predict: false }, known, request);
+      if (nameSeed !== undefined) tx.session('docker').world.nameSeed = nameSeed;
       try {
         const targets = await useLocalImages(context, 'docker', locateTargets(stacks, [], request));
         const created = await deployContinued(context, targets, runner);
-        return await startSelected(context, created, selected, runner);
+        return await startSelected(context, created, selected, runner, control);
       } finally {
         await runner.close();
       }
@@ -71,18 +81,20 @@ async function startSelected(
   created: ContinuedStacks,
   selected: readonly ServiceId[],
   runner: OperationRunner,
+  control: StartControl | undefined,
 ): Promise<ObservedStarts> {
   const { targets, plan, done } = created;
   const abort = findAbort(runner);
   const names = selected.map(formatServiceId);
   const complete = abort ? [] : done.filter(({ result }) => result.status === 'CREATE_COMPLETE');
+  replaceRejectedServices(context.tx.session(context.defaultRuntime).world);
   applyPipelineDefinitions(complete);
   const findFaults = createFaultLookup(context.tx.session(context.defaultRuntime).world);
   const requested = listRequestedStarts(complete, ({ id }) =>
     names.includes(formatServiceId(id)),
   ).map((one) => ({ ...one, faults: findFaults(one.service) }));
   const builds = listImageBuilds(context, plan);
-  const observed = await observeServices(context, done, requested, builds, runner);
+  const observed = await observeServices(context, done, requested, builds, runner, control);
   const trace = async ({ stackName }: ServiceId, findings: readonly Finding[]) => {
     const outcome = done.find(({ result }) => result.stackName === stackName);
     if (outcome === undefined || findings.length === 0) return findings;

@@ -9,17 +9,15 @@ import { type LinkedService, listLinkedServices } from './needed-services.ts';
  * Lists the selected services and those that they need.
  *
  * @param done - The stacks whose services can start. They are in one world
- * @param isRunning - Such a service is not started for the sake of another
  */
 export function listRequestedStarts(
   done: readonly StackOutcome[],
   isSelected: (service: LinkedService) => boolean,
-  isRunning: (service: LinkedService) => boolean = () => false,
 ): readonly RequestedStart[] {
   const all = (done[0] ? listLinkedServices(done[0].world) : []).flatMap((service) => {
     const outcome = done.find(({ result }) => result.stackName === service.id.stackName);
     const selected = isSelected(service);
-    if (outcome === undefined || (!selected && isRunning(service))) return [];
+    if (outcome === undefined) return [];
     return { id: service.id, service, outcome, isSelected: selected };
   });
   const byId = new Map(all.map(({ id, service }) => [formatServiceId(id), service]));

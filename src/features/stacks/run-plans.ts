@@ -69,16 +69,10 @@ export async function runPlans(
     functions: runner.functions,
     defaultRuntime: 'simulation',
   };
-  const predicted =
+  const outcomes =
     before === undefined || isAborted(runner)
       ? done
       : await addPredictionsAndFixes(rerun, { before, after }, targets, planned, done);
-  let outcomes = predicted;
-  // This changes the services, so it follows everything that repeats the operation.
-  if (request.startsIdleServices && request.ephemeral && !request.baseRole && !isAborted(runner)) {
-    const { addIdleStarts } = await import('./idle-starts.ts');
-    outcomes = await addIdleStarts(context, predicted, runner);
-  }
   const run = { worlds: done.map(({ world }) => world), settings: done[0]?.settings, omit };
   const all =
     before === undefined || isAborted(runner)

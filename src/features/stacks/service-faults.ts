@@ -3,6 +3,7 @@
 import { isContainerServiceType } from '../../base/common/index.ts';
 import type { ServiceFaults } from '../../deploy/execution/observe-services.ts';
 import type { StackService } from '../../deploy/outcomes/stack-services.ts';
+import { findActiveService } from '../../deploy/outcomes/stack-services.ts';
 import {
   createReferenceGraph,
   listNodes,
@@ -29,14 +30,17 @@ export function createFaultLookup(world: World): (service: StackService) => Serv
       undefined
     );
   };
-  return ({ stack, logicalId }) => {
+  return (own) => {
+    const { stack, logicalId } = own;
     const service = nodes.find((one) => one.stack === stack && one.logicalId === logicalId);
     if (service === undefined) return { inputs: [] };
     const definitions = listUsed(service).filter(({ type }) => DEFINITION.test(type));
-    const own = [...definitions, service].find(isIncomplete);
-    if (own !== undefined) {
-      const obstacle = `correct ${own.logicalId} first, which cannot be created`;
-      return { obstacle: [obstacle, explain(own)].filter(Boolean).join(': '), inputs: [] };
+    // A service that lacks a part of its template can lack a health check.
+    const isUsable = findActiveService(world, own) !== undefined && !service.isPartial;
+    const faulty = [...definitions, ...(isUsable ? [] : [service])].find(isIncomplete);
+    if (faulty !== undefined) {
+      const obstacle = `correct ${faulty.logicalId} first, which cannot be created`;
+      return { obstacle: [obstacle, explain(faulty)].filter(Boolean).join(': '), inputs: [] };
     }
     const sources = new Set(definitions.length > 0 ? definitions : [service]);
     // A role gives a container no values, whatever its policies name.

@@ -3,11 +3,14 @@
 import { posix } from 'node:path';
 import {
   type ContainerEntry,
+  createTestServer,
   isObject,
   type JsonObject,
   MINUTE_MS,
   type PreStartCommand,
   suggestName,
+  TEST_ENGINES,
+  type TestServer,
   UserError,
 } from '../../base/common/index.ts';
 import { FINDING_CODES, isFindingCode } from '../../base/findings/index.ts';
@@ -188,10 +191,25 @@ const containerKey = stringMatching(
   'the name of a container, which its stack or service can precede',
   'api or ApiService/api',
 );
+const serverName = stringMatching(
+  new RegExp(`^(${TEST_ENGINES.join('|')})(:\\d+(\\.\\d+)?)?$`),
+  `one of ${TEST_ENGINES.join(', ')}, with an optional version`,
+  'postgres or mysql:8.0',
+);
+
+const server = defineParser(serverName.schema, (node): TestServer => {
+  const [engine, version] = serverName(node).split(':');
+  return createTestServer(engine as TestServer['engine'], version);
+});
+
 const container: ValueParser<ContainerEntry> = shape({
   environment: documented(
     'Test values for variables and secrets that the task definition sets. No real secrets.',
     orNone(mapByKey(stringMatching(/^[^=\s]+$/, 'a variable name', 'API_KEY'), parameterValue)),
+  ),
+  servers: documented(
+    'Empty databases and caches, each at the host <engine>.test.',
+    orNone(listOf(server)),
   ),
   preStart: documented('Runs once before the first task, such as a migration.', preStart),
   image: documented(

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
-import { mayHoldSecret, UserError } from '../../base/common/index.ts';
+import { mayHoldSecret, memoizeWeakly, UserError } from '../../base/common/index.ts';
 import { findProfileKey, UNKNOWN } from '../images/index.ts';
 import { isImageToken } from '../language/index.ts';
+import type { DescribedBuild } from './images/build-commands.ts';
 import { listDescribedBuilds } from './images/build-files.ts';
 import {
   type ImageStack,
@@ -284,4 +285,27 @@ function describeBuild(
     ...(known.length > 0 && { buildArgs }),
     ...(unknownArgs.length > 0 && { unknownArgs }),
   };
+}
+
+const listTaggedBuilds = memoizeWeakly((files: ProjectFiles): readonly DescribedBuild[] => {
+  const dockerfiles = new Set(files.paths.filter(isDockerfile));
+  return dockerfiles.size > 1 ? listDescribedBuilds(files, dockerfiles) : [];
+});
+
+/** Returns the only build that the project tags with this name. Another tag can be an older version. */
+export function findTaggedBuild(
+  files: ProjectFiles,
+  image: string,
+): Omit<ProjectImage, 'image'> | undefined {
+  const wanted = splitImageName(image);
+  if (!isKnown(wanted.repository)) return undefined;
+  const fits = ({ registry, repository, tag }: typeof wanted): boolean =>
+    repository === wanted.repository &&
+    (tag || 'latest') === (wanted.tag || 'latest') &&
+    (registry === wanted.registry ||
+      (registry !== '' && wanted.registry !== '' && !isKnown(registry + wanted.registry)));
+  const builds = listTaggedBuilds(files).filter(({ tags }) => tags.map(splitImageName).some(fits));
+  const [first] = builds;
+  if (!first || builds.some(({ dockerfile }) => dockerfile !== first.dockerfile)) return undefined;
+  return describeBuild(files, { dockerfile: first.dockerfile, target: first.target, builds });
 }

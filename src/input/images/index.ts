@@ -51,5 +51,13 @@ export async function loadDockerfileParser() {
 export async function loadInstructionParser() {
   return (await import('./dockerfile.ts')).listInstructions;
 }
+export {
+  type BaseImage,
+  type BuildPrerequisites,
+  listSourceImages,
+  type OmittedArguments,
+  replaceSourceImages,
+  traceArguments,
+} from './build-inputs.ts';
 export { listCopySources } from './copy-sources.ts';
 export { parseDockerignore, WILDCARDS_MAX } from './dockerignore.ts';

@@ -112,6 +112,8 @@ export interface NamedBuild extends ImageBuild {
 
 export interface BuildOptions extends Pick<Progress, 'note'> {
   readonly holders: ImageHolders;
+  /** Whether to build for this machine if it cannot emulate the platform of an image. */
+  readonly mayBuildNatively?: boolean;
   readonly signal: AbortSignal;
   /** The repository prefix, for a server that pulls what this machine builds. */
   readonly registry?: string | undefined;

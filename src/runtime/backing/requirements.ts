@@ -146,6 +146,7 @@ function listGrantedServices(
     reason: 'its permissions are defined outside the deployment',
     hint,
     isRemote: true as const,
+    isAws: true as const,
   });
   if (granted === undefined) return [toUnknown(`role ${extractName(role)}`)];
   const actions = granted.actions.filter((action) => !BACKGROUND_ACTION.test(action));
@@ -157,6 +158,7 @@ function listGrantedServices(
       hint,
       service,
       isRemote: true as const,
+      isAws: true as const,
     })),
     ...granted.otherPolicies
       .filter((name) => !BACKGROUND_POLICY.test(name))

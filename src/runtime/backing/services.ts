@@ -4,6 +4,7 @@ import { createAwsService } from './aws/service.ts';
 import type { BackingContext } from './context.ts';
 import { createDatabaseService } from './data/databases.ts';
 import { createFileSystemService } from './data/file-systems.ts';
+import { createTestServerService } from './data/test-servers.ts';
 import { createDataVolumeService } from './data/volumes.ts';
 import { createHealthCheckService } from './load-balancers/health-checks.ts';
 import { addHostNetworkTunnels } from './load-balancers/host-network.ts';
@@ -17,6 +18,7 @@ const FACTORIES: readonly ((context: BackingContext) => BackingService)[] = [
   createNameService, // First, so that it can block the hosts of the others.
   createClusterNameService,
   createDatabaseService,
+  createTestServerService,
   createFileSystemService,
   createDataVolumeService,
   createAwsService,

@@ -55,11 +55,15 @@ export async function watchActivity(
     context.emit(env, { type: 'activity', task: task.spec.task, activity: 'unknown' });
 }
 
-function awaitsHealthCheck({ task: { spec, containers }, targets }: TrackedTask): boolean {
+function awaitsHealthCheck({
+  task: { spec, containers, probes = {} },
+  targets,
+}: TrackedTask): boolean {
   const isRecent = ({ earlyCheckMs }: TargetHistory) =>
     earlyCheckMs !== undefined && performance.now() - earlyCheckMs < RECENT_CHECK_MS;
   return (
     [...targets.values()].some(isRecent) ||
+    Object.values(probes).some(({ hasPassed }) => !hasPassed) ||
     spec.containers.some(
       ({ name, healthCheck }) => healthCheck && containers[name]?.healthStatus !== 'HEALTHY',
     )

@@ -1,11 +1,10 @@
 import type { ProbeResponse } from '../../aws/elbv2/index.ts';
-import type { DriverContext, TargetHistory, TrackedTask } from './context.ts';
+import type { CheckEffect, DriverContext, TargetHistory, TrackedTask } from './context.ts';
 import type { TargetAccess } from './engine.ts';
 import { findHealthyPath } from './healthy-path.ts';
 import { parseActualListener } from './listeners.ts';
-import type { ContainerEffect, DiscoveredImageFacts, TargetEvidence } from './state.ts';
-
-type CheckEffect = Extract<ContainerEffect, { type: 'check-target' }>;
+import { describeTargetProbe } from './probes/results.ts';
+import type { DiscoveredImageFacts, TargetEvidence } from './state.ts';
 
 /** Reading the sockets starts a process, so later early checks do it only now and then. */
 const SOCKET_READ_INTERVAL = 4;
@@ -23,6 +22,7 @@ export async function runTargetCheck(
   const history = tracked.targets.get(targetGroup) ?? { refusals: 0, hasTriedPaths: false };
   tracked.targets.set(targetGroup, history);
   if (early !== undefined) history.earlyCheckMs = performance.now();
+  history.latest = { effect, atMs: performance.now() };
   const answer = await access.send(check, at, signal);
   history.listens = await findListener(access, tracked, effect, answer, history, signal);
   // What a program does between the scheduled checks says nothing about its image.
@@ -38,6 +38,10 @@ export async function runTargetCheck(
   if (signal.aborted) return;
   history.isFailing = answer.type === 'code' ? answer.code >= 500 : answer.type !== 'answers';
   const { listens } = history;
+  if (tracked.task.isProbed) {
+    const failure = describeTargetProbe(check, answer, listens);
+    context.emit(tracked.env, { type: 'probed', task, check: targetGroup, failure });
+  }
   const assumed = access.describeAssumption?.(check);
   context.emit(tracked.env, {
     type: 'target-answered',

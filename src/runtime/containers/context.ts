@@ -12,6 +12,8 @@ import type {
 } from './state.ts';
 import type { SecretResolver } from './values.ts';
 
+export type CheckEffect = Extract<ContainerEffect, { type: 'check-target' }>;
+
 export interface OutputLine {
   readonly task: TaskId;
   readonly container: string;
@@ -77,13 +79,17 @@ export interface TargetHistory {
   definiteCodes?: readonly number[];
   /** Whether the latest check got a 5XX status or no response. */
   isFailing?: boolean;
+  /** The latest check, which a probe repeats. `atMs` is by `performance.now()`. */
+  latest?: { readonly effect: CheckEffect; readonly atMs: number };
   refusals: number;
   hasTriedPaths: boolean;
   listens?: DiscoveredImageFacts['listens'];
 }
 
 /** A task with what the configuration gives its containers. */
-export interface ConfiguredTask extends Required<Pick<ContainerTask, 'spec' | 'local'>> {
+export interface ConfiguredTask
+  extends Required<Pick<ContainerTask, 'spec' | 'local'>>,
+    Pick<ContainerTask, 'isProbed'> {
   /** Sentences for the result's assumptions. */
   readonly assumed: readonly string[];
 }

@@ -31,9 +31,17 @@ const FAILED_REQUEST = anyOf(
 const REMOTE_SUBJECT = anyOf(
   /connect|socket|network|\bhost|\bdns|resol|time.?out|endpoint|\burl|http|request|response|handshake|certificate|\b(ssl|tls)/,
   /credential|auth|token|\baws|amazon|boto|\bsdk|\bs3\b|bucket|queue|topic|secret|parameter|NoSuch[A-Z]|NotFoundException|does not exist/,
-  /database|\bdb\b|sql|jdbc|data.?source|OperationalError|\bpool|redis|mongo|broker|cluster|server|upstream/,
+  /database|\bdb\b|sql|jdbc|data.?source|OperationalError|\bpool|redis|mongo|broker|cluster|upstream/,
+);
+/** What the final error is about, if an AWS SDK raised it. */
+const AWS_SUBJECT = anyOf(
+  /credential|endpoint|\baws|amazon|boto|\bsdk|\bs3\b|\bsqs|\bsns|\bssm|dynamo|bucket|when calling the/,
+  /NoSuch[A-Z]|NotFoundException|ParameterNotFound|NonExistent|QueueDoesNotExist|UnrecognizedClient|InvalidClientToken/,
+  /\b(queue|topic|secret|parameter|table|resource)\b.*(not found|not exist)|(get|load|read|retriev|find).*\b(secret|parameter)/,
 );
 
+/** For a shell, a script that it runs or sources is a module. */
+const MISSING_SCRIPT = /(can't|cannot) open '?\S+\.sh\b|\.sh: No such file/i;
 /** Indented source lines and stack frames name code, not what happened. */
 const FRAME = /^\s+(at |File "|from )|^ {4}/;
 /** Without a recognized error, this many lines at the end stand for it. */
@@ -56,6 +64,7 @@ export function explainsOutput(
   // These have their own test of the output, or can lack any part of the program.
   if (symptom !== undefined || canPreventStart) return true;
   const lines = toLines(output);
+  if (dependency.emptyVariables) return namesEmptyVariable(dependency, lines);
   const complaint = isRemote || placeholder ? readComplaint(lines, hasExited) : [];
   if (lacksVariable(complaint, definition)) return false;
   if (isQuoted(dependency, lines)) return true;
@@ -67,7 +76,7 @@ export function explainsOutput(
   if (findErrorLines(lines).length === 0 && isInCommand(name, definition)) return true;
   return (
     selectFinal(lines, hasExited).some(
-      (line) => line.includes(name) || REMOTE_SUBJECT.test(line),
+      (line) => line.includes(name) || (dependency.isAws ? AWS_SUBJECT : REMOTE_SUBJECT).test(line),
     ) || lines.some(isFailedRequest)
   );
 }
@@ -75,8 +84,8 @@ export function explainsOutput(
 /** Whether the final error shows that the program cannot be loaded, such as a syntax error. */
 export function showsProgramFault(output: readonly string[], hasExited: boolean): boolean {
   const lines = toLines(output);
-  const fault = selectFinal(lines, hasExited).findLast(
-    (line) => PROGRAM_FAULT.test(line) || WRONG_ARCHITECTURE.test(line),
+  const fault = selectFinal(lines, hasExited).findLast((line) =>
+    [PROGRAM_FAULT, WRONG_ARCHITECTURE, MISSING_SCRIPT].some((one) => one.test(line)),
   );
   // A program that went on to make a request has survived the fault.
   return fault !== undefined && !lines.slice(lines.lastIndexOf(fault) + 1).some(isFailedRequest);
@@ -135,8 +144,16 @@ function lacksVariable(
   return listUnsetVariables(error).some((name) => !isSet(name) && !PROVIDED_VARIABLE.test(name));
 }
 
-function isFailedRequest(line: string): boolean {
-  return !FRAME.test(line) && FAILED_REQUEST.test(line);
+export function namesEmptyVariable(
+  { emptyVariables = [] }: UnavailableDependency,
+  output: readonly string[],
+): boolean {
+  const words = quoteError(output).join(' ').split(/\W+/);
+  return emptyVariables.some((name) => words.includes(name));
+}
+
+export function isFailedRequest(line: string): boolean {
+  return !FRAME.test(line) && FAILED_REQUEST.test(line.slice(0, MATCHED_LENGTH));
 }
 
 function usesPath(path: string, lines: readonly string[], definition?: ContainerSettings) {

@@ -5,6 +5,7 @@ import { runTargetCheck } from './check-target.ts';
 import type { TrackedTask } from './context.ts';
 import type { ContainerEngine } from './engine.ts';
 import { createTargetExaminer } from './examine-targets.ts';
+import { probeTask } from './probes/loops.ts';
 import type { ContainerEffect, ContainerTask } from './state.ts';
 import type { TaskTracker } from './task-tracker.ts';
 import { startAfterPortRelease } from './tasks/port-holders.ts';
@@ -52,6 +53,8 @@ export function createContainerDriver(
           () => true,
           () => false, // the tracker reports the error
         );
+        if (tracked.starts.size === 0 && tracked.task.local && engine.probes)
+          probeTask(tracker.context, access, engine.probes, tracked).catch(tracker.fail);
         tracked.starts.set(effect.container, succeeds);
         if (tracked.task.spec.containers.some(({ healthCheck }) => healthCheck)) measure(tracked);
         return start;
@@ -59,7 +62,7 @@ export function createContainerDriver(
       case 'look':
         return engine.checkLiveness(tracked);
       case 'check-target':
-        if (effect.check.early !== undefined) measure(tracked);
+        if (effect.check.early !== undefined || tracked.task.isProbed) measure(tracked);
         return runTargetCheck(tracker.context, access, tracked, effect);
       case 'end':
         return stop(tracked);

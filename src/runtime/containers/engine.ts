@@ -1,5 +1,6 @@
 import type { ProbeResponse, TargetCheck } from '../../aws/elbv2/index.ts';
 import type { TaskId } from '../../base/common/index.ts';
+import type { CommandResult } from './backing/host.ts';
 import type { TrackedTask } from './context.ts';
 import type { ContainerTask, TargetAddress } from './state.ts';
 
@@ -10,6 +11,8 @@ import type { ContainerTask, TargetAddress } from './state.ts';
  */
 export interface ContainerEngine {
   readonly targets: TargetAccess;
+  /** Set if the engine can run the starts of `check`. */
+  readonly probes?: ContainerProbes;
   /** Makes a task ready for its containers to start, then emits `prepared`. */
   prepare(tracked: TrackedTask, isRetry: boolean): Promise<void>;
   /** Emits `container-started`, and later the container's health changes and exit. */
@@ -34,4 +37,11 @@ export interface TargetAccess {
   readSocketTable(task: ContainerTask, container: string, signal: AbortSignal): Promise<string>;
   /** Returns the CPU time that the task's containers have used, if it is known. */
   readCpuTimeMs(task: ContainerTask): Promise<number | undefined>;
+}
+
+export interface ContainerProbes {
+  /** Runs a container's health check once. Undefined if it timed out or the container is gone. */
+  runHealthCheck(tracked: TrackedTask, container: string): Promise<CommandResult | undefined>;
+  /** Returns the last lines that a container printed. */
+  readOutput(task: ContainerTask, container: string): Promise<readonly string[]>;
 }

@@ -57,7 +57,7 @@ export {
 } from './cpu-wait.ts';
 export { showsProgramFault, showsUnreachableHost } from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
-export type { ContainerEngine, TargetAccess } from './engine.ts';
+export type { ContainerEngine, ContainerProbes, TargetAccess } from './engine.ts';
 export {
   completeHostPort,
   describePortInUse,
@@ -79,10 +79,11 @@ export {
   toPauseName,
 } from './labels.ts';
 export { findLocalCause } from './local-causes.ts';
+export type { ProbeFailure } from './probes/state.ts';
 export { classifyPullError, NO_SUCH_PLATFORM, UNREACHABLE_REGISTRY } from './pull-errors.ts';
 export { sanitizeLocation } from './redirect-target.ts';
 export { createContainerProbe, createContainerRuntime, stepContainerRuntime } from './runtime.ts';
-export { listStandIns } from './stand-ins.ts';
+export { isOmitted, listStandIns } from './stand-ins.ts';
 export {
   type ApplicationCall,
   type ContainerExit,
@@ -104,10 +105,13 @@ export {
 export type { CommandStreams } from './streams.ts';
 export {
   describeUncheckedStart,
+  listNamedStandIns,
+  listUsedStandIns,
   selectBlamedStandIns,
   suggestImage,
   suggestMigration,
 } from './suggest-entry.ts';
+export { describeTaskSigns } from './target-checks.ts';
 export { addHostnameVariable, listHostnameAssumptions, toPrivateDnsName } from './task-address.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
 export { getContainerDefinition, getContainerState } from './tasks/container-views.ts';

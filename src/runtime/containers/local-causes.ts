@@ -2,10 +2,11 @@ import type { LocalProblem } from '../../aws/task-runtime/index.ts';
 import { quoteError } from '../../base/common/index.ts';
 import { MISSING_TABLE } from '../../base/messages/index.ts';
 import { findServerLimit } from './backing/server-limits.ts';
-import { explainsOutput, isQuoted } from './crash-evidence.ts';
+import { explainsOutput, isQuoted, namesEmptyVariable } from './crash-evidence.ts';
 import { listEmptyDatabases, toStandIns } from './stand-ins.ts';
 import type { ContainerExit, ContainerTask, UnavailableDependency } from './state.ts';
 import { describeEmptyDatabase, suggestEntry, suggestMigration } from './suggest-entry.ts';
+import { suggestServer } from './suggest-server.ts';
 import { findAddressRangeProblem } from './tasks/address-range.ts';
 import { findSurroundingsProblem } from './tasks/surroundings.ts';
 
@@ -35,6 +36,7 @@ export function findMissingDependency(
   const isNamed = (one: UnavailableDependency) =>
     Number(
       isQuoted(one, logTail) ||
+        namesEmptyVariable(one, logTail) ||
         [one.name, one.placeholder?.variable].some(
           (name) => name && outputs.some((output) => output.includes(name)),
         ),
@@ -57,13 +59,15 @@ export function findMissingDependency(
     others.length === 0 ? '' : `. It also lacks ${others.slice(0, NAMES_SHOWN).join(', ')}${more}`;
   const isShown = isNamed(first) > 0 || first.symptom !== undefined;
   const key = local?.[container]?.key;
-  const entry =
-    key && definition && suggestEntry(key, toStandIns([first, ...rest], definition), logTail);
+  const standIns = definition ? toStandIns([first, ...rest], definition) : [];
+  const entry = key && suggestEntry(key, standIns, logTail);
   return {
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
-    hint: [!isShown && 'The output does not show whether that is the cause.', first.hint, entry]
-      .filter(Boolean)
-      .join(' '),
+    hint:
+      suggestServer(key, standIns, logTail) ??
+      [!isShown && 'The output does not show whether that is the cause.', first.hint, entry]
+        .filter(Boolean)
+        .join(' '),
     isDoubt: true,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };

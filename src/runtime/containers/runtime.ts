@@ -2,8 +2,9 @@ import type { TargetProbe } from '../../aws/elbv2/index.ts';
 import { drainQueue, type TaskRuntime } from '../../aws/task-runtime/index.ts';
 import { popDue } from '../../base/common/index.ts';
 import type { ContainerStepContext, TaskConfigurer } from './context.ts';
+import { skipContainerChecks } from './probes/results.ts';
 import type { ContainerTaskEvent } from './state.ts';
-import { describeFailure, requestTargetCheck } from './target-checks.ts';
+import { describeTaskSigns, requestTargetCheck } from './target-checks.ts';
 import { applyTaskEvent } from './tasks/apply-event.ts';
 import { handleDependencyTimeout } from './tasks/container-lifecycle.ts';
 import { isStillUp, startContainerTask, stopContainerTask } from './tasks/lifecycle.ts';
@@ -16,11 +17,11 @@ export function createContainerRuntime(
   const { tasks } = context.state;
   return {
     isOutcomeRepeatable: () => false,
-    describeFailure: (id) => tasks[id] && describeFailure(tasks[id]),
+    describeFailure: (id) => tasks[id] && describeTaskSigns(tasks[id]),
     start: (spec) => startContainerTask(context, spec, configure),
     stop(id) {
       const task = tasks[id];
-      const { activity, evidence } = task === undefined ? {} : describeFailure(task);
+      const { activity, evidence } = task === undefined ? {} : describeTaskSigns(task);
       if (task && activity === 'idle' && evidence !== undefined) task.hasFailedEarly = true;
       stopContainerTask(context, id);
     },
@@ -50,6 +51,8 @@ export function stepContainerRuntime(
   events: readonly ContainerTaskEvent[],
 ): void {
   for (const event of events) applyTaskEvent(context, event);
+  for (const task of Object.values(context.state.tasks))
+    if (task.skipsChecks) skipContainerChecks(context, task);
   for (;;) {
     const due = popDue(context.state.due, context.nowMs);
     if (due === undefined) return;

@@ -40,8 +40,10 @@ export function toStandIns(
   return dependencies
     .filter((one) => (one.container ?? container) === container)
     .flatMap((dependency): readonly TaskStandIn[] => {
-      const { name, placeholder, setsVariables } = dependency;
-      const common = { name, container, dependency };
+      const { name, placeholder, setsVariables, emptyVariables } = dependency;
+      const containerVariables = [...environment, ...secrets].map((one) => one.name);
+      const common = { name, container, dependency, containerVariables };
+      if (emptyVariables) return [{ ...common, kind: 'value' }];
       if (placeholder !== undefined) return [{ ...common, ...placeholder }];
       const kind = setsVariables ? 'value' : 'service';
       const variables = [
@@ -56,5 +58,14 @@ export function toStandIns(
 /** After a preStart command, the user has stated what a database holds. */
 export function listEmptyDatabases({ dependencies, local = {} }: ContainerTask): readonly string[] {
   if (Object.values(local).some(({ preStart }) => preStart)) return [];
-  return dependencies?.provided.filter((host) => DATA_HOST.test(host)) ?? [];
+  const configured = Object.values(local).flatMap(({ servers = [] }) =>
+    servers.map(({ host }) => host),
+  );
+  return (
+    dependencies?.provided.filter((host) => DATA_HOST.test(host) || configured.includes(host)) ?? []
+  );
+}
+
+export function isOmitted({ dependencies }: ContainerTask, container: string): boolean {
+  return dependencies?.unavailable.some((one) => one.omittedContainer === container) ?? false;
 }

@@ -22,6 +22,7 @@ import {
   type Queue,
   type StackId,
   type TaskId,
+  type TestServer,
 } from '../../base/common/index.ts';
 import type {
   ContainerView,
@@ -31,6 +32,7 @@ import type {
   ResourceReference,
 } from '../../base/events/index.ts';
 import type { ProcessBehavior } from '../../input/scenario/index.ts';
+import type { ProbeFailure, ProbeState, RetryLoop } from './probes/state.ts';
 
 /** Persisted, so that the next command can resume the tasks. */
 export interface ContainerRuntimeState extends ObservationState {
@@ -170,6 +172,14 @@ export interface ContainerTask {
   interruptedRounds?: number;
   /** The state of the liveness check: pending (`asked`) or confirmed (`up`). */
   look?: 'asked' | 'up';
+  /** Set for a start outside a stack operation, whose health is probed between the scheduled checks. */
+  readonly isProbed?: true;
+  /** Set if a container whose probe gives a wrong answer is unhealthy without further checks. */
+  skipsChecks?: true;
+  /** The latest probe of each health check, by target group or container. */
+  probes?: { readonly [check: string]: ProbeState };
+  /** Set while a task of `check` has no health check, and only retries something that it lacks here. */
+  retrying?: RetryLoop | undefined;
   /** Set when the task has been prepared. */
   dependencies?: TaskDependencies;
   /** The distinct calls that its containers had made to the AWS emulator at the last report. */
@@ -185,6 +195,9 @@ export interface LocalContainer {
   readonly testVariables: readonly string[];
   readonly preStart?: PreStartCommand;
   readonly image?: string;
+  readonly servers?: readonly TestServer[];
+  /** Set if the task can be judged without this container. */
+  readonly isSidecar?: true;
 }
 
 /** Something that a task gets here in place of what it gets on AWS. */
@@ -204,6 +217,8 @@ export interface TaskStandIn {
   readonly value?: string;
   /** The key of the container's entry in the configuration, if that is not its name. */
   readonly entryKey?: string;
+  /** The names of all variables of its container. */
+  readonly containerVariables?: readonly string[];
   /** Decides which failures it can explain. */
   readonly dependency?: UnavailableDependency;
 }
@@ -275,6 +290,12 @@ export interface UnavailableDependency {
   readonly symptom?: string;
   /** Whether it is reached over the network. It then explains only a crash that shows a failed request. */
   readonly isRemote?: true;
+  /** Set for an AWS service or resource. It explains only a crash that shows a call to AWS. */
+  readonly isAws?: true;
+  /** Set for a build argument that was left out: its name, and the variables that get its value. */
+  readonly emptyVariables?: readonly string[];
+  /** Set for a sidecar that does not run. */
+  readonly omittedContainer?: string;
   /** The directory in the container that is empty without it. */
   readonly path?: string;
   /** Set if the container got a made-up value, in a variable or else in its command. */
@@ -367,6 +388,8 @@ export type ContainerTaskEvent = {
   | { readonly type: 'interrupted'; readonly problem: Interruption }
   /** Repeated while the task waits for the cluster. */
   | { readonly type: 'delayed' }
+  | { readonly type: 'probed'; readonly check: string; readonly failure: ProbeFailure | undefined }
+  | { readonly type: 'output-read'; readonly retrying: RetryLoop | undefined }
   | { readonly type: 'cpu-wait'; readonly wait: CpuWait }
   | { readonly type: 'activity'; readonly activity: FailureSigns['activity'] }
   | {

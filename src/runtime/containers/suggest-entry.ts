@@ -4,11 +4,15 @@ import { quoteError } from '../../base/common/index.ts';
 import { listUnsetVariables, MISSING_FILE, MISSING_TABLE } from '../../base/messages/index.ts';
 import {
   explainsOutput,
+  isFailedRequest,
   isQuoted,
+  namesEmptyVariable,
   showsProgramFault,
   showsUnreachableHost,
 } from './crash-evidence.ts';
+import { formatContainerEntry, toYamlKey } from './format-entry.ts';
 import type { TaskStandIn } from './state.ts';
+import { suggestServer } from './suggest-server.ts';
 
 interface ContainerFailure {
   /** Null if the task failed as a whole. */
@@ -19,6 +23,9 @@ interface ContainerFailure {
 }
 
 const NAMES_SHOWN = 3;
+/** A shorter placeholder can occur by chance. */
+const PRINTED_LENGTH_MIN = 6;
+const ADDRESS_VARIABLE = /HOST|UR[IL]|ENDPOINT|ADDR|DSN|BROKER|SERVER/i;
 const FILE_NOT_FOUND = /\bfile (\S+ )?(was )?(not found|does not exist|is missing)/i;
 
 /** Returns the stand-ins that can have caused a failure. If the output points to some, only those. */
@@ -44,6 +51,23 @@ export function selectBlamedStandIns<StandIn extends TaskStandIn>(
   return selectNamed(possible, output);
 }
 
+/** Lists the stand-ins that the error names or prints, or else those that a failed request can be for. */
+export function listUsedStandIns(
+  output: readonly string[],
+  standIns: readonly TaskStandIn[],
+): readonly TaskStandIn[] {
+  const named = listNamedStandIns(standIns, output);
+  const failed = output.filter(isFailedRequest).join('\n');
+  if (named.length > 0 || failed === '') return named;
+  const printed = standIns.filter(
+    ({ value = '' }) => value.length >= PRINTED_LENGTH_MIN && failed.includes(value),
+  );
+  if (printed.length > 0) return printed;
+  return standIns.filter(
+    ({ dependency, variable = '' }) => dependency?.isRemote || ADDRESS_VARIABLE.test(variable),
+  );
+}
+
 /** Returns what stopped a start and how to supply it, or undefined if nothing here explains the output. */
 export function describeUncheckedStart(
   failure: ContainerFailure,
@@ -51,7 +75,13 @@ export function describeUncheckedStart(
 ): string | undefined {
   const blamed = selectBlamedStandIns(failure, standIns);
   const [first] = blamed;
-  const isShown = first?.kind === 'database' || listNamed(blamed, failure.output).length > 0;
+  const server =
+    first?.kind === 'database'
+      ? undefined
+      : suggestServer(first?.entryKey ?? first?.container, blamed, failure.output);
+  if (server !== undefined) return server;
+  const isShown =
+    first?.kind === 'database' || listNamedStandIns(blamed, failure.output).length > 0;
   const advice = isShown ? undefined : adviseOnError(failure.output);
   if (advice !== undefined || first === undefined) return advice;
   const container = first.container ?? failure.container ?? '';
@@ -85,7 +115,7 @@ export function describeEmptyDatabase(container: string): string {
 }
 
 export function suggestMigration(key: string): string {
-  const entry = formatEntry(key, ['preStart:', '  command: "<migration command>"']);
+  const entry = formatContainerEntry(key, ['preStart:', '  command: "<migration command>"']);
   return `If a migration runs before the service starts on AWS, run it here too. ${entry}`;
 }
 
@@ -102,12 +132,12 @@ export function suggestEntry(
       ? unset
       : selectNamed(standIns, output).flatMap(({ variable }) => variable ?? []);
   if (variables.length === 0) return undefined;
-  const lines = [...new Set(variables)].map((name) => `  ${toKey(name)}: "<test value>"`);
-  return `Or give the container test values. ${formatEntry(key, ['environment:', ...lines])}`;
+  const lines = [...new Set(variables)].map((name) => `  ${toYamlKey(name)}: "<test value>"`);
+  return `Or give the container test values. ${formatContainerEntry(key, ['environment:', ...lines])}`;
 }
 
 export function suggestImage(key: string): string {
-  return `If it is not your application, such as a sidecar, another image can run in its place. ${formatEntry(key, ['image: local-image:latest'])}`;
+  return `If it is not your application, such as a sidecar, another image can run in its place. ${formatContainerEntry(key, ['image: local-image:latest'])}`;
 }
 
 /** Returns all stand-ins unless the output points to some. */
@@ -115,39 +145,25 @@ function selectNamed<StandIn extends TaskStandIn>(
   standIns: readonly StandIn[],
   output: readonly string[],
 ): readonly StandIn[] {
-  const named = listNamed(standIns, output);
+  const named = listNamedStandIns(standIns, output);
   return named.length > 0 ? named : standIns;
 }
 
 /** An error that names a variable says more than one that quotes a placeholder, which many share. */
-function listNamed<StandIn extends TaskStandIn>(
+export function listNamedStandIns<StandIn extends TaskStandIn>(
   standIns: readonly StandIn[],
   output: readonly string[],
 ): readonly StandIn[] {
   const text = quoteError(output).join('\n');
   const words = text.toUpperCase().split(/\W+/);
   const named = standIns.filter(
-    ({ name, variable = '' }) =>
+    ({ name, variable = '', dependency }) =>
       text.includes(name) ||
+      (dependency !== undefined && namesEmptyVariable(dependency, output)) ||
       (variable.includes('_')
         ? words.includes(variable.toUpperCase())
         : variable !== '' && text.split(/\W+/).includes(variable)),
   );
   const quoted = standIns.filter(({ dependency }) => dependency && isQuoted(dependency, output));
   return named.length > 0 ? named : quoted;
-}
-
-function formatEntry(key: string, lines: readonly string[]): string {
-  return [
-    'Add this to overcast-cfn.yml:',
-    'containers:',
-    `  ${toKey(key)}:`,
-    ...lines.map((line) => `    ${line}`),
-  ].join('\n');
-}
-
-function toKey(name: string): string {
-  return /^[A-Za-z_][\w/-]*$/.test(name) && !/^(true|false|null)$/i.test(name)
-    ? name
-    : JSON.stringify(name);
 }

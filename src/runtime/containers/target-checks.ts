@@ -27,7 +27,7 @@ export function requestTargetCheck(
   return undefined;
 }
 
-export function describeFailure(task: ContainerTask): FailureSigns {
+export function describeTaskSigns(task: ContainerTask): FailureSigns {
   const { activity = 'unknown', checkEvidence = {}, containers, spec } = task;
   const isUnhealthy = spec.containers.some(
     ({ name, essential }) => essential && containers[name]?.healthStatus === 'UNHEALTHY',

@@ -21,6 +21,7 @@ import type { DockerContext } from './context.ts';
 import { readSocketTable } from './listeners.ts';
 import { checkLiveness } from './tasks/events.ts';
 import { scheduleHealthChecks } from './tasks/podman-health.ts';
+import { createContainerProbes } from './tasks/probes.ts';
 import { followOutput, prepareTask, startContainer } from './tasks/start.ts';
 import { stopAndRemoveTask } from './tasks/stop.ts';
 import { watchTaskCpu } from './tasks/task-cpu.ts';
@@ -48,6 +49,7 @@ function createEngine(
   const { context, closing } = tracker;
   return {
     targets: createTargetAccess(context),
+    probes: createContainerProbes(context),
     prepare: (tracked, isRetry) => prepareTask(context, backing, tracked, isRetry),
     startContainer: (tracked, container) => startContainer(context, backing, tracked, container),
     checkLiveness: (tracked) => checkLiveness(context, tracked),

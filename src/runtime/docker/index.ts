@@ -6,7 +6,15 @@ export {
   digestBuildInputs,
   type ImageBuild,
 } from './build/build-image.ts';
-export { type BuildTag, type ImageHolders, removeOldBuilds, toSeries } from './build/build-tags.ts';
+export {
+  BUILD_REPOSITORY,
+  type BuildTag,
+  formatBuildTag,
+  type ImageHolders,
+  removeOldBuilds,
+  toSeries,
+} from './build/build-tags.ts';
+export { mayEmulate, toLabelOptions } from './build/differences.ts';
 export { isTransientPushError, pushImage } from './build/push-image.ts';
 export { runAttached } from './client/attach.ts';
 export { inspectContainer } from './client/containers.ts';

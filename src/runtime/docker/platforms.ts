@@ -33,7 +33,7 @@ export async function checkPlatform(
   local: LocalImage,
 ): Promise<PlatformSupport> {
   const wanted = getTaskPlatform(spec);
-  if (local.platform === wanted) return 'supported';
+  if ((local.differences?.platform ?? local.platform) === wanted) return 'supported';
   if (!local.isFromRegistry || Object.values(owner.built ?? {}).includes(image))
     return 'unsupported';
   const stored = await readStoredIndex(daemon, image);

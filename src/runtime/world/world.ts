@@ -69,6 +69,8 @@ export interface World {
   base?: DeployedBase;
   /** Set in a throwaway world whose services start a task only on request. */
   holdsServices?: true;
+  /** Throwaway worlds with the same seed generate the same names and values for a resource. */
+  nameSeed?: string;
   /** Set if services of a simulated update have started in containers. It is never saved. */
   started?: StartedServices;
   /** Set in a fork that looks for the faults behind a failure. */
@@ -357,8 +359,8 @@ export function findUnserialisable(value: unknown, at = 'world'): string | undef
  * Keeps the IDs of different worlds apart: they share a records directory and can reuse a stack
  * name.
  */
-export function getSeedSuffix({ home }: World): string {
-  return home === null ? '' : ` ${home}`;
+export function getSeedSuffix({ home, nameSeed }: World): string {
+  return home === null ? '' : ` ${nameSeed ?? home}`;
 }
 
 export function toQualifiedStackName(env: Environment, stackName: string): string {

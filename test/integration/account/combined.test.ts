@@ -38,7 +38,7 @@ import { createFakeAccount, type FakeAccount, reject } from './fake-account.ts';
 type Files = Record<string, string>;
 
 const GATE = { base: 'HEAD', onlyNew: true } as const;
-const DOCKER = { runtime: 'docker' } as const;
+const DOCKER = { runtime: 'docker', startWatchMs: 0 } as const;
 const STACKS = 'stacks:\n  web: { template: web.json }\n';
 const FILES = {
   'overcast-cfn.yml': `${STACKS}images: [{ image: web, dockerfile: web/Dockerfile }]\n`,

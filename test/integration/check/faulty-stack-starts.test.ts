@@ -133,7 +133,7 @@ async function checkProject(t: TestContext, base: Files, change: Files, options:
     NODE_OPTIONS: `--require ${JSON.stringify(join(tools, 'builder.cjs'))}`,
   };
   const { result } = await withEnvironment(variables, () =>
-    check({ directory, runtime: 'docker', ...options }),
+    check({ directory, runtime: 'docker', startWatchMs: 0, ...options }),
   );
   const text = renderCheck(result, { color: 0, verbose: false, width: undefined });
   const errors = result.diagnosis

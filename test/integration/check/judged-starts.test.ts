@@ -95,12 +95,15 @@ async function checkChange(
     NODE_OPTIONS: `--require ${JSON.stringify(join(tools, 'builder.cjs'))}`,
   });
   const gate = { base: 'HEAD', runtime: 'docker', onlyNew: true, failOn: 'warning' } as const;
-  const { result } = await check({ directory, ...gate, ...options });
+  const { result } = await check({ directory, startWatchMs: 0, ...gate, ...options });
   const text = renderCheck(result, { color: 0, verbose: false, width: undefined });
   const findings = result.diagnosis
     .filter(({ severity, introduced }) => introduced && severity !== 'note')
     .map(({ severity, code }) => `${severity} ${code}`);
-  return { result, text, findings, started: [...started] };
+  const startCount = daemon
+    .listChanges()
+    .filter((one) => /^POST (?!pause)\S+\/start$/.test(one)).length;
+  return { result, text, findings, started: [...started], startCount };
 }
 
 function describeStack({ stacks: [stack] }: ResultDocument): string {
@@ -410,4 +413,44 @@ test('an outside target group is named as not checked, and a renamed container c
   assert.deepEqual([result.verdict, result.project?.uncheckedChanges], ['stable', undefined], text);
   assert.equal(result.proof?.areas.find(({ area }) => area === 'health')?.status, 'unchecked');
   assert.match(text, /Not checked .*health \(target group outside the template/);
+});
+
+for (const [Value, count] of [
+  ['same', 1],
+  [{ Ref: 'Stage' }, 2],
+] as const) {
+  test(`two environments whose tasks ${count === 1 ? 'are the same share a start' : 'differ have a start each'}`, async (t) => {
+    const container = {
+      Environment: [{ Name: 'STAGE', Value }],
+      DockerLabels: { stage: { Ref: 'Stage' } },
+    };
+    const base = {
+      'api.json': JSON.stringify({
+        Parameters: { Stage: { Type: 'String' } },
+        ...JSON.parse(createTemplate(container)),
+      }),
+      'overcast-cfn.yml': JSON.stringify({
+        defaultEnvironment: 'dev',
+        environments: Object.fromEntries(
+          ['dev', 'prod'].map((Stage) => [
+            Stage,
+            { stacks: { [`api-${Stage}`]: { template: 'api.json', parameters: { Stage } } } },
+          ]),
+        ),
+      }),
+    };
+    const { result, text, startCount } = await checkChange(t, base, { 'api/app.txt': 'sound-2' });
+    assert.deepEqual(
+      result.project?.services?.map(({ outcome }) => outcome),
+      ['healthy', 'healthy'],
+      text,
+    );
+    assert.equal(startCount, count, text);
+  });
+}
+
+test('a service that ECS rejects in both versions still starts its task definition', async (t) => {
+  const base = { 'api.json': createTemplate({}, { PlacementStrategies: [{ Type: 'random' }] }) };
+  const { text, findings } = await checkChange(t, base, { 'api/app.txt': 'crash' });
+  assert.deepEqual(findings, ['error CONTAINER-EXITED'], text);
 });

@@ -300,7 +300,7 @@ test('without a base, check starts a service with a count of 0, and its own imag
   const directory = writeProjectFolder(t, { 'web.json': JSON.stringify({ Resources }) });
   const images = { 'sound:1': 'app:1', 'own:1': 'app:1' };
   const { result } = await withEnvironment({ DOCKER_HOST: toDockerHost(daemon.socketPath) }, () =>
-    check({ directory, runtime: 'docker', images }),
+    check({ directory, runtime: 'docker', images, startWatchMs: 0 }),
   );
   const exits = result.diagnosis.filter(({ code }) => code === 'CONTAINER-EXITED');
   assert.deepEqual(exits.map(({ logicalId, severity }) => `${logicalId} ${severity}`).sort(), [

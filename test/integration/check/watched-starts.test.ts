@@ -76,7 +76,7 @@ async function run(
     return (await deploy({ target, stateDir: createTempDir(t), ...options })).result;
   }
   const gate = command === 'check --base' && { base: 'HEAD' };
-  return (await check({ directory, ...options, ...gate })).result;
+  return (await check({ directory, runtime: 'docker', startWatchMs: watchMs, ...gate })).result;
 }
 
 function listErrors({ diagnosis }: ResultDocument): readonly string[] {

@@ -71,6 +71,7 @@ export function judgeInGracePeriod(
   task: TaskState,
   graceEndMs: EpochMs,
 ): EpochMs | 'conclusive' {
+  if (task.skipsGracePeriod) return 'conclusive';
   const { nowMs, targets } = context;
   const start = findFailingStart(context, service, task);
   if (start === undefined || task.startedAtMs === null) return graceEndMs;

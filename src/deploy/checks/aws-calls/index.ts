@@ -1,4 +1,5 @@
 /** Warns about the AWS calls of containers that the template would not allow on AWS. */
+
 import { findCredentialsRole } from '../../../aws/ecs/index.ts';
 import { toEnvironmentKey } from '../../../base/common/index.ts';
 import { type Finding, identifyProblem } from '../../../base/findings/index.ts';
@@ -13,6 +14,7 @@ import type { StackReport } from '../../documents/result-document.ts';
 import { mapLogicalIds } from '../../outcomes/diagnosis-context.ts';
 import { toStackFinding } from '../../outcomes/findings.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
+import type { DeployContext } from '../../planning/plan-stacks.ts';
 import { listApiClients } from '../resource-access/clients.ts';
 import type { Caller } from './caller.ts';
 import { listObservedCalls, listRunningTasks, resolveCalls } from './observed.ts';
@@ -23,12 +25,16 @@ import { reviewRoutes } from './routes.ts';
  * Runs after all stacks are deployed, because a later stack may add a policy or an endpoint. The
  * trial of a fix evaluates the same calls against the changed template.
  */
-export function addAwsCallWarnings(done: readonly StackOutcome[]): readonly StackOutcome[] {
+export function addAwsCallWarnings(
+  done: readonly StackOutcome[],
+  { request }: DeployContext,
+): readonly StackOutcome[] {
   if (!done.every(({ result }) => isDeployed(result))) return done;
   return done.map((outcome) => {
     const { world } = outcome;
     const root = getLiveStack(outcome);
-    const observed = listObservedCalls(world);
+    const observed =
+      request.observedCalls?.[request.baseRole ? 'base' : 'head'] ?? listObservedCalls(world);
     if (root === undefined || observed.length === 0) return outcome;
     const reviews = listStackTree(world.engine, root)
       .filter(isUndeleted)

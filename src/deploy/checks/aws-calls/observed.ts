@@ -98,7 +98,7 @@ function findResourcePath(world: World, id: string): string | undefined {
 }
 
 /** The name of a nested stack is generated, so its logical ID stands for it. */
-function toResourcePath(world: World, stack: Stack, logicalId: string): string {
+export function toResourcePath(world: World, stack: Stack, logicalId: string): string {
   const parent = stack.parentId && findResourcePath(world, stack.stackId);
   return `${parent ?? toQualifiedStackName(stack.place, stack.stackName)}/${logicalId}`;
 }

@@ -65,7 +65,9 @@ export async function fillChecklist(
   );
   for (const one of [...environments, ...listValidated(project, updates)])
     entries.push(applyWaiver(one, first.project.waivers));
-  const hasStarts = all.some(({ parts }) => parts.some(({ services }) => services));
+  const hasStarts = all.some(
+    ({ parts, getBaseStacks }) => getBaseStacks && parts.some(({ services }) => services),
+  );
   const statuses = new Map(
     entries.flatMap((entry) => (entry.stacks ?? []).map((stack) => [stack, entry] as const)),
   );

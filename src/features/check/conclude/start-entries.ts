@@ -1,7 +1,6 @@
 // Lists the starts of one stack for the checklist.
 
 import { assertNever } from '../../../base/common/index.ts';
-import { suggestStartRemedy } from '../../../deploy/documents/checklist.ts';
 import {
   type ChecklistEntry,
   type ChecklistStatus,
@@ -10,6 +9,8 @@ import {
   type ServiceStartResult,
   toStartSubject,
 } from '../../../output/result/index.ts';
+import type { UnavailableDependency } from '../../../runtime/containers/index.ts';
+import { suggestStartRemedy } from '../inspect/start-remedy.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 import {
   type CheckedService,
@@ -19,13 +20,13 @@ import {
 } from '../simulate/checked-service.ts';
 
 export type StartEntry = ChecklistEntry & {
-  /** Set if the start follows a simulated update. */
+  /** Set if the service started apart from its deployment. */
   readonly run?: Pick<ServiceStartResult, 'started' | 'outcome' | 'baseOutcome'>;
 };
 
 /** @param findings - Those of the stack, which can name the step that lets a service start */
 export function listStartEntries(
-  { result, services, separate = [] }: PartialResult,
+  { result, services = [] }: PartialResult,
   stackName: string,
   findings: readonly FindingResult[],
 ): readonly StartEntry[] {
@@ -35,8 +36,7 @@ export function listStartEntries(
   });
   const entries: readonly StartEntry[] = [
     ...(result.checklist ?? []).filter(({ kind }) => kind === 'start'),
-    ...separate.map((tried) => toEntry({ service: tried.start.service, tried })),
-    ...(services ?? []).map((one) => ({ ...toEntry(one), run: describeRun(one) })),
+    ...services.map((one) => ({ ...toEntry(one), run: describeRun(one) })),
   ];
   // A separate start replaces the entry of a service that its stack did not reach.
   const own = entries.filter((one) => one.stackName === stackName);
@@ -56,27 +56,32 @@ function rateStart(tried: TriedService, findings: readonly FindingResult[]): Che
   const { start, judgment } = tried;
   const reason = explainUnchecked(tried);
   if (reason === undefined) return { status: 'checked' };
-  if (judgment.kind === 'healthy')
+  if (judgment.kind === 'healthy') {
+    const [omitted] = listEditedOmissions(tried);
     return markUnchecked(
       'start',
       reason,
-      'Remove those values under containers in overcast-cfn.yml.',
+      omitted?.hint ?? 'Remove those values under containers in overcast-cfn.yml.',
     );
+  }
   const { hint } =
     findings.find(
       ({ code, logicalId }) =>
         code === 'START-NOT-CHECKED' && logicalId === start.service.logicalId,
     ) ?? {};
-  return markUnchecked('start', reason, hint ?? suggestStartRemedy(start));
+  return markUnchecked('start', reason, hint ?? suggestStartRemedy(tried));
 }
 
 function explainUnchecked(tried: TriedService): string | undefined {
   const { judgment, start, affected } = tried;
   switch (judgment.kind) {
-    case 'healthy':
+    case 'healthy': {
+      const [omitted] = listEditedOmissions(tried);
+      if (omitted) return `the change edits ${omitted.name}, and ${omitted.reason}`;
       return affected.hiddenEdits.length > 0
         ? `the configuration replaces what the change edits: ${affected.hiddenEdits.join(', ')}`
         : undefined;
+    }
     case 'new':
       return undefined;
     case 'old':
@@ -88,7 +93,7 @@ function explainUnchecked(tried: TriedService): string | undefined {
     case 'outage':
       return 'its build cannot download from a registry';
     case 'stand-in':
-      return 'it needs something new that is not available here';
+      return 'it needs something that is not available here';
     case 'no-control':
       return isProven(tried) ? undefined : 'it fails here, and no base ran for comparison';
     case 'not-started':
@@ -96,4 +101,14 @@ function explainUnchecked(tried: TriedService): string | undefined {
     default:
       return assertNever(judgment);
   }
+}
+
+/** Lists the sidecars that did not run although the change adds or edits them. */
+function listEditedOmissions({ start, affected }: TriedService): readonly UnavailableDependency[] {
+  const edited = affected.containers.filter(
+    ({ text, old }) => !affected.isNew && text !== old?.text,
+  );
+  return start.standIns
+    .flatMap(({ dependency }) => dependency ?? [])
+    .filter(({ omittedContainer }) => edited.some(({ name }) => name === omittedContainer));
 }

@@ -10,16 +10,13 @@ export const reportStarts: FindingSource = async ({ all }) => {
       const isHealthy = tried.judgment.kind === 'healthy';
       if (isHealthy && tried.start.findings.length === 0) continue;
       const { describeStart } = await import('./start-findings.ts');
-      const findings = await describeStart(tried, subject.result.stacks);
+      const findings = await describeStart(tried, subject.result);
       const inBase = isExcused(tried.judgment) ? findings : [];
-      reports.push({ subject, findings, inBase, ...(!isHealthy && { isLeading: true }) });
-    }
-    for (const tried of subject.separate ?? []) {
-      const { describeSeparateStart } = await import('./start-findings.ts');
       reports.push({
         subject,
-        findings: await describeSeparateStart(tried, subject.result),
-        inBase: [],
+        findings,
+        inBase,
+        ...(!isHealthy && tried.occasion.kind !== 'unreached' && { isLeading: true }),
       });
     }
   }

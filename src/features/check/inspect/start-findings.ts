@@ -1,6 +1,6 @@
 // Words the judgment of one start as findings.
 
-import { assertNever, findErrorLines } from '../../../base/common/index.ts';
+import { assertNever, findErrorLines, SECOND_MS } from '../../../base/common/index.ts';
 import { type Finding, omitSuffixes } from '../../../base/findings/index.ts';
 import { weakenFinding } from '../../../deploy/pipeline/policy/guesses.ts';
 import {
@@ -16,19 +16,42 @@ import {
   type StackResult,
   toFindingResult,
 } from '../../../output/result/index.ts';
-import { describeUncheckedStart, type TaskStandIn } from '../../../runtime/containers/index.ts';
+import type { TaskStandIn } from '../../../runtime/containers/index.ts';
 import { type LocatedChange, locateChange } from '../explain/locate-change.ts';
-import { hasStarted, isExcused, isProven, type TriedService } from '../simulate/checked-service.ts';
+import {
+  findAwaited,
+  hasStarted,
+  isExcused,
+  isProven,
+  runsStockImage,
+  type TriedService,
+} from '../simulate/checked-service.ts';
 import { findOutageLine } from '../simulate/judge-start.ts';
+import { suggestStartRemedy } from './start-remedy.ts';
 
 type Evidence = FindingResult['evidence'];
 
 const LINES_QUOTED = 10;
-const OUTAGE_HINT =
-  'Make sure that builds have network access, and run the check again. Or build the image in an earlier step, and pass it with --image.';
+
+export async function describeStart(
+  tried: TriedService,
+  { stacks, diagnosis }: ResultDocument,
+): Promise<readonly FindingResult[]> {
+  const findings = findAwaited(tried) ? [] : await locateStart(tried, stacks);
+  if (tried.occasion.kind === 'change') return findings;
+  // The creation can have reported the same, and several services can have the same image.
+  const isRepeat = (one: FindingResult, other: FindingResult): boolean =>
+    other.code.startsWith('IMAGE-BUILD-')
+      ? one.where !== null && one.where.file === other.where?.file && !hasStarted(tried.start)
+      : one.code === other.code &&
+        one.logicalId === other.logicalId &&
+        one.stackName === other.stackName &&
+        one.severity === other.severity;
+  return findings.filter((one) => !diagnosis.some((other) => isRepeat(one, other)));
+}
 
 /** @param stacks - The simulated stacks, whose names the findings take */
-export async function describeStart(
+async function locateStart(
   tried: TriedService,
   stacks: readonly StackResult[],
 ): Promise<readonly FindingResult[]> {
@@ -36,7 +59,7 @@ export async function describeStart(
   const isOld = isExcused(judgment);
   const { failure, service } = start;
   const change: LocatedChange =
-    failure && !isOld && judgment.kind !== 'outage'
+    failure && !isOld && tried.occasion.kind === 'change' && judgment.kind !== 'outage'
       ? await locateChange(affected, { ...failure, container: failure.container ?? undefined })
       : {};
   // Nested stacks have other generated names in each account.
@@ -51,31 +74,11 @@ export async function describeStart(
       stackName: rename(finding.stackName),
       ...(locatedIn !== undefined && !change.where && { locatedIn: rename(locatedIn) }),
       ...(change.where && { ...nameFixedFiles(finding), where: { ...change.where, path: '' } }),
-      ...(change.hint && { hint: [change.hint, finding.hint].filter(Boolean).join(' ') }),
+      ...(change.hint &&
+        judgment.kind !== 'stand-in' && {
+          hint: [change.hint, finding.hint].filter(Boolean).join(' '),
+        }),
     }),
-  );
-}
-
-/** Describes a start that follows the failure of its stack, in a check without a base. */
-export async function describeSeparateStart(
-  tried: TriedService,
-  { stacks, diagnosis }: ResultDocument,
-): Promise<readonly FindingResult[]> {
-  const { obstacle, service } = tried.start;
-  if (obstacle?.kind === 'stack') {
-    const title = `${service.logicalId} was not started: ${obstacle.reason}`;
-    return [
-      maskNoEchoDeep({ ...describeUnchecked(tried.start, title, [], undefined), severity: 'note' }),
-    ];
-  }
-  // Several services can have the same image.
-  const isRepeat = (one: FindingResult, other: FindingResult) =>
-    other.code.startsWith('IMAGE-BUILD-')
-      ? one.where !== null && one.where.file === other.where?.file
-      : one.code === other.code && one.logicalId === other.logicalId;
-  const isUnbuilt = !hasStarted(tried.start);
-  return (await describeStart(tried, stacks)).filter(
-    (one) => !(isUnbuilt && diagnosis.some((other) => isRepeat(one, other))),
   );
 }
 
@@ -94,22 +97,30 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
   const { start, base, judgment } = tried;
   const name = start.service.logicalId;
   const own = quoteFailure(start);
+  const remedy = suggestStartRemedy(tried);
   switch (judgment.kind) {
     case 'healthy':
       // No base ran, so it is not known whether the change causes these.
       return start.findings.map(toFindingResult).map(({ evidence, ...finding }) => ({
         ...finding,
-        severity: 'note',
+        severity: tried.occasion.kind === 'change' ? 'note' : finding.severity,
         evidence: evidence.map((one) => ({ ...one, at: null })),
       }));
     case 'new': {
       const { restsOn, ...error } = describeError(tried);
       const started = base?.outcome === 'healthy' ? 'starts' : 'gets further';
       const control = start.failure?.kind === 'build' ? 'builds' : started;
-      return [{ ...error, title: `${error.title}; the base ${control}`, evidence: own }];
+      return [
+        {
+          ...error,
+          title: `${error.title}; the base ${control}`,
+          evidence: [...own, ...describeSkippedWait(start)],
+        },
+      ];
     }
     case 'no-control': {
-      if (isProven(tried)) return [{ ...describeError(tried), evidence: own }];
+      if (isProven(tried) || runsStockImage(tried))
+        return [{ ...describeLoneFailure(tried), evidence: own }];
       const [doubt = weakenFinding(findError(start))] = start.doubts;
       const title = `${name} fails here, and no base ran for comparison`;
       return [describeUnchecked(start, title, [infer(doubt.title), ...own], doubt.hint)];
@@ -117,11 +128,11 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
     case 'stand-in': {
       const names = [...new Set(judgment.standIns.map(describeStandIn))].join(', ');
       const title = `${name} fails here, and only the change needs ${names}`;
-      return [describeUnchecked(start, title, own, suggestValues(start, judgment.standIns))];
+      return [describeUnchecked(start, title, own, remedy)];
     }
     case 'old': {
       const title = `The start of ${name} was not checked, because the base fails here too: ${findErrorText(start)}`;
-      return [describeUnchecked(start, title, own, suggestValues(start, start.standIns))];
+      return [describeUnchecked(start, title, own, remedy)];
     }
     case 'different': {
       const title = `${name} fails here with "${findErrorText(start)}", and the base with "${base && findErrorText(base)}"`;
@@ -129,18 +140,17 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
         ...one,
         text: `In the base: ${one.text}`,
       }));
-      const hint = `Check whether the change causes its error. ${suggestValues(start, start.standIns)}`;
+      const hint = `Check whether the change causes its error. ${remedy}`;
       return [describeUnchecked(start, title, [...own, ...old], hint)];
     }
     case 'further': {
       const title = `The start of ${name} was not checked. It gets further than the base, and then fails: ${findErrorText(start)}`;
-      const hint = start.obstacle ? findError(start).hint : suggestValues(start, start.standIns);
-      return [describeUnchecked(start, title, own, hint)];
+      return [describeUnchecked(start, title, own, remedy)];
     }
     case 'outage': {
       const failure = getStartFailure(start);
       const title = `The start of ${name} was not checked, because its build cannot download from a registry: ${failure && findOutageLine(failure)?.trim()}`;
-      return [describeUnchecked(start, title, own, OUTAGE_HINT)];
+      return [describeUnchecked(start, title, own, remedy)];
     }
     case 'not-started':
       return describeObstacle(tried);
@@ -150,8 +160,13 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
 }
 
 /** The simulation reports what keeps a stack from being updated, and a creation is not the change. */
-function describeObstacle({ start, judgment }: TriedService): readonly FindingResult[] {
+function describeObstacle(tried: TriedService): readonly FindingResult[] {
+  const { start, judgment, occasion } = tried;
   const { obstacle, findings, service } = start;
+  if (obstacle?.kind === 'stack' && occasion.kind === 'unreached') {
+    const title = `${service.logicalId} was not started: ${obstacle.reason}`;
+    return [{ ...describeUnchecked(start, title, [], undefined), severity: 'note' }];
+  }
   if (obstacle === undefined || obstacle.kind === 'stack' || obstacle.kind === 'absent') return [];
   const [cause] = findings.filter(({ severity }) => severity !== 'note').map(toFindingResult);
   if (cause?.code === 'IMAGE-PLACEHOLDER') return [cause];
@@ -160,8 +175,8 @@ function describeObstacle({ start, judgment }: TriedService): readonly FindingRe
   const title = hasStarted(start)
     ? `${subject} fails here with "${findErrorText(start)}": ${obstacle.reason}`
     : `${subject} was not started: ${obstacle.reason}`;
-  const { where = null, evidence = [], hint } = cause ?? {};
-  return [{ ...describeUnchecked(start, title, evidence, hint), where }];
+  const { where = null, evidence = [] } = cause ?? {};
+  return [{ ...describeUnchecked(start, title, evidence, suggestStartRemedy(tried)), where }];
 }
 
 function findError({ findings, service, failure }: ServiceStart): Finding {
@@ -188,6 +203,31 @@ function describeError({ start, replayed = [] }: TriedService): FindingResult {
     ...(suggestedFix && { suggestedFix }),
     ...(cdkFix && { cdkFix }),
   };
+}
+
+/** Describes a failure that no base is compared with. */
+function describeLoneFailure(tried: TriedService): FindingResult {
+  const { occasion, start } = tried;
+  const error = describeError(tried);
+  if (occasion.kind !== 'idle' && occasion.kind !== 'pipeline') return error;
+  const step = occasion.kind === 'pipeline' ? `deploy ${occasion.file}` : 'scale up from 0';
+  const lowered = start.failure?.exitCode === 0 ? 'note' : 'warning';
+  return {
+    ...error,
+    severity: runsStockImage(tried) ? lowered : error.severity,
+    title: `${start.service.logicalId} fails to ${step}: ${error.title}`,
+  };
+}
+
+function describeSkippedWait({ failure }: ServiceStart): Evidence {
+  const { observedMs = 0, allowedMs = 0 } = failure?.skippedWait ?? {};
+  if (observedMs >= allowedMs) return [];
+  const [observed, allowed] = [observedMs, allowedMs].map((ms) => Math.round(ms / SECOND_MS));
+  return [
+    infer(
+      `The task was idle and still gave this answer after ${observed} s. The rest of the ${allowed} s that AWS allows was simulated. To wait for all of it, add --timing aws`,
+    ),
+  ];
 }
 
 function describeUnchecked(
@@ -232,7 +272,8 @@ function quoteOutput({ kind, reason, output }: StartFailure, others: Evidence): 
 /** An old finding is shown only by its title. */
 function findErrorText(start: ServiceStart): string {
   const { output = [], reason = '', kind } = getStartFailure(start) ?? {};
-  const [index = kind === 'exit' ? output.length - 1 : -1] = findErrorLines(output);
+  const [index = kind === 'exit' || kind === 'retry' ? output.length - 1 : -1] =
+    findErrorLines(output);
   return (output[index] ?? reason).trim();
 }
 
@@ -247,16 +288,6 @@ function describeStandIn({ kind, name, variable }: TaskStandIn): string {
     database: 'the database',
     service: 'the host',
   };
-  return `${noun[kind]} ${name}${variable === undefined ? '' : ` (${variable})`}`;
-}
-
-function suggestValues(
-  { failure, doubts }: ServiceStart,
-  standIns: readonly TaskStandIn[],
-): string {
-  return (
-    (failure && failure.kind !== 'build' ? describeUncheckedStart(failure, standIns) : undefined) ??
-    doubts[0]?.hint ??
-    'If the container needs test values or a first command here, set them under containers in overcast-cfn.yml.'
-  );
+  // A name with a space is a noun phrase already.
+  return `${name.includes(' ') ? name : `${noun[kind]} ${name}`}${variable === undefined ? '' : ` (${variable})`}`;
 }

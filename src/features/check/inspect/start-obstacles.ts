@@ -2,7 +2,12 @@
 
 import { isDeployed } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { createFaultLookup, listLinkedServices, simulateContinued } from '../../stacks/index.ts';
+import {
+  createFaultLookup,
+  listLinkedServices,
+  replaceRejectedServices,
+  simulateContinued,
+} from '../../stacks/index.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import type { CheckedDeployment } from '../simulate/check-deployment.ts';
@@ -26,6 +31,7 @@ export async function findStartObstacle(
     (world, { done }) => {
       const own = done.find(({ result }) => result.stackName === stackName);
       if (!own || !isDeployed(own.result)) return `correct the errors of stack ${stackName} first`;
+      replaceRejectedServices(world);
       const all = listLinkedServices(world)
         .filter(({ id }) => id.stackName === stackName)
         .map(createFaultLookup(world))

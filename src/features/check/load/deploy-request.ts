@@ -3,6 +3,7 @@ import {
   type CheckRequest,
   DEFAULTS,
   type ResolvedDeploy,
+  START_WATCH_MS,
 } from '../../../deploy/requests/index.ts';
 import type { Project } from '../../../input/discovery/index.ts';
 import { resolveProjectPath } from '../open/open-project.ts';
@@ -46,7 +47,10 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     ...(runtime === 'docker' && { localContainers: project.containers ?? {} }),
     retriesSkipped: true,
     sharesScenario: true,
-    ...(runtime === 'docker' && { startsIdleServices: true }),
+    ...(runtime === 'docker' && {
+      startWatchMs: request.startWatchMs ?? START_WATCH_MS,
+      watchMs: request.startWatchMs ?? DEFAULTS.deploy.watchMs,
+    }),
     notesLaterOperations: true,
   };
 }

@@ -34,11 +34,11 @@ export async function applyImages(
         : await readProfile(image, directory, listStartScripts(target.template.body));
       if (profile === undefined) continue;
       profiles.set(image.image, profile);
-      builds.set(image.image, toBuild(image, directory));
+      builds.set(image.image, toProjectBuild(image, directory));
     }
     if (profiles.size + given.length === 0) return target;
     for (const key of Object.keys(target.profiles ?? {})) builds.delete(key);
-    for (const image of given) builds.set(image.image, toBuild(image, directory));
+    for (const image of given) builds.set(image.image, toProjectBuild(image, directory));
     return {
       ...target,
       profiles: { ...Object.fromEntries(profiles), ...target.profiles },
@@ -53,11 +53,18 @@ const listStartScripts = memoizeWeakly(
     JSON.stringify(body).match(/(?<![\w./-])[\w./-]+\.(sh|[cm]?js|py|rb)\b/g) ?? [],
 );
 
-function toBuild(image: ProjectImage, root: string): ProjectBuild {
-  const { dockerfile, context = dirname(dockerfile), target, buildArgs = {} } = image;
+export function toProjectBuild(image: Omit<ProjectImage, 'image'>, root: string): ProjectBuild {
+  const { dockerfile, context = dirname(dockerfile), target, buildArgs = {}, unknownArgs } = image;
   const directory = join(root, context);
   const dockerFile = relative(directory, join(root, dockerfile));
-  return { name: dockerfile, directory, dockerFile, buildArgs, ...(target && { target }) };
+  return {
+    name: dockerfile,
+    directory,
+    dockerFile,
+    buildArgs,
+    ...(target && { target }),
+    ...(unknownArgs && { unknownArgs }),
+  };
 }
 
 /** Returns undefined for a discovered build whose stage does not exist. */
@@ -67,7 +74,7 @@ async function readProfile(
   startScripts: readonly string[],
 ): Promise<ImageProfile | undefined> {
   const { dockerfile, target, unknownArgs = [], match } = image;
-  const { directory, buildArgs } = toBuild(image, root);
+  const { directory, buildArgs } = toProjectBuild(image, root);
   const file = join(root, dockerfile);
   const profile = (await loadDockerfileParser())({
     text: readText(file, HINT),

@@ -18,6 +18,7 @@ import {
 } from '../../../input/discovery/index.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import { applyImages } from './apply-images.ts';
+import { addBuildPrerequisites } from './build-prerequisites.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 /** Returns the configured images, or else searches for the Dockerfiles of the stacks' images. */
@@ -107,7 +108,12 @@ export async function addProjectImages(
   const profiled = groups.map(async (group) => {
     const own = group.stacks.map((stack) => named[all.indexOf(stack)] ?? stack);
     const stacks = await addImageProfiles(own, request);
-    const applied = await applyImages(stacks, images, loaded.project.directory, given);
+    const matched = await applyImages(stacks, images, loaded.project.directory, given);
+    // Only a build or a comparison needs them.
+    const applied =
+      isBuilt || request.base !== undefined
+        ? await Promise.all(matched.map((stack) => addBuildPrerequisites(stack, loaded)))
+        : matched;
     const offer = (stack: StackTarget) => ({
       ...stack,
       dockerfileChoices: listDockerfileChoices(stack, loaded, choices),

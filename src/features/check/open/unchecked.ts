@@ -4,7 +4,7 @@ import { buildRejectedOutcome } from '../../../deploy/documents/rejection.ts';
 import { buildResultDocument, summarizeRuns } from '../../../deploy/documents/result-document.ts';
 import type { Project } from '../../../input/discovery/index.ts';
 import { buildUndeployedResult, type ResultDocument } from '../../../output/result/index.ts';
-import type { CheckedService, TriedService } from '../simulate/checked-service.ts';
+import type { CheckedService } from '../simulate/checked-service.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 const ASSEMBLY_ROUTE =
@@ -22,10 +22,8 @@ export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly result: ResultDocument;
   /** The group that was simulated. Absent if its stacks could not be opened. */
   readonly group?: StackGroup;
-  /** With a base and Docker: the services of its stacks. */
+  /** With Docker: all services of an update, or those that started apart from a creation. */
   readonly services?: readonly CheckedService[];
-  /** Without a base: the services that Docker tried apart from their failed stacks. */
-  readonly separate?: readonly TriedService[];
   /** Set if an app that calls AWS failed in a run without credentials. */
   readonly access?: MissingAccess;
 }

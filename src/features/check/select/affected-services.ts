@@ -10,7 +10,11 @@ import {
   type SourceSpan,
 } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
-import { formatServiceId, type ServiceId } from '../../../deploy/requests/index.ts';
+import {
+  formatServiceId,
+  type ResolvedDeploy,
+  type ServiceId,
+} from '../../../deploy/requests/index.ts';
 import { locateInDefinition } from '../../../deploy/targets/pipeline-definition.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
@@ -24,9 +28,9 @@ import { findImageBuild, mayBeApplication } from './changed-builds.ts';
 import {
   applyDefinitionFile,
   type ContainerVersion,
-  type RecordedUpdate,
   type ServiceVersion,
-} from './watch-update.ts';
+  type ServiceVersions,
+} from './service-versions.ts';
 
 export interface ChangedContainer extends ContainerVersion {
   readonly old: ContainerVersion | undefined;
@@ -35,6 +39,8 @@ export interface ChangedContainer extends ContainerVersion {
   readonly change: BuildChange | undefined;
   /** Whether only one version has a build. */
   readonly switchesBuild: boolean;
+  /** Whether the user has named its image. */
+  readonly isGiven: boolean;
   /** Where the task definition has its variables. */
   readonly where: SourceSpan | undefined;
 }
@@ -60,6 +66,9 @@ export interface AffectedServices {
 interface StackVersions {
   readonly base: readonly StackTarget[];
   readonly head: readonly StackTarget[];
+  readonly sources?: SourceVersions | undefined;
+  /** The values of `--image`. */
+  readonly images?: ResolvedDeploy['images'];
   /** Whether no revision shows what the images of the base were built from. */
   readonly isSourceUnknown?: boolean | undefined;
   /** The `containers` of each version's configuration. */
@@ -68,17 +77,18 @@ interface StackVersions {
 
 const PRIVATE_REGISTRY = /\.dkr[.-]ecr[.-]/;
 
-/** Compares the services of an update that `watchUpdate` recorded. */
 export async function listAffectedServices(
-  update: RecordedUpdate | undefined,
+  { before, after, isComplete }: ServiceVersions,
   stacks: StackVersions,
 ): Promise<AffectedServices> {
-  const { before = [], after = [], request, isComplete } = update ?? {};
-  const project = request?.agreements?.versions;
+  const { sources: project, images = {} } = stacks;
   const { compareBuilds, listChangedSources } = await loadBuildComparison();
   const earlier = new Map(
     before.map((one) => [formatServiceId(one.id), applyDefinitionFile(one, stacks.base)]),
   );
+  const givenImages = stacks.head.flatMap((stack) => stack.givenImages ?? []);
+  const isGiven = (one: ContainerVersion) =>
+    Object.hasOwn(images, one.image) || givenImages.some((given) => selectsContainer(given, one));
   const compared = after
     .map((one) => applyDefinitionFile(one, stacks.head))
     .filter(({ id }) => stacks.head.some(({ stackName }) => stackName === id.stackName))
@@ -91,6 +101,7 @@ export async function listAffectedServices(
         return {
           ...container,
           old: previous,
+          isGiven: isGiven(container),
           build,
           change: build && oldBuild && compareBuilds(oldBuild, build, project),
           switchesBuild: !build !== !oldBuild,
@@ -117,10 +128,6 @@ export async function listAffectedServices(
     );
     return path && `${path} changed, and may be a source of the image of ${name}`;
   };
-  const givenImages = stacks.head.flatMap((stack) => stack.givenImages ?? []);
-  const isGiven = (one: ContainerVersion) =>
-    Object.hasOwn(request?.images ?? {}, one.image) ||
-    givenImages.some((given) => selectsContainer(given, one));
   const reasons = new Map<string, string>();
   const services = compared.map(({ old, next, containers }) => {
     const given = containers.find(isGiven);
@@ -246,7 +253,7 @@ function selectPossibleSources(
   );
 }
 
-function findContainerBuild(
+export function findContainerBuild(
   stacks: readonly StackTarget[],
   { id, definedIn }: ServiceVersion,
   { name, image }: ContainerVersion,

@@ -10,8 +10,8 @@ const TOOL_SETTINGS = /(^|\/)(\.(git\w*|circleci|buildkite|vscode|idea)(\/|$)|\.
 export function findImageBuild(stack: StackTarget, key: string): ImageBuild | undefined {
   const files = findBuildByKey(stack, key);
   const asset = stack.imageAssets?.[key.replace('*:', '')];
-  const { target, buildArgs = {} } = stack.projectBuilds?.[key] ?? asset ?? {};
-  return files && { ...files, target, buildArgs, hash: asset?.hash };
+  const { target, buildArgs = {}, bases } = stack.projectBuilds?.[key] ?? asset ?? {};
+  return files && { ...files, target, buildArgs, hash: asset?.hash, ...(bases && { bases }) };
 }
 
 /** Pairs the builds of a stack with those of its base, also if the name of an image changed. */

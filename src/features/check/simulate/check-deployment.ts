@@ -184,13 +184,12 @@ async function runGroups(selection: Selection, { deploy, start }: Route, project
     const run = await runWithGuesses({ ...whole, stacks }, deploy, project);
     declined.push(...run.choices);
     const outcomes: readonly StartedOutcome[] = (await start?.(whole, run)) ?? run.outcomes;
-    for (const { result, interrupted, services, separate } of outcomes) {
+    for (const { result, interrupted, services } of outcomes) {
       parts.push({
         ...group,
         group: whole,
         result,
         ...(services && { services }),
-        ...(separate && { separate }),
       });
       absent.push(...listAbsentServices(stacks, result));
       if (!interrupted && !lacksRuntime(result)) continue;

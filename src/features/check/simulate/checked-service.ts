@@ -13,7 +13,23 @@ export interface CheckedService {
   readonly needed?: ServiceStart;
 }
 
+/**
+ * Why a service starts apart from its deployment.
+ *
+ * - `change`: a change affects it.
+ * - `unreached`: the creation did not see it through its start.
+ * - `idle`: the creation does not wait for a task of it.
+ * - `pipeline`: a pipeline deploys this file to it.
+ */
+export type StartOccasion =
+  | { readonly kind: 'change' | 'unreached' | 'idle' }
+  | { readonly kind: 'pipeline'; readonly file: string };
+
+/** The image or the secret that a service waits for is the usual reason for a count of 0. */
+const AWAITED = /^(CannotPullContainerError|ResourceInitializationError)/;
+
 export interface TriedService {
+  readonly occasion: StartOccasion;
   readonly affected: AffectedService;
   readonly start: ServiceStart;
   readonly base: ServiceStart | undefined;
@@ -29,7 +45,12 @@ export function hasStarted({ outcome, failure, obstacle }: ServiceStart): boolea
 }
 
 /** Whether a failure is an error. Without a control, nothing here may be able to explain it. */
-export function isProven({ start: { findings, doubts }, judgment }: TriedService): boolean {
+export function isProven(tried: TriedService): boolean {
+  const {
+    start: { findings, doubts },
+    judgment,
+  } = tried;
+  if (findAwaited(tried) || runsStockImage(tried)) return false;
   if (judgment.kind !== 'no-control') return judgment.kind === 'new';
   return (
     doubts.length === 0 &&
@@ -41,4 +62,20 @@ export function isProven({ start: { findings, doubts }, judgment }: TriedService
 export function isExcused(judgment: StartJudgment): boolean {
   const { kind } = judgment;
   return kind === 'not-started' ? judgment.isOld : kind === 'old' || kind === 'further';
+}
+
+/** Says what keeps a service that its stack does not need from having a task yet. */
+export function findAwaited({ occasion, start }: TriedService): string | undefined {
+  const { obstacle, failure } = start;
+  if (occasion.kind !== 'idle' && occasion.kind !== 'pipeline') return undefined;
+  if (obstacle) return hasStarted(start) ? undefined : obstacle.reason;
+  return failure && AWAITED.test(failure.reason) ? failure.reason : undefined;
+}
+
+/** In a service without tasks, a stock image often holds the place of the real one. */
+export function runsStockImage({ occasion, affected, start: { failure } }: TriedService): boolean {
+  if (occasion.kind !== 'idle' || failure === undefined) return false;
+  return !affected.containers.some(
+    ({ name, build, isGiven }) => name === failure.container && (build || isGiven),
+  );
 }

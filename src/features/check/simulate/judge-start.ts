@@ -1,12 +1,14 @@
 // The base is the control: it starts under the same conditions, and is known to work on AWS.
 
-import { REGISTRY_OUTAGE } from '../../../base/messages/index.ts';
+import { quoteError } from '../../../base/common/index.ts';
+import { listUnsetVariables, REGISTRY_OUTAGE } from '../../../base/messages/index.ts';
 import {
   getStartFailure,
   type ServiceStart,
   type StartFailure,
 } from '../../../deploy/requests/index.ts';
 import {
+  listNamedStandIns,
   selectBlamedStandIns,
   showsProgramFault,
   showsUnreachableHost,
@@ -35,9 +37,16 @@ type Start = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure' | 'standIns' 
 const PROGRAM_EXIT_CODES = [126, 127];
 const DATABASE_WORD = /sql|database|postgres|psycopg|\b(?:db|pg|pq|redis|valkey)\b/i;
 /** How far a container got. */
-const STAGES = { build: 0, start: 1, exit: 2, 'health-check': 3, 'target-health': 3 } as const;
+const STAGES = {
+  build: 0,
+  start: 1,
+  exit: 2,
+  retry: 3,
+  'health-check': 3,
+  'target-health': 3,
+} as const;
 
-/** Decides what the start of a changed service shows (`docs/guides/check.md`). */
+/** Decides what the start of a changed service shows (`docs/reference/starts.md`). */
 export function judgeStart(change: Start, base: Start | undefined): StartJudgment {
   const { failure } = change;
   if (change.outcome === 'healthy') return { kind: 'healthy' };
@@ -51,8 +60,7 @@ export function judgeStart(change: Start, base: Start | undefined): StartJudgmen
   const lacksInputs = change.faultyInputs?.some((id) => !base.faultyInputs?.includes(id));
   if (base.outcome === 'healthy') {
     if (lacksInputs && failure.kind !== 'build') return { kind: 'no-control' };
-    const isOwn = (one: TaskStandIn) => !base.standIns.some(isLike(one));
-    const standIns = listSuspects(failure, change).filter(isOwn);
+    const standIns = listNewNeeds(failure, change, base);
     return standIns.length > 0 ? { kind: 'stand-in', standIns } : { kind: 'new' };
   }
   const old = base.obstacle?.kind === 'machine' ? base.obstacle.failure : base.failure;
@@ -116,6 +124,21 @@ function isCertain(start: Start): boolean {
   // The output of a task that did not start is that of a container that it waited for.
   const judged = failure.output.length > 0 ? ({ ...failure, kind: 'exit' } as const) : failure;
   return listSuspects(judged, start).length === 0 && !showsUnreachableHost(failure.output);
+}
+
+/** Lists the stand-ins that can explain a failure although the base is healthy. */
+function listNewNeeds(failure: StartFailure, change: Start, base: Start): readonly TaskStandIn[] {
+  const isOwn = (one: TaskStandIn): boolean => !base.standIns.some(isLike(one));
+  // The base can have had the same made-up value without reading it.
+  const named = failure.kind === 'exit' ? listNamedStandIns(change.standIns, failure.output) : [];
+  const lacksVariable = listUnsetVariables(quoteError(failure.output)).length > 0;
+  const isRead = (one: TaskStandIn): boolean =>
+    (named.includes(one) && (one.kind === 'secret' || one.kind === 'value')) ||
+    (lacksVariable && one.dependency?.setsVariables === true);
+  const suspects = listSuspects(failure, change).filter((one) => isOwn(one) || isRead(one));
+  if (suspects.length > 0 || STAGES[failure.kind] <= STAGES.start || isProgramFault(failure))
+    return suspects;
+  return change.standIns.filter((one) => one.dependency?.emptyVariables && isOwn(one));
 }
 
 /** A variable that had a stand-in in the healthy base can have one under another name too. */

@@ -31,7 +31,7 @@ export async function selectRoute(opened: OpenedDeployment, inputs: LocalInputs)
   if (mode.kind === 'creation' || (mode.base === undefined && !isDocker)) {
     const deploy = createGroupDeployer(workspace, shared, { ...inputs, scenario });
     if (!isDocker) return { deploy };
-    return { deploy, start: (await import('./continue-failures.ts')).createFailureStarter(opened) };
+    return { deploy, start: (await import('./start-services.ts')).createGroupStarter(opened) };
   }
   if (!isDocker) return routeUpdate(opened, mode, shared, inputs);
   const { prepareSimulation, createGroupStarter } = await import('./start-services.ts');
@@ -39,7 +39,7 @@ export async function selectRoute(opened: OpenedDeployment, inputs: LocalInputs)
   const route = await routeUpdate(opened, mode, simulated ?? shared, inputs);
   // Without a daemon, the change is rejected as it is without a base, which is not at fault.
   return simulated
-    ? { ...route, start: createGroupStarter({ ...opened, updater: route.updater }) }
+    ? { ...route, start: createGroupStarter(opened, route.updater) }
     : { ...route, deploy: createGroupDeployer(workspace, shared, inputs) };
 }
 

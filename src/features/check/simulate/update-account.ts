@@ -13,7 +13,6 @@ import { openAccountBase, preferDeployedImages } from '../open/account-base.ts';
 import { addHarmlessValues, openDeployedControl, toLocalScenario } from '../open/local-inputs.ts';
 import type { GroupBase } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
-import { watchUpdate } from '../select/watch-update.ts';
 import { isOldWarning, markAccountUpdate, markSourceWarnings } from './results/mark-run.ts';
 import { runGroup } from './run-group.ts';
 import {
@@ -22,7 +21,7 @@ import {
   findGroup,
   type GroupUpdater,
   narrowBase,
-  type WatchedUpdate,
+  type UpdatedStacks,
 } from './update-group.ts';
 
 /** For the starts of a check without a base. The deployed stacks are their control. */
@@ -31,19 +30,18 @@ export function createDeployedUpdater(
   shared: ResolvedDeploy,
   facts: Scenario,
 ): GroupUpdater {
-  const updates = new Map<StackTarget, WatchedUpdate>();
+  const updates = new Map<StackTarget, UpdatedStacks>();
   return {
     getBaseStacks: () => [],
     compareUnchecked: (part) => part,
     findUpdate: (stack) => updates.get(stack),
     update: (_group, stacks, options) => updateStacks(workspace, stacks, options, facts),
     deploy(stacks) {
-      const watch = watchUpdate(deployOnce);
       const head = stacks.map((stack) => addHarmlessValues(stack, facts));
       const base = stacks.flatMap((stack) => openDeployedControl(stack, facts) ?? []);
-      const watched = { watch, base, head, isSourceUnknown: true };
-      for (const stack of stacks) updates.set(stack, watched);
-      return updateStacks(workspace, stacks, shared, facts, watch.deploy);
+      const updated = { base, head, isSourceUnknown: true };
+      for (const stack of stacks) updates.set(stack, updated);
+      return updateStacks(workspace, stacks, shared, facts);
     },
   };
 }
@@ -88,6 +86,9 @@ export async function createAccountUpdater(
     const { startedImages, precedesStarts, ...quiet } = omitProgress(options, 'interruptible');
     const baseOptions = {
       ...omitGivenImages(quiet, stacks),
+      ...(quiet.observedCalls && {
+        observedCalls: { ...quiet.observedCalls, head: quiet.observedCalls.base },
+      }),
       checkImages: false,
       skipsFixes: true,
     } as const;
@@ -112,7 +113,7 @@ export async function createAccountUpdater(
       interrupted: files.interrupted,
     };
   };
-  const updates = new Map<StackTarget, WatchedUpdate | undefined>();
+  const updates = new Map<StackTarget, UpdatedStacks | undefined>();
   return {
     ...local,
     update,

@@ -10,6 +10,7 @@ import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import {
+  type Deploy,
   deployEphemeral,
   deployOnce,
   describeRemovedStack,
@@ -20,7 +21,6 @@ import { type BaseRevision, listVersionDirectories } from '../load/base-revision
 import { type GroupBase, type OpenedBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
-import { type UpdateWatch, watchUpdate } from '../select/watch-update.ts';
 import type { Ancestors } from './ancestors.ts';
 import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
@@ -36,9 +36,8 @@ export interface Change {
   readonly bases?: OpenedBase;
 }
 
-/** One simulated update. */
-export interface WatchedUpdate {
-  readonly watch: UpdateWatch;
+/** The two versions of a simulated update. */
+export interface UpdatedStacks {
   readonly base: readonly StackTarget[];
   readonly head: readonly StackTarget[];
   /** Set if `base` is the deployed version, whose images cannot be compared with the sources. */
@@ -48,7 +47,7 @@ export interface WatchedUpdate {
 export interface GroupUpdater {
   readonly deploy: GroupDeployer;
   /** Returns the latest update of a stack that has the most other stacks. Only set with `precedesStarts`. */
-  findUpdate(stack: StackTarget): WatchedUpdate | undefined;
+  findUpdate(stack: StackTarget): UpdatedStacks | undefined;
   /** Like `deploy`, for other versions of a group's stacks and with other options. */
   update(
     group: StackGroup,
@@ -76,7 +75,7 @@ export async function createGroupUpdater(
   const { name: target } = base.revision;
   const listDirectories = () => [base, ...earlier.opened].flatMap(listVersionDirectories);
   const getBase = (group: StackGroup | undefined) => (group && bases.groups.get(group)) ?? NO_BASE;
-  const updates = new Map<StackTarget, WatchedUpdate>();
+  const updates = new Map<StackTarget, UpdatedStacks>();
   const updateOnce = async (
     stacks: readonly StackTarget[],
     group: StackGroup | undefined,
@@ -109,16 +108,14 @@ export async function createGroupUpdater(
         return !needsValid;
       },
     };
-    const watch =
-      options.precedesStarts && !options.startedImages ? watchUpdate(deployOnce) : undefined;
-    if (watch) {
-      const watched = { watch, base: old, head: stacks };
-      for (const stack of stacks) {
-        // A service starts with the values of a failed stack, and not with placeholders for them.
-        const known = updates.get(stack);
-        if (!known?.watch.update || known.head.length <= stacks.length) updates.set(stack, watched);
-      }
-    }
+    const updated = { base: old, head: stacks };
+    const deploy: Deploy = (account, resolved, inputs) => {
+      // A service starts with the values of a failed stack, and not with placeholders for them.
+      if (options.precedesStarts && !options.startedImages && !resolved.baseRole)
+        for (const stack of stacks)
+          if ((updates.get(stack)?.head.length ?? 0) <= stacks.length) updates.set(stack, updated);
+      return deployOnce(account, resolved, inputs);
+    };
     const outcome = await deployEphemeral(
       workspace,
       {
@@ -127,7 +124,7 @@ export async function createGroupUpdater(
         stackName: names[0] ?? '',
         agreements: { versions: base.sources, deployed: new Map() },
       },
-      (account, resolved) => updateBase(account, resolved, versions, watch?.deploy ?? deployOnce),
+      (account, resolved) => updateBase(account, resolved, versions, deploy),
     );
     return { ...deployed, invalid, outcome: locateRemovedResources(outcome, stacks) };
   };
@@ -143,7 +140,7 @@ export async function createGroupUpdater(
       return explainAccess(outcome, target, own.access);
     }
     const quiet = { ...omitProgress(options, 'interruptible'), skipsFixes: true } as const;
-    const { startedImages, precedesStarts, ...unobserved } = quiet;
+    const { startedImages, observedCalls, precedesStarts, ...unobserved } = quiet;
     const simulated = { ...unobserved, checkImages: false };
     const outcome = await updateDeployed({
       target,

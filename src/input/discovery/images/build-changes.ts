@@ -11,7 +11,12 @@ import {
   statSync,
 } from '../../../base/host/index.ts';
 import { isAssetCopy } from '../../assembly/index.ts';
-import { type DockerfileInstruction, parseDockerignore } from '../../images/index.ts';
+import {
+  type BaseImage,
+  type BuildPrerequisites,
+  type DockerfileInstruction,
+  parseDockerignore,
+} from '../../images/index.ts';
 import type { SourceVersions } from '../agreements/model.ts';
 import { listUntouched } from '../agreements/source-lines.ts';
 import { listChangedFiles } from '../changed-files.ts';
@@ -21,7 +26,7 @@ import { ignoreUnreadable, readSmallFile } from '../read-file.ts';
 import { findAssetSource } from './asset-source.ts';
 import { findImagePath, isCopied, listCopies } from './context-sources.ts';
 
-export interface ImageBuild {
+export interface ImageBuild extends Pick<BuildPrerequisites, 'bases'> {
   readonly context: string;
   readonly dockerfile: string;
   readonly target?: string | undefined;
@@ -76,8 +81,27 @@ export function compareBuilds(
   next: ImageBuild,
   project?: SourceVersions,
 ): BuildChange {
-  const compare = () => compareContexts(parse, old, next, project);
+  const compare = (): BuildChange => {
+    const own = compareContexts(parse, old, next, project);
+    const bases = (next.bases ?? []).map((base): BuildChange => {
+      const earlier = old.bases?.find(({ written }) => written === base.written);
+      if (earlier === undefined) return { files: [], sources: [], changesOptions: true };
+      return compareBuilds(parse, toImageBuild(earlier), toImageBuild(base), project);
+    });
+    const all = [own, ...bases];
+    return {
+      files: [...new Map(all.flatMap(({ files }) => files).map((one) => [one.file, one])).values()],
+      sources: own.sources,
+      changesOptions: all.some(({ changesOptions }) => changesOptions),
+      generated: all.find(({ generated }) => generated !== undefined)?.generated,
+      unread: all.find(({ unread }) => unread)?.unread,
+    };
+  };
   return memoize(compare, project && getCache(project))(JSON.stringify([old, next]));
+}
+
+function toImageBuild({ directory, dockerFile, ...base }: BaseImage): ImageBuild {
+  return { ...base, context: directory, dockerfile: resolve(directory, dockerFile) };
 }
 
 function compareContexts(

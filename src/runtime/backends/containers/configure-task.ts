@@ -18,6 +18,7 @@ import type {
   SecretResolver,
 } from '../../containers/index.ts';
 import { findServiceStack, type World } from '../../world/index.ts';
+import { listSidecars } from './sidecars.ts';
 
 export interface TaskConfiguration {
   readonly world: World;
@@ -40,16 +41,19 @@ export function configureTask(
     const value = values.secret(holder, valueFrom);
     return typeof value !== 'string' && value.isMade === true;
   };
+  const findOwnImage = (definition: ContainerDefinition) =>
+    findBuiltImage(owner.images, definition) ??
+    findBuiltImage(owner.built, definition) ??
+    owner.built?.[definition.image];
+  const sidecars = listSidecars(world, spec, (one) => findOwnImage(one) !== undefined);
   const all = spec.containers.map((definition) => {
-    const { name, image } = definition;
+    const { name } = definition;
     const keys = listContainerKeys({ ...place, container: name });
     const found = keys.filter((key) => Object.hasOwn(entries, key));
     const entry = found
       .map((key) => entries[key])
       .reduce<ContainerEntry>(mergeContainerEntries, {});
-    const isOwn =
-      owner.images[image] ?? findBuiltImage(owner.built, definition) ?? owner.built?.[image];
-    const standIn = isOwn === undefined ? entry.image : undefined;
+    const standIn = findOwnImage(definition) === undefined ? entry.image : undefined;
     const { used, ...variables } = setTestValues(definition, entry, failsOnAws);
     const sentences = describeValues(name, entry, used);
     for (const text of sentences) note?.(text);
@@ -61,6 +65,8 @@ export function configureTask(
         testVariables: used,
         ...(entry.preStart && { preStart: entry.preStart }),
         ...(standIn && { image: standIn }),
+        ...(entry.servers && { servers: entry.servers }),
+        ...(!standIn && sidecars.includes(name) && { isSidecar: true as const }),
       },
       assumed: [...sentences, ...describeEntry(definition, entry, standIn)],
     };
@@ -68,6 +74,7 @@ export function configureTask(
   return {
     spec: { ...spec, containers: all.map(({ definition }) => definition) },
     local: Object.fromEntries(all.map(({ definition, local }) => [definition.name, local])),
+    ...(world.holdsServices && { isProbed: true }),
     assumed: all.flatMap(({ assumed }) => assumed),
   };
 }

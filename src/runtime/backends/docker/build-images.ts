@@ -1,4 +1,7 @@
+import { normalizePlatform, omitUndefined } from '../../../base/common/index.ts';
+import { EXEC_FORMAT } from '../../containers/index.ts';
 import {
+  BUILD_REPOSITORY,
   type BuildResult,
   type BuildTag,
   buildImage,
@@ -6,9 +9,12 @@ import {
   createDaemonUnavailableError,
   type DockerDaemon,
   digestBuildInputs,
+  formatBuildTag,
   isDaemonUnusable,
+  mayEmulate,
   parseDaemonError,
   removeOldBuilds,
+  toLabelOptions,
   toSeries,
 } from '../../docker/index.ts';
 import type { BuildOptions, NamedBuild } from '../backend.ts';
@@ -16,6 +22,8 @@ import type { BuildOptions, NamedBuild } from '../backend.ts';
 const CONCURRENT_BUILDS = 4;
 const NOTE_EVERY_MS = 5_000;
 const STEP_LENGTH_MAX = 60;
+const PLATFORM_ERROR =
+  /exec format error|no match for platform|EBADPLATFORM|not a supported wheel|architecture/i;
 
 /** Returns the results by image reference. Builds that had not started when canceled have none. */
 export async function buildImages(
@@ -24,18 +32,14 @@ export async function buildImages(
 ): Promise<ReadonlyMap<string, BuildResult>> {
   const daemon = await connectToDaemon(process.env);
   const results = new Map<string, BuildResult>();
-  const started = new Map<string, Promise<BuildResult>>(); // Environments can share an asset.
   const { holders, note, signal } = options;
   const builtAtMs = Date.now();
+  const buildOne = createBuilder(daemon, builtAtMs, options);
   const remaining = builds.values();
   const work = async (): Promise<void> => {
     for (const build of remaining) {
       if (signal.aborted) return;
-      const inputs = digestBuildInputs(build);
-      const tag = { inputs, series: toSeries(build.subject), builtAtMs, holder: holders.own };
-      const pending = started.get(inputs) ?? buildWithProgress(daemon, build, tag, options);
-      started.set(inputs, pending);
-      results.set(build.reference, await pending);
+      results.set(build.reference, await buildForPlatform(daemon, build, options, buildOne));
     }
   };
   try {
@@ -48,6 +52,71 @@ export async function buildImages(
       note?.(`Earlier builds were not removed: ${parseDaemonError(error).message}`),
     );
   return results;
+}
+
+/** @param replaced - The platform that the build stands for */
+type Builder = (build: NamedBuild, replaced?: string) => Promise<BuildResult>;
+
+async function buildForPlatform(
+  { info }: DockerDaemon,
+  build: NamedBuild,
+  { mayBuildNatively, note }: BuildOptions,
+  buildOne: Builder,
+): Promise<BuildResult> {
+  const native = `linux/${info.architecture}`;
+  const wanted = normalizePlatform(build.platform ?? native);
+  const [system, architecture = ''] = wanted.split('/');
+  if (!mayBuildNatively || system !== 'linux' || wanted === native) return buildOne(build);
+  if (mayEmulate(architecture)) {
+    const emulated = await buildOne(build);
+    if (!failsWith(emulated, EXEC_FORMAT)) return emulated;
+  }
+  note?.(`This machine cannot emulate ${wanted}, so ${build.name} is built for ${native}`);
+  const result = await buildOne({ ...build, platform: native }, wanted);
+  if ('image' in result || !failsWith(result, PLATFORM_ERROR)) return result;
+  const message = `${result.failure.message} (the image is for ${wanted}; install emulation, or use a machine of that architecture)`;
+  return { ...result, failure: { ...result.failure, cause: 'machine', message } };
+}
+
+function failsWith(result: BuildResult, error: RegExp): boolean {
+  return (
+    'failure' in result &&
+    [result.failure.message, ...result.failure.output].some((line) => error.test(line))
+  );
+}
+
+/** Builds each image once, after its base images. Environments and services can share one. */
+function createBuilder(daemon: DockerDaemon, builtAtMs: number, options: BuildOptions): Builder {
+  const started = new Map<string, Promise<{ result: BuildResult; tag: string }>>();
+  const buildTree = async (
+    given: NamedBuild,
+    replaced?: string,
+  ): Promise<{ result: BuildResult; tag: string }> => {
+    const { bases = [], platform, omittedArguments, buildOptions = [] } = given;
+    const baseImages = new Map<string, { id: string; tag: string }>();
+    for (const base of bases) {
+      const { name } = base;
+      const { result, tag } = await buildTree({
+        ...base,
+        ...(platform && { platform }),
+        reference: name,
+        subject: name,
+      });
+      if ('failure' in result) return { result: { base, ...result }, tag };
+      baseImages.set(base.written, { id: result.image, tag });
+    }
+    const labels = toLabelOptions(omitUndefined({ platform: replaced, omittedArguments }));
+    const build = { ...given, baseImages, buildOptions: [...buildOptions, ...labels] };
+    const inputs = digestBuildInputs(build);
+    const tag = { inputs, series: toSeries(build.subject), builtAtMs, holder: options.holders.own };
+    const name = `${BUILD_REPOSITORY}:${formatBuildTag(tag)}`;
+    const pending =
+      started.get(inputs) ??
+      buildWithProgress(daemon, build, tag, options).then((result) => ({ result, tag: name }));
+    started.set(inputs, pending);
+    return pending;
+  };
+  return async (build, replaced) => (await buildTree(build, replaced)).result;
 }
 
 async function buildWithProgress(

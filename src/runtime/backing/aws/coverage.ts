@@ -23,6 +23,7 @@ export function describeCoverage(
     reason: 'it is not part of the deployment',
     hint: 'Deploy the stack that defines it, or use --runtime simulation, which does not run the container.',
     isRemote: true as const,
+    isAws: true as const,
   }));
   if (status === undefined) return { unavailable: outside };
   const hint =
@@ -34,7 +35,13 @@ export function describeCoverage(
     const [name = 'the AWS emulator'] = names;
     // An emulator that only observes calls does not explain a failure.
     const isNeeded = used.length > 0 || endpoint !== undefined;
-    const emulator = { name, reason: status.unavailable, hint, isRemote: true } as const;
+    const emulator = {
+      name,
+      reason: status.unavailable,
+      hint,
+      isRemote: true,
+      isAws: true,
+    } as const;
     return {
       unavailable: [...(isNeeded ? [emulator] : []), ...outside],
       assumed: [

@@ -8,6 +8,7 @@ import {
   type World,
 } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
+import { untilAborted } from '../data/launcher.ts';
 import { describeCoverage } from './coverage.ts';
 import { createEmulator, type Emulator, toEmulatorKey } from './emulator.ts';
 import { listEmulatedResources } from './resources.ts';
@@ -44,7 +45,7 @@ export function createAwsService(context: BackingContext): BackingService {
       const endpoint = findEndpoint(world, key, task);
       const status =
         usage.used.length > 0 || usage.mayUseChosenName || endpoint !== undefined
-          ? await raceAbort(startEmulator(env.accountId, endpoint, task), signal)
+          ? await untilAborted(startEmulator(env.accountId, endpoint, task), signal)
           : undefined;
       const destination =
         status !== undefined && 'address' in status ? status.address : NO_EMULATOR;
@@ -106,13 +107,4 @@ function listUsers(world: World, state: EmulatorState) {
     ({ stack, endpoint }) =>
       stack.place.accountId === state.accountId && endpoint === state.endpoint,
   );
-}
-
-/** Stops waiting when the signal is aborted, while the work continues for other tasks. */
-function raceAbort<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    if (signal.aborted) reject(signal.reason);
-    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
-    work.then(resolve, reject);
-  });
 }

@@ -1,12 +1,9 @@
 import { type EcsContext, indexEndpoints } from '../../../aws/ecs/index.ts';
 import type { EnvironmentKey, ServiceArn } from '../../../base/common/index.ts';
 import {
-  type BackingContainer,
   BackingError,
   type BackingService,
-  type Certificate,
   type ContainerTask,
-  loadAuthority,
   mergeTaskAdditions,
   type TaskAdditions,
 } from '../../containers/index.ts';
@@ -15,24 +12,19 @@ import type { BackingContext } from '../context.ts';
 import { mergeAccounts } from './account.ts';
 import { describeAccess, describeUnavailable } from './additions.ts';
 import type { Credentials } from './engines.ts';
-import { withLocalPort } from './local-port.ts';
+import { createServerLauncher, getAuthority, untilAborted } from './launcher.ts';
 import { type DataReference, listDataReferences } from './references.ts';
 import { type DataServer, describeServer } from './servers.ts';
 import { listMissingSetup } from './setup.ts';
-import { listTrustFiles, type ServerLaunch, startServer, TRUST_VOLUME } from './start-server.ts';
+import { listTrustFiles, TRUST_VOLUME } from './start-server.ts';
 import { claimVolume, toDataKey } from './volumes.ts';
 
 /** Runs a server for each database and cache that a task refers to. */
 export function createDatabaseService(context: BackingContext): BackingService {
   const { home, host } = context;
-  let authority: Promise<Certificate> | undefined;
-  const getAuthority = () => {
-    authority ??= loadAuthority(home.folder);
-    return authority;
-  };
-  const launch = createLauncher(context, getAuthority);
+  const launch = createServerLauncher(context);
   const ensureTrust = async () =>
-    host.cluster?.shareFiles(TRUST_VOLUME, listTrustFiles(await getAuthority())) ??
+    host.cluster?.shareFiles(TRUST_VOLUME, listTrustFiles(await getAuthority(home))) ??
     host.ensureVolume(TRUST_VOLUME);
 
   const provide = async (
@@ -97,30 +89,6 @@ export function createDatabaseService(context: BackingContext): BackingService {
   };
 }
 
-/** Starts each server once per command, and again if its settings change or it has stopped. */
-function createLauncher(context: BackingContext, getAuthority: () => Promise<Certificate>) {
-  const { progress } = context;
-  const host = withLocalPort(context);
-  const latest = new Map<string, { settings: string; result: Promise<BackingContainer> }>();
-  const start = async (request: Omit<ServerLaunch, 'authority'>, name: string) => {
-    progress.note?.(`Preparing ${request.image} for ${name}`);
-    const authority = request.server.tls === 'off' ? undefined : await getAuthority();
-    return startServer(host, { ...request, authority });
-  };
-  return (request: Omit<ServerLaunch, 'authority'>, name: string): Promise<BackingContainer> => {
-    const previous = latest.get(request.key);
-    const settings = JSON.stringify([request.server, request.image, request.credentials]);
-    const result =
-      previous?.settings === settings
-        ? previous.result.then(async (one) =>
-            (await one.isRunning()) ? one : start(request, name),
-          )
-        : Promise.allSettled([previous?.result]).then(() => start(request, name));
-    latest.set(request.key, { settings, result });
-    return result;
-  };
-}
-
 /** A value is undefined if it is unknown, such as a NoEcho parameter of an earlier command. */
 function resolveCredentials(
   { values }: BackingContext,
@@ -146,14 +114,4 @@ function listNames(ecs: EcsContext, { resource, hosts }: DataServer): readonly s
       return typeof server !== 'string' && server.resource.id === resource.id ? [host] : [];
     });
   return [...new Set([...hosts, ...all])];
-}
-
-/** Stops waiting, but not the work, which other tasks may be waiting for. */
-function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signal.reason);
-    if (signal.aborted) abort();
-    signal.addEventListener('abort', abort, { once: true });
-    work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
 }

@@ -60,7 +60,7 @@ export function describeServer(
     return `${resource.type} has no local server`;
   const name = toKnownString(model['Engine'])?.toLowerCase() ?? (isCache ? 'redis' : 'unknown');
   const version = toKnownString(model['EngineVersion'] ?? model['MajorEngineVersion']);
-  const choice = selectImage(name, version);
+  const choice = selectServerImage(name, version);
   if (choice === undefined) return `the engine ${name} has no local server`;
   const port = ENDPOINTS.map((key) => toKnownNumber(getAtPath(model, [key, 'Port']))).find(Boolean);
   if (port === undefined) return 'its port is unknown';
@@ -90,7 +90,10 @@ const ENGINES: ReadonlyMap<string, readonly [engine: EngineName, version: string
 ]);
 
 /** Uses the major version, because AWS's minor versions do not all have an image. */
-function selectImage(name: string, version = ''): Pick<DataServer, 'engine' | 'image'> | undefined {
+export function selectServerImage(
+  name: string,
+  version = '',
+): Pick<DataServer, 'engine' | 'image'> | undefined {
   const [engine, fallback] = ENGINES.get(name) ?? [];
   if (engine === undefined) return undefined;
   const major = engine === 'mysql' || engine === 'mariadb' ? /^\d+\.\d+/ : /^\d+(?=\.|$)/;

@@ -3,9 +3,10 @@
  * own and in the VPC's range. A local task cannot have such an address without taking over routes of
  * this machine, so a check that fails with one of the two is repeated with the other.
  */
+
 import { isDeepStrictEqual } from 'node:util';
-import { matchesStatusCode, type ProbeResponse } from '../../../aws/elbv2/index.ts';
-import { pickAddress } from '../../../base/common/index.ts';
+import type { ProbeResponse } from '../../../aws/elbv2/index.ts';
+import { matchesStatusCode, pickAddress } from '../../../base/common/index.ts';
 import {
   HOST_VALIDATION_LOG,
   isHostRejection,

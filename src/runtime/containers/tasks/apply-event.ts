@@ -2,6 +2,7 @@ import { reportAssumption } from '../../../aws/task-runtime/index.ts';
 import { assertNever, enqueue } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import { getExtraTimeMs } from '../cpu-wait.ts';
+import { recordProbe } from '../probes/results.ts';
 import { recordStandIns } from '../stand-ins.ts';
 import type { ContainerTask, ContainerTaskEvent, DiscoveredImageFacts } from '../state.ts';
 import {
@@ -56,6 +57,11 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
       if (ms > 0 && task.phase === 'up') reportDelay(context, task, ms);
       return;
     }
+    case 'probed':
+      return recordProbe(context, task, event.check, event.failure);
+    case 'output-read':
+      task.retrying = event.retrying;
+      return;
     case 'activity':
       task.activity = event.activity;
       return;

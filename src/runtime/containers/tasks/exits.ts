@@ -27,11 +27,11 @@ export function hasMemoryLimit(task: ContainerTask, container: string): boolean 
 /** If a listening container refuses its health check, the port is wrong, on AWS too. */
 export async function isCheckedOnWrongPort(
   task: ContainerTask,
-  container: string,
+  healthOutput: string,
   readSocketTable: () => Promise<string>,
 ): Promise<boolean> {
   return (
-    REFUSED.test(task.containers[container]?.healthOutput ?? '') &&
+    REFUSED.test(healthOutput) &&
     task.spec.containers.length === 1 &&
     hasListeningSocket(await readSocketTable())
   );

@@ -6,15 +6,22 @@ import {
   resolve,
   statSync,
 } from '../../../base/host/index.ts';
-import { loadInstructionParser } from '../../../input/images/index.ts';
+import {
+  type BaseImage,
+  type BuildPrerequisites,
+  loadInstructionParser,
+} from '../../../input/images/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
+import { withBaseImages } from './base-images.ts';
 import { BUILD_REPOSITORY, type BuildTag, formatBuildTag, reuseBuild } from './build-tags.ts';
 import { type BuildSource, runBuild, toBuildArguments } from './command.ts';
 import { type BuildFailure, parseBuildFailure, parseBuildStep } from './failure.ts';
 import { withholdCredentials } from './withhold-credentials.ts';
 
-export interface ImageBuild extends BuildSource {
+export interface ImageBuild extends BuildSource, BuildPrerequisites {
+  /** The local builds of its base images, by how the Dockerfile refers to them. */
+  readonly baseImages?: ReadonlyMap<string, { readonly id: string; readonly tag: string }>;
   /** The template's name for the image. */
   readonly reference: string;
   /** Identifies the content of a CDK asset. Without it, only the builder's own cache applies. */
@@ -24,7 +31,8 @@ export interface ImageBuild extends BuildSource {
 export type BuildResult =
   /** `image` is a local name that changes whenever the content does. */
   | { readonly image: string; readonly isCached: boolean }
-  | { readonly failure: BuildFailure; readonly lineText: string };
+  /** `base` is set if the build of that base image failed. */
+  | { readonly failure: BuildFailure; readonly lineText: string; readonly base?: BaseImage };
 
 interface BuildOptions {
   readonly tag: BuildTag;
@@ -37,7 +45,12 @@ interface BuildOptions {
 
 export function digestBuildInputs({ hash, directory, ...source }: ImageBuild): string {
   const content = hash ?? [source.reference, resolve(directory)];
-  const inputs = JSON.stringify([content, toBuildArguments({ directory, ...source }, '')]);
+  const bases = [...(source.baseImages?.values() ?? [])].map(({ id }) => id);
+  const inputs = JSON.stringify([
+    content,
+    toBuildArguments({ directory, ...source }, ''),
+    ...bases,
+  ]);
   return computeDigest('sha256', inputs).slice(0, 24);
 }
 
@@ -48,7 +61,9 @@ export async function buildImage(
   { tag, env, signal, onStart, onStep }: BuildOptions,
 ): Promise<BuildResult> {
   const { directory, dockerFile, hash, reference } = build;
-  const cached = hash === undefined ? undefined : await findAsset(daemon, reference, tag);
+  // The hash of an asset does not cover its base images.
+  const cached =
+    hash === undefined || build.bases ? undefined : await findAsset(daemon, reference, tag);
   if (cached !== undefined) return { image: cached, isCached: true };
   const name = `${BUILD_REPOSITORY}:${formatBuildTag(tag)}`;
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
@@ -59,23 +74,27 @@ export async function buildImage(
   if (safe === undefined)
     return createLocalFailure(`A build from ${directory} could read your AWS credentials`);
   onStart(safe.withheld);
-  const run = await runBuild(toBuildArguments(safe.source, name), {
-    cwd: resolve(directory),
-    // The client does not look for every socket that we do.
-    env: process.platform === 'win32' ? env : { ...env, DOCKER_HOST: daemon.address },
-    signal,
-    isPodman: daemon.info.isPodman === true,
-    onLine(line) {
-      const step = parseBuildStep(line);
-      if (step !== undefined) onStep(step);
-    },
-  });
+  const run = await withBaseImages(build, (file) =>
+    runBuild(toBuildArguments({ ...safe.source, dockerFile: file }, name), {
+      cwd: resolve(directory),
+      // The client does not look for every socket that we do.
+      env: process.platform === 'win32' ? env : { ...env, DOCKER_HOST: daemon.address },
+      signal,
+      isPodman: daemon.info.isPodman === true,
+      onLine(line) {
+        const step = parseBuildStep(line);
+        if (step !== undefined) onStep(step);
+      },
+    }),
+  );
   if (run.exitCode !== 0) {
     const file = resolve(directory, dockerFile);
     const exists = statSync(file, { throwIfNoEntry: false })?.isFile();
     const text = exists ? readFileSync(file, 'utf8') : '';
-    const parsed = parseBuildFailure(run, (await loadInstructionParser())(text), text);
-    const failure = blameWithheldInputs(parsed, safe.withheld);
+    const instructions = (await loadInstructionParser())(text);
+    const parsed = parseBuildFailure(run, instructions, text);
+    const failing = instructions.find(({ line }) => line === parsed.line)?.text ?? '';
+    const failure = blameOmittedInputs(blameWithheldInputs(parsed, safe.withheld), build, failing);
     return { failure, lineText: text.split(/\r?\n/)[(failure.line ?? 1) - 1] ?? '' };
   }
   const built = await findLocalImage(daemon, name);
@@ -104,4 +123,22 @@ function blameWithheldInputs(failure: BuildFailure, withheld: readonly string[])
 
 function createLocalFailure(message: string): BuildResult {
   return { failure: { cause: 'machine', message, line: undefined, output: [] }, lineText: '' };
+}
+
+/** A step that uses an input that only the pipeline has can succeed there. */
+function blameOmittedInputs(
+  failure: BuildFailure,
+  { omittedArguments = {}, buildOptions = [] }: ImageBuild,
+  instruction: string,
+): BuildFailure {
+  const words = [instruction, failure.message, ...failure.output].join(' ').split(/\W+/);
+  const names = Object.entries(omittedArguments)
+    .filter(([name, variables]) => [name, ...variables].some((one) => words.includes(one)))
+    .map(([name]) => `the argument ${name}`);
+  const [, mount] = /--mount=\S*type=(secret|ssh)/.exec(instruction) ?? [];
+  if (mount && !buildOptions.some((option) => option.startsWith(`--${mount}`)))
+    names.push(`--${mount}`);
+  if (names.length === 0 || failure.cause === 'syntax') return failure;
+  const message = `${failure.message} (the build ran without ${names.join(' and ')}, which only the pipeline has)`;
+  return { ...failure, cause: 'machine', message };
 }

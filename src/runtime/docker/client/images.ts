@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { type BuildDifferences, readDifferences } from '../build/differences.ts';
 import { buildPauseArchive, PAUSE_COMMAND, PAUSE_IMAGE } from '../pause-image.ts';
 import type { RegistryLogin } from './credentials.ts';
 import type { DockerDaemon } from './daemon.ts';
@@ -15,6 +16,7 @@ export interface LocalImage {
   readonly isFromRegistry: boolean;
   /** Omitted if the image has no `USER`. */
   readonly user?: string;
+  readonly differences?: BuildDifferences;
 }
 
 /** Returns undefined if the image is not available locally. */
@@ -31,7 +33,9 @@ export async function findLocalImage(
 ): Promise<LocalImage | undefined> {
   try {
     const { Id, Os, Architecture, RepoDigests, Config } = await docker.getImage(image).inspect();
+    const differences = readDifferences(Config?.Labels);
     return {
+      ...(differences && { differences }),
       id: Id,
       platform: `${Os}/${Architecture}`,
       isFromRegistry: RepoDigests?.length > 0,

@@ -7,6 +7,7 @@ import {
   suggestImage,
   type TrackedTask,
 } from '../../containers/index.ts';
+import type { BuildDifferences } from '../build/differences.ts';
 import type { DaemonInfo } from '../client/daemon.ts';
 import { isConnectionLost, parseDaemonError } from '../client/errors.ts';
 import { findLocalImage, type LocalImage } from '../client/images.ts';
@@ -16,11 +17,12 @@ import { checkPlatform, getTaskPlatform, type PlatformSupport } from '../platfor
 import { ImagePullError, waitForImage } from '../pulls.ts';
 import { formatDaemonError } from './start-failure.ts';
 
-interface PreparedImage {
+export interface PreparedImage {
   /** The platform of the local image. */
   readonly platform: string;
   readonly support: PlatformSupport;
   readonly user: string | undefined;
+  readonly differences?: BuildDifferences | undefined;
 }
 
 /**
@@ -38,6 +40,7 @@ export async function ensureImage(
   const describe = async (found: LocalImage): Promise<PreparedImage> => ({
     platform: found.platform,
     user: found.user,
+    differences: found.differences,
     support: await checkPlatform(context.daemon, task, image, found),
   });
   try {
@@ -83,18 +86,29 @@ export function listImageAssumptions(
   { spec, local }: ContainerTask,
   definition: ContainerDefinition,
   { isReplaced, shownImage }: ResolvedContainerValues,
-  { platform, support, user }: PreparedImage,
+  { platform, support, user, differences }: PreparedImage,
   { architecture }: DaemonInfo,
 ): readonly string[] {
   const { name, image: declaredImage } = definition;
   const wanted = getTaskPlatform(spec);
   const foreign = platform !== wanted;
+  const omitted = Object.keys(differences?.omittedArguments ?? {});
   const emulated = !foreign && platform.split('/')[1] !== architecture;
   return [
     ...(isReplaced && shownImage !== local?.[name]?.image
       ? [`Image ${declaredImage} is replaced with ${shownImage} (--image)`]
       : []),
-    ...(foreign
+    ...(differences?.platform
+      ? [
+          `Container ${name} works on ${differences.platform} as it does here (this machine cannot emulate that, so the image was built for ${platform})`,
+        ]
+      : []),
+    ...(omitted.length > 0
+      ? [
+          `Container ${name} also works with the build arguments ${omitted.join(', ')} (only the pipeline knows them, so they were left out)`,
+        ]
+      : []),
+    ...(foreign && !differences?.platform
       ? [`Container ${name} requests ${wanted} but runs the local ${platform} image`]
       : []),
     ...(support === 'unknown' && !isReplaced

@@ -14,6 +14,7 @@ import {
   getContainerDefinition,
   type HostPort,
   isHeldByTask,
+  isOmitted,
   LABEL,
   parsePortConflict,
   requireHostPorts,
@@ -23,8 +24,10 @@ import {
   type TrackedTask,
   toContainerName,
   toPauseName,
+  type UnavailableDependency,
 } from '../../containers/index.ts';
 import { type AddressOutcome, startWithAddress } from '../backing/task-address.ts';
+import { listOmittedArguments } from '../build/differences.ts';
 import {
   findPortPublisher,
   type InspectedContainer,
@@ -35,6 +38,7 @@ import { ensurePauseImage, listImageVolumes } from '../client/images.ts';
 import { streamOutput } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
 import { describePauseProblem, findLocalStartProblem } from '../local-problems.ts';
+import { PAUSE_IMAGE } from '../pause-image.ts';
 import {
   createAndStart,
   runStartStep,
@@ -48,7 +52,13 @@ import {
   needsPauseContainer,
   toPauseVolumePath,
 } from './create-request.ts';
-import { ensureImage, listImageAssumptions } from './images.ts';
+import { listImageAssumptions } from './images.ts';
+import {
+  describeOmittedSidecar,
+  ensureImageOrOmit,
+  releaseDependents,
+  toIdleRequest,
+} from './omitted-sidecars.ts';
 import { listContainerDefaults, listNetworkDefaults } from './platform-defaults.ts';
 import { runPreStart } from './pre-start.ts';
 import { formatDaemonError } from './start-failure.ts';
@@ -67,19 +77,28 @@ export async function prepareTask(
   if (networkMode === 'host') requireHostPorts(tracked);
   if (isRetry) await removeTaskContainers(context, tracked);
   const assumed: string[] = [];
+  const missing: UnavailableDependency[] = [];
   const platforms: { [image: string]: string } = {};
   for (const definition of containers) {
     tracked.closing.throwIfAborted();
     const values = requireValues(context, tracked, definition);
-    const image = await ensureImage(context, tracked, definition, values);
+    const image = await ensureImageOrOmit(context, tracked, definition, values);
     if (image === undefined) return; // canceled
+    if (image === 'omitted') {
+      missing.push(describeOmittedSidecar(tracked.task, definition.name));
+      assumed.push(
+        `Container ${definition.name} works (this machine cannot pull its image, so the task ran without it)`,
+      );
+      continue;
+    }
+    missing.push(...listOmittedArguments(definition.name, image.differences));
     assumed.push(
       ...listImageAssumptions(tracked.task, definition, values, image, context.daemon.info),
     );
     if (image.platform.split('/')[1] !== context.daemon.info.architecture)
       tracked.isEmulated = true;
     const isMismatch = !values.isReplaced && image.support === 'unsupported';
-    if (isMismatch) platforms[definition.image] = image.platform;
+    if (isMismatch) platforms[definition.image] = image.differences?.platform ?? image.platform;
   }
   const [first] = containers;
   const backing = await prepareBacking(coordinator, tracked, first?.name ?? '');
@@ -92,7 +111,10 @@ export async function prepareTask(
   );
   const hasPause = needsPauseContainer(tracked.task.spec) && first !== undefined;
   const named = hasPause ? await startPauseContainer(context, backing, tracked, first.name) : {};
-  const dependencies = resolveDependencies(backing);
+  const dependencies = resolveDependencies({
+    ...backing,
+    unavailable: [...backing.unavailable, ...missing],
+  });
   assumed.push(...(named.assumed ?? []));
   context.emit(tracked.env, { type: 'prepared', task, ...named, assumed, platforms, dependencies });
 }
@@ -150,7 +172,11 @@ export async function startContainer(
   const { task, networkMode } = tracked.task.spec;
   const definition = getContainerDefinition(tracked.task, name);
   const dockerName = toContainerName(context.home, task, name);
-  const values = requireValues(context, tracked, definition);
+  const isIdle = isOmitted(tracked.task, name);
+  const values = {
+    ...requireValues(context, tracked, definition),
+    ...(isIdle && { image: PAUSE_IMAGE }),
+  };
   const backing = await prepareBacking(coordinator, tracked, name);
   if (backing === undefined) return;
   const volumes = await resolveVolumes(context, backing, tracked.task, definition, values.image);
@@ -164,20 +190,21 @@ export async function startContainer(
       const failed = await classifyStartError(context, tracked, { error, name, cause, before });
       return failed.redact(values.hidden);
     });
-  const first = await runPreStart(context, tracked, name, request, start);
+  const first = isIdle ? 'succeeded' : await runPreStart(context, tracked, name, request, start);
   if (first === 'canceled') return;
   if (first !== 'succeeded') {
     // The command ran as this container, so its failure is that of the container.
     context.emit(tracked.env, { type: 'container-started', task, container: name, bindings: [] });
     return context.emit(tracked.env, { type: 'container-ended', task, container: name, ...first });
   }
-  await start(request);
+  await start(isIdle ? toIdleRequest(request) : request);
   recordCpuStart(tracked, name);
   const holder = networkMode === 'awsvpc' ? toPauseName(context.home, task) : dockerName;
   const hasPorts = definition.portMappings.length > 0;
   const inspected = hasPorts ? await inspectContainer(context.daemon, holder) : undefined;
   const bindings = inspected === undefined ? [] : toNetworkBindings(definition, inspected);
   context.emit(tracked.env, { type: 'container-started', task, container: name, bindings });
+  if (isIdle) releaseDependents(context, tracked, name);
   await followOutput(context, tracked, name, true);
 }
 

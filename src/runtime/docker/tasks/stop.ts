@@ -63,8 +63,8 @@ export async function findExecFormatFailure(
   const name = toContainerName(home, task.spec.task, container);
   const inspected = await inspectContainer(daemon, name);
   const local = inspected && (await findLocalImage(daemon, inspected.image));
-  if (local === undefined || local.platform === `linux/${daemon.info.architecture}`)
-    return undefined;
+  const platform = local?.differences?.platform ?? local?.platform;
+  if (!local || !platform || platform === `linux/${daemon.info.architecture}`) return undefined;
   const { image } = getContainerDefinition(task, container);
   const { images, built } = task.owner;
   const support = await checkPlatform(
@@ -74,7 +74,7 @@ export async function findExecFormatFailure(
     local,
   );
   if (support === 'unsupported') return undefined;
-  return createExecFormatFailure(container, image, local.platform);
+  return createExecFormatFailure(container, image, platform);
 }
 
 /** Describes a container that exited on its own. `exitCode` is used if it was removed. */
@@ -157,10 +157,11 @@ async function stopIfRunning(
   const isUp = status === 'running' || (status === 'starting' && (await starts.get(name)) === true);
   if (!isUp) return undefined;
   const dockerName = toContainerName(context.home, task.spec.task, name);
-  const isReady = await isCheckedOnWrongPort(task, name, () =>
+  const isReady = await isCheckedOnWrongPort(task, task.containers[name]?.healthOutput ?? '', () =>
     readSocketTable(context.daemon, dockerName, closing),
   );
-  const seconds = task.hasFailedEarly ? 1 : (stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS);
+  const seconds =
+    task.hasFailedEarly || task.isProbed ? 1 : (stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS);
   // Messages about the shutdown would hide why the task failed its health checks.
   const isFailing = task.hasFailedEarly || [...targets.values()].some((one) => one.isFailing);
   const logTail = isFailing

@@ -59,7 +59,11 @@ async function stopPod(
     .map(([name]) => name);
   const [first = ''] = running;
   const readTable = () => targets.readSocketTable(task, first, closing);
-  const isMisconfigured = await isCheckedOnWrongPort(task, first, readTable);
+  const isMisconfigured = await isCheckedOnWrongPort(
+    task,
+    task.containers[first]?.healthOutput ?? '',
+    readTable,
+  );
   let last = pod;
   const unsubscribe = context.pods.subscribe((changed) => {
     if (changed.metadata?.uid === pod.metadata?.uid) last = changed;

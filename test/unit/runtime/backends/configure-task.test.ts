@@ -36,7 +36,7 @@ const DEFINITION = {
 
 function configure(yaml: string, overrides: object = {}, options: object = {}) {
   const entries = parseConfig(yaml, 'overcast-cfn.yml').containers as ContainerEntries;
-  const world = { engine: { active: [], stacks: { id: STACK } } } as never;
+  const world = { accounts: {}, engine: { active: [], stacks: { id: STACK } } } as never;
   const values = {
     secret: (_: unknown, unknown: string) => ({ unknown, isMade: unknown.startsWith('own:') }),
   };

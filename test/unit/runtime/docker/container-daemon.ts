@@ -230,6 +230,7 @@ export async function startContainerDaemon(
   function runAction(container: Container, verb: string): DaemonResponse {
     if (verb === 'logs') return { status: 200, body: encodeLogFrames(container.output) };
     if (verb === 'json') return json(toInspection(container, options.hostPort));
+    if (verb === 'exec') return errorResponse(501, 'This daemon runs no commands');
     if (verb === 'stats') return json({});
     if (verb === 'start') container.isRunning = true;
     else if (!container.isRunning) return { status: 304, body: '' };

@@ -1,16 +1,28 @@
-// Joins the result of a simulated update with the starts of its services.
+// Joins the result of a deployment with the starts of its services.
 
 import { getPolicy, isFindingCode, omitSuffixes } from '../../../../base/findings/index.ts';
+import { NO_TASK_REASONS } from '../../../../deploy/pipeline/coverage.ts';
+import type { ServiceStart } from '../../../../deploy/requests/index.ts';
 import {
+  type AreaCoverage,
   type FindingResult,
+  findOwningStack,
   markFailedStart,
   type ResultDocument,
   type StackResult,
 } from '../../../../output/result/index.ts';
-import { type CheckedService, isProven, type TriedService } from '../checked-service.ts';
+import {
+  type CheckedService,
+  findAwaited,
+  hasStarted,
+  isProven,
+  runsStockImage,
+  type TriedService,
+} from '../checked-service.ts';
+import { listFailedStacks } from '../starts/select-starts.ts';
 
 /**
- * Removes what the simulation made of an observed failure, which `inspect` then reports once.
+ * Removes what the deployment made of an observed failure, which `inspect` then reports once.
  *
  * @param all - The services of the whole group
  * @param assumed - The assumptions of the starts
@@ -23,7 +35,8 @@ export function applyStarts(
   const services = all
     .filter(({ service }) => result.stacks.some(({ stackName }) => stackName === service.stackName))
     .map(({ tried, ...checked }): CheckedService => {
-      if (tried === undefined || !isProven(tried)) return { ...checked, ...(tried && { tried }) };
+      if (tried === undefined || !replacesFindings(tried))
+        return { ...checked, ...(tried && { tried }) };
       const replayed = result.diagnosis.filter((one) => isAboutStart(one, tried, result.stacks));
       return { ...checked, tried: { ...tried, replayed } };
     });
@@ -34,7 +47,10 @@ export function applyStarts(
       (one) => one.start.service.stackName === stack.stackName && isProven(one),
     );
     if (failed === undefined) return stack;
-    const endsEarly = failed.start.failure?.kind === 'build' || failed.affected.hasCircuitBreaker;
+    const endsEarly =
+      failed.occasion.kind !== 'change' ||
+      failed.start.failure?.kind === 'build' ||
+      failed.affected.hasCircuitBreaker;
     return markFailedStart(stack, endsEarly ? 'failed' : 'would-hang');
   };
   const { proof } = result;
@@ -45,10 +61,15 @@ export function applyStarts(
     result: {
       ...result,
       runtime: { ...result.runtime, kind: 'docker', deterministic: false },
-      assumptions: [...new Set([...open, ...result.assumptions, ...assumed])],
+      assumptions: [
+        ...new Set([...open, ...result.assumptions, ...tried.flatMap(summarizeStart), ...assumed]),
+      ],
       // The only next step of `check` is to use Docker.
       ...(proof && {
-        proof: { areas: proof.areas, assumptionKinds: { ...proof.assumptionKinds, ...kinds } },
+        proof: {
+          areas: proof.areas.map((area) => coverIdleStarts(area, tried)),
+          assumptionKinds: { ...proof.assumptionKinds, ...kinds },
+        },
       }),
       stacks: result.stacks.map(markStack),
       diagnosis: result.diagnosis.filter((one) => !replayed.includes(one)),
@@ -56,8 +77,75 @@ export function applyStarts(
   };
 }
 
+/** The errors of a failed creation stay, because they explain its events. */
+function replacesFindings(tried: TriedService): boolean {
+  return (
+    tried.occasion.kind !== 'unreached' &&
+    !findAwaited(tried) &&
+    (isProven(tried) || runsStockImage(tried))
+  );
+}
+
+function summarizeStart(tried: TriedService): readonly string[] {
+  const { logicalId } = tried.start.service;
+  const awaited = findAwaited(tried);
+  if (awaited) return [`A task of ${logicalId} would start, which was not checked: ${awaited}`];
+  if (tried.occasion.kind === 'change' || !hasStarted(tried.start)) return [];
+  return [`One task of ${logicalId} was started in a container, after the stack operation`];
+}
+
+function coverIdleStarts(coverage: AreaCoverage, all: readonly TriedService[]): AreaCoverage {
+  const { area } = coverage;
+  const starts = all.flatMap(({ occasion, start }) => (occasion.kind === 'change' ? [] : start));
+  const isCovered = ({ outcome, pace, hasOutsideTargets }: ServiceStart): boolean =>
+    outcome === 'healthy' &&
+    (area === 'container-start' || (area === 'health' && pace !== undefined && !hasOutsideTargets));
+  if (starts.length === 0 || !starts.every(isCovered)) return coverage;
+  const reasons = coverage.reasons.filter(
+    (reason) => !Object.values(NO_TASK_REASONS).includes(reason),
+  );
+  return { area, reasons, status: reasons.length > 0 ? 'partial' : 'checked' };
+}
+
+/** Adds to the failed stacks of a creation what follows from their files. */
+export function applySimulation(
+  result: ResultDocument,
+  simulated: readonly FindingResult[],
+): ResultDocument {
+  const failed = listFailedStacks(result);
+  const roots = result.stacks.filter(({ parent }) => parent === null);
+  const hidden = simulated.filter(
+    (one) =>
+      failed.includes(findOwningStack(one, roots)) &&
+      followsFromFiles(one) &&
+      !result.diagnosis.some((other) => isSameFinding(one, other)),
+  );
+  const faulty = hidden.flatMap((one) =>
+    one.severity === 'error' ? findOwningStack(one, roots) : [],
+  );
+  return {
+    ...result,
+    stacks: result.stacks.map((stack) =>
+      faulty.includes(stack.stackName) ? markFailedStart(stack, 'failed') : stack,
+    ),
+    diagnosis: [...result.diagnosis, ...hidden],
+  };
+}
+
+function followsFromFiles({ code, severity }: FindingResult): boolean {
+  if (severity === 'note' || !isFindingCode(code)) return false;
+  const { leavesOpen, scenario } = getPolicy({ code });
+  return leavesOpen === undefined && !scenario.includes('images');
+}
+
+/** Nested stacks have other generated names in each account. */
+function isSameFinding(a: FindingResult, b: FindingResult): boolean {
+  const isSameStack = omitSuffixes(a.stackName) === omitSuffixes(b.stackName);
+  return isSameStack && a.code === b.code && a.logicalId === b.logicalId;
+}
+
 function isAboutStart(
-  { code, stackName, logicalId, severity }: FindingResult,
+  { code, stackName, logicalId, severity, introduced }: FindingResult,
   { start: { service, findings } }: TriedService,
   stacks: readonly StackResult[],
 ): boolean {
@@ -66,7 +154,7 @@ function isAboutStart(
   const isOwn = [{ stackName: path, logicalId: service.logicalId }, ...own].some(
     (one) => one.logicalId === logicalId && omitSuffixes(one.stackName) === omitSuffixes(stackName),
   );
-  if (!isOwn || severity === 'note' || !isFindingCode(code)) return false;
+  if (!isOwn || introduced === false || severity === 'note' || !isFindingCode(code)) return false;
   if (code === 'VALUE-INVENTED')
     return stacks.some(({ failure }) => failure?.logicalId.split('/').at(-1) === service.logicalId);
   return own.some((one) => one.code === code) || getPolicy({ code }).scenario.includes('images');

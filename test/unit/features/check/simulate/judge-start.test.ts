@@ -3,12 +3,21 @@ import { describe, test } from 'node:test';
 import type { StartFailure } from '../../../../../src/deploy/requests/index.ts';
 import { judgeStart } from '../../../../../src/features/check/simulate/judge-start.ts';
 import type { TaskStandIn } from '../../../../../src/runtime/containers/index.ts';
+import { createChooser } from '../../../../support/generated-project.ts';
+import { listSeeds } from '../../../../support/seeds.ts';
 
 type Start = Parameters<typeof judgeStart>[0];
 
 const KEY: TaskStandIn = { kind: 'secret', name: 'key', container: 'api', variable: 'API_KEY' };
 const DATABASE: TaskStandIn = { kind: 'database', name: 'Orders' };
 
+const createStandIn = (name, fields): TaskStandIn => ({
+  kind: 'value',
+  name,
+  dependency: { name, reason: '', hint: '', ...fields },
+});
+const SHA = createStandIn('the build argument SHA', { emptyVariables: ['SHA', 'RELEASE'] });
+const GRANT = createStandIn('the table orders', { isRemote: true, isAws: true });
 const healthy = (...standIns: TaskStandIn[]): Start => ({ outcome: 'healthy', standIns });
 const unpulled: Start = {
   outcome: 'not-started',
@@ -36,8 +45,55 @@ const killed = (output: string) => failed(output, { exitCode: 137 });
 describe('a start', () => {
   const rows: readonly (readonly [string, Start, Start | undefined, string])[] = [
     ['is healthy', healthy(KEY), undefined, 'healthy'],
-    ['fails with a placeholder that the healthy base has', CRASH, healthy(KEY), 'new'],
-    ['fails with a renamed secret', CRASH, healthy({ ...KEY, name: 'old' }), 'new'],
+    [
+      'fails beside a placeholder that the healthy base has',
+      failed('TypeError: x'),
+      healthy(KEY),
+      'new',
+    ],
+    [
+      'fails beside a renamed secret',
+      failed('TypeError: x'),
+      healthy({ ...KEY, name: 'old' }),
+      'new',
+    ],
+    ['rejects a placeholder that the healthy base accepts', CRASH, healthy(KEY), 'stand-in'],
+    [
+      'reads a build argument that both lack',
+      failed('Error: RELEASE is empty', {}, [SHA]),
+      healthy(SHA),
+      'stand-in',
+    ],
+    [
+      'fails beside a build argument that both lack',
+      failed('Error: no release', {}, [SHA]),
+      healthy(SHA),
+      'new',
+    ],
+    [
+      'fails beside a new build argument',
+      failed('Error: bad version', {}, [SHA]),
+      healthy(),
+      'stand-in',
+    ],
+    [
+      'lacks a module beside a new build argument',
+      failed('SyntaxError: x', {}, [SHA]),
+      healthy(),
+      'new',
+    ],
+    [
+      'fails beside a new grant',
+      failed('Error: the server has a bad token', {}, [GRANT]),
+      healthy(),
+      'new',
+    ],
+    [
+      'calls what a new grant allows',
+      failed('botocore.errorfactory.ResourceNotFoundException: x', {}, [GRANT]),
+      healthy(),
+      'stand-in',
+    ],
     ['fails with a secret that only the change has', CRASH, healthy(), 'stand-in'],
     [
       'lacks a table of a new database',
@@ -120,6 +176,44 @@ describe('two failures', () => {
     ['the line after a common error', 'error: no cache\nbad key', 'error: no cache\nbad port'],
   ] as const) {
     test(`that differ in ${what} are different`, () => assert.equal(judge(a, b), 'different'));
+  }
+
+  const clocks = [
+    'Y-M-D h:m:s:f',
+    '[D/M/Y, h:m:s PM]',
+    'YMDThms',
+    'h.m.s.f',
+    'EMD h:m:s.f',
+    '[   s.f]',
+    'D.M.Y h-m-s',
+    'time=Y_M_D_f',
+  ];
+  for (const seed of listSeeds(60)) {
+    test(`SEED=${seed}: an error is old exactly if the base printed it, in any layout`, () => {
+      const { one } = createChooser(seed);
+      const [clock, indent] = [one(clocks), one(['  ', '    ', '\t', '- ', ' * '])];
+      const heading = one([
+        'Invalid configuration:',
+        'ValidationError: bad settings',
+        'FATAL settings',
+      ]);
+      const problem = one(['missing', 'must be set', 'expected a URL']);
+      const ending = one(['', '\nexiting']);
+      const print = (second: number, ...names: string[]) => {
+        const parts = { Y: 2026, M: 11, D: 12, h: 10, m: second, s: second, f: second * 101 };
+        return [
+          `${clock.replace(/time|PM|[YMDhmsf]/g, (key) => parts[key] ?? key)} ${heading}`,
+          ...names.map((name) => `${indent}${name}: ${problem}`),
+          `    at load${second} (app.js:${second})${ending}`,
+        ].join('\n');
+      };
+      assert.equal(judge(print(21, 'KEY'), print(47, 'KEY')), 'old', print(21, 'KEY'));
+      assert.equal(
+        judge(print(21, 'QUEUE', 'KEY'), print(21, 'KEY')),
+        'different',
+        print(21, 'KEY'),
+      );
+    });
   }
 
   test('of a health check do not differ by ordinary output', () => {

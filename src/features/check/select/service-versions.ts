@@ -1,4 +1,4 @@
-// Records what each service consists of, before and after a simulated update.
+// Describes what each service consists of, in the base and in the change.
 
 import { CONTAINER_NAME as APP_RUNNER_CONTAINER } from '../../../aws/apprunner/index.ts';
 import { getTaskDefinition } from '../../../aws/ecs/index.ts';
@@ -11,19 +11,18 @@ import {
   toEnvironmentKey,
 } from '../../../base/common/index.ts';
 import { findActiveService } from '../../../deploy/outcomes/stack-services.ts';
-import { formatServiceId, type ResolvedDeploy } from '../../../deploy/requests/index.ts';
+import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import {
   findPipelineDefinition,
   type PipelineDefinition,
 } from '../../../deploy/targets/pipeline-definition.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { loadWorlds } from '../../../deploy/workspace/transaction.ts';
 import { APP_RUNNER_PATHS } from '../../../input/images/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { StackResult } from '../../../output/result/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import {
-  type Deploy,
+  findStatedDefinition,
   type LinkedService,
   listLinkedServices,
   simulateContinued,
@@ -38,6 +37,8 @@ export interface ContainerVersion {
   /** The values of its variables, which can be secret and are only compared. */
   readonly values: ReadonlyMap<string, string>;
   readonly hasEnvironmentFiles: boolean;
+  /** Its whole definition, which is only compared. */
+  readonly text?: string;
 }
 
 /** One version of a service. The texts can hold secrets, and are only compared. */
@@ -56,69 +57,31 @@ export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls' | 'ne
   readonly uses: readonly UsedResource[];
 }
 
-export interface RecordedUpdate {
-  readonly request: ResolvedDeploy;
+export interface ServiceVersions {
   readonly before: readonly ServiceVersion[];
   readonly after: readonly ServiceVersion[];
   /** If false, `after` can lack a part of the change. */
   readonly isComplete: boolean;
 }
 
-export interface UpdateWatch {
-  readonly deploy: Deploy;
-  /** The last deployment that was not one of a base. */
-  update?: RecordedUpdate;
-}
-
 const CIRCUIT_BREAKER = ['DeploymentConfiguration', 'DeploymentCircuitBreaker', 'Enable'];
 
-export function watchUpdate(deploy: Deploy): UpdateWatch {
-  const watch: UpdateWatch = {
-    async deploy(workspace, request, inputs) {
-      if (request.baseRole) return deploy(workspace, request, inputs);
-      const describe = () => loadWorlds(workspace.store).flatMap(describeServices);
-      const before = describe();
-      const outcome = await deploy(workspace, request, inputs);
-      const { stacks, skippedStacks = [] } = outcome.result;
-      const isComplete = skippedStacks.length === 0 && stacks.every(isApplied);
-      watch.update = { request, before, after: describe(), isComplete };
-      return outcome;
-    },
-  };
-  return watch;
-}
-
-/** Describes the services of each version as if no resource failed. */
-export function describeContinued(
+/** Describes the services as if no resource failed, so that no fault hides one. */
+export async function describeServiceVersions(
   request: ResolvedDeploy,
-  versions: readonly (readonly StackTarget[])[],
+  { base, head }: Record<'base' | 'head', readonly StackTarget[]>,
   scenario: Scenario | undefined,
-): Promise<readonly { services: readonly ServiceVersion[]; isComplete: boolean }[]> {
-  return simulateContinued(request, versions, scenario, (world, { targets, done }) => ({
+): Promise<ServiceVersions> {
+  const versions = base.length > 0 ? [base, head] : [head];
+  const described = await simulateContinued(request, versions, scenario, (world, { done }) => ({
     services: describeServices(world),
-    isComplete: done.filter(({ result }) => isApplied(result)).length === targets.length,
+    applied: done.filter(({ result }) => isApplied(result)).length,
   }));
-}
-
-/** Repeats an update that did not complete past its faults, which hide what it does to the services. */
-export async function completeUpdate(
-  update: RecordedUpdate | undefined,
-  request: ResolvedDeploy,
-  versions: readonly [base: readonly StackTarget[], head: readonly StackTarget[]],
-  scenario: Scenario | undefined,
-): Promise<RecordedUpdate | undefined> {
-  if (update === undefined || update.isComplete) return update;
-  const [base, head] = await describeContinued(request, versions, scenario);
-  const join = (own: readonly ServiceVersion[] = [], recorded: readonly ServiceVersion[]) => {
-    const ids = own.map(({ id }) => formatServiceId(id));
-    return [...own, ...recorded.filter(({ id }) => !ids.includes(formatServiceId(id)))];
-  };
-  const after = join(head?.services, update.after);
+  const [next, old] = described.toReversed();
   return {
-    ...update,
-    before: join(base?.services, update.before),
-    after,
-    isComplete: head?.isComplete === true,
+    before: old?.services ?? [],
+    after: next?.services ?? [],
+    isComplete: next?.applied === head.length,
   };
 }
 
@@ -167,7 +130,9 @@ export function applyDefinitionFile(
 }
 
 function findTaskDefinition(world: World, service: LinkedService) {
-  const arn = findActiveService(world, service)?.deployments[0]?.revision.taskDefinition;
+  const arn =
+    findActiveService(world, service)?.deployments[0]?.revision.taskDefinition ??
+    findStatedDefinition(world, service)?.arn;
   const { ecs } = world.accounts[toEnvironmentKey(service.stack.place)] ?? {};
   if (ecs === undefined || arn === undefined) return undefined;
   // The token and a generated family change with each revision.
@@ -183,6 +148,7 @@ function findTaskDefinition(world: World, service: LinkedService) {
 function describeContainer(container: JsonValue): ContainerVersion {
   const list = (key: string) => filterObjects(getMember(container, key));
   return {
+    text: JSON.stringify(container),
     name: String(getMember(container, 'name')),
     image: String(getMember(container, 'image')),
     variables: [...list('environment'), ...list('secrets')].map(({ name }) => String(name)),

@@ -1,0 +1,114 @@
+// Observes each task once per check, however many environments and comparisons ask for it.
+
+import { computeDigest, isObject, memoizeWeakly } from '../../../../base/common/index.ts';
+import {
+  formatServiceId,
+  type ObservedStarts,
+  type ResolvedDeploy,
+  type ServiceId,
+  type ServiceStart,
+  type StartControl,
+} from '../../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { ProjectFiles } from '../../../../input/discovery/index.ts';
+import { observeStarts } from '../../../stacks/index.ts';
+import type { OpenedDeployment } from '../../open/open-deployment.ts';
+import type { ServiceVersion } from '../../select/service-versions.ts';
+import { describeTask, transferStart } from './task-identity.ts';
+
+/** One version of some stacks, and how its services start. */
+export interface StartVersion {
+  readonly request: ResolvedDeploy;
+  readonly stacks: readonly StackTarget[];
+  /** Without them, its starts are not shared with other environments. */
+  readonly services: readonly ServiceVersion[];
+}
+
+interface KnownStart {
+  readonly start: ServiceStart;
+  /** The run that it was a part of. */
+  readonly run: ObservedStarts;
+  readonly version: ServiceVersion | undefined;
+  readonly watchMs: number;
+}
+
+const getMemory = memoizeWeakly((_: ProjectFiles) => ({
+  nameSeed: crypto.randomUUID(),
+  starts: new Map<string, KnownStart>(),
+}));
+
+export async function observeOnce(
+  { request: shared, stacks, services: versions }: StartVersion,
+  services: readonly ServiceId[],
+  { command: { workspace, loaded }, localScenario: scenario }: OpenedDeployment,
+  control?: StartControl,
+): Promise<ObservedStarts> {
+  const { nameSeed, starts: memory } = getMemory(loaded.files);
+  const names = stacks.map(({ stackName }) => stackName);
+  const request = {
+    ...shared,
+    stacks: names,
+    stackName: names[0] ?? '',
+    omitsSteps: true,
+  } as const;
+  const { watchMs, startWatchMs, ...settings } = request;
+  const inputs = digest([settings, stacks, scenario]);
+  const asked = (stacks.length > 0 ? services : []).map((service) => {
+    const version = versions.find(({ id }) => isSameService(id, service));
+    const task = version && describeTask(version, stacks, request);
+    const [exact, portable] = [digest([inputs, service]), task && digest(task)];
+    const known = [exact, portable ?? exact]
+      .map((key) => memory.get(key))
+      .find((one) => one && (one.start.outcome !== 'healthy' || one.watchMs >= watchMs));
+    return { service, version, exact, portable, known };
+  });
+  const open = asked.flatMap(({ service, known }) => (known ? [] : service));
+  const run = await observeStarts(workspace, request, { stacks, scenario, notes: [] }, open, {
+    control,
+    nameSeed,
+  });
+  if (run.interrupted) return run;
+  const starts = asked.flatMap(({ service, version, exact, portable, known }) => {
+    if (known)
+      return known.version && version
+        ? transferStart(known.start, known.version, version)
+        : known.start;
+    const start = findStart(run, service);
+    if (start === undefined) return [];
+    memory.set(exact, { start, run, version, watchMs });
+    // AWS calls and faulty resources belong to one environment.
+    const isOwn = start.calls?.length || start.faultyInputs || start.obstacle?.kind === 'stack';
+    if (portable && !isOwn) memory.set(portable, { start, run, version, watchMs });
+    return start;
+  });
+  const runs = [...new Set([run, ...asked.flatMap(({ known }) => known?.run ?? [])])];
+  return {
+    starts: [
+      ...starts,
+      ...runs.flatMap((one) => one.starts.filter(({ isSelected }) => !isSelected)),
+    ],
+    assumptions: runs.flatMap(({ assumptions }) => assumptions),
+    interrupted: false,
+  };
+}
+
+export function findStart(
+  { starts }: Pick<ObservedStarts, 'starts'>,
+  service: ServiceId,
+): ServiceStart | undefined {
+  return starts.find((one) => isSameService(one.service, service));
+}
+
+export function isSameService(a: ServiceId, b: ServiceId): boolean {
+  return formatServiceId(a) === formatServiceId(b);
+}
+
+/** A template counts by its file and text. */
+function digest(inputs: unknown): string {
+  const text = JSON.stringify(inputs, (_key, value: unknown) =>
+    isObject(value) && typeof value['locate'] === 'function'
+      ? [value['file'], value['text']]
+      : value,
+  );
+  return computeDigest('sha256', text);
+}

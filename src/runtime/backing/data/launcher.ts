@@ -1,0 +1,47 @@
+// Starts the servers of one command.
+
+import { memoizeWeakly } from '../../../base/common/index.ts';
+import {
+  type BackingContainer,
+  loadAuthority,
+  type StateIdentity,
+} from '../../containers/index.ts';
+import type { BackingContext } from '../context.ts';
+import { withLocalPort } from './local-port.ts';
+import { type ServerLaunch, startServer } from './start-server.ts';
+
+export const getAuthority = memoizeWeakly(({ folder }: StateIdentity) => loadAuthority(folder));
+
+/** Starts each server once per command, and again if its settings change or it has stopped. */
+export function createServerLauncher(context: BackingContext) {
+  const { progress } = context;
+  const host = withLocalPort(context);
+  const latest = new Map<string, { settings: string; result: Promise<BackingContainer> }>();
+  const start = async (request: Omit<ServerLaunch, 'authority'>, name: string) => {
+    progress.note?.(`Preparing ${request.image} for ${name}`);
+    const authority = request.server.tls === 'off' ? undefined : await getAuthority(context.home);
+    return startServer(host, { ...request, authority });
+  };
+  return (request: Omit<ServerLaunch, 'authority'>, name: string): Promise<BackingContainer> => {
+    const previous = latest.get(request.key);
+    const settings = JSON.stringify([request.server, request.image, request.credentials]);
+    const result =
+      previous?.settings === settings
+        ? previous.result.then(async (one) =>
+            (await one.isRunning()) ? one : start(request, name),
+          )
+        : Promise.allSettled([previous?.result]).then(() => start(request, name));
+    latest.set(request.key, { settings, result });
+    return result;
+  };
+}
+
+/** Stops waiting, but not the work, which other tasks may be waiting for. */
+export function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort, { once: true });
+    work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}

@@ -1,0 +1,113 @@
+// Observes the containers of `check` between their scheduled health checks.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
+import { SECOND_MS } from '../../../base/common/index.ts';
+import type { DriverContext, TrackedTask } from '../context.ts';
+import type { ContainerProbes, TargetAccess } from '../engine.ts';
+import { isOmitted } from '../stand-ins.ts';
+import { isCheckedOnWrongPort } from '../tasks/exits.ts';
+import { describeCommandProbe, describeTargetProbe } from './results.ts';
+import { findRetryLoop } from './retry-loop.ts';
+import type { RetryLoop } from './state.ts';
+
+const OUTPUT_INTERVAL_MS = 2 * SECOND_MS;
+const COMMAND_INTERVAL_MS_MAX = 5 * SECOND_MS;
+/** A health check command takes CPU time from its container, so it rests this much longer than it ran. */
+const REST_FACTOR = 10;
+/** The probes of a command slow down to this share of the container's age. */
+const AGE_SHARE = 0.25;
+
+/** Resolves when the task stops or the command ends. */
+export async function probeTask(
+  context: DriverContext,
+  access: TargetAccess,
+  engine: ContainerProbes,
+  tracked: TrackedTask,
+): Promise<void> {
+  const { isProbed, spec } = tracked.task;
+  const probes = isProbed
+    ? [
+        probeTargets(context, access, tracked),
+        ...spec.containers.map((one) => probeCommand(context, access, engine, tracked, one)),
+      ]
+    : [];
+  await Promise.all([...probes, readOutput(context, engine, tracked)]);
+}
+
+/** Returns whether the task still runs afterward. */
+async function pause({ ending, closing }: TrackedTask, ms: number): Promise<boolean> {
+  await sleep(ms, undefined, { ref: false });
+  return !ending.signal.aborted && !closing.aborted;
+}
+
+/** Repeats the checks that the load balancer has not sent recently. */
+async function probeTargets(
+  context: DriverContext,
+  access: TargetAccess,
+  tracked: TrackedTask,
+): Promise<void> {
+  while (await pause(tracked, SECOND_MS)) {
+    for (const [group, { latest }] of tracked.targets) {
+      if (latest === undefined || !tracked.task.probes?.[group]?.hasPassed) continue;
+      const { effect, atMs } = latest;
+      if (performance.now() - atMs < SECOND_MS) continue;
+      const { check, at } = effect;
+      const signal = AbortSignal.any([tracked.ending.signal, tracked.closing]);
+      const answer = await access.send({ ...check, early: { definiteCodes: [] } }, at, signal);
+      const failure = describeTargetProbe(check, answer, undefined);
+      if (!signal.aborted)
+        context.emit(tracked.env, { type: 'probed', task: check.task, check: group, failure });
+    }
+  }
+}
+
+async function probeCommand(
+  context: DriverContext,
+  access: TargetAccess,
+  engine: ContainerProbes,
+  tracked: TrackedTask,
+  { name, healthCheck }: ContainerDefinition,
+): Promise<void> {
+  const { task, env, closing } = tracked;
+  if (healthCheck === undefined || isOmitted(task, name)) return;
+  const readSockets = () => access.readSocketTable(task, name, closing);
+  const sinceMs = performance.now();
+  let restMs = SECOND_MS;
+  while (await pause(tracked, restMs)) {
+    if (task.containers[name]?.status !== 'running') continue;
+    const atMs = performance.now();
+    const result = await engine.runHealthCheck(tracked, name);
+    restMs = Math.max(
+      SECOND_MS,
+      Math.min(AGE_SHARE * (atMs - sinceMs), COMMAND_INTERVAL_MS_MAX),
+      Math.min(REST_FACTOR * (performance.now() - atMs), healthCheck.intervalMs),
+    );
+    if (result === undefined) continue;
+    const output = result.lines.join('\n');
+    const failure =
+      result.exitCode === 0
+        ? undefined
+        : describeCommandProbe(name, output, await isCheckedOnWrongPort(task, output, readSockets));
+    context.emit(env, { type: 'probed', task: task.spec.task, check: name, failure });
+  }
+}
+
+/** Only its output shows whether a task without health checks got past its start. */
+async function readOutput(
+  context: DriverContext,
+  engine: ContainerProbes,
+  tracked: TrackedTask,
+): Promise<void> {
+  const { task, env, targets } = tracked;
+  const watched = task.spec.containers.filter(
+    ({ name, essential }) => essential && !task.local?.[name]?.isSidecar,
+  );
+  if (!task.dependencies?.unavailable[0] || watched.some(({ healthCheck }) => healthCheck)) return;
+  while ((await pause(tracked, OUTPUT_INTERVAL_MS)) && targets.size === 0) {
+    let retrying: RetryLoop | undefined;
+    for (const definition of task.isRunning ? watched : [])
+      retrying ??= findRetryLoop(task, definition, await engine.readOutput(task, definition.name));
+    context.emit(env, { type: 'output-read', task: task.spec.task, retrying });
+  }
+}

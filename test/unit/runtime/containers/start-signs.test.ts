@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isStuck } from '../../../../src/deploy/execution/start-signs.ts';
+import { parseConfig } from '../../../../src/input/discovery/config-format.ts';
+import { describeCommandProbe } from '../../../../src/runtime/containers/probes/results.ts';
+import { findRetryLoop } from '../../../../src/runtime/containers/probes/retry-loop.ts';
+import { toStandIns } from '../../../../src/runtime/containers/stand-ins.ts';
+import { suggestServer } from '../../../../src/runtime/containers/suggest-server.ts';
+
+const VALUE = 'overcastplaceholder0';
+const toContainer = (...names: string[]) =>
+  ({
+    name: 'job',
+    environment: names.map((name) => ({ name, value: VALUE })),
+    secrets: [],
+  }) as never;
+const toDependency = (variable: string) =>
+  ({
+    name: `the value of ${variable}`,
+    reason: '',
+    hint: '',
+    placeholder: { kind: 'secret', variable, value: VALUE },
+  }) as const;
+
+for (const [variable, output, isRetrying] of [
+  ['DB_HOST', 'attempt 1: connection refused|attempt 2: connection refused', true],
+  ['TARGET', `cannot connect to ${VALUE}|pausing|cannot connect to ${VALUE}|pausing`, true],
+  ['DB_HOST', 'starting|Waiting for postgres...', true],
+  ['DB_HOST', 'Waiting for postgres...|ready', false],
+  ['DB_HOST', 'connection refused|connection refused|connected', false],
+  ['QUEUE_URL', 'Waiting for messages|Waiting for messages', false],
+  ['API_KEY', 'connection refused|connection refused', false],
+  ['DB_HOST', '', false],
+] as const) {
+  test(`a worker with ${variable} that prints "${output}" ${isRetrying ? 'only retries' : 'has started'}`, () => {
+    const task = { dependencies: { unavailable: [toDependency(variable)] } } as never;
+    assert.equal(
+      findRetryLoop(task, toContainer(variable), output.split('|')) !== undefined,
+      isRetrying,
+    );
+  });
+}
+
+for (const [output, isDefinite] of [
+  ['curl: (22) The requested URL returned error: 404', true],
+  ['wget: server returned error: HTTP/1.1 403 Forbidden', true],
+  ['/bin/sh: 1: curl: not found', true],
+  ['curl: (22) The requested URL returned error: 503', false],
+  ['curl: (7) Failed to connect to localhost port 404', false],
+  ['cat: /tmp/ready: No such file or directory', false],
+] as const) {
+  test(`"${output}" is ${isDefinite ? 'a wrong answer' : 'what a slow start looks like'}`, () => {
+    assert.equal(describeCommandProbe('web', output, false).isDefinite, isDefinite);
+  });
+}
+
+test('only an idle task with a lasting wrong answer is given up early', () => {
+  const signs = { wrongMs: 11_000, ageMs: 12_000, isIdle: true };
+  const base = { neededMs: 1000, allowedMs: 60_000 };
+  assert(isStuck(signs, 60_000, base, 30_000));
+  for (const other of [{ isIdle: false }, { ageMs: 11_000 }, { wrongMs: 0 }])
+    assert(!isStuck({ ...signs, ...other }, 60_000, base, 30_000));
+  assert(!isStuck(signs, 60_000, { ...base, neededMs: 5000 }, 30_000), 'the base is slow too');
+  assert(!isStuck(signs, 120_000, base, 30_000), 'the change extends the grace period');
+  assert(!isStuck(signs, 60_000, base, 45_000), 'the user extends the watch');
+});
+
+for (const [names, error, engines, value] of [
+  [
+    ['DATABASE_URL'],
+    'sqlalchemy.exc.ArgumentError: bad URL',
+    ['postgres'],
+    'postgresql://test:test@postgres.test:5432/test',
+  ],
+  [['DB_HOST', 'DB_USER'], 'pymysql.err.OperationalError: no host', ['mysql'], 'mysql.test'],
+  [
+    ['REDIS_URL', 'PGHOST'],
+    'Error: getaddrinfo ENOTFOUND',
+    ['postgres', 'redis'],
+    'redis://redis.test:6379/',
+  ],
+  [['DATABASE_URL'], 'MongoParseError: Invalid scheme in the database URL', undefined, undefined],
+  [['SEARCH_URL'], 'Error: getaddrinfo ENOTFOUND', undefined, undefined],
+  [['DATABASE_URL'], 'Error: bad key', undefined, undefined],
+] as const) {
+  test(`the entry for "${error}" with ${names} has ${engines ?? 'no server'}`, () => {
+    const hint = suggestServer('job', toStandIns(names.map(toDependency), toContainer(...names)), [
+      error,
+    ]);
+    const entry = parseConfig(hint?.slice(hint.indexOf('containers:')) ?? '', 'overcast-cfn.yml')
+      .containers?.['job'];
+    assert.deepEqual(
+      entry?.servers?.map(({ engine }) => engine),
+      engines,
+    );
+    assert.equal(entry?.environment?.[names[0]], value);
+  });
+}
