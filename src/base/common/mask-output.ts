@@ -20,7 +20,8 @@ const VALUE = String.raw`(?!${NOT_SECRET})(?:(?<=\\")[^"\n]*[^"\\\n](?=\\+")|(?<
 const LABELS: readonly (readonly [label: string, value: string])[] = [
   [
     String.raw`://[^\s:/@]*:`,
-    String.raw`(?!\$\{|\{\{)[^\s/]+(?=@)|(?![\d.]+(?:…|$))[\w%.~+-]{8,}(?=…|$)`,
+    // The login of a test server is public, and a printed entry needs it.
+    String.raw`(?!\$\{|\{\{|test@[a-z]+\.test:)[^\s/]+(?=@)|(?![\d.]+(?:…|$))[\w%.~+-]{8,}(?=…|$)`,
   ],
   [`${SECRET_WORD}=(?!${QUOTE}(?:[,.]?\\s|$))${QUOTE}?`, VALUE],
   [String.raw`${SECRET_WORD}${QUOTE}\s?(?:=>|[:=])\s?${QUOTE}`, VALUE],
