@@ -14,6 +14,7 @@ const SCHEMA_DATA = [
   'data/schema-snapshot.json.br',
   'data/schema-overrides.json',
   'data/service-values.tsv',
+  'data/api-limits.json',
 ];
 const NOTICES = 'dist/THIRD_PARTY_NOTICES.txt';
 const bundledFileLists = [];

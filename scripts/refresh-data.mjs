@@ -17,6 +17,7 @@ export function downloadWheel(name, version, cwd) {
   const [wheel] = readdirSync(cwd);
   return {
     source: `${name}==${wheel.split('-')[1]}`,
+    list: () => execFileSync('unzip', ['-Z1', wheel], { cwd, encoding: 'utf8' }).split('\n'),
     read: (member) => execFileSync('unzip', ['-p', wheel, member], { cwd }),
   };
 }
@@ -64,4 +65,18 @@ function formatLines(object, indent) {
   return Object.entries(object)
     .map(([key, value]) => `${indent}${JSON.stringify(key)}: ${JSON.stringify(value)}`)
     .join(',\n');
+}
+
+/** The patterns of API models are Java's. These constructs mean something else in JavaScript, or nothing. */
+const JAVA_ONLY = /\\[AZzQEhRGP]|\\x\{|\\p\{(?![LZN]\})|&&|[*+?}]\+|\(\?[a-z>]/;
+
+export function isPortablePattern(pattern) {
+  const outsideClasses = pattern.replace(/\\p\{\w\}|\\[^A-Za-z]/g, '_');
+  try {
+    new RegExp(pattern, pattern.includes('\\p{') ? 'u' : '');
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    return false;
+  }
+  return !JAVA_ONLY.test(outsideClasses.replace(/\[[^\]&\\]*\]/g, '_'));
 }

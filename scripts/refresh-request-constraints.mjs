@@ -1,9 +1,10 @@
-// Regenerates data/request-constraints.json from the API models in the PyPI package botocore.
-// Requires pip and unzip.
+// Regenerates data/request-constraints.json and data/task-definition-types.json from the API models
+// in the PyPI package botocore. Requires pip and unzip.
 // Usage: node scripts/refresh-request-constraints.mjs [--version <version>] [--accept]
 import { gunzipSync } from 'node:zlib';
 import {
   downloadWheel,
+  isPortablePattern,
   openDataFile,
   parseRefreshArgs,
   updateDataFile,
@@ -12,12 +13,8 @@ import {
 
 const SERVICES = ['apprunner', 'ecs', 'elbv2'];
 
-/** Patterns are Java's. These constructs mean something else in JavaScript, or nothing. */
-const JAVA_ONLY = /\\[AZzQEhRG]|\\p\{(?![LZN]\})|&&|[*+?}]\+|\(\?[a-z>]/;
-
 function checkPattern(pattern) {
-  const outsideClasses = pattern.replace(/\\p\{\w\}|\\[^A-Za-z]/g, '_');
-  if (!JAVA_ONLY.test(outsideClasses.replace(/\[[^\]&\\]*\]/g, '_'))) return pattern;
+  if (isPortablePattern(pattern)) return pattern;
   throw new Error(`The pattern ${pattern} needs to be translated to JavaScript.`);
 }
 
@@ -65,13 +62,30 @@ function toShapeNames(members) {
   return Object.fromEntries(members.map(([name, { shape }]) => [name, shape]));
 }
 
+/** Returns the JSON types of a shape. The member `*` stands for any key of a map. */
+function extractTypes(shapes, name) {
+  const { type, member, members, value } = shapes[name];
+  if (type === 'list') return [extractTypes(shapes, member.shape)];
+  if (type !== 'structure' && type !== 'map')
+    return /^(string|boolean)$/.test(type) ? type : 'number';
+  return Object.fromEntries(
+    Object.entries(members ?? { '*': value }).map(([key, { shape }]) => [
+      key,
+      extractTypes(shapes, shape),
+    ]),
+  );
+}
+
 const { version, accept } = parseRefreshArgs();
-const { source, entries } = withTempDirectory((directory) => {
+const { source, entries, types } = withTempDirectory((directory) => {
   const wheel = downloadWheel('botocore', version, directory);
   const readModel = (service) =>
     JSON.parse(gunzipSync(wheel.read(`botocore/data/${service}/*/service-2.json.gz`)));
   const all = SERVICES.flatMap((service) => extractConstraints(service, readModel(service)));
-  return { source: wheel.source, entries: all.sort(([a], [b]) => (a < b ? -1 : 1)) };
+  const types = extractTypes(readModel('ecs').shapes, 'RegisterTaskDefinitionRequest');
+  return { source: wheel.source, types, entries: all.sort(([a], [b]) => (a < b ? -1 : 1)) };
 });
 const file = openDataFile('request-constraints.json');
 updateDataFile(file, source, Object.fromEntries(entries), accept);
+
+updateDataFile(openDataFile('task-definition-types.json'), source, types, accept);

@@ -8,9 +8,13 @@ import { createDirectory, getCount, getRuns, measureInTurns, report } from './ha
 
 const LATENCY_MS = 50;
 const UNRELATED_STACKS = 1_000;
+const PARAMETERS = 100;
+/** The rate to which this account throttles DescribeParameters. A call waits, as it does in the SDK's retries. */
+const PARAMETER_CALLS_PER_SECOND = 3;
 
-async function measure(stacks: number, unrelated = 0) {
-  const { account, check } = createWorkload(createDirectory(), stacks, unrelated);
+async function measure(stacks: number, unrelated = 0, parameters = 0) {
+  const { account, check } = createWorkload(createDirectory(), stacks, unrelated, parameters);
+  const throttle = createLimiter(1);
   const reader = await account.open();
   const { read } = reader;
   // The SDK's reader has the same queues.
@@ -19,6 +23,8 @@ async function measure(stacks: number, unrelated = 0) {
   reader.read = async (service, operation, input) => {
     const limit = queues.get(service) ?? createLimiter(MAX_CONCURRENT_READS);
     queues.set(service, limit);
+    if (parameters > 0 && operation === 'DescribeParameters')
+      await throttle(() => sleep(1000 / PARAMETER_CALLS_PER_SECOND));
     await limit(() => sleep(LATENCY_MS));
     readAt = performance.now();
     return read(service, operation, input);
@@ -27,7 +33,10 @@ async function measure(stacks: number, unrelated = 0) {
   assert.equal((await check()).verdict, 'stable');
   const wallMs = performance.now() - startedAt;
   const [calls, repeated] = [account.calls.length, listRepeatedCalls(account).length];
-  return { wallMs, readMs: readAt - startedAt, calls, repeated };
+  const described = account.calls.filter(
+    ({ action }) => action === 'ssm:DescribeParameters',
+  ).length;
+  return { described, wallMs, readMs: readAt - startedAt, calls, repeated };
 }
 
 // This run also loads and warms up the code.
@@ -41,3 +50,7 @@ report('10 stacks', calls, 'calls');
 compare('10 stacks', '1 stack', 'wallMs', 3);
 report('repeated', crowded.repeated, 'calls', 0);
 report(`difference beside ${UNRELATED_STACKS} stacks`, Math.abs(crowded.calls - calls), 'calls', 0);
+
+const throttled = await measure(1, 0, PARAMETERS);
+report(`${PARAMETERS} throttled parameters, until the last response`, throttled.readMs, 'ms');
+report(`${PARAMETERS} throttled parameters, DescribeParameters`, throttled.described, 'calls', 5);

@@ -45,10 +45,11 @@ const PRECOMPILED = [
 const ROOT = findPackageRoot();
 const target = join(ROOT, 'dist/schema-pack');
 
+const limits = readDataFile<{ entries: Record<string, TypeFacts['apiLimits']> }>('api-limits.json');
 const types = addServiceValues(
   applyOverrides(readSnapshot(), readDataFile('schema-overrides.json')),
   readFileSync(join(ROOT, 'data/service-values.tsv'), 'utf8'),
-);
+).map((facts) => ({ ...facts, apiLimits: limits.entries[facts.typeName] }));
 mkdirSync(target, { recursive: true });
 writeTypes(types);
 const metafiles = await Promise.all(types.filter(isPrecompiled).map(writeValidator));

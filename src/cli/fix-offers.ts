@@ -29,7 +29,9 @@ export function listFixOffers(
         .filter((one) => one.code === code)
         .map(({ fix, where }) => `${where?.file} ${fix?.summary}`),
     );
-    const lead = `${size === 1 ? '1 fix' : `${size} fixes`} available`;
+    const isUndo = fixes.every((one) => one.code !== code || one.fix?.dropsChange);
+    const [singular, plural] = isUndo ? ['undo', 'undos'] : ['fix', 'fixes'];
+    const lead = `${size} ${size === 1 ? singular : plural} available`;
     const option = codes.length === 1 ? ['--apply'] : ['--apply', code];
     // The value of a parameter or of the context can be a secret.
     if (words.some((word) => UNPRINTABLE.test(word)))

@@ -1,7 +1,8 @@
+import { omitUndefined } from '../base/common/index.ts';
 import { isSolvedBy } from '../base/findings/index.ts';
 import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../features/index.ts';
 import { renderChanges, renderDeletion } from '../output/render/index.ts';
-import type { ChangesDocument } from '../output/result/index.ts';
+import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
 import {
   EXIT_CHANGES,
@@ -70,10 +71,20 @@ export async function runDeploy(args: readonly string[], flags: DeployFlags, con
   const deploy = (app: App, progress: Progress) =>
     app.deploy({ ...request, ...typed, ...input, ...progress, ...quoting, command });
   const target = request.target || '.';
-  if (flags.apply !== undefined) return runAndApply(flags.apply, target, flags, context, deploy);
+  if (flags.apply !== undefined) {
+    // A stack that accepts no update has the fix in the result of the operation that failed.
+    return runAndApply(flags.apply, target, flags, context, deploy, (app, { diagnosis }) => {
+      const [stack] = diagnosis.flatMap(({ title }) => STUCK_STACK.exec(title)?.[1] ?? []);
+      return stack && !request.fromAws
+        ? app.explain({ stack, ...omitUndefined({ stateDir: request.stateDir }) })
+        : undefined;
+    });
+  }
   if (!flags.watch) return runStacks(target, flags, context, deploy);
   await runWatchedStacks({ ...request, target }, flags, context, deploy);
 }
+
+const STUCK_STACK = /^Stack:(\S+) is in \w+_FAILED state/;
 
 /** Implements `--apply`. The command runs again to find the fix. */
 export async function runAndApply(
@@ -82,11 +93,13 @@ export async function runAndApply(
   flags: DisplayFlags,
   context: CliContext,
   call: (app: App, progress: Progress) => Promise<Outcome>,
+  findEarlier?: (app: App, result: ResultDocument) => Promise<Outcome> | undefined,
 ): Promise<void> {
   const { argv, terminal } = context;
   await runStacks(target, flags, context, async (app, progress) => {
-    const outcome = await call(app, progress);
-    if (outcome.interrupted) return outcome;
+    const first = await call(app, progress);
+    if (first.interrupted) return first;
+    const outcome = (await findEarlier?.(app, first.result)) ?? first;
     const code = resolveFixCode(option, outcome.result);
     const applied = await app.applyFix(outcome.result, code, omitApply(argv, option));
     terminal[isText(flags) ? 'stdout' : 'stderr'].write(formatAppliedFix(applied, terminal));

@@ -21,6 +21,7 @@ type MissingKind =
   | 'clusters'
   | 'exports'
   | 'images'
+  | 'hosted_zones'
   | 'listener_rules'
   | 'listeners'
   | 'load_balancers'
@@ -91,6 +92,10 @@ export interface ImageScenario extends ProcessScenario {
 export interface WorldScenario {
   /** Egress by subnet ID. */
   readonly subnets?: ByName<'public' | 'nat' | 'isolated'>;
+  /** The Availability Zone and the number of free IP addresses of existing subnets, by ID. */
+  readonly subnet_metadata?: {
+    readonly [id: string]: { readonly zone?: string; readonly free_addresses?: number };
+  };
   /** The CIDR block of the VPC. */
   readonly vpc_cidr?: string;
   /** The complete list of container instances. */
@@ -196,6 +201,7 @@ export interface WorldScenario {
       readonly action: string;
       readonly resource: string;
       readonly passed_to?: string;
+      readonly context?: { readonly [key: string]: string };
       readonly of?: string;
       readonly arn?: string;
       readonly decision:

@@ -273,7 +273,7 @@ export function allowRemoteTraffic(
 
 /** A call with two constructs adds both the inbound and the outbound rule. */
 function allowTraffic(
-  { tree, stack, edits }: EditContext,
+  { tree, stack }: EditContext,
   group: CdkResource,
   isInbound: boolean,
   rule: JsonValue,
@@ -303,22 +303,10 @@ function allowTraffic(
       : `allowFrom(${writer.refer(client)}, ${port})`;
     return finish(`${target}.connections.${call}`, server, `from ${client}`);
   }
-  const isCovered = edits.some(
-    ({ value }) =>
-      getMember(value, 'FromPort') === from &&
-      tree.resolve(stack, getMember(value, 'SourceSecurityGroupId')).includes(group),
-  );
-  if (!isInbound && isCovered) return [];
   const owner = findConnectable(tree, group);
   const connections = `${writer.refer(owner)}.connections`;
   const direction = isInbound ? 'from' : 'to';
   const method = isInbound ? 'allowFrom' : 'allowTo';
-  if (block === '0.0.0.0/0')
-    return finish(
-      `${connections}.${method}AnyIpv4(${port})`,
-      owner,
-      `${direction} any IPv4 address`,
-    );
   const [vpc] = tree.resolve(stack, block);
   if (vpc === undefined && typeof block !== 'string') return undefined;
   const range = vpc ? `${writer.refer(vpc.owner)}.vpcCidrBlock` : toLiteral(block);

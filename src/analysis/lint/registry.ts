@@ -45,6 +45,7 @@ import { missingInstancesRule } from './rules/ecs/missing-instances.ts';
 import { namespaceDependencyRule } from './rules/ecs/namespace-dependency.ts';
 import { newServiceRequestRule } from './rules/ecs/new-service-request.ts';
 import { privilegedPortRule } from './rules/ecs/privileged-port.ts';
+import { readOnlyServerRule } from './rules/ecs/read-only-server.ts';
 import { removedSettingRule } from './rules/ecs/removed-setting.ts';
 import { rolePolicyRule } from './rules/ecs/role-policy.ts';
 import { serviceRequestRule } from './rules/ecs/service-request.ts';
@@ -102,6 +103,7 @@ export const LINT_RULES: readonly LintRule[] = [
   hostnameBindingRule,
   privilegedPortRule,
   volumeOwnerRule,
+  readOnlyServerRule,
   heapSizeRule,
   instanceRecyclingRule,
   rolePolicyRule,

@@ -7,6 +7,7 @@ import {
 } from '../../base/findings/index.ts';
 import {
   containsNewName,
+  hasApiLimit,
   hasUnconfirmedConstraints,
   isIgnoredViolation,
   mayDifferInCase,
@@ -146,6 +147,7 @@ export function lintPlan(
       (facts.lenient ||
         hasNewValue(facts, properties) ||
         hasUnconfirmedConstraints(facts) ||
+        hasApiLimit(facts, properties) ||
         mayDifferInCase(facts, properties) ||
         containsNewName(facts, properties))
     );

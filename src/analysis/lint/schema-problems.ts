@@ -13,6 +13,8 @@ import type { LintProblem } from './rule.ts';
 
 const UNCONFIRMED =
   "AWS's template validator reports this, but the service is not known to reject it. ";
+const STRICTER_SCHEMA =
+  "Sources conflict: the resource schema forbids this value, but the service's API model allows it. ";
 const DISPUTED_TYPE =
   'Sources conflict: stacks deploy with this, but a rejection has also been reported. ';
 
@@ -38,10 +40,17 @@ export function toSchemaProblem(
   const [, pointer = '', problem = message] = /^#(?:\/(.*?))?: (.*)$/s.exec(message) ?? [];
   const missing = violation.keyword === 'required' ? parseMissingKey(violation) : undefined;
   const path = toPropertyPath(logicalId, ...violation.path);
-  const caveat = violation.keyword === 'type' ? DISPUTED_TYPE : UNCONFIRMED;
+  const caveat = violation.isAllowedByApi
+    ? STRICTER_SCHEMA
+    : violation.keyword === 'type'
+      ? DISPUTED_TYPE
+      : UNCONFIRMED;
   return {
     code: isUnconfirmed ? 'MAY-BE-REJECTED' : toCode(violation.keyword),
-    severity,
+    severity:
+      isUnconfirmed && caveat === UNCONFIRMED && violation.keyword !== 'additionalProperties'
+        ? 'note'
+        : severity,
     ...(violation.keyword === 'type' &&
       schemas.some(acceptsScalar) && { facts: { isScalar: true } }),
     path: missing === undefined ? path : [...path, missing],

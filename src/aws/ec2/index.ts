@@ -15,6 +15,7 @@ export { addForeignRules, checkExternalIngress, checkSecurityGroups } from './se
 export type { Ec2State, SubnetKind } from './state.ts';
 export { createEc2State, enforceIsolatedSubnets } from './state.ts';
 export {
+  BALANCER_ADDRESSES,
   describeMissingNetworkId,
   findGroupInOtherVpc,
   findSubnetZone,

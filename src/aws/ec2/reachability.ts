@@ -21,6 +21,8 @@ export interface NetworkBlocker {
   readonly resource: { readonly type: string; readonly id: string } | null;
   /** The property to change; null if a related resource, such as a route, is missing. */
   readonly property: string | null;
+  /** The security group of the destination, if an outbound rule is missing. */
+  readonly peerGroup?: string;
   /** Set if the VPC relies on endpoints and has none for this service. */
   readonly endpoint?: { readonly service: string; readonly vpc: string; readonly subnet: string };
 }

@@ -113,7 +113,9 @@ function checkGroup(
     return toReachable(id, formatActorAssumption(formatAssumption(id, direction), actor));
   if (direction === 'out') {
     const text = `security group ${id} does not allow outbound TCP ${port} to ${peer.name}`;
-    return toUnreachable('SecurityGroup', id, 'SecurityGroupEgress', text);
+    const { blocker } = toUnreachable('SecurityGroup', id, 'SecurityGroupEgress', text);
+    const [peerGroup] = peer.securityGroups;
+    return { reaches: false, blocker: { ...blocker, ...(peerGroup && { peerGroup }) } };
   }
   const group = findEc2Resource(topology, 'SecurityGroup', id);
   const separate = topology.ingress.get(id) ?? [];

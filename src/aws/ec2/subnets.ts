@@ -63,6 +63,8 @@ export function listNetworkIds(value: JsonValue | undefined, key = ''): readonly
     return NETWORK_PROPERTY.test(key) && /^(subnet|sg)-[0-9a-f]+$/.test(value) ? [value] : [];
   if (Array.isArray(value)) return value.flatMap((item) => listNetworkIds(item, key));
   if (!isObject(value)) return [];
+  // EC2 does not list the group of another account, so its absence says nothing.
+  if ('SourceSecurityGroupOwnerId' in value) return listNetworkIds(value['GroupId'], 'GroupId');
   return Object.entries(value).flatMap(([name, member]) => listNetworkIds(member, name));
 }
 
@@ -88,3 +90,6 @@ export function findSubnetZone(store: ResourceStore, id: string): string | undef
   // Any other name is a placeholder, such as the attribute of a custom resource.
   return /^[a-z]+(-[a-z]+)+-\d/.test(zone ?? '') ? zone : undefined;
 }
+
+/** Source: the message of Elastic Load Balancing, in https://github.com/aws/aws-rfdk/pull/621 */
+export const BALANCER_ADDRESSES = 8;

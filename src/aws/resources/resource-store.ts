@@ -13,6 +13,8 @@ export interface ResourceStore {
   readonly unplaced?: { [identifier: string]: true };
   /** The Availability Zones of the outside subnets that a CDK app has looked up. */
   zones?: { readonly [subnet: string]: string };
+  /** The number of free IP addresses of existing subnets, by ID. */
+  freeAddresses?: { [id: string]: number };
   /** The digest of a Lambda function at the time each version was published. */
   readonly published?: { [version: string]: string };
   /** The tags of the resources that ECS authorizes against, by type and identifier. */

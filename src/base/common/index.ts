@@ -189,4 +189,4 @@ export {
 } from './time.ts';
 export { scaleTimeout } from './timeout-factor.ts';
 export type { UserErrorCode, UserErrorDetails } from './user-error.ts';
-export { isMisspelling, suggestName, UserError } from './user-error.ts';
+export { computeEditDistance, isMisspelling, suggestName, UserError } from './user-error.ts';

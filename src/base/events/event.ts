@@ -201,6 +201,8 @@ export interface PreconditionFailure {
   readonly lacks?: {
     readonly ports: readonly [number, number];
     readonly from: string | null;
+    /** The security group of the destination, for an outbound rule. */
+    readonly to?: string;
     /** Replaces the VPC's CIDR block, for a source outside the VPC. */
     readonly cidr?: string;
   };

@@ -45,7 +45,7 @@ export interface Fix {
    */
   readonly diff: string;
   /**
-   * Set if the fix completes or undoes a change, in any kind of file. `patch` may then be empty.
+   * Set if the fix corrects a spelling, or completes or undoes a change, in any kind of file. `patch` may then be empty.
    * Offsets count the UTF-16 code units of the unchanged file, without a byte order mark.
    */
   readonly textEdits?: readonly {

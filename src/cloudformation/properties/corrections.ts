@@ -2,6 +2,7 @@
 import {
   type FailureDetail,
   formatChoices,
+  isMisspelling,
   isObject,
   type JsonObject,
   type JsonValue,
@@ -130,7 +131,14 @@ export function suggestCorrection(
       return suggestConversion(violation, schemas);
     case 'enum': {
       const value = getOwnValue(path, properties);
-      return `Use ${formatValues(typeof value === 'string' ? value : '', listValues(schemas, 'enum'))}.`;
+      const [given, allowed] = [
+        typeof value === 'string' ? value : '',
+        listValues(schemas, 'enum'),
+      ];
+      const [meant, other] = new Set(
+        allowed.map(String).filter((one) => isMisspelling(given, one)),
+      );
+      return `Use ${formatValues(given, allowed)}.${meant && !other ? ` Did you mean "${meant}"?` : ''}`;
     }
     case 'members':
       return suggestAlternatives(schemas) ?? suggestConstraint(keyword, schemas);

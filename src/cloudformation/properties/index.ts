@@ -1,4 +1,6 @@
 /** Validates resource properties against their schemas, with CloudFormation's error messages. */
+
+export { hasApiLimit } from './api-limits.ts';
 export type { PropertyCheck, PropertyOrigin } from './check-properties.ts';
 export { checkProperties, checkStatic } from './check-properties.ts';
 export { hasUnconfirmedConstraints } from './combinations.ts';

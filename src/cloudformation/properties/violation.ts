@@ -8,6 +8,7 @@ import {
 } from '../../base/common/index.ts';
 import type { SchemaError, TypeFacts } from '../schemas/index.ts';
 import { areKeyAlternatives, EXCLUDED, findFailedAlternatives } from './alternatives.ts';
+import { isAllowedByApi } from './api-limits.ts';
 import { describeCombination, isUnconfirmed } from './combinations.ts';
 import { isPossiblyNew } from './new-properties.ts';
 import { findSchema } from './schema-navigation.ts';
@@ -31,6 +32,8 @@ export interface SchemaViolation {
   readonly summary?: string;
   /** The service is not known to enforce the constraint, so it causes only a warning. */
   readonly isUnconfirmed?: true;
+  /** It is unconfirmed because the service's API model allows the value. */
+  readonly isAllowedByApi?: true;
   /** The constraint applies only because of another property. */
   readonly isConditional?: true;
 }
@@ -63,6 +66,10 @@ export function toViolation(
     ...(summary !== undefined && { summary }),
     ...(isUnconfirmed(error, findSchema(path, schema)) && { isUnconfirmed: true }),
     ...(/\/(then|else|dependencies)\//.test(error.schemaPath) && { isConditional: true }),
+    ...(isAllowedByApi(facts, keyword, path, details.value) && {
+      isUnconfirmed: true,
+      isAllowedByApi: true,
+    }),
     ...(isNew && schemaDate !== undefined && { newerThan: schemaDate }),
     path: keyword === 'additionalProperties' ? [...path, key] : path,
     keyword: error.keyword === EXCLUDED ? 'excluded' : category,

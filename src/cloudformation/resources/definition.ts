@@ -133,6 +133,10 @@ export interface ResourceFailure {
 }
 
 export interface RuleViolation extends ResourceFailure {
+  /** Another property whose change can bring the violation about. */
+  readonly otherProperty?: string;
+  /** Stacks deploy with the value, and no source reports a failure. */
+  readonly isTolerated?: true;
   /** The property to change, relative to `Properties`. */
   readonly path: Path;
   readonly hint: string;

@@ -5,6 +5,10 @@ export type HandlerOperation = 'create' | 'update' | 'delete';
 /** Metadata of a resource type, as stored in the schema pack. */
 export interface TypeFacts {
   readonly typeName: string;
+  /** The limits of the API model that can be wider than the schema's, by dotted path and keyword. */
+  readonly apiLimits?:
+    | { readonly [path: string]: { readonly [keyword: string]: string | number } }
+    | undefined;
   /** JSON Schema (draft-07) of `Properties`, including read-only properties. */
   readonly schema: JsonObject;
   /** Property names whose values, joined with `|`, are the primary identifier. */

@@ -1,9 +1,9 @@
-import { hasWarningFix } from '../../base/findings/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import { keepReproducedCandidates, type PredictedRun } from '../prediction/predict.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import type { Transaction } from '../workspace/transaction.ts';
+import { isFixableWarning } from './fixable.ts';
 
 /**
  * Adds the fixes that succeed in trial deployments.
@@ -20,7 +20,11 @@ export async function addFixes(
 ): Promise<readonly StackOutcome[]> {
   if (context.request.skipsFixes) return done;
   const isStable = done.every(isStableEverywhere);
-  if (isStable && !done.some(({ findings }) => findings.some(hasWarningFix))) return done;
+  if (
+    isStable &&
+    !done.some(({ findings }) => findings.some((one) => isFixableWarning(context, one)))
+  )
+    return done;
   const baseline = await repeat?.();
   const fixable = done.map((outcome) =>
     baseline

@@ -1,12 +1,19 @@
 import { getAtPath, type JsonValue, type Path, toPointer } from '../../base/common/index.ts';
 import type { Finding, FixCandidate } from '../../base/findings/index.ts';
-import { editTemplate, parseTemplate, type Template } from '../../input/template/index.ts';
+import { readMeantName } from '../../base/findings/index.ts';
+import {
+  applyTextEdits,
+  editTemplate,
+  parseTemplate,
+  type Template,
+} from '../../input/template/index.ts';
 import { findNestedTemplate, findTemplateOf } from '../targets/nested-template.ts';
 import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
 import { describeRiskyEdit } from './caveats.ts';
 import { suggestNatRoutes } from './nat-routes.ts';
 import { describeUnportableEdit, inheritCondition } from './portability.ts';
-import { describeExposure, identifyChoice } from './review.ts';
+import { describeExposure, describeSharedRule, identifyChoice } from './review.ts';
+import { type Correction, findCorrection, summarizeCorrections } from './spelling.ts';
 import {
   type FixChange,
   getCurrentValue,
@@ -20,6 +27,8 @@ export interface Attempt extends FixChange {
   /** The findings of earlier trials that the change also addresses. */
   readonly revealed: readonly Finding[];
   readonly summary: string;
+  /** The misspelled words, which are replaced before the edits are made. */
+  readonly corrections?: readonly Correction[];
   /** The logical IDs of the resources that are meant to change. */
   readonly changed: readonly string[];
   /** Why a successful trial does not verify the change. */
@@ -35,7 +44,8 @@ export function listAttempts(
   targets: readonly StackTarget[],
 ): readonly Attempt[] {
   const { severity, remedies = [] } = finding;
-  if (severity === 'note' || remedies.length === 0) return [];
+  if (severity === 'note') return [];
+  if (remedies.length === 0) return listSpellingAttempts(finding, target);
   const scope = createScope(findTemplateOf(finding, target), target, parameters);
   const own = toAttempts(finding, scope, remedies);
   const routes = suggestNatRoutes(finding, target, targets);
@@ -45,6 +55,40 @@ export function listAttempts(
     ...toAttempts(finding, createScope(template, owner, owner.parameters), candidates),
     ...own,
   ];
+}
+
+function listSpellingAttempts(finding: Finding, target: StackTarget): readonly Attempt[] {
+  if (readMeantName(finding) === undefined) return [];
+  const template = findTemplateOf(finding, target);
+  const correction = template.file === finding.where?.file && findCorrection(finding, template);
+  if (!correction) return [];
+  const [corrections, changed] = [[correction], [finding.logicalId ?? []].flat()];
+  const summary = summarizeCorrections(corrections);
+  const { caveat } = correction;
+  return [
+    {
+      template,
+      edits: [],
+      parameters: {},
+      corrections,
+      finding,
+      revealed: [],
+      summary,
+      changed,
+      choice: '',
+      caveat,
+    },
+  ];
+}
+
+/** One trial corrects all misspellings of a template, because any of them can fail it. */
+export function joinSpellings(attempts: readonly Attempt[]): readonly Attempt[] {
+  const file = attempts.find(({ corrections }) => corrections)?.template.file;
+  const alike = attempts.filter((one) => one.corrections && one.template.file === file);
+  if (alike.length < 2) return attempts;
+  const joint = alike.reduce(combineAttempts);
+  const summary = summarizeCorrections(joint.corrections ?? []);
+  return [{ ...joint, summary }, ...attempts.filter((one) => !alike.includes(one))];
 }
 
 function toAttempts(
@@ -63,6 +107,7 @@ function toAttempts(
     const risk =
       caveat ??
       describeRiskyEdit(edits, getValue) ??
+      describeSharedRule(scope.template.body, edits) ??
       describeExposure(scope.template.body, edits, getValue);
     const choice = identifyChoice(edits);
     return listChangeVariants(scope, edits).map((change) => {
@@ -122,6 +167,7 @@ export function combineAttempts(first: Attempt, next: Attempt): Attempt {
     ...first,
     summary: `${first.summary}, and ${next.summary.charAt(0).toLowerCase()}${next.summary.slice(1)}`,
     edits: [...first.edits, ...next.edits],
+    ...(next.corrections && { corrections: [...(first.corrections ?? []), ...next.corrections] }),
     revealed: [...first.revealed, next.finding],
     changed: [...first.changed, ...next.changed],
     choice: first.choice + next.choice,
@@ -158,7 +204,13 @@ export function combineAlike(first: Attempt, next: readonly Attempt[]): Attempt 
   };
 }
 
-export async function applyEdits({ template, edits }: Attempt): Promise<Template | undefined> {
+export async function applyEdits({
+  template: written,
+  edits,
+  corrections,
+}: Attempt): Promise<Template | undefined> {
+  const corrected = corrections && applyTextEdits(written.text, corrections);
+  const template = corrected === undefined ? written : parseTemplate(corrected, written.file);
   if (edits.length === 0) return template;
   const text = await editTemplate(template, edits);
   return text === undefined ? undefined : parseTemplate(text, template.file);

@@ -91,3 +91,27 @@ export function listReplacedResources(results: readonly StackResult[]): readonly
     .filter(({ statusReason }) => statusReason?.includes('creation of a new physical resource'))
     .flatMap(({ type, logicalId }) => (REPLACEABLE_TYPE.test(type) ? [] : logicalId));
 }
+
+export function changesRulePort(edits: readonly TemplateEdit[]): boolean {
+  return edits.some(({ path }) => path.at(-1) === 'FromPort');
+}
+
+/** A stack outside the project can rely on a rule of a group that an output names. */
+export function describeSharedRule(
+  body: JsonObject,
+  edits: readonly TemplateEdit[],
+): string | undefined {
+  if (!changesRulePort(edits)) return undefined;
+  const id = String(edits[0]?.path[1]);
+  const {
+    GroupId = null,
+    DestinationSecurityGroupId = null,
+    SecurityGroupEgress = null,
+  } = toObject(getAtPath(body, ['Resources', id, 'Properties']));
+  const published = listReferencedNames(body['Outputs'] ?? null);
+  const shared = [
+    id,
+    ...listReferencedNames([GroupId, DestinationSecurityGroupId, SecurityGroupEgress]),
+  ].find((name) => published.has(name));
+  return shared && `another stack can use ${shared} with the old port`;
+}

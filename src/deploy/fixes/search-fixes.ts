@@ -1,10 +1,15 @@
 // Chooses among the fix candidates of one stack.
 
 import { isDeepStrictEqual } from 'node:util';
-import { toPointer } from '../../base/common/index.ts';
+import { computeDigest, toPointer } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { receiveAbort } from '../../base/host/index.ts';
-import { createUnifiedDiff, holdsSecret, type Template } from '../../input/template/index.ts';
+import {
+  createUnifiedDiff,
+  holdsSecret,
+  listTextEdits,
+  type Template,
+} from '../../input/template/index.ts';
 import type { Fix } from '../../output/result/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import {
@@ -13,11 +18,13 @@ import {
   combineAlike,
   combineAttempts,
   isAlike,
+  joinSpellings,
   listAttempts,
   revealsNewFailure,
 } from './attempts.ts';
 import { findRemainingProblem } from './caveats.ts';
 import { findDiffTarget } from './diff-target.ts';
+import { changesRulePort } from './review.ts';
 import type { PassedTrial } from './second-trial.ts';
 import { runTrial, type TrialOutcome, type TrialRun } from './trial.ts';
 import type { FixChange } from './value-sources.ts';
@@ -61,9 +68,9 @@ export async function searchFixes(
 ): Promise<readonly Finding[]> {
   const toAttempts = (finding: Finding) => listAttempts(finding, target, parameters, targets);
   // A candidate with a caveat cannot be verified, so it must not use up the attempts.
-  const queue = findings
-    .flatMap(toAttempts)
-    .toSorted((a, b) => Number(a.caveat !== undefined) - Number(b.caveat !== undefined));
+  const queue = joinSpellings(findings.flatMap(toAttempts)).toSorted(
+    (a, b) => Number(a.caveat !== undefined) - Number(b.caveat !== undefined),
+  );
   const tryAttempt = async (attempt: Attempt) => {
     const changed = await applyEdits(attempt);
     if (changed === undefined) return undefined;
@@ -106,8 +113,14 @@ export async function searchFixes(
       : (describeHarm(outcome) ?? attempt.caveat ?? describeReplacement(attempt, outcome));
     const choice =
       caveat === undefined ? await describeChoice(attempt, queue, tryAttempt) : undefined;
+    // A corrected word contains no generated ID, so it needs no second trial.
+    const isPortable = attempt.corrections && attempt.edits.length === 0;
     const reason =
-      caveat ?? choice ?? (await repeat({ attempt, original: target, changed: stack, outcome }));
+      caveat ??
+      choice ??
+      (isPortable
+        ? undefined
+        : await repeat({ attempt, original: target, changed: stack, outcome }));
     const added = await toOffer(changed, attempt, outcome, reason);
     const result = addOffer(findings, attempt, added, outcome.harm ? [outcome.harm.stackName] : []);
     if (reason === undefined || choice !== undefined) return result;
@@ -136,7 +149,8 @@ export async function suggestSameFix(
       isDeepStrictEqual([toPatch(one), one.parameters], [fix?.patch, fix?.parameters ?? {}]),
     );
   const changed = attempt && (await applyEdits(attempt));
-  if (!fix || !attempt || !changed) return undefined;
+  if (!fix || !attempt || !changed || (fix.textEdits && fix.summary !== attempt.summary))
+    return undefined;
   const reasons = [
     tried.suggestedFix?.reason,
     attempt.caveat,
@@ -161,8 +175,16 @@ function describeHarm({ harm }: TrialOutcome): string | undefined {
   return harm && `stack ${harm.stackName} then has the error "${harm.title}"`;
 }
 
-function describeReplacement({ changed }: Attempt, { replaced }: TrialOutcome): string | undefined {
-  const id = replaced.find((one) => changed.includes(one));
+function describeReplacement(
+  { changed, edits, corrections = [] }: Attempt,
+  { replaced, deleted = [], findings }: TrialOutcome,
+): string | undefined {
+  if (changesRulePort(edits) && findings.some(({ code }) => code === 'DOWNTIME'))
+    return 'the running tasks may need the old port';
+  // If a deployed resource has the unknown name, the mistake can be in its new logical ID.
+  const id =
+    replaced.find((one) => changed.includes(one)) ??
+    deleted.find((one) => corrections.some(({ before }) => before === one));
   return id && `the update then replaces the deployed resource ${id}`;
 }
 
@@ -224,18 +246,23 @@ function toPatch({ edits }: Pick<Attempt, 'edits'>): Fix['patch'] {
 
 async function toFix(
   changed: Template,
-  { finding, template, summary, edits, parameters }: Attempt,
+  { finding, template, summary, edits, parameters, corrections }: Attempt,
   { verdict, status }: Fix['tried'],
 ): Promise<Fix> {
   const isOtherFile = finding.where !== null && finding.where.file !== template.file;
   return {
     summary,
-    patch: toPatch({ edits }),
+    // A patch cannot rename a key.
+    patch: corrections ? [] : toPatch({ edits }),
     diff:
-      edits.length === 0
+      changed === template
         ? ''
         : await createUnifiedDiff(template, changed, findDiffTarget(template)),
-    ...(edits.length > 0 && isOtherFile && { file: template.file }),
+    ...(corrections && {
+      textEdits: await listTextEdits(template.text, changed.text),
+      textDigest: computeDigest('sha256', template.text),
+    }),
+    ...(changed !== template && isOtherFile && { file: template.file }),
     ...(Object.keys(parameters).length > 0 && { parameters }),
     tried: { verdict, status },
   };

@@ -17,6 +17,7 @@ export interface TrialOutcome extends Pick<TrialRun, 'harm'> {
   readonly findings: readonly Finding[];
   /** The logical IDs of the resources that the trial replaced. */
   readonly replaced: readonly string[];
+  readonly deleted?: readonly string[];
 }
 
 /** The outcome is `undetermined` if the deployment does not reach the stack. */
@@ -35,6 +36,9 @@ export async function runTrial(
       findings,
       harm: run.harm,
       replaced: listReplacedResources(run.results),
+      deleted: results
+        .flatMap(({ events }) => events)
+        .flatMap(({ status, logicalId }) => (status.startsWith('DELETE_') ? logicalId : [])),
     };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;

@@ -2,12 +2,7 @@
 
 import type { Timing } from '../../aws/ecs/index.ts';
 import { jsonEquals } from '../../base/common/index.ts';
-import {
-  type Finding,
-  hasWarningFix,
-  identifyProblem,
-  isErrorFinding,
-} from '../../base/findings/index.ts';
+import { type Finding, identifyProblem, isErrorFinding } from '../../base/findings/index.ts';
 import { parseTemplate } from '../../input/template/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { type DeployContext, resolveTarget } from '../planning/plan-stacks.ts';
@@ -16,6 +11,7 @@ import { selectTrialStacks, type TrialBaseline } from '../prediction/trial-stack
 import type { StackTarget } from '../targets/targets.ts';
 import type { Transaction } from '../workspace/transaction.ts';
 import { listAttempts } from './attempts.ts';
+import { hasSpelling, isFixableWarning } from './fixable.ts';
 import { ATTEMPTS_MAX, searchFixes, suggestSameFix } from './search-fixes.ts';
 import { type PassedTrial, repeatTrial } from './second-trial.ts';
 import { filterByStack, isResultOf, type TrialRun } from './trial.ts';
@@ -57,7 +53,7 @@ export async function addFixesToStacks(
     runs: new Map(),
   };
   if (done.every(isStableEverywhere)) return addWarningFixes(context, baseline, done);
-  const failing = done.filter(isFixable);
+  const failing = done.filter((one) => isFixable(context, one));
   const causes = [...new Set(failing.map(identifyCause))].slice(0, ATTEMPTS_MAX);
   const firsts = new Map<string, { target: StackTarget; tried: Finding | undefined }>();
   let spare = ATTEMPTS_MAX - causes.length;
@@ -100,8 +96,11 @@ function isCopy(a: StackTarget, b: StackTarget): boolean {
   return a.template.text === b.template.text && jsonEquals(a.parameters, b.parameters);
 }
 
-function isFixable(done: StackOutcome): boolean {
-  return !isStableEverywhere(done) && done.findings.some(({ remedies }) => remedies?.length);
+function isFixable(context: DeployContext, done: StackOutcome): boolean {
+  return (
+    !isStableEverywhere(done) &&
+    done.findings.some((one) => one.remedies?.length || hasSpelling(context, one))
+  );
 }
 
 /** Tries the candidates for warnings about stable stacks. All stacks must remain stable. */
@@ -113,7 +112,9 @@ async function addWarningFixes(
   const { before, targets } = baseline;
   const all = done.flatMap(({ findings }) => findings);
   const fixes = new Map<Finding, Finding | undefined>();
-  for (const warning of all.filter(hasWarningFix).slice(0, ATTEMPTS_MAX / ATTEMPTS_PER_WARNING)) {
+  for (const warning of all
+    .filter((one) => isFixableWarning(context, one))
+    .slice(0, ATTEMPTS_MAX / ATTEMPTS_PER_WARNING)) {
     const owner = done.find(({ findings }) => findings.includes(warning));
     const target = targets.find((candidate) => owner && isResultOf(candidate, owner.result));
     if (target === undefined) continue;

@@ -3,6 +3,7 @@ import type { StackReport } from '../documents/result-document.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { getRegistry } from '../workspace/transaction.ts';
+import { hasSpelling } from './fixable.ts';
 import { addVerifiedFix } from './try-fixes.ts';
 
 /** Adds a fix to a rejected deployment if one passes validation and stabilizes. */
@@ -17,7 +18,13 @@ export async function addValidationFix(
     ...finding,
     remedies: suggestCycleFixes(finding.title, target.template.body, getRegistry()),
   }));
-  if (findings.every(({ remedies }) => remedies.length === 0)) return rejection;
+  if (
+    findings.every(
+      (one) =>
+        one.remedies.length === 0 && (context.request.skipsFixes || !hasSpelling(context, one)),
+    )
+  )
+    return rejection;
   const tried = await addVerifiedFix(context, context.tx, { target, findings, targets });
   // An untried candidate must not become CDK advice.
   return { ...rejection, findings: tried.map(({ remedies, ...finding }) => finding) };

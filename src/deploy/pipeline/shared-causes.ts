@@ -12,6 +12,7 @@ const IDENTIFIERS: readonly ((finding: Finding) => unknown)[] = [
   identifyRoute,
   identifyInput,
   identifyValue,
+  identifyHabit,
   ({ severity, logicalId, where, title, hint }) =>
     severity === 'error' && where !== null ? [logicalId, where, title, hint] : undefined,
 ];
@@ -70,6 +71,13 @@ function identifyInput(finding: Finding): unknown {
 function identifyValue(finding: Finding): unknown {
   const { code, logicalId, where } = finding;
   return code === 'PROPERTY-VALUE' && isErrorFinding(finding) && where && [logicalId, where.path];
+}
+
+/** One oversight gives the same warning at each line that repeats it. */
+function identifyHabit({ code, severity, logicalId, title, hint, where }: Finding): unknown {
+  if (severity !== 'warning' || where === null) return undefined;
+  if (code === 'SUB-MISSING') return [logicalId, hint];
+  return code === 'FUNCTION-IN-TEXT' || code === 'MAY-BE-REJECTED' ? [title, hint] : undefined;
 }
 
 const VALUE_CODES: ReadonlySet<Finding['code']> = new Set([

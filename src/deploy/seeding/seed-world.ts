@@ -14,6 +14,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  toObject,
 } from '../../base/common/index.ts';
 import type { ContextSubnets } from '../../input/assembly/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
@@ -78,8 +79,17 @@ export function seedWorld(
       account.other,
       MISSING_TYPES.security_groups,
     ).map(([id]) => id);
+  seedSubnets(account, scenario?.world ?? {});
   seedMetadata(account, scenario?.world ?? {});
   seedResources(account, scenario?.world ?? {});
+}
+
+function seedSubnets({ other }: Account, { subnet_metadata: metadata }: Scenario['world']): void {
+  for (const [id, entry] of Object.entries(toObject(metadata))) {
+    const { zone, free_addresses: free } = toObject(entry);
+    if (typeof zone === 'string') other.zones = { ...other.zones, [id]: zone };
+    if (typeof free === 'number') other.freeAddresses = { ...other.freeAddresses, [id]: free };
+  }
 }
 
 function seedMetadata({ secrets, ecs }: Account, world: Scenario['world']): void {
@@ -104,6 +114,7 @@ function seedMetadata({ secrets, ecs }: Account, world: Scenario['world']): void
 
 const MISSING_TYPES = {
   certificates: 'AWS::CertificateManager::Certificate',
+  hosted_zones: 'AWS::Route53::HostedZone',
   listener_rules: 'AWS::ElasticLoadBalancingV2::ListenerRule',
   listeners: 'AWS::ElasticLoadBalancingV2::Listener',
   load_balancers: 'AWS::ElasticLoadBalancingV2::LoadBalancer',

@@ -37,6 +37,7 @@ import {
   mergeParameters,
   mergePatches,
 } from './merge-fixes.ts';
+import { listRecoveryCommands } from './recovery-command.ts';
 import { createStaleFixError, type Rewrite, rewriteFiles } from './rewrite-files.ts';
 
 /** The verified fixes that `applyFix` has written. `file`, `summary` and `diff` describe the first template. */
@@ -218,7 +219,9 @@ function buildNextCommand(
     return parameters === undefined ? text : `${text} ${formatParameterOverrides(parameters)}`;
   };
   return chainCommands(
-    [...new Set(commands)].map((text) => formatCommandLine(addParameters(text))),
+    [...listRecoveryCommands(result, command), ...[...new Set(commands)].map(addParameters)].map(
+      (text) => formatCommandLine(text),
+    ),
   );
 }
 

@@ -61,3 +61,4 @@ export {
 } from './build-inputs.ts';
 export { listCopySources } from './copy-sources.ts';
 export { parseDockerignore, WILDCARDS_MAX } from './dockerignore.ts';
+export { runsStockServer } from './listener.ts';

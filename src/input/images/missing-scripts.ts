@@ -45,9 +45,15 @@ export function findMissingScripts(
   const names = [...new Set(words)].filter((word) => word.length < 200 && SCRIPT.test(word));
   if (names.length === 0 || readPackageScriptNames(read).some((name) => INSTALL_HOOK.test(name)))
     return [];
+  // A script that is found shows, like a manifest, that the directory is the one that the build uses.
+  const isContext = names
+    .slice(0, SCRIPTS_MAX)
+    .some((name) =>
+      copies.some((copy) => isFile(locateSource(posix.resolve(directory, name), copy, read), read)),
+    );
   return names.slice(0, SCRIPTS_MAX).flatMap((name) => {
     const path = posix.resolve(directory, name);
-    const absence = INSTALLED.test(path) ? undefined : findAbsence(path, copies, read);
+    const absence = INSTALLED.test(path) ? undefined : findAbsence(path, copies, read, isContext);
     if (absence === undefined) return [];
     const folders = [directory, ...copies.map(({ destination }) => destination)];
     const found = folders
@@ -64,19 +70,21 @@ function findAbsence(
   path: string,
   copies: readonly CopiedSource[],
   read: ContextReader,
+  isContext: boolean,
 ): 'not-copied' | 'not-in-context' | undefined {
   const sources = copies.flatMap((copy) => {
     const source = locateSource(path, copy, read);
     return source === undefined ? [] : { source, folder: copy.source ?? '' };
   });
   if (sources.length === 0) return 'not-copied';
-  // A manifest shows that the directory is the one that the build uses.
+
   const isAbsent = sources.every(
     ({ source, folder }) =>
       source !== UNKNOWN &&
       !GENERATED.test(source) &&
       [source, source.replace(/js$/, 'ts')].every((file) => !isFile(file, read)) &&
-      MANIFESTS.some((file) => isFile(file, read) || isFile(posix.join(folder, file), read)),
+      (isContext ||
+        MANIFESTS.some((file) => isFile(file, read) || isFile(posix.join(folder, file), read))),
   );
   return isAbsent ? 'not-in-context' : undefined;
 }

@@ -94,6 +94,8 @@ export interface StockServer {
   /** Prefixes of the variables that make the server read other files. */
   readonly configVariables?: readonly string[];
   readonly servesOnlyIndex?: boolean;
+  /** The directories in which the server creates files when it starts. */
+  readonly writes?: readonly string[];
 }
 
 /** Whether a variable can make a server read its configuration from elsewhere. */

@@ -1,4 +1,5 @@
 import { getProgramCatalog } from './catalog.ts';
+import { findCommandMistake } from './command-forms.ts';
 import {
   describeMissingProgram,
   type InferredFault,
@@ -34,8 +35,14 @@ export function findStartFault(
     checkSubcommand(container) ??
     checkLineEndings(container) ??
     checkMissingScript(container, process) ??
-    checkEnd(container, process);
+    checkEnd(container, process) ??
+    checkForm(container);
   return fault && isCommandUnverified(container) ? { ...fault, isProven: false } : fault;
+}
+
+function checkForm(container: ProfiledContainer): StartFault | undefined {
+  const mistake = findCommandMistake(container);
+  return mistake && { ...mistake, kind: 'command' };
 }
 
 /** Names the input that determines the command. */

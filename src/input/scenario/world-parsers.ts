@@ -21,9 +21,12 @@ const EXTERNAL_TYPES = [
   'AWS::EC2::Route',
   'AWS::EC2::RouteTable',
   'AWS::EC2::SecurityGroup',
+  'AWS::EC2::SecurityGroupVpcAssociation',
   'AWS::EC2::Subnet',
   'AWS::EC2::SubnetRouteTableAssociation',
   'AWS::EC2::VPCEndpoint',
+  'AWS::ECR::PullThroughCacheRule',
+  'AWS::ECR::RegistryPolicy',
   'AWS::ECR::Repository',
   'AWS::ElasticLoadBalancingV2::Listener',
   'AWS::ElasticLoadBalancingV2::ListenerRule',
@@ -140,6 +143,7 @@ const missing = shape({
   clusters: names,
   exports: names,
   images: names,
+  hosted_zones: names,
   listener_rules: names,
   listeners: names,
   load_balancers: names,
@@ -201,6 +205,7 @@ const roleAnswer = shape(
     action: text,
     resource: documented('The ARN, with * for what only the deployment determines.', text),
     passed_to: documented('The service to which a role is passed.', text),
+    context: documented('The condition keys that the template states.', mapOf(text)),
     of: documented('A deployed resource, as <stack>/<logical ID>.', text),
     arn: documented('The ARN of that resource.', text),
     decision: oneOf(
@@ -227,6 +232,10 @@ export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
   subnets: documented(
     'Egress by subnet ID: internet gateway (public), NAT (nat), or none (isolated).',
     mapOf(oneOf('public', 'nat', 'isolated')),
+  ),
+  subnet_metadata: documented(
+    'The Availability Zone and the number of free IP addresses of existing subnets, by ID.',
+    mapOf(shape({ zone: text, free_addresses: count })),
   ),
   vpc_cidr: documented(
     'The CIDR block of the VPC.',

@@ -63,7 +63,7 @@ export function formatFix(finding: FindingResult): FixText | undefined {
       ? ['If the change is intended:', ...wrapText(own.text, 0, CODE_WIDTH), ...own.lines]
       : []),
   ];
-  const text = describeSuggestion(summarizeFix({ summary, dropsChange: true }), reason);
+  const text = describeSuggestion(summarizeFix({ summary, dropsChange: true }), reason, 'undo');
   return { mark: '→', text, language: 'text', lines };
 }
 
@@ -75,11 +75,12 @@ function formatOwnFix(finding: FindingResult): FixText | undefined {
   const mark = fix === undefined ? '→' : '✓';
   if (change === undefined) return undefined;
   const { tried } = change;
+  const noun = change.dropsChange ? 'undo' : 'fix';
   const located = summarizeFix(change);
   const text =
     suggestedFix === undefined
-      ? describeVerifiedFix(located, tried)
-      : describeSuggestion(located, suggestedFix.reason);
+      ? describeVerifiedFix(located, tried, noun)
+      : describeSuggestion(located, suggestedFix.reason, noun);
   return { mark, text, language: 'diff', lines: renderFixDiff(change) };
 }
 
@@ -93,8 +94,8 @@ export function summarizeFix({
   return dropsChange ? `${located}. ${DROPS_CHANGE}` : located;
 }
 
-function describeSuggestion(summary: string, reason: string): string {
-  return `Suggested fix: ${summary}. Not verified: ${reason}.`;
+function describeSuggestion(summary: string, reason: string, noun = 'fix'): string {
+  return `Suggested ${noun}: ${summary}. Not verified: ${reason}.`;
 }
 
 function formatCdkFix(
@@ -153,14 +154,14 @@ function renderCdkChange(change: CdkChange, language: CodeLanguage): string[] {
   ];
 }
 
-function describeVerifiedFix(change: string, tried: Fix['tried']): string {
+function describeVerifiedFix(change: string, tried: Fix['tried'], noun = 'fix'): string {
   if (tried.status === 'DELETE_COMPLETE') {
-    return `Verified fix: ${change}. A stack created with this change can be deleted.`;
+    return `Verified ${noun}: ${change}. A stack created with this change can be deleted.`;
   }
   if (tried.verdict !== 'stable' || (tried.status === null && !tried.unchanged))
-    return `Verified fix: ${change}. A trial then no longer has this finding.`;
-  if (tried.unchanged) return `Verified fix: ${change}. The stack then has nothing to update.`;
-  return `Verified fix: ${change}. The stack is then ${tried.verdict} (${tried.status}).`;
+    return `Verified ${noun}: ${change}. A trial then no longer has this finding.`;
+  if (tried.unchanged) return `Verified ${noun}: ${change}. The stack then has nothing to update.`;
+  return `Verified ${noun}: ${change}. The stack is then ${tried.verdict} (${tried.status}).`;
 }
 
 /** Renders the diff, followed by any parameter overrides that the fix needs. */

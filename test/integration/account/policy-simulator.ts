@@ -25,7 +25,7 @@ export function evaluate(statements: Item[], action: string, arn: string, contex
   return effects.length > 0 ? 'allowed' : 'implicitDeny';
 }
 
-/** A role can have the statements of a `boundary`, and actions that its `organization` denies. */
+/** A role can have the statements of a `boundary` and of service `controls`, and actions that its `organization` denies. */
 export function addPolicySimulator({ handlers, roles }: FakeAccount): void {
   const find = (name: string) =>
     roles.find((one) => one.RoleName === name.split('/').at(-1)) ?? reject('NoSuchEntityException');
@@ -40,13 +40,15 @@ export function addPolicySimulator({ handlers, roles }: FakeAccount): void {
     PolicyVersion: { Document: JSON.stringify({ Statement: find(PolicyArn).boundary }) },
   });
   handlers['iam:SimulatePrincipalPolicy'] = (input) => {
-    const { policies, boundary, organization } = find(input.PolicySourceArn);
+    const { policies, boundary, organization, controls = [] } = find(input.PolicySourceArn);
     const statements = Object.values<Item>(policies).flatMap((policy) => policy.Statement);
     const context = Object.fromEntries(
       input.ContextEntries.map((one: Item) => [one.ContextKeyName, one.ContextKeyValues[0]]),
     );
     const simulate = (action: string) => {
-      const AllowedByOrganizations = !matches(organization, action);
+      const AllowedByOrganizations =
+        !matches(organization, action) &&
+        evaluate(controls, action, '*', context) !== 'explicitDeny';
       const results = toList(input.ResourceArns).map((arn) => {
         const isInside = !boundary || evaluate(boundary, action, arn, context) === 'allowed';
         const own = evaluate(statements, action, arn, context);

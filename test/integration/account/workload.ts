@@ -19,7 +19,7 @@ import { createFakeAccount, type FakeAccount } from './fake-account.ts';
 const PAGE_SIZE = 50;
 
 /** Writes an update of each stack to the directory. The account pages its lists. */
-export function createWorkload(directory: string, stacks: number, unrelated = 0) {
+export function createWorkload(directory: string, stacks: number, unrelated = 0, parameters = 0) {
   const account = createFakeAccount();
   const files: Record<string, string> = { 'overcast-cfn.yml': 'stacks:\n' };
   for (let index = 0; index < stacks; index += 1) {
@@ -28,6 +28,14 @@ export function createWorkload(directory: string, stacks: number, unrelated = 0)
     template.Resources.Task.Properties.ContainerDefinitions[0].Image = `${REPOSITORY}-${name}:v2`;
     const Properties = { LogGroupName: `/shop/${name}-audit`, RetentionInDays: 7 };
     template.Resources.Audit = { Type: 'AWS::Logs::LogGroup', Properties };
+    for (let number = 0; number < parameters; number += 1) {
+      const Name = `/${name}/setting${number}`;
+      account.parameters.push({ Name, Type: 'SecureString' });
+      template.Resources.Task.Properties.ContainerDefinitions[0].Secrets.push({
+        Name: `SETTING_${number}`,
+        ValueFrom: Name,
+      });
+    }
     files[`${name}.json`] = JSON.stringify(template);
     files['overcast-cfn.yml'] += `  ${name}: { template: ${name}.json }\n`;
   }

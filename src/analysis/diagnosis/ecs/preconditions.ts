@@ -2,6 +2,7 @@ import type { LogicalId } from '../../../base/common/index.ts';
 import type { PreconditionFailure, ResourceEvent } from '../../../base/events/index.ts';
 import type { FindingCode, FixCandidate, RawFinding } from '../../../base/findings/index.ts';
 import { type DiagnosisContext, locateResource, type UnfinishedResource } from '../context.ts';
+import { findMistakenRule, suggestGroupRules } from '../fixes/group-rules.ts';
 import { suggestPreconditionFixes } from '../fixes/preconditions.ts';
 import { suggestWaiting } from '../fixes/waiting.ts';
 import { replacePhysicalIds } from '../logical-names.ts';
@@ -63,9 +64,16 @@ export function diagnosePreconditions(
       const owner = service?.resources.find((resource) => ownsProperty(resource, at));
       return owner && at ? [{ ...owner, path: at.path }] : [];
     });
-    const located = property ?? findRemoteProperty(context, failure);
+    const mistaken = service && findMistakenRule(context, failure, service);
+    const located = mistaken
+      ? { ...mistaken.resource, path: [...mistaken.path, 'FromPort'] }
+      : (property ?? findRemoteProperty(context, failure));
     const id = located?.logicalId ?? logicalId;
-    const { advice, remedies } = explainOrder(failure, logicalId, unfinished) ?? { advice: hint };
+    const { advice, remedies } = explainOrder(failure, logicalId, unfinished) ?? {
+      advice: mistaken
+        ? `This rule allows port ${mistaken.port}, which no container uses. Allow port ${mistaken.meant}.`
+        : hint,
+    };
     return {
       code: CODES[kind],
       severity: 'error',
@@ -86,6 +94,7 @@ export function diagnosePreconditions(
       ...describeFacts(failure, logicalId),
       remedies: [
         ...(remedies ?? []),
+        ...(service === undefined ? [] : suggestGroupRules(context, failure, named, service)),
         ...(service === undefined ? [] : suggestPreconditionFixes(failure, named, service)),
       ],
     };

@@ -17,7 +17,6 @@ import { suggestPermissionFixes, toTemplateArn } from './permissions.ts';
 import { shrinkTask } from './task-size.ts';
 import { addVpcEndpoints } from './vpc-endpoints.ts';
 
-const HTTPS_PORT = 443;
 const DNS_SWITCHES = ['PrivateDnsEnabled', 'EnableDnsHostnames', 'EnableDnsSupport'];
 const DATABASE_NAMES = ['DBName', 'DatabaseName'];
 
@@ -33,11 +32,7 @@ export function suggestPreconditionFixes(
       if (DNS_SWITCHES.includes(String(failure.at?.path[0])))
         return setProperty(service, failure, true);
       const isEgress = failure.at?.path[0] === 'SecurityGroupEgress';
-      const lacks = collectMissingRules(failure, all);
-      if (lacks.length === 0 && !isEgress) return assignPublicIp(service.service);
-      return isEgress
-        ? allowEgress(service.resources, failure, lacks)
-        : allowIngress(service.resources, failure, lacks);
+      return failure.lacks || isEgress ? [] : assignPublicIp(service.service);
     }
     case 'permission':
       return preferAllowedName(failure, service, suggestPermissionFixes(failure, all, service));
@@ -93,68 +88,6 @@ function assignPublicIp(service: ResourceSnapshot): readonly FixCandidate[] {
   return isSet
     ? []
     : [createPropertyFix(service, path, 'ENABLED', 'Assign a public IP to each task')];
-}
-
-type MissingRule = NonNullable<PreconditionFailure['lacks']>;
-
-/** A load balancer can use several ports of a task, so a group may lack several rules. */
-function collectMissingRules(
-  { at, lacks }: PreconditionFailure,
-  all: readonly PreconditionFailure[],
-): readonly MissingRule[] {
-  if (lacks === undefined) return [];
-  const isSame = (item: PreconditionFailure['at']) =>
-    item?.id === at?.id && item?.path[0] === at?.path[0];
-  const related = all.flatMap((item) => (isSame(item.at) ? (item.lacks ?? []) : []));
-  return [...new Map([lacks, ...related].map((item) => [JSON.stringify(item), item])).values()];
-}
-
-/** Allows traffic from the client's security group, or from the whole VPC if it has none. */
-function allowIngress(
-  resources: readonly ResourceSnapshot[],
-  { at }: PreconditionFailure,
-  lacks: readonly MissingRule[],
-): readonly FixCandidate[] {
-  const group = resources.find((resource) => ownsProperty(resource, at));
-  const vpc = resources.find(({ physicalId }) => physicalId === group?.properties['VpcId']);
-  const rules = lacks.flatMap(({ ports, from, cidr }) => {
-    const source = resources.find(({ physicalId }) => physicalId !== null && physicalId === from);
-    const peer =
-      cidr !== undefined
-        ? { CidrIp: cidr }
-        : source === undefined
-          ? vpc && { CidrIp: { 'Fn::GetAtt': [vpc.logicalId, 'CidrBlock'] } }
-          : { SourceSecurityGroupId: { 'Fn::GetAtt': [source.logicalId, 'GroupId'] } };
-    const [FromPort, ToPort] = ports;
-    const text = `${formatPorts(ports)} from ${cidr ?? (source ?? vpc)?.logicalId}`;
-    return peer ? [{ rule: { IpProtocol: 'tcp', FromPort, ToPort, ...peer }, text }] : [];
-  });
-  if (group === undefined || rules.length < lacks.length) return [];
-  const path = toPropertyPath(group, ['SecurityGroupIngress', '-']);
-  const summary = `Allow inbound ${rules.map(({ text }) => text).join(' and ')} in ${group.logicalId}`;
-  return [{ summary, edits: rules.map(({ rule }) => ({ path, value: rule })) }];
-}
-
-/** Uses a CIDR block: mutual group references form a cycle, and AWS services have no group. */
-function allowEgress(
-  resources: readonly ResourceSnapshot[],
-  { at }: PreconditionFailure,
-  lacks: readonly MissingRule[],
-): readonly FixCandidate[] {
-  const group = resources.find((resource) => ownsProperty(resource, at));
-  if (group === undefined) return [];
-  const ranges =
-    lacks.length === 0 ? [[HTTPS_PORT, HTTPS_PORT] as const] : lacks.map(({ ports }) => ports);
-  const path = toPropertyPath(group, ['SecurityGroupEgress', '-']);
-  const edits = ranges.map(([FromPort, ToPort]) => {
-    return { path, value: { IpProtocol: 'tcp', FromPort, ToPort, CidrIp: '0.0.0.0/0' } };
-  });
-  const summary = `Allow outbound ${ranges.map(formatPorts).join(' and ')} in ${group.logicalId}`;
-  return [{ summary, edits }];
-}
-
-function formatPorts([from, to]: readonly [number, number]): string {
-  return from === to ? `TCP ${from}` : `TCP ${from}-${to}`;
 }
 
 /** Handles an expected region, SSM parameter ARN, or physical ID with an optional suffix. */

@@ -28,6 +28,7 @@ export function diagnose(context: DiagnosisContext): readonly RawFinding[] {
     (event) => event.type === 'stack' && event.status === 'ROLLBACK_IN_PROGRESS',
   );
   const hasEarlierCause = entries.slice(0, createRollbackIndex + 1).some(isFailureEvent);
+  const hints = new Set<string | undefined>();
   const failures = entries.flatMap((event, index) => {
     if (!isFailureEvent(event) || isLocalFailure(context, event)) return [];
     const isDuringRollback =
@@ -36,10 +37,20 @@ export function diagnose(context: DiagnosisContext): readonly RawFinding[] {
       ? diagnoseTimeout(context, event)
       : diagnoseFailure(context, event);
     if (hasEarlierCause && index > createRollbackIndex) return found.map(toAftereffect);
-    if (!isDuringRollback || event.type === 'stack') return found;
+    if (!isDuringRollback || event.type === 'stack') {
+      for (const { hint } of found) hints.add(hint);
+      return found;
+    }
     // continue-rollback runs on the root stack, so a nested resource needs its stack's name.
     const failed = `${context.isNested ? `${event.stackName}.` : ''}${event.logicalId}`;
-    return found.map((entry) => addRollbackAdvice(entry, failed));
+    return found.map((entry) =>
+      addRollbackAdvice(
+        hints.has(entry.hint)
+          ? { ...entry, hint: 'The cause is the same as for the update.' }
+          : entry,
+        failed,
+      ),
+    );
   });
   return [...failures, ...diagnoseRevertedUpdates(context), ...findCleanupFailures(context.record)];
 }

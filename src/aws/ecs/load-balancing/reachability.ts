@@ -210,7 +210,7 @@ function describeBlockedRoute(
   { loadBalancer, group, target: { port, interface: target } }: CheckedTarget,
 ): readonly PreconditionFailure[] {
   if (route.reaches || target === null) return [];
-  const { text: cause, resource, property } = route.blocker;
+  const { text: cause, resource, property, peerGroup } = route.blocker;
   const isDynamic = port === DYNAMIC_PORT;
   const [first, last] = isDynamic ? DYNAMIC_PORTS : ([port, port] as const);
   const ports = isDynamic ? `ports ${first} to ${last}` : `port ${port}`;
@@ -267,7 +267,11 @@ function describeBlockedRoute(
         { kind: 'task', names: [] },
       ],
       ...((property === 'SecurityGroupIngress' || property === 'SecurityGroupEgress') && {
-        lacks: { ports: [first, last], from: groups?.[0] ?? null },
+        lacks: {
+          ports: [first, last],
+          from: groups?.[0] ?? null,
+          ...(peerGroup && { to: peerGroup }),
+        },
       }),
     },
   ];

@@ -62,7 +62,7 @@ export function checkTaskEgress(
       title: `${subject} cannot reach ${destination}`,
       text: `${subject} needs access to ${destination} ${step.purpose}, but ${result.blocker.text}`,
       hint: getEgressHint(result.blocker, task),
-      ...describeMissingIngress(result.blocker, from, HTTPS_PORT),
+      ...describeMissingRule(result.blocker, from, HTTPS_PORT),
       ...(result.blocker.endpoint && { endpoint: result.blocker.endpoint }),
       at: locateBlocker(task, result.blocker),
       networkPath: traceEgress(task, from, result.blocker, destination),
@@ -102,14 +102,14 @@ const DESTINATION_NAMES: { readonly [endpoint: string]: string } = {
   ssm: 'SSM Parameter Store',
 };
 
-/** Describes the ingress rule to add, if the destination's security group is the blocker. */
-export function describeMissingIngress(
-  { property }: NetworkBlocker,
+/** Describes the rule to add, if a security group blocks the way to another. */
+export function describeMissingRule(
+  { property, peerGroup: to }: NetworkBlocker,
   { securityGroups }: NetworkInterface,
   port: number,
 ): Pick<PreconditionFailure, 'lacks'> {
-  if (property !== 'SecurityGroupIngress') return {};
-  return { lacks: { ports: [port, port], from: securityGroups[0] ?? null } };
+  if (property !== 'SecurityGroupIngress' && to === undefined) return {};
+  return { lacks: { ports: [port, port], from: securityGroups[0] ?? null, ...(to && { to }) } };
 }
 
 /** Keyed by the property that blocks the connection. */

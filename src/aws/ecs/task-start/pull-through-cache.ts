@@ -37,11 +37,16 @@ export function checkPullThroughCache(
   const rules = listResourcesOfType(other, 'AWS::ECR::PullThroughCacheRule').map(
     ([, rule]) => rule,
   );
-  const rule = rules.find(({ EcrRepositoryPrefix: prefix }) => repository.startsWith(`${prefix}/`));
+  // A rule of the account has already supplied images, so its facts name the repository that lacks one.
+  const rule = rules.find(({ EcrRepositoryPrefix: prefix, UncachedRepository: only }) =>
+    only === undefined ? repository.startsWith(`${prefix}/`) : only === repository,
+  );
   if (!isLocal || rule === undefined) return [];
-  const exists = findResource(other, 'AWS::ECR::Repository', repository) !== undefined;
+  const exists =
+    rule['RepositoryExists'] === true ||
+    findResource(other, 'AWS::ECR::Repository', repository) !== undefined;
   const calls = listPullThroughCalls(registry, repository, exists);
-  const upstream = String(rule['UpstreamRegistryUrl']);
+  const upstream = String(rule['UpstreamRegistryUrl'] ?? 'its upstream registry');
   const name = repository.slice(`${rule['EcrRepositoryPrefix']}/`.length);
   const hasNamespace = rule['UpstreamRepositoryPrefix'] !== undefined || name.includes('/');
   if (upstream === DOCKER_HUB && !hasNamespace) {
@@ -58,7 +63,8 @@ export function checkPullThroughCache(
     ...pull,
     purpose: `${pull.purpose} from ${upstream} for the first time`,
   };
-  const needsInternet = task.appliesDisputedRules && !upstream.includes('.dkr.ecr.');
+  const needsInternet =
+    task.appliesDisputedRules && !('UncachedRepository' in rule) && !upstream.includes('.dkr.ecr.');
   return [
     ...(assumeRegistryPolicy(task) ? [] : checkExecutionRole(task, calls, firstPull)),
     ...(needsInternet ? checkTaskEgress(task, 'internet', firstPull) : []),

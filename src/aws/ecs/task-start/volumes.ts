@@ -4,7 +4,7 @@ import { findResource, listResourcesOfType } from '../../resources/index.ts';
 import { asResolvedString, asStringList, getMember, list } from '../requests/request-values.ts';
 import { locateInDefinition, type TaskStartContext, type TaskStartFailure } from './context.ts';
 import { checkEfsMount, EFS_MOUNT_FAILED } from './mounts.ts';
-import { describeMissingIngress } from './network.ts';
+import { describeMissingRule } from './network.ts';
 
 const NFS_PORT = 2049;
 
@@ -71,9 +71,12 @@ function checkMountTargets(task: TaskStartContext, id: string): TaskStartFailure
     reason: `${EFS_MOUNT_FAILED} stderr: Connection to the mount target timed out`,
     title: `The task cannot reach the mount target of ${id}`,
     text: `The task needs port ${NFS_PORT} on the mount target of ${id}, but ${blocker.text}`,
-    hint: `In the mount target's security group, allow inbound TCP ${NFS_PORT} from the tasks' security group.`,
+    hint:
+      blocker.property === 'SecurityGroupEgress'
+        ? `In the tasks' security group, allow outbound TCP ${NFS_PORT} to the mount target's security group.`
+        : `In the mount target's security group, allow inbound TCP ${NFS_PORT} from the tasks' security group.`,
     at: at === null ? null : { ...at, path: blocker.property === null ? [] : [blocker.property] },
-    ...describeMissingIngress(blocker, from, NFS_PORT),
+    ...describeMissingRule(blocker, from, NFS_PORT),
     networkPath: [
       { kind: 'task', names: [] },
       ...listNetworkHops(network, { from: side, port: NFS_PORT, blockers: [blocker] }),

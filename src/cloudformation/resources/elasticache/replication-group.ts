@@ -61,10 +61,23 @@ function findDisputedEncryption(properties: JsonObject): readonly RuleViolation[
   );
 }
 
+/** Source: the same check in Terraform's AWS provider. The message of the service is not known. */
+function findDisputedFailover(properties: JsonObject): readonly RuleViolation[] {
+  return rejectIf(
+    properties['MultiAZEnabled'] === true && properties['AutomaticFailoverEnabled'] === false,
+    'Multi-AZ is enabled without automatic failover',
+    ['AutomaticFailoverEnabled'],
+    'Multi-AZ requires it. Set AutomaticFailoverEnabled to true, or set MultiAZEnabled to false.',
+  ).map((violation) => ({ ...violation, otherProperty: 'MultiAZEnabled' }));
+}
+
 export const elasticacheReplicationGroup: ResourceDefinition = {
   type: 'AWS::ElastiCache::ReplicationGroup',
   attributes: generateGroupEndpoints,
   requestRules: [validateReplicationGroup, validateCacheVersion],
-  disputedRule: findDisputedEncryption,
+  disputedRule: (properties) => [
+    ...findDisputedEncryption(properties),
+    ...findDisputedFailover(properties),
+  ],
   references: { SecurityGroupIds: SECURITY_GROUP_ID },
 };

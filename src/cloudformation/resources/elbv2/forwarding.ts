@@ -129,10 +129,15 @@ const checkListenerProtocol: Precondition = (desired, store) => {
 /** Source: ELB API, CreateTargetGroup: VpcId; message observed on AWS. */
 const checkTargetVpc: Precondition = (desired, store) => {
   const { loadBalancer, groups } = resolveForwarding(desired, store);
-  const vpc = findVpc(store, findResource(store, LOAD_BALANCER_TYPE, loadBalancer));
+  const model = findResource(store, LOAD_BALANCER_TYPE, loadBalancer);
+  // Only a load balancer that was read from an account has a VpcId.
+  const described = readString(model, 'VpcId');
+  const vpc = described ?? findVpc(store, model);
   const mismatched = groups.filter((arn) => {
     const own = toKnownString(findResource(store, TARGET_GROUP_TYPE, arn)?.['VpcId']) ?? '';
-    const isKnown = findResource(store, 'AWS::EC2::VPC', own) !== undefined;
+    const isKnown =
+      (described !== undefined && /^vpc-[\da-f]+$/.test(own)) ||
+      findResource(store, 'AWS::EC2::VPC', own) !== undefined;
     return vpc !== undefined && isKnown && own !== vpc;
   });
   if (mismatched.length === 0) return undefined;

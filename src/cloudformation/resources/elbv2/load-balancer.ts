@@ -42,6 +42,7 @@ import {
 } from '../generic/rules.ts';
 import { validateLoadBalancerAttributes } from './attributes.ts';
 import { checkLoadBalancerSettings } from './documented-attributes.ts';
+import { checkFreeAddresses, SUBNET_FULL } from './free-addresses.ts';
 import { checkLogBuckets, LOG_BUCKET_DENIED } from './log-buckets.ts';
 
 const NAME_MAX = 32;
@@ -259,6 +260,7 @@ export const elbv2LoadBalancer: ResourceDefinition = {
     checkSecurityGroups,
     checkSingleVpc,
     checkDistinctZones,
+    checkFreeAddresses,
     checkIpv6Subnets,
     checkInternetGateway,
     checkLogBuckets,
@@ -276,6 +278,7 @@ export const elbv2LoadBalancer: ResourceDefinition = {
     VPC_MISMATCH,
     SEVERAL_VPCS,
     DUPLICATE_ZONE,
+    SUBNET_FULL,
     NO_IPV6_BLOCK,
     NO_GATEWAY,
     LOG_BUCKET_DENIED,

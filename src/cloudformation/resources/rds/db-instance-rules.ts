@@ -104,7 +104,7 @@ export function findDisputedStorage(instance: JsonObject): readonly RuleViolatio
     `${storage} GiB of gp2 storage is below the documented minimum`,
     ['AllocatedStorage'],
     'The RDS API reference requires 20 GiB, although published templates allocate less. Set AllocatedStorage to 20 or more.',
-  );
+  ).map((violation) => ({ ...violation, isTolerated: true }));
 }
 
 function validateStorage(instance: JsonObject): readonly RuleViolation[] {

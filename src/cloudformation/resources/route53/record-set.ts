@@ -1,4 +1,9 @@
-import { isDeferredValue, listEntries, toKnownString } from '../../../aws/resources/index.ts';
+import {
+  isDeferredValue,
+  listEntries,
+  toKnownString,
+  wasDeleted,
+} from '../../../aws/resources/index.ts';
 import {
   defineFailure,
   getMember,
@@ -63,6 +68,11 @@ const DUPLICATE_RECORD = defineFailure(
   'duplicate-resource',
   "[Tried to create resource record set [name='{name}.', type='{type}'] but it already exists]",
 );
+
+const NO_ZONE = defineFailure('hosted-zone-missing', 'No hosted zones named {zone} found.', {
+  path: ['HostedZoneName'],
+  hint: 'Use the exact name of a hosted zone of this account, with its trailing dot, or use HostedZoneId.',
+});
 
 /**
  * CloudFormation looks up the zone by its exact name, including the trailing dot.
@@ -160,6 +170,8 @@ const checkRecordsInZone: Precondition = (properties, store) => {
   const zone = toFqdn(HostedZoneName ?? hostedZone?.['Name']);
   const records = Array.isArray(sets) ? sets.filter(isObject) : [properties];
   if (zone === undefined) return undefined;
+  if (wasDeleted(store, 'AWS::Route53::HostedZone', (name) => name === HostedZoneName))
+    return NO_ZONE.create({ zone });
   return records
     .map((record) => checkRecordName(record, zone))
     .find((found) => found !== undefined);
@@ -222,6 +234,7 @@ export const route53RecordSet: ResourceDefinition = {
     },
   },
   failures: [
+    NO_ZONE,
     RECORD_OUTSIDE_ZONE,
     CNAME_AT_APEX,
     ALIAS_OUTSIDE_ZONE,
@@ -238,5 +251,5 @@ export const route53RecordSetGroup: ResourceDefinition = {
   type: 'AWS::Route53::RecordSetGroup',
   requestRules: [validateRecordSets, validateZoneName],
   preconditions: [checkRecordsInZone, checkAliasZone],
-  failures: [RECORD_OUTSIDE_ZONE, CNAME_AT_APEX, ALIAS_OUTSIDE_ZONE],
+  failures: [NO_ZONE, RECORD_OUTSIDE_ZONE, CNAME_AT_APEX, ALIAS_OUTSIDE_ZONE],
 };

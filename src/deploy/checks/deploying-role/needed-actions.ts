@@ -12,6 +12,7 @@ import {
 import type { ResourceChange } from '../../../cloudformation/change-sets/index.ts';
 import { findLateReferences, findToken, type StackModel } from '../../../input/language/index.ts';
 import { resolveStackName, type StackTarget } from '../../targets/targets.ts';
+import { createRequestContext, type RequestContext } from './request-context.ts';
 import {
   getTypeActions,
   listPropertyActions,
@@ -35,6 +36,7 @@ export interface NeededAction extends ResourceOperation {
   /** The property that passes the role. */
   readonly property?: string;
   readonly passedTo?: string;
+  readonly context?: RequestContext | undefined;
   /** Set if `resource` may already exist. Its ARN is its physical ID, or that after `arnPrefix`. */
   readonly existing?: { readonly logicalId: LogicalId; readonly arnPrefix: string | undefined };
 }
@@ -90,9 +92,20 @@ export function listNeededActions(
     const further =
       operation === 'delete' ? [] : listPropertyActions(type, operation, properties, given);
     const passedTo = PASSED_TO[type];
+    const context = createRequestContext(type, operation, properties, (value) =>
+      toKnownText(stack, value),
+    );
     return [
-      ...(isNeeded ? [{ action: main, ...(scoped.includes(operation) ? own : ANY) }] : []),
-      ...further.map((action) => ({ action, ...own })),
+      ...(isNeeded
+        ? [
+            {
+              action: main,
+              ...(context && { context }),
+              ...(scoped.includes(operation) ? own : ANY),
+            },
+          ]
+        : []),
+      ...further.map((action) => ({ action, ...(context && { context }), ...own })),
       ...listRoleProperties(type)
         .filter((property) => given.includes(property))
         .map((property) => ({

@@ -1,7 +1,8 @@
 // The section `world.deploying_roles` of a scenario.
 
-import { getOwnMember, isObject, type JsonObject } from '../../../base/common/index.ts';
+import { getOwnMember, isObject, type JsonObject, jsonEquals } from '../../../base/common/index.ts';
 import type { NeededAction } from './needed-actions.ts';
+import type { RequestContext } from './request-context.ts';
 
 /** What the policy simulation said about one action. */
 export type RoleAnswer = {
@@ -9,6 +10,7 @@ export type RoleAnswer = {
   /** The ARN as the template determines it. */
   readonly resource: string;
   readonly passed_to?: string;
+  readonly context?: RequestContext;
   /** For a deployed resource, `<stack>/<logical ID>` and the ARN that was simulated. */
   readonly of?: string;
   readonly arn?: string;
@@ -34,10 +36,13 @@ export function listRoleFacts(world: JsonObject): ReadonlyMap<string, RoleFacts>
 export function findAnswer(
   { answers = [] }: RoleFacts,
   stackName: string,
-  { action, resource, passedTo, existing }: NeededAction,
+  { action, resource, passedTo, existing, context }: NeededAction,
 ): RoleAnswer | undefined {
   const ofAction = answers.filter((answer) => answer.action === action);
-  const asked = ofAction.filter((one) => one.resource === resource && one.passed_to === passedTo);
+  const alike = ofAction.filter((one) => one.resource === resource && one.passed_to === passedTo);
+  const exact = alike.filter((one) => jsonEquals(one.context, context));
+  // The facts of earlier releases have no context.
+  const asked = exact.length > 0 ? exact : alike.filter((one) => one.context === undefined);
   const isUngranted = ofAction.some(({ decision }) => decision === 'ungranted');
   return (
     asked.find(({ of }) => existing && of === `${stackName}/${existing.logicalId}`) ??

@@ -49,10 +49,22 @@ const PROPERTY_ACTIONS: { readonly [type: string]: readonly PropertyAction[] } =
     { action: 'elasticloadbalancing:CreateRule', create: [] },
     { action: 'elasticloadbalancing:ModifyRule', update: ['Actions', 'Conditions'] },
   ],
-  'AWS::IAM::ManagedPolicy': [{ action: 'iam:CreatePolicy', create: [] }],
-  'AWS::IAM::Policy': [{ action: 'iam:PutRolePolicy', create: ['Roles'] }],
+  'AWS::IAM::ManagedPolicy': [
+    { action: 'iam:CreatePolicy', create: [] },
+    { action: 'iam:CreatePolicyVersion', update: ['PolicyDocument'] },
+  ],
+  'AWS::IAM::Policy': [
+    {
+      action: 'iam:PutRolePolicy',
+      create: ['Roles'],
+      update: ['PolicyDocument'],
+      unless: ({ Roles }) => !Roles,
+    },
+  ],
   'AWS::IAM::Role': [
-    { action: 'iam:PutRolePolicy', create: ['Policies'] },
+    { action: 'iam:PutRolePolicy', create: ['Policies'], update: ['Policies'] },
+    { action: 'iam:UpdateAssumeRolePolicy', update: ['AssumeRolePolicyDocument'] },
+    { action: 'iam:PutRolePermissionsBoundary', update: ['PermissionsBoundary'] },
     { action: 'iam:AttachRolePolicy', create: ['ManagedPolicyArns'] },
   ],
   'AWS::Lambda::Permission': [{ action: 'lambda:AddPermission', create: [] }],

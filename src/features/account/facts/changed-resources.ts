@@ -3,6 +3,7 @@
 import { extractName, filterObjects, toStrings } from '../../../base/common/index.ts';
 import { readAll, unlessNotFound } from '../../../base/sdk/index.ts';
 import { toBatches } from '../stack-services.ts';
+import { describeParameter } from './describe-parameters.ts';
 import { addResource, type DeployedResource, type Facts, isOwned } from './facts.ts';
 import { findLogGroup } from './named-resources.ts';
 import { toRules } from './network.ts';
@@ -78,11 +79,7 @@ export const CHANGED_RESOURCE_READERS = [
     'AWS::SSM::Parameter',
     'SSM parameter',
     ['ssm:DescribeParameters'],
-    async ({ reader }, { physicalId }) => {
-      const ParameterFilters = [{ Key: 'Name', Option: 'Equals', Values: [physicalId] }];
-      const all = await readAll(reader, 'ssm', 'DescribeParameters', { ParameterFilters });
-      return (all.Parameters ?? []).length > 0;
-    },
+    async (facts, { physicalId }) => (await describeParameter(facts, [physicalId])) !== undefined,
   ),
   defineOwnReader(
     'AWS::ElasticLoadBalancingV2::TargetGroup',

@@ -54,8 +54,12 @@ async function readDeployingRole(facts: Facts, stackName: string): Promise<undef
   const reason = await findObstacle(facts, arn);
   if (reason !== undefined)
     return void addUnchecked(facts, `the permissions of role ${extractName(arn)}`, reason);
+  const tags = {
+    ...toStringMap(facts.stacks.get(stackName)?.['tags']),
+    ...facts.targets.get(stackName)?.tags,
+  };
   // Without the simulation, nothing else about the role may change the verdict.
-  const results = await unlessNotFound(NOT_FOUND, simulateQuestions(reader, arn, questions));
+  const results = await unlessNotFound(NOT_FOUND, simulateQuestions(reader, arn, questions, tags));
   const role = await findRole(facts, arn);
   if (role === undefined) return void record(facts, arn, { kind: 'missing' });
   const kind = classifyRole(role, arn === facts.roleArn);
@@ -156,11 +160,16 @@ function listQuestions(facts: Facts, root: string): readonly Question[] {
 }
 
 function toQuestion(
-  { action, resource, passedTo, existing }: NeededAction,
+  { action, resource, passedTo, existing, context }: NeededAction,
   stackName: string,
   physicalIds: { readonly [logicalId: string]: string },
 ): Question {
-  const question = { action, resource, ...(passedTo !== undefined && { passed_to: passedTo }) };
+  const question = {
+    action,
+    resource,
+    ...(passedTo !== undefined && { passed_to: passedTo }),
+    ...(context && { context }),
+  };
   const id = existing && physicalIds[existing.logicalId];
   if (existing === undefined || id === undefined) return question;
   const named = existing.arnPrefix && !/[:|]/.test(id) ? existing.arnPrefix + id : undefined;

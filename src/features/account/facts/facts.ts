@@ -25,6 +25,7 @@ type MissingKind =
   | 'certificates'
   | 'clusters'
   | 'exports'
+  | 'hosted_zones'
   | 'images'
   | 'listener_rules'
   | 'listeners'
@@ -84,6 +85,7 @@ export interface Facts {
   readonly instances: JsonObject[];
   readonly clusters: Map<string, JsonObject>;
   readonly secretMetadata: Map<string, JsonObject>;
+  readonly subnetMetadata: Map<string, JsonObject>;
   readonly imagePlatforms: Map<string, string[]>;
   readonly resources: Map<string, Map<string, JsonObject>>;
   readonly missing: Map<MissingKind, string[]>;
@@ -124,6 +126,7 @@ export function createFacts(
     instances: [],
     clusters: new Map(),
     secretMetadata: new Map(),
+    subnetMetadata: new Map(),
     imagePlatforms: new Map(),
     resources: new Map(),
     missing: new Map(),
@@ -184,6 +187,7 @@ export function toScenario(facts: Facts): Scenario {
     secrets: toSortedObject(facts.secrets),
     deploying_roles: toSortedObject(facts.deployingRoles),
     secret_metadata: toSortedObject(facts.secretMetadata),
+    subnet_metadata: toSortedObject(facts.subnetMetadata),
     clusters: toSortedObject(facts.clusters),
     image_platforms: toSortedObject(facts.imagePlatforms),
     log_groups: facts.logGroups.toSorted(),

@@ -3,7 +3,7 @@ import { readAll, unlessNotFound } from '../../../base/sdk/index.ts';
 import { findImageBehavior } from '../../../input/scenario/index.ts';
 import { addMissing, addResource, type Facts, isOwned } from './facts.ts';
 import { listOwnImages, REPOSITORY } from './own-images.ts';
-import { ABSENT, type Reader, refer } from './reader.ts';
+import { ABSENT, type Reader, readFact, refer } from './reader.ts';
 import { isCreatedBy, listResources } from './references.ts';
 
 const ECR_IMAGE =
@@ -54,7 +54,12 @@ async function readImage(facts: Facts, image: string) {
   const { reader, templates } = facts;
   const { account, region, imageTag, request } = parseImage(image);
   const { repositoryName } = request;
-  if (account !== facts.accountId || region !== reader.region) return undefined;
+  if (account === undefined) return undefined;
+  if (account !== facts.accountId || region !== reader.region)
+    return void facts.unchecked.push({
+      subject: `image ${image}`,
+      reason: 'it is in another account or Region',
+    });
   // The CDK publishes assets during the deployment, and so may a custom resource.
   const isPublished =
     /^cdk-\w+-container-assets-/.test(repositoryName) ||
@@ -86,7 +91,8 @@ async function readRepositoryPolicy(facts: Facts, repositoryName: string): Promi
 }
 
 /** A pull through cache fetches an image when it is first pulled. */
-async function isCached({ reader, templates }: Facts, repository: string): Promise<boolean> {
+async function isCached(facts: Facts, repository: string): Promise<boolean> {
+  const { reader, templates } = facts;
   if (!repository.includes('/')) return false;
   const matches = (prefix: unknown) => prefix === 'ROOT' || repository.startsWith(`${prefix}/`);
   const declared = listResources(templates.all).filter(
@@ -99,5 +105,28 @@ async function isCached({ reader, templates }: Facts, repository: string): Promi
     'DescribePullThroughCacheRules',
     {},
   );
-  return rules.some(({ ecrRepositoryPrefix }) => matches(ecrRepositoryPrefix));
+  const { ecrRepositoryPrefix: prefix } =
+    rules.find((rule) => matches(rule.ecrRepositoryPrefix)) ?? {};
+  if (prefix !== undefined) await readFact(facts, cacheReader, { repository, prefix });
+  return prefix !== undefined;
 }
+
+/** Records a first pull only together with the policies that can allow it instead of the role. */
+export const cacheReader: Reader<{ readonly repository: string; readonly prefix: string }> = {
+  actions: ['ecr:GetRegistryPolicy', 'ecr:GetRepositoryPolicy'],
+  describe: ({ repository }) => `the permission to import ${repository} through the cache`,
+  async read(facts, { repository, prefix }) {
+    const read = facts.reader.read('ecr', 'GetRegistryPolicy', {});
+    if (await unlessNotFound(/^RegistryPolicyNotFound/, read))
+      addResource(facts, 'AWS::ECR::RegistryPolicy', facts.accountId, {});
+    const exists = await unlessNotFound(
+      /^RepositoryNotFound/,
+      readRepositoryPolicy(facts, repository).then(() => true),
+    );
+    addResource(facts, 'AWS::ECR::PullThroughCacheRule', repository, {
+      EcrRepositoryPrefix: prefix,
+      UncachedRepository: repository,
+      RepositoryExists: exists === true,
+    });
+  },
+};

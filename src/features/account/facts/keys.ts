@@ -11,6 +11,7 @@ const KEY = 'AWS::KMS::Key';
 export const keyReader: Reader<string, string> = {
   actions: ['kms:DescribeKey', 'kms:GetKeyPolicy', 'kms:ListGrants'],
   describe: (id) => `KMS key ${id}`,
+  find: ({ templates }) => templates.references.keys,
   async read(facts, id) {
     const skip = (reason: string) =>
       void facts.unchecked.push({ subject: `KMS key ${id}`, reason });

@@ -59,7 +59,7 @@ export const balancerReader: Reader<string, readonly string[]> = {
       return all.LoadBalancers?.find(({ LoadBalancerArn }) => LoadBalancerArn === arn);
     };
     const found = await readResource(facts, 'LoadBalancer', arn, describe, (balancer) => ({
-      ...pickMembers(balancer, ['Type', 'Scheme', 'IpAddressType', 'SecurityGroups']),
+      ...pickMembers(balancer, ['Type', 'Scheme', 'IpAddressType', 'SecurityGroups', 'VpcId']),
       Subnets: listSubnets(balancer),
     }));
     if (found === undefined || found === ABSENT) return found;

@@ -15,6 +15,12 @@ import {
 import { toBatches } from '../stack-services.ts';
 import { addMissing, addResource, type Facts, isDescribed, isOwned } from './facts.ts';
 import { type Reader, refer } from './reader.ts';
+import {
+  addSubnetMetadata,
+  associationReader,
+  excuseUnlistedPeers,
+  listGroupsOfOtherVpcs,
+} from './shared-network.ts';
 
 // Converts EC2's descriptions to the properties of CloudFormation resources.
 
@@ -44,6 +50,7 @@ const ROUTE_PROPERTIES = [
 interface Onward {
   readonly groups: readonly string[];
   readonly natGateways: readonly string[];
+  readonly groupsOfOtherVpcs: readonly string[];
 }
 
 /** Reads subnets with the routes and endpoints of their VPCs, and security groups. */
@@ -63,12 +70,15 @@ export const networkReader: Reader<readonly string[], Onward> = {
   },
   async read(facts, ids) {
     await Promise.all([readSubnets(facts, ids), readGroups(facts, ids)]);
+    excuseUnlistedPeers(facts);
     return {
+      groupsOfOtherVpcs: listGroupsOfOtherVpcs(facts),
       groups: listUnnamedIds(facts, listRecorded(facts, ENDPOINT, 'SecurityGroupIds')),
       natGateways: listRecorded(facts, 'AWS::EC2::Route', 'NatGatewayId'),
     };
   },
-  follows: ({ groups, natGateways }) => [
+  follows: ({ groups, natGateways, groupsOfOtherVpcs }) => [
+    ...groupsOfOtherVpcs.map((id) => refer(associationReader, id)),
     ...referToNetwork(groups),
     ...natGateways.map((id) => refer(natGatewayReader, id)),
   ],
@@ -168,6 +178,7 @@ async function readSubnets(facts: Facts, all: readonly string[]): Promise<void> 
     for (const id of ids) {
       if (!found.some(({ SubnetId }) => SubnetId === id)) addMissing(facts, 'subnets', id);
     }
+    for (const subnet of found) addSubnetMetadata(facts, subnet);
     // The endpoints of a VPC that another account shares are not visible.
     const subnets = found.filter(({ OwnerId = facts.accountId }) => OwnerId === facts.accountId);
     const vpcs = [...new Set(subnets.flatMap(({ VpcId }) => VpcId ?? []))];

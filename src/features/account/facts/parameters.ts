@@ -1,4 +1,5 @@
-import { readAll, unlessNotFound } from '../../../base/sdk/index.ts';
+import { unlessNotFound } from '../../../base/sdk/index.ts';
+import { describeParameter } from './describe-parameters.ts';
 import { addMissing, type Facts, isDescribed, isOwned } from './facts.ts';
 import { readCustomerKey } from './keys.ts';
 import { isLocal } from './named-resources.ts';
@@ -36,11 +37,7 @@ async function readParameter(facts: Facts, reference: string, needs: 'value' | '
     isDescribed(facts, 'ssm', other) || isOwned(facts, PARAMETER, other);
   const isCreated = isCreatedBy(facts.templates.all, PARAMETER, 'Name', name);
   if (facts.ssm.has(key) || [key, ...names].some(isKnown) || isCreated) return undefined;
-  const { Parameters } = await readAll(facts.reader, 'ssm', 'DescribeParameters', {
-    ParameterFilters: [{ Key: 'Name', Option: 'Equals', Values: names }],
-    MaxResults: 50,
-  });
-  const found = Parameters?.find(({ Name = '' }) => names.includes(Name));
+  const found = await describeParameter(facts, names);
   if (found === undefined) {
     for (const missing of [key, name]) addMissing(facts, 'ssm', missing);
     return ABSENT;

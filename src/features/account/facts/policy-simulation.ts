@@ -3,11 +3,17 @@
 import { coversAction, matchesGlob, matchResource } from '../../../aws/iam/index.ts';
 import {
   filterObjects,
+  getPartition,
   isObject,
   type JsonObject,
   type JsonValue,
 } from '../../../base/common/index.ts';
 import { type AccountReader, type Aws, readAll } from '../../../base/sdk/index.ts';
+import {
+  ANY_VALUE,
+  NO_VALUE,
+  type RequestContext,
+} from '../../../deploy/checks/deploying-role/request-context.ts';
 import type { RoleAnswer } from '../../../deploy/checks/deploying-role/role-facts.ts';
 import { decodePolicy, readManagedPolicy } from './roles.ts';
 
@@ -29,47 +35,94 @@ interface RolePolicies {
 
 /** Their requests go to one Region, whatever the Region of the stack. */
 const GLOBAL_ACTION = /^(cloudfront|iam|route53):/;
+const GLOBAL_REGIONS: { readonly [partition: string]: string } = { aws: 'us-east-1' };
+/** These have no resource type in the Service Authorization Reference, so only `*` grants them. */
+const UNSCOPED_ACTION = /^ecs:DeregisterTaskDefinition$/;
+const REQUEST_TAG = 'aws:RequestTag/';
 
-/** A call evaluates each action on each resource, so it has the actions that share all of them. */
+/**
+ * A call evaluates each action on each resource, so it has the actions that share all of them.
+ *
+ * @param stackTags - CloudFormation adds these to most resources
+ */
 export async function simulateQuestions(
   reader: AccountReader,
   role: string,
   questions: readonly Question[],
+  stackTags: RequestContext = {},
 ): Promise<readonly Simulated[]> {
-  const listArns = ({ action, passed_to }: Question) =>
+  const identify = ({ action, passed_to, context }: Question): string =>
+    JSON.stringify([action.split(':')[0], passed_to, context]);
+  const listArns = (question: Question) =>
     listUnique(
-      questions.filter((one) => one.action === action && one.passed_to === passed_to).map(toArn),
+      questions
+        .filter((one) => one.action === question.action && identify(one) === identify(question))
+        .map(toArn),
     );
   const batches = new Map<string, Question[]>();
   for (const one of questions) {
-    const key = JSON.stringify([one.action.split(':')[0], one.passed_to, listArns(one)]);
+    const key = identify(one) + listArns(one);
     batches.set(key, [...(batches.get(key) ?? []), one]);
   }
-  const all = [...batches.values()].map((batch) => simulateBatch(reader, role, batch));
+  const all = [...batches.values()].map((batch) => simulateBatch(reader, role, batch, stackTags));
   return (await Promise.all(all)).flat();
+}
+
+/** A key that the request only probably has is sent, but cannot make a denial certain. */
+function buildContext(
+  { action = '', passed_to: service, context: stated }: Partial<Question>,
+  role: string,
+  region: string,
+  stackTags: RequestContext,
+) {
+  const isGlobal = GLOBAL_ACTION.test(action);
+  const known = {
+    'aws:PrincipalArn': role,
+    ...(!isGlobal && { 'aws:RequestedRegion': region }),
+    ...(service !== undefined && { 'iam:PassedToService': service }),
+    ...stated,
+  };
+  const prefix = /:(Create|Register)/.test(action) ? REQUEST_TAG : 'aws:ResourceTag/';
+  const sent = Object.entries({
+    'aws:RequestedRegion': GLOBAL_REGIONS[getPartition(region)] ?? NO_VALUE,
+    ...Object.fromEntries(Object.entries(stackTags).map(([key, value]) => [prefix + key, value])),
+    ...known,
+  }).filter(([, value]) => value !== NO_VALUE);
+  const tagKeys = sent.flatMap(([key]) =>
+    key.startsWith(REQUEST_TAG) ? key.slice(REQUEST_TAG.length) : [],
+  );
+  const toEntry = (
+    ContextKeyName: string,
+    ContextKeyType: 'string' | 'stringList',
+    ContextKeyValues: string[],
+  ) => ({ ContextKeyName, ContextKeyType, ContextKeyValues });
+  // Only the call that creates a resource certainly has its tags.
+  const isCertain = (key: string): boolean =>
+    !key.includes('Tag/') || (prefix === REQUEST_TAG && key.startsWith(prefix));
+  return {
+    entries: [
+      ...sent.map(([key, value]) => toEntry(key, 'string', [value])),
+      ...(tagKeys.length > 0 ? [toEntry('aws:TagKeys', 'stringList', tagKeys)] : []),
+    ],
+    knownKeys: Object.entries(known).flatMap(([key, value]) =>
+      value !== ANY_VALUE && isCertain(key) ? key.toLowerCase() : [],
+    ),
+  };
 }
 
 async function simulateBatch(
   reader: AccountReader,
   role: string,
   batch: readonly Question[],
+  stackTags: RequestContext,
 ): Promise<readonly Simulated[]> {
-  const { action = '', passed_to: service } = batch[0] ?? {};
-  const context = {
-    'aws:PrincipalArn': role,
-    ...(!GLOBAL_ACTION.test(action) && { 'aws:RequestedRegion': reader.region }),
-    ...(service !== undefined && { 'iam:PassedToService': service }),
-  };
+  const { entries, knownKeys } = buildContext(batch[0] ?? {}, role, reader.region, stackTags);
   const ResourceArns = listUnique(batch.map(toArn));
   const { EvaluationResults = [] } = await readAll(reader, 'iam', 'SimulatePrincipalPolicy', {
     PolicySourceArn: role,
     ActionNames: listUnique(batch.map((one) => one.action)),
     ResourceArns,
-    ContextEntries: Object.entries(context).map(([ContextKeyName, value]) => ({
-      ContextKeyName,
-      ContextKeyType: 'string' as const,
-      ContextKeyValues: [value],
-    })),
+    ContextEntries: entries,
   });
   return batch.map((question) => {
     const isAbout = (one: { readonly EvalResourceName?: string | undefined }) =>
@@ -85,7 +138,7 @@ async function simulateBatch(
       decision: specific?.EvalResourceDecision ?? own?.EvalDecision,
       isAllowedByBoundary: boundary?.AllowedByPermissionsBoundary !== false,
       isAllowedByOrganization: organization?.AllowedByOrganizations !== false,
-      knownKeys: Object.keys(context).map((key) => key.toLowerCase()),
+      knownKeys,
     };
   });
 }
@@ -135,7 +188,9 @@ export function judgeAnswer(
   const mayAllow = (one: JsonObject) => {
     const patterns = toTexts(one['Resource'] ?? '*').map((text) => text.replace(/\$\{.*\}/, '*'));
     const mayCover = patterns.some((text) =>
-      matchesGlob(text.toLowerCase(), real.toLowerCase(), true),
+      UNSCOPED_ACTION.test(question.action)
+        ? text === '*'
+        : matchesGlob(text.toLowerCase(), real.toLowerCase(), true),
     );
     return mayCover && !(isDecided(one) && (isExact || covers(one, real)));
   };
@@ -148,7 +203,8 @@ export function judgeAnswer(
     if (isCause || denies.some((one) => one['Condition'] === undefined && covers(one, arn)))
       return 'explicit';
   }
-  if (!allowed.isAllowedByOrganization) return 'organization';
+  if (!allowed.isAllowedByOrganization)
+    return Object.values(question.context ?? {}).includes(ANY_VALUE) ? 'unknown' : 'organization';
   if (decision !== 'implicitDeny') return 'unknown';
   if (!allowed.isAllowedByBoundary)
     return select(boundary, 'Allow').some(mayAllow) ? 'unknown' : 'boundary';

@@ -6,7 +6,7 @@ import { databaseReader } from './databases.ts';
 import { readDeployedStack } from './deployed-stacks.ts';
 import { deployingRoleReader } from './deploying-role.ts';
 import { exportReader } from './exports.ts';
-import { imageReader, platformReader } from './images.ts';
+import { cacheReader, imageReader, platformReader } from './images.ts';
 import { importerReader } from './importers.ts';
 import { keyReader } from './keys.ts';
 import {
@@ -19,13 +19,14 @@ import { readLogGroup } from './named-resources.ts';
 import { natGatewayReader, networkReader } from './network.ts';
 import { parameterNameReader, parameterValueReader } from './parameters.ts';
 import type { AnyReader, Reader } from './reader.ts';
-import { type FoundRole, readRole } from './roles.ts';
+import { type FoundRole, policyReader, readRole } from './roles.ts';
 import {
   ownServiceReader,
   runningDefinitionReader,
   runningDigestReader,
 } from './running-services.ts';
-import { secretReader } from './secrets.ts';
+import { deployedSecretReader, secretReader } from './secrets.ts';
+import { associationReader } from './shared-network.ts';
 import { NAME_READERS } from './taken-names.ts';
 
 export const stackReader: Reader = {
@@ -87,8 +88,12 @@ export const READERS: readonly AnyReader[] = [
   parameterNameReader,
   parameterValueReader,
   platformReader,
+  policyReader,
   roleReader,
   secretReader,
+  deployedSecretReader,
+  associationReader,
+  cacheReader,
   stackReader,
   targetGroupReader,
 ];

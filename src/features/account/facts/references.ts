@@ -27,6 +27,8 @@ export type References = {
     | 'secrets'
     | 'logGroups'
     | 'roles'
+    | 'policies'
+    | 'keys'
     | 'images'
     | 'network'
     | 'natGateways'
@@ -48,6 +50,8 @@ export function listReferences(stacks: readonly CompiledStack[]): References {
     secrets: new Set(),
     logGroups: new Set(),
     roles: new Set(),
+    policies: new Set(),
+    keys: new Set(),
     images: new Set(),
     network: new Set(),
     natGateways: new Set(),
@@ -77,6 +81,7 @@ export function listReferences(stacks: readonly CompiledStack[]): References {
     for (const resource of Object.values(resources)) {
       addDynamicReferences(resource, add);
       addNetworkReferences(resource, add);
+      addAccessReferences(resource, add);
     }
     for (const resource of expandExpressServices(Object.values(resources))) {
       if (resource.type === 'AWS::ECS::Service') addCluster(resource, add);
@@ -85,6 +90,23 @@ export function listReferences(stacks: readonly CompiledStack[]): References {
     }
   }
   return found;
+}
+
+function addAccessReferences({ type, properties }: ResourceModel, add: AddReference): void {
+  const {
+    KmsKeyId,
+    PermissionsBoundary,
+    ManagedPolicyArns,
+    AssumeRolePolicyDocument = {},
+  } = properties;
+  if (type === 'AWS::Logs::LogGroup') add('keys', KmsKeyId);
+  // The permissions of other roles are not evaluated.
+  if (
+    type !== 'AWS::IAM::Role' ||
+    !/ecs|ec2|apprunner/.test(JSON.stringify(AssumeRolePolicyDocument))
+  )
+    return;
+  for (const arn of [PermissionsBoundary, ...toArray(ManagedPolicyArns)]) add('policies', arn);
 }
 
 const BALANCING_TYPE = /^AWS::(ElasticLoadBalancingV2::|ECS::|AutoScaling::AutoScalingGroup$)/;

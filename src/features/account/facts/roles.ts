@@ -1,6 +1,7 @@
 import {
   extractName,
   filterObjects,
+  getAtPath,
   type JsonObject,
   type JsonValue,
   parseObject,
@@ -9,7 +10,7 @@ import { type AccountReader, readAll, tryRead, unlessNotFound } from '../../../b
 import type { CompiledStack } from './compile-stacks.ts';
 import { addMissing, addResource, type Facts, isDescribed, isOwned } from './facts.ts';
 import { isLocal } from './named-resources.ts';
-import { ABSENT } from './reader.ts';
+import { ABSENT, type Reader } from './reader.ts';
 import { isCreatedBy, listResources } from './references.ts';
 
 const ROLE = 'AWS::IAM::Role';
@@ -84,6 +85,22 @@ export async function readRole(
     return response.Role && { arn: Arn, trust, policies, boundary: managed[arns.length] };
   });
 }
+
+/** A customer managed policy that a role of a stack attaches, or has as its permissions boundary. */
+export const policyReader: Reader = {
+  actions: ['iam:GetPolicy', 'iam:GetPolicyVersion'],
+  describe: (arn) => `policy ${arn}`,
+  find: ({ templates }) => templates.references.policies,
+  async read(facts, arn) {
+    const isKnown =
+      isOwned(facts, MANAGED_POLICY, arn) ||
+      getAtPath(facts.own.world, ['resources', MANAGED_POLICY, arn]) !== undefined ||
+      isCreatedBy(facts.templates.all, MANAGED_POLICY, 'ManagedPolicyName', extractName(arn));
+    if (isKnown || !arn.startsWith('arn:') || !isLocal(facts, arn)) return;
+    const PolicyDocument = parsePolicy(facts, await readManagedPolicy(facts.reader, arn));
+    addResource(facts, MANAGED_POLICY, arn, { PolicyDocument });
+  },
+};
 
 function isAttachedBy(stacks: readonly CompiledStack[], role: string, policy: string): boolean {
   return listResources(stacks).some(

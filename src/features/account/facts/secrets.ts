@@ -1,10 +1,11 @@
 import { listSecretNameCandidates } from '../../../aws/secretsmanager/index.ts';
+import { memoizeWeakly } from '../../../base/common/index.ts';
 import { unlessNotFound } from '../../../base/sdk/index.ts';
 import { addMissing, addResource, type Facts, isDescribed } from './facts.ts';
 import { readCustomerKey } from './keys.ts';
 import { isLocal } from './named-resources.ts';
 import { ABSENT, type Reader } from './reader.ts';
-import { isCreatedBy } from './references.ts';
+import { isCreatedBy, listReferences } from './references.ts';
 
 const SECRET = 'AWS::SecretsManager::Secret';
 
@@ -12,9 +13,22 @@ export const secretReader: Reader = {
   actions: ['secretsmanager:DescribeSecret', 'secretsmanager:GetResourcePolicy'],
   isRequired: true,
   describe: (id) => `secret ${id}`,
-  find: ({ templates }) => templates.references.secrets,
+  find: ({ templates }) =>
+    [...templates.references.secrets].filter((id) => !listDeployedSecrets(templates.base).has(id)),
   read: readSecret,
 };
+
+/** A secret that a deployed stack already uses can be closed to the identity that reads. */
+export const deployedSecretReader: Reader = {
+  ...secretReader,
+  isRequired: false,
+  find: ({ templates }) =>
+    [...templates.references.secrets].filter((id) => listDeployedSecrets(templates.base).has(id)),
+};
+
+const listDeployedSecrets = memoizeWeakly(
+  (base: Facts['templates']['base']) => listReferences(base).secrets,
+);
 
 async function readSecret(facts: Facts, id: string) {
   const names = listSecretNameCandidates(id);

@@ -1,20 +1,22 @@
 // Finds the DNS record that keeps CloudFormation from creating one.
 
 import { getMember, type JsonObject, type JsonValue } from '../../../base/common/index.ts';
-import type { AccountReader, Aws } from '../../../base/sdk/index.ts';
+import type { Aws } from '../../../base/sdk/index.ts';
 import { hasLateReference } from '../../../input/language/index.ts';
-import type { Facts } from './facts.ts';
+import { addMissing, type Facts } from './facts.ts';
 import type { Claim, Holder } from './name-claim.ts';
+import { listResources } from './references.ts';
 
 /**
  * CloudFormation adopts an identical record, and was seen to overwrite a CNAME record.
  * Source: https://github.com/aws-cloudformation/cloudformation-coverage-roadmap/issues/560 and 330
  */
 export async function findBlockingRecord(
-  { reader, unchecked }: Facts,
+  facts: Facts,
   { name, key, properties }: Claim,
 ): Promise<readonly Holder[]> {
-  const HostedZoneId = key['HostedZoneId'] ?? (await findZoneId(reader, key['HostedZoneName']));
+  const { reader, unchecked } = facts;
+  const HostedZoneId = key['HostedZoneId'] ?? (await findZoneId(facts, key['HostedZoneName']));
   const skip = (reason: string) => {
     unchecked.push({ subject: `whether the DNS record ${name} is taken`, reason });
     return [];
@@ -44,9 +46,21 @@ export async function findBlockingRecord(
   return skip('it exists, and CloudFormation may adopt or overwrite it');
 }
 
-async function findZoneId(reader: AccountReader, DNSName = ''): Promise<string | undefined> {
-  const { HostedZones = [] } = await reader.read('route53', 'ListHostedZonesByName', { DNSName });
+/** Also records that no zone has the name, unless a template may create one. */
+async function findZoneId(facts: Facts, DNSName = ''): Promise<string | undefined> {
+  const { HostedZones = [] } = await facts.reader.read('route53', 'ListHostedZonesByName', {
+    DNSName,
+  });
   const zones = HostedZones.filter(({ Name }) => normalizeName(Name) === normalizeName(DNSName));
+  const mayCreate = listResources(facts.templates.head).some(
+    ({ type, properties }) =>
+      (type === 'AWS::Route53::HostedZone' ||
+        type.endsWith('DnsNamespace') ||
+        'ServiceToken' in properties) &&
+      JSON.stringify(properties).toLowerCase().includes(normalizeName(DNSName)),
+  );
+  if (zones.length === 0 && DNSName !== '' && !mayCreate)
+    addMissing(facts, 'hosted_zones', DNSName);
   return zones.length === 1 ? zones[0]?.Id?.split('/').at(-1) : undefined;
 }
 

@@ -1,7 +1,7 @@
 // Names the one option or entry with which an unchecked start gets further.
 
 import { getStartFailure } from '../../../deploy/requests/index.ts';
-import { describeUncheckedStart } from '../../../runtime/containers/index.ts';
+import { describeUncheckedStart, showsProgramFault } from '../../../runtime/containers/index.ts';
 import type { TriedService } from '../simulate/checked-service.ts';
 
 export function suggestStartRemedy({ start, judgment, affected }: TriedService): string {
@@ -23,7 +23,7 @@ export function suggestStartRemedy({ start, judgment, affected }: TriedService):
   return (
     local ??
     (failure && describeUncheckedStart(failure, standIns)) ??
-    doubts[0]?.hint ??
+    (showsProgramFault(failure?.output ?? [], true) ? undefined : doubts[0]?.hint) ??
     [
       'Nothing that differs here explains the failure, so it can occur on AWS too.',
       findings.find(({ severity }) => severity === 'error')?.hint,

@@ -58,6 +58,7 @@ const listCommandUses = memoizeWeakly((files: ProjectFiles): readonly TaskDefini
         ...traced,
         ...service,
         source: command.file,
+        ...(!isAction && { usesCli: true }),
         label,
         renders: deployment.renders,
         obstacle: traced.obstacle ?? deployment.obstacle,

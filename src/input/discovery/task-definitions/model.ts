@@ -23,6 +23,8 @@ export interface TaskDefinitionUse extends TracedFile {
   readonly service?: string | undefined;
   readonly cluster?: string | undefined;
   readonly isCodeDeploy?: true;
+  /** The AWS CLI registers the file, and validates it more strictly than the deploy action. */
+  readonly usesCli?: boolean;
   /** The container and port to which the AppSpec file routes traffic. */
   readonly listener?:
     | { readonly containerName: string; readonly containerPort: number }

@@ -20,6 +20,7 @@ import { UNKNOWN } from '../../images/index.ts';
 import { parseTemplate } from '../../template/index.ts';
 import type { NamedValues, ProjectFiles } from '../model.ts';
 import { readOrMark } from '../unread.ts';
+import { findCliRefusal, READ_ONLY } from './cli-validation.ts';
 import type { TaskDefinitionUse } from './model.ts';
 
 interface TaskDefinitionContents {
@@ -36,9 +37,6 @@ interface TaskDefinitionContents {
   );
 }
 
-/** DescribeTaskDefinition returns these, and the deploy action removes them. */
-const READ_ONLY =
-  /^(compatibilities|taskDefinitionArn|requiresAttributes|revision|status|(de)?registered(At|By))$/;
 const NUMBER_FIELD =
   /^(cpu|memory(Reservation)?|(container|host)Port|interval|timeout|retries|startPeriod|(start|stop)Timeout|(soft|hard)Limit|sizeInGiB)$/;
 const OBJECT_LIST =
@@ -97,6 +95,9 @@ export function readTaskDefinition(
     request: toObject(mapTexts(request, (value, path) => markTokens(value, path, use))),
     images: containers.map(({ image }) => asText(image) ?? ''),
   };
+  // The CLI's YAML parser gives some scalars other types.
+  const fault = use.usesCli && isJson && findCliRefusal(body, hasToken);
+  if (fault) return { ...contents, fault };
   if (missing === undefined) return contents;
   const message = `The file has no container ${missing}, whose image ${use.source} sets`;
   const hint = 'Use the same name in the file and in container-name of the render step.';

@@ -80,7 +80,11 @@ function resolveParameter(
   const text = invent && isDefault ? chooseDefault(input, declaration, sources) : input;
   // A value that the parent stack hides or does not know yet cannot be validated.
   if (findToken(text) === undefined) checkConstraints(text, declaration, sources);
-  if (declaration.kind.element === 'AWS::EC2::Image::Id' && isImageMetadataParameter(text)) {
+  const { element, fromSsm } = declaration.kind;
+  if (!fromSsm && /^AWS::EC2::\w+::Id$/.test(element) && text.startsWith('/')) {
+    const hint = `The value is the name of an SSM parameter, and not an ID. To look it up, use the type AWS::SSM::Parameter::Value<${declaration.type}>.`;
+    reportNonexistentValue(declaration.noEcho ? MASK : text, declaration, hint, sources.report);
+  } else if (element === 'AWS::EC2::Image::Id' && isImageMetadataParameter(text)) {
     const hint = `${text} contains JSON that describes the image. Use ${text}/image_id to get the image ID.`;
     reportNonexistentValue('{"image_id":"ami-…",…}', declaration, hint, sources.report);
   }
@@ -109,7 +113,7 @@ function isUnfitStandIn(
   return isUnknown && collectParameterDemands(declaration, sources).fit(input) !== input;
 }
 
-/** No account contains a resource whose ID is empty or JSON (CloudFormation rule P11). */
+/** No account contains a resource whose ID is empty, a path or JSON (CloudFormation rule P11). */
 function reportNonexistentValue(
   value: string,
   { name }: ParameterDeclaration,

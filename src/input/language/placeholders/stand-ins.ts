@@ -9,6 +9,7 @@ const EC2_IDS = /^(\s*[a-z]+-[\da-f]{8,17}\s*(,|$))+$/;
 /** Whether a default is evidently not meant to be deployed, so that the user must override it. */
 export function isStandInDefault(written: string, { kind }: ParameterDeclaration): boolean {
   if (written === '' || listPipelineTokens(written).length > 0) return true;
-  if (kind.fromSsm) return false;
+  // The name of an SSM parameter is meant as it is written, whatever the type.
+  if (kind.fromSsm || (EC2_ID_TYPE.test(kind.element) && written.startsWith('/'))) return false;
   return PROMPT.test(written) || (EC2_ID_TYPE.test(kind.element) && !EC2_IDS.test(written));
 }

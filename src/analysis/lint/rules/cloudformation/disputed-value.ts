@@ -18,12 +18,18 @@ export const disputedValueRule: LintRule = {
       // A deployed value has been accepted.
       const changed = changes?.find((change) => change.logicalId === logicalId)?.properties ?? [];
       return findDisputedValues(type, properties, model.invented)
-        .filter(({ path }) => isNew(resource) || changed.includes(String(path[0])))
-        .map(({ message, path, hint }) => ({
-          path: toPropertyPath(logicalId, ...path),
-          title: message,
-          hint,
-        }));
+        .filter(
+          ({ path, otherProperty }) =>
+            isNew(resource) || changed.some((name) => name === path[0] || name === otherProperty),
+        )
+        .map(
+          ({ message, path, hint, isTolerated }): LintProblem => ({
+            ...(isTolerated && { severity: 'note' }),
+            path: toPropertyPath(logicalId, ...path),
+            title: message,
+            hint,
+          }),
+        );
     }),
   ],
 };
@@ -37,11 +43,14 @@ function checkMappings({ Mappings }: JsonObject): readonly LintProblem[] {
           .filter(
             ([, value]) => Array.isArray(value) && value.some((item) => typeof item === 'object'),
           )
-          .map(([attribute]) => ({
-            path: ['Mappings', name, key, attribute],
-            title: `Mapping ${name} has a list whose items are not strings`,
-            hint: 'CloudFormation documents only strings and lists of strings, although published templates use such lists. Move the value into the property that uses it.',
-          })),
+          .map(
+            ([attribute]): LintProblem => ({
+              severity: 'note',
+              path: ['Mappings', name, key, attribute],
+              title: `Mapping ${name} has a list whose items are not strings`,
+              hint: 'CloudFormation documents only strings and lists of strings, although published templates use such lists. Move the value into the property that uses it.',
+            }),
+          ),
       )
       .slice(0, 1),
   );

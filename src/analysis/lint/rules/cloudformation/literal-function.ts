@@ -104,6 +104,7 @@ function checkString(
   if (variable === undefined) return undefined;
   return {
     code: 'SUB-MISSING',
+    ...(/Description$|^Comment$/.test(String(path.at(-1))) && { severity: 'note' }),
     path,
     key: variable,
     title: `${variable} is not substituted because Fn::Sub is missing`,

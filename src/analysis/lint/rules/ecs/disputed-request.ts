@@ -73,5 +73,9 @@ function toProblems(
   errors: readonly EcsRequestError[],
   code: LintRule['code'] = 'MAY-BE-REJECTED',
 ): readonly LintProblem[] {
-  return errors.map((error) => ({ ...toEcsProblem(logicalId, error), code }));
+  return errors.map((error) => ({
+    ...toEcsProblem(logicalId, error),
+    code,
+    ...(code === 'DOCUMENTATION-DIFFERS' && { severity: 'note' }),
+  }));
 }

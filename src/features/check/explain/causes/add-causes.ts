@@ -5,6 +5,7 @@ import { computeDigest, quoteShellWord } from '../../../../base/common/index.ts'
 import { resolve } from '../../../../base/host/index.ts';
 import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { listReplacedResources } from '../../../../deploy/fixes/review.ts';
+import { type Correction, summarizeCorrections } from '../../../../deploy/fixes/spelling.ts';
 import type { CheckRequest, Outcome } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import {
@@ -38,6 +39,7 @@ import {
   listWords,
 } from './edits.ts';
 import { hasKeepingFix, markRestoringFix } from './kept-change.ts';
+import { findMisspelledWord } from './misspellings.ts';
 import { findNeededEdits, rankEdits } from './search.ts';
 import { createTrials, isNewFault, type Recheck, type Trials } from './trials.ts';
 
@@ -111,12 +113,21 @@ export async function addCauses(
   const roots = result.stacks.filter(({ parent }) => parent === null);
   const faults = result.diagnosis
     .filter((one) => isNewFault(one) && one.constructPath === undefined && !unseen.includes(one))
-    .filter((one) => !invalid.includes(findOwningStack(one, roots)))
+    .filter(
+      (one) => !invalid.includes(findOwningStack(one, roots)) && !isOutageOfError(one, result),
+    )
     .sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
   const search = { ...change, trials, faults, edits, sourceEdits };
   const causes: Cause[] = [];
   const explained = new Map<FindingResult, FindingResult>();
-  for (const finding of faults) {
+  const words = faults.map((one) => findMisspelledWord(one, edits, head));
+  for (const [index, finding] of faults.entries()) {
+    const word = words[index];
+    if (word !== undefined) {
+      const all = words.flatMap((one) => (one?.path === word.path ? one : []));
+      explained.set(finding, await correctSpelling(finding, word, all, search));
+      continue;
+    }
     const cause = await findSolution(finding, edits, search);
     const isKept = cause !== undefined && (await hasKeepingFix(finding, cause, result, change));
     const marked = await markRestoringFix(finding, edits, change);
@@ -130,6 +141,49 @@ export async function addCauses(
   return { result: annotated, interrupted: trials.interrupted };
 }
 
+/** Undoing whatever starts new tasks would hide such an outage, and leave its cause. */
+function isOutageOfError(
+  { code, stackName }: FindingResult,
+  { diagnosis }: ResultDocument,
+): boolean {
+  return (
+    code === 'DOWNTIME' &&
+    diagnosis.some(
+      (one) => isNewFault(one) && one.severity === 'error' && one.stackName === stackName,
+    )
+  );
+}
+
+/** One trial corrects all words of a file. An undo would also discard what the author meant to write. */
+async function correctSpelling(
+  finding: FindingResult,
+  { path, line }: FileEdit,
+  words: readonly (FileEdit & Correction)[],
+  search: Search,
+): Promise<FindingResult> {
+  const located = { ...finding, causedBy: [{ file: toFile(path, search), line, column: 1 }] };
+  if (finding.fix || !(await search.trials.run(words))?.solved.includes(finding)) return located;
+  const offer = await createOffer(finding, words, summarizeCorrections(words), search);
+  if (offer === undefined) return located;
+  const { suggestedFix, ...rest } = located;
+  const reason = words.find(({ caveat }) => caveat)?.caveat ?? offer.reason;
+  return reason === undefined
+    ? { ...rest, fix: offer.fix }
+    : { ...rest, suggestedFix: { ...offer.fix, reason } };
+}
+
+/** In a block of changed lines, the cause is the line that the finding is about. */
+function findCauseLine(
+  { where }: FindingResult,
+  { path, line, before }: FileEdit,
+  search: Search,
+): number {
+  const last = line + before.trim().split('\n').length - 1;
+  return where?.file === toFile(path, search) && line < where.line && where.line <= last
+    ? where.line
+    : line;
+}
+
 /** A fix that keeps the change comes before an undo, even if it is only suggested. */
 async function explainFinding(
   { finding, marked, edits: cause, isKept, completion }: Cause,
@@ -137,10 +191,12 @@ async function explainFinding(
   search: Search,
 ): Promise<FindingResult> {
   const causedBy = new Map(
-    cause.map(({ path, line, status }) => [
-      `${path} ${line}`,
-      { file: toFile(path, search), line, column: 1, ...(status && { status }) },
-    ]),
+    cause
+      .map((edit) => ({ ...edit, line: findCauseLine(finding, edit, search) }))
+      .map(({ path, line, status }) => [
+        `${path} ${line}`,
+        { file: toFile(path, search), line, column: 1, ...(status && { status }) },
+      ]),
   );
   const located = { ...marked, causedBy: [...causedBy.values()] };
   if (cause.some(({ status }) => status)) {
@@ -324,7 +380,7 @@ async function createOffer(
     ({ state, reason }) => !restoresBase && state === 'not-checked' && reason === undefined,
   );
   const reason = problem
-    ? `stack ${problem.stackName} then has the warning "${problem.title}"`
+    ? `stack ${problem.stackName} then has the ${problem.severity} "${problem.title}"`
     : untried && `it was not tried in environment ${untried.environment}`;
   const isFaulty = result.diagnosis.some(
     ({ code, introduced, severity, logicalId, where }) =>

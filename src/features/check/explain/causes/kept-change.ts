@@ -4,7 +4,12 @@ import { getAtPath, isObject, type JsonValue, jsonEquals } from '../../../../bas
 import { resolve } from '../../../../base/host/index.ts';
 import type { ProjectFiles } from '../../../../input/discovery/index.ts';
 import { listReferencedNames } from '../../../../input/language/index.ts';
-import { editTemplate, readPatch, type Template } from '../../../../input/template/index.ts';
+import {
+  applyTextEdits,
+  editTemplate,
+  readPatch,
+  type Template,
+} from '../../../../input/template/index.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -61,7 +66,11 @@ async function applyOwnFix(finding: FindingResult, change: Change): Promise<Fixe
   if (fix === undefined) return undefined;
   const file = resolve(fix.file ?? finding.where?.file ?? '');
   const template = findTemplate(file, change);
-  const text = template && (await editTemplate(template, readPatch(template, fix.patch)));
+  const text =
+    template &&
+    (fix.textEdits
+      ? applyTextEdits(template.text, fix.textEdits)
+      : await editTemplate(template, readPatch(template, fix.patch)));
   const old = template?.body ?? {};
   const body = readTemplate(text ?? '', file)?.body ?? old;
   const differences = listDifferences({ path: [], old, value: body });

@@ -1,0 +1,28 @@
+import { BALANCER_ADDRESSES, listNetworkIds } from '../../../aws/ec2/index.ts';
+import { findResource } from '../../../aws/resources/index.ts';
+import { defineFailure } from '../../../base/common/index.ts';
+import type { Precondition } from '../definition.ts';
+
+export const SUBNET_FULL = defineFailure(
+  'subnet-full',
+  'Not enough IP space available in {subnet}. ELB requires at least 8 free IP addresses in each subnet.',
+  {
+    path: ['Subnets'],
+    hint: 'Use a subnet with more free addresses, or delete unused network interfaces in this one.',
+  },
+);
+
+/** The rule is known for Application Load Balancers and for internet-facing ones, in subnets that they do not use yet. */
+export const checkFreeAddresses: Precondition = (properties, store, ownId = '') => {
+  const { Type = 'application', Scheme } = properties;
+  const { freeAddresses } = store;
+  if (!freeAddresses || Type === 'gateway' || (Type === 'network' && Scheme === 'internal'))
+    return undefined;
+  const used = listNetworkIds(
+    findResource(store, 'AWS::ElasticLoadBalancingV2::LoadBalancer', ownId),
+  );
+  const subnet = listNetworkIds(properties).find(
+    (id) => !used.includes(id) && (freeAddresses[id] ?? Infinity) < BALANCER_ADDRESSES,
+  );
+  return subnet === undefined ? undefined : SUBNET_FULL.create({ subnet });
+};

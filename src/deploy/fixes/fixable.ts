@@ -1,0 +1,13 @@
+import { type Finding, hasWarningFix, readMeantName } from '../../base/findings/index.ts';
+import type { DeployContext } from '../planning/plan-stacks.ts';
+
+/** A check with a base tries spellings itself, in the trials that search for the cause. */
+export function hasSpelling({ request, tx }: DeployContext, finding: Finding): boolean {
+  const hasOwnTrials = request.retriesSkipped && tx.worlds.some(({ base }) => base);
+  return !hasOwnTrials && readMeantName(finding) !== undefined;
+}
+
+/** Whether a finding of a stable stack has a candidate to try. */
+export function isFixableWarning(context: DeployContext, finding: Finding): boolean {
+  return hasWarningFix(finding) || hasSpelling(context, finding);
+}
