@@ -10,6 +10,9 @@ type ExternalType =
   | 'AWS::CertificateManager::Certificate'
   | `AWS::EC2::${'NatGateway' | 'Route' | 'RouteTable' | 'SecurityGroup' | 'VPCEndpoint'}`
   | `AWS::EC2::${'Subnet' | 'SubnetRouteTableAssociation'}`
+  | 'AWS::EC2::SecurityGroupVpcAssociation'
+  | 'AWS::ECR::PullThroughCacheRule'
+  | 'AWS::ECR::RegistryPolicy'
   | 'AWS::ECR::Repository'
   | `AWS::ElasticLoadBalancingV2::${'Listener' | 'ListenerRule' | 'LoadBalancer' | 'TargetGroup'}`
   | `AWS::IAM::${'ManagedPolicy' | 'Role'}`

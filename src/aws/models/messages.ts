@@ -1,4 +1,5 @@
 import { assertNever, type JsonValue, type Path, suggestName } from '../../base/common/index.ts';
+import { formatMeantName } from '../../base/findings/index.ts';
 import type { ModeledService } from './shapes.ts';
 
 interface BrokenBound {
@@ -120,7 +121,7 @@ export function suggestAllowedValue(value: string, values: readonly string[]): A
   const near = corrected ?? (values.length > 2 ? suggestName(value, values) : undefined);
   const list = values.length > MAX_LISTED ? [...values.slice(0, MAX_LISTED), '…'] : values;
   return {
-    hint: near === undefined ? `Use one of: ${list.join(', ')}.` : `Did you mean ${near}?`,
+    hint: near === undefined ? `Use one of: ${list.join(', ')}.` : formatMeantName(near),
     ...(corrected !== undefined && { right: corrected }),
   };
 }

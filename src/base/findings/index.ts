@@ -36,7 +36,7 @@ export {
   mentionsWord,
   omitSuffixes,
 } from './identity.ts';
-export { readMeantName } from './meant-name.ts';
+export { formatMeantName, readMeantName } from './meant-name.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
 export { isSolvedBy } from './solved-findings.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';

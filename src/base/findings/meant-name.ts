@@ -1,4 +1,14 @@
+// Writes and reads the one sentence with which a help names the right spelling.
+
 import type { Finding } from './finding.ts';
+
+const QUESTION = 'Did you mean';
+const MEANT_NAME = new RegExp(`${QUESTION} "([\\w:./-]+)"\\?`);
+
+/** A finding whose help has this sentence gets the spelling as a fix candidate. */
+export function formatMeantName(name: string): string {
+  return `${QUESTION} "${name}"?`;
+}
 
 /** Returns the spelling that a finding's help asks about. A generated template is never corrected. */
 export function readMeantName({
@@ -6,6 +16,7 @@ export function readMeantName({
   constructPath,
   severity,
 }: Pick<Finding, 'hint' | 'constructPath' | 'severity'>): string | undefined {
-  if (constructPath !== undefined || severity === 'note') return undefined;
-  return /Did you mean "?([\w:./!-]+)"?\?/.exec(hint)?.[1];
+  return constructPath !== undefined || severity === 'note'
+    ? undefined
+    : MEANT_NAME.exec(hint)?.[1];
 }

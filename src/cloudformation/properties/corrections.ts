@@ -1,4 +1,5 @@
 /** Explains schema violations in plain words. AWS's own messages are in `violation.ts`. */
+
 import {
   type FailureDetail,
   formatChoices,
@@ -8,6 +9,7 @@ import {
   type JsonValue,
   suggestName,
 } from '../../base/common/index.ts';
+import { formatMeantName } from '../../base/findings/index.ts';
 import type { TypeFacts } from '../schemas/index.ts';
 import { RESOURCE_ATTRIBUTES } from './new-properties.ts';
 import { findPropertySchemas } from './property-schemas.ts';
@@ -138,7 +140,7 @@ export function suggestCorrection(
       const [meant, other] = new Set(
         allowed.map(String).filter((one) => isMisspelling(given, one)),
       );
-      return `Use ${formatValues(given, allowed)}.${meant && !other ? ` Did you mean "${meant}"?` : ''}`;
+      return `Use ${formatValues(given, allowed)}.${meant && !other ? ` ${formatMeantName(meant)}` : ''}`;
     }
     case 'members':
       return suggestAlternatives(schemas) ?? suggestConstraint(keyword, schemas);
@@ -162,7 +164,7 @@ function suggestAlternatives(schemas: readonly JsonObject[]): string | undefined
 function suggestKey(key: string, schemas: readonly JsonObject[]): string {
   const known = schemas.flatMap(listPropertyNames);
   const closest = suggestName(key, known);
-  if (closest !== undefined) return `Did you mean "${closest}"?`;
+  if (closest !== undefined) return formatMeantName(closest);
   if (known.length === 0) return `No properties are allowed here. Remove ${key}.`;
   return `Remove ${key}, or use ${formatValues(key, known)}.`;
 }

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, toPointer } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { readMeantName } from '../../base/findings/index.ts';
 import { receiveAbort } from '../../base/host/index.ts';
 import {
   createUnifiedDiff,
@@ -149,7 +150,7 @@ export async function suggestSameFix(
       isDeepStrictEqual([toPatch(one), one.parameters], [fix?.patch, fix?.parameters ?? {}]),
     );
   const changed = attempt && (await applyEdits(attempt));
-  if (!fix || !attempt || !changed || (fix.textEdits && fix.summary !== attempt.summary))
+  if (!fix || !attempt || !changed || readMeantName(tried) !== readMeantName(attempt.finding))
     return undefined;
   const reasons = [
     tried.suggestedFix?.reason,

@@ -211,7 +211,7 @@ function suggestRecovery(stackName: string, status: StackStatus): string {
     return `Wait for the operation to end. "overcast-cfn events ${stackName}" shows its progress.`;
   if (FAILED.has(status)) return `Run "overcast-cfn rollback ${stackName}" first.`;
   return status === 'UPDATE_ROLLBACK_FAILED'
-    ? `Finish the rollback first with "overcast-cfn continue-rollback ${stackName}". If a resource cannot roll back, add --resources-to-skip with its logical ID.`
+    ? `Finish the rollback first with "overcast-cfn continue-rollback ${stackName}". If a resource cannot roll back, use "overcast-cfn continue-rollback ${stackName} --resources-to-skip <logical ID>".`
     : `Run "overcast-cfn delete ${stackName}" first.`;
 }
 

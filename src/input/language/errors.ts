@@ -5,6 +5,7 @@ import {
   suggestName,
   UserError,
 } from '../../base/common/index.ts';
+import { formatMeantName } from '../../base/findings/index.ts';
 import type { Template } from '../template/index.ts';
 import type { CompileReport } from './compile-types.ts';
 import { flattenPath, type LinkedPath } from './linked-path.ts';
@@ -61,7 +62,7 @@ export function suggestDeclared(
 /** Returns a spelling suggestion, or `fallback` if no candidate is close. */
 export function didYouMean(name: string, candidates: Iterable<string>, fallback: string): string {
   const suggestion = suggestName(name, [...candidates]);
-  return suggestion === undefined ? fallback : `Did you mean "${suggestion}"?`;
+  return suggestion === undefined ? fallback : formatMeantName(suggestion);
 }
 
 /** Fails the stack after AWS accepts the request. The first such failure wins. */

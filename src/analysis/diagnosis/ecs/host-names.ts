@@ -1,4 +1,5 @@
 import { suggestName } from '../../../base/common/index.ts';
+import { formatMeantName } from '../../../base/findings/index.ts';
 import {
   type FailedServiceSnapshot,
   listContainers,
@@ -25,7 +26,7 @@ export function getUnknownHostHint(
     'Unlike Docker Compose, ECS does not register service names. Use Service Connect or Cloud Map, or pass the address to this container.';
   const closest = findClosestName(host, known);
   if (closest !== undefined)
-    return `${cause} Did you mean "${closest}"? Only the names that Service Connect or Cloud Map registers resolve.`;
+    return `${cause} ${formatMeantName(closest)} Only the names that Service Connect or Cloud Map registers resolve.`;
   const names =
     known.length === 0
       ? ''

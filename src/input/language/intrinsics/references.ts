@@ -1,4 +1,5 @@
 import { assert, formatChoices, type JsonValue, toPointer } from '../../../base/common/index.ts';
+import { formatMeantName } from '../../../base/findings/index.ts';
 import { didYouMean } from '../errors.ts';
 import { flattenPath, type LinkedPath } from '../linked-path.ts';
 import { getPseudoParameter, type Scope } from '../scope.ts';
@@ -62,7 +63,7 @@ function formatAttributeHint(name: string, attributes: readonly string[]): strin
   const longer = attributes.find((attribute) =>
     attribute.toLowerCase().endsWith(name.toLowerCase()),
   );
-  if (longer !== undefined) return `Did you mean "${longer}"?`;
+  if (longer !== undefined) return formatMeantName(longer);
   return didYouMean(name, attributes, `Valid attributes are ${formatChoices(name, attributes)}.`);
 }
 

@@ -1,3 +1,4 @@
+import { formatMeantName } from '../../../base/findings/index.ts';
 import type { Template } from '../../template/index.ts';
 import type { TemplateErrors } from '../collect-errors.ts';
 import type { TemplateLookups } from '../compile-types.ts';
@@ -39,5 +40,5 @@ function formatTypeHint(type: string, lookups: TypeLookups): string {
   const suggestion = lookups.suggestType(type);
   return suggestion === undefined
     ? 'Check the spelling of the resource type. Its format is Organization::Service::Resource.'
-    : `Did you mean "${suggestion}"?`;
+    : formatMeantName(suggestion);
 }

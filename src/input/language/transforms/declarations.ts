@@ -4,6 +4,7 @@ import {
   type JsonValue,
   suggestName,
 } from '../../../base/common/index.ts';
+import { formatMeantName } from '../../../base/findings/index.ts';
 import type { Template } from '../../template/index.ts';
 import { toTemplateError, toUnsupportedError } from '../errors.ts';
 import { descend, type LinkedPath } from '../linked-path.ts';
@@ -78,7 +79,7 @@ function formatUnsupportedHint(name: string): string {
     return 'Replace each `(CloudFormation rule servicecatalog:…)` with its value and remove the transform.';
   }
   const suggestion = name.startsWith('AWS::') ? suggestName(name, EXPANDED_TRANSFORMS) : undefined;
-  if (suggestion !== undefined) return `Did you mean "${suggestion}"?`;
+  if (suggestion !== undefined) return formatMeantName(suggestion);
   const cause = name.startsWith('AWS::')
     ? ''
     : 'The macro is a Lambda function in your AWS account. ';

@@ -347,6 +347,15 @@ Parameters: { Label: { Type: String, Default: 'shop-\${AWS::Region}' } }`,
     fix: ['80', '8080'],
     nearMiss: ['FARGATE', 'EC2'],
   },
+  'ecs/read-only-server': {
+    template: `
+  Task: { Type: AWS::ECS::TaskDefinition, Properties: { ContainerDefinitions: [{ Name: web, Image: nginx, ReadonlyRootFilesystem: true }] } }
+  Web: { Type: AWS::ECS::Service, Properties: { TaskDefinition: !Ref Task } }`,
+    code: 'VOLUME-NOT-WRITABLE',
+    path: 'Resources/Task/Properties/ContainerDefinitions/0/ReadonlyRootFilesystem',
+    fix: ['true', 'false'],
+    nearMiss: ['nginx', 'example/nginx-app'],
+  },
   'ecs/volume-owner': {
     template: `
   Task: { Type: AWS::ECS::TaskDefinition, Properties: { Volumes: [{ Name: data }], ContainerDefinitions: [{ Name: web, Image: app, MountPoints: [{ SourceVolume: data, ContainerPath: /data }] }] } }

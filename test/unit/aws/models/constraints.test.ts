@@ -114,7 +114,7 @@ for (const [what, type, properties] of ACCEPTED) {
 
 test('an enum value in the wrong case gets a correction', () => {
   const [violation] = validateRequestModel(DEFINITION, { NetworkMode: 'AWSVPC' });
-  assert.deepEqual([violation?.right, violation?.hint], ['awsvpc', 'Did you mean awsvpc?']);
+  assert.deepEqual([violation?.right, violation?.hint], ['awsvpc', 'Did you mean "awsvpc"?']);
 });
 
 test('a property that a more specific rule rejects is left to that rule', () => {

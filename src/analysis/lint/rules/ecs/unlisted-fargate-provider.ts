@@ -11,7 +11,7 @@ const ASSOCIATIONS = 'AWS::ECS::ClusterCapacityProviderAssociations';
 export const unlistedFargateProviderRule: LintRule = {
   id: 'ecs/unlisted-fargate-provider',
   code: 'DOCUMENTATION-DIFFERS',
-  severity: 'warning',
+  severity: 'note',
   resourceTypes: ['AWS::ECS::Service'],
   spansStacks: true,
   appliesOn: ['template', 'plan'],

@@ -123,8 +123,8 @@ export async function addCauses(
   const words = faults.map((one) => findMisspelledWord(one, edits, head));
   for (const [index, finding] of faults.entries()) {
     const word = words[index];
-    if (word !== undefined) {
-      const all = words.flatMap((one) => (one?.path === word.path ? one : []));
+    const all = words.flatMap((one) => (one && one.path === word?.path ? one : []));
+    if (word && (await trials.run(all))?.solved.includes(finding)) {
       explained.set(finding, await correctSpelling(finding, word, all, search));
       continue;
     }
@@ -162,7 +162,7 @@ async function correctSpelling(
   search: Search,
 ): Promise<FindingResult> {
   const located = { ...finding, causedBy: [{ file: toFile(path, search), line, column: 1 }] };
-  if (finding.fix || !(await search.trials.run(words))?.solved.includes(finding)) return located;
+  if (finding.fix) return located;
   const offer = await createOffer(finding, words, summarizeCorrections(words), search);
   if (offer === undefined) return located;
   const { suggestedFix, ...rest } = located;

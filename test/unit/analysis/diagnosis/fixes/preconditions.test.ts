@@ -38,7 +38,10 @@ for (const [closed, summary] of [
     'TaskGroup',
     'Allow inbound TCP 8080 from BalancerGroup and TCP 8443 from BalancerGroup in TaskGroup',
   ],
-  ['BalancerGroup', 'Allow outbound TCP 8080 and TCP 8443 in BalancerGroup'],
+  [
+    'BalancerGroup',
+    'Allow outbound TCP 8080 to TaskGroup in BalancerGroup and outbound TCP 8443 to TaskGroup in BalancerGroup',
+  ],
 ] as const) {
   test(`5.50: one fix opens both ports that ${closed} blocks`, async (t) => {
     const folder = createTempDir(t);
@@ -46,9 +49,7 @@ for (const [closed, summary] of [
     writeFileSync(target, template(closed));
     const stateDir = join(folder, 'state');
     const { result } = await deploy({ target, stateDir, runtime: 'simulation' });
-    // An outbound rule allows every address.
-    const kind = summary.includes('outbound') ? 'suggestedFix' : 'fix';
-    const fixes = result.diagnosis.flatMap((finding) => finding[kind] ?? []);
+    const fixes = result.diagnosis.flatMap((finding) => finding.fix ?? []);
     assert.deepEqual(
       fixes.map((fix) => [fix.summary, fix.tried.verdict]),
       [[summary, 'stable']],

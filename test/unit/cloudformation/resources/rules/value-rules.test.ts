@@ -43,7 +43,7 @@ const UNKNOWN: readonly Unknown[] = [
     expected:
       'RequiresCompatibilities should be one of [EC2, FARGATE, EXTERNAL, MANAGED_INSTANCES].',
     at: 'RequiresCompatibilities/1',
-    hint: 'Did you mean FARGATE?',
+    hint: 'Did you mean "FARGATE"?',
     right: 'FARGATE',
   },
   {
