@@ -148,7 +148,7 @@ async function checkInstallation(directory, node, cli) {
   const options = ['--runtime', 'simulation', '--output', 'json', '--progress', 'none'];
   const output = await run(directory, node, [cli, 'deploy', assembly, ...options]);
   assert.equal(JSON.parse(output).verdict, 'stable');
-  assert.match(await run(directory, node, [cli, ...readReadmeArguments(directory)]), /^STABLE /);
+  assert.match(await run(directory, node, [cli, ...readReadmeArguments(directory)]), /^STABLE /m);
   assert.equal(await run(directory, node, ['program.js']), 'stable stable');
   assert.match(await run(directory, node, [cli, 'explain', '--code', 'ECS-PORT']), /^Corrected:/m);
   await checkMcp(directory, node, cli, TEMPLATE);

@@ -80,7 +80,7 @@ async function compare() {
 async function deploy() {
   const readme = readFileSync(join(clone, 'README.md'), 'utf8');
   const [command] = /node bin\/overcast-cfn\.js deploy .*/.exec(readme);
-  assert.match(await runWine(clone, 'cmd', '/c', ...command.split(' ')), /^STABLE /);
+  assert.match(await runWine(clone, 'cmd', '/c', ...command.split(' ')), /^STABLE /m);
 }
 
 async function checkProjects() {
@@ -97,7 +97,7 @@ async function checkProjects() {
   writeCrlf(template, sound.replace('Statistic: Sum', 'Statistic: Summ'));
   await assert.rejects(check, ({ code, stdout }) => {
     assert.deepEqual([code, JSON.parse(stdout).verdict], [1, 'failed']);
-    assert.match(stdout, /"Did you mean Sum\?"/);
+    assert.match(stdout, /Did you mean \\"Sum\\"\?/);
     return true;
   });
 }

@@ -198,7 +198,8 @@ export function report(
 ): void {
   const figure = format(value, unit) || 'no value';
   if (limit === undefined) return printRow(title, figure);
-  const cells = [figure, `at most ${format(limit, unit)}`];
+  const cells = [figure, `at most ${format(limit * noise, unit)}`];
+  if (noise !== 1) cells.push(`goal ${format(limit, unit)}`);
   if (value <= limit) return printRow(title, ...cells);
   const isMiss = !(value <= limit * noise);
   printRow(title, ...cells, isMiss ? 'MISSED' : 'NARROW');

@@ -46,7 +46,7 @@ export function addCheckCommand(program: Command, context: CliContext): void {
   const command = program
     .command('check')
     .description("Find a project's stacks, simulate them in a throwaway account, and report.")
-    .argument('[path]', 'Directory of a project, template or cloud assembly', '.')
+    .argument('[paths...]', 'Directory of a project (default: .), templates, or a cloud assembly')
     .addHelpText('after', EXAMPLES)
     .addHelpText('after', FOREIGN_OPTIONS_HELP)
     .optionsGroup('Project options:')
@@ -108,8 +108,8 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .option('--save-scenario <file>', 'Save what --from-aws read, for use with --scenario');
   command.optionsGroup('Output options:');
   for (const add of [addProgressOption, addResultOptions, addReportOption]) add(command);
-  command.action(async (directory: string) => {
+  command.action(async (paths: string[]) => {
     const { runCheck } = await import('./run-check.ts');
-    await runCheck(directory, command.opts<CheckFlags>(), context);
+    await runCheck(paths, command.opts<CheckFlags>(), context);
   });
 }

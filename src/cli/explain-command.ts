@@ -51,7 +51,7 @@ export function addExplainCommand(program: Command, context: CliContext): void {
     .description("Explain the outcome of a stack's last operation and suggest fixes.")
     .option('--code <code>', 'Explain a finding code instead of a stack')
     .option('--result <file>', 'Explain a saved result document instead of a stack')
-    .option('--apply <code>', "Apply a finding's verified fix to the template")
+    .option('--apply [code]', "Apply a finding's verified fix to the template")
     .option('--print-scenario', "Print the stack's image behavior as a scenario file")
     .option('--template <file>', 'Template, assembly or project of the stack on AWS')
     .option('--no-project', 'Do not look for the template in the working directory')

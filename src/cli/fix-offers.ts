@@ -21,8 +21,7 @@ export function listFixOffers(
   if (argv.some((arg) => /^--apply(=|$)/.test(arg))) return [];
   const fixes = listWritableFixes(result);
   const codes = listCodes(fixes);
-  const words = argv.filter((arg) => arg !== '--watch');
-  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  if (codes.length === 0) return listPlaceholderOffers(result, argv, terminal);
   return codes.map((code) => {
     const { size } = new Set(
       fixes
@@ -33,12 +32,37 @@ export function listFixOffers(
     const [singular, plural] = isUndo ? ['undo', 'undos'] : ['fix', 'fixes'];
     const lead = `${size} ${size === 1 ? singular : plural} available`;
     const option = codes.length === 1 ? ['--apply'] : ['--apply', code];
-    // The value of a parameter or of the context can be a secret.
-    if (words.some((word) => UNPRINTABLE.test(word)))
-      return `${lead}: add ${option.join(' ')} to the command`;
-    const command = ['overcast-cfn', ...words.toSpliced(end, 0, ...option).map(quoteShellWord)];
-    return `${lead}: ${formatCommandLine(localizeCommands(command.join(' '), terminal))}`;
+    return `${lead}: ${repeatCommand(argv, option, terminal)}`;
   });
+}
+
+/** Returns the command that gets past a rejection for missing parameters. */
+function listPlaceholderOffers(
+  { stacks }: ResultDocument,
+  argv: readonly string[],
+  terminal: Terminal,
+): string[] {
+  const isMissing = stacks.some(
+    ({ failure }) =>
+      /^Parameters: \[.*\] must have values$/.test(failure?.reason ?? '') &&
+      failure?.logicalId === '<stack>',
+  );
+  return isMissing && argv[0] === 'deploy' && !argv.includes('--invent')
+    ? ['', `To use placeholders: ${repeatCommand(argv, ['--invent'], terminal)}`]
+    : [];
+}
+
+/** The value of a parameter or of the context can be a secret, so such a command is not repeated. */
+function repeatCommand(
+  argv: readonly string[],
+  option: readonly string[],
+  terminal: Terminal,
+): string {
+  const words = argv.filter((arg) => arg !== '--watch');
+  if (words.some((word) => UNPRINTABLE.test(word))) return `add ${option.join(' ')} to the command`;
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const command = ['overcast-cfn', ...words.toSpliced(end, 0, ...option).map(quoteShellWord)];
+  return formatCommandLine(localizeCommands(command.join(' '), terminal));
 }
 
 /**

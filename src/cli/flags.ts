@@ -135,7 +135,7 @@ export interface ExplainFlags extends CommonFlags, ReportFlags, AccountFlags {
   readonly service?: string;
   readonly printScenario?: true;
   readonly result?: string;
-  readonly apply?: string;
+  readonly apply?: string | true;
   readonly template?: string;
   readonly evidence?: readonly string[];
   readonly project?: boolean;

@@ -1,6 +1,7 @@
 // Options that users know from the AWS CLI, the CDK CLI and linters.
 
 import { UserError } from '../base/common/index.ts';
+import { translateAwsDeploy } from './aws-deploy-options.ts';
 
 /** The commands that take a template. */
 const COMMANDS = ['deploy', 'check', 'diff', 'validate'];
@@ -9,8 +10,11 @@ const COMMANDS = ['deploy', 'check', 'diff', 'validate'];
 export const FOREIGN_OPTIONS_HELP = `
 Options of the AWS, CDK and SAM CLIs and of linters are also accepted:
 --template-file (the target), --parameters (--parameter-overrides), --format
-(--output), --fix (--apply, if listed above) and --require-approval never.`;
+(--output), --fix (--apply, if listed above) and --require-approval never.
+The deploy command also takes a whole "aws cloudformation deploy" line.`;
 
+/** The AWS CLI names the stack of these with `--stack-name`. */
+const TAKES_STACK = /^(delete|describe|events|resources|outputs|services|(continue-)?rollback)$/;
 const PARAMETER = /^(?!ParameterKey=)[A-Za-z0-9]+=/;
 
 /**
@@ -19,10 +23,19 @@ const PARAMETER = /^(?!ParameterKey=)[A-Za-z0-9]+=/;
  * @throws UserError `InvalidOption`, whose hint names the equivalent, if the meaning differs
  */
 export function translateForeignOptions(
-  argv: readonly string[],
+  typed: readonly string[],
   note: (text: string) => void,
 ): readonly string[] {
+  const argv = translateAwsDeploy(typed, note);
   const [command = '', ...rest] = argv;
+  // Beside a target, the option of `delete` names the stack of a dry run.
+  const isOwnOption =
+    command === 'delete' && (rest.includes('--dry-run') || !rest[0]?.startsWith('--stack-name'));
+  if (TAKES_STACK.test(command) && !isOwnOption)
+    return argv.flatMap((word) =>
+      word === '--stack-name' ? [] : word.replace(/^--stack-name=/, ''),
+    );
+  if (command === 'check') rejectDeployForms(rest);
   if (!COMMANDS.includes(command)) return argv;
   const targets: string[] = [];
   const others: string[] = [];
@@ -63,6 +76,19 @@ export function translateForeignOptions(
     }
   }
   return [command, ...targets, ...others, ...rest];
+}
+
+function rejectDeployForms(words: readonly string[]): void {
+  const has = (option: string): boolean => words.some((word) => word.split('=')[0] === option);
+  if (has('--capabilities'))
+    throw reject('--capabilities', 'Remove it. A check acknowledges all capabilities.');
+  if (has('--stack-name'))
+    throw reject(
+      '--stack-name',
+      'Name the stack in overcast-cfn.yml, or use "overcast-cfn deploy <template> --stack-name <name> --ephemeral".',
+    );
+  if (words[0] === '-')
+    throw reject('Standard input', 'Use "overcast-cfn deploy - --invent --ephemeral".');
 }
 
 function validateTemplateFile(file: string, command: string): string {

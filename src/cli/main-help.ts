@@ -1,17 +1,17 @@
 /** The arguments and summary of every command. */
 export const COMMANDS = {
-  check: ['[path]', "Find a project's stacks and simulate them"],
+  check: ['[paths...]', "Find a project's stacks and simulate them"],
   deploy: ['[target] [stacks...]', 'Create or update stacks and wait for the result'],
   delete: ['<stacks...>', 'Delete stacks and their resources'],
-  rollback: ['<stack>', 'Roll back a stack that failed with --disable-rollback'],
-  'continue-rollback': ['<stack>', 'Continue a failed update rollback'],
+  rollback: ['[stack]', 'Roll back a stack that failed with --disable-rollback'],
+  'continue-rollback': ['[stack]', 'Continue a failed update rollback'],
   diff: ['[target] [stacks...]', 'Show the changes that a deployment would make'],
   validate: ['[target] [stacks...]', 'Check a template without deploying it'],
   destroy: ['[stacks...]', 'Delete stacks, like cdk destroy'],
   ls: ['[stacks...]', 'List the stacks of a CDK app'],
   explain: ['[stack]', 'Explain why a stack failed or hangs, locally or on AWS'],
   list: ['', 'List deployed stacks'],
-  describe: ['<stack>', 'Describe a stack, like DescribeStacks'],
+  describe: ['[stack]', 'Describe a stack, like DescribeStacks'],
   events: ['[stack]', "List a stack's events, oldest first"],
   resources: ['[stack]', "List a stack's resources and their physical IDs"],
   outputs: ['[stack]', "List a stack's outputs"],
@@ -27,40 +27,55 @@ export const COMMANDS = {
   completion: ['<shell>', 'Print a completion script for bash, zsh or fish'],
 } as const satisfies Record<string, readonly [words: string, summary: string]>;
 
-/** Formatted by hand, because loading commander would dominate the run time of `--help`. */
-export function formatMainHelp(): string {
-  const lines = Object.entries(COMMANDS).map(
-    ([name, [args, summary]]) => `  ${`${name} ${args}`.padEnd(33)} ${summary}`,
+const GROUPS: { readonly [title: string]: readonly (keyof typeof COMMANDS)[] } = {
+  'Start here': ['deploy', 'check', 'explain'],
+  'Change local stacks': ['diff', 'delete', 'destroy', 'rollback', 'continue-rollback'],
+  'Inspect local stacks': [
+    'list',
+    'describe',
+    'events',
+    'resources',
+    'outputs',
+    'services',
+    'tasks',
+    'logs',
+    'exec',
+  ],
+  'Other commands': ['validate', 'ls', 'serve', 'lsp', 'mcp', 'migrate', 'doctor', 'completion'],
+};
+
+/** Formatted without commander, because loading it would dominate the run time of `--help`. */
+export function formatMainHelp(isShort = false): string {
+  const groups = Object.entries(GROUPS).map(([title, names]) =>
+    [`${title}:`, ...names.map((name) => `  ${name.padEnd(18)} ${COMMANDS[name][1]}`)].join('\n'),
   );
   return `Usage: overcast-cfn <command> [options]
 
 Deploy a CloudFormation template or CDK app locally to find out whether its ECS
 services stabilize, and if not, why.
 
-Commands:
-${lines.join('\n')}
+${groups.join('\n\n')}
 
 Options:
   -V, --version  Show the version number
-  -h, --help     Show help for overcast-cfn or a command
+  -h, --help     Show help, also for a command. --help has everything
 
 Examples:
-  overcast-cfn check                   Check the project in this directory
-  overcast-cfn deploy stack.yml        Deploy a stack and diagnose failures
-  overcast-cfn validate stack.yml      Check the template
-  overcast-cfn diff stack.yml          Preview an update
-  overcast-cfn services                Show the state of deployed services
-  overcast-cfn deploy stack.yml --output json --report json=result.json
+  overcast-cfn deploy stack.yml --invent
+  overcast-cfn check cdk.out
+  overcast-cfn explain events.txt
+${isShort ? '' : EXIT_CODES}`;
+}
 
+const EXIT_CODES = `
 Exit codes:
   0    stable: All stacks and services stabilized
   1    failed: A resource failed, and the stack rolled back or remained failed
   2    invalid: Invalid arguments, file or template; nothing was changed
   3    would-hang: Hangs until CloudFormation's default timeout (3 h or 36 h)
-  4    reverted: The stack succeeded, but what is running does not match the template
-  5    undetermined: Inconclusive because of an unsupported feature or local problem
-  6    The result is stable but has warnings (with --fail-on warning)
+  4    reverted: The stack succeeded, but runs another version
+  5    undetermined: Inconclusive or, with --strict, something was not checked
+  6    Stable, but with warnings (with --strict or --fail-on warning)
   70   Internal error in overcast-cfn
   130  Interrupted
 `;
-}

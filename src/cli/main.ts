@@ -24,7 +24,9 @@ export async function main(
   if (argv.length === 0 || (argv.length === 1 && HELP_ARGS.includes(argv[0] ?? ''))) {
     const isRequested = argv.length > 0;
     const { localizeCommands } = await import('./invocation.ts');
-    terminal[isRequested ? 'stdout' : 'stderr'].write(localizeCommands(formatMainHelp(), terminal));
+    terminal[isRequested ? 'stdout' : 'stderr'].write(
+      localizeCommands(formatMainHelp(argv[0] === '-h'), terminal),
+    );
     return isRequested ? 0 : EXIT_INVALID;
   }
   const { runCli } = await import('./run.ts');

@@ -40,7 +40,7 @@ export function createProgram(context: CliContext): Command {
       getOutHasColors: () => false,
       getErrHasColors: () => false,
     });
-  program.helpInformation = formatMainHelp;
+  program.helpInformation = () => formatMainHelp();
   addDeployCommand(program, context);
   // Defining the options of all commands takes several milliseconds of the most common run.
   if (context.argv[0] === 'deploy') return program;

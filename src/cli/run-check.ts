@@ -9,7 +9,17 @@ import { createNotePrinter, isText } from './print-result.ts';
 import { runAndApply, runStacks, runWatchedStacks } from './run-stacks.ts';
 import { toTypedOptions } from './typed-options.ts';
 
-export async function runCheck(directory: string, given: CheckFlags, context: CliContext) {
+export async function runCheck(
+  [directory = '.', ...otherTemplates]: readonly string[],
+  given: CheckFlags,
+  context: CliContext,
+) {
+  for (const [option, value] of Object.entries({
+    '--watch': given.watch,
+    '--init': given.init,
+    '--assembly': given.assembly,
+  }))
+    rejectCombination({ [option]: value, 'several templates': otherTemplates[0] });
   // A simulation ends too soon for progress to be of use.
   const isQuiet = given.progress === 'auto' && given.runtime === 'simulation';
   const flags: CheckFlags = isQuiet ? { ...given, progress: 'none' } : given;
@@ -17,6 +27,7 @@ export async function runCheck(directory: string, given: CheckFlags, context: Cl
     ...toCheckRequest(directory, flags),
     ...toTypedOptions(given),
     command: context.argv,
+    ...(otherTemplates.length > 0 && { otherTemplates }),
     ...(flags.output === 'text' && { quotesSources: true }),
     ...(isQuiet && isText(flags) && !flags.verbose && { omitsSteps: true }),
   };

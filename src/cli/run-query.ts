@@ -13,6 +13,7 @@ import type { App, CliContext } from './app.ts';
 import { EXIT_CHECK_FAILED } from './exit-codes.ts';
 import type { CommonFlags, DoctorFlags, QueryFlags } from './flags.ts';
 import { localizeCommands } from './invocation.ts';
+import { findOnlyStack } from './only-stack.ts';
 import { toCommonOptions } from './requests.ts';
 import { detectColorLevel } from './terminal.ts';
 
@@ -34,7 +35,8 @@ const QUERIES = {
     text: createTableFormatter(COLUMNS.stacks),
   },
   describe: {
-    read: (app, options, [stack = '']) => app.describeStack(options, stack),
+    read: (app, options, [stack]) =>
+      app.describeStack(options, stack ?? findOnlyStack(app, options)),
     text: (items) => items.map(renderDetails).join('\n'),
   },
   events: {

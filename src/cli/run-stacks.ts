@@ -23,6 +23,7 @@ import type {
   ValidateFlags,
 } from './flags.ts';
 import { localizeResult } from './invocation.ts';
+import { findOnlyStack } from './only-stack.ts';
 import {
   createNotePrinter,
   formatAppliedFix,
@@ -181,10 +182,11 @@ async function runDeleteDryRun(request: DeleteRequest, flags: DeleteFlags, conte
 
 export async function runRollback(
   method: 'rollBack' | 'continueRollback',
-  name: string,
+  given: string | undefined,
   flags: RollbackFlags,
   context: CliContext,
 ) {
+  const name = given ?? findOnlyStack(await context.loadApp(), flags);
   const request = toRollbackRequest(name, flags);
   await runStacks(name, flags, context, (app, progress) =>
     app[method]({ ...request, ...progress }),
@@ -244,7 +246,7 @@ export async function runExplain(
   const applied =
     flags.apply === undefined
       ? undefined
-      : await app.applyFix(result, flags.apply, explanation.command);
+      : await app.applyFix(result, resolveFixCode(flags.apply, result), explanation.command);
   const target = flags.template ?? flags.result ?? result.stacks[0]?.stackName ?? '';
   if (applied === undefined) printResult(result, flags, terminal);
   else if (isText(flags)) terminal.stdout.write(formatAppliedFix(applied, terminal));

@@ -6,6 +6,7 @@ import { translateForeignOptions } from './foreign-options.ts';
 import { guardTerminal } from './guarded-terminal.ts';
 import { formatInternalError } from './internal-error.ts';
 import { createProgram } from './program.ts';
+import { shortenHelp } from './short-help.ts';
 import { rejectStrayValues } from './stray-values.ts';
 import type { Terminal } from './terminal.ts';
 import { expandVariadicOptions } from './variadic-options.ts';
@@ -24,6 +25,7 @@ export async function runCli(
   try {
     const argv = translateForeignOptions(typed, (text) => terminal.stderr.write(`note: ${text}\n`));
     const program = createProgram({ argv, terminal, ...loaders, setExitCode });
+    if (argv.includes('-h')) for (const command of program.commands) shortenHelp(command);
     const expanded = expandVariadicOptions(argv);
     rejectStrayValues(expanded);
     await program.parseAsync(expanded, { from: 'user' });

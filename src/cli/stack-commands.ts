@@ -103,10 +103,10 @@ export function addDeleteCommand(program: Command, context: CliContext): void {
 
 export function addRollbackCommands(program: Command, context: CliContext): void {
   const rollback = program
-    .command('rollback <stack>')
+    .command('rollback [stack]')
     .description('Roll back a failed stack that was deployed with --disable-rollback.');
   const continueRollback = program
-    .command('continue-rollback <stack>')
+    .command('continue-rollback [stack]')
     .description('Continue rolling back a stack in the UPDATE_ROLLBACK_FAILED state.')
     .option(
       '--resources-to-skip <id...>',
@@ -115,7 +115,7 @@ export function addRollbackCommands(program: Command, context: CliContext): void
     );
   for (const command of [rollback, continueRollback]) {
     for (const add of [addRunOptions, addReportOption]) add(command);
-    addCommonOptions(command, addResultOptions).action(async (name: string) => {
+    addCommonOptions(command, addResultOptions).action(async (name: string | undefined) => {
       const { runRollback } = await import('./run-stacks.ts');
       const method = command === continueRollback ? 'continueRollback' : 'rollBack';
       await runRollback(method, name, command.opts<RollbackFlags>(), context);

@@ -111,13 +111,6 @@ export const MISTAKES: { readonly [name: string]: Mistake } = {
       createWorker(''),
     ],
   },
-  'a security group without outbound rules': {
-    steps: [
-      OPEN_NETWORK,
-      create('ec2.SecurityGroup', 'Closed', 'vpc: network, allowAllOutbound: false'),
-      ...defineService(STOCK, `${OPEN}, securityGroups: [closed]`),
-    ],
-  },
   'a closed database': {
     steps: [OPEN_NETWORK, DATABASE, ...defineService(`${OWN}, ${USES_DATABASE}`)],
   },

@@ -264,7 +264,8 @@ describe('the GitHub Action', () => {
     for (const name of ['.git', '.github/workflows'])
       mkdirSync(join(project, name), { recursive: true });
     cpSync(join(ROOT, 'action.yml'), join(project, 'action.yml'));
-    const workflows = findCodeBlocks(readPage('docs/guides/ci.md'))
+    const workflows = ['ci', 'ci-with-docker-and-aws']
+      .flatMap((name) => findCodeBlocks(readPage(`docs/guides/${name}.md`)))
       .filter(({ body }) => body.includes('runs-on:'))
       .map(({ body }) => body.replaceAll('OWNER/overcast-cfn@REF', './'));
     const lint = (texts: readonly string[]) => {

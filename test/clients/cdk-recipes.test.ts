@@ -43,7 +43,9 @@ const PROGRAMS = {
 };
 
 function readWorkflow(section: string): Workflow {
-  const page = readPage('docs/guides/ci.md');
+  const page = readPage(
+    `docs/guides/${section === 'With credentials' ? 'ci-with-docker-and-aws' : 'ci'}.md`,
+  );
   const [block] = findCodeBlocks({ ...page, text: splitSections(page, 3).get(section) ?? '' });
   return parse(block?.body ?? '').jobs.check;
 }

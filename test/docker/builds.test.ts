@@ -113,7 +113,7 @@ describe('image builds', { concurrency: 3 }, () => {
       ['undetermined', 'IMAGE-BUILD-UNAVAILABLE', 1],
     );
     const { stdout, stderr } = await cli.run('deploy out', { CDK_DOCKER: '/missing' });
-    assert.match(stdout, /^STABLE .*containers not run because an image cannot be built/);
+    assert.match(stdout, /^STABLE .*containers not run because an image cannot be built/m);
     assert.match(stderr, /Cannot run \/missing: it is not installed/);
   });
 

@@ -337,7 +337,7 @@ test('diff reports data loss in every format, and fails only with --fail-on', (t
   assert.match(ignored.stdout, /; 1 suppressed\n/);
   assert.match(
     overcast(['deploy', 'stack.yml'], folder).stdout,
-    /^STABLE .*1 warning \(DATA-LOSS\)/,
+    /^STABLE .*1 warning \(DATA-LOSS\)/m,
   );
 
   const named = '{ Type: AWS::SQS::Queue, Properties: { QueueName: same } }';

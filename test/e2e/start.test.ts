@@ -118,7 +118,7 @@ test('validate loads no slow Node.js modules', (t) => {
   );
   const template = join(ROOT, 'templates/web-service.yml');
   const { stdout, stderr } = spawnSync(process.execPath, [program, 'validate', template]);
-  assert.match(String(stdout), /^NOT DEPLOYED/);
+  assert.match(String(stdout), /^NOT DEPLOYED/m);
   assert.equal(String(stderr), '');
 });
 

@@ -68,7 +68,7 @@ export async function deployFargateStack(
     ...(stack.tags && { tags: stack.tags }),
   });
   const findings = result.diagnosis
-    .filter(({ severity }) => severity !== 'note')
+    .filter(({ severity, code }) => severity !== 'note' || code === 'DOCUMENTATION-DIFFERS')
     .map(({ severity, code, logicalId, title, evidence, hint }) =>
       [severity, code, logicalId, title, JSON.stringify(evidence), hint].join(' '),
     );

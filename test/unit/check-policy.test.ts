@@ -6,7 +6,7 @@ import { assertGoldenFile } from '../support/golden.ts';
 import { ROOT } from '../support/root.ts';
 
 test('the guide has the policy that the readers declare', () => {
-  const file = join(ROOT, 'docs/guides/stacks-on-aws.md');
+  const file = join(ROOT, 'docs/reference/account.md');
   const guide = readFileSync(file, 'utf8');
   const start = guide.indexOf('```json\n', guide.indexOf('## Permissions')) + '```json\n'.length;
   const end = guide.indexOf('\n```', start);

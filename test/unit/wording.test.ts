@@ -22,7 +22,7 @@ const READS = [
 const EXCEPTIONS: Record<string, string> = {
   'analysis/diagnosis/ecs/preconditions.ts': 'merges duplicates',
   'analysis/evidence/cli-table.ts': 'the title of a table that the AWS CLI prints',
-  'base/findings/meant-name.ts': 'reads the sentence that it writes',
+  'base/common/meant-name.ts': 'reads the sentence that it writes',
   'cdk/violations.ts': 'adds a remark to a hint that names an option',
   'cli/lsp/code-actions.ts': 'drops duplicates',
   'cli/lsp/last-edit.ts': 'omits the findings that the previous run has word for word',

@@ -17,7 +17,6 @@ export const VERIFIED_RECIPES: readonly string[] = [
   'CfnResource.addPropertyOverride',
   'Connections.allowDefaultPortFrom',
   'Connections.allowFrom',
-  'Connections.allowToAnyIpv4',
   'Connections.allowToDefaultPort',
   'ContainerDefinition.command',
   'ContainerDefinition.essential',

@@ -4,7 +4,6 @@
  */
 
 export type { NewTargetProgress } from './early-checks.ts';
-export { describeEarlyCheck } from './early-checks.ts';
 export { findLatticeCheck, hasLatticeListener, isLatticeGroup } from './lattice.ts';
 export type { TargetGroupSummary } from './listeners.ts';
 export {

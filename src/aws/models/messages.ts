@@ -1,5 +1,10 @@
-import { assertNever, type JsonValue, type Path, suggestName } from '../../base/common/index.ts';
-import { formatMeantName } from '../../base/findings/index.ts';
+import {
+  assertNever,
+  formatMeantName,
+  type JsonValue,
+  type Path,
+  suggestName,
+} from '../../base/common/index.ts';
 import type { ModeledService } from './shapes.ts';
 
 interface BrokenBound {

@@ -109,6 +109,7 @@ export {
   maskValues,
   selectLongValues,
 } from './mask-output.ts';
+export { formatMeantName, readMeantName } from './meant-name.ts';
 export { memoize, memoizeWeakly } from './memoize.ts';
 export type { NetworkHop } from './network-hop.ts';
 export { omitUndefined } from './omit-undefined.ts';

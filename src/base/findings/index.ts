@@ -36,7 +36,6 @@ export {
   mentionsWord,
   omitSuffixes,
 } from './identity.ts';
-export { formatMeantName, readMeantName } from './meant-name.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
 export { isSolvedBy } from './solved-findings.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';

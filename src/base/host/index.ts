@@ -41,7 +41,6 @@ export {
 } from './paths.ts';
 /** @internal Its types would require those of Node.js. */
 export { findProgram, getPathName } from './programs.ts';
-export { createRandomId } from './random-id.ts';
 export { listChangedReads, recordReads } from './read-log.ts';
 export { collectInputs, getSeenInputs, noteSecrets, noteText } from './seen-inputs.ts';
 export { finishSteps, mapInSteps, runSteps, type Steps } from './steps.ts';

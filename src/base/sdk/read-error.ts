@@ -16,7 +16,7 @@ const KINDS: readonly (readonly [ReadErrorKind, RegExp])[] = [
 const HINTS: { readonly [Kind in ReadErrorKind]: string } = {
   credentials:
     'Sign in again (for example, with "aws sso login"), select a profile with --profile, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
-  denied: 'Grant the read-only policy in docs/guides/stacks-on-aws.md, or use another --profile.',
+  denied: 'Grant the read-only policy in docs/reference/account.md, or use another --profile.',
   throttled: 'Wait a minute and try again.',
   unreachable: 'Check the network connection, --region and --endpoint-url.',
   rejected: 'Check the names that you specified, --region and --endpoint-url.',

@@ -5,7 +5,7 @@
 
 import { dirname } from 'node:path';
 import { UserError } from '../common/index.ts';
-import { createRandomId, join } from '../host/index.ts';
+import { join } from '../host/index.ts';
 import { applyChanges } from './changes.ts';
 import {
   appendSynced,
@@ -47,7 +47,7 @@ export function createLogWriter(worldPath: string): LogWriter {
       return true;
     },
     restart(worldJson) {
-      const id = createRandomId();
+      const id = crypto.randomUUID();
       const head = `"formatVersion":${CURRENT_FORMAT},"changeLog":"${id}"`;
       // The new world is durable before the log of the old one is replaced.
       writeAtomically(worldPath, `{${head},"world":${worldJson}}`);

@@ -3,13 +3,13 @@
 import {
   type FailureDetail,
   formatChoices,
+  formatMeantName,
   isMisspelling,
   isObject,
   type JsonObject,
   type JsonValue,
   suggestName,
 } from '../../base/common/index.ts';
-import { formatMeantName } from '../../base/findings/index.ts';
 import type { TypeFacts } from '../schemas/index.ts';
 import { RESOURCE_ATTRIBUTES } from './new-properties.ts';
 import { findPropertySchemas } from './property-schemas.ts';

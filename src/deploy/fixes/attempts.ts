@@ -1,6 +1,11 @@
-import { getAtPath, type JsonValue, type Path, toPointer } from '../../base/common/index.ts';
+import {
+  getAtPath,
+  type JsonValue,
+  type Path,
+  readMeantName,
+  toPointer,
+} from '../../base/common/index.ts';
 import type { Finding, FixCandidate } from '../../base/findings/index.ts';
-import { readMeantName } from '../../base/findings/index.ts';
 import {
   applyTextEdits,
   editTemplate,

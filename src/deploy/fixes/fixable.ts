@@ -1,4 +1,5 @@
-import { type Finding, hasWarningFix, readMeantName } from '../../base/findings/index.ts';
+import { readMeantName } from '../../base/common/index.ts';
+import { type Finding, hasWarningFix } from '../../base/findings/index.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 
 /** A check with a base tries spellings itself, in the trials that search for the cause. */

@@ -1,9 +1,8 @@
 // Chooses among the fix candidates of one stack.
 
 import { isDeepStrictEqual } from 'node:util';
-import { computeDigest, toPointer } from '../../base/common/index.ts';
+import { computeDigest, readMeantName, toPointer } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import { readMeantName } from '../../base/findings/index.ts';
 import { receiveAbort } from '../../base/host/index.ts';
 import {
   createUnifiedDiff,

@@ -1,7 +1,12 @@
 // Turns the spelling that a finding's help knows into an edit of the one misspelled word.
 
-import { computeEditDistance, isMisspelling, UserError } from '../../base/common/index.ts';
-import { type Finding, readMeantName } from '../../base/findings/index.ts';
+import {
+  computeEditDistance,
+  isMisspelling,
+  readMeantName,
+  UserError,
+} from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
 import {
   applyTextEdits,
   parseTemplate,

@@ -40,7 +40,7 @@ export function markUnreadFacts(
     title: 'Part of the AWS account was not read, so it is assumed to be correct',
     where: null,
     evidence: gaps.map((gap) => ({ source: 'inference', atMs: null, text: String(gap) })),
-    hint: 'If a call was denied, grant the read-only policy in docs/guides/stacks-on-aws.md and run --from-aws again. Otherwise, describe these items in a scenario.',
+    hint: 'If a call was denied, grant the read-only policy in docs/reference/account.md and run --from-aws again. Otherwise, describe these items in a scenario.',
   };
   return doubtCreations(reports, scenario?.world ?? {}).map((report, index) =>
     index === reports.length - 1 ? { ...report, findings: [...report.findings, finding] } : report,
@@ -74,6 +74,6 @@ function doubt({ fix, suggestedFix, cdkFix, remedies, ...error }: Finding, stack
     severity: 'warning',
     title: `Stack ${stack} fails as a new stack, but its deployed version could not be read`,
     evidence: [{ source: 'inference', atMs: null, text: error.title }, ...error.evidence],
-    hint: 'Grant the read-only policy in docs/guides/stacks-on-aws.md and run --from-aws again.',
+    hint: 'Grant the read-only policy in docs/reference/account.md and run --from-aws again.',
   };
 }

@@ -28,8 +28,10 @@ export interface CheckRequest
    * how long a wrong answer to a health check may last. @default - 30000, or 40000 without health checks
    */
   readonly startWatchMs?: number;
-  /** @internal The template that `directory` named, relative to the project. */
-  readonly template?: string;
+  /** @internal Further arguments of the command, if `directory` names a template. */
+  readonly otherTemplates?: readonly string[];
+  /** @internal The templates that the arguments named, relative to the project. */
+  readonly templates?: readonly string[];
   /** The configuration file. @default - `overcast-cfn.yml` in the directory, if it exists */
   readonly config?: string;
   /**

@@ -34,7 +34,7 @@ export function validateBase({ base, baseTemplateBody, target, app }: BaseReques
   } else if (!existsSync(base)) {
     reject(
       `"${base}" does not exist`,
-      'Specify the template or cloud assembly that is deployed today. For a new stack, use --ephemeral instead.',
+      'Specify the template or cloud assembly that is deployed today. For a new stack, use --ephemeral instead. For a Git revision, use "overcast-cfn check --base <revision>".',
     );
   } else if (app === undefined && isCdkProject(base) && !isCdkProject(target)) {
     reject(

@@ -63,9 +63,12 @@ export function applyPreviousPlaceholders(
   target: StackTarget,
   existing: Stack | undefined,
 ): StackTarget {
-  if (existing === undefined || needsRecreation(existing)) return target;
+  if (existing === undefined) return target;
   const declared = getDeclarations(target);
+  // As on AWS, a stack that is created again does not keep the values that the user gave.
+  const given = needsRecreation(existing) ? getPreviousValues(existing, declared) : {};
   const kept = Object.entries(existing.model.parameters)
+    .filter(([name]) => !Object.hasOwn(given, name))
     .filter(([name]) => name in declared && !Object.hasOwn(target.parameters, name))
     .filter(([name]) => getDefault(declared, name) === undefined)
     .filter(([name, { noEcho }]) => !noEcho && (target.previousParameters?.includes(name) ?? true))

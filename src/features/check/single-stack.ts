@@ -125,8 +125,11 @@ async function findEnvironment(
 }
 
 function loadAlone(request: CheckRequest): Promise<LoadedProject> {
-  const { directory = '.', template: named = '' } = request;
+  const { directory = '.', templates: [named = ''] = [] } = request;
   const text = readFileSync(join(directory, named), 'utf8');
   const read = (path: string): string | undefined => (path === named ? text : undefined);
-  return discoverFiles({ directory, named, paths: [named], unread: new Map(), read }, request);
+  return discoverFiles(
+    { directory, named: [named], paths: [named], unread: new Map(), read },
+    request,
+  );
 }

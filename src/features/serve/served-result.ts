@@ -1,3 +1,4 @@
+import { readMeantName } from '../../base/common/index.ts';
 import {
   buildResultDocument,
   type StackReport,
@@ -61,7 +62,7 @@ async function inspectOperation(
   );
   const targets = [plan.target];
   const hasCandidates = done.some(({ findings }) =>
-    findings.some(({ remedies }) => remedies?.length),
+    findings.some((one) => one.remedies?.length || readMeantName(one)),
   );
   if (isRealTime(world) || !hasCandidates) return { reports: done, targets };
   const repeat = () => predictDeploy(context, tx, targets, settings.timing);

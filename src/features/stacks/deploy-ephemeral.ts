@@ -6,7 +6,7 @@ import {
   isError,
   UserError,
 } from '../../base/common/index.ts';
-import { createRandomId, join } from '../../base/host/index.ts';
+import { join } from '../../base/host/index.ts';
 import { getRunPrefix } from '../../base/store/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { renameTemporaryPaths } from '../../deploy/documents/temporary-paths.ts';
@@ -54,7 +54,7 @@ export async function withThrowawayAccount<T>(
   action: (workspace: Workspace) => Promise<T>,
 ): Promise<T> {
   // The directory is only created for certificates and for the assembly of a base.
-  const stateDir = join(tmpdir(), getRunPrefix() + createRandomId().slice(-12));
+  const stateDir = join(tmpdir(), getRunPrefix() + crypto.randomUUID().slice(-12));
   const workspace = createWorkspace({ clock, backends, stateDir });
   const release = holdBuiltImages(stateDir);
   try {

@@ -30,7 +30,11 @@ export function loadBaseProject(
   revision: Revision,
   root: string,
   config: ProjectConfig | undefined,
-  { file, environment, template }: ConfigOptions & { readonly template?: string | undefined },
+  {
+    file,
+    environment,
+    templates,
+  }: ConfigOptions & { readonly templates?: readonly string[] | undefined },
   copy?: BaseProject,
 ): BaseProject {
   const exported = copy?.exported ?? readUnconfined(() => exportRevision(revision, root));
@@ -40,7 +44,7 @@ export function loadBaseProject(
   mkdirSync(directory, { recursive: true });
   const choices: ProjectChoice[] = [];
   const files: ProjectFiles = copy?.files ?? {
-    ...nameTemplate(listProjectFiles(directory), template),
+    ...nameTemplate(listProjectFiles(directory), templates),
     providePackage(folder) {
       if (isOutside(join(revision.root, revision.prefix, folder))) return;
       copyPackage(revision.root, root, join(revision.prefix, folder));

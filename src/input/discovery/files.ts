@@ -76,9 +76,10 @@ export function listProjectFiles(directory: string, folders?: ReadonlySet<string
 }
 
 /** Marks the template that the user named, which Git may ignore. */
-export function nameTemplate(files: ProjectFiles, named: string | undefined): ProjectFiles {
-  if (named === undefined || !existsSync(join(files.directory, named))) return files;
-  return { ...files, named, paths: [...new Set([...files.paths, named])].sort() };
+export function nameTemplate(files: ProjectFiles, given: readonly string[] = []): ProjectFiles {
+  const named = given.filter((path) => existsSync(join(files.directory, path)));
+  if (named.length === 0) return files;
+  return { ...files, named, paths: [...new Set([...files.paths, ...named])].sort() };
 }
 
 export function isTracked(file: string): boolean {

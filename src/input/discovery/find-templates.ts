@@ -65,7 +65,7 @@ export function* findTemplates(
         isSource,
       },
     ];
-    const isNamed = path === files.named;
+    const isNamed = files.named?.includes(path) === true;
     if (!isNamed && hasCdkApp && SYNTHESIZED.test(text)) return skip('synthesized by the CDK');
 
     if (!isNamed && isTestData(path, files)) return skip('test data');

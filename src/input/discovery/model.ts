@@ -277,7 +277,7 @@ export interface ProjectChoice {
 export interface ProjectFiles {
   readonly directory: string;
   /** The template that the user named. It is checked, whatever it contains and wherever it is. */
-  readonly named?: string | undefined;
+  readonly named?: readonly string[] | undefined;
   /** Sorted. */
   readonly paths: readonly string[];
   /** Returns the decoded text, or undefined if the file is missing, too large or unreadable. */

@@ -25,7 +25,7 @@ const SECONDARY_PATH =
 export function selectRoots(
   found: readonly FoundTemplate[],
   hasCdkApp: boolean,
-  named?: string,
+  named: readonly string[] = [],
 ): { roots: RootTemplate[]; choices: ProjectChoice[] } {
   const choices: ProjectChoice[] = [];
   const note = (subject: string, chosen: string | null, reason: string) =>
@@ -45,7 +45,7 @@ export function selectRoots(
       if (!descendants.get(child)?.has(parent)) parents.set(child, parent);
     }
   }
-  for (const item of found.filter(({ hasService, path }) => hasService && path !== named)) {
+  for (const item of found.filter(({ hasService, path }) => hasService && !named.includes(path))) {
     const parent = parents.get(item);
     if (item.skipReason !== undefined) note(item.path, null, item.skipReason);
     else if (parent) note(item.path, parent.path, 'checked as a nested stack');
@@ -53,11 +53,11 @@ export function selectRoots(
   }
 
   const tops = found.filter(
-    (item) => item.path === named || (candidates.has(item) && !parents.has(item)),
+    (item) => named.includes(item.path) || (candidates.has(item) && !parents.has(item)),
   );
   const hasService = hasCdkApp || tops.some((item) => has(item, 'hasService'));
   const roots = tops.map((item) => {
-    const isNamed = item.path === named;
+    const isNamed = named.includes(item.path);
     const isChecked = isNamed || has(item, hasService ? 'hasService' : 'hasTaskDefinition');
     if (isChecked && !hasService && !isNamed) {
       note(item.path, item.path, 'it has a task definition, and the project has no service');

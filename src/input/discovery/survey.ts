@@ -31,7 +31,7 @@ export interface Survey {
 
 export function* surveyProject(files: ProjectFiles, hasCdkApp: boolean): Steps<Survey> {
   const scan = yield* scanFiles(files);
-  const deployed = new Set([...listDeployedFiles(files), ...(files.named ? [files.named] : [])]);
+  const deployed = new Set([...listDeployedFiles(files), ...(files.named ?? [])]);
   const candidates = [...new Set([...scan.paths, ...deployed])].sort();
   const found = yield* addInstalledTemplates(
     files,
@@ -39,7 +39,8 @@ export function* surveyProject(files: ProjectFiles, hasCdkApp: boolean): Steps<S
   );
   const isNeeded = found.some(
     (one) =>
-      one.path === files.named || (!one.skipReason && (one.hasService || one.hasTaskDefinition)),
+      files.named?.includes(one.path) ||
+      (!one.skipReason && (one.hasService || one.hasTaskDefinition)),
   );
   const templates = isNeeded ? skipMergedParts(files, found) : found;
   const { roots, choices } = selectRoots(templates, hasCdkApp, files.named);

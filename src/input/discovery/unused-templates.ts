@@ -25,7 +25,7 @@ export function listUnusedTemplates(
   if (commands.length === 0) return [];
   const unused = checked.filter(
     (path) =>
-      path !== files.named &&
+      !files.named?.includes(path) &&
       !deployed.has(path) &&
       splitWords(path).every((word) => rankEnvironment(word) < 0) &&
       !isMentioned(

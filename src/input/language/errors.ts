@@ -1,11 +1,11 @@
 import {
   appendChoices,
+  formatMeantName,
   type Path,
   type SourceSpan,
   suggestName,
   UserError,
 } from '../../base/common/index.ts';
-import { formatMeantName } from '../../base/findings/index.ts';
 import type { Template } from '../template/index.ts';
 import type { CompileReport } from './compile-types.ts';
 import { flattenPath, type LinkedPath } from './linked-path.ts';

@@ -18,7 +18,7 @@ import { detectImplicitConversion, parsePlainScalar } from './yaml-scalars.ts';
  * Parses typical templates about six times faster than `yaml-parser.ts`.
  *
  * @returns undefined for invalid YAML and for rare syntax on which the parsers might disagree. The
- * caller then falls back to `yaml-nodes.ts`, which also produces the error messages.
+ * caller then falls back to `yaml-parser.ts`, which also produces the error messages.
  */
 export function tryParseYamlFast(text: string): YamlTree | undefined {
   if (hasAmbiguousSyntax(text)) return undefined;

@@ -11,6 +11,8 @@ export interface Column {
   readonly alignRight?: boolean;
   /** Without the heading, the value alone does not say what it is. */
   readonly needsLabel?: boolean;
+  /** Where the value goes if the table does not fit. The last such column goes first. */
+  readonly ifNarrow?: 'below' | 'omit';
 }
 
 /** The table columns of each read-only command. `--output json` includes all fields. */
@@ -18,25 +20,25 @@ export const COLUMNS = {
   stacks: [
     textColumn('StackName'),
     statusColumn('StackStatus'),
-    stackTimeColumn('CreationTime'),
-    stackTimeColumn('LastUpdatedTime'),
+    allowOmission(stackTimeColumn('CreationTime')),
+    allowOmission(stackTimeColumn('LastUpdatedTime')),
     labeledColumn('KubeContext'),
     labeledColumn('KubeNamespace'),
-    textColumn('StackStatusReason'),
+    moveBelow(textColumn('StackStatusReason')),
   ],
   events: [
-    textColumn('Timestamp'),
+    allowOmission(textColumn('Timestamp')),
     statusColumn('ResourceStatus'),
     textColumn('LogicalResourceId'),
-    textColumn('ResourceType'),
-    textColumn('ResourceStatusReason'),
+    allowOmission(textColumn('ResourceType')),
+    moveBelow(textColumn('ResourceStatusReason')),
   ],
   resources: [
     textColumn('LogicalResourceId'),
     statusColumn('ResourceStatus'),
-    textColumn('ResourceType'),
-    textColumn('PhysicalResourceId'),
-    textColumn('ResourceStatusReason'),
+    allowOmission(textColumn('ResourceType')),
+    moveBelow(textColumn('PhysicalResourceId')),
+    moveBelow(textColumn('ResourceStatusReason')),
   ],
   outputs: [
     textColumn('OutputKey'),
@@ -48,10 +50,10 @@ export const COLUMNS = {
   ],
   services: [
     textColumn('serviceName'),
-    statusColumn('status'),
+    allowOmission(statusColumn('status')),
     countColumn('desiredCount'),
     countColumn('runningCount'),
-    countColumn('pendingCount'),
+    allowOmission(countColumn('pendingCount')),
     {
       title: 'rolloutState',
       value: (item) => formatPrimaryField(item, 'rolloutState'),
@@ -59,33 +61,47 @@ export const COLUMNS = {
     },
     {
       title: 'failedTasks',
+      ifNarrow: 'omit',
       value: (item) => formatPrimaryField(item, 'failedTasks'),
       alignRight: true,
       needsLabel: true,
     },
-    { title: 'taskDefinition', value: (item) => extractName(formatField(item, 'taskDefinition')) },
-    textColumn('serviceUrl'),
+    {
+      title: 'taskDefinition',
+      ifNarrow: 'omit',
+      value: (item) => extractName(formatField(item, 'taskDefinition')),
+    },
+    moveBelow(textColumn('serviceUrl')),
   ],
   tasks: [
     textColumn('service'),
     { title: 'task', value: (item) => extractName(formatField(item, 'taskArn')) },
     statusColumn('lastStatus'),
-    labeledColumn('healthStatus'),
+    allowOmission(labeledColumn('healthStatus')),
     {
       title: 'taskDefinition',
+      ifNarrow: 'omit',
       value: (item) => extractName(formatField(item, 'taskDefinitionArn')),
     },
-    { title: 'ports', value: formatPorts },
-    labeledColumn('startedAt'),
-    labeledColumn('stoppedAt'),
-    textColumn('stopCode'),
-    { title: 'exitCodes', value: formatExitCodes, needsLabel: true },
-    textColumn('stoppedReason'),
+    { title: 'ports', ifNarrow: 'below', value: formatPorts },
+    allowOmission(labeledColumn('startedAt')),
+    allowOmission(labeledColumn('stoppedAt')),
+    allowOmission(textColumn('stopCode')),
+    { title: 'exitCodes', ifNarrow: 'below', value: formatExitCodes, needsLabel: true },
+    moveBelow(textColumn('stoppedReason')),
   ],
 } as const satisfies Record<string, readonly Column[]>;
 
 function textColumn(name: string): Column {
   return { title: name, value: (item) => formatField(item, name) };
+}
+
+function moveBelow(column: Column): Column {
+  return { ...column, ifNarrow: 'below' };
+}
+
+function allowOmission(column: Column): Column {
+  return { ...column, ifNarrow: 'omit' };
 }
 
 function labeledColumn(name: string): Column {

@@ -56,16 +56,24 @@ export function renderFindings(findings: readonly FindingResult[], page: RenderC
     ...renderOmitted(
       findings.filter((one) => !kept.includes(one)),
       page.paint,
+      page.width,
     ),
   ];
 }
 
-export function renderOmitted(findings: readonly FindingResult[], paint: Paint): string[] {
+export function renderOmitted(
+  findings: readonly FindingResult[],
+  paint: Paint,
+  width?: number,
+): string[] {
   const counts = formatSeverityCounts(findings);
   const [only, other] = findings;
   // The count of a single note takes a line, and says nothing about it.
-  const code = only?.severity === 'note' && other === undefined ? `: ${only.code}` : '';
-  return counts === undefined ? [] : [paint.faint(`Not shown    ${counts}${code} (--verbose)`)];
+  if (only?.severity === 'note' && other === undefined)
+    return wrapText(`note[${only.code}]: ${only.title}`, 0, width, 2).map((line) =>
+      paint.faint(line),
+    );
+  return counts === undefined ? [] : [paint.faint(`Not shown    ${counts} (--verbose)`)];
 }
 
 function renderList(findings: readonly FindingResult[], page: RenderContext): string[] {

@@ -25,10 +25,10 @@ export function renderFooter(result: ResultDocument, options: TextOptions): stri
     ...renderList('Checked', listAreas(result, 'Checked'), options),
     ...renderList(
       'Not checked',
-      [...listUncheckedFacts(result, options), ...listAreas(result, 'Unknown')],
+      [...listUncheckedFacts(result, options), ...listAreas(result, 'Not checked')],
       options,
     ),
-    ...renderList('In part', listAreas(result, 'In part'), options),
+
     ...renderList('Assumed', assumed, options),
     ...renderList('Placeholders', describePlaceholders(result), options),
     createPaint(options.color).faint(`${repeatable}, took ${result.wallSeconds} s`),

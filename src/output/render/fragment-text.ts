@@ -10,6 +10,7 @@ export function renderFragment(
   result: ResultDocument,
   { stackName, status, resource, messages, command }: FragmentResult,
   options: TextOptions,
+  limits: readonly string[],
 ): string[] {
   const { verdict, diagnosis, investigation } = result;
   const page = createRenderContext(options, null);
@@ -22,18 +23,20 @@ export function renderFragment(
   const gap = investigation ? 'states no cause' : 'shows no failure of a stack or a service';
   const advice = `The text ${gap}. Run this command, and pass its output to "explain --evidence":`;
   return [
-    ...joinToWidth(
-      [colorVerdict(verdict, paint), ...names, '(from pasted text)', ...summarizeCause(result)],
-      width,
-    ),
     ...(stated.length === 0 ? [] : ['', ...stated]),
     ...renderFindings(
       diagnosis.map((finding) => omitRepeats(finding, messages)),
       page,
     ),
+    ...limits,
     ...(command === undefined
       ? []
       : ['', ...wrapText(advice, 0, width), `  ${paint.strong(sanitizeText(command))}`]),
+    '',
+    ...joinToWidth(
+      [colorVerdict(verdict, paint), ...names, '(from pasted text)', ...summarizeCause(result)],
+      width,
+    ),
   ];
 }
 

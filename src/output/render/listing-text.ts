@@ -2,9 +2,16 @@ import { stripVTControlCharacters } from 'node:util';
 import { isObject, isScalar, type JsonObject, type JsonValue } from '../../base/common/index.ts';
 import type { Column } from './columns.ts';
 import { type ColorLevel, createPaint, getStatusColor, type Paint } from './paint.ts';
-import { alignColumns, fitColumns, fitsWidth, sanitizeText, type TableCell } from './text.ts';
+import {
+  alignColumns,
+  fitColumns,
+  fitsWidth,
+  sanitizeText,
+  type TableCell,
+  wrapText,
+} from './text.ts';
 
-/** Renders items as a table, omitting empty columns. In a narrow terminal, an item takes several lines. */
+/** Renders items as a table, omitting empty columns. A narrow terminal loses the optional columns first. */
 export function renderListing(
   items: readonly JsonObject[],
   columns: readonly Column[],
@@ -21,9 +28,35 @@ export function renderListing(
     color: paint.faint,
   }));
   const rows = texts.map((row) => row.map((text, index) => toCell(text, columns[index], paint)));
-  const visible = [heading, ...rows].map((row) => row.filter((_, index) => filled[index]));
-  const table = alignColumns(visible).map((line) => line.trimEnd());
-  if (table.every((line) => fitsWidth(line, width))) return `${table.join('\n')}\n`;
+  const isShown = [...filled];
+  const optional = columns.flatMap(({ ifNarrow }, index) => (ifNarrow ? index : []));
+  const rank = (index: number): number => Number(columns[index]?.ifNarrow === 'omit');
+  const removable = optional.sort((a, b) => rank(a) - rank(b) || b - a);
+  for (;;) {
+    const table = alignColumns(
+      [heading, ...rows].map((row) => row.filter((_, index) => isShown[index])),
+    ).map((line) => line.trimEnd());
+    // A long reason that the previous row has too is not repeated.
+    const listBelow = (row: number): string[] =>
+      columns.flatMap(({ ifNarrow, needsLabel, title }, index) => {
+        const text = ifNarrow === 'below' && !isShown[index] ? texts[row]?.[index] : '';
+        const label = needsLabel ? `${title}: ` : '';
+        return text
+          ? wrapText(
+              text === texts[row - 1]?.[index] && !fitsWidth(text, width)
+                ? '(the same reason)'
+                : label + text,
+              2,
+              width,
+            )
+          : [];
+      });
+    if (table.every((line) => fitsWidth(line, width)))
+      return `${table.flatMap((line, row) => [line, ...listBelow(row - 1)]).join('\n')}\n`;
+    const next = removable.shift();
+    if (next === undefined) break;
+    isShown[next] = false;
+  }
   const labeled = rows.map((row) => row.map((cell, index) => addLabel(cell, columns[index])));
   return `${fitColumns(labeled, width).flat().join('\n')}\n`;
 }

@@ -11,27 +11,27 @@ const AREA_NAMES: { readonly [Area in ProofArea]: string } = {
   health: 'health',
 };
 
-const LABELS: readonly (readonly [AreaCoverage['status'], string])[] = [
-  ['checked', 'Checked'],
-  ['partial', 'In part'],
-  ['unchecked', 'Unknown'],
-];
-
 const SHOWN_NAMES = 3;
 /** Shorter sentences have too little in common to count as repeats. */
 const MIN_SHARED_WORDS = 5;
 
 /** Groups the areas by status, with one item for those that have the same reasons. */
 export function describeCoverage(proof: Proof | undefined) {
-  return LABELS.flatMap(([status, label]) => {
+  const list = (status: AreaCoverage['status']): string[] => {
     const names = new Map<string, string[]>();
     for (const item of proof?.areas.filter((area) => area.status === status) ?? []) {
       const why = item.reasons.length === 0 ? '' : ` (${item.reasons.join('; ')})`;
       names.set(why, [...(names.get(why) ?? []), AREA_NAMES[item.area]]);
     }
-    const items = [...names].map(([why, areas]) => `${areas.join(', ')}${why}`);
-    return items.length === 0 ? [] : [{ label, items }];
-  });
+    return [...names].map(([why, areas]) => `${areas.join(', ')}${why}`);
+  };
+  return [
+    { label: 'Checked', items: list('checked') },
+    {
+      label: 'Not checked',
+      items: [...list('unchecked'), ...list('partial').map((text) => `part of the ${text}`)],
+    },
+  ].filter(({ items }) => items.length > 0);
 }
 
 export function describeNextStep({ purpose, options, command }: NextStep) {

@@ -4,7 +4,7 @@ import { getCombinedVerdict } from '../result/index.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
 import { renderLimits } from './check/limits.ts';
 import { omitSimulatedIds } from './check/simulated-ids.ts';
-import { describeUncheckedEntries, findAlert } from './checklist-text.ts';
+import { describeUncheckedEntries } from './checklist-text.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases } from './database-text.ts';
 import { renderFindings } from './finding-text.ts';
@@ -19,15 +19,10 @@ import {
   explainAwsDifference,
   formatCriticalPath,
 } from './prediction-text.ts';
-import {
-  createRenderContext,
-  DETAILS,
-  type RenderContext,
-  type TextOptions,
-} from './render-context.ts';
+import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { listUnassignedFindings } from './reports/outline.ts';
+import { fitScreen, SCREEN_ROWS } from './screen.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
-import { isProminent } from './severities.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
 import { renderStoppedTasks } from './stopped-tasks.ts';
@@ -42,8 +37,6 @@ import {
 } from './text.ts';
 import {
   explainVerdict,
-  formatClosingVerdict,
-  formatShortVerdict,
   formatStackHeading,
   formatTotals,
   isCollateral,
@@ -53,54 +46,21 @@ import {
 const BRIEF_SERVICES_IN_FULL = 2;
 const BRIEF_SERVICES = 8;
 const BRIEF_OUTPUTS = 10;
-/** In a standard terminal, the first line of a longer result has scrolled out of view. */
-const SCREEN_LINES = 25;
 const BRIEF_REASON_LINES = 2;
 /** These findings only say that something failed, and leave the cause to the failure reason. */
 const GENERIC_CODES = ['RESOURCE-FAILED', 'SERVICE-NOT-STABLE'];
 /** The CDK passes values between stacks through these. */
 const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
 
-/**
- * Renders the verdict, the findings, the first failure and then the state of the services. Unless
- * the output is verbose, one failing service fits on one screen. A long result repeats its verdict
- * at the end.
- */
+/** Renders the problems, the state of the services, what was not checked, the next step, and last the verdict. */
 export function renderResult(document: ResultDocument, options: TextOptions): string {
   const result = useOwnNames(document, options);
   const { fragment } = result;
-  if (fragment !== undefined)
-    return `${[...renderFragment(result, fragment, options), ...renderEnd(result, options)].join('\n')}\n`;
-  const { width } = options;
-  // What AWS reported cannot be simulated again, so all of it stays.
-  const isBrief = !options.verbose && result.runtime.kind !== 'aws';
-  const canOmit = isBrief && width !== undefined && hasOneFault(result);
-  const scope = renderFirstCreation(result, width);
-  const paint = createPaint(options.color);
-  // A deployment and a validation end with their verdict, because a log is read from its end.
-  const end = (result.checklist ?? findAlert(result)) ? [formatShortVerdict(result, paint)] : [];
-  const room = SCREEN_LINES - scope.length - end.length;
-  const lines = canOmit ? renderScreen(result, options, room) : renderLines(result, options);
-  const closing = lines.length <= room ? end : ['', formatClosingVerdict(result, { paint, width })];
-  return `${[...lines, ...scope, ...(lines.length > 1 ? closing : [])].join('\n')}\n`;
-}
-
-/** Omits the least useful details until the result fits, and then restores those that have room. */
-function renderScreen(result: ResultDocument, options: TextOptions, room: number): string[] {
-  const render = (omits: TextOptions['omits']) => renderLines(result, { ...options, omits });
-  const fits = (omits: TextOptions['omits']) => render(omits).length <= room;
-  let omits = DETAILS.slice(0, 0);
-  while (omits.length < DETAILS.length && !fits(omits)) omits = DETAILS.slice(0, omits.length + 1);
-  for (const detail of omits.toReversed()) {
-    const others = omits.filter((one) => one !== detail);
-    if (fits(others)) omits = others;
-  }
-  return render(omits);
-}
-
-function hasOneFault({ diagnosis }: ResultDocument): boolean {
-  const shown = diagnosis.filter(isProminent);
-  return shown.length === 1 && shown[0]?.severity === 'error';
+  return fitScreen(result, options, (fitted) =>
+    fragment
+      ? renderFragment(result, fragment, fitted, renderEnd(result, fitted))
+      : renderLines(result, fitted),
+  );
 }
 
 function renderLines(result: ResultDocument, options: TextOptions): string[] {
@@ -108,16 +68,50 @@ function renderLines(result: ResultDocument, options: TextOptions): string[] {
   const ordered = result.stacks.toSorted(
     (a, b) => Number(isCollateral(a)) - Number(isCollateral(b)),
   );
-  const blocks = ordered.map((stack) => renderStack(stack, result, options));
+  const blocks = ordered.map((stack) => [
+    ...(needsTotals(result) ? renderHeading(stack, result, options) : []),
+    ...renderStack(stack, result, options),
+  ]);
   const lines = [
-    ...(needsTotals(result) ? [formatTotals(result, createPaint(options.color)), ''] : []),
     ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
     ...renderFindings(listUnassignedFindings(result), createRenderContext(options, null)),
     ...renderSuppression(result, options),
     ...renderEnd(result, options),
     ...(options.fixOffers ?? []),
-  ].flatMap((text) => text.split('\n'));
-  return options.omits?.includes('blank-lines') ? lines.filter(Boolean) : lines;
+  ];
+  return [...lines, '', ...renderVerdict(result, options, lines.length >= SCREEN_ROWS)];
+}
+
+/** After a long result of several stacks, it also says where the first error is. */
+function renderVerdict(result: ResultDocument, options: TextOptions, isLong = false): string[] {
+  const [stack] = result.stacks;
+  const scope = renderFirstCreation(result, options.width);
+  if (stack !== undefined && !needsTotals(result)) {
+    const [heading = '', ...summary] = renderHeading(stack, result, options);
+    return [...summary, ...scope, heading];
+  }
+  const error = isLong && result.diagnosis.find(({ severity }) => severity === 'error');
+  return [
+    ...(error ? wrapText(`${error.stackName}: ${error.title}`, 0, options.width, 2) : []),
+    ...scope,
+    formatTotals(result, createPaint(options.color)),
+  ];
+}
+
+/** Returns the verdict of a stack, followed by what it means on AWS. */
+function renderHeading(stack: StackResult, result: ResultDocument, options: TextOptions): string[] {
+  const page = createRenderContext(options, null);
+  const findings = result.diagnosis.filter(({ stackName }) => stackName === stack.stackName);
+  const summary = [
+    explainVerdict(stack, result),
+    explainAwsDifference(stack, findings),
+    (page.omits.includes('slowest-resource') ? describeOutcomeOnAws : describePrediction)(stack),
+    ...(page.verbose ? [describeExpressMode(stack), formatCriticalPath(stack)] : []),
+  ];
+  return [
+    formatStackHeading(stack, result, page),
+    ...summary.flatMap((text) => (text === undefined ? [] : wrapText(text, 0, page.width))),
+  ];
 }
 
 /** The IDs of a deployment on AWS are real, so they stay. */
@@ -130,15 +124,7 @@ function renderEnd(result: ResultDocument, options: TextOptions): string[] {
     const unchecked = result.project ? [] : describeUncheckedEntries(result);
     return [...renderList('Not checked', unchecked, options), ...renderFooter(result, options)];
   }
-  const { omits = [], color } = options;
-  const quiet = omits.includes('assumptions');
-  const details = quiet ? 'details and assumptions' : 'details';
-  const lines = [
-    ...renderLimits(result, { ...options, quiet }),
-    ...(omits.some((one) => one !== 'slowest-resource' && one !== 'blank-lines')
-      ? [createPaint(color).faint(`Not shown    ${details} (--verbose)`)]
-      : []),
-  ];
+  const lines = renderLimits(result, options);
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
@@ -146,7 +132,10 @@ function renderEnd(result: ResultDocument, options: TextOptions): string[] {
 export function renderDeployments(result: ResultDocument, options: TextOptions): string[][] {
   const blocks = result.stacks.map((stack) => {
     const resources = stack.resources.map((one) => ({ ...one, source: null }));
-    return renderStack({ ...stack, resources }, result, options, []);
+    return [
+      ...renderHeading(stack, result, options),
+      ...renderStack({ ...stack, resources }, result, options, []),
+    ];
   });
   return [...blocks, ...renderSkippedStacks(result, options)];
 }
@@ -158,9 +147,10 @@ export function renderProblems(document: ResultDocument, options: TextOptions): 
   const diagnosis = result.diagnosis.filter(({ severity }) => severity !== 'note');
   const blocks = result.stacks
     .filter((stack) => needsAttention(stack, diagnosis))
-    .map((stack) =>
-      renderOutcome(stack, result, createStackContext(stack, result, options), diagnosis),
-    );
+    .map((stack) => [
+      ...(needsTotals(result) ? renderHeading(stack, result, options) : []),
+      ...renderOutcome(stack, result, createStackContext(stack, result, options), diagnosis),
+    ]);
   const lines = [
     ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
     ...renderFindings(
@@ -170,10 +160,8 @@ export function renderProblems(document: ResultDocument, options: TextOptions): 
     ...renderSuppression(result, options),
     ...(result.failedOnUnchecked ? renderLimits(result, { ...options, quiet: true }) : []),
   ];
-  if (result.verdict === 'stable' && lines.length === 0) return '';
-  const hasHeadline = blocks.length > 0 && !needsTotals(result);
-  const totals = hasHeadline ? [] : [formatTotals(result, createPaint(options.color)), ''];
-  return `${[...totals, ...lines].join('\n').trimEnd()}\n`;
+  if (result.verdict === 'stable' && lines.length + blocks.length === 0) return '';
+  return `${[lines.join('\n').trimEnd(), '', ...renderVerdict(result, options)].join('\n').trim()}\n`;
 }
 
 function renderSkippedStacks(result: ResultDocument, { color, width }: TextOptions): string[][] {
@@ -225,7 +213,7 @@ function createStackContext(
   };
 }
 
-/** Renders the verdict, the stack's share of the findings to show, and the first failure. */
+/** Renders the stack's share of the findings to show, and the first failure. */
 function renderOutcome(
   stack: StackResult,
   result: ResultDocument,
@@ -233,20 +221,9 @@ function renderOutcome(
   shown: readonly FindingResult[],
 ): string[] {
   const findings = shown.filter(({ stackName }) => stackName === stack.stackName);
-  const summary = [
-    explainVerdict(stack, result),
-    explainAwsDifference(stack, findings),
-    (page.omits.includes('slowest-resource') ? describeOutcomeOnAws : describePrediction)(stack),
-    ...(page.verbose ? [describeExpressMode(stack), formatCriticalPath(stack)] : []),
-  ];
   // This comes first, so that no finding repeats the reason as evidence.
   const failure = renderFailure(stack, result.stacks, findings, page);
-  return [
-    formatStackHeading(stack, result, page),
-    ...summary.flatMap((text) => (text === undefined ? [] : wrapText(text, 0, page.width))),
-    ...renderFindings(findings, page),
-    ...failure,
-  ];
+  return [...renderFindings(findings, page), ...failure];
 }
 
 function renderStack(

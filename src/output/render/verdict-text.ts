@@ -36,28 +36,6 @@ export function formatTotals(result: ResultDocument, paint: Paint): string {
   return `${colorOverallVerdict(result, paint)}  ${describeTotals(result)}`;
 }
 
-/** Repeats the headline. With several stacks, it also says where the first error is. */
-export function formatClosingVerdict(
-  result: ResultDocument,
-  { paint, width }: Pick<RenderContext, 'paint' | 'width'>,
-): string {
-  const [stack] = result.stacks;
-  if (stack !== undefined && !needsTotals(result))
-    return formatStackHeading(stack, result, { paint, width });
-  const heading = formatTotals(result, paint);
-  const error = result.diagnosis.find(({ severity }) => severity === 'error');
-  if (error === undefined) return heading;
-  return [...wrapText(`${error.stackName}: ${error.title}`, 0, width, 2), heading].join('\n');
-}
-
-/** Repeats the start of the headline, for a result that still shows all of it. */
-export function formatShortVerdict(result: ResultDocument, paint: Paint): string {
-  const [stack] = result.stacks;
-  return stack === undefined || needsTotals(result)
-    ? colorOverallVerdict(result, paint)
-    : `${colorHeading(stack, result, paint)}  ${paint.strong(stack.stackName)}`;
-}
-
 /** Whether the result describes the base, because the new version was not tried. */
 export function isBaseFailure({ base }: ResultDocument): boolean {
   return base?.deployed === false && !base.createdInstead;

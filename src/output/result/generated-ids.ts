@@ -10,7 +10,14 @@ export function mapGeneratedIds<
     if (resource.physicalId?.startsWith('arn:')) owners.set(resource.physicalId, resource);
     const id = resource.physicalId?.match(/[\w-]+/g)?.findLast((part) => RANDOM_SUFFIX.test(part));
     // An ARN can contain the name of another resource, and a long logical ID is shortened.
-    if (id?.includes(`-${resource.logicalId.slice(0, 3)}`)) owners.set(id, resource);
+    const named = id?.split('-').at(-2) ?? '';
+    const isTaken = owners.get(id ?? '')?.logicalId === named || resource.physicalId?.includes('|');
+    if (
+      id?.includes(`-${resource.logicalId.slice(0, 3)}`) &&
+      resource.logicalId.startsWith(named) &&
+      !isTaken
+    )
+      owners.set(id, resource);
   }
   return owners;
 }

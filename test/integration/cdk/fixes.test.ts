@@ -239,18 +239,6 @@ const CASES: { readonly [mistake: string]: Case } = {
       addWorker(source);
     },
   },
-  'a security group without outbound rules': {
-    code: 'TASK-CANNOT-REACH',
-    shows: 'closed.connections.allowToAnyIpv4(ec2.Port.tcp(443));',
-    define(source) {
-      const props = { vpc: source.vpc, allowAllOutbound: false };
-      addService(
-        source,
-        {},
-        { securityGroups: [source.create(ec2.SecurityGroup, 'Closed', props)] },
-      );
-    },
-  },
   'a closed database': {
     code: 'CONNECTION-BLOCKED',
     shows: 'db.connections.allowDefaultPortFrom(site.service);',

@@ -63,7 +63,7 @@ describe('the search for a cause', () => {
 `,
     );
     const { causes, diagnosis } = await checkChange(t, text);
-    assert.deepEqual(causes, ['web-prod 6']);
+    assert.deepEqual(causes, ['web-prod 8']);
     assert.ok(diagnosis.every(({ fix }) => !fix?.summary.endsWith('line 4')));
   });
 });

@@ -56,14 +56,14 @@ test('a file, a message, a pipe and the library give the same cause and fix', as
   ])
     assert.deepEqual(overcastJson(['explain', ...argv], cwd).result.diagnosis, result.diagnosis);
   for (const argv of [[], ['-'], ['web.json']])
-    assert.match(await runWithPipe(cwd, argv, BREAKER), /^0 FAILED .* likely cause found\n/);
+    assert.match(await runWithPipe(cwd, argv, BREAKER), /^0 .*\nFAILED .* likely cause found\n/s);
 });
 
 test('a local stack wins over a file and a pipe, and an idle pipe ends in the usual error', async (t) => {
   const cwd = writeFiles(createTempDir(t), { 'web.json': writeService(), web: BREAKER });
   assert.match(await runWithPipe(cwd, []), /^2 .*no stack to explain.*- for standard input/s);
   overcast(['deploy', 'web.json', '--runtime', 'simulation'], cwd);
-  for (const argv of [[], ['web']]) assert.match(await runWithPipe(cwd, argv), /^0 STABLE/);
+  for (const argv of [[], ['web']]) assert.match(await runWithPipe(cwd, argv), /^0 .*\nSTABLE/s);
   const { code, stdout, stderr } = overcast(['delete', 'web.json'], cwd);
   assert.match(`${code} ${stdout}${stderr}`, /^2 .* delete web"/s);
   assert.match(overcast(['explain', 'good morning'], cwd).stdout, /shows no failure/);

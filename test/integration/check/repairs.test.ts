@@ -92,6 +92,13 @@ test('a missing outbound rule joins the two groups', (t) => {
   ]);
 });
 
+test('no fix opens a group to the internet', (t) => {
+  const cwd = create(t, BASE + allowOut(81).replace('BalancerGroup', 'TaskGroup'));
+  const [{ title, hint, fix, suggestedFix }] = overcastJson(['check'], cwd).result.diagnosis;
+  assert.match(`${title} ${hint}`, /cannot reach the internet.*outbound TCP 443/);
+  assert.equal(fix ?? suggestedFix, undefined);
+});
+
 test('a rule of a group that other stacks can use keeps its port', (t) => {
   const cwd = create(t, `${CLOSED}Outputs:\n  Group: { Value: !Ref TaskGroup }\n`);
   assert.deepEqual(listFixes(['check'], cwd), [

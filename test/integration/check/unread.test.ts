@@ -339,7 +339,7 @@ describe('a run without a service', () => {
   test('deploy stays stable and says so', async (t) => {
     const target = join(writeFiles(createTempDir(t), { 'a.yml': createExporter('a') }), 'a.yml');
     const { result } = await deploy({ target, ephemeral: true, runtime: 'simulation' });
-    assert.match(render(result), /^STABLE .*no service checked/);
+    assert.match(render(result), /^STABLE .*no service checked/m);
   });
 });
 

@@ -90,7 +90,7 @@ for (const [what, template, start, option] of [
       assert.ok(first.startsWith(start), first);
       assert.equal(result.decisiveAssumptions?.[0]?.text, first);
       assert.equal(result.decisiveAssumptions?.[0]?.option, option);
-      assert.equal(/^Assumed +.*\n +→ .*"deploy (\S+)"/m.exec(render(result))?.[1], option);
+      assert.equal(/ assumed: .*\n +→ .*"deploy (\S+)"/m.exec(render(result))?.[1], option);
       assert.match(result.proof?.assumptionKinds[first] ?? '', /^(dependency|custom-resource)$/);
       if (option !== undefined) assert.deepEqual(result.proof?.next?.options, [option]);
     }
@@ -180,7 +180,7 @@ test('a template that is rejected because of a placeholder says so in every form
   for (const text of [render(result), REPORTS.markdown(result), REPORTS.html(result)]) {
     assert.match(text, /Rejected; nothing was changed/);
     assert.match(text, /Inconclusive: the failure rests on a guess/);
-    assert.match(text, /Placeholders.*parameter Size = \d|Guessed +placeholders for Size/);
+    assert.match(text, /Placeholders.*parameter Size = \d|placeholders for Size/);
   }
 });
 

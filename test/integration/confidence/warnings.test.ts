@@ -54,7 +54,7 @@ test('--fail-on warning exits with 6, also when repeated, and JUnit agrees', (t)
   assert.equal(run('validate').code, 6);
   const ignored = run('validate', '--ignore', 'DATA-LOSS', CODE);
   assert.equal(ignored.code, 0);
-  assert.match(ignored.stdout, /^NOT DEPLOYED \(verdict STABLE\) .*; 1 suppressed\n/);
+  assert.match(ignored.stdout, /^NOT DEPLOYED \(verdict STABLE\) .*; 1 suppressed\n/m);
   const misspelled = run('validate', '--ignore', 'DATA-LOST');
   assert.equal(misspelled.code, 2);
   assert.match(misspelled.stderr + misspelled.stdout, /Did you mean DATA-LOSS\?/);
@@ -116,6 +116,6 @@ test('the headline says that only the deletion of --rm failed', async (t) => {
   });
   assert.match(
     renderResult(result, TEXT),
-    /^FAILED {2}web {2}The deployment was stable; only the --rm/,
+    /^FAILED {2}web {2}The deployment was stable; only the --rm/m,
   );
 });

@@ -10,7 +10,7 @@ const cluster = (Properties: JsonObject) => ({
   Cluster: { Type: 'AWS::ECS::Cluster', Properties },
 });
 
-test('1.145: unlisted Fargate providers are one warning for all services of a cluster', async (t) => {
+test('1.145: unlisted Fargate providers are one note for all services of a cluster', async (t) => {
   const Properties = {
     Cluster: { Ref: 'Cluster' },
     TaskDefinition: { Ref: 'Task' },
@@ -22,7 +22,7 @@ test('1.145: unlisted Fargate providers are one warning for all services of a cl
   assert.equal(verdict, 'stable');
   assert.match(
     findings,
-    /^warning DOCUMENTATION-DIFFERS .*FARGATE and FARGATE_SPOT.*sources conflict.*$/,
+    /^note DOCUMENTATION-DIFFERS .*FARGATE and FARGATE_SPOT.*sources conflict.*$/,
   );
 });
 

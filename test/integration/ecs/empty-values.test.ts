@@ -48,7 +48,7 @@ const ROWS: readonly (readonly [string, JsonObject, string, RegExp])[] = [
     '1.200: an unknown ulimit',
     { Ulimits: [{ Name: 'NOFILE', SoftLimit: 1, HardLimit: 1 }] },
     'failed',
-    /^error \S+ Task .*Did you mean nofile/,
+    /^error \S+ Task .*Did you mean "nofile"/,
   ],
 ];
 

@@ -254,15 +254,11 @@ const disputed: readonly [title: string, stack: FargateStack, expected: RegExp][
     /HTTP or HTTPS/,
   ],
   ['a gRPC code for HTTP', group({ Matcher: { GrpcCode: '0' } }), /has GrpcCode/],
-  [
-    'T26 a list of objects in a mapping',
-    mapping([{ Key: 'team', Value: 'shop' }]),
-    /Mapping Stages/,
-  ],
 ];
 
 const silent: readonly [title: string, stack: FargateStack][] = [
   ['1.142 a suitable task definition', {}],
+  ['T26 a list of objects in a mapping', mapping([{ Key: 'team', Value: 'shop' }])],
   [
     '1.142 a privileged task that no Fargate service runs',
     definition({}, { Privileged: true, LinuxParameters: { Swappiness: 9 } }),
@@ -361,7 +357,7 @@ for (const [title, stack] of silent) {
 
 test('6.11: a start timeout of 10 min on Fargate deploys, unlike what is documented', async (t) => {
   const { verdict, findings } = await deployFargateStack(t, { container: { StartTimeout: 600 } });
-  assert.match(findings, /^warning DOCUMENTATION-DIFFERS .*is 600 s.*$/);
+  assert.match(findings, /^note DOCUMENTATION-DIFFERS .*is 600 s.*$/);
   assert.equal(verdict, 'stable');
 });
 

@@ -14,7 +14,9 @@ const toService = (container: string, cluster = 'shared') => `${toTask(container
 const INPUT = 'Parameters: { Value: { Type: String } }\nResources:';
 
 const summarize = (findings: readonly { severity: string; code: string }[]) =>
-  findings.filter((one) => one.severity !== 'note').map((one) => `${one.severity} ${one.code}`);
+  findings
+    .filter((one) => one.severity !== 'note' || one.code === 'DOCUMENTATION-DIFFERS')
+    .map((one) => `${one.severity} ${one.code}`);
 
 async function deployTree(t: TestContext, files: Record<string, string>) {
   const folder = writeProjectFolder(t, files);
@@ -177,11 +179,11 @@ describe('a resource in a sibling of the stack that uses it', () => {
       );
     const associate = (cluster: string) => `
   Providers: { Type: AWS::ECS::ClusterCapacityProviderAssociations, Properties: { Cluster: !Ref ${cluster}, CapacityProviders: [FARGATE], DefaultCapacityProviderStrategy: [] } }`;
-    const warns = async (used: string, user: string) =>
-      (await deploySiblings(t, used, user)).includes('warning DOCUMENTATION-DIFFERS');
-    assert.equal(await warns(CLUSTER, service), true);
-    assert.equal(await warns(CLUSTER + associate('Used'), service), false);
-    assert.equal(await warns(CLUSTER, service + associate('Value')), false);
+    const isNoted = async (used: string, user: string) =>
+      (await deploySiblings(t, used, user)).includes('note DOCUMENTATION-DIFFERS');
+    assert.equal(await isNoted(CLUSTER, service), true);
+    assert.equal(await isNoted(CLUSTER + associate('Used'), service), false);
+    assert.equal(await isNoted(CLUSTER, service + associate('Value')), false);
   });
 
   test('is a new zone that cannot validate a certificate, unless its name servers are used', async (t) => {

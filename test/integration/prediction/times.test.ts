@@ -211,7 +211,7 @@ for (const [index, [configuration, minutes, ending]] of PAUSES.entries()) {
     assert.ok(low < 5 && high >= minutes && high < minutes + 5, `${low} to ${high}`);
     const text = render(result);
     assert.ok(text.includes(`_SCALE_UP for ContinueServiceDeployment, and ${ending}`), text);
-    assert.match(text, /^STABLE .*a manual step \(continue a paused deployment\)/);
+    assert.match(text, /^STABLE .*a manual step \(continue a paused deployment\)/m);
   });
 }
 
@@ -223,5 +223,5 @@ test('a failure that takes another course on AWS leads with AWS', async (t) => {
     { Resources: configure({ DeploymentCircuitBreaker: breaker })(1) },
     { scenario: write('s.json', { images: { 'example.com/api:1': { pull: 'not-found' } } }) },
   );
-  assert.match(render(result), /^FAILED {2}web {2}hangs for up to 3 h on AWS; /);
+  assert.match(render(result), /^FAILED {2}web {2}hangs for up to 3 h on AWS; /m);
 });

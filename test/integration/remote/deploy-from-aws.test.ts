@@ -200,7 +200,10 @@ const FAILURES: readonly (readonly [name: string, changes: Answers, expected: Re
   ],
   [
     'a group in another VPC',
-    { DescribeSecurityGroups: withGroup({ VpcId: 'vpc-02' }) },
+    {
+      DescribeSecurityGroups: withGroup({ VpcId: 'vpc-02' }),
+      DescribeSecurityGroupVpcAssociations: 'UnauthorizedOperation',
+    },
     /sg-01.+VPC/,
   ],
 ];
@@ -426,6 +429,7 @@ test('CDK assets and images of a pull through cache are not missing', async () =
   const changes = {
     DescribeImages: 'RepositoryNotFoundException',
     DescribePullThroughCacheRules: { pullThroughCacheRules: [{ ecrRepositoryPrefix: 'hub' }] },
+    GetRegistryPolicy: 'AccessDeniedException',
   };
   for (const name of [`cdk-hnb659fds-container-assets-${ACCOUNT}-${REGION}`, 'hub/nginx']) {
     assert.equal((await deploy(withRepository(name), changes)).result.verdict, 'stable', name);

@@ -98,7 +98,7 @@ function render({ result }: AwsOutcome): string {
 describe('explain --service against serve', () => {
   it('succeeds for a good image, by name or by ARN', async (t) => {
     const { first, update, watch, arn } = await open(t);
-    assert.match(render(first), /^STABLE +shop\/web +The deployment of web:1 completed/);
+    assert.match(render(first), /^STABLE +shop\/web +The deployment of web:1 completed/m);
     await update('good');
     const outcome = await watch({ service: arn, region: undefined });
     assert.match(render(outcome), /web:2 completed/);

@@ -155,7 +155,7 @@ const ROWS: readonly [title: string, resources: string, verdict: string, text: R
       'VpcId: vpc-0123456789abcdef0, CidrBlock: 10.0.0.0/24, AvailabilityZone: us-east-1a, AvailabilityZoneId: use1-az1',
     ),
     'stable',
-    /warning MAY-BE-REJECTED.*AvailabilityZoneId cannot be used with AvailabilityZone/,
+    /note MAY-BE-REJECTED.*AvailabilityZoneId cannot be used with AvailabilityZone/,
   ],
   [
     'a volume type that may be new',
@@ -163,7 +163,7 @@ const ROWS: readonly [title: string, resources: string, verdict: string, text: R
     'stable',
     /warning MAY-BE-REJECTED.*may have added/,
   ],
-  ['a volume type in the wrong case', volume('GP3'), 'failed', /Did you mean gp3/],
+  ['a volume type in the wrong case', volume('GP3'), 'failed', /Did you mean "gp3"/],
   [
     'a state machine whose role trusts another service',
     role('lambda') +

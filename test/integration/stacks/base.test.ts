@@ -114,7 +114,7 @@ test('an invalid base is not blamed on the change', async (t) => {
       result.diagnosis.slice(0, 2).map((finding) => finding.code),
       ['BASE-FAILED', code],
     );
-    assert.match(renderResult(result, { color: 0, verbose: false }), /^BASE FAILED {2}web/);
+    assert.match(renderResult(result, { color: 0, verbose: false }), /^BASE FAILED {2}web/m);
     assert.match(renderMarkdownReport(result), /base failed/);
   }
 });

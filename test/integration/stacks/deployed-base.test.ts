@@ -219,7 +219,7 @@ describe('--only-new', () => {
     assert.deepEqual(list(result, 'warning'), ['BASE-FAILED false']);
     assert.match(
       renderResult(result, { color: 0, verbose: false }),
-      /^NOT CHECKED .*update not checked/,
+      /^NOT CHECKED .*update not checked/m,
     );
   });
 

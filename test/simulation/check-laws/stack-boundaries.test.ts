@@ -164,9 +164,12 @@ describe('moving resources to other stacks', () => {
         const { Resources } = JSON.parse(files[where?.file ?? ''] ?? '{}');
         assert.ok(Resources[where?.path.split('/')[1] ?? ''], `${where?.file} has ${where?.path}`);
         if (locatedIn === undefined || code === 'CONNECTION-BLOCKED') continue;
+        // Only one template shows that nothing else uses a rule's port.
         assert.equal(
           where?.path,
-          listProblems(whole).find((one) => one.code === code)?.where?.path,
+          listProblems(whole)
+            .find((one) => one.code === code)
+            ?.where?.path.replace(/\/\d+\/FromPort$/, ''),
         );
         assert.equal(fix ?? suggestedFix, undefined);
       }

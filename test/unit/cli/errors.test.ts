@@ -43,7 +43,7 @@ const refused: readonly [string, RegExp][] = [
     /--resources-to-skip: "a\/b" is not a valid logical/,
   ],
   ['validate', /validate command requires a target\n hint: Specify a template file/],
-  ['describe', /missing required argument 'stack'/],
+  ['delete', /missing required argument 'stacks'/],
   ['list web', /too many arguments/],
   ['init web', /unknown command 'init'/],
 ];

@@ -52,10 +52,10 @@ test('the main help lists exactly the commands that exist, examples and exit cod
   const { exitCode, stdout, stderr } = await runMain('--help');
   assert.equal(exitCode, 0);
   assert.equal(stderr, '');
-  const [, commands = ''] = /Commands:\n((?: {2}.*\n)+)/.exec(stdout) ?? [];
-  const names = [...commands.matchAll(/^ {2}([a-z-]+)/gm)].map(([, name]) => name);
-  assert.deepEqual(names, [...COMMANDS, 'completion']);
-  assert.match(stdout, /Examples:\n {2}overcast-cfn check .*\n {2}overcast-cfn deploy stack.yml/);
+  const names = stdout.match(/(?<=^ {2})[a-z][a-z-]+(?= {2})/gm) ?? [];
+  assert.deepEqual(names.slice(0, 3), ['deploy', 'check', 'explain']);
+  assert.deepEqual(names.toSorted(), [...COMMANDS, 'completion'].sort());
+  assert.match(stdout, /Examples:\n {2}overcast-cfn deploy stack.yml/);
   for (const code of [0, 1, 2, 3, 4, 5, 70, 130]) {
     assert.match(stdout, new RegExp(`^ {2}${code} +\\w`, 'm'));
   }
@@ -72,9 +72,9 @@ for (const command of COMMANDS.filter((name) => !['lsp', 'mcp', 'migrate'].inclu
   });
 }
 
-test('every way to request help prints the same text, as does an empty command line', async () => {
+test('every way to request the full help prints the same text, as does an empty command line', async () => {
   const { stdout: help } = await runMain('--help');
-  for (const line of ['-h', 'help', '--help --help']) {
+  for (const line of ['help', '--help --help']) {
     assert.equal((await runMain(line)).stdout, help);
   }
   const { exitCode, stdout, stderr } = await runMain('');

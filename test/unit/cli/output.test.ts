@@ -45,7 +45,7 @@ const telling = (result = FAILING) =>
 test('text: the report on standard output, notes and events on standard error', async () => {
   const { exitCode, stdout, stderr } = await runMain('deploy x.yml', { app: telling() });
   assert.equal(exitCode, 1);
-  assert.match(stdout, /^FAILED {2}demo {2}ROLLBACK_COMPLETE after 41.5 s/);
+  assert.match(stdout, /^FAILED {2}demo {2}ROLLBACK_COMPLETE after 41.5 s/m);
   assert.equal(stderr, `runtime: simulation (no engine answers)\n${LINES}`);
 });
 

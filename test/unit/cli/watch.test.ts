@@ -50,13 +50,13 @@ test('a watch survives invalid files and follows nested templates', async (t) =>
   const watch = startWatch(t, [target, '--parameters-file', parameters]);
   assert.match(await watch.next(), /Invalid parameters file/);
   save('parameters.json', {});
-  assert.match(await watch.next(), /^INVALID/);
+  assert.match(await watch.next(), /^INVALID/m);
   const Child = { Type: 'AWS::CloudFormation::Stack', Properties: { TemplateURL: 'child.yml' } };
   write('child.yml', 'Resources: [');
   save('web.yml', { Resources: { Child } });
-  assert.match(await watch.next(), /^FAILED/);
+  assert.match(await watch.next(), /^FAILED/m);
   save('child.yml', QUEUE);
-  assert.match(await watch.next(), /^STABLE.*child\.yml changed/s);
+  assert.match(await watch.next(), /^STABLE.*child\.yml changed/ms);
   assert.equal(await watch.stop(), 0);
 });
 

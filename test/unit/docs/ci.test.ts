@@ -8,20 +8,26 @@ import { ROOT } from '../../support/root.ts';
 import { runMain } from '../cli/fakes.ts';
 import { readPage, splitSections } from './pages.ts';
 
-const PAGE = readPage('docs/guides/ci.md');
+const PAGES = [
+  'guides/ci',
+  'guides/deploy',
+  'reference/github-action',
+  'reference/result-document',
+].map((name) => readPage(`docs/${name}.md`));
+const PAGE = { ...PAGES[0], text: PAGES.map(({ text }) => text).join('\n') };
 
-test('the CLI accepts the commands in docs/guides/ci.md', async () => {
+test('the CLI accepts the commands in the manual', async () => {
   const commands = [...PAGE.text.matchAll(/(?:^\| `|\.bin\/)overcast-cfn ([^`\n]+)/gm)];
   assert.equal(commands.length, 6);
   for (const [, line = ''] of commands) await runCommandLine(line);
 });
 
-test('docs/guides/ci.md lists the inputs and outputs of the action', () => {
+test('the manual lists the inputs and outputs of the action', () => {
   const { inputs, outputs } = parse(readFileSync(join(ROOT, 'action.yml'), 'utf8'));
-  assert.deepEqual(listRowNames('GitHub Actions'), [inputs, outputs].flatMap(Object.keys));
+  assert.deepEqual(listRowNames('Inputs and outputs'), [inputs, outputs].flatMap(Object.keys));
 });
 
-test('every report format in docs/guides/ci.md exists', async () => {
+test('every report format in the manual exists', async () => {
   const reports = listRowNames('Reports');
   assert.equal(reports.length, 6);
   for (const report of reports) await runCommandLine(`validate stack.yml --report ${report}`);

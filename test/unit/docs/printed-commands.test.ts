@@ -70,7 +70,7 @@ describe('printed commands', () => {
     ['Use `deploy --from-aws --runtime docker`.', /Cannot use --runtime docker with --from-aws/],
     ['$ overcast-cfn deploy a.yml \\\n  --ephemeral --no-execute', /Cannot use --no-execute/],
     ['  overcast-cfn check --init --watch > out.txt', /Cannot use --init with --watch/],
-    ['  overcast-cfn rollback', /missing required argument/],
+    ['  overcast-cfn delete', /missing required argument/],
   ] as const) {
     test(`a faulty command is detected: ${expected.source}`, () => {
       assert.match(listRejections(text).join('\n'), expected);

@@ -45,7 +45,7 @@ test('the reference lists each action of a runbook that the read-only policy lac
   const calls = readdirSync(join(ROOT, source), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .flatMap((name) => listCalls(read(join(source, name))));
-  const policy = listActions(read('docs/guides/stacks-on-aws.md').split('## Permissions')[1] ?? '');
+  const policy = listActions(read('docs/reference/account.md').split('## Permissions')[1] ?? '');
   const lacking = (actions: string[]) => actions.filter((action) => !policy.includes(action));
   assert.deepEqual(lacking(listActions(readRows().join())), lacking(listActions(calls.join())));
 });

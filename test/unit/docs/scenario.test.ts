@@ -37,6 +37,7 @@ const IMAGE = {
 };
 const WORLD = {
   subnets: {},
+  subnet_metadata: {},
   vpc_cidr: '10.0.0.0/16',
   instances: [],
   clusters: {},

@@ -1,5 +1,4 @@
-import { suggestName } from '../../../base/common/index.ts';
-import { formatMeantName } from '../../../base/findings/index.ts';
+import { formatMeantName, suggestName } from '../../../base/common/index.ts';
 import {
   type FailedServiceSnapshot,
   listContainers,

@@ -78,11 +78,11 @@ export function listNamedInputs(checks: readonly CheckedDeployment[]): readonly 
 function findSkipReason(
   use: TemplateUse,
   { head }: BaseRevision,
-  { environment, template: named }: CheckRequest,
+  { environment, templates: named }: CheckRequest,
 ): string | undefined {
   const { template } = use.stack;
   if (named !== undefined && head.stacks.every((one) => one.template !== template))
-    return `${named} does not need it`;
+    return `${named.join(' and ')} ${named.length === 1 ? 'does' : 'do'} not need it`;
   if (environment !== undefined && isForOtherEnvironment(use, environment))
     return `it is not for ${environment}`;
   // Discovery says why it leaves out a template that has a service.

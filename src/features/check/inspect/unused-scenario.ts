@@ -24,7 +24,7 @@ export const reportUnusedScenario: FindingSource = async (project) => {
       parts.some(({ group, result }) => !group && result.verdict !== 'stable'),
     );
     const isPartial = isUnread || all.length < first.project.deployments.length;
-    const isProject = (request.assembly ?? request.template) === undefined;
+    const isProject = (request.assembly ?? request.templates) === undefined;
     const use = { stacks, isPartial, isProject, stackName };
     const { findings, notes } = reviewScenarioImages(input, use);
     for (const note of notes) request.note?.(note);

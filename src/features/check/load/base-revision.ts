@@ -72,7 +72,7 @@ export function readBaseRevision(
   outdir: string,
 ): BaseRevision {
   const { project } = head;
-  const { config: file, note, synthesize, template } = request;
+  const { config: file, note, synthesize, templates } = request;
   const revision = resolveRevision(project.directory, name);
   const behind = describeLaterCommits(revision);
   for (const { subject, reason } of behind) note?.(`${subject}: ${reason}`);
@@ -80,14 +80,14 @@ export function readBaseRevision(
   mkdirSync(root);
   const load = (environment: string | undefined, copy?: BaseProject) => {
     const config = readProjectConfig(project.directory, { file, environment });
-    const version = loadBaseProject(revision, root, config, { file, environment, template }, copy);
+    const version = loadBaseProject(revision, root, config, { file, environment, templates }, copy);
     return { ...version, listsStacks: config !== undefined && listsStacks(config) };
   };
   const base = load(request.environment);
   const { environments } = base;
   let installation: Promise<BaseInstallation> | undefined;
   const pair = (own: LoadedProject, whole: typeof base, isNew: boolean): BaseRevision => {
-    const kept = template ? { ...whole, project: keepPredecessors(whole, own) } : whole;
+    const kept = templates ? { ...whole, project: keepPredecessors(whole, own) } : whole;
     const old = { ...kept, project: applyParametersFile(kept, request, true) };
     const next = isNew ? own : { ...own, project: addEarlierLinks(own, old) };
     const pairs = isNew ? pairNewEnvironment(next.project, old.project) : pairStacks(next, old);
@@ -109,7 +109,13 @@ export function readBaseRevision(
   const pairAdded = (next: LoadedProject, isNew: boolean): BaseRevision => {
     const versions = removed.flatMap((environment) => {
       // The work tree's configuration would give the base the new values.
-      const old = loadBaseProject(revision, root, undefined, { file, environment, template }, base);
+      const old = loadBaseProject(
+        revision,
+        root,
+        undefined,
+        { file, environment, templates },
+        base,
+      );
       const isRejected = old.choices.some(({ kind }) => kind === 'configuration');
       return isRejected ? [] : [[environment, { ...old, listsStacks: base.listsStacks }] as const];
     });

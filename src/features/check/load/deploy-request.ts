@@ -14,7 +14,7 @@ const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO
 export function toDeployRequest(project: Project, request: CheckRequest): ResolvedDeploy {
   const {
     directory,
-    template,
+    templates,
     parametersFile,
     config,
     environment,

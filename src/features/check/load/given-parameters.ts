@@ -20,7 +20,7 @@ import {
  */
 export function applyParametersFile(
   { project, files }: ProjectVersion,
-  { parametersFile: given, directory = '.', template }: CheckRequest,
+  { parametersFile: given, directory = '.', templates }: CheckRequest,
   isBase = false,
 ): Project {
   if (given === undefined) return project;
@@ -32,8 +32,9 @@ export function applyParametersFile(
   const replace = (stack: ProjectStack): ProjectStack => {
     const values = read(stack.name);
     const declared = toObject(getMember(readTemplate(files, stack.template)?.body, 'Parameters'));
-    const isUser = template
-      ? stack.template === template || (isBase && !existsSync(join(directory, stack.template)))
+    const isUser = templates
+      ? templates.includes(stack.template) ||
+        (isBase && !existsSync(join(directory, stack.template)))
       : Object.keys(values).some((name) => Object.hasOwn(declared, name));
     return isUser ? { ...omitValues(stack, Object.keys(values)), parametersFile } : stack;
   };

@@ -43,12 +43,15 @@ export async function loadProject(
   }
   const discovered = await (files ? discoverFiles(files, request) : discoverWithoutConfig(request));
   const loaded = configureProject(discovered, request);
-  const { template, environment } = request;
-  if (template === undefined || loaded.project.stacks.length > 0) return loaded;
+  const { templates = [], environment } = request;
+  const findUndeployed = ({ project }: LoadedProject) =>
+    templates.find((path) => project.stacks.every((one) => one.template !== path));
+  const template = findUndeployed(loaded);
+  if (template === undefined) return loaded;
   // The default environment need not be one that deploys the template.
   for (const one of environment === undefined ? loaded.project.deployments : []) {
     const other = await loadDeployment(loaded, one.environment, request);
-    if (other.project.stacks.length > 0) return other;
+    if (findUndeployed(other) === undefined) return other;
   }
   throw createUndeployedError(template, environment);
 }
@@ -78,18 +81,18 @@ function configureProject(
   { project: discovered, files }: LoadedProject,
   request: CheckRequest,
 ): LoadedProject {
-  const { config: file, environment, context, template } = request;
+  const { config: file, environment, context, templates } = request;
   const config = readProjectConfig(files.directory, { file, environment });
   const configured =
-    template === undefined
+    templates === undefined
       ? applyProjectConfig(discovered, config, files)
       : keepTemplate(
           applyProjectConfig(
             discovered,
-            config && listTemplate(config, discovered, template),
+            config && templates.reduce((all, one) => listTemplate(all, discovered, one), config),
             files,
           ),
-          template,
+          templates,
         );
   const listed = config?.environments.length && {
     environment: config.environment,
@@ -125,7 +128,7 @@ function configureProject(
 export async function discoverWithoutConfig(request: CheckRequest): Promise<LoadedProject> {
   const { directory = '.' } = request;
   validateDirectory(directory);
-  const files = nameTemplate(listProjectFiles(toInputPath(directory)), request.template);
+  const files = nameTemplate(listProjectFiles(toInputPath(directory)), request.templates);
   return discoverFiles(files, request);
 }
 

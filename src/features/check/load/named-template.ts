@@ -36,20 +36,22 @@ export function listTemplate(
   };
 }
 
-export function keepTemplate(project: Project, template: string): Project {
+export function keepTemplate(project: Project, templates: readonly string[]): Project {
   const kept = keepStacks(
     project,
-    project.stacks.filter((one) => one.template === template),
+    project.stacks.filter((one) => templates.includes(one.template)),
   );
   const others =
     [...project.stacks, ...(project.unused ?? []), ...project.apps].length - kept.stacks.length;
-  const choice: ProjectChoice = {
-    kind: 'template',
-    subject: template,
-    chosen: template,
-    reason: 'named in the command, so stacks that it does not need are not checked',
-  };
-  return others === 0 ? kept : { ...kept, isPartial: true, choices: [choice, ...kept.choices] };
+  const choices = templates.map(
+    (template): ProjectChoice => ({
+      kind: 'template',
+      subject: template,
+      chosen: template,
+      reason: 'named in the command, so stacks that it does not need are not checked',
+    }),
+  );
+  return others === 0 ? kept : { ...kept, isPartial: true, choices: [...choices, ...kept.choices] };
 }
 
 /** Keeps the stacks of the base that the work tree updates, even if their templates have moved. */

@@ -17,7 +17,7 @@ import { findProjectDirectory, isTracked } from '../../../input/discovery/index.
 import { createRevisionError } from './given-assembly.ts';
 
 /**
- * Returns a request whose `directory` is that of the project, with `template` or `assembly` if the
+ * Returns a request whose `directory` is that of the project, with `templates` or `assembly` if the
  * argument names one.
  *
  * @throws UserError if the argument does not exist, or does not fit the options
@@ -31,9 +31,11 @@ export function resolveTarget(request: CheckRequest): CheckRequest {
     });
   }
   if (request.assembly !== undefined) return request;
-  if (statSync(path).isFile()) {
+  const { otherTemplates = [], ...single } = request;
+  if (otherTemplates.length > 0 || statSync(path).isFile()) {
     const directory = findProjectDirectory(dirname(path));
-    return { ...request, directory, template: relative(directory, path) };
+    const templates = [path, ...otherTemplates].map((one) => toProjectTemplate(directory, one));
+    return { ...single, directory, templates: [...new Set(templates)] };
   }
   if (!isAssembly(path)) return request;
   if (request.base !== undefined) {
@@ -45,6 +47,19 @@ export function resolveTarget(request: CheckRequest): CheckRequest {
   for (const [option, value] of Object.entries({ context, 'all-environments': allEnvironments }))
     if (value) request.note?.(`--${option} has no effect, because ${path} is already synthesized`);
   return { ...rest, directory: findProjectDirectory(path), assembly: path };
+}
+
+function toProjectTemplate(directory: string, path: string): string {
+  const isFile = existsSync(path) && statSync(path).isFile();
+  if (isFile && resolve(findProjectDirectory(dirname(path))) === resolve(directory))
+    return relative(directory, path);
+  throw new UserError(
+    'InvalidOption',
+    `"${path}" is ${isFile ? 'in another project' : 'not a file'}`,
+    {
+      hint: 'Several arguments must be templates of one project. Check anything else with a command of its own.',
+    },
+  );
 }
 
 /** Web apps and browser extensions also have a `manifest.json`. */

@@ -1,5 +1,10 @@
-import { assert, formatChoices, type JsonValue, toPointer } from '../../../base/common/index.ts';
-import { formatMeantName } from '../../../base/findings/index.ts';
+import {
+  assert,
+  formatChoices,
+  formatMeantName,
+  type JsonValue,
+  toPointer,
+} from '../../../base/common/index.ts';
 import { didYouMean } from '../errors.ts';
 import { flattenPath, type LinkedPath } from '../linked-path.ts';
 import { getPseudoParameter, type Scope } from '../scope.ts';

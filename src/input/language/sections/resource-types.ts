@@ -1,4 +1,4 @@
-import { formatMeantName } from '../../../base/findings/index.ts';
+import { formatMeantName } from '../../../base/common/index.ts';
 import type { Template } from '../../template/index.ts';
 import type { TemplateErrors } from '../collect-errors.ts';
 import type { TemplateLookups } from '../compile-types.ts';

@@ -1,10 +1,10 @@
 import {
+  formatMeantName,
   isObject,
   type JsonObject,
   type JsonValue,
   suggestName,
 } from '../../../base/common/index.ts';
-import { formatMeantName } from '../../../base/findings/index.ts';
 import type { Template } from '../../template/index.ts';
 import { toTemplateError, toUnsupportedError } from '../errors.ts';
 import { descend, type LinkedPath } from '../linked-path.ts';

@@ -7,7 +7,7 @@ import { listAreas, renderList, renderNextStep } from '../footer-text.ts';
 import { describeInvestigation } from '../investigation-text.ts';
 import { listPlaceholders } from '../origin-text.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
-import { joinFirst } from '../text.ts';
+import { joinFirst, pluralize } from '../text.ts';
 import { listUncheckedChanges, SHOWN_CHANGES } from '../unchecked-changes.ts';
 import { listUncheckedFacts } from '../unchecked-facts.ts';
 import type { CheckOptions } from './problems.ts';
@@ -34,19 +34,19 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   if (options.quiet) return render('Not checked', unread);
   // Until an error is corrected, the limits matter less.
   const hasError = diagnosis.some((one) => one.severity === 'error' && one.introduced !== false);
-  const count = hasError ? 1 : ITEMS_SHOWN;
-  const joinAreas = (label: string): string[] =>
-    [listAreas(result, label).join('; ')].filter(Boolean);
+  const isShort = options.omits?.includes('assumptions') === true;
+  const count = hasError || isShort ? 1 : ITEMS_SHOWN;
   const names = [...new Set(listPlaceholders(result).map(({ name }) => name))];
-  const { shown, omitted } = outlineAssumptions(result, true);
+  const { shown, omitted } = outlineAssumptions(omitImpliedAssumptions(result), true);
   const assumed = take(
-    shown.map(({ text }) => text),
+    shown.map(({ text }) => `assumed: ${text}`),
     count,
     omitted,
   );
   // A hint follows the assumptions that it is about.
   const hinted = hasError ? -1 : shown.findIndex((one) => one.hint);
   if (hinted >= 0) assumed.splice(hinted + 1, 0, `→ ${shown[hinted]?.hint}`);
+  const total = shown.length + omitted;
   return [
     ...describeInvestigation(result).flatMap(({ label, text }) => render(label, [text])),
     ...render('Not checked', [
@@ -55,16 +55,31 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
         describe(({ kind, chosen }) => kind !== 'file' && chosen === null),
         count,
       ),
-      ...joinAreas('Unknown'),
+      ...[listAreas(result, 'Not checked').join('; ')].filter(Boolean),
+      ...take(
+        describe(isUncertain).map((text) => `guessed: ${text}`),
+        count,
+      ),
+      ...(names.length > 0
+        ? [`real values (placeholders for ${joinFirst(names, ITEMS_SHOWN)})`]
+        : []),
+      ...(isShort && total > 0 ? [`${pluralize(total, 'assumption')} (--verbose)`] : assumed),
     ]),
-    ...render('In part', joinAreas('In part')),
-    ...render('Guessed', [
-      ...take(describe(isUncertain), count),
-      ...(names.length > 0 ? [`placeholders for ${joinFirst(names, ITEMS_SHOWN)}`] : []),
-    ]),
-    ...render('Assumed', assumed),
     ...renderNextStep(result, 'Next'.padEnd(LABEL_WIDTH), options),
   ];
+}
+
+/** An area that a simulation did not check stands for its assumptions, unless one could decide the verdict. */
+function omitImpliedAssumptions(result: ResultDocument): ResultDocument {
+  const { proof, runtime, assumptions } = result;
+  if (runtime.kind !== 'simulation') return result;
+  const open: readonly string[] = (proof?.areas ?? []).flatMap(({ area, status }) =>
+    status === 'unchecked' ? area : [],
+  );
+  return {
+    ...result,
+    assumptions: assumptions.filter((text) => !open.includes(proof?.assumptionKinds?.[text] ?? '')),
+  };
 }
 
 function take(items: readonly string[], count: number, omitted = 0): string[] {

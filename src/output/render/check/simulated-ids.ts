@@ -6,13 +6,16 @@ const REQUEST_OR_TASK =
 const ARN = /arn:[\w:/!-]*[\w-]/g;
 /** RDS creates this secret, so it is no resource of a stack. */
 const MANAGED_SECRET = /^arn:[\w-]+:secretsmanager:[\w-]+:0{12}:secret:rds!(db|cluster)-/;
+/** The result of an update omits the resources that it leaves unchanged. */
+const TARGET_GROUP = /^arn:[\w-]+:elasticloadbalancing:[\w-]+:0{12}:targetgroup\/([\w-]+)\/\w+$/;
 const NAME = /[\w-]+/g;
 
 /** Removes the IDs and times that exist only in the throwaway account. Resources get their own names. */
 export function omitSimulatedIds(result: ResultDocument): ResultDocument {
   const owners = mapGeneratedIds(result.stacks.flatMap(({ resources }) => resources));
   const names = new Map([...owners].map(([id, resource]) => [id, getResourceName(resource)]));
-  const rename = (id: string): string => names.get(id) ?? nameManagedSecret(id, result) ?? id;
+  const rename = (id: string): string =>
+    names.get(id) ?? nameManagedSecret(id, result) ?? TARGET_GROUP.exec(id)?.[1] ?? id;
   const clean = (text: string): string =>
     text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);
   // A hint can have a command, which needs the real names of a deployed stack.
@@ -22,7 +25,11 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
     ...result,
     stacks: result.stacks.map(({ failure, ...stack }) => ({
       ...stack,
-      failure: failure && { ...failure, reason: clean(failure.reason) },
+      failure: failure && {
+        ...failure,
+        reason: clean(failure.reason),
+        then: failure.then && clean(failure.then),
+      },
       services: stack.services.map((service) => ({
         ...service,
         events: service.events.map((one) => ({ ...one, message: clean(one.message) })),

@@ -81,7 +81,7 @@ function renderTotals(result: ResultDocument): readonly string[] {
   if (totals === undefined) return [];
   const hasWarnings = result.diagnosis.some(({ severity }) => severity === 'warning');
   return [
-    `# ${getVerdictIcon(result.verdict, hasWarnings || !!totals.alert)} ${totals.alert ?? totals.verdict.toUpperCase()}`,
+    `# ${getVerdictIcon(result.verdict, hasWarnings || !!totals.alert)} ${totals.alert ?? totals.verdict.replace('-', ' ').toUpperCase()}`,
     escapeMarkdown(totals.text),
     renderInputs(result),
   ];

@@ -21,8 +21,8 @@ const OPERATIONS = {
     'DescribeEvents DescribeStackEvents DescribeStacks GetTemplate ListExports ListImports ListStackInstances ListStackResources ListStackSetOperations',
   cloudtrail: 'LookupEvents',
   cloudwatch: 'DescribeAlarms GetMetricStatistics',
-  ec2: 'DescribeInternetGateways DescribeNatGateways DescribeRouteTables DescribeSecurityGroups DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs',
-  ecr: 'BatchGetImage DescribeImages DescribePullThroughCacheRules GetRepositoryPolicy',
+  ec2: 'DescribeInternetGateways DescribeNatGateways DescribeRouteTables DescribeSecurityGroups DescribeSecurityGroupVpcAssociations DescribeSubnets DescribeVpcAttribute DescribeVpcEndpoints DescribeVpcs',
+  ecr: 'BatchGetImage DescribeImages DescribePullThroughCacheRules GetRegistryPolicy GetRepositoryPolicy',
   'ecr-public': 'DescribeImages',
   ecs: 'DescribeCapacityProviders DescribeClusters DescribeContainerInstances DescribeGateway DescribeServiceDeployments DescribeServiceRevisions DescribeServices DescribeTaskDefinition DescribeTasks ListClusters ListContainerInstances ListServiceDeployments ListServices ListTasks',
   elasticloadbalancing:
@@ -59,7 +59,7 @@ describe('access to AWS', () => {
   });
 
   it('matches the IAM policies in the guide', () => {
-    const guide = readFileSync(join(ROOT, 'docs/guides/stacks-on-aws.md'), 'utf8');
+    const guide = readFileSync(join(ROOT, 'docs/reference/account.md'), 'utf8');
     const blocks = guide.slice(guide.indexOf('## Permissions')).matchAll(/^```json$(.*?)^```$/gms);
     const granted = [...blocks]
       .flatMap(([, json = '']): { Action: string[] }[] => JSON.parse(json).Statement)
@@ -72,7 +72,7 @@ describe('access to AWS', () => {
   });
 
   it('grants explain the reads of what a failure names', () => {
-    const guide = readFileSync(join(ROOT, 'docs/guides/stacks-on-aws.md'), 'utf8');
+    const guide = readFileSync(join(ROOT, 'docs/reference/account.md'), 'utf8');
     const [statement = ''] = /"Sid": "Explain"[^\]]+/.exec(guide) ?? [];
     const actions = NAMED_KINDS.flatMap(({ reader }) => reader.actions);
     assert.deepEqual(

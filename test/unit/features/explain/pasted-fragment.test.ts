@@ -31,7 +31,7 @@ for (const [message, verdict, commands] of FRAGMENTS) {
   test(`the report shows only what is stated by: ${message.slice(0, 60)}`, async () => {
     const { text } = await explain(message);
     assert.equal(
-      text.split('\n')[0],
+      text.split('\n').at(-2),
       `${verdict}  (from pasted text)${commands === 0 ? '  cause found' : ''}`,
     );
     assert.equal(text.split(message.slice(0, 35)).length - 1, 1, text);
@@ -59,7 +59,7 @@ test('a service description that is cut short gets no stack status', async () =>
   const { text } = await explain(
     '{"services": [{"serviceName": "ink", "desiredCount": 2, "runningCount": 1, "deployments": [{"status": "PRI',
   );
-  assert.match(text, /^UNDETERMINED {2}\(from pasted text\)\n.*aws ecs describe-services/s);
+  assert.match(text, /aws ecs describe-services.*\nUNDETERMINED {2}\(from pasted text\)\n$/s);
   assert.doesNotMatch(text, /IN_PROGRESS/);
 });
 
@@ -67,7 +67,7 @@ test('the heading has the name and the status that the text states', async () =>
   const { text } = await explain(
     'The stack named Press failed to deploy: UPDATE_ROLLBACK_COMPLETE',
   );
-  assert.match(text, /^FAILED {2}Press {2}UPDATE_ROLLBACK_COMPLETE /);
+  assert.match(text, /^FAILED {2}Press {2}UPDATE_ROLLBACK_COMPLETE /m);
 });
 
 test('a response and a log with the start of its operation are not fragments', async () => {

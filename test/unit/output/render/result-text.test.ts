@@ -17,9 +17,7 @@ const UNEXPLAINED: ResultDocument = { ...FAILING, diagnosis: [] };
 test('a failed stack shows its verdict, finding, failure and stopped tasks', () => {
   assert.equal(
     renderResult(FAILING, brief),
-    `FAILED  demo  ROLLBACK_COMPLETE after 41.5 s (simulated); containers not run
-
-error[ECS-CONTAINER-EXITS]: app (web:1) exits with code 1 after 2 s, in 3 tasks of 3
+    `error[ECS-CONTAINER-EXITS]: app (web:1) exits with code 1 after 2 s, in 3 tasks of 3
   --> stack.yml:9:18  Web
   9 |         - Image: web:1
     |                  ^
@@ -33,8 +31,10 @@ ECS service Web (web)  0 of 1 running
     app | starting
     app | Error: no database
 
-Guessed      placeholders for VpcId
-Assumed      subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
+Not checked  real values (placeholders for VpcId)
+             assumed: subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
+
+FAILED  demo  ROLLBACK_COMPLETE after 41.5 s (simulated); containers not run
 `,
   );
 });
@@ -42,13 +42,14 @@ Assumed      subnet-1 routes out (no scenario names it); likewise subnet-2, subn
 test('a stable stack takes a few lines', () => {
   assert.equal(
     renderResult(STABLE, brief),
-    `STABLE  demo  CREATE_COMPLETE after 1 min 5 s (simulated); containers not run
-  ECS service Web (web)  1 of 1 running
+    `  ECS service Web (web)  1 of 1 running
 Outputs
   Url   http://web.example
   Name  web
 
-Assumed      subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
+Not checked  assumed: subnet-1 routes out (no scenario names it); likewise subnet-2, subnet-3, subnet-4
+
+STABLE  demo  CREATE_COMPLETE after 1 min 5 s (simulated); containers not run
 `,
   );
 });
@@ -70,7 +71,7 @@ test('a service shows its published ports', () => {
       ...one,
       services: one.services.map((service) => ({ ...service, tasks })),
     }));
-    return renderResult({ ...STABLE, stacks }, brief).split('\n')[1];
+    return renderResult({ ...STABLE, stacks }, brief).split('\n')[0];
   };
   const line = '  ECS service Web (web)  1 of 1 running';
   assert.equal(lineWith([8080]), `${line}  127.0.0.1:8080->80`);
@@ -95,7 +96,7 @@ test('findings are limited and notes only counted, unless the output is verbose'
   assert.doesNotMatch(text, /error 10|note 0/);
   assert.match(
     renderResult({ ...STABLE, diagnosis: of('note', 2) }, brief),
-    /^STABLE.*\nNot shown {4}2 notes \(--verbose\)\n/,
+    /^Not shown {4}2 notes \(--verbose\)\n/,
   );
   const all = renderResult({ ...FAILING, diagnosis: many }, { ...brief, verbose: true });
   assert.match(all, /\nerror\[\S+ error 11[\s\S]*\nnote\[\S+ note 0/);
@@ -137,7 +138,7 @@ test('escape sequences that a container printed do not reach the terminal', () =
   assert.ok(!renderResult(FAILING, brief).includes('\u001b'));
 });
 
-const firstLines: readonly { when: string; change: Partial<StackResult>; gives: string }[] = [
+const lastLines: readonly { when: string; change: Partial<StackResult>; gives: string }[] = [
   {
     when: 'refused',
     change: { verdict: 'invalid', status: null, duration: null, operation: 'CREATE', changes: 0 },
@@ -176,14 +177,16 @@ const firstLines: readonly { when: string; change: Partial<StackResult>; gives: 
   },
 ];
 
-for (const { when, change, gives } of firstLines) {
-  test(`first line of a stack ${when}`, () => {
-    assert.equal(renderResult(withStack(STABLE, change), brief).split('\n')[0], gives);
+for (const { when, change, gives } of lastLines) {
+  test(`last line of a stack ${when}`, () => {
+    assert.equal(renderResult(withStack(STABLE, change), brief).split('\n').at(-2), gives);
   });
 }
 
 test('a summary that does not fit the terminal starts on the next line', () => {
-  const [title, summary] = renderResult(STABLE, { ...brief, width: 72 }).split('\n');
+  const [title, summary] = renderResult(STABLE, { ...brief, width: 72 })
+    .split('\n')
+    .slice(-3);
   assert.equal(title, 'STABLE  demo');
   assert.match(summary ?? '', /^ {2}CREATE_COMPLETE after .*; containers not run$/);
 });
@@ -275,20 +278,21 @@ test('the total does not count a nested stack that was only rolled back as faile
     root,
     { ...root, stackName: 'web-Net', parent: root.stackName, failure: null },
   ]);
-  const [total] = renderResult({ ...FAILING, stacks, diagnosis: [] }, brief).split('\n');
+  const total = renderResult({ ...FAILING, stacks, diagnosis: [] }, brief)
+    .split('\n')
+    .at(-2);
   assert.match(total ?? '', /^FAILED {2}2 stacks: 1 failed, 1 nested without errors/);
 });
 
-test('several stacks get a total, then one block each', () => {
+test('several stacks get one block each, and then a total', () => {
   const stacks = [...STABLE.stacks, ...FAILING.stacks].map((stack, index) => ({
     ...stack,
     stackName: ['net', 'web'][index] ?? '',
     outputs: {},
   }));
   const lines = renderResult({ ...FAILING, stacks, diagnosis: [] }, brief).split('\n');
-  assert.deepEqual(lines.slice(0, 7), [
-    'FAILED  2 stacks: 1 failed, 1 stable; containers not run',
-    '',
+  assert.equal(lines.at(-2), 'FAILED  2 stacks: 1 failed, 1 stable; containers not run');
+  assert.deepEqual(lines.slice(0, 5), [
     'STABLE  net  CREATE_COMPLETE after 1 min 5 s (simulated); containers not run',
     '  ECS service Web (web)  1 of 1 running',
     '',
@@ -342,10 +346,10 @@ test('a failing rollback adds its own reason', () => {
   };
   const stack = { failure, services: [] };
   const text = renderResult(withStack({ ...FAILING, diagnosis: [] }, stack), brief);
-  assert.ok(text.includes('\nStack failure\n  first\n  The rollback also failed: second\n'), text);
+  assert.ok(text.includes('Stack failure\n  first\n  The rollback also failed: second\n'), text);
 });
 
-test('the prediction for AWS comes first if it is worse than the local verdict', () => {
+test('the prediction for AWS decides the last line if it is worse than the local verdict', () => {
   const onAws = {
     verdict: 'would-hang' as const,
     status: 'ROLLBACK_COMPLETE',
@@ -353,18 +357,20 @@ test('the prediction for AWS comes first if it is worse than the local verdict',
     dominatedBy: 'CloudFormation waits for Web',
     criticalPath: [],
   };
-  const [first, second] = renderResult(withStack(STABLE, { onAws }), brief).split('\n');
-  assert.match(first ?? '', /^WOULD HANG ON AWS {2}\S+ {2}CREATE_COMPLETE after /);
+  const [prediction, last] = renderResult(withStack(STABLE, { onAws }), brief)
+    .split('\n')
+    .slice(-3);
+  assert.match(last ?? '', /^WOULD HANG ON AWS {2}\S+ {2}CREATE_COMPLETE after /);
   assert.equal(
-    second,
+    prediction,
     'On AWS: hangs for up to 36 h, then ROLLBACK_COMPLETE; CloudFormation waits for Web',
   );
   const { diagnosis } = FAILING;
   const explain = (code: 'TASK-CANNOT-REACH' | 'CONTAINER-EXITED') => {
     const found = diagnosis.map((finding) => ({ ...finding, code }));
-    return renderResult({ ...withStack(STABLE, { onAws }), diagnosis: found }, brief).split(
-      '\n',
-    )[1];
+    return renderResult({ ...withStack(STABLE, { onAws }), diagnosis: found }, brief)
+      .split('\n')
+      .at(-4);
   };
   const rest = `locally, but hangs on AWS: ${diagnosis[0]?.title}`;
   assert.equal(explain('TASK-CANNOT-REACH'), `Works ${rest}`);

@@ -1,6 +1,6 @@
 // Finds the words that a change misspells.
 
-import { readMeantName } from '../../../../base/findings/index.ts';
+import { readMeantName } from '../../../../base/common/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import { type Correction, findCorrection } from '../../../../deploy/fixes/spelling.ts';
 import type { ProjectFiles } from '../../../../input/discovery/index.ts';

@@ -98,6 +98,6 @@ export async function combineChecks(
 
 /** @param gaps - the sentences of `tryRead` */
 export function describeGaps(gaps: readonly string[]): StepBlocker[] {
-  const hint = 'Grant the read-only policy in docs/guides/stacks-on-aws.md, and try again.';
+  const hint = 'Grant the read-only policy in docs/reference/account.md, and try again.';
   return gaps.map((message) => ({ key: 'read_failed', message, hint }));
 }

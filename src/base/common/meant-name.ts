@@ -1,6 +1,10 @@
 // Writes and reads the one sentence with which a help names the right spelling.
 
-import type { Finding } from './finding.ts';
+interface Advice {
+  readonly hint?: string;
+  readonly constructPath?: string;
+  readonly severity: string;
+}
 
 const QUESTION = 'Did you mean';
 const MEANT_NAME = new RegExp(`${QUESTION} "([\\w:./-]+)"\\?`);
@@ -11,11 +15,7 @@ export function formatMeantName(name: string): string {
 }
 
 /** Returns the spelling that a finding's help asks about. A generated template is never corrected. */
-export function readMeantName({
-  hint = '',
-  constructPath,
-  severity,
-}: Pick<Finding, 'hint' | 'constructPath' | 'severity'>): string | undefined {
+export function readMeantName({ hint = '', constructPath, severity }: Advice): string | undefined {
   return constructPath !== undefined || severity === 'note'
     ? undefined
     : MEANT_NAME.exec(hint)?.[1];
