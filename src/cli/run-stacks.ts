@@ -268,7 +268,7 @@ export async function runDiff(args: readonly string[], flags: DiffFlags, context
   const target = request.target || '.';
   const input = await readInput(target, terminal);
   const app = await context.loadApp();
-  const note = (text: string) => stderr.write(`note: ${text}\n`);
+  const note = (text: string) => stderr.write(`${text}\n`);
   const outcome = await app.diff({ ...request, ...toTypedOptions(flags), ...input, note });
   if ('result' in outcome) return reportOutcome(outcome, { target, reports }, flags, context);
   const { changes } = outcome;

@@ -109,7 +109,7 @@ Resources:
     `${noEchoTemplate}  One: { ${named} }\n  Other: { DependsOn: One, ${named} }\n`,
   );
   const { stderr } = overcast(['diff', ...given], folder);
-  assert.match(stderr, /^note: The update will fail: Other: \*\*\*\* already exists in stack/m);
+  assert.match(stderr, /^error: The update will fail: Other: \*\*\*\* already exists in stack/m);
   assert.doesNotMatch(stderr, /zebra|noecho/);
 });
 

@@ -32,16 +32,19 @@ export function listPreviewFindings(
     ...planned.warnings.map((finding) => ({ finding, note: formatFindingNote(finding) })),
     ...failures.map((one) => ({
       finding: toFailureFinding(planned, one),
-      ...(!one.isInRolloutPlan && { note: `The update will fail: ${one.reason}` }),
+      ...(!one.isInRolloutPlan && { note: `error: The update will fail: ${one.reason}` }),
     })),
     ...costs.map((finding) => ({ finding })),
-    ...warnings.map((finding) => ({ finding, note: `After this deployment: ${finding.title}` })),
-    ...inferred.map((finding) => ({ finding, note: `Warning: ${finding.title}` })),
+    ...[...warnings, ...inferred].map((finding) => ({
+      finding,
+      note: `${finding.severity}: ${finding.title}`,
+    })),
   ];
 }
 
-export function formatFindingNote({ title, hint }: Finding): string {
-  return hint === undefined ? title : `${title.replace(/\.$/, '')}. ${hint}`;
+export function formatFindingNote({ severity, title, hint }: Finding): string {
+  const text = hint === undefined ? title : `${title.replace(/\.$/, '')}. ${hint}`;
+  return `${severity}: ${text}`;
 }
 
 function toFailureFinding(

@@ -229,12 +229,10 @@ export async function runWithOptionNotes<Request extends object, Result>(
   const { result, interrupted } = outcome as Partial<Outcome>;
   if (!request.note || interrupted || result?.verdict === 'invalid') return outcome;
   const flags = Object.fromEntries(typed?.map(({ field, value }) => [field, value]) ?? []);
-  // `diff` has only notes, so its messages have no prefix.
-  const prefix = command === 'diff' ? '' : 'note: ';
   const options = { ...fields, ...flags } as Options; // Each flag has the type of its field.
   for (const [name, reason] of findIgnoredOptions({ command, options, result })) {
     const shown = typed ? typed.find(({ field }) => field === name)?.flag : name;
-    if (shown !== undefined) request.note(`${prefix}${shown} has no effect ${reason}`);
+    if (shown !== undefined) request.note(`note: ${shown} has no effect ${reason}`);
   }
   return outcome;
 }

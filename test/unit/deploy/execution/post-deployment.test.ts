@@ -73,7 +73,7 @@ test('diff warns that an update will break a service that it does not change', a
   writeFileSync(target, TEMPLATE.replace('/up', '/down'));
   const notes: string[] = [];
   await diff({ target, stateDir, note: (text) => notes.push(text) });
-  assert.match(notes.join('\n'), /^After this deployment: Web fails after this update: Group/m);
+  assert.match(notes.join('\n'), /^warning: Web fails after this update: Group/m);
 });
 
 test('deleting an ingress resource also revokes an identical inline rule', async () => {

@@ -39,7 +39,7 @@ test('C12: diff predicts that an update fails if it changes an export that is in
     const notes: string[] = [];
     const note = (text: string) => notes.push(text);
     await diff({ target: fileOf('shop', template), stateDir, note });
-    const [why] = notes.filter((text) => text.startsWith('The update will fail: '));
+    const [why] = notes.filter((text) => text.startsWith('error: The update will fail: '));
     if (expected === undefined) assert.equal(why, undefined, name);
     else assert.match(why ?? '', expected, name);
   }

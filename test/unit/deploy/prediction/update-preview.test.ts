@@ -36,7 +36,7 @@ const updates: readonly (readonly [what: string, beside: string, expected: RegEx
   [
     'removes the log group that they name',
     '',
-    /^After this deployment: Web may fail to start its next task: Log group \/shop\/web .* does not exist/,
+    /^warning: Web may fail to start its next task: Log group \/shop\/web .* does not exist/,
   ],
   ['retains the log group', LOGS.replace('{', '{ DeletionPolicy: Retain,'), /^$/],
 ];
@@ -79,9 +79,9 @@ test('diff gives the reason that an update will fail, also in a nested stack', a
   writeFileSync(target, network('us-east-1b'));
   assert.match(
     await noted(target),
-    /^The update will fail: One: The CIDR '10.0.1.0\/24' conflicts/,
+    /^error: The update will fail: One: The CIDR '10.0.1.0\/24' conflicts/,
   );
-  assert.match(await noted(above), /^The update will fail: all-Net-\w+\/One: The CIDR /);
+  assert.match(await noted(above), /^error: The update will fail: all-Net-\w+\/One: The CIDR /);
   writeFileSync(target, network('us-east-1b', '10.0.2.0/24'));
   assert.deepEqual([await noted(target), await noted(above)], ['', '']);
 });
