@@ -1,4 +1,4 @@
-// Decides which command runs a test file. See "Tests" in CONTRIBUTING.md.
+// Decides which command runs a test file. See docs/contributing/testing.md.
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** Suites that need an external program. Each has its own command. */

@@ -14,7 +14,7 @@ test('no test file has a hook outside `describe` or changes the process while it
   const leaks = files.flatMap((name) =>
     findLeaks(readFileSync(join(ROOT, 'test', name), 'utf8')).map((line) => `test/${name}:${line}`),
   );
-  assert.deepEqual(leaks, [], `See "Tests" in CONTRIBUTING.md: ${leaks.join(', ')}`);
+  assert.deepEqual(leaks, [], `See docs/contributing/testing.md: ${leaks.join(', ')}`);
 });
 
 const IMPORTS = "import { after, beforeEach, describe, mock, test } from 'node:test';\n";
