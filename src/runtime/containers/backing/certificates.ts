@@ -20,11 +20,12 @@ export async function loadAuthority(stateDir: string): Promise<Certificate> {
   const directory = join(stateDir, 'tls');
   const [certificatePath, keyPath] = [join(directory, 'ca.pem'), join(directory, 'ca.key')];
   if (!existsSync(certificatePath) || !existsSync(keyPath)) {
+    // An interrupted command can remove the directory while the key is generated. It must stay removed.
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
     const { certificate, key } = await createCertificate(AUTHORITY_NAME, [
       { name: 'basicConstraints', cA: true, critical: true },
       { name: 'keyUsage', keyCertSign: true, critical: true },
     ]);
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
     // The key comes last, so that a killed command leaves no mismatched pair.
     writeFileSync(certificatePath, certificate, { mode: 0o600 });
     writeFileSync(`${keyPath}.tmp`, key, { mode: 0o600 });

@@ -74,12 +74,17 @@ export async function removeOldBuilds(
   builtAtMs: number,
 ): Promise<void> {
   const tags = await listBuildTags(daemon);
+  // A check can build one image in several accounts. Only its newest tag counts toward the cache.
+  const distinct = tags.filter(
+    (tag) => tag === tags.find((one) => one.series === tag.series && one.imageId === tag.imageId),
+  );
   for (const tag of tags.filter((one) => one.builtAtMs < builtAtMs)) {
     const newer = tags.filter((one) => one.series === tag.series && one.builtAtMs > tag.builtAtMs);
     const isRepeated = newer.some(
       (one) => one.holder === tag.holder && one.imageId === tag.imageId,
     );
-    const isCache = new Set(newer.map((one) => one.builtAtMs)).size < CACHED_BUILDS;
+    const times = newer.filter((one) => distinct.includes(one)).map((one) => one.builtAtMs);
+    const isCache = distinct.includes(tag) && new Set(times).size < CACHED_BUILDS;
     if (!isRepeated && (isCache || holders.needsImage(tag.holder, tag.imageId))) continue;
     try {
       await daemon.docker.getImage(tag.name).remove();
