@@ -332,7 +332,11 @@ export function colorVerdict(verdict: Verdict, paint: Paint, where = ''): string
 }
 
 export function toLabel(verdict: Verdict): string {
-  return verdict.replace('-', ' ').toUpperCase();
+  return toWords(verdict).toUpperCase();
+}
+
+export function toWords(verdict: string): string {
+  return verdict.replace('-', ' ');
 }
 
 function summarizeStack(stack: StackResult, result: ResultDocument): string {

@@ -16,7 +16,7 @@ import { describeRetries, describeSkippedRetries } from '../retry-text.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
-import { formatCombinedVerdict } from '../verdict-text.ts';
+import { formatCombinedVerdict, toWords } from '../verdict-text.ts';
 import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkup } from './markup.ts';
 import { DIAGRAM_STYLE, renderNetworkDiagram } from './network-diagram.ts';
@@ -94,7 +94,7 @@ function renderTotals(result: ResultDocument): readonly string[] {
   if (totals === undefined) return [];
   return [
     `<header class="${result.verdict}">`,
-    `<h1><span class="${totals.alert ? 'undetermined' : result.verdict}">${totals.alert ?? totals.verdict}</span></h1>`,
+    `<h1><span class="${totals.alert ? 'undetermined' : result.verdict}">${totals.alert ?? toWords(totals.verdict)}</span></h1>`,
     `<p>${escapeMarkup(totals.text)}</p>`,
     renderLabeledList(summarizeInputs(result)),
     '</header>',
@@ -168,7 +168,7 @@ function renderStack(
   const heading = isHeadline ? 'h1' : 'h2';
   const body = [
     `<header class="${worse}">`,
-    `<${heading}><span class="${worse}">${formatCombinedVerdict(stack)}</span> ${escapeMarkup(stackName)}</${heading}>`,
+    `<${heading}><span class="${worse}">${toWords(formatCombinedVerdict(stack))}</span> ${escapeMarkup(stackName)}</${heading}>`,
     ...[formatStackSummary(stack, result), ...explainStack(outline, result)].map(
       (text) => `<p>${escapeMarkup(text)}</p>`,
     ),
@@ -187,7 +187,7 @@ function renderStack(
     .filter((part) => part !== '')
     .join('\n');
   if (!isFolded) return body;
-  const summary = `<b class="${worse}">${formatCombinedVerdict(stack)}</b> ${escapeMarkup(stackName)}`;
+  const summary = `<b class="${worse}">${toWords(formatCombinedVerdict(stack))}</b> ${escapeMarkup(stackName)}`;
   return `<details class="stack"><summary>${summary}</summary>${body}</details>`;
 }
 
