@@ -73,7 +73,7 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly localContainers?: ContainerEntries;
   /** If set, a task with health checks is watched for this long, whatever their intervals. */
   readonly startWatchMs?: number;
-  /** The AWS calls that the containers of each version made when they started. */
+  /** @internal The AWS calls that the containers of each version made when they started. */
   readonly observedCalls?: { readonly [version in 'base' | 'head']: readonly ReplayedCall[] };
   /** Set for a trial, whose findings need no fixes. */
   readonly skipsFixes?: true;
