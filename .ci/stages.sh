@@ -126,10 +126,19 @@ await_stage() {
   if [[ $code != 0 ]]; then
     outcome="FAILED ($code)"
     failures=$((failures + 1))
+    quote_failure "$index" >>"$stage_dir/failures"
   fi
   summary+=("$(printf '%-16s %5s s  CPU %4s s  idle %4s s  %s' \
     "${stage_names[index]}" "$seconds" "$cpu" "$idle" "$outcome")")
   echo "=== ${summary[-1]}"
+}
+
+# Prints the failed tests of a background stage, or else the end of its log.
+quote_failure() {
+  local log=$stage_dir/$1.log
+  [[ -f $log ]] || return 0
+  echo "=== Failure of ${stage_names[$1]}"
+  grep --text --max-count 3 --after-context 20 '^ *not ok' "$log" || tail -n 40 "$log"
 }
 
 # Stops the processes that remain of a stage, and prints its log if it has one.
@@ -155,7 +164,9 @@ stop_stages() {
   rm -rf "$stage_dir"
 }
 
+# A CI service may keep only the end of the output, so the failures are repeated there.
 print_summary_and_exit() {
+  [[ ! -f $stage_dir/failures ]] || cat "$stage_dir/failures"
   printf '%s\n' '' "=== Summary after $SECONDS s" "${summary[@]}"
   exit $((failures > 0))
 }

@@ -9,7 +9,6 @@ export const QUICK_PATHS = [
   'test/unit/',
   'test/contract/',
   'test/integration/conformance/',
-  'test/integration/finding-samples/',
   'test/simulation/check-laws/',
   'test/compatibility/surface.test.ts',
   'test/stories/stories.test.ts',

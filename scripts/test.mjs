@@ -39,6 +39,9 @@ const MEMORY_FREE_BYTES_MIN = 2 ** 30;
 const V8_OPTIONS = [
   '--min-semi-space-size=32',
   '--max-semi-space-size=64',
+  '--initial-old-space-size=1024',
+  '--no-flush-bytecode',
+  '--no-memory-reducer',
   '--single-threaded-gc',
   '--no-turbo-inlining',
   '--always-sparkplug',

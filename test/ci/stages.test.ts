@@ -50,6 +50,17 @@ describe('the stages of .ci/run', { concurrency: true, timeout: 300_000 }, () =>
     assert.equal(output.split('=== Summary')[1]?.match(/ passed$/gm)?.length, 3);
   });
 
+  test('the failure of a background stage is repeated before the summary', async (t) => {
+    const { output } = await runStages(
+      t,
+      `beside suite sh -c 'echo "not ok 1 - starts"; seq 100; exit 1'
+      beside script sh -c 'seq 100; echo timeout; exit 1'
+      beside last echo fine
+      finish`,
+    );
+    assert.match(output, /fine\n.*Failure of suite\nnot ok 1 - starts\n.*timeout\n\n=== Summary/s);
+  });
+
   test('a stage runs beside the queue, and wait_for waits for only the named stage', async (t) => {
     const { code, output } = await runStages(
       t,

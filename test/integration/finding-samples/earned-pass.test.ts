@@ -1,4 +1,3 @@
-// @slow
 // Laws over the samples of findings. Each seed gives a sample one old fault and one state of the account.
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,3 @@
-// @slow
 // Laws of `explain`. Each seed keeps a part of what AWS would show of a failing sample.
 
 import assert from 'node:assert/strict';

@@ -1,4 +1,3 @@
-// @slow
 // By default, a third of the samples are tried in one form each. SEEDS=200 tries all.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';

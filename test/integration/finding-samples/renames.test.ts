@@ -1,4 +1,3 @@
-// @slow
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { ResultDocument } from '../../../src/index.ts';

@@ -1,4 +1,3 @@
-// @slow
 // By default, each sample has one layout, and a quarter are also corrected. SEEDS=800 tries all.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';

@@ -40,7 +40,7 @@ function testEach<Case>(
 }
 
 function assertMasked(subject: string, output: unknown) {
-  const [leak] = new RegExp(`.{0,120}${MARK}`).exec(JSON.stringify(output)) ?? [];
+  const [, leak] = new RegExp(`${MARK}(?<=(.{0,120}))`).exec(JSON.stringify(output)) ?? [];
   assert.equal(leak, undefined, `${subject}: ${leak}`);
 }
 
