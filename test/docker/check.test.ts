@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { commitProject, git } from '../integration/check/sample-repository.ts';
+import { assertGuideCommands } from '../support/guides.ts';
 import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
 import { DOCKER_CLI } from './stand-ins.ts';
 
@@ -31,6 +33,20 @@ describe('check with Docker', { concurrency: true }, () => {
     writeScript('open');
     const { result, stdout } = await check();
     assert.deepEqual([result.verdict, result.runtime.kind], ['stable', 'docker'], stdout);
+  });
+
+  test('a change that crashes is reported as the guide to CI shows', async (t) => {
+    const cli = createDockerCli(t);
+    cli.write('Dockerfile', `FROM ${await image(t, '. /start.sh')}\nCOPY start.sh /\n`);
+    cli.write('start.sh', KEEP_RUNNING);
+    const name = '000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:latest';
+    cli.write('web.yml', buildTemplate(name));
+    cli.write('push.sh', `docker build -t ${name} .\n`);
+    git(commitProject(cli.folder), 'branch', '-M', 'main');
+    cli.write('start.sh', 'echo "Error: QUEUE_URL is not set"; exit 1');
+    await assertGuideCommands('ci-with-docker-and-aws', async (args) => {
+      return (await cli.run(args.join(' '), { CDK_DOCKER: DOCKER_CLI })).stdout;
+    });
   });
 
   test('a crash of a guessed Dockerfile is undetermined until the configuration names it', async (t) => {

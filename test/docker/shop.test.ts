@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { assertGuideCommands } from '../support/guides.ts';
 import { ROOT } from '../support/root.ts';
 import {
   assertFault,
@@ -22,6 +24,14 @@ import { DOCKER_CLI } from './stand-ins.ts';
 
 const run = promisify(execFile);
 const BUILDKIT = { CDK_DOCKER: DOCKER_CLI };
+const GUIDES = [
+  'docker',
+  'build-images',
+  'load-balancers',
+  'databases',
+  'aws-calls',
+  'service-discovery',
+] as const;
 
 const deploy = (cli: DockerCli) => cli.json('deploy cdk.out', BUILDKIT);
 
@@ -45,7 +55,22 @@ describe('templates/shop', () => {
 
   test('the deployed sample', async (t) => {
     const cli = createDockerCli(t, { predict: true });
-    const { url, printed } = await assertStable(cli, () => deploy(cli));
+    const { url, printed } = await assertStable(cli, async () => {
+      const output = await cli.run('deploy cdk.out --report json=result.json', BUILDKIT);
+      const result = JSON.parse(readFileSync(join(cli.folder, 'result.json'), 'utf8'));
+      return { ...output, result };
+    });
+
+    for (const guide of GUIDES) {
+      await t.test(`prints what ${guide}.md shows`, () =>
+        assertGuideCommands(guide, async (args) => {
+          const [stdout, stderr] = printed;
+          if (args.join(' ') === 'deploy cdk.out') return `${stderr}${stdout}`;
+          const argv = [join(ROOT, 'bin/overcast-cfn.js'), ...args];
+          return (await run(process.execPath, argv, { cwd: cli.folder })).stdout;
+        }),
+      );
+    }
 
     await t.test('stores an order through the worker, whose log can be followed', async () => {
       const logs = cli.begin('logs --follow worker');

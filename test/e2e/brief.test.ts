@@ -35,7 +35,7 @@ test('four stacks with one fault take under 4 KB, with the verdict first', (t) =
   assert.match(stdout, /^WOULD HANG {2}4 stacks: 1 would hang, 3 stable.*\n\* WOULD HANG {2}c /);
   assert.match(stdout, /^error ESSENTIAL-ENDED c\.yml:\d+ \w+ \(stack c\)$/m);
   assert.match(stdout, /^ {2}Verified fix: .*\ndiff --git .*\n--- a\/c\.yml\n/m);
-  assert.match(stdout, /^Assumed:\n(.*\n)*\* Subnet subnet-0aa1/m);
+  assert.match(stdout, /^Not checked:\n(.*\n)*\* assumed: Subnet subnet-0aa1/m);
   const result = check();
   assert.equal(formatBrief(result), stdout);
   assert.ok(JSON.stringify(toBriefResult(result)).length < 4000);
@@ -166,7 +166,7 @@ test('--quiet prints nothing for a stable result, and keeps problems, documents 
   const { code, stdout, stderr } = run('check', '--quiet');
   assert.deepEqual([code, stderr], [run('check').code, '']);
   assert.match(stdout, /^error\[ESSENTIAL-ENDED.*PROGRAM-MISSING.*\nWOULD HANG {2}3 stacks/s);
-  assert.doesNotMatch(stdout, /good|Assumed/);
+  assert.doesNotMatch(stdout, /good|assumed/);
   assert.equal(run('check', '--quiet', '--verbose').code, 2);
 });
 

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { test } from 'node:test';
 import { createTempDir } from '../support/command.ts';
+import { assertGuideText } from '../support/guides.ts';
 import { ROOT } from '../support/root.ts';
 import { findCodeBlocks, readPage } from '../unit/docs/pages.ts';
 
@@ -38,5 +39,6 @@ test("with the guide's configuration, Neovim shows an unsaved mistake, fixes it 
   assert.deepEqual(errors, [{ code: 'ECS-LOAD-BALANCER', underlined: ['ContainerName: wbe'] }]);
   assert.match(lenses.join('\n'), /^STABLE.*On AWS: completes.*\nFAILED.*On AWS: fails.*\nSTABLE/);
   assert.match(lenses.slice(3).join('\n'), /^INVALID.*\nSTABLE/);
+  assertGuideText('editors', `${lenses.slice(0, 2).join('\n')}\n`);
   assert.deepEqual([saved, fixed], [template, template]);
 });

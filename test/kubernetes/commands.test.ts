@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { buildTemplate } from '../docker/docker-cli.ts';
+import { assertGuideCommands } from '../support/guides.ts';
 import { createKubernetesCli } from './support.ts';
 
 const RUN = 'echo started; until [ -e /tmp/stop ]; do sleep 0.2; done; echo stopping; exit 7';
@@ -11,8 +12,11 @@ it('reads, enters and cleans up the pods of a stack', { timeout: 240_000 }, asyn
   assert.doesNotMatch((await cli.run('doctor', noCluster)).stdout, /kube/i);
   const container = `Command: [sh, -c, '${RUN}']`;
   cli.write('web.yml', buildTemplate('busybox:1', { container }).replace('app,', 'My_App,'));
-  const deployed = await cli.run('deploy web.yml --runtime kubernetes');
-  assert.equal(deployed.code, 0, deployed.stdout + deployed.stderr);
+  await assertGuideCommands('kubernetes', async (args) => {
+    const { code, stdout, stderr } = await cli.run(args.join(' '));
+    assert.equal(code, 0, stdout + stderr);
+    return stdout;
+  });
   const [logs, offline] = await Promise.all([cli.run('logs web'), cli.run('logs web', noCluster)]);
   assert.match(logs.stdout, /started/);
   assert.match(offline.stderr, /No kubeconfig found.*Showing the last saved task status/s);

@@ -184,6 +184,6 @@ test('every format names the file, and none says that nothing changed', (t) => {
   }
   assert.match(
     overcast(['check', '--base', 'HEAD', '--report', 'github'], folder).stderr,
-    /^::notice::Changed but not simulated: ship\.ps1/m,
+    /^::notice title=Not checked::the change to ship\.ps1/m,
   );
 });

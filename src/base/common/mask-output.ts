@@ -41,7 +41,7 @@ const LABELS: readonly (readonly [label: string, value: string])[] = [
 const LABELED_SECRETS = LABELS.map(([label, value]) => new RegExp(`(${label})(${value})`, 'gi'));
 /** Most texts fail this test, which is much faster than the patterns. */
 const POSSIBLE_LABEL =
-  /pass|pwd|secret|token|key|:\/\/|bearer |basic |@tcp|eyJ|gh[pos]_|_pat_|sk_live|xox/i;
+  /pass|pwd|secret|token|key|:\/\/[^\s:/@]*:|bearer |basic |@tcp|eyJ|gh[pos]_|_pat_|sk_live|xox/i;
 
 /** Masks the known values, and each value that a label, a URL or its own form marks as a secret. */
 export function maskOutput(text: string, knownValues: readonly string[] = []): string {

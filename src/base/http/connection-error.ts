@@ -56,7 +56,7 @@ function suggestProxy({ code }: NodeJS.ErrnoException, { target, proxy }: Connec
   }
   if (code === new ProxyRefusal(407).code) {
     return proxy.authorization === undefined
-      ? `The proxy requires a login. Set ${proxy.variable} to ${proxy.url.protocol}//<user>:<password>@${proxy.url.host}.`
+      ? `The proxy requires a login. In ${proxy.variable}, put <user>:<password>@ before the host.`
       : `Check the user name and password in ${proxy.variable}. Only Basic authentication is supported.`;
   }
   return `Check ${proxy.variable}, and that the proxy allows ${target.hostname}. To connect directly, add the host to NO_PROXY.`;

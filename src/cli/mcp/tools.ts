@@ -28,7 +28,7 @@ export function addTools(server: McpServer, session: Session): void {
         ...parseCheckOptions({ ...input, parameterOverrides: input.parameters, synthesize }),
         cache,
         reusesStacks: true,
-        onlyAffected: true,
+        onlyAffected: input.onlyNew === true,
         cwd,
         confine: true,
         signal: mcpReq.signal,

@@ -1,9 +1,11 @@
 import { isContainerServiceType } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import { readConstructSources } from '../../input/assembly/index.ts';
+import { readConstructPaths, readConstructSources } from '../../input/assembly/index.ts';
 import type { StackResult } from '../../output/result/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
+
+type AppTarget = Pick<StackTarget, 'artifact' | 'template' | 'stackName'>;
 
 /**
  * Adds the location in the CDK app that creates each service, each finding's construct and each
@@ -11,7 +13,7 @@ import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
  */
 export function addAppSources(
   reports: readonly StackReport[],
-  targets: readonly Pick<StackTarget, 'artifact' | 'template'>[],
+  targets: readonly AppTarget[],
 ): readonly StackReport[] {
   const stacks = targets.flatMap(({ artifact, template }) =>
     artifact ? { ...artifact, templateFile: template.file } : [],
@@ -38,8 +40,20 @@ export function addAppSources(
   };
   return reports.map((report) => ({
     ...report,
-    result: addToServices(report.result),
+    result: addToServices(addConstructPaths(report.result, targets)),
     ...(report.nested && { nested: report.nested.map(addToServices) }),
     findings: report.findings.map(addToFinding),
   }));
+}
+
+/** Only the CDK CLI requests paths in a template. An app in a unit test has them in its assembly. */
+function addConstructPaths(stack: StackResult, targets: readonly AppTarget[]): StackResult {
+  const target = targets.find(({ stackName }) => stackName === stack.stackName);
+  if (!target?.artifact || stack.resources.some(({ constructPath }) => constructPath)) return stack;
+  const paths = readConstructPaths(target.template.file, target.artifact);
+  const resources = stack.resources.map((one) => ({
+    ...one,
+    constructPath: paths.get(one.logicalId) ?? null,
+  }));
+  return { ...stack, resources };
 }

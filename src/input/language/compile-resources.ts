@@ -137,7 +137,7 @@ function evaluateProperties(
   const packaged = packageLocalPaths(type, properties);
   if (packaged !== properties) {
     scope.report.assumptions.push(
-      `Not checked in ${logicalId}: files that \`aws cloudformation package\` or \`sam package\` uploads`,
+      `${logicalId}: there is no fault in the files that \`aws cloudformation package\` or \`sam package\` uploads`,
     );
   }
   const evaluated = evaluate(packaged, childPath, scope);

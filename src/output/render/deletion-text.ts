@@ -5,6 +5,7 @@ import {
   type ResourceAddress,
 } from '../result/index.ts';
 import { renderFindings } from './finding-text.ts';
+import { markAssumption, NOT_CHECKED } from './not-checked.ts';
 import { createRenderContext, type TextOptions } from './render-context.ts';
 import { alignColumns, pluralize, sanitizeText, wrapText } from './text.ts';
 
@@ -90,7 +91,7 @@ export function renderDeletion(document: DeletionDocument, options: TextOptions)
     ),
     ...own('Not reached because of the failure', 'blocked'),
     ...own('Retained', 'retain'),
-    ...section('Assumptions', assumptions.flatMap(item)),
+    ...section(NOT_CHECKED, assumptions.map(markAssumption).flatMap(item)),
     '',
     paint.faint('Dry run on a copy of the local account. Nothing was changed.'),
   ];

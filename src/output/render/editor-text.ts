@@ -3,6 +3,7 @@
 import { isGuess } from '../../base/common/index.ts';
 import type { FindingResult, ResultDocument, StackResult } from '../result/index.ts';
 import { formatFix } from './fix-text.ts';
+import { markAssumption, NOT_CHECKED } from './not-checked.ts';
 import { describeOutcomeOnAws, formatCriticalPath } from './prediction-text.ts';
 import { formatFindingTitle, selectEvidence } from './reports/summaries.ts';
 import { sanitizeText } from './text.ts';
@@ -11,6 +12,7 @@ import {
   formatCombinedVerdict,
   isCollateral,
   listCaveats,
+  toWords,
 } from './verdict-text.ts';
 
 const ASSUMPTIONS_SHOWN = 3;
@@ -47,7 +49,7 @@ export function formatEditorVerdict(
   }
   const verdict = isCollateral(stack)
     ? 'NOT STABLE: another stack fails'
-    : formatCombinedVerdict(stack).replace('-', ' ').toUpperCase();
+    : toWords(formatCombinedVerdict(stack)).toUpperCase();
   const time = describeOutcomeOnAws(stack);
   const { stackName: name, environment } = stack;
   const place = environment && !name.includes(environment) ? ` in ${environment}` : '';
@@ -62,7 +64,7 @@ export function formatEditorVerdict(
     formatCriticalPath(stack),
     ...result.assumptions
       .slice(0, ASSUMPTIONS_SHOWN)
-      .map((text) => `Assumed in the project: ${text}`),
+      .map((text) => `${NOT_CHECKED} in the project, and ${markAssumption(text)}`),
     more > 0 ? `For ${more} more, run: overcast-cfn check --verbose` : undefined,
   ];
   return {

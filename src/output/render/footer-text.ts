@@ -3,18 +3,24 @@
 import type { ResultDocument } from '../result/index.ts';
 import { outlineAssumptions } from './assumption-text.ts';
 import { describeInvestigation, findNextStep } from './investigation-text.ts';
+import { listSkippedWork, markAssumption, markPlaceholder, NOT_CHECKED } from './not-checked.ts';
 import { describePlaceholders } from './origin-text.ts';
 import { createPaint } from './paint.ts';
 import { describeCoverage, describeNextStep } from './proof-text.ts';
 import type { TextOptions } from './render-context.ts';
 import { wrapText } from './text.ts';
-import { listUncheckedFacts } from './unchecked-facts.ts';
 
 export function renderFooter(result: ResultDocument, options: TextOptions): string[] {
   const { shown } = outlineAssumptions(result, false);
   const assumed = shown.flatMap(({ text, hint }) =>
-    hint === undefined ? [text] : [text, `→ ${hint}`],
+    hint === undefined ? [markAssumption(text)] : [markAssumption(text), `→ ${hint}`],
   );
+  const unchecked = [
+    ...listSkippedWork(result, options),
+    ...describeCoverage(result.proof).unchecked,
+    ...assumed,
+    ...describePlaceholders(result).map(markPlaceholder),
+  ];
   const { seed, deterministic } = result.runtime;
   const repeatable = deterministic ? `Seed ${seed}` : 'Not deterministic';
   return [
@@ -22,22 +28,15 @@ export function renderFooter(result: ResultDocument, options: TextOptions): stri
     ...describeInvestigation(result).flatMap(({ label, text }) =>
       renderList(label, [text], options),
     ),
-    ...renderList('Checked', listAreas(result, 'Checked'), options),
     ...renderList(
-      'Not checked',
-      [...listUncheckedFacts(result, options), ...listAreas(result, 'Not checked')],
+      'Checked'.padEnd(NOT_CHECKED.length),
+      describeCoverage(result.proof).checked,
       options,
     ),
-
-    ...renderList('Assumed', assumed, options),
-    ...renderList('Placeholders', describePlaceholders(result), options),
+    ...renderList(NOT_CHECKED, unchecked, options),
     createPaint(options.color).faint(`${repeatable}, took ${result.wallSeconds} s`),
-    ...renderNextStep(result, 'Next   ', options),
+    ...renderNextStep(result, 'Next'.padEnd(NOT_CHECKED.length), options),
   ];
-}
-
-export function listAreas({ proof }: ResultDocument, wanted: string): string[] {
-  return describeCoverage(proof).flatMap(({ label, items }) => (label === wanted ? items : []));
 }
 
 /** The command is never wrapped, so that it can be copied. */

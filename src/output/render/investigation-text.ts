@@ -31,15 +31,11 @@ export function describeInvestigation({
   const others = otherErrors
     ? `. "check" reports ${pluralize(otherErrors, 'error')} in it that the evidence does not fit`
     : '';
-  const coverage = describeCoverage({ areas, assumptionKinds: {} });
-  const join = (isChecked: boolean): string =>
-    coverage
-      .flatMap(({ label, items }) => ((label === 'Checked') === isChecked ? items : []))
-      .join('; ');
+  const { checked, unchecked } = describeCoverage({ areas, assumptionKinds: {} });
   return Object.entries({
     Checked: template && `${template}, taken to be the version that failed${others}`,
     'Not used': unusedReason,
-    'Ruled out': join(true),
-    Remaining: join(false),
+    'Ruled out': checked.join('; '),
+    Remaining: unchecked.join('; '),
   }).flatMap(([label, text]) => (text ? { label, text: sanitizeText(text) } : []));
 }

@@ -1,25 +1,16 @@
 import type { ProjectChoiceResult, ResultDocument } from '../result/index.ts';
-import { describeUncheckedEntries } from './checklist-text.ts';
 import { createPaint } from './paint.ts';
 import type { TextOptions } from './render-context.ts';
 import { wrapText } from './text.ts';
-import { listUncheckedChanges, UNCHECKED_CHANGE } from './unchecked-changes.ts';
 
 const BRIEF_ALTERNATIVES = 3;
 
-/** Lists what `check` found, and then the changed files that the verdict does not cover. */
-export function renderProject(result: ResultDocument, options: TextOptions): string[] {
-  const paint = createPaint(options.color);
-  const render = (heading: string, items: readonly string[]): string[] =>
-    items.length === 0
-      ? []
-      : [heading, ...items.flatMap((text) => wrapText(text, 2, options.width, 2)), ''];
-  const choices = (result.project?.choices ?? []).map((choice) => describeChoice(choice, options));
-  return [
-    ...render(paint.faint('Project'), [...(result.base?.unreproduced ?? []), ...choices]),
-    ...render(paint.warn(UNCHECKED_CHANGE), listUncheckedChanges(result)),
-    ...render(paint.warn('Not checked'), describeUncheckedEntries(result)),
-  ];
+/** Lists what `check` found in the project. */
+export function renderProject({ project }: ResultDocument, options: TextOptions): string[] {
+  const lines = (project?.choices ?? []).flatMap((choice) =>
+    wrapText(describeChoice(choice, options), 2, options.width, 2),
+  );
+  return lines.length === 0 ? [] : [createPaint(options.color).faint('Project'), ...lines, ''];
 }
 
 export function describeChoice(

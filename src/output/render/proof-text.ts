@@ -16,7 +16,9 @@ const SHOWN_NAMES = 3;
 const MIN_SHARED_WORDS = 5;
 
 /** Groups the areas by status, with one item for those that have the same reasons. */
-export function describeCoverage(proof: Proof | undefined) {
+export function describeCoverage(
+  proof: Proof | undefined,
+): Record<'checked' | 'unchecked', string[]> {
   const list = (status: AreaCoverage['status']): string[] => {
     const names = new Map<string, string[]>();
     for (const item of proof?.areas.filter((area) => area.status === status) ?? []) {
@@ -25,13 +27,10 @@ export function describeCoverage(proof: Proof | undefined) {
     }
     return [...names].map(([why, areas]) => `${areas.join(', ')}${why}`);
   };
-  return [
-    { label: 'Checked', items: list('checked') },
-    {
-      label: 'Not checked',
-      items: [...list('unchecked'), ...list('partial').map((text) => `part of the ${text}`)],
-    },
-  ].filter(({ items }) => items.length > 0);
+  return {
+    checked: list('checked'),
+    unchecked: [...list('unchecked'), ...list('partial').map((text) => `part of the ${text}`)],
+  };
 }
 
 export function describeNextStep({ purpose, options, command }: NextStep) {

@@ -3,13 +3,11 @@ import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '
 import { getCombinedVerdict } from '../result/index.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
 import { renderLimits } from './check/limits.ts';
-import { omitSimulatedIds } from './check/simulated-ids.ts';
-import { describeUncheckedEntries } from './checklist-text.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases } from './database-text.ts';
 import { renderFindings } from './finding-text.ts';
 import { renderFirstCreation } from './first-creation.ts';
-import { renderFooter, renderList } from './footer-text.ts';
+import { renderFooter } from './footer-text.ts';
 import { renderFragment } from './fragment-text.ts';
 import { createPaint, getStatusColor } from './paint.ts';
 import {
@@ -23,6 +21,7 @@ import { createRenderContext, type RenderContext, type TextOptions } from './ren
 import { listUnassignedFindings } from './reports/outline.ts';
 import { fitScreen, SCREEN_ROWS } from './screen.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
+import { omitSimulatedIds } from './simulated-ids.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
 import { renderStoppedTasks } from './stopped-tasks.ts';
@@ -40,6 +39,7 @@ import {
   formatStackHeading,
   formatTotals,
   isCollateral,
+  isDeleted,
   needsTotals,
 } from './verdict-text.ts';
 
@@ -54,7 +54,7 @@ const GENERATED_OUTPUT = /^(Exports|Publish)Output\w+[\dA-F]{8}$/;
 
 /** Renders the problems, the state of the services, what was not checked, the next step, and last the verdict. */
 export function renderResult(document: ResultDocument, options: TextOptions): string {
-  const result = useOwnNames(document, options);
+  const result = options.verbose ? document : omitSimulatedIds(document);
   const { fragment } = result;
   return fitScreen(result, options, (fitted) =>
     fragment
@@ -114,16 +114,8 @@ function renderHeading(stack: StackResult, result: ResultDocument, options: Text
   ];
 }
 
-/** The IDs of a deployment on AWS are real, so they stay. */
-function useOwnNames(result: ResultDocument, { verbose }: TextOptions): ResultDocument {
-  return verbose || result.runtime.kind === 'aws' ? result : omitSimulatedIds(result);
-}
-
 function renderEnd(result: ResultDocument, options: TextOptions): string[] {
-  if (options.verbose) {
-    const unchecked = result.project ? [] : describeUncheckedEntries(result);
-    return [...renderList('Not checked', unchecked, options), ...renderFooter(result, options)];
-  }
+  if (options.verbose) return renderFooter(result, options);
   const lines = renderLimits(result, options);
   return lines.length === 0 ? [] : ['', ...lines];
 }
@@ -143,7 +135,7 @@ export function renderDeployments(result: ResultDocument, options: TextOptions):
 /** Renders only what needs attention. A stable result without warnings has no text. */
 export function renderProblems(document: ResultDocument, options: TextOptions): string {
   if (document.fragment !== undefined) return renderResult(document, options);
-  const result = useOwnNames(document, options);
+  const result = options.verbose ? document : omitSimulatedIds(document);
   const diagnosis = result.diagnosis.filter(({ severity }) => severity !== 'note');
   const blocks = result.stacks
     .filter((stack) => needsAttention(stack, diagnosis))
@@ -322,7 +314,7 @@ function formatFailureHeading(
     resource?.type,
     failed && `${paint.bad(failed.status)} at ${page.elapsed(failed.at)}`,
     hasLocation || source === null ? undefined : formatSourceLocation(source),
-    resource?.constructPath ? id : undefined,
+    resource?.constructPath && page.verbose ? id : undefined,
   ];
   return joinToWidth(
     parts.filter((part) => part !== undefined),
@@ -339,6 +331,7 @@ function renderServices(
 ): string[] {
   const { services, failure } = stack;
   const isFailing = stack.verdict !== 'stable';
+  if (isDeleted(stack) && !page.verbose) return [];
   const failedId = failure === null ? null : extractName(failure.logicalId);
   const isFirst = ({ logicalId }: ServiceResult) => logicalId !== null && logicalId === failedId;
   const sorted = [...services.filter(isFirst), ...services.filter((service) => !isFirst(service))];

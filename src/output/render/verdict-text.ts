@@ -41,6 +41,19 @@ export function isBaseFailure({ base }: ResultDocument): boolean {
   return base?.deployed === false && !base.createdInstead;
 }
 
+/** Whether the command deleted the stack, and AWS would too. */
+export function isDeleted(stack: StackResult): boolean {
+  const { operation, status } = stack;
+  return (
+    operation === 'DELETE' && status === 'DELETE_COMPLETE' && getCombinedVerdict(stack) === 'stable'
+  );
+}
+
+/** Whether the command deleted all its stacks. */
+export function isDeletion({ verdict, stacks }: ResultDocument): boolean {
+  return verdict === 'stable' && stacks.length > 0 && stacks.every(isDeleted);
+}
+
 /** For example, `NOT CHECKED (verdict STABLE)`. Returns undefined if the verdict says it all. */
 export function formatAlert(result: ResultDocument): string | undefined {
   const alert = findAlert(result);
@@ -57,6 +70,7 @@ export function colorHeading(stack: StackResult, result: ResultDocument, paint: 
 export function colorOverallVerdict(result: ResultDocument, paint: Paint): string {
   const alert = formatAlert(result);
   if (alert !== undefined) return paint.warn(paint.strong(alert));
+  if (isDeletion(result)) return paint.good(paint.strong('DELETED'));
   return isBaseFailure(result)
     ? paint.warn(paint.strong('BASE FAILED'))
     : colorVerdict(result.verdict, paint);
@@ -89,6 +103,10 @@ function describeSimulated(result: ResultDocument): string {
     ].join('; ');
   if (coversEnvironments(result))
     return [describeEnvironments(result), ...listCaveats(result.stacks, result)].join('; ');
+  if (isDeletion(result))
+    return [pluralize(result.stacks.length, 'stack'), ...listCaveats(result.stacks, result)].join(
+      '; ',
+    );
   if (isBaseFailure(result)) return pluralize(result.stacks.length, 'stack');
   const judged = result.stacks.filter((stack) => !isCollateral(stack));
   const counts = VERDICTS.map((verdict) => ({
@@ -258,12 +276,14 @@ export function formatStackHeading(
 export function colorStackVerdict(stack: StackResult, paint: Paint): string {
   if (stack.baseVerdict !== undefined) return paint.warn(paint.strong('BASE FAILED'));
   if (isCollateral(stack)) return paint.faint('NO ERRORS');
+  if (isDeleted(stack)) return paint.good(paint.strong('DELETED'));
   const worse = getCombinedVerdict(stack);
   return colorVerdict(worse, paint, worse === stack.verdict ? '' : ' ON AWS');
 }
 
 export function formatCombinedVerdict(stack: StackResult): string {
   if (stack.baseVerdict !== undefined) return 'base failed';
+  if (isDeleted(stack)) return 'deleted';
   const worse = getCombinedVerdict(stack);
   return worse === stack.verdict ? worse : `${worse} on AWS`;
 }

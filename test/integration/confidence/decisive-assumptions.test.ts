@@ -162,8 +162,8 @@ test('a report of several stacks has one headline, the environment and the place
   assert.equal(html.match(/<h1>/g)?.length, 1);
   for (const [top = ''] of [markdown.split('\n## '), html.split('<h2>')]) {
     assert.match(top, /staging; account 000000000000 in eu-west-1; simulated/);
-    assert.match(top, /Placeholders.*parameter Owner = /);
-    assert.match(top, /Assumed.*SSM parameter \/key exists.*check --from-aws/);
+    assert.match(top, /placeholder: .*parameter Owner = /);
+    assert.match(top, /assumed: .*SSM parameter \/key exists.*check --from-aws/);
   }
 });
 
@@ -180,7 +180,7 @@ test('a template that is rejected because of a placeholder says so in every form
   for (const text of [render(result), REPORTS.markdown(result), REPORTS.html(result)]) {
     assert.match(text, /Rejected; nothing was changed/);
     assert.match(text, /Inconclusive: the failure rests on a guess/);
-    assert.match(text, /Placeholders.*parameter Size = \d|placeholders for Size/);
+    assert.match(text, /placeholder: .*parameter Size = \d|placeholders for Size/);
   }
 });
 

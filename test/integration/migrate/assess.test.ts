@@ -24,6 +24,7 @@ import {
 } from '../../support/assessed-account.ts';
 import { createTempDir } from '../../support/command.ts';
 import { listKeys } from '../../support/dns-account.ts';
+import { assertGuideCommands } from '../../support/guides.ts';
 import { NOW } from '../../support/migration.ts';
 import { REBUILD_DECISIONS } from '../../support/rebuild.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
@@ -123,6 +124,12 @@ test('a sound application has no blocker, and production precedes only the appli
   );
   assert.doesNotMatch(text, /hello/);
   assert.deepEqual(await migrate(t, account), []);
+});
+
+test('the guide shows the assessment of a sound application', async (t) => {
+  await assertGuideCommands('migrate-from-app-runner', async ([, , app]) => {
+    return `${(await assess(t, createAssessedAccount(), { app })).text}\n`;
+  });
 });
 
 test('no later command raises a blocker that the assessment omits, and no obstacle hides another', async (t) => {

@@ -48,7 +48,7 @@ test('F43 a template with local paths is created, and an update publishes a vers
   assert.equal(created.result.status, 'CREATE_COMPLETE', created.result.failure?.reason);
   assert.match(
     created.assumptions.join('\n'),
-    /Not checked in Worker, Image, Flow, Layer: local files/,
+    /Worker, Image, Flow, Layer: there is no fault in local files/,
   );
   const updated = await run.deploy({ 'root.yml': createTemplate('B') });
   assert.equal(updated.result.status, 'UPDATE_COMPLETE', updated.result.failure?.reason);

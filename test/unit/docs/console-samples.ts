@@ -72,11 +72,16 @@ export async function runWithAccount(
   await deploy({ ...common, target, scenario, disableRollback: true, predict: false });
   const server = await serve({ ...common, port: 0 });
   isolateAwsEnvironment(t, server.env);
+  return runBesideServer(args, cwd).finally(() => server.close());
+}
+
+/** Runs the CLI without blocking this process, so that its servers can respond. */
+export function runBesideServer(args: readonly string[], cwd: string): Promise<CliResult> {
   const env = { ...process.env, FORCE_COLOR: '0', OVERCAST_CFN_COMMAND: 'overcast-cfn' };
   const argv = [join(ROOT, 'bin/overcast-cfn.js'), ...args];
   return new Promise<CliResult>((resolve) => {
     const child = execFile(process.execPath, argv, { cwd, env }, (_, stdout, stderr) =>
       resolve({ code: child.exitCode, stdout, stderr }),
     );
-  }).finally(() => server.close());
+  });
 }

@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { git } from '../../integration/check/sample-repository.ts';
 import { overcast } from '../../support/command.ts';
 import { assertGoldenFile } from '../../support/golden.ts';
+import { GUIDE_TESTS, matchesShown, splitCommand } from '../../support/guides.ts';
 import { ROOT } from '../../support/root.ts';
 import { createSample, runWithAccount, type Sample } from './console-samples.ts';
 import { findCodeBlocks, listUserPages, type Page, replaceBlock } from './pages.ts';
@@ -18,6 +19,7 @@ interface Session extends Sample {
 // A page's `console` blocks must match what the commands print. The page is its own golden file,
 // which UPDATE_GOLDEN=1 rewrites. Its blocks run in order in one directory.
 for (const page of listUserPages().filter((one) => one.text.includes('```console\n'))) {
+  if (Object.keys(GUIDE_TESTS).some((name) => page.path === `docs/guides/${name}.md`)) continue;
   test(`${page.path} shows what the commands print`, async (t) => {
     const printed = await runPage(page, { ...createSample(t, page), t, code: 0 });
     assertGoldenFile(join(ROOT, page.path), page.text, printed);
@@ -32,6 +34,8 @@ async function runPage(page: Page, session: Session): Promise<string> {
       const from = block.from + text.length - page.text.length;
       text = replaceBlock(text, { ...block, from }, await runBlock(body, session));
     }
+    if (language === 'yaml' && body.startsWith('Transform:'))
+      writeFileSync(join(session.folder, 'template.yaml'), body);
     if (language === 'diff') session.edit?.(body);
     if (language === 'yaml' && body.includes('scenario.schema.json'))
       writeFileSync(join(session.folder, 'scenario.yml'), body);
@@ -39,24 +43,19 @@ async function runPage(page: Page, session: Session): Promise<string> {
   return text;
 }
 
-/**
- * A line that begins with `$ ` is a command, and a trailing `\` continues it. The rest is output,
- * in which one line with only `…` can stand for any lines.
- */
+/** A line that begins with `$ ` is a command, and a trailing `\` continues it. The rest is output. */
 async function runBlock(body: string, session: Session): Promise<string> {
   const typed = [...body.matchAll(/^\$ (?:.*\\\n)*.*\n/gm)].map(([line]) => line);
   let printed = '';
   for (const line of typed) printed += line + (await runCommand(line.slice(2), session));
-  const [start = '', end] = body.split(/^ *…\n/m);
-  return end !== undefined && printed.startsWith(start) && printed.endsWith(end) ? body : printed;
+  return matchesShown(body, printed) ? body : printed;
 }
 
 async function runCommand(typed: string, session: Session): Promise<string> {
   const line = typed.replaceAll('\\\n', ' ').trim();
   if (line === 'echo $?') return `${session.code}\n`;
   const quiet = line.endsWith(' 2>/dev/null');
-  const words = line.replace(/ 2>\/dev\/null$/, '').matchAll(/"([^"]*)"|\S+/g);
-  const [program, ...args] = [...words].map(([word, quoted]) => quoted ?? word);
+  const [program, ...args] = splitCommand(line.replace(/^npx --no -- | 2>\/dev\/null$/g, ''));
   if (program === 'git') {
     git(session.folder, ...args);
     return '';

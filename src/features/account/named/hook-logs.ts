@@ -28,7 +28,7 @@ export type HookLogId = {
   readonly atMs: number;
 };
 
-const HOOK_FAILURE = /(?:(\w+) )?lifecycle hook\(s\) failed|hook execution failure/;
+const HOOK_FAILURE = /(?:\b(\w+) )?lifecycle hook\(s\) failed|hook execution failure/;
 const FUNCTION_ARN = /arn:[\w-]+:lambda:[\w-]+:\d+:function:[\w-]+/;
 /** The longest time that a function can run. */
 const BEFORE_MS = 15 * MINUTE_MS;

@@ -9,10 +9,11 @@ import { describeChoice, isUncertain } from '../project-text.ts';
 import { describeCoverage, describeNextStep } from '../proof-text.ts';
 import { explainStack, outlineStacks, type StackOutline } from '../reports/outline.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from '../severities.ts';
+import { omitSimulatedIds } from '../simulated-ids.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { describeSuppression } from '../suppression-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, truncateText } from '../text.ts';
-import { listChangeMessages } from '../unchecked-changes.ts';
+import { listUncheckedChanges } from '../unchecked-changes.ts';
 import { listUncheckedFacts } from '../unchecked-facts.ts';
 import {
   describeDecision,
@@ -32,7 +33,7 @@ export function toBriefResult(
   document: ResultDocument,
   { verbose }: BriefOptions = {},
 ): BriefResult {
-  const result = omitRepeatedFaults(document);
+  const result = omitRepeatedFaults(verbose ? document : omitSimulatedIds(document));
   const limit = (name: keyof typeof LIMITS) => (verbose ? Number.POSITIVE_INFINITY : LIMITS[name]);
   const shorten = (text: string) =>
     truncateText(abbreviateAssets(sanitizeText(text)), limit('textLength'));
@@ -72,9 +73,9 @@ export function toBriefResult(
     notChecked: [
       ...take(describeUncheckedEntries(result), 'unchecked subject'),
       ...take(listUncheckedFacts(result), 'unchecked fact'),
-      ...take(listChangeMessages(result), 'changed file'),
+      ...take(listUncheckedChanges(result), 'changed file'),
       ...take(listUnchecked(result), 'unchecked input'),
-      ...listUnknowns(result).map(shorten),
+      ...describeCoverage(result.proof).unchecked.map(shorten),
     ],
     assumptions: [
       ...take(assumptions, 'assumption', assumed.omitted),
@@ -129,12 +130,6 @@ function listUnchecked(result: ResultDocument): string[] {
     ...(result.base?.unreproduced ?? []),
     ...unused.map((choice) => describeChoice(choice, { verbose: false })),
   ];
-}
-
-function listUnknowns({ proof }: ResultDocument): string[] {
-  return describeCoverage(proof)
-    .filter(({ label }) => label !== 'Checked')
-    .flatMap(({ label, items }) => items.map((item) => `${label}: ${item}`));
 }
 
 function listAmbiguousChoices({ project }: ResultDocument): string[] {

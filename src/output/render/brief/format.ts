@@ -1,4 +1,5 @@
 import { formatParameterOverrides, type ResultDocument } from '../../result/index.ts';
+import { markAssumption, markPlaceholder, NOT_CHECKED } from '../not-checked.ts';
 import { sanitizeText } from '../text.ts';
 import { formatAlert, toLabel } from '../verdict-text.ts';
 import { toBriefResult } from './build.ts';
@@ -17,9 +18,11 @@ export function formatBrief(result: ResultDocument, options: BriefOptions = {}):
     ...findings.map(formatFinding),
     [apply, suppression].flatMap((text) => (text === undefined ? [] : indent('', text))),
     [
-      ...formatList('Not checked', brief.notChecked),
-      ...formatList('Assumed', brief.assumptions),
-      ...formatList('Placeholders', brief.placeholders),
+      ...formatList(NOT_CHECKED, [
+        ...brief.notChecked,
+        ...brief.assumptions.map(markAssumption),
+        ...brief.placeholders.map(markPlaceholder),
+      ]),
       ...(next === undefined ? [] : [indent('Next: ', next)]),
       ...(omitted.length === 0 ? [] : [rest]),
     ],

@@ -6,9 +6,9 @@ import { createPaint } from '../paint.ts';
 import { renderProject } from '../project-text.ts';
 import { renderDeployments, renderSuppression } from '../result-text.ts';
 import { fitScreen } from '../screen.ts';
+import { omitSimulatedIds } from '../simulated-ids.ts';
 import { renderLimits } from './limits.ts';
 import { type CheckOptions, renderProblemBlocks } from './problems.ts';
-import { omitSimulatedIds } from './simulated-ids.ts';
 import { renderStackLines, renderVerdictLine } from './verdicts.ts';
 
 /** Renders the result of `check`: the problems, the limits of the check, and last the verdict. */

@@ -2,36 +2,33 @@
 
 import type { ProjectChoiceResult, ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
-import { describeUncheckedEntries } from '../checklist-text.ts';
-import { listAreas, renderList, renderNextStep } from '../footer-text.ts';
+import { renderList, renderNextStep } from '../footer-text.ts';
 import { describeInvestigation } from '../investigation-text.ts';
+import { listSkippedWork, markAssumption, NOT_CHECKED } from '../not-checked.ts';
 import { listPlaceholders } from '../origin-text.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
+import { describeCoverage } from '../proof-text.ts';
 import { joinFirst, pluralize } from '../text.ts';
-import { listUncheckedChanges, SHOWN_CHANGES } from '../unchecked-changes.ts';
-import { listUncheckedFacts } from '../unchecked-facts.ts';
+import { SHOWN_CHANGES } from '../unchecked-changes.ts';
 import type { CheckOptions } from './problems.ts';
 
-const LABEL_WIDTH = 'Not checked'.length;
+const LABEL_WIDTH = NOT_CHECKED.length;
 const ITEMS_SHOWN = 3;
 
 export function renderLimits(result: ResultDocument, options: CheckOptions): string[] {
-  const { project, base, diagnosis } = result;
+  const { project, diagnosis } = result;
   const render = (label: string, items: readonly string[]): string[] =>
     renderList(label.padEnd(LABEL_WIDTH), items, options);
   const describe = (isWanted: (choice: ProjectChoiceResult) => boolean): string[] =>
     (project?.choices ?? []).filter(isWanted).map((choice) => describeChoice(choice, options));
   const unread = [
-    ...describeUncheckedEntries(result),
-    ...listUncheckedFacts(result, options),
-    ...listUncheckedChanges(result, SHOWN_CHANGES).map((text) => `the change to ${text}`),
-    ...(base?.unreproduced ?? []),
+    ...listSkippedWork(result, options),
     ...take(
       describe(({ kind }) => kind === 'file'),
       SHOWN_CHANGES,
     ),
   ];
-  if (options.quiet) return render('Not checked', unread);
+  if (options.quiet) return render(NOT_CHECKED, unread);
   // Until an error is corrected, the limits matter less.
   const hasError = diagnosis.some((one) => one.severity === 'error' && one.introduced !== false);
   const isShort = options.omits?.includes('assumptions') === true;
@@ -39,7 +36,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   const names = [...new Set(listPlaceholders(result).map(({ name }) => name))];
   const { shown, omitted } = outlineAssumptions(omitImpliedAssumptions(result), true);
   const assumed = take(
-    shown.map(({ text }) => `assumed: ${text}`),
+    shown.map(({ text }) => markAssumption(text)),
     count,
     omitted,
   );
@@ -49,13 +46,13 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   const total = shown.length + omitted;
   return [
     ...describeInvestigation(result).flatMap(({ label, text }) => render(label, [text])),
-    ...render('Not checked', [
+    ...render(NOT_CHECKED, [
       ...unread,
       ...take(
         describe(({ kind, chosen }) => kind !== 'file' && chosen === null),
         count,
       ),
-      ...[listAreas(result, 'Not checked').join('; ')].filter(Boolean),
+      ...[describeCoverage(result.proof).unchecked.join('; ')].filter(Boolean),
       ...take(
         describe(isUncertain).map((text) => `guessed: ${text}`),
         count,

@@ -3,11 +3,13 @@ import type { FindingResult, Position, ResultDocument } from '../../result/index
 import { describeUncheckedEntries } from '../checklist-text.ts';
 import { describeEnvironments, omitRepeatedFaults } from '../environment-text.ts';
 import { findErrorEvidence } from '../error-evidence.ts';
+import { NOT_CHECKED } from '../not-checked.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { isOld } from '../severities.ts';
+import { omitSimulatedIds } from '../simulated-ids.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
-import { listChangeMessages } from '../unchecked-changes.ts';
+import { listUncheckedChanges } from '../unchecked-changes.ts';
 import { findRepositoryLocation, type ReportContext } from './context.ts';
 import { formatFindingTitle } from './summaries.ts';
 
@@ -18,7 +20,7 @@ export function renderGithubAnnotations(
   document: ResultDocument,
   context: Pick<ReportContext, 'folder'>,
 ): string {
-  const result = omitRepeatedFaults(document);
+  const result = omitRepeatedFaults(omitSimulatedIds(document));
   const environments = describeEnvironments(result);
   const lines = [
     ...(environments ? [`::notice title=Environments::${escapeCommandData(environments)}`] : []),
@@ -33,9 +35,11 @@ export function renderGithubAnnotations(
     ),
     ...describeUncheckedEntries(result).map(
       (text) =>
-        `::${result.failedOnUnchecked ? 'error' : 'warning'} title=Not checked::${escapeCommandData(text)}`,
+        `::${result.failedOnUnchecked ? 'error' : 'warning'} title=${NOT_CHECKED}::${escapeCommandData(text)}`,
     ),
-    ...listChangeMessages(result).map((text) => `::notice::${escapeCommandData(text)}`),
+    ...listUncheckedChanges(result).map(
+      (text) => `::notice title=${NOT_CHECKED}::${escapeCommandData(text)}`,
+    ),
   ];
   return lines.map((line) => `${line}\n`).join('');
 }

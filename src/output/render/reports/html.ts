@@ -13,11 +13,12 @@ import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeRetries, describeSkippedRetries } from '../retry-text.ts';
+import { omitSimulatedIds } from '../simulated-ids.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
 import { formatCombinedVerdict, toWords } from '../verdict-text.ts';
-import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
+import { type LabeledList, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkup } from './markup.ts';
 import { DIAGRAM_STYLE, renderNetworkDiagram } from './network-diagram.ts';
 import {
@@ -47,7 +48,7 @@ header { border-top: 6px solid; margin: 0 0 1.5rem; padding-top: .5rem; }
 header > :is(h1, h2) { margin: 0; } header > :is(h1, h2) > span { text-transform: uppercase; }
 header > * { color: CanvasText; } header > p { margin: .5rem 0; } h1 { font-size: 1.75rem; }
 dl { display: grid; grid-template-columns: max-content 1fr; gap: .25rem 1rem; margin: .5rem 0; }
-dt { font-weight: bold; } dd { margin: 0; }
+dt { font-weight: bold; } dd { margin: 0; grid-column: 2; }
 ins, del { text-decoration: none; } ins { color: var(--good); } del { color: var(--bad); }
 article { border-left: 4px solid; padding: .25rem 0 .25rem 1rem; margin: 1rem 0; }
 article > h3 { margin: 0; font-size: 1rem; }
@@ -62,10 +63,10 @@ article p, article ul { margin: .5rem 0; } .failures { margin: 0; padding-left: 
 
 /** Renders a self-contained page without scripts. */
 export function renderHtmlReport(document: ResultDocument): string {
-  const result = omitRepeatedFaults(document);
+  const result = omitRepeatedFaults(omitSimulatedIds(document));
   const skipped = describeSkippedStacks(result);
   const names = [...result.stacks, ...skipped].map(({ stackName }) => stackName).join(', ');
-  const title = `${outlineTotals(result)?.alert ?? result.verdict}: ${names}`;
+  const title = `${outlineTotals(result)?.alert ?? toWords(result.verdict)}: ${names}`;
   const filterReason = createReasonFilter(
     result.diagnosis.flatMap(({ title, hint = '', evidence }) => [
       title,
@@ -101,10 +102,11 @@ function renderTotals(result: ResultDocument): readonly string[] {
   ];
 }
 
-function renderLabeledList(items: readonly LabeledText[]): string {
-  const rows = items.map(
-    ({ label, text }) => `<dt>${label}</dt><dd>${escapeMarkup(sanitizeText(text))}</dd>`,
-  );
+function renderLabeledList(lists: readonly LabeledList[]): string {
+  const rows = lists.flatMap(({ label, items }) => [
+    `<dt>${label}</dt>`,
+    ...items.map((text) => `<dd>${escapeMarkup(sanitizeText(text))}</dd>`),
+  ]);
   return `<dl>${rows.join('')}</dl>`;
 }
 

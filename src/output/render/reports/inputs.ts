@@ -2,17 +2,16 @@
 
 import type { ResultDocument } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
-import { describeUncheckedEntries } from '../checklist-text.ts';
 import { describeInvestigation } from '../investigation-text.ts';
+import { listSkippedWork, markAssumption, markPlaceholder, NOT_CHECKED } from '../not-checked.ts';
 import { describePlaceholders } from '../origin-text.ts';
 import { describeChoice } from '../project-text.ts';
 import { describeCoverage } from '../proof-text.ts';
-import { listUncheckedChanges, SHOWN_CHANGES, UNCHECKED_CHANGE } from '../unchecked-changes.ts';
-import { listUncheckedFacts } from '../unchecked-facts.ts';
+import { listUncheckedChanges, SHOWN_CHANGES } from '../unchecked-changes.ts';
 
-export interface LabeledText {
+export interface LabeledList {
   readonly label: string;
-  readonly text: string;
+  readonly items: readonly string[];
 }
 
 const SHOWN_ITEMS = 3;
@@ -25,41 +24,37 @@ const RUNTIME_NAMES = {
 } as const;
 
 /** Lists the environment, the placeholders, the unread files and the decisive assumptions. */
-export function summarizeInputs(result: ResultDocument): readonly LabeledText[] {
+export function summarizeInputs(result: ResultDocument): readonly LabeledList[] {
   const unread = result.project?.choices.filter(({ kind }) => kind === 'file') ?? [];
   const files = unread.map(({ subject }) => subject);
   const decisive = result.stacks.some(({ failure }) => failure === null)
     ? listAssumptions({ ...result, assumptions: [] }, true)
     : [];
-  return [
-    { label: 'Environment', text: describeEnvironment(result) },
-    ...listUncheckedChanges(result, SHOWN_CHANGES).map((text) => ({
-      label: UNCHECKED_CHANGE,
-      text,
-    })),
-    ...[...describeUncheckedEntries(result), ...listUncheckedFacts(result)].map((text) => ({
-      label: 'Not checked',
-      text,
-    })),
-    ...summarizeList('Placeholders', describePlaceholders(result)),
-    ...summarizeList('Not read', files),
-    ...(result.base?.unreproduced ?? []).map((text) => ({ label: 'Base incomplete', text })),
-    ...describeInvestigation(result),
-    ...summarizeList('Next', [result.investigation?.next?.command ?? []].flat()),
-    ...decisive.map((text) => ({ label: 'Assumed', text })),
+  const unchecked = [
+    ...listSkippedWork(result),
+    ...summarizeList(files).map((text) => `not read: ${text}`),
+    ...summarizeList(describePlaceholders(result)).map(markPlaceholder),
+    ...decisive,
   ];
+  return [
+    { label: 'Environment', items: [describeEnvironment(result)] },
+    ...describeInvestigation(result).map(({ label, text }) => ({ label, items: [text] })),
+    { label: NOT_CHECKED, items: unchecked },
+    { label: 'Next', items: [result.investigation?.next?.command ?? []].flat() },
+  ].filter(({ items }) => items.length > 0);
 }
 
 /** Lists the coverage, and the riskiest assumptions that `summarizeInputs` leaves out. */
-export function summarizeProof(result: ResultDocument): readonly LabeledText[] {
+export function summarizeProof(result: ResultDocument): readonly LabeledList[] {
   const { decisiveAssumptions = [], ...rest } = result;
   const assumptions = result.assumptions.filter((one) =>
     decisiveAssumptions.every(({ text }) => text !== one),
   );
-  const assumed = { label: 'Assumed', items: listAssumptions({ ...rest, assumptions }, true) };
-  return [...describeCoverage(result.proof), assumed].flatMap(({ label, items }) =>
-    items.map((text) => ({ label, text })),
-  );
+  const assumed = listAssumptions({ ...rest, assumptions }, true);
+  return [
+    { label: 'Checked', items: describeCoverage(result.proof).checked },
+    { label: NOT_CHECKED, items: [...describeCoverage(result.proof).unchecked, ...assumed] },
+  ].filter(({ items }) => items.length > 0);
 }
 
 /** Returns the complete lists, which a report folds. */
@@ -67,23 +62,26 @@ export function listAppendices(result: ResultDocument) {
   const placeholders = describePlaceholders(result);
   const choices = result.project?.choices ?? [];
   const changes = listUncheckedChanges(result);
+  const unchecked = [
+    ...(changes.length > SHOWN_CHANGES ? changes : []),
+    ...listAssumptions(result, false),
+    ...(placeholders.length > SHOWN_ITEMS ? placeholders.map(markPlaceholder) : []),
+  ];
   return [
-    { title: UNCHECKED_CHANGE, items: changes.length > SHOWN_CHANGES ? changes : [] },
-    { title: 'Assumptions', items: listAssumptions(result, false) },
-    { title: 'Placeholders', items: placeholders.length > SHOWN_ITEMS ? placeholders : [] },
+    { title: `${NOT_CHECKED}, in detail`, items: unchecked },
     { title: 'Project', items: choices.map((choice) => describeChoice(choice, { verbose: true })) },
   ].filter(({ items }) => items.length > 0);
 }
 
-function summarizeList(label: string, items: readonly string[]): readonly LabeledText[] {
+function summarizeList(items: readonly string[]): string[] {
   const more = items.length > SHOWN_ITEMS ? `; and ${items.length - SHOWN_ITEMS} more` : '';
   const text = `${items.slice(0, SHOWN_ITEMS).join('; ')}${more}`;
-  return items.length === 0 ? [] : [{ label, text }];
+  return items.length === 0 ? [] : [text];
 }
 
 function listAssumptions(result: ResultDocument, isBrief: boolean): readonly string[] {
   return outlineAssumptions(result, isBrief).shown.map(({ text, hint }) =>
-    hint === undefined ? text : `${text} → ${hint}`,
+    markAssumption(hint === undefined ? text : `${text} → ${hint}`),
   );
 }
 

@@ -3,11 +3,12 @@ import type { FindingResult, ResultDocument, StackResult } from '../../result/in
 import { getCombinedVerdict, isExcusedByBase, mapCauses } from '../../result/index.ts';
 import { describeEntry, listShownEntries } from '../checklist-text.ts';
 import { formatFix } from '../fix-text.ts';
+import { NOT_CHECKED } from '../not-checked.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describePrediction } from '../prediction-text.ts';
+import { omitSimulatedIds } from '../simulated-ids.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { sanitizeText } from '../text.ts';
-import { UNCHECKED_CHANGE } from '../unchecked-changes.ts';
 import { escapeMarkup } from './markup.ts';
 import {
   formatFindingLocation,
@@ -15,8 +16,6 @@ import {
   formatStackSummary,
   listFindingsBySeverity,
 } from './summaries.ts';
-
-const NOT_CHECKED = 'Not checked';
 
 interface TestCase {
   readonly name: string;
@@ -32,7 +31,8 @@ interface TestCase {
 /**
  * Renders a test suite per stack, with a test case for the stack itself and one for each resource.
  */
-export function renderJunitReport(result: ResultDocument): string {
+export function renderJunitReport(document: ResultDocument): string {
+  const result = omitSimulatedIds(document);
   const unchecked = listShownEntries(result);
   const failing = unchecked.filter(({ waiver }) => result.strict && waiver === undefined);
   const suites = [
@@ -56,7 +56,7 @@ export function renderJunitReport(result: ResultDocument): string {
       renderSkippedSuite(stackName, 'Stack status', why),
     ),
     ...(result.project?.uncheckedChanges ?? []).map(({ file, reason }) =>
-      renderSkippedSuite(file, UNCHECKED_CHANGE, reason),
+      renderSkippedSuite(file, NOT_CHECKED, reason),
     ),
   ];
   const lines = [...suites.flatMap(({ text }) => text), ...skipped.flat()];

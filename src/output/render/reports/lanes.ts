@@ -236,7 +236,7 @@ function buildTaskLanes(
         : {
             name: container.name,
             depth: 4,
-            bars: [buildContainerBar(container, startedAt, endAt, isHealthy), ...covering],
+            bars: [buildContainerBar(container, startedAt, endAt, tone), ...covering],
           },
     ),
   ];
@@ -246,12 +246,13 @@ function buildContainerBar(
   container: ContainerResult,
   from: string,
   to: string,
-  isTaskHealthy: boolean,
+  taskTone: TimelineBar['tone'],
 ): TimelineBar {
   const { lastStatus, exitCode, reason, logTail } = container;
   const exit = exitCode === null ? null : `exit code ${exitCode}`;
-  const usual = exitCode === null && !isTaskHealthy ? 'busy' : 'good';
-  const tone = exitCode === SIGTERM_EXIT_CODE ? 'back' : isFailed(container) ? 'bad' : usual;
+  const usual = exitCode === null && taskTone !== 'good' ? 'busy' : 'good';
+  // A container that ECS stopped ran until then, so it looks like its task.
+  const tone = exitCode === SIGTERM_EXIT_CODE ? taskTone : isFailed(container) ? 'bad' : usual;
   return {
     from,
     to,

@@ -6,11 +6,12 @@ import { omitRepeatedFaults } from '../environment-text.ts';
 import { formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { sortFindings } from '../severities.ts';
+import { omitSimulatedIds } from '../simulated-ids.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText } from '../text.ts';
-import { formatCombinedVerdict } from '../verdict-text.ts';
-import { type LabeledText, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
+import { formatCombinedVerdict, toWords } from '../verdict-text.ts';
+import { type LabeledList, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkdown, toCodeBlock, toCodeSpan } from './markup.ts';
 import {
   createReasonFilter,
@@ -33,7 +34,7 @@ const SEVERITY_MARKS = { error: '❌', warning: '⚠️', note: 'ℹ️' } as co
 
 /** Renders the result for a pull request comment or a job summary. */
 export function renderMarkdownReport(document: ResultDocument): string {
-  const result = omitRepeatedFaults(document);
+  const result = omitRepeatedFaults(omitSimulatedIds(document));
   const skipped = describeSkippedStacks(result).map(
     ({ stackName, why }) => `## ⏭️ ${escapeMarkdown(stackName)}: skipped\n\n${escapeMarkdown(why)}`,
   );
@@ -81,7 +82,7 @@ function renderTotals(result: ResultDocument): readonly string[] {
   if (totals === undefined) return [];
   const hasWarnings = result.diagnosis.some(({ severity }) => severity === 'warning');
   return [
-    `# ${getVerdictIcon(result.verdict, hasWarnings || !!totals.alert)} ${totals.alert ?? totals.verdict.replace('-', ' ').toUpperCase()}`,
+    `# ${getVerdictIcon(result.verdict, hasWarnings || !!totals.alert)} ${totals.alert ?? toWords(totals.verdict).toUpperCase()}`,
     escapeMarkdown(totals.text),
     renderInputs(result),
   ];
@@ -90,17 +91,22 @@ function renderTotals(result: ResultDocument): readonly string[] {
 /** A quotation keeps this list apart from the list of findings that can follow it. */
 function renderInputs(result: ResultDocument): string {
   return summarizeInputs(result)
-    .map((item) => `> ${renderLabeled(item)}`)
+    .flatMap(renderLabeled)
+    .map((line) => `> ${line}`)
     .join('\n');
 }
 
-function renderLabeled({ label, text }: LabeledText): string {
-  return `- **${label}:** ${escapeMarkdown(sanitizeText(text))}`;
+function renderLabeled({ label, items }: LabeledList): string[] {
+  const head = `- **${label}:**`;
+  const texts = items.map((text) => escapeMarkdown(sanitizeText(text)));
+  return texts.length === 1
+    ? [`${head} ${texts[0]}`]
+    : [head, ...texts.map((text) => `  - ${text}`)];
 }
 
 function renderProof(result: ResultDocument): readonly string[] {
   if (result.proof === undefined) return [];
-  const items = summarizeProof(result).map(renderLabeled);
+  const items = summarizeProof(result).flatMap(renderLabeled);
   const next = result.proof.next && describeNextStep(result.proof.next);
   return [
     '## What this proves',
@@ -121,7 +127,7 @@ function renderStack(
   const reason = filterReason(findStackReason(stack));
   const isHeadline = outlineTotals(result) === undefined;
   return [
-    `${isHeadline ? '#' : '##'} ${getVerdictIcon(getCombinedVerdict(stack), hasWarnings)} ${name}: ${formatCombinedVerdict(stack)}`,
+    `${isHeadline ? '#' : '##'} ${getVerdictIcon(getCombinedVerdict(stack), hasWarnings)} ${name}: ${toWords(formatCombinedVerdict(stack))}`,
     escapeMarkdown(formatStackSummary(stack, result)),
     ...explainStack(outline, result).map(escapeMarkdown),
     ...(isHeadline ? [renderInputs(result)] : []),

@@ -44,7 +44,11 @@ export function renderNetworkDiagram(
     if (resource === undefined) return id;
     return `${owner === stackName ? '' : `${owner}/`}${getResourceName(resource)}`;
   };
-  const hops = networkPath.map(({ kind, names, problem }) => {
+  // A subnet without an association uses the main route table, which is no resource.
+  const shown = networkPath.filter(
+    ({ kind, names, problem }) => kind !== 'route-table' || names.length > 0 || problem,
+  );
+  const hops = shown.map(({ kind, names, problem }) => {
     const lines = [
       `<b>${LABELS[kind]}</b>`,
       ...names.map((id) => `<span>${escapeMarkup(toName(id)).replaceAll('/', '/<wbr>')}</span>`),

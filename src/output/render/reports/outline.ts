@@ -16,6 +16,7 @@ import {
   explainVerdict,
   formatAlert,
   isBaseFailure,
+  isDeletion,
   needsTotals,
 } from '../verdict-text.ts';
 import { listFindingsBySeverity } from './summaries.ts';
@@ -50,7 +51,11 @@ export function outlineTotals(result: ResultDocument): Totals | undefined {
   const alert = formatAlert(result);
   if (alert === undefined && !needsTotals(result)) return undefined;
   return {
-    verdict: isBaseFailure(result) ? 'base failed' : result.verdict,
+    verdict: isBaseFailure(result)
+      ? 'base failed'
+      : isDeletion(result)
+        ? 'deleted'
+        : result.verdict,
     alert,
     text: describeTotals(result),
   };

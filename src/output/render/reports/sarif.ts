@@ -2,9 +2,11 @@ import { computeDigest, escapeControlCharacters } from '../../../base/common/ind
 import type { FindingResult, ResultDocument } from '../../result/index.ts';
 import { describeUncheckedEntries } from '../checklist-text.ts';
 import { formatFix } from '../fix-text.ts';
+import { NOT_CHECKED } from '../not-checked.ts';
+import { omitSimulatedIds } from '../simulated-ids.ts';
 import { listSkipMessages } from '../skipped-stacks.ts';
 import { truncateText } from '../text.ts';
-import { listChangeMessages } from '../unchecked-changes.ts';
+import { listUncheckedChanges } from '../unchecked-changes.ts';
 import {
   findRepositoryLocation,
   isAbsolute,
@@ -21,11 +23,13 @@ export function renderSarifReport(result: ResultDocument, context: ReportContext
   const codes = [...new Set(result.diagnosis.map(({ code }) => code))].sort();
   const rules = codes.map((code) => buildRule(code, result, context));
   const seen = new Map<string, number>();
-  const results = result.diagnosis.map((finding) => ({
+  // A fingerprint must stay the same across releases, so only the message has the user's names.
+  const named = omitSimulatedIds(result).diagnosis;
+  const results = result.diagnosis.map((finding, index) => ({
     ruleId: finding.code,
     ruleIndex: codes.indexOf(finding.code),
     level: finding.severity,
-    message: { text: formatMessage(finding) },
+    message: { text: formatMessage(named[index] ?? finding) },
     locations: [buildLocation(finding, result, context)],
     partialFingerprints: { primaryLocationLineHash: computeFingerprint(finding, seen) },
   }));
@@ -34,9 +38,12 @@ export function renderSarifReport(result: ResultDocument, context: ReportContext
     ...listSkipMessages(result).map((text) => ({ level: 'warning', message: { text } })),
     ...describeUncheckedEntries(result).map((text) => ({
       level: result.failedOnUnchecked ? 'error' : 'warning',
-      message: { text: `Not checked: ${text}` },
+      message: { text: `${NOT_CHECKED}: ${text}` },
     })),
-    ...listChangeMessages(result).map((text) => ({ level: 'note', message: { text } })),
+    ...listUncheckedChanges(result).map((text) => ({
+      level: 'note',
+      message: { text: `${NOT_CHECKED}: ${text}` },
+    })),
   ];
   const invocations = [
     {

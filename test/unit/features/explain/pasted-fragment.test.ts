@@ -10,7 +10,7 @@ const BREAKER = `Resource handler returned message: "Error occurred during opera
 const SECRET =
   'ResourceInitializationError: unable to pull secrets or registry auth: execution resource retrieval failed:';
 const UNSTATED =
-  /IN_PROGRESS|CREATE_FAILED|in progress\.|after 0 s|\d of \d running|00:00|unknown\)|being created|Inferred|NextToken|Assumed|1 task|137|^\S* ?<\w+>/m;
+  /IN_PROGRESS|CREATE_FAILED|in progress\.|after 0 s|\d of \d running|00:00|unknown\)|being created|Inferred|NextToken|assumed:|1 task|137|^\S* ?<\w+>/m;
 
 async function explain(standardInput: string) {
   const { result } = await explainEvidence({ evidence: ['-'], standardInput });

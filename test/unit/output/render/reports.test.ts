@@ -107,7 +107,7 @@ test('junit: a suite for each stack, with the stack and its resources as tests',
 <testsuites name="overcast-cfn" tests="2" failures="2">
   <testsuite name="demo" tests="2" failures="2" time="41.5">
     <testcase classname="demo" name="Stack status">
-      <failure type="failed" message="(service web) (deployment ecs-svc/1234567890123456789) deployment failed: tasks failed to start.">ROLLBACK_COMPLETE after 41.5 s; 1 error; 1 warning; containers not run</failure>
+      <failure type="failed" message="(service web) deployment failed: tasks failed to start.">ROLLBACK_COMPLETE after 41.5 s; 1 error; 1 warning; containers not run</failure>
       <system-out>CAPABILITIES-MISSING: a &lt;b&gt; &amp; &quot;c&quot;, 100%: [d](e) \`f\`
 → first
 second</system-out>
@@ -115,7 +115,7 @@ second</system-out>
     <testcase classname="demo" name="Web (AWS::ECS::Service)">
       <failure type="ECS-CONTAINER-EXITS" message="Web: app (web:1) exits with code 1 after 2 s, in 3 tasks of 3">stack.yml:9:18
 ECS-CONTAINER-EXITS: Web: app (web:1) exits with code 1 after 2 s, in 3 tasks of 3
-  (service web) (deployment ecs-svc/1234567890123456789) deployment failed: tasks failed to start.
+  (service web) deployment failed: tasks failed to start.
   Error: no database
 → look at the last output above; the process ends by itself</failure>
     </testcase>

@@ -389,7 +389,7 @@ test('the failure and the service of a CDK stack are named by construct path', (
     resource.logicalId === 'Web' ? { ...resource, constructPath } : resource,
   );
   const text = renderResult({ ...FAILING, stacks: [{ ...stack, resources }] }, brief);
-  assert.match(text, /^Api\/Service {2}AWS::ECS::Service {2}CREATE_FAILED.* Web$/m);
+  assert.match(text, /^Api\/Service {2}AWS::ECS::Service {2}CREATE_FAILED at \S+$/m);
   assert.match(text, /^ECS service Api\/Service \(web\)/m);
 });
 

@@ -111,7 +111,7 @@ export function applyServerless(
   renameReferences(expansion, body);
   locateMovedNodes(expansion, expansion.resources, paths);
   for (const [detail, ids] of expansion.unchecked)
-    context.report.assumptions.push(`Not checked in ${[...ids].join(', ')}: ${detail}`);
+    context.report.assumptions.push(`${[...ids].join(', ')}: there is no fault in ${detail}`);
   return replaceTemplateBody(source, body, expansion.origins);
 }
 

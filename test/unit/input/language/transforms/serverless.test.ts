@@ -101,7 +101,7 @@ test('F43 references to an alias, a stage and a connector name generated resourc
 test('F43 an API depends only on the functions whose condition is true', () => {
   const result = compileFixture('apis.yml');
   assert.deepEqual(getResource(result, 'ServerlessRestApi').dependsOn, ['Orders']);
-  assert.match(result.assumptions.join('\n'), /^Not checked in .*ServerlessRestApi.*: OpenAPI/m);
+  assert.match(result.assumptions.join('\n'), /ServerlessRestApi.*: there is no fault in OpenAPI/m);
 });
 
 test('F43 an implicit API is absent if all of its more than ten functions are', () => {

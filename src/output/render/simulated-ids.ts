@@ -1,5 +1,5 @@
-import { mapGeneratedIds, type ResultDocument } from '../../result/index.ts';
-import { getResourceName } from '../constructs.ts';
+import { mapGeneratedIds, type ResultDocument } from '../result/index.ts';
+import { getResourceName, listConstructNames } from './constructs.ts';
 
 const REQUEST_OR_TASK =
   / \((?:Service: [^()]*Request ID|RequestToken|SDK Attempt Count): [^()]*\)|(?<!:) \(task [\da-f]{32}\)| \(deployment ecs-svc\/\d+\)/g;
@@ -8,11 +8,17 @@ const ARN = /arn:[\w:/!-]*[\w-]/g;
 const MANAGED_SECRET = /^arn:[\w-]+:secretsmanager:[\w-]+:0{12}:secret:rds!(db|cluster)-/;
 /** The result of an update omits the resources that it leaves unchanged. */
 const TARGET_GROUP = /^arn:[\w-]+:elasticloadbalancing:[\w-]+:0{12}:targetgroup\/([\w-]+)\/\w+$/;
+const HASHED_LOGICAL_ID = /(?<![\w/:-])\w+[\dA-F]{8}(?![\w-])/g;
 const NAME = /[\w-]+/g;
 
-/** Removes the IDs and times that exist only in the throwaway account. Resources get their own names. */
+/**
+ * Removes the IDs and times that exist only in the local account. Resources get their own names.
+ * The IDs of a deployment on AWS are real, so they stay.
+ */
 export function omitSimulatedIds(result: ResultDocument): ResultDocument {
-  const owners = mapGeneratedIds(result.stacks.flatMap(({ resources }) => resources));
+  if (result.runtime.kind === 'aws') return result;
+  const resources = result.stacks.flatMap((stack) => stack.resources);
+  const owners = mapGeneratedIds(resources);
   const names = new Map([...owners].map(([id, resource]) => [id, getResourceName(resource)]));
   const rename = (id: string): string =>
     names.get(id) ?? nameManagedSecret(id, result) ?? TARGET_GROUP.exec(id)?.[1] ?? id;
@@ -21,8 +27,16 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
   // A hint can have a command, which needs the real names of a deployed stack.
   const cleanHint = (text: string): string =>
     text.replace(ARN, (arn) => (arn.includes(':000000000000:') ? rename(arn) : arn));
+  // A finding can be about a logical ID itself, so only the assumptions lose theirs.
+  const constructs = listConstructNames(resources);
+  const cleanAssumption = (text: string): string =>
+    clean(text).replace(HASHED_LOGICAL_ID, (id) => constructs.get(id) ?? id);
+  const kinds = Object.entries(result.proof?.assumptionKinds ?? {}).map(
+    ([text, kind]) => [cleanAssumption(text), kind] as const,
+  );
   return {
     ...result,
+    ...(result.proof && { proof: { ...result.proof, assumptionKinds: Object.fromEntries(kinds) } }),
     stacks: result.stacks.map(({ failure, ...stack }) => ({
       ...stack,
       failure: failure && {
@@ -30,6 +44,15 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
         reason: clean(failure.reason),
         then: failure.then && clean(failure.then),
       },
+      listeners: (stack.listeners ?? []).map((one) => ({
+        ...one,
+        loadBalancer: rename(one.loadBalancer),
+      })),
+      events: stack.events.map((one) =>
+        one.statusReason && one.status.endsWith('_FAILED')
+          ? { ...one, statusReason: clean(one.statusReason) }
+          : one,
+      ),
       services: stack.services.map((service) => ({
         ...service,
         events: service.events.map((one) => ({ ...one, message: clean(one.message) })),
@@ -39,10 +62,10 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
         })),
       })),
     })),
-    assumptions: result.assumptions.map(clean),
+    assumptions: result.assumptions.map(cleanAssumption),
     decisiveAssumptions: (result.decisiveAssumptions ?? []).map((one) => ({
       ...one,
-      text: clean(one.text),
+      text: cleanAssumption(one.text),
     })),
     diagnosis: result.diagnosis.map((finding) => ({
       ...finding,
