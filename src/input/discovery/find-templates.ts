@@ -31,7 +31,7 @@ const TOP_LEVEL_RESOURCES = /^["']?Resources["']?\s*:|^[ \t]*["']?AWSTemplateFor
 const APP_SPEC = /\bResources"?\s*:\s*(-|\[\s*\{)\s*"?TargetService\b/;
 const APP_SPEC_TYPE = /\bTargetService\W+Type\W+AWS::ECS::Service\b/g;
 const SYNTHESIZED = /AWS::CDK::Metadata|aws:cdk:path|\/cdk-bootstrap\//;
-const SERVERLESS_VARIABLE = /^[^#\n]*\$\{(self:|opt:|sls:|file\()/m;
+const SERVERLESS_VARIABLE = /\$\{(self:|opt:|sls:|file\()/;
 const RAIN_DIRECTIVE = /^[^#\n]*!Rain::/m;
 /** A statement or an unquoted expression of Jinja, Go templates, Handlebars or ERB. */
 const ENGINE_SYNTAX = /(?:^|^[^#\n]*?[:-] )[ \t]*(\{%|\{#|<%|\{\{(?!resolve:))([^\n"'\\]*)/gm;
@@ -140,7 +140,8 @@ export function tryParse(text: string, path: string): { template?: Template; err
 }
 
 function findPreprocessor(path: string, text: string, template?: Template): string | undefined {
-  if (text.includes('${') && SERVERLESS_VARIABLE.test(text)) return 'the Serverless Framework';
+  if (SERVERLESS_VARIABLE.test(text) && SERVERLESS_VARIABLE.test(text.replace(/#.*/g, '')))
+    return 'the Serverless Framework';
   if (text.includes('!Rain::') && RAIN_DIRECTIVE.test(text)) return 'Rain';
   if (/(^|\/)copilot\/.*\/(addons|overrides)\//.test(path)) return 'Copilot';
   if (ENGINE_EXTENSION.test(path)) return 'a template engine';

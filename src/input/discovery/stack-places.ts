@@ -1,6 +1,6 @@
 // The account and Region of a stack. ARNs in its parameters are valid only in their own.
 
-import { DEFAULT_REGION, memoize } from '../../base/common/index.ts';
+import { DEFAULT_REGION, memoize, memoizeWeakly } from '../../base/common/index.ts';
 import type { NamedValues, ParsedStack, ProjectStack } from './model.ts';
 
 type Place = Pick<ProjectStack, 'account' | 'region'>;
@@ -27,9 +27,13 @@ export function inferPlace(values: NamedValues, configuredRegion: string | undef
 /** Returns the Region of an Amazon ECR image, if the texts name no other Region. */
 function inferImageRegion(texts: readonly string[]): string | undefined {
   const text = texts.join('\n');
+  if (!text.includes('.dkr.ecr.')) return undefined;
   const region = getOnly(text.match(REGION_IN_TEXT) ?? []);
   return region !== DEFAULT_REGION && text.includes(`.dkr.ecr.${region}.`) ? region : undefined;
 }
+
+/** An editor checks the same templates after each edit. */
+const formatBody = memoizeWeakly((body: object): string => JSON.stringify(body));
 
 /** Gives a stack without an account or Region those of the stacks that it is linked with. */
 export function sharePlaces(
@@ -37,11 +41,10 @@ export function sharePlaces(
   parsed: readonly ParsedStack[],
 ): ProjectStack[] {
   const readInputs = ({ template: path }: ProjectStack) =>
-    JSON.stringify(
-      parsed
-        .filter(({ stack }) => stack.template === path)
-        .map(({ template, parameters }) => [template.body, parameters]),
-    );
+    parsed
+      .filter(({ stack }) => stack.template === path)
+      .map(({ template, parameters }) => formatBody(template.body) + JSON.stringify(parameters))
+      .join();
   const groups = new Map(stacks.map((stack) => [stack.name, [stack]]));
   for (const { name, dependsOn = [] } of stacks) {
     const merged = [...new Set([name, ...dependsOn].flatMap((member) => groups.get(member) ?? []))];

@@ -7,6 +7,7 @@ import {
   type JsonObject,
   type JsonValue,
   memoize,
+  memoizeWeakly,
   toObject,
 } from '../../../base/common/index.ts';
 import { isNestedType, type Template } from '../../template/index.ts';
@@ -57,30 +58,19 @@ export function viewStack(
   reader: StackReader = () => ({ resolve: () => toUnknownText() }),
   parent?: StackFrame['parent'],
 ): StackView {
-  const { body } = stack.template;
-  const isConditional = 'Conditions' in body || stack.template.text.includes('AWS::NoValue');
-  const toEntry = (logicalId: string, value: JsonValue): StackEntry => {
-    const declaration = toObject(value);
-    const { Type: type = '', Properties = {} } = declaration;
-    let properties = isConditional ? undefined : toObject(Properties);
-    return {
-      logicalId,
-      type: String(type),
-      isNested: isNestedType(type),
-      declaration,
-      get properties() {
-        properties ??= toObject(selectBranches(Properties, view));
-        return properties;
-      },
-    };
-  };
+  const { written, template, isComplete } = stack;
+  const declared = readDeclarations(template);
+  const selectEntries = (entries: Entries): Entries =>
+    declared.isConditional
+      ? new Map([...entries].map(([id, entry]) => [id, deferSelection(entry, () => view)]))
+      : entries;
   const isEnabled = ({ declaration }: StackEntry): boolean =>
     view.testCondition(declaration['Condition']) !== false;
-  const resources = new Map(
-    Object.entries(toObject(body['Resources'])).map(([id, value]) => [id, toEntry(id, value)]),
-  );
+  const resources = selectEntries(declared.resources);
   const frame: StackFrame = {
-    ...stack,
+    written,
+    template,
+    isComplete,
     parent,
     path: parent ? [...parent.view.path, parent.resource.logicalId] : [],
     getPassed(name) {
@@ -95,13 +85,56 @@ export function viewStack(
     }),
     listResources: (selection) =>
       [...resources.values()].filter((one) => selection === 'all' || isEnabled(one)),
-    listOutputs: () =>
-      Object.entries(toObject(body['Outputs']))
-        .map(([id, value]) => toEntry(id, value))
-        .filter(isEnabled),
+    listOutputs: () => [...selectEntries(declared.outputs).values()].filter(isEnabled),
   };
-  const view: StackView = { ...frame, ...createPartialEvaluator(body, reader(frame)) };
+  const view: StackView = Object.assign(
+    frame,
+    createPartialEvaluator(template.body, reader(frame)),
+  );
   return view;
+}
+
+type Entries = ReadonlyMap<string, StackEntry>;
+
+/** Many readers view each template, and they share its entries as written. */
+const readDeclarations = memoizeWeakly(({ body, text }: Template) => ({
+  isConditional: 'Conditions' in body || text.includes('AWS::NoValue'),
+  resources: readEntries(body['Resources']),
+  outputs: readEntries(body['Outputs']),
+}));
+
+function readEntries(section: JsonValue | undefined): Entries {
+  const entries = new Map<string, StackEntry>();
+  for (const [logicalId, value] of Object.entries(toObject(section))) {
+    const declaration = toObject(value);
+    const { Type: type = '', Properties } = declaration;
+    entries.set(logicalId, {
+      logicalId,
+      type: String(type),
+      isNested: isNestedType(type),
+      declaration,
+      properties: toObject(Properties),
+    });
+  }
+  return entries;
+}
+
+/** Selects the branches of an entry's properties when a reader first asks for them. */
+function deferSelection(
+  { logicalId, type, isNested, declaration, properties }: StackEntry,
+  getEvaluator: () => PartialEvaluator,
+): StackEntry {
+  let selected: JsonObject | undefined;
+  return {
+    logicalId,
+    type,
+    isNested,
+    declaration,
+    get properties() {
+      selected ??= toObject(selectBranches(properties, getEvaluator()));
+      return selected;
+    },
+  };
 }
 
 /** Views a template with its defaults, before the files around it are known. */
