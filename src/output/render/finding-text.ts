@@ -168,7 +168,9 @@ function renderAdvice(finding: FindingResult, page: RenderContext): string[] {
 }
 
 /** Each command follows its instruction, and stays on one line so that it can be copied. */
-function renderHint({ hint, command }: FindingResult, { width, paint }: RenderContext): string[] {
+function renderHint(finding: FindingResult, { width, paint, verbose }: RenderContext): string[] {
+  const { command } = finding;
+  const hint = verbose ? finding.hint : omitRepeatedTitle(finding);
   if (hint === undefined) return [];
   const isInHint = command === undefined || hint.includes(`\n${command}`);
   const parts = (isInHint ? hint : `${hint}\n${command}`).split('\n');
@@ -178,6 +180,16 @@ function renderHint({ hint, command }: FindingResult, { width, paint }: RenderCo
       : wrapText(part, 4, width && width + 1 - HELP.length),
   );
   return [`  ${paint.good(HELP)} ${first.trimStart()}`, ...more];
+}
+
+/** A hint can start with the title and one more name, so that it can be read alone in JSON. */
+function omitRepeatedTitle({ title, hint }: FindingResult): string | undefined {
+  const [lead = '', ...rest] = hint?.split(': ') ?? [];
+  const words = lead.split(' ');
+  const isRepeat =
+    words.length === title.split(' ').length + 1 &&
+    words.some((_, at) => words.toSpliced(at, 1).join(' ') === title);
+  return isRepeat && rest.length > 0 ? rest.join(': ') : hint;
 }
 
 function selectFixLines(

@@ -5,6 +5,8 @@ import { createRenderContext, type TextOptions } from './render-context.ts';
 import { joinToWidth, sanitizeText, wrapText } from './text.ts';
 import { colorVerdict } from './verdict-text.ts';
 
+const ORIGIN = '(from pasted text)';
+
 /** Renders what a pasted fragment states, its cause and the next command. It has no times or counts. */
 export function renderFragment(
   result: ResultDocument,
@@ -34,7 +36,14 @@ export function renderFragment(
       : ['', ...wrapText(advice, 0, width), `  ${paint.strong(sanitizeText(command))}`]),
     '',
     ...joinToWidth(
-      [colorVerdict(verdict, paint), ...names, '(from pasted text)', ...summarizeCause(result)],
+      verdict === 'undetermined' && investigation?.cause === 'found'
+        ? [
+            paint.warn(paint.strong('CAUSE FOUND')),
+            ...names,
+            ORIGIN,
+            "the stack's outcome is unknown",
+          ]
+        : [colorVerdict(verdict, paint), ...names, ORIGIN, ...summarizeCause(result)],
       width,
     ),
   ];

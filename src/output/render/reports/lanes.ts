@@ -200,6 +200,8 @@ function buildTaskLanes(
   const hasFailed = FAILED_TASK.test(`${stopCode} ${stoppedReason}`);
   const isHealthy = !hasFailed && startedAt !== null && !task.awaitsHealth;
   const tone = hasFailed ? 'bad' : isHealthy ? 'good' : 'busy';
+  const getTone = ({ name }: ContainerResult): TimelineBar['tone'] =>
+    hasFailed && task.failedContainers?.includes(name) === false ? 'busy' : tone;
   const running = task.awaitsHealth ? 'Running, but not healthy' : 'Running';
   const covering = skipped.filter(({ from, to }) => !isHealthy && from >= createdAt && to <= endAt);
   const ended = joinLines(
@@ -236,7 +238,7 @@ function buildTaskLanes(
         : {
             name: container.name,
             depth: 4,
-            bars: [buildContainerBar(container, startedAt, endAt, tone), ...covering],
+            bars: [buildContainerBar(container, startedAt, endAt, getTone(container)), ...covering],
           },
     ),
   ];
@@ -246,13 +248,13 @@ function buildContainerBar(
   container: ContainerResult,
   from: string,
   to: string,
-  taskTone: TimelineBar['tone'],
+  runningTone: TimelineBar['tone'],
 ): TimelineBar {
   const { lastStatus, exitCode, reason, logTail } = container;
   const exit = exitCode === null ? null : `exit code ${exitCode}`;
-  const usual = exitCode === null && taskTone !== 'good' ? 'busy' : 'good';
-  // A container that ECS stopped ran until then, so it looks like its task.
-  const tone = exitCode === SIGTERM_EXIT_CODE ? taskTone : isFailed(container) ? 'bad' : usual;
+  const usual = exitCode === null && runningTone !== 'good' ? 'busy' : 'good';
+  // A container that ECS stopped ran until then, so its exit code says nothing about it.
+  const tone = exitCode === SIGTERM_EXIT_CODE ? runningTone : isFailed(container) ? 'bad' : usual;
   return {
     from,
     to,

@@ -18,8 +18,8 @@ async function explain(standardInput: string) {
 }
 
 const FRAGMENTS = [
-  [MEMORY, 'UNDETERMINED', 0],
-  [NO_ROOM, 'UNDETERMINED', 0],
+  [MEMORY, 'CAUSE FOUND', 0],
+  [NO_ROOM, 'CAUSE FOUND', 0],
   [SECRET, 'UNDETERMINED', 1],
   [BREAKER, 'FAILED', 1],
   ['(service ink) (port 8080) is unhealthy', 'UNDETERMINED', 1],
@@ -32,7 +32,7 @@ for (const [message, verdict, commands] of FRAGMENTS) {
     const { text } = await explain(message);
     assert.equal(
       text.split('\n').at(-2),
-      `${verdict}  (from pasted text)${commands === 0 ? '  cause found' : ''}`,
+      `${verdict}  (from pasted text)${commands === 0 ? "  the stack's outcome is unknown" : ''}`,
     );
     assert.equal(text.split(message.slice(0, 35)).length - 1, 1, text);
     assert.doesNotMatch(text, UNSTATED);
