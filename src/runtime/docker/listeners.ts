@@ -2,7 +2,8 @@ import type Docker from 'dockerode';
 import { scaleTimeout } from '../../base/common/index.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 
-const TIMEOUT_MS = 2_000;
+/** A busy daemon needs several seconds to start a command. Without the table, a wrong port looks like a slow start. */
+const TIMEOUT_MS = 10_000;
 
 /** Returns an empty string if the table cannot be read, as in an image without `cat`. */
 export async function readSocketTable(

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Ajv } from 'ajv';
 import { REPORTS, renderResult, renderTreeFrame } from '../../../src/output/render/index.ts';
+import { buildLanes } from '../../../src/output/render/reports/lanes.ts';
+import { outlineStacks } from '../../../src/output/render/reports/outline.ts';
 import { ROOT } from '../../support/root.ts';
 import { createStackFolder } from '../../support/stack-folder.ts';
 
@@ -90,6 +92,20 @@ test('a load balancer that cannot reach its tasks marks their security group', a
     path,
     'load-balancer → subnet → route-table → security-group → security-group ✗ No inbound rule for TCP 80 → task',
   );
+});
+
+test('the HTML report has no empty route table, and draws the container of a failed task as failed', async (t) => {
+  const { result, hops } = await deployChanged(
+    t,
+    /SourceSecurityGroupId: .*/,
+    'CidrIp: 192.0.2.0/24',
+  );
+  const networkPath = hops.map((hop) => (hop.kind === 'route-table' ? { ...hop, names: [] } : hop));
+  const diagnosis = [{ ...result.diagnosis[0], networkPath }];
+  assert.match(REPORTS.html(result), /<b>Route table/);
+  assert.doesNotMatch(REPORTS.html({ ...result, diagnosis }), /<b>Route table/);
+  const container = buildLanes(outlineStacks(result)[0]).find(({ depth }) => depth === 4);
+  assert.equal(container?.bars[0]?.tone, 'bad');
 });
 
 test('reports lead with the failed stack and resource, and fold the rest', async (t) => {

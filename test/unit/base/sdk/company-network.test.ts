@@ -165,7 +165,7 @@ test('an HTTP endpoint uses HTTP_PROXY, and container credentials do not', async
   assert.equal(await identify({ endpointUrl: 'http://aws.test:4566' }), 'TASK');
   assert.deepEqual([...new Set(proxy.requests)], ['POST http://aws.test:4566/']);
   setEnvironment(t, { http_proxy: proxy.url });
-  assert.match(await identify({ endpointUrl: 'http://aws.test' }), /HTTP 407.*Set http_proxy to/);
+  assert.match(await identify({ endpointUrl: 'http://aws.test' }), /HTTP 407.*In http_proxy, put/);
 });
 
 test("the profile's ca_bundle applies without AWS_CA_BUNDLE, which the hint names", async (t) => {
