@@ -109,6 +109,7 @@ describe('templates/shop', () => {
 
     await t.test('still takes orders, and has printed and saved no password', async () => {
       await placeOrder(url, 'tea');
+      printed.push(readFileSync(join(cli.folder, 'result.json'), 'utf8'));
       await assertHidesPassword(cli, printed);
     });
 
