@@ -4,6 +4,7 @@ import { findProfileKey, UNKNOWN } from '../images/index.ts';
 import { isImageToken } from '../language/index.ts';
 import type { DescribedBuild } from './images/build-commands.ts';
 import { listDescribedBuilds } from './images/build-files.ts';
+import { type Candidate, findCandidate, type ImageMatch } from './images/candidates.ts';
 import {
   type ImageStack,
   listStackContainers,
@@ -11,9 +12,9 @@ import {
   type StackContainer,
   type StackContainers,
 } from './images/containers.ts';
-import { inferContext, isDeployable, isDockerfile } from './images/dockerfiles.ts';
+import { inferContext, isDeployable, isDockerfile, listDockerfiles } from './images/dockerfiles.ts';
 import { hideInventedNames, revealInventedNames } from './images/invented-names.ts';
-import { type Candidate, findCandidate, type ImageMatch, matchImage } from './images/match.ts';
+import { matchImage } from './images/match.ts';
 import { isKnown, mayBeBuilt, splitImageName } from './images/names.ts';
 import type { ProjectChoice, ProjectFiles, ProjectImage } from './model.ts';
 
@@ -62,7 +63,7 @@ function matchContainers(
   given: { readonly [image: string]: string },
   isWanted: (container: StackContainer) => boolean = () => true,
 ): FoundImages {
-  const dockerfiles = files.paths.filter(isDockerfile);
+  const dockerfiles = listDockerfiles(files);
   const listed = marked.map((one) => ({
     ...one,
     containers: one.containers.map((item) => mapNames(item, revealInventedNames)),
@@ -119,10 +120,7 @@ export function describeDockerfileBuild(
   files: ProjectFiles,
   dockerfile: string,
 ): Omit<ProjectImage, 'image'> {
-  const builds = listDescribedBuilds(
-    files,
-    new Set([...files.paths.filter(isDockerfile), dockerfile]),
-  );
+  const builds = listDescribedBuilds(files, new Set([...listDockerfiles(files), dockerfile]));
   return describeBuild(files, findCandidate(dockerfile, { files, builds }));
 }
 
@@ -132,7 +130,7 @@ export function completeImage(files: ProjectFiles, image: ProjectImage): Project
   if (!valuesFrom?.length) return image;
   const builds = listDescribedBuilds(
     files,
-    new Set([...files.paths.filter(isDockerfile), dockerfile]),
+    new Set([...listDockerfiles(files), dockerfile]),
   ).filter((one) => one.dockerfile === dockerfile && valuesFrom.includes(one.file));
   const candidate =
     target === undefined
@@ -156,7 +154,7 @@ export function listBuildSources(
   files: ProjectFiles,
   { dockerfile, target, buildArgs = {} }: ProjectImage,
 ): readonly string[] {
-  const builds = listDescribedBuilds(files, new Set(files.paths.filter(isDockerfile)))
+  const builds = listDescribedBuilds(files, new Set(listDockerfiles(files)))
     .filter((one) => one.dockerfile === dockerfile && one.target === target)
     .filter((one) =>
       Object.entries(buildArgs).every(([name, text]) => one.buildArgs[name] === text),
@@ -288,7 +286,7 @@ function describeBuild(
 }
 
 const listTaggedBuilds = memoizeWeakly((files: ProjectFiles): readonly DescribedBuild[] => {
-  const dockerfiles = new Set(files.paths.filter(isDockerfile));
+  const dockerfiles = new Set(listDockerfiles(files));
   return dockerfiles.size > 1 ? listDescribedBuilds(files, dockerfiles) : [];
 });
 

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { escapeRegExp } from '../../../base/common/index.ts';
 import { relative } from '../../../base/host/index.ts';
 import { listCopySources, parseDockerignore } from '../../images/index.ts';
-import { isDockerfile } from '../images/dockerfiles.ts';
+import { listDockerfiles } from '../images/dockerfiles.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { ContainerTerms } from './model.ts';
 
@@ -41,7 +41,7 @@ export function createSourceTest(
       files.read(posix.join(context, '.dockerignore')) ??
       '',
   );
-  const dockerfiles = new Set(files.paths.filter(isDockerfile));
+  const dockerfiles = new Set(listDockerfiles(files));
   const others = [...dockerfiles]
     .map((path) => path.slice(0, path.lastIndexOf('/') + 1))
     .filter((folder) => !dockerfile.startsWith(folder));
@@ -52,6 +52,7 @@ export function createSourceTest(
     // In a monorepo, each image can copy all applications.
     const isCopied = (pattern: RegExp) =>
       pattern.test(path) && !(other && pattern.test(posix.dirname(other)));
-    return copied.some(isCopied) && !isExcluded(posix.relative(`/${context}`, `/${path}`), true);
+    if (!copied.some(isCopied)) return false;
+    return !isExcluded(context === '' ? path : posix.relative(`/${context}`, `/${path}`), true);
   };
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { memoizeWeakly } from '../../../base/common/index.ts';
 import { listCopySources } from '../../images/index.ts';
 import type { ProjectFiles } from '../model.ts';
 import { isSidecarName, listKeywords, splitWords } from './names.ts';
@@ -98,3 +99,8 @@ export function inferContext(files: ProjectFiles, dockerfile: string): string {
   }
   return best;
 }
+
+/** Many stacks ask for this list, and a project can have 100,000 files. */
+export const listDockerfiles = memoizeWeakly(({ paths }: ProjectFiles): readonly string[] =>
+  paths.filter(isDockerfile),
+);

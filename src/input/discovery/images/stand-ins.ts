@@ -3,7 +3,7 @@ import { UNKNOWN } from '../../images/index.ts';
 import { isComputedByDeployment } from '../deploy-commands.ts';
 import type { ProjectFiles } from '../model.ts';
 import { type ImageStack, listStackContainers, type StackContainer } from './containers.ts';
-import { isDeployable, isDockerfile } from './dockerfiles.ts';
+import { isDeployable, listDockerfiles } from './dockerfiles.ts';
 import { classifyImage, splitImageName, splitWords } from './names.ts';
 
 /** An image parameter whose default only stands in for the image that a pipeline passes. */
@@ -72,7 +72,7 @@ function listUnusedDefaults(files: ProjectFiles, stack: ImageStack): readonly Im
   });
   if (defaults.length === 0) return [];
   const { containers } = listStackContainers(files, stack);
-  const hasOwnImage = containers.some((container) => classifyImage(container) === 'private');
+  const hasOwnImage = () => containers.some((container) => classifyImage(container) === 'private');
   return defaults.flatMap(({ parameter, image, isSample }) => {
     const users = containers.filter(
       ({ image: { text, sources } }) => text === image && sources.includes(parameter),
@@ -85,14 +85,15 @@ function listUnusedDefaults(files: ProjectFiles, stack: ImageStack): readonly Im
     const origin = isSample
       ? 'its default is a sample image'
       : 'a deploy command replaces its default';
+    const dockerfile = describeDockerfile(files, users);
+    const build = dockerfile !== undefined && !hasOwnImage() ? dockerfile : undefined;
     const reason =
       (needsEcr ? 'the service needs an image in Amazon ECR' : undefined) ??
       describeOtherPort(users) ??
-      (hasOwnImage ? undefined : describeDockerfile(files, users));
+      build;
     if (reason === undefined) return [];
     const isSupplied =
-      isComputedByDeployment(files, stack.template.file, parameter) ||
-      (!hasOwnImage && describeDockerfile(files, users) !== undefined);
+      isComputedByDeployment(files, stack.template.file, parameter) || build !== undefined;
     return { parameter, needsEcr, reason: `${origin}, and ${reason}`, isDoubted: !isSupplied };
   });
 }
@@ -106,8 +107,8 @@ function describeDockerfile(
   files: ProjectFiles,
   users: readonly StackContainer[],
 ): string | undefined {
-  const hasDockerfile = files.paths
-    .filter(isDockerfile)
-    .some((path) => users.some(({ template }) => isDeployable(files, path, template)));
+  const hasDockerfile = listDockerfiles(files).some((path) =>
+    users.some(({ template }) => isDeployable(files, path, template)),
+  );
   return hasDockerfile ? 'the project has a Dockerfile' : undefined;
 }
