@@ -45,14 +45,17 @@ describe('.ci/run', () => {
     assert.doesNotMatch(stdout, /typecheck:all| audit/);
   });
 
-  test('runs the files that a suite omits in a second stage with the same tools', (t) => {
+  test('runs the files that a suite omits in other stages with the same tools', (t) => {
     const { lines } = listStages(t);
     const divided = lines.filter((line) => line.includes('--except='));
     assert.notDeepEqual(divided, []);
     for (const line of divided) {
       const [name, wrapper] = line.split(/:? /);
       const omitted = line.match(/(?<=--except=)\S+/g) ?? [];
-      assert(lines.includes(`${name}-apart: ${wrapper} npm test -- ${omitted.join(' ')}`), line);
+      const others = lines
+        .filter((one) => one.startsWith(`${name}-`))
+        .flatMap((one) => one.split(`: ${wrapper} npm test -- `)[1]?.split(' ') ?? []);
+      assert.deepEqual(others, omitted);
       for (const file of omitted) assert(existsSync(join(ROOT, file)), file);
     }
   });
