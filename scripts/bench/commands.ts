@@ -5,6 +5,7 @@ import { writeTemplates } from './commands-templates.ts';
 import {
   type Cases,
   createDirectory,
+  emptyCodeCache,
   FAILED,
   getRuns,
   measureCommand,
@@ -41,9 +42,12 @@ function update(template: string) {
 }
 
 const SCENARIO = ['--scenario', 'templates/crash-loop.scenario.yml'];
-const commands: Cases = {
+/** Short commands vary more, and are cheap to repeat. */
+const shortCommands: Cases = {
   'overcast-cfn --help': () => measure(['--help']),
   'deploy web-service.yml': () => deploy(WEB_SERVICE_FILE),
+};
+const commands: Cases = {
   'deploy crash-loop-no-breaker.yml, until the 3 h timeout': () =>
     deploy('templates/crash-loop-no-breaker.yml', createDirectory(), ...SCENARIO),
   'deploy 3 load-balanced services, 57 resources of JSON': () => deploy(templates.balanced),
@@ -54,11 +58,15 @@ const commands: Cases = {
   'validate 14 resources, 10 KB of YAML': () => validate(templates.smallYaml),
 };
 const toTitle = (size: number) => `update of ${size} tasks`;
-const cases: Cases = { [BARE]: () => measureCommand([process.execPath, '-e', '0']), ...commands };
+const bare: Cases = { [BARE]: () => measureCommand([process.execPath, '-e', '0']) };
+const cases: Cases = { ...bare, ...commands };
 for (const size of SIZES)
   cases[toTitle(size)] = () =>
     JSON.parse(runCommand([process.execPath, ROLLOUT, `${size}`]).stdout);
 
+emptyCodeCache();
+const short = await measureInTurns(getRuns(21), { ...bare, ...shortCommands }, 1);
+for (const title of Object.keys(shortCommands)) short.compare(title, BARE, 'wallMs');
 deploy(templates.queues, deployed);
 const { median, compare } = await measureInTurns(getRuns(3), cases);
 for (const title of Object.keys(commands)) compare(title, BARE, 'wallMs');

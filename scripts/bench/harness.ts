@@ -85,6 +85,11 @@ export function buildBaseline(commit: string): string {
   return cwd;
 }
 
+/** A code cache has only the functions of its first run, so an earlier command would affect the time. */
+export function emptyCodeCache(build = ROOT): void {
+  rmSync(join(build, 'dist/compiled'), { recursive: true, force: true });
+}
+
 /** Returns the command line that runs a build's CLI. A text is split at its spaces. */
 export function toCli(args: string | readonly string[], build = ROOT): string[] {
   const words = typeof args === 'string' ? args.split(' ') : args;

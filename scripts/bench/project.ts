@@ -1,12 +1,12 @@
 // Compares `check` with `deploy --ephemeral`, large projects with small ones, `check --base` with
 // `check`, and this build with a baseline.
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../test/support/root.ts';
 import {
   buildBaseline,
   type Cases,
   createDirectory,
+  emptyCodeCache,
   getRuns,
   measureCommand,
   measureInTurns,
@@ -193,7 +193,6 @@ write(root, 'failure.txt', 'ECS Deployment Circuit Breaker was triggered');
 const baseline = readOptions().baseline ?? buildBaseline(BASELINE_COMMIT);
 const medians = new Map<string, (figure: string) => number>();
 
-/** A code cache has only the functions of its first run, so each group starts with empty ones. */
 async function measureGroup(
   runs: number,
   titles: readonly Title[],
@@ -209,8 +208,7 @@ async function measureGroup(
     cases[title] = () => measure(ROOT);
     if (COMPARED.includes(title)) cases[`baseline ${title}`] = () => measure(baseline);
   }
-  for (const build of [ROOT, baseline])
-    rmSync(join(build, 'dist/compiled'), { recursive: true, force: true });
+  for (const build of [ROOT, baseline]) emptyCodeCache(build);
   const { median } = await measureInTurns(getRuns(runs), cases, warmUps);
   for (const title of Object.keys(cases)) medians.set(title, (figure) => median(title, figure));
 }

@@ -5,14 +5,7 @@ import {
   loadAgreements,
   resolveRevision,
 } from '../../src/input/discovery/index.ts';
-import {
-  createDirectory,
-  getRuns,
-  measureCall,
-  measureInTurns,
-  report,
-  reportRatio,
-} from './harness.ts';
+import { createDirectory, getRuns, measureCall, measureInTurns, report } from './harness.ts';
 import { commitDirectory, walkTree, write, writeTree } from './projects.ts';
 
 const SOURCE = 'export const total = (items) => items.reduce(add, 0);\n'.repeat(40);
@@ -34,14 +27,12 @@ const head = listProjectFiles(context);
 const base = { ...listProjectFiles(old.context), paths: head.paths };
 const versions = { base, head, revision: resolveRevision(context, 'HEAD') };
 const { findDisagreements } = await loadAgreements();
-const search = () => assert.equal(findDisagreements(versions, old, next).length, 1);
-// A second search would use the results of the first.
-const searched = await measureInTurns(1, { search: () => measureCall(search) });
-report('search', process.resourceUsage().maxRSS / 1024, 'MiB', 300);
-const walked = await measureInTurns(
-  getRuns(5),
-  { walk: () => measureCall(() => walkTree(context)) },
-  1,
-);
-const ratio = searched.median('search', 'wallMs') / walked.median('walk', 'wallMs');
-reportRatio('search', 'walk', 'wallMs', ratio, 16);
+// The results are kept with the object of the versions, so each search gets a new one.
+const search = () => assert.equal(findDisagreements({ ...versions }, old, next).length, 1);
+search();
+report('one search', process.resourceUsage().maxRSS / 1024, 'MiB', 300);
+const { compare } = await measureInTurns(getRuns(5), {
+  search: () => measureCall(search),
+  walk: () => measureCall(() => walkTree(context)),
+});
+compare('search', 'walk', 'wallMs', 16);
