@@ -1,27 +1,14 @@
 import { Command } from 'commander';
 import type { CliContext } from './app.ts';
-import { addCdkCommands } from './cdk-commands.ts';
 import { addCheckCommand } from './check-command.ts';
-import { addCompletionCommand } from './completion-command.ts';
-import { addExplainCommand } from './explain-command.ts';
 import { localizeCommands } from './invocation.ts';
-import { addLspCommand } from './lsp-command.ts';
 import { formatMainHelp } from './main-help.ts';
-import { addMcpCommand } from './mcp-command.ts';
 import { addMfaPrompt } from './mfa-prompt.ts';
-import { addMigrateCommands } from './migrate-commands.ts';
 import { normalizePathArguments } from './path-arguments.ts';
-import { addDoctorCommand, addExecCommand, addQueryCommands } from './query-commands.ts';
-import { addServeCommand } from './serve-command.ts';
-import {
-  addDeleteCommand,
-  addDeployCommand,
-  addDiffCommand,
-  addRollbackCommands,
-  addValidateCommand,
-} from './stack-commands.ts';
+import { addDeployCommand } from './stack-commands.ts';
 import { readPackageVersion } from './version.ts';
 
+/** Creates the program with only `deploy` and `check`. */
 export function createProgram(context: CliContext): Command {
   const { stdout, stderr } = context.terminal;
   const program = new Command('overcast-cfn')
@@ -42,23 +29,6 @@ export function createProgram(context: CliContext): Command {
     });
   program.helpInformation = () => formatMainHelp();
   addDeployCommand(program, context);
-  // Defining the options of all commands takes several milliseconds of the most common run.
-  if (context.argv[0] === 'deploy') return program;
-  addCheckCommand(program, context);
-  if (context.argv[0] === 'check') return program;
-  addDeleteCommand(program, context);
-  addRollbackCommands(program, context);
-  addDiffCommand(program, context);
-  addValidateCommand(program, context);
-  addCdkCommands(program, context);
-  addExplainCommand(program, context);
-  addQueryCommands(program, context);
-  addExecCommand(program, context);
-  addServeCommand(program, context);
-  addLspCommand(program, context);
-  addMcpCommand(program, context);
-  addMigrateCommands(program, context);
-  addDoctorCommand(program, context);
-  addCompletionCommand(program, context);
+  if (context.argv[0] !== 'deploy') addCheckCommand(program, context);
   return program;
 }

@@ -9,7 +9,13 @@ import type { ReportFlags } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 import { readPackageVersion } from './version.ts';
 
-export interface ReportTargets {
+/** Writes the reports that `--report` requests. `target` is the input of the command. */
+export interface Reports {
+  writeResult(result: ResultDocument, target: string): void;
+  writeChanges(changes: ChangesDocument, target: string): void;
+}
+
+interface ReportTargets {
   readonly files: readonly { readonly format: keyof typeof REPORTS; readonly file: string }[];
   /** Enables GitHub Actions annotations. Holds the job summary and step output files. */
   readonly github: { readonly summary?: string; readonly outputs?: string } | undefined;
@@ -20,10 +26,18 @@ export interface ReportTargets {
  *
  * @throws UserError if a file cannot be created
  */
-export function openReports(
-  { report = [] }: ReportFlags,
-  { env }: Pick<Terminal, 'env'>,
-): ReportTargets {
+export function openReports(flags: ReportFlags, terminal: Terminal): Reports {
+  const targets = createFiles(flags, terminal);
+  return {
+    writeResult: (result, target) => writeReports(targets, result, { target, terminal }),
+    writeChanges(changes, target) {
+      const { result, formats } = prepareChangesReports(changes);
+      writeReports(targets, result, { target, terminal }, { ...REPORTS, ...formats });
+    },
+  };
+}
+
+function createFiles({ report = [] }: ReportFlags, { env }: Terminal): ReportTargets {
   const files = report.flatMap(({ format, file }) =>
     isFileFormat(format) && file !== null ? [{ format, file }] : [],
   );
@@ -48,16 +62,7 @@ interface ReportOrigin {
   readonly terminal: Terminal;
 }
 
-export function writeChangesReports(
-  targets: ReportTargets,
-  changes: ChangesDocument,
-  origin: ReportOrigin,
-): void {
-  const { result, formats } = prepareChangesReports(changes);
-  writeReports(targets, result, origin, { ...REPORTS, ...formats });
-}
-
-export function writeReports(
+function writeReports(
   { files, github }: ReportTargets,
   result: ResultDocument,
   { target, terminal }: ReportOrigin,

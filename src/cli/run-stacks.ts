@@ -18,6 +18,7 @@ import type {
   DeployFlags,
   DiffFlags,
   ExplainFlags,
+  ReportFlags,
   RollbackFlags,
   RunFlags,
   ValidateFlags,
@@ -34,12 +35,7 @@ import {
   toTextOptions,
 } from './print-result.ts';
 import { createProgressDisplay, type DisplayedProgress } from './progress.ts';
-import {
-  openReports,
-  type ReportTargets,
-  writeChangesReports,
-  writeReports,
-} from './report-files.ts';
+import type { Reports } from './report-files.ts';
 import {
   toDeleteRequest,
   toDeployRequest,
@@ -199,7 +195,7 @@ export async function runValidate(
   context: CliContext,
 ) {
   const { terminal } = context;
-  const reports = openReports(flags, terminal);
+  const reports = await prepareReports(flags, terminal);
   const note = createNotePrinter(flags, terminal);
   if (flags.tags !== undefined) note('--tags has no effect on validate');
   const request = toValidateRequest(args, flags);
@@ -224,7 +220,7 @@ export async function runExplain(
   const remote = toServiceExplainRequest(stack, flags) ?? toAwsExplainRequest(stack, flags);
   const evidence = remote ? undefined : toEvidenceRequest(stack, flags);
   const request = toExplainRequest(stack, flags);
-  const reports = openReports(flags, terminal);
+  const reports = await prepareReports(flags, terminal);
   const app = await context.loadApp();
   const notes = { ...toTypedOptions(flags), note: createNotePrinter(flags, terminal, '') };
   if (flags.printScenario) {
@@ -254,7 +250,7 @@ export async function runExplain(
     printResult(result, flags, terminal);
     terminal.stderr.write(formatAppliedFix(applied, terminal));
   }
-  writeReports(reports, result, { target, terminal });
+  reports?.writeResult(result, target);
   const hasSucceeded = 'succeeded' in explanation && explanation.succeeded;
   setExitCode(flags.watch && !hasSucceeded ? EXIT_CODES[result.verdict] : 0);
 }
@@ -264,7 +260,7 @@ export async function runDiff(args: readonly string[], flags: DiffFlags, context
   const { terminal, setExitCode } = context;
   const { stdout, stderr } = terminal;
   const request = toDiffRequest(args, flags);
-  const reports = openReports(flags, terminal);
+  const reports = await prepareReports(flags, terminal);
   const target = request.target || '.';
   const input = await readInput(target, terminal);
   const app = await context.loadApp();
@@ -278,7 +274,7 @@ export async function runDiff(args: readonly string[], flags: DiffFlags, context
       ? renderChanges(localizeResult(changes, terminal), options)
       : formatJson(changes, flags),
   );
-  writeChangesReports(reports, changes, { target, terminal });
+  reports?.writeChanges(changes, target);
   setExitCode(getDiffExitCode(changes, flags));
 }
 
@@ -297,7 +293,7 @@ export async function runStacks(
   context: CliContext,
   call: (app: App, progress: DisplayedProgress) => Promise<Outcome | undefined>,
 ): Promise<void> {
-  const reports = openReports(flags, context.terminal);
+  const reports = await prepareReports(flags, context.terminal);
   const app = await context.loadApp();
   const display = createProgressDisplay(
     context.terminal,
@@ -322,13 +318,22 @@ function selectSignalPolicy(
   return { removesContainers: isThrowaway && runtime !== 'simulation', cancelsAllSteps: isCheck };
 }
 
+async function prepareReports(
+  flags: ReportFlags,
+  terminal: Terminal,
+): Promise<Reports | undefined> {
+  if (!flags.report?.length) return undefined;
+  const { openReports } = await import('./report-files.ts');
+  return openReports(flags, terminal);
+}
+
 async function readInput(target: string, terminal: Terminal) {
   return target === '-' ? { standardInput: await terminal.readStandardInput() } : {};
 }
 
 interface ResultTargets {
   readonly target: string;
-  readonly reports: ReportTargets;
+  readonly reports: Reports | undefined;
 }
 
 async function reportOutcome(
@@ -339,6 +344,6 @@ async function reportOutcome(
 ): Promise<void> {
   const fixOffers = listFixOffers(result, argv, terminal);
   printResult(result, flags, terminal, { sources, fixOffers });
-  writeReports(reports, result, { target, terminal });
+  reports?.writeResult(result, target);
   setExitCode(interrupted ? EXIT_INTERRUPTED : getExitCode(result));
 }

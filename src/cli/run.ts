@@ -1,6 +1,6 @@
-import { CommanderError } from 'commander';
+import { type Command, CommanderError } from 'commander';
 import { UserError } from '../base/common/index.ts';
-import type { AppLoaders } from './app.ts';
+import type { AppLoaders, CliContext } from './app.ts';
 import { EXIT_INTERNAL_ERROR, EXIT_INVALID } from './exit-codes.ts';
 import { translateForeignOptions } from './foreign-options.ts';
 import { guardTerminal } from './guarded-terminal.ts';
@@ -24,7 +24,7 @@ export async function runCli(
   };
   try {
     const argv = translateForeignOptions(typed, (text) => terminal.stderr.write(`note: ${text}\n`));
-    const program = createProgram({ argv, terminal, ...loaders, setExitCode });
+    const program = await loadProgram({ argv, terminal, ...loaders, setExitCode });
     if (argv.includes('-h')) for (const command of program.commands) shortenHelp(command);
     const expanded = expandVariadicOptions(argv);
     rejectStrayValues(expanded);
@@ -35,6 +35,14 @@ export async function runCli(
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_INVALID;
     return await reportError(error, terminal);
   }
+}
+
+/** Loading and defining the other commands would add several milliseconds to the most common runs. */
+async function loadProgram(context: CliContext): Promise<Command> {
+  const [command] = context.argv;
+  if (command === 'deploy' || command === 'check') return createProgram(context);
+  const { createWholeProgram } = await import('./whole-program.ts');
+  return createWholeProgram(context);
 }
 
 async function reportError(error: unknown, terminal: Terminal): Promise<number> {

@@ -27,14 +27,11 @@ import type {
   ServiceExplainRequest,
 } from '../deploy/requests/index.ts';
 import { openWorkspace } from '../deploy/workspace/workspace.ts';
+import type { ResultDocument } from '../output/result/index.ts';
 import { resolveRequest } from './project/resolve-request.ts';
 import { runWithSources } from './project/with-sources.ts';
-import { runChangeSet } from './stacks/change-sets.ts';
-import { runDelete } from './stacks/delete.ts';
+import type { AppliedFix } from './stacks/apply-fix.ts';
 import { runDeploy } from './stacks/deploy.ts';
-import { runDiff } from './stacks/diff.ts';
-import { runDoctor } from './stacks/doctor.ts';
-import { runExplain, runPrintScenario } from './stacks/explain.ts';
 import { runWithOptionNotes } from './stacks/ignored-options.ts';
 import type { AppStack, AppStacksRequest } from './stacks/list-app-stacks.ts';
 import {
@@ -45,12 +42,11 @@ import {
   queryStack,
   queryStacks,
 } from './stacks/read.ts';
-import { runContinueRollback, runRollback } from './stacks/rollback.ts';
 
 export { UserError } from '../base/common/index.ts';
 export { type CheckCache, createCheckCache } from '../base/host/index.ts';
 export type * from '../deploy/requests/index.ts';
-export { type AppliedFix, applyFix } from './stacks/apply-fix.ts';
+export type { AppliedFix } from './stacks/apply-fix.ts';
 /** @internal `overcast-cfn/testing` publishes it as `simulate`. */
 export { deployInMemory } from './stacks/deploy-in-memory.ts';
 export { validate } from './stacks/validate.ts';
@@ -102,6 +98,7 @@ export async function initProject(request: CheckRequest): Promise<string> {
 
 /** Executes a change set that `deploy` stored with `execute: false`. */
 export async function executeChangeSet(request: ExecuteRequest): Promise<Outcome> {
+  const { runChangeSet } = await import('./stacks/change-sets.ts');
   return runWithOptionNotes('execute', request, (given) =>
     runMasked(given, (masked) => runChangeSet(openWorkspace(masked), masked)),
   );
@@ -109,21 +106,25 @@ export async function executeChangeSet(request: ExecuteRequest): Promise<Outcome
 
 /** Deletes stacks, importers before exporters. Like DeleteStack, it ignores unknown names. */
 export async function deleteStacks(request: DeleteRequest): Promise<DeleteOutcome> {
+  const { runDelete } = await import('./stacks/delete.ts');
   return runMasked(request, (masked) => runDelete(openWorkspace(masked), masked));
 }
 
 /** Rolls back a stack that failed with rollback disabled. Deletes it if it was never stable. */
 export async function rollBack(request: RollbackRequest): Promise<Outcome> {
+  const { runRollback } = await import('./stacks/rollback.ts');
   return runMasked(request, (masked) => runRollback(openWorkspace(masked), masked));
 }
 
 /** Continues the rollback of a stack in UPDATE_ROLLBACK_FAILED. */
 export async function continueRollback(request: RollbackRequest): Promise<Outcome> {
+  const { runContinueRollback } = await import('./stacks/rollback.ts');
   return runMasked(request, (masked) => runContinueRollback(openWorkspace(masked), masked));
 }
 
 /** Returns the change sets that `deploy` would execute. Changes nothing and takes no lock. */
 export async function diff(request: DiffRequest): Promise<DiffOutcome> {
+  const { runDiff } = await import('./stacks/diff.ts');
   return runWithOptionNotes('diff', request, (given) =>
     runMasked(given, async (masked) =>
       runDiff(openWorkspace(masked), await resolveRequest(masked)),
@@ -174,6 +175,7 @@ export async function isProjectPath(path: string): Promise<boolean> {
 
 /** Checks the installation, the state directory and Docker, and finds orphaned containers. */
 export async function doctor(request: DoctorRequest): Promise<readonly DoctorItem[]> {
+  const { runDoctor } = await import('./stacks/doctor.ts');
   return runDoctor(openWorkspace(request), request);
 }
 
@@ -184,13 +186,31 @@ export async function doctor(request: DoctorRequest): Promise<readonly DoctorIte
  *   `InvalidTarget` if `resultFile` is not a result document
  */
 export async function explain(request: ExplainRequest): Promise<Outcome> {
+  const { runExplain } = await import('./stacks/explain.ts');
   return runWithOptionNotes('explain', request, (given) =>
     runMasked(given, (masked) => runExplain(openWorkspace(masked), masked)),
   );
 }
 
+/**
+ * Writes the verified fixes of all findings with a code to their template files.
+ *
+ * @param code - The finding code, such as `ESSENTIAL-ENDED`
+ * @param command - The arguments of the original deploy command, which `next` repeats
+ * @throws UserError if no finding with this code has a fix, two fixes contradict each other, the
+ * affected lines have changed, or a file cannot be written. No file changes in that case.
+ */
+export async function applyFix(
+  result: ResultDocument,
+  code: string,
+  command?: readonly string[],
+): Promise<AppliedFix> {
+  return (await import('./stacks/apply-fix.ts')).applyFix(result, code, command);
+}
+
 /** Returns a YAML scenario that reproduces a stack's last operation without containers. */
 export async function printScenario(request: ExplainRequest): Promise<string> {
+  const { runPrintScenario } = await import('./stacks/explain.ts');
   return runWithOptionNotes('explain', request, (given) =>
     runPrintScenario(openWorkspace(given), given),
   );

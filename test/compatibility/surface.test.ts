@@ -11,7 +11,7 @@ import {
   EXIT_INTERRUPTED,
   EXIT_INVALID,
 } from '../../src/cli/exit-codes.ts';
-import { createProgram } from '../../src/cli/program.ts';
+import { createWholeProgram } from '../../src/cli/whole-program.ts';
 import { assertGoldenFile } from '../support/golden.ts';
 import { ROOT } from '../support/root.ts';
 import { fakeTerminal } from '../unit/cli/fakes.ts';
@@ -29,7 +29,10 @@ function describeJson(value: unknown, path: string): string[] {
 }
 
 function describeCommands(): string[] {
-  const program = createProgram({ argv: [], terminal: fakeTerminal() } as unknown as CliContext);
+  const program = createWholeProgram({
+    argv: [],
+    terminal: fakeTerminal(),
+  } as unknown as CliContext);
   return [
     program,
     ...program.commands.flatMap((command) => [command, ...command.commands]),

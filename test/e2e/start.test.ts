@@ -143,3 +143,32 @@ test('deploy does not load the full YAML parser for a template in ordinary YAML'
   assert.ok(names.includes('main.js'));
   assert.ok(!names.includes('yaml.js'));
 });
+
+test('a deployment loads the code of neither the reports nor the other commands', (t) => {
+  const folder = createTempDir(t);
+  const listLoaded = (name: string, ...args: string[]) => {
+    const coverage = join(folder, name);
+    const env = { ...process.env, NODE_V8_COVERAGE: coverage };
+    const { status } = spawnSync(process.execPath, ['bin/overcast-cfn.js', ...args], {
+      cwd: ROOT,
+      env,
+    });
+    assert.equal(status, 0);
+    const text = readdirSync(coverage)
+      .map((file) => readFileSync(join(coverage, file), 'utf8'))
+      .join();
+    const code = (text.match(/dist\/cli\/[\w-]+\.js/g) ?? [])
+      .map((file) => readFileSync(join(ROOT, file), 'utf8'))
+      .join();
+    return ['renderHtmlReport', 'addMigrateCommands'].filter((one) =>
+      code.includes(`function ${one}(`),
+    );
+  };
+  const template = 'templates/web-service.yml';
+  assert.deepEqual(
+    listLoaded('deploy', 'deploy', template, '--runtime', 'simulation', '--ephemeral'),
+    [],
+  );
+  const report = ['--report', `html=${join(folder, 'report.html')}`];
+  assert.equal(listLoaded('validate', 'validate', template, ...report).length, 2);
+});

@@ -6,7 +6,9 @@ import { observeInputs, type StackId } from '../../src/base/common/index.ts';
 import {
   append,
   createRecord,
+  listOwnPositions,
   listRecordedEvents,
+  mergeRecordedEvents,
   type RecordedEvent,
 } from '../../src/base/events/index.ts';
 import {
@@ -114,6 +116,21 @@ test('a shared record finds the events of each stack without searching those of 
   for (const name of names) assert.equal(listRecordedEvents(record, name as StackId).length, 2);
   assert.equal(entries.length, 150);
   assert.ok(counter.reads <= 2 * entries.length, `${counter.reads} reads`);
+});
+
+test('stacks keep the order of their events, and the events of a service that they share', () => {
+  const use = (stackId: string, physicalId: string) => ({
+    type: 'stack-resource',
+    stackId,
+    physicalId,
+  });
+  const services = ['own', 'shared', 'other', 'unclaimed'];
+  const entries = [
+    ...[use('a', 'own'), use('b', 'shared'), use('a', 'shared'), use('c', 'other')],
+    ...services.map((service) => ({ type: 'ecs-service', service })),
+  ] as RecordedEvent[];
+  assert.deepEqual(mergeRecordedEvents({ entries }, ['b', 'a'] as StackId[]), entries.slice(0, 3));
+  assert.deepEqual(listOwnPositions({ entries }, new Set(['a' as StackId])), [0, 2, 4, 5, 7]);
 });
 
 test('linked stacks search each template for a Region once', () => {

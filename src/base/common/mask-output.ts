@@ -39,9 +39,9 @@ const LABELS: readonly (readonly [label: string, value: string])[] = [
   [String.raw`\b(?:eyJ|gh[pos]_|github_pat_|sk_live_|xox[bp]-)`, String.raw`[\w.-]{16,}`],
 ];
 const LABELED_SECRETS = LABELS.map(([label, value]) => new RegExp(`(${label})(${value})`, 'gi'));
-/** Most texts fail this test, which is much faster than the patterns. */
+/** Most texts fail this test, which is much faster than the patterns. Between words, "pass" is a verb. */
 const POSSIBLE_LABEL =
-  /pass|pwd|secret|token|key|:\/\/[^\s:/@]*:|bearer |basic |@tcp|eyJ|gh[pos]_|_pat_|sk_live|xox/i;
+  /pass(?!(?<= pass) [a-z])|pwd|secret|token|key|:\/\/[^\s:/@]*:|bearer |basic |@tcp|eyJ|gh[pos]_|_pat_|sk_live|xox/i;
 
 /** Masks the known values, and each value that a label, a URL or its own form marks as a secret. */
 export function maskOutput(text: string, knownValues: readonly string[] = []): string {

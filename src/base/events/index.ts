@@ -81,6 +81,7 @@ export {
   listOwnPositions,
   listRecordedEvents,
   listServiceEntries,
+  mergeRecordedEvents,
   selectEvents,
 } from './record-index.ts';
 export { HOST_VALIDATION_LOG, isHostRejection, type RejectedHost } from './rejected-host.ts';

@@ -62,6 +62,16 @@ export function listRecordedEvents(record: IndexedRecord, stackId: StackId): Ent
   return selectEvents(record, getIndex(record.entries).positionsByStack.get(stackId));
 }
 
+/** Returns the events of several stacks and their resources, oldest first. */
+export function mergeRecordedEvents(record: IndexedRecord, stackIds: Iterable<StackId>): Entries {
+  const { positionsByStack } = getIndex(record.entries);
+  const positions = [...stackIds].flatMap((id) => positionsByStack.get(id) ?? []);
+  return selectEvents(
+    record,
+    positions.sort((a, b) => a - b),
+  );
+}
+
 export function listServicePositions(
   { entries }: IndexedRecord,
   service: string,
@@ -83,7 +93,7 @@ export function listOwnPositions(
   const lists = [...stackIds].map((id) => positionsByStack.get(id) ?? []);
   for (const [service, positions] of positionsByService) {
     const owners = service === null ? [] : (stacksByPhysicalId.get(service) ?? []);
-    if (owners.every((id) => stackIds.has(id))) lists.push(positions);
+    if (owners.length === 0 || owners.some((id) => stackIds.has(id))) lists.push(positions);
   }
   return lists.flat().sort((a, b) => a - b);
 }

@@ -21,12 +21,14 @@ import {
   findFailedPhysicalId,
   type InstancesStartedEvent,
   listEventsOfType,
+  listOwnPositions,
   listRecordedEvents,
   listServiceEntries,
   omitEarlierTasks,
   type RecordedEvent,
   type ServiceEndedEvent,
   type ServiceView,
+  selectEvents,
   wasCreatedInOperation,
 } from '../../base/events/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
@@ -132,7 +134,8 @@ export function createDiagnosisContext(
 function readStackRecord({ record, continuation }: World, stack: Stack): EventRecord {
   const waived = continuation?.stackNames ? [] : (stack.waivedFailures ?? []);
   const entries: RecordedEvent[] = [];
-  for (const event of record.entries.concat(waived)) {
+  const own = selectEvents(record, listOwnPositions(record, new Set([stack.stackId])));
+  for (const event of own.concat(waived)) {
     if (!('stackId' in event)) entries.push(event);
     else if (event.stackId === stack.stackId)
       entries.push(...expandValidationErrors(event).map(addFailureDetails));

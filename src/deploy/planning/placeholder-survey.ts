@@ -117,6 +117,6 @@ export function listNeededStacks(surveys: readonly Survey[]): readonly ReadonlyS
 export function findRootName(name: string, targets: readonly StackTarget[]): string | undefined {
   return targets
     .map(({ stackName }) => stackName)
-    .filter((root) => `${name}-`.startsWith(`${root}-`))
+    .filter((root) => name.startsWith(root) && (name[root.length] ?? '-') === '-')
     .sort((a, b) => b.length - a.length)[0];
 }

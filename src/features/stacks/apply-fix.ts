@@ -72,14 +72,7 @@ type TemplateChange = Pick<AppliedFix, 'file' | 'summary' | 'diff' | 'dropsChang
   readonly rewrite?: Rewrite;
 };
 
-/**
- * Writes the verified fixes of all findings with a code to their template files.
- *
- * @param code - The finding code, such as `ESSENTIAL-ENDED`
- * @param command - The arguments of the original deploy command, which `next` repeats
- * @throws UserError if no finding with this code has a fix, two fixes contradict each other, the
- * affected lines have changed, or a file cannot be written. No file changes in that case.
- */
+/** Implements the public `applyFix`. */
 export async function applyFix(
   result: ResultDocument,
   code: string,

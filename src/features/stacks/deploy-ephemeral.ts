@@ -38,6 +38,9 @@ export async function deployEphemeral(
 ): Promise<Outcome> {
   const request = { ...input, ephemeral: true };
   const { base } = request;
+  // A simulation without a base leaves no containers or files to remove.
+  if (base === undefined && request.runtime === 'simulation')
+    return deploy(createWorkspace({ clock: parent.clock, backends: parent.backends }), request);
   return withThrowawayAccount(parent, request, async (workspace) => {
     if (base === undefined) return await deploy(workspace, request);
     const outcome = await deployOnBase(workspace, { ...request, base }, deploy);

@@ -130,7 +130,8 @@ export async function deployOnce(
       const targets = await addRegistryProfiles(context, stacks);
       const { result, ...outcome } = await deployTargets(context, targets, notes.runtime);
       const inventions = [...result.inventions, ...invented.values()];
-      return saveResults(tx, { ...outcome, result: { ...result, inventions } }, request.command);
+      const ended = { ...outcome, result: { ...result, inventions } };
+      return request.ephemeral ? ended : saveResults(tx, ended, request.command);
     });
   } catch (error) {
     return buildRejectedOutcome(error, resolveStackName(request), request.seed ?? 0);

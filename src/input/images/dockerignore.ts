@@ -22,6 +22,7 @@ export function parseDockerignore(text: string): ExclusionTest {
       line.trim().replace(/\[[^\]]*\]|\\.|([+(){}|])/g, (all, one) => (one ? `[${one}]` : all)),
     )
     .flatMap((rule) => (isUsable(rule) ? rule : rule.startsWith('!') ? '!**' : []));
+  if (rules.length === 0) return () => false;
   const compile = (from: number) => createMatcher({ ignorecase: false }).add(rules.slice(from));
   const all = compile(0);
   return (path, isFile) => {

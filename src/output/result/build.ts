@@ -10,6 +10,7 @@ import {
   expandValidationErrors,
   type FailureCause,
   isLocalProblem,
+  mergeRecordedEvents,
   type ResourceEvent,
   type ServiceView,
   type StackEvent,
@@ -242,13 +243,9 @@ function startsRollback({ type, status }: StatusEvent): boolean {
   return type === 'stack' && /^(DELETE|((UPDATE|IMPORT)_)?ROLLBACK)_IN_PROGRESS$/.test(status);
 }
 
-function listStatusEvents(
-  { entries }: EventRecord,
-  paths: NestedStackPaths,
-): readonly StatusEvent[] {
-  return entries.filter(
-    (event): event is StatusEvent =>
-      (event.type === 'stack' || event.type === 'stack-resource') && paths.has(event.stackId),
+function listStatusEvents(record: EventRecord, paths: NestedStackPaths): readonly StatusEvent[] {
+  return mergeRecordedEvents(record, paths.keys()).filter(
+    (event): event is StatusEvent => event.type === 'stack' || event.type === 'stack-resource',
   );
 }
 

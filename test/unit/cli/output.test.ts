@@ -8,7 +8,7 @@ import type { StackEvent } from '../../../src/base/events/index.ts';
 import { EXIT_CODES } from '../../../src/cli/exit-codes.ts';
 import { repaint } from '../../../src/cli/live-tree.ts';
 import { selectProgressMode } from '../../../src/cli/progress.ts';
-import { writeChangesReports } from '../../../src/cli/report-files.ts';
+import { openReports } from '../../../src/cli/report-files.ts';
 import { detectColorLevel } from '../../../src/cli/terminal.ts';
 import type { DeployRequest } from '../../../src/features/index.ts';
 import { VERDICTS } from '../../../src/output/result/index.ts';
@@ -188,8 +188,11 @@ test('--report github prints annotations and writes the job summary', async () =
 test('--report github sets the verdict of a diff', (t) => {
   const outputs = join(createTempDir(t), 'outputs');
   const changes = { schemaVersion: 1, stacks: [], diagnosis: [] } as const;
-  const origin = { target: 'x.yml', terminal: fakeTerminal() };
-  writeChangesReports({ files: [], github: { outputs } }, changes, origin);
+  const terminal = { ...fakeTerminal(), env: { GITHUB_OUTPUT: outputs } };
+  openReports({ report: [{ format: 'github', file: null }] }, terminal).writeChanges(
+    changes,
+    'x.yml',
+  );
   assert.equal(readFileSync(outputs, 'utf8'), 'verdict=stable\n');
 });
 

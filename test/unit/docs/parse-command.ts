@@ -6,11 +6,11 @@ import {
   toExplainRequest,
 } from '../../../src/cli/explain-requests.ts';
 import type { DeployFlags, ExplainFlags } from '../../../src/cli/flags.ts';
-import { createProgram } from '../../../src/cli/program.ts';
 import * as requests from '../../../src/cli/requests.ts';
 import { toCheckRequest } from '../../../src/cli/run-check.ts';
 import { toServiceExplainRequest } from '../../../src/cli/service-request.ts';
 import { expandVariadicOptions } from '../../../src/cli/variadic-options.ts';
+import { createWholeProgram } from '../../../src/cli/whole-program.ts';
 import { validateWarningOptions } from '../../../src/deploy/pipeline/warning-policy.ts';
 import { DEFAULTS, type ResolvedDeploy } from '../../../src/deploy/requests/index.ts';
 import { validateReadOptions } from '../../../src/features/account/index.ts';
@@ -24,7 +24,7 @@ class Parsed extends Error {}
 
 const refuseToRun = () => Promise.reject(new Error('The command must not run'));
 
-export const PROGRAM = createProgram({
+export const PROGRAM = createWholeProgram({
   argv: [],
   terminal: fakeTerminal(),
   loadApp: refuseToRun,

@@ -11,13 +11,17 @@ export function describeInputs(
   { parts, groups }: CheckedDeployment,
   getJudged: (stack: StackResult) => StackResult,
 ): readonly (readonly [StackResult, Pick<StackResult, 'inputs'>])[] {
+  const failures = parts.flatMap(({ origin, app, result }) =>
+    result.stacks
+      .filter((one) => !['stable', 'undetermined'].includes(getCombinedVerdict(getJudged(one))))
+      .map((stack) => ({ origin, app, stack })),
+  );
   return parts.flatMap((part) => {
     const targets = groups.find(({ origin }) => origin === part.origin)?.stacks ?? [];
     const byName = new Map(targets.map((one) => [one.stackName, one]));
-    const broken = parts
+    const broken = failures
       .filter(({ origin, app }) => origin === part.origin || !(app ?? part.app))
-      .flatMap(({ result }) => result.stacks)
-      .filter((one) => !['stable', 'undetermined'].includes(getCombinedVerdict(getJudged(one))));
+      .map(({ stack }) => stack);
     const needs = ({ stackName, artifact }: LinkedTarget, other: string) =>
       artifact?.dependsOn.includes(byName.get(other)?.artifact?.id ?? '') ||
       listNeeded([stackName], byName).some(({ dependsOn }) => dependsOn?.includes(other));

@@ -174,6 +174,7 @@ function readResource(
 function collectNeeds(value: JsonValue, evaluator: Evaluator, needs: SharedName[]): void {
   const { toName, testCondition } = evaluator;
   if (typeof value === 'string') {
+    if (!value.includes('{{')) return;
     for (const [, text = ''] of value.matchAll(SSM_REFERENCE))
       add(needs, 'ssm', toName({ 'Fn::Sub': text }));
     return;

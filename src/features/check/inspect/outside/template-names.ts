@@ -43,7 +43,10 @@ export interface TemplateNames extends Pick<StackView, 'template' | 'path'> {
   readonly passed: string[];
 }
 
-interface Reader extends TemplateNames, PartialEvaluator {}
+interface Reader extends TemplateNames, PartialEvaluator {
+  /** Whether any template or parameter value of the stack can supply a dynamic reference. */
+  readonly mayResolve: boolean;
+}
 
 const CREATORS = new Map<unknown, readonly [Kind, string]>([
   ['AWS::SecretsManager::Secret', ['secret', 'Name']],
@@ -93,8 +96,11 @@ export function readTemplateNames(
     },
     toDecidingText: (text) => text.replace(VARIABLE, UNKNOWN_PART).replace(OWN, UNKNOWN_PART),
   }));
-  return walkStack(root).map((view) => {
-    const reader: Reader = { ...view, needed: [], created: [], passed: [] };
+  const views = walkStack(root);
+  const inputs = [...views.map(({ template }) => template.body), ...values.values()];
+  const mayResolve = JSON.stringify(inputs).includes('resolve');
+  return views.map((view) => {
+    const reader: Reader = { ...view, mayResolve, needed: [], created: [], passed: [] };
     for (const name of Object.keys(toObject(view.template.body['Parameters'])))
       if (isStored(view, name))
         reader.needed.push(
@@ -129,6 +135,9 @@ function readSection(reader: Reader, entries: readonly StackEntry[], section: st
         ...Object.values(properties).map((one) => evaluate(one).text),
       );
     const slots = CONTAINER_TYPE.test(String(Type)) ? SLOTS : [];
+    const mayNeed =
+      slots.length > 0 || reader.mayResolve || JSON.stringify(entry).includes('Fn::ImportValue');
+    if (!mayNeed) continue;
     const member = Type ? 'Properties' : 'Value';
     readValue(reader, entry[member], {
       path: [section, logicalId, member],
