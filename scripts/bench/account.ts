@@ -9,6 +9,8 @@ import { createDirectory, getCount, getRuns, measureInTurns, report } from './ha
 const LATENCY_MS = 50;
 const UNRELATED_STACKS = 1_000;
 const PARAMETERS = 100;
+/** Ten stacks keep getting faster for several rounds, while one stack mostly waits for its calls. */
+const WARM_UPS = 5;
 /** The rate to which this account throttles DescribeParameters. A call waits, as it does in the SDK's retries. */
 const PARAMETER_CALLS_PER_SECOND = 3;
 
@@ -39,10 +41,9 @@ async function measure(stacks: number, unrelated = 0, parameters = 0) {
   return { described, wallMs, readMs: readAt - startedAt, calls, repeated };
 }
 
-// This run also loads and warms up the code.
 const crowded = await measure(10, UNRELATED_STACKS);
 const cases = { '1 stack': () => measure(1), '10 stacks': () => measure(10) };
-const { median, compare } = await measureInTurns(getRuns(getCount(3)), cases);
+const { median, compare } = await measureInTurns(getRuns(getCount(5)), cases, WARM_UPS);
 for (const title of Object.keys(cases))
   report(`${title}, until the last response`, median(title, 'readMs'), 'ms');
 const calls = median('10 stacks', 'calls');
