@@ -183,7 +183,7 @@ function renderHint(finding: FindingResult, { width, paint, verbose }: RenderCon
 }
 
 /** A hint can start with the title and one more name, so that it can be read alone in JSON. */
-function omitRepeatedTitle({ title, hint }: FindingResult): string | undefined {
+export function omitRepeatedTitle({ title, hint }: FindingResult): string | undefined {
   const [lead = '', ...rest] = hint?.split(': ') ?? [];
   const words = lead.split(' ');
   const isRepeat =

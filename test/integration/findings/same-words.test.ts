@@ -59,3 +59,13 @@ test('a deletion ends with DELETED, and a removed deployment with its own verdic
   overcast(deploy);
   assert.match(overcast(['delete', 'worker', ...state]).stdout, /^DELETED {2}worker .*\n$/m);
 });
+
+test('the help of a finding does not repeat its title in the terminal, HTML or Markdown', () => {
+  const { result } = overcastJson(
+    'deploy templates/tutorial/web.yml --ephemeral --runtime simulation'.split(' '),
+  );
+  assert.match(result.diagnosis[0].hint, /^The load balancer Balancer cannot reach/);
+  const terminal = renderResult(result, { color: 0, verbose: false });
+  for (const text of [terminal, REPORTS.html(result, CONTEXT), REPORTS.markdown(result)])
+    assert.match(text, /(help:|→) security group TaskGroup does not allow/);
+});

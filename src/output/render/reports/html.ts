@@ -9,6 +9,7 @@ import type {
 import { getCombinedVerdict } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
+import { omitRepeatedTitle } from '../finding-text.ts';
 import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { formatOrigins } from '../origin-text.ts';
 import { describeNextStep } from '../proof-text.ts';
@@ -259,7 +260,8 @@ function renderContainerOutput(
 }
 
 export function renderFinding(finding: FindingResult, result: ResultDocument): string {
-  const { severity, code, where, constructPath, appSource, hint, evidence } = finding;
+  const { severity, code, where, constructPath, appSource, evidence } = finding;
+  const hint = omitRepeatedTitle(finding);
   const fix = formatFix(finding);
   const definedAt = appSource && `Defined at ${formatSourceLocation(appSource)}`;
   const parts = [formatFindingLocation(finding), constructPath, definedAt, formatCause(finding)];

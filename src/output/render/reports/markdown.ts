@@ -3,6 +3,7 @@ import { getCombinedVerdict } from '../../result/index.ts';
 import { findAlert } from '../checklist-text.ts';
 import { groupResources } from '../constructs.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
+import { omitRepeatedTitle } from '../finding-text.ts';
 import { formatFix, omitRepeatedCode } from '../fix-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { sortFindings } from '../severities.ts';
@@ -164,6 +165,7 @@ function renderResources({ stack, failed }: StackOutline, filterReason: ReasonFi
 
 export function renderFinding(finding: FindingResult): string {
   const { appSource } = finding;
+  const hint = omitRepeatedTitle(finding);
   const cause = formatCause(finding);
   const location = formatFindingLocation(finding);
   const inside =
@@ -171,7 +173,7 @@ export function renderFinding(finding: FindingResult): string {
   const evidence = selectEvidence(finding).map((text) => toCodeSpan(abbreviateAssets(text)));
   const lines = [
     `${SEVERITY_MARKS[finding.severity]} **${escapeMarkdown(formatFindingTitle(finding))}** ${toCodeSpan(finding.code)}`,
-    ...(finding.hint === undefined ? [] : [`→ ${escapeMarkdown(abbreviateAssets(finding.hint))}`]),
+    ...(hint === undefined ? [] : [`→ ${escapeMarkdown(abbreviateAssets(hint))}`]),
     ...(location === undefined ? [] : [`${toCodeSpan(location)}${inside}`]),
     ...(appSource === undefined
       ? []
