@@ -16,7 +16,7 @@ const COMMAND_CODE = /^(runtime\/(loop|backends)|deploy|features(?!\/(migrate|se
  */
 export async function bundleCli() {
   const { outputFiles, metafile } = await build({
-    entryPoints: { main: 'src/cli/main.ts', yaml: 'yaml' },
+    entryPoints: { main: 'src/cli/main.ts', yaml: 'yaml', 'js-yaml': 'js-yaml' },
     outdir: 'dist/cli',
     write: false,
     metafile: true,
@@ -127,19 +127,19 @@ function copyTextDocument() {
   };
 }
 
-/** Loads the `yaml` package on first use. Most templates need only JSON or the YAML fast path. */
+/** Loads each YAML package on first use. JSON needs neither, and most YAML needs only `js-yaml`. */
 function deferYaml() {
   return {
     name: 'defer-yaml',
     setup({ onResolve, onLoad }) {
-      onResolve({ filter: /^yaml$/ }, ({ kind, path }) =>
+      onResolve({ filter: /^(js-)?yaml$/ }, ({ kind, path }) =>
         kind === 'entry-point' ? undefined : { path, namespace: 'deferred' },
       );
       onResolve({ filter: /./, namespace: 'deferred' }, () => ({ external: true }));
-      onLoad({ filter: /./, namespace: 'deferred' }, async () => ({
+      onLoad({ filter: /./, namespace: 'deferred' }, async ({ path }) => ({
         contents: `let yaml;
-          for (const name of ${JSON.stringify(Object.keys(await import('yaml')))}) {
-            const get = () => (yaml ??= require('./yaml.js').default)[name];
+          for (const name of ${JSON.stringify(Object.keys(await import(path)))}) {
+            const get = () => (yaml ??= require('./${path}.js')${path === 'yaml' ? '.default' : ''})[name];
             Object.defineProperty(exports, name, { enumerable: true, get });
           }`,
       }));
