@@ -122,7 +122,7 @@ test('validate loads no slow Node.js modules', (t) => {
   assert.equal(String(stderr), '');
 });
 
-test('deploy does not load the full YAML parser for a template in ordinary YAML', (t) => {
+test('deploy loads only the fast YAML parser for ordinary YAML, and no YAML parser for JSON', (t) => {
   const cwd = createTempDir(t);
   writeFileSync(
     join(cwd, 'start.cjs'),
@@ -136,12 +136,23 @@ test('deploy does not load the full YAML parser for a template in ordinary YAML'
     process.on('exit', () => fs.writeFileSync('read.txt', names.join()));
     require(${JSON.stringify(join(ROOT, 'bin/overcast-cfn.js'))});`,
   );
-  const template = join(ROOT, 'templates/web-service.yml');
-  const args = ['deploy', template, '--runtime', 'simulation', '--capabilities', 'CAPABILITY_IAM'];
-  assert.equal(spawnSync(process.execPath, ['start.cjs', ...args], { cwd }).status, 0);
-  const names = readFileSync(join(cwd, 'read.txt'), 'utf8').split(',');
-  assert.ok(names.includes('main.js'));
-  assert.ok(!names.includes('yaml.js'));
+  const listParsers = (template: string) => {
+    const args = [
+      'deploy',
+      template,
+      '--runtime',
+      'simulation',
+      '--capabilities',
+      'CAPABILITY_IAM',
+    ];
+    assert.equal(spawnSync(process.execPath, ['start.cjs', ...args], { cwd }).status, 0);
+    const names = readFileSync(join(cwd, 'read.txt'), 'utf8').split(',');
+    return ['js-yaml.js', 'yaml.js'].filter((name) => names.includes(name));
+  };
+  const Resources = { Cluster: { Type: 'AWS::ECS::Cluster' } };
+  writeFileSync(join(cwd, 'cluster.json'), JSON.stringify({ Resources }));
+  assert.deepEqual(listParsers('cluster.json'), []);
+  assert.deepEqual(listParsers(join(ROOT, 'templates/web-service.yml')), ['js-yaml.js']);
 });
 
 test('a deployment loads the code of neither the reports nor the other commands', (t) => {
