@@ -184,9 +184,10 @@ function* findDependencies(all: readonly StackInterface[], variables: Variables)
     const candidates = nearby.filter((stack) => !excluded.has(stack));
     const related = new Set(listInOrder([...excluded], dependencies));
     const selection = selectProviders({ consumer, candidates, related, variables }, bindings);
-    const declared = all.filter(({ parsed }) =>
-      consumer.parsed.stack.dependsOn?.includes(parsed.stack.name),
-    );
+    const { dependsOn } = consumer.parsed.stack;
+    const declared = dependsOn
+      ? all.filter(({ parsed }) => dependsOn.includes(parsed.stack.name))
+      : [];
     const { links: outputs, ambiguities } = linkOutputs(consumer, candidates);
     const byName = linkNames(consumer, nearby, (pattern) =>
       resolvePattern(pattern, variables, selection.bindings),

@@ -1,5 +1,6 @@
 // Keeps an output that was linked only by its name from failing a project.
 
+import { memoizeWeakly } from '../../../base/common/index.ts';
 import { selectAffectedStacks } from '../../../deploy/planning/affected-stacks.ts';
 import {
   isListedDependency,
@@ -12,9 +13,9 @@ import type { StackGroup } from '../open/stack-groups.ts';
 import { type GroupDeployer, runGroup } from './run-group.ts';
 import { describeProblem } from './unused-stacks.ts';
 
-function listOptional({ stacks }: Project): readonly string[] {
-  return stacks.flatMap(({ name, isOptional }) => (isOptional ? name : []));
-}
+const listOptional = memoizeWeakly(({ stacks }: Project): readonly string[] =>
+  stacks.flatMap(({ name, isOptional }) => (isOptional ? name : [])),
+);
 
 /** Also omits the stacks that only those links need. */
 export function omitGuessedLinks(
