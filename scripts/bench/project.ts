@@ -168,6 +168,13 @@ const SHORT: readonly (readonly Title[])[] = [
   ['check --base, repository of 5', 'check, repository of 5'],
 ];
 
+/** Single runs of the largest project differ by 30%, so five do not give a steady median. */
+const SEPARATE: readonly Title[] = [
+  'check, 5 templates',
+  'check, 50 templates',
+  'check, 500 templates',
+];
+
 /** The commands that the baseline also runs. */
 const COMPARED: readonly Title[] = [
   'deploy, 1 template',
@@ -215,7 +222,8 @@ async function measureGroup(
 
 // Short commands vary more, and are cheap to repeat.
 for (const titles of SHORT) await measureGroup(21, titles, 1);
-const long = (Object.keys(COMMANDS) as Title[]).filter((title) => !SHORT.flat().includes(title));
+await measureGroup(9, SEPARATE, 1);
+const long = (Object.keys(COMMANDS) as Title[]).filter((title) => !medians.has(title));
 await measureGroup(5, long, 1);
 const compare = (title: string, other: string, figure: string, limit: number) => {
   const median = (one: string) => medians.get(one)?.(figure) ?? Number.NaN;
