@@ -85,6 +85,9 @@ interface Comparison extends Versions {
   readonly deploy: Deploy;
 }
 
+/** The findings of template validation, which the first run of a base already reports. */
+const VALIDATION_CODES: readonly string[] = ['TEMPLATE-REFUSED', 'PROPERTY-UNKNOWN'];
+
 /**
  * Takes the base as deployed, updates it, and says which findings the update introduces. With
  * `onlyNew`, a stack whose base is invalid is created instead, so that a change can repair it.
@@ -134,8 +137,10 @@ export async function updateBase(
   };
   // The first run neither predicts nor shows what it waived. Most updates need no more than that.
   const found = listNew();
-  const isInDoubt =
-    first.hasFaults || invalid.length > 0 || !found.every((one) => isSurelyNew(one, first.result));
+  const hasSameInputs = !first.changesValue && !base.stacks.some((one) => one.renamedTo);
+  const isNew = (one: (typeof found)[number]): boolean =>
+    (hasSameInputs && VALIDATION_CODES.includes(one.code)) || isSurelyNew(one, first.result);
+  const isInDoubt = first.hasFaults || invalid.length > 0 || !found.every(isNew);
   // A fault of a template stays old in a stack with a new name.
   const renamed = base.stacks.map((one) =>
     one.renamedTo ? { ...one, stackName: one.renamedTo } : one,
