@@ -62,6 +62,7 @@ test('each release has fixtures', () => {
     'format-12-0.4.0',
     'format-12-0.5.0',
     'format-12-0.6.0',
+    'format-12-0.7.0',
   ])
     assert(FORMATS.includes(format), format);
 });
