@@ -12,9 +12,16 @@ export function listTemplatePasswords(template: Template): readonly string[] {
     passwordsOfTemplates.get(template) ??
     findPasswords(template.body)
       .flatMap(({ values }) => values)
-      .filter(isLikelyPassword);
+      .filter((value) => isLikelyPassword(value) && !declaresName(template, value));
   passwordsOfTemplates.set(template, passwords);
   return passwords;
+}
+
+/** A literal such as `Secret: Login3F2A` can name a part of its template. */
+function declaresName({ body }: Template, name: string): boolean {
+  return ['Conditions', 'Mappings', 'Resources'].some((section) =>
+    Object.hasOwn(toObject(body[section]), name),
+  );
 }
 
 /** Lists parameters such as `DbPassword`. The value of an SSM parameter type is only a name. */

@@ -42,13 +42,17 @@ export function findPasswords(data: JsonValue): readonly PasswordLiteral[] {
   };
   const visit = (value: JsonValue, isNamed: boolean): void => {
     if (Array.isArray(value)) {
+      // The first argument of `Fn::If` names a condition.
+      const first = path.at(-1) === 'Fn::If' ? 1 : 0;
       for (const [at, item] of value.entries())
-        enter(at, item, isNamed || isPasswordOption(value[at - 1]));
+        enter(at, item, (isNamed && at >= first) || isPasswordOption(value[at - 1]));
     } else if (isObject(value)) {
       const label = value['Name'] ?? value['Key'] ?? value['ParameterKey'];
       const isLabeled = isNamed || (typeof label === 'string' && isSecretName(label));
+      // An output named `ApiKey` often holds an ID, which programs read.
+      const canMark = path[0] !== 'Outputs' || path.includes('Value');
       for (const [key, member] of Object.entries(value))
-        enter(key, member, VALUE_HOLDER.test(key) ? isLabeled : isSecretName(key));
+        enter(key, member, VALUE_HOLDER.test(key) ? isLabeled : canMark && isSecretName(key));
     } else {
       const text = String(value ?? '');
       const whole = isNamed && !HARMLESS_VALUE.test(text) ? [text] : [];
