@@ -1,75 +1,109 @@
-// Measures whole commands against `node -e 0`, and the scheduler on services of growing size.
-import { cpSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import { writeTemplates } from './commands-templates.ts';
+// Measures `deploy` and `check` in the simulation.
+import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   type Cases,
   createDirectory,
-  emptyCodeCache,
   FAILED,
-  getRuns,
   measureCommand,
   measureInTurns,
-  report,
-  runCommand,
+  type Sample,
   toCli,
-  WOULD_HANG,
 } from './harness.ts';
-import { WEB_SERVICE_FILE } from './projects.ts';
+import {
+  commitDirectory,
+  createLinkedService,
+  removeAddress,
+  WEB_SERVICE,
+  write,
+  writeLinkedProject,
+} from './projects.ts';
 
 const BARE = 'node -e 0';
-const SIZES = [500, 5_000, 50_000] as const;
-const ROLLOUT = fileURLToPath(new URL('rollout.js', import.meta.url));
-const templates = writeTemplates(createDirectory());
-const [deployed, noState] = [createDirectory(), `${createDirectory()}/no-state`];
 
-/** Some of the stacks fail. */
-const measure = (args: string[]) =>
-  measureCommand(toCli(args), { exitCodes: [0, FAILED, WOULD_HANG] });
-
-const validate = (template: string) => measure(['validate', template, '--state-dir', noState]);
-
-/** In a new state directory, every run creates the stack. */
-function deploy(template: string, stateDir = createDirectory(), ...more: string[]) {
-  const options = ['--stack-name', 'bench', '--runtime', 'simulation', '--state-dir', stateDir];
-  return measure(['deploy', template, ...options, ...more]);
+/** Compares the commands on the README's sample with a bare start of Node.js, and with cfn-lint. */
+export function measureCommands(runs = 15): void {
+  const cwd = createDirectory();
+  write(cwd, 'web.yml', WEB_SERVICE);
+  const references: Cases = {
+    [BARE]: () => measureCommand([process.execPath, '-e', '0']),
+    ...(hasLinter() && { 'cfn-lint': () => lint(cwd) }),
+  };
+  const commands: Cases = {
+    deploy: () => deploy(cwd),
+    check: () => measureCommand(toCli('check'), { cwd }),
+  };
+  const compare = measureInTurns('One service', runs, { ...references, ...commands });
+  for (const other of Object.keys(references))
+    for (const title of Object.keys(commands)) compare(title, other);
 }
 
-function update(template: string) {
-  const stateDir = createDirectory();
-  cpSync(deployed, stateDir, { recursive: true });
-  return deploy(template, stateDir);
+/** Compares each command with itself at ten times the size. */
+export function measureSizes(runs = 5): void {
+  const subjects: [title: string, size: number, prepare: (size: number) => () => Sample][] = [
+    ['deploy, # tasks', 20, prepareDeploy],
+    ['check, # stacks', 5, (size) => prepareCheck(size, (text) => text, 'check')],
+    ['one fault in # stacks', 5, (size) => prepareCheck(size, removeAddress, 'check', FAILED)],
+    [
+      'one edit in # stacks',
+      5,
+      (size) => prepareCheck(size, renameStream, 'check --base HEAD --only-new'),
+    ],
+  ];
+  const name = (title: string, size: number): string => title.replace('#', `${size}`);
+  const cases: Cases = {};
+  for (const [title, small, prepare] of subjects)
+    for (const size of [small, 10 * small]) cases[name(title, size)] = prepare(size);
+  const linted = 'cfn-lint, 50 stacks';
+  if (hasLinter()) {
+    const cwd = createDirectory();
+    writeLinkedProject(cwd, 50);
+    cases[linted] = () => lint(cwd);
+  }
+  const compare = measureInTurns('Ten times the size', runs, cases);
+  for (const [title, size] of subjects) compare(name(title, 10 * size), name(title, size));
+  if (linted in cases) compare('check, 50 stacks', linted);
 }
 
-const SCENARIO = ['--scenario', 'templates/crash-loop.scenario.yml'];
-/** Short commands vary more, and are cheap to repeat. */
-const shortCommands: Cases = {
-  'overcast-cfn --help': () => measure(['--help']),
-  'deploy web-service.yml': () => deploy(WEB_SERVICE_FILE),
-};
-const commands: Cases = {
-  'deploy crash-loop-no-breaker.yml, until the 3 h timeout': () =>
-    deploy('templates/crash-loop-no-breaker.yml', createDirectory(), ...SCENARIO),
-  'deploy 3 load-balanced services, 57 resources of JSON': () => deploy(templates.balanced),
-  'deploy 100 services in one stack': () => deploy(templates.services),
-  'update one property of 500 resources': () => update(templates.otherQueues),
-  'validate 500 resources, 1 MB of JSON': () => validate(templates.largeJson),
-  'validate 500 resources, 1 MB of YAML': () => validate(templates.largeYaml),
-  'validate 14 resources, 10 KB of YAML': () => validate(templates.smallYaml),
-};
-const toTitle = (size: number) => `update of ${size} tasks`;
-const bare: Cases = { [BARE]: () => measureCommand([process.execPath, '-e', '0']) };
-const cases: Cases = { ...bare, ...commands };
-for (const size of SIZES)
-  cases[toTitle(size)] = () =>
-    JSON.parse(runCommand([process.execPath, ROLLOUT, `${size}`]).stdout);
+function prepareDeploy(tasks: number): () => Sample {
+  const cwd = createDirectory();
+  write(cwd, 'web.yml', WEB_SERVICE.replace(/(?<=DesiredCount: ).*/, `${tasks}`));
+  return () => deploy(cwd);
+}
 
-emptyCodeCache();
-const short = await measureInTurns(getRuns(21), { ...bare, ...shortCommands }, 1);
-for (const title of Object.keys(shortCommands)) short.compare(title, BARE, 'wallMs');
-deploy(templates.queues, deployed);
-const { median, compare } = await measureInTurns(getRuns(3), cases);
-for (const title of Object.keys(commands)) compare(title, BARE, 'wallMs');
-for (const size of SIZES)
-  report(`${toTitle(size)}, per task`, (median(toTitle(size), 'cpuMs') * 1000) / size, 'µs CPU');
-compare(toTitle(SIZES[2]), toTitle(SIZES[0]), 'cpuMs');
+/** Commits linked stacks, and edits one of them. */
+function prepareCheck(
+  count: number,
+  edit: (text: string) => string,
+  args: string,
+  exitCode = 0,
+): () => Sample {
+  const cwd = createDirectory();
+  writeLinkedProject(cwd, count);
+  commitDirectory(cwd);
+  write(cwd, 'web1.yml', edit(createLinkedService(1)));
+  return () => measureCommand(toCli(args), { cwd, exitCodes: [exitCode] });
+}
+
+function renameStream(text: string): string {
+  return text.replace('-prefix: web', '-prefix: shop');
+}
+
+/** Without saved state, every run creates the stack. */
+function deploy(cwd: string): Sample {
+  rmSync(join(cwd, '.overcast-cfn'), { recursive: true, force: true });
+  return measureCommand(toCli('deploy web.yml --runtime simulation'), { cwd });
+}
+
+function hasLinter(): boolean {
+  const isInstalled = spawnSync('cfn-lint', ['--version']).status === 0;
+  if (!isInstalled)
+    console.log('\nNot measured: cfn-lint. Run scripts/with-clients.sh npm run bench');
+  return isInstalled;
+}
+
+/** The bits of cfn-lint's exit code stand for errors, warnings and notes. */
+function lint(cwd: string): Sample {
+  return measureCommand(['cfn-lint', '*.yml'], { cwd, exitCodes: [0, 4, 8, 12] });
+}

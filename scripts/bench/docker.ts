@@ -1,137 +1,78 @@
-// Measures deployments in Docker. See docs/contributing/benchmarks.md for the parts and the image.
+// Measures a start of the README's sample with an application of its own, beside Docker alone.
 import assert from 'node:assert/strict';
-import Docker from 'dockerode';
-import { measureChecks } from './docker-check.ts';
-import { measureShop } from './docker-shop.ts';
-import { measureWaits, SETTLE_MS } from './docker-waits.ts';
+import { HAPROXY_IMAGE } from '../../src/runtime/containers/index.ts';
 import {
   createDirectory,
-  getRuns,
+  FAILED,
   measureCommand,
   measureInTurns,
-  readOptions,
-  report,
-  runCommand,
+  type Sample,
   toCli,
+  WOULD_HANG,
 } from './harness.ts';
-import { createService, createTask, write } from './projects.ts';
+import { commitDirectory, WEB_SERVICE, write } from './projects.ts';
 
-const MEBIBYTE = 1024 * 1024;
-const KEEP_RUNNING = ['sh', '-c', "trap 'exit 0' TERM; sleep 600 & wait"];
+const BASE = 'registry.invalid/bench-base:1';
+const IMAGE = 'registry.invalid/app:1';
+const DOCKER = 'docker build and run';
+const CRASH = 'echo "KeyError: REDIS_HOST" >&2; exit 1';
+const serve = (page: string): string =>
+  `trap exit TERM; mkdir /tmp/www; echo up >/tmp/www/${page}; httpd -f -p 80 -h /tmp/www & wait`;
+const SOUND = serve('index.html');
 
-const docker = new Docker(); // DOCKER_HOST or the default socket
-const { argument, check, shop } = readOptions();
-if (shop) await measureShop();
-else {
-  const image = argument ?? process.env['OVERCAST_BENCH_IMAGE'] ?? (await buildImages());
-  await docker.getImage(image).inspect(); // The image must be local.
-  if (!check) {
-    await measureCreation(image);
-    await measureWaits(image);
-  }
-  await measureChecks(image);
-}
-
-/** The private daemon cannot pull images. */
-async function buildImages(): Promise<string> {
-  const hint = 'Specify a local BusyBox image: npm run bench:docker -- <image>';
-  assert(process.env['OVERCAST_TEST_BUSYBOX'] !== undefined, hint);
-  const { HAPROXY_IMAGE } = await import('../../src/runtime/containers/index.ts');
+export async function measureStarts(runs = 3): Promise<void> {
+  if (process.env['OVERCAST_TEST_BUSYBOX'] === undefined)
+    return console.log(
+      '\nNot measured: Docker. Run scripts/with-docker.sh npm run bench -- docker',
+    );
   await (await import('../../test/docker/stand-ins.ts')).ensureStandIn('haproxy', HAPROXY_IMAGE);
-  const name = 'registry.invalid/bench:1';
-  await (await import('../../test/docker/images.ts')).buildImage(name, {}, { cmd: KEEP_RUNNING });
-  return name;
-}
-
-/** The least possible time is that of starting the task's two containers, plus the settle window. */
-async function measureCreation(Image: string): Promise<void> {
-  const PortMappings = [{ ContainerPort: 80 }];
-  const Task = createTask({ Name: 'app', Image, EntryPoint: KEEP_RUNNING, PortMappings });
-  const root = createDirectory();
-  write(root, 'template.json', {
-    Resources: { Task, Service: createService({ DesiredCount: 1 }) },
-  });
-  timeDeploy(root); // builds the pause image if it is missing
-  const { median } = await measureInTurns(getRuns(5), {
-    'the daemon': (run) => timeDaemon(Image, run),
-    deploy: () => timeDeploy(root),
-    'node -e 0': () => measureCommand([process.execPath, '-e', '0']),
-  });
-  const leastMs = median('the daemon', 'wallMs') + SETTLE_MS;
-  report('the stack, from request to CREATE_COMPLETE', median('deploy', 'stackMs'), 'ms');
-  report(
-    'the stack / the daemon and the settle window',
-    median('deploy', 'stackMs') / leastMs,
-    '×',
+  await (await import('../../test/docker/images.ts')).buildImage(BASE, {}, { cmd: ['sh'] });
+  const cwd = createDirectory();
+  // A new text for each measurement keeps the last layer out of the builder's cache.
+  const writeApp = (script: string): void =>
+    write(cwd, 'app/start.sh', `# ${crypto.randomUUID()}\n${script}\n`);
+  write(cwd, 'app/Dockerfile', `FROM ${BASE}\nCOPY start.sh /start.sh\nCMD ["sh", "/start.sh"]\n`);
+  write(
+    cwd,
+    'web.yml',
+    WEB_SERVICE.replace(/(?<= Image: ).*/, IMAGE).replace(/(?<=DesiredCount: ).*/, '1'),
   );
-  report('deploy / the daemon and the settle window', median('deploy', 'wallMs') / leastMs, '×');
-}
+  write(cwd, 'overcast-cfn.yml', 'images: [{ image: app, dockerfile: app/Dockerfile }]\n');
+  writeApp(SOUND);
+  commitDirectory(cwd);
 
-/** Starts the same containers as a deployment, using only the Docker client. */
-async function timeDaemon(image: string, run: number) {
-  const name = `overcast-bench-${process.pid}-${run}`;
-  const log = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };
-  const pause = {
-    name: `${name}.pause`,
-    Image: 'overcast-cfn/pause:1',
-    Cmd: ['/pause'],
-    ExposedPorts: { '80/tcp': {} },
-    HostConfig: {
-      NetworkMode: 'bridge',
-      LogConfig: log,
-      PortBindings: { '80/tcp': [{ HostIp: '127.0.0.1', HostPort: '' }] },
-    },
+  // The daemon does most of the work, so only the elapsed time is comparable.
+  const start = (command: string[], cleanUp: string[]): Sample => {
+    writeApp(SOUND);
+    const build = measureCommand(['docker', 'build', '--tag', IMAGE, 'app'], { cwd });
+    const { wallMs } = measureCommand(command, { cwd });
+    measureCommand(cleanUp, { cwd });
+    return { wallMs: build.wallMs + wallMs };
   };
-  const app = {
-    name,
-    Image: image,
-    Entrypoint: KEEP_RUNNING,
-    HostConfig: {
-      NetworkMode: `container:${pause.name}`,
-      LogConfig: log,
-      Memory: 512 * MEBIBYTE,
-      MemorySwap: 512 * MEBIBYTE,
-      NanoCpus: 0.25e9,
-    },
+  const check = (script: string, expected: RegExp): Sample => {
+    writeApp(script);
+    const exitCodes = script === SOUND ? [0] : [FAILED, WOULD_HANG];
+    const { wallMs, stdout } = measureCommand(toCli('check --runtime docker --base HEAD'), {
+      cwd,
+      exitCodes,
+    });
+    assert.match(stdout, expected);
+    return { wallMs };
   };
-  const created: Docker.Container[] = [];
-  try {
-    const startedAt = performance.now();
-    for (const options of [pause, app]) {
-      const container = await docker.createContainer(options);
-      created.unshift(container);
-      await container.start();
-    }
-    return { wallMs: performance.now() - startedAt };
-  } finally {
-    for (const container of created) await container.remove({ force: true, v: true });
-  }
-}
-
-/** Times a deployment, excluding the deletion that follows. */
-function timeDeploy(root: string) {
-  const quiet = ['--progress', 'none', '--output', 'json', '--no-predict'];
-  const options = ['--state-dir', `${root}/state`, ...quiet];
-  const deploy = [
-    'deploy',
-    `${root}/template.json`,
-    '--stack-name',
-    'bench',
-    '--runtime',
-    'docker',
-  ];
-  try {
-    const { sample, stdout } = runCommand(toCli([...deploy, ...options]));
-    const { verdict, stacks } = JSON.parse(stdout);
-    assert.equal(verdict, 'stable', stdout);
-    return { ...sample, stackMs: parseDuration(stacks[0].duration) };
-  } finally {
-    runCommand(toCli(['delete', 'bench', ...options]));
-  }
-}
-
-/** Parses an ISO 8601 duration below one hour, such as `PT1M2S`. */
-function parseDuration(duration: string): number {
-  const [, minutes = 0, seconds = 0] = /^PT(?:(\d+)M)?(?:([\d.]+)S)?$/.exec(duration) ?? [];
-  return (Number(minutes) * 60 + Number(seconds)) * 1_000;
+  const cases = {
+    'deploy --no-predict': () =>
+      start(toCli('deploy web.yml --runtime docker --no-predict'), toCli('delete web')),
+    'check of a crash': () => check(CRASH, /REDIS_HOST/),
+    'check of a 404': () => check(serve('other.html'), /404/),
+    'check of a sound edit': () => check(SOUND, /affected and ran/),
+  };
+  const compare = measureInTurns('A build and a start', runs, {
+    [DOCKER]: () =>
+      start(
+        ['docker', 'run', '--detach', '--name', 'bench', IMAGE],
+        ['docker', 'rm', '--force', 'bench'],
+      ),
+    ...cases,
+  });
+  for (const title of Object.keys(cases)) compare(title, DOCKER);
 }

@@ -1,28 +1,37 @@
 // The entry point of `npm run bench`. See docs/contributing/benchmarks.md.
 import assert from 'node:assert/strict';
-import { fileURLToPath } from 'node:url';
-import { readOptions, runBenchmarks } from './harness.ts';
+import { availableParallelism, cpus } from 'node:os';
+import { parseArgs } from 'node:util';
+import { measureCommands, measureSizes } from './commands.ts';
+import { measureStarts } from './docker.ts';
+import { emptyCodeCache } from './harness.ts';
 
-/** These need only Node.js. */
-const STANDARD = [
-  ...['migrate', 'migrate-check', 'account', 'source', 'discovery', 'deploy-search', 'evidence'],
-  ...['simulate', 'commands', 'serve-writes', 'editor', 'cdk', 'linked', 'project'],
-];
-const NAMES = [...STANDARD, 'serve', 'docker', 'kubernetes'];
-const USAGE = `Usage: npm run bench -- [<name> [<argument>]] [--runs <count>] [--baseline <directory>]
-Names: ${NAMES.toSorted().join(', ')}`;
+const PARTS: Record<string, (runs?: number) => void | Promise<void>> = {
+  commands: measureCommands,
+  sizes: measureSizes,
+  docker: measureStarts,
+};
 
-function selectNames(): string[] {
+function readOptions(): { names: string[]; runs: number | undefined } {
   try {
-    const { name, check, shop } = readOptions();
-    assert(name === undefined || NAMES.includes(name), `Unknown benchmark: ${name}`);
-    assert(name === 'docker' || !(check || shop), 'Only docker has --check and --shop');
-    return name === undefined ? STANDARD : [name];
+    const { values, positionals } = parseArgs({
+      options: { runs: { type: 'string' } },
+      allowPositionals: true,
+    });
+    for (const name of positionals) assert(Object.hasOwn(PARTS, name), `Unknown part: ${name}`);
+    assert(/^[1-9]\d*$/.test(values.runs ?? '1'), 'The runs must be a positive integer');
+    const names = positionals.length > 0 ? positionals : Object.keys(PARTS);
+    return { names, runs: values.runs === undefined ? undefined : Number(values.runs) };
   } catch (error) {
-    console.error(`${error instanceof Error ? error.message : error}\n${USAGE}`);
+    console.error(error instanceof Error ? error.message : error);
+    console.error(`Usage: npm run bench -- [${Object.keys(PARTS).join(' | ')}] [--runs <count>]`);
     process.exit(2);
   }
 }
 
-const scripts = selectNames().map((name) => fileURLToPath(new URL(`${name}.js`, import.meta.url)));
-if (!(await runBenchmarks(scripts, process.argv.slice(2)))) process.exitCode = 1;
+const { names, runs } = readOptions();
+console.log(
+  `Node.js ${process.versions.node}, ${availableParallelism()} cores of ${cpus()[0]?.model}`,
+);
+emptyCodeCache();
+for (const name of names) await PARTS[name]?.(runs);

@@ -1,4 +1,4 @@
-// Counts work that once grew faster than the project. `scripts/bench/project.ts` measures the time.
+// Counts work that must not grow faster than the project. `npm run bench` measures the time.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';

@@ -30,7 +30,7 @@ import { groupSkippedResources } from '../planning/skipped-resources.ts';
 import { toStoredScenario } from '../workspace/stored-scenario.ts';
 import type { Session } from '../workspace/transaction.ts';
 
-/** Receives the stack name of each operation, so that tests and benchmarks can count them. */
+/** Receives the stack name of each operation, so that tests can count them. */
 const operations = channel('overcast-cfn:operation');
 
 /** A create, update or import. Every `ChangeSet` is one. */

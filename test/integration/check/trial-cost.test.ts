@@ -147,3 +147,10 @@ test('a new default is tried without the other services', (t) => {
   );
   assert.ok(countOperations('web1') < countOperations('shared'));
 });
+
+test('a sound stack takes two operations, however many stacks the project has', (t) => {
+  for (const count of [1, 10]) {
+    assert.equal(checkProject(t, generateLinkedServices(count)).result.verdict, 'stable');
+    assert.equal(listLastOperations().length, 2 * (count + 1));
+  }
+});
