@@ -217,3 +217,18 @@ test('a rollout stays rolling-back while the restored deployment cannot start ta
   advanceTime(world, 3_600_000);
   assert.equal(getState(world, rollout), 'rolling-back');
 });
+
+test('an event of each rank outranks those of all later ranks', () => {
+  const { world, rollout, service } = createService({});
+  const { reasons } = getPrimary(world, service);
+  for (const kind of [
+    'cannot-start-consistently',
+    'cannot-launch',
+    'unhealthy-target',
+    'deployment-failed',
+    'cannot-place-because',
+  ] as const) {
+    reasons[getEventRank(kind) ?? assert.fail()] = kind;
+    assert.equal(reason(world, rollout), `service-event: ${kind}`);
+  }
+});
