@@ -1,74 +1,86 @@
-// Builds `dist/`: the library with its declarations, the CLI and SDK bundles, the schema pack and
-// the third-party notices. With `--tests`, also compiles the tests and scripts. Types are not
-// checked: see `npm run typecheck`.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+// Builds the outdated parts of `dist/`: `node scripts/build.mjs [--tests | <step>…]`. By default, builds
+// the package. `--tests` adds the modules that tests and scripts run. Types are not checked: see
+// `npm run typecheck`.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { compileDeclarations, compileModules, DECLARATIONS } from './build/compile.mjs';
 import { saveBundledFiles, writeNotices } from './build/licenses.mjs';
-import { runStep } from './build/run-step.mjs';
+import { runNode, runStep } from './build/run-step.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
-const SCHEMA_DATA = [
+const SCHEMA_INPUTS = [
+  'scripts/schemas',
+  'src/cloudformation/schemas',
   'data/schema-snapshot.json.br',
   'data/schema-overrides.json',
   'data/service-values.tsv',
   'data/api-limits.json',
 ];
+const FUNCTION_RUNNER = 'src/runtime/functions/child.ts';
 const NOTICES = 'dist/THIRD_PARTY_NOTICES.txt';
-const bundledFileLists = [];
+const BUNDLES = ['library', 'schemas', 'sdk', 'cli'];
 
-await Promise.all([
-  runBundleStep('library', ['src', 'scripts/build'], ['dist/library', 'dist/lib/src'], async () => {
-    const { bundleLibrary, copyDeclarations } = await import('./build/bundle-library.mjs');
-    const [metafile] = await Promise.all([bundleLibrary(), compile('tsconfig.src.json')]);
-    copyDeclarations();
-    return metafile;
-  }),
-  runBundleStep(
-    'schemas',
-    ['scripts/schemas', 'src/cloudformation/schemas', ...SCHEMA_DATA],
-    ['dist/schema-pack'],
-    buildSchemaPack,
-  ),
-  runBundleStep('sdk', ['src/base/sdk/services.ts', 'scripts/build'], ['dist/sdk'], async () => {
-    const { bundleSdk } = await import('./build/bundle-sdk.mjs');
-    return bundleSdk();
-  }),
-  runBundleStep('cli', ['src', 'scripts/build'], ['dist/cli', 'dist/compiled'], async () => {
-    const { bundleCli } = await import('./build/bundle-cli.mjs');
-    return bundleCli();
-  }),
-]);
-await runStep('notices', [...bundledFileLists, 'scripts/build', 'data/NOTICE.txt'], [NOTICES], () =>
-  writeNotices(NOTICES, bundledFileLists),
-);
-if (process.argv.includes('--tests')) {
-  const sources = ['test', 'scripts', 'editors/vscode/src'];
-  const outputs = sources.map((source) => `dist/lib/${source}`);
-  // This project does not follow imports: `src` is compiled, and package types are slow to read.
-  await runStep('tests', sources, outputs, () => compile('scripts/build/tsconfig.tests.json'));
+const STEPS = {
+  cli: () =>
+    runBundleStep('cli', ['src'], ['dist/cli', 'dist/compiled'], async () => {
+      const { bundleCli } = await import('./build/bundle-cli.mjs');
+      return bundleCli();
+    }),
+  library: () =>
+    runBundleStep('library', ['src'], ['dist/library', DECLARATIONS], async () => {
+      const { bundleLibrary, copyDeclarations } = await import('./build/bundle-library.mjs');
+      const [metafile] = await Promise.all([bundleLibrary(), compileDeclarations()]);
+      copyDeclarations();
+      return metafile;
+    }),
+  schemas: () => runBundleStep('schemas', SCHEMA_INPUTS, ['dist/schema-pack'], buildSchemaPack),
+  sdk: () =>
+    runBundleStep('sdk', ['src/base/sdk/services.ts'], ['dist/sdk'], async () => {
+      const { bundleSdk } = await import('./build/bundle-sdk.mjs');
+      return bundleSdk();
+    }),
+  functions: () =>
+    runStep('functions', ['src/runtime/functions'], ['dist/functions'], () =>
+      bundleProgram(FUNCTION_RUNNER, 'dist/functions/child.js'),
+    ),
+  modules: () => compileModules(['src', 'test', 'scripts', 'editors/vscode/src']),
+};
+
+const names = selectSteps(process.argv.slice(2));
+await Promise.all(names.map((name) => STEPS[name]()));
+if (BUNDLES.every((name) => names.includes(name))) {
+  const lists = BUNDLES.map(locateFileList);
+  await runStep('notices', [...lists, 'scripts/build', 'data/NOTICE.txt'], [NOTICES], () =>
+    writeNotices(NOTICES, lists),
+  );
 }
 
-/** Runs a step whose `bundle` returns esbuild's metafile, and includes it in the notices. */
+function selectSteps(args) {
+  const all = Object.keys(STEPS);
+  if (args.length === 0) return all.filter((name) => name !== 'modules');
+  if (args.includes('--tests')) return all;
+  const unknown = args.find((name) => !all.includes(name));
+  if (unknown) throw new Error(`Unknown step "${unknown}". The steps are ${all.join(', ')}`);
+  return args;
+}
+
+function locateFileList(bundle) {
+  return `dist/stamps/${bundle}-files.json`;
+}
+
+/** Runs a step whose `bundle` returns esbuild's metafile, and saves its files for the notices. */
 function runBundleStep(name, inputs, outputs, bundle) {
-  const list = `dist/stamps/${name}-files.json`;
-  bundledFileLists.push(list);
-  return runStep(name, inputs, [...outputs, list], async () =>
+  const list = locateFileList(name);
+  return runStep(name, [...inputs, 'scripts/build'], [...outputs, list], async () =>
     saveBundledFiles(list, await bundle()),
   );
 }
 
-function compile(project) {
-  return runNode('node_modules/typescript-native/bin/tsc', '--noCheck', '--project', project);
-}
-
-async function buildSchemaPack() {
+async function bundleProgram(source, outfile) {
   const { build } = await import('esbuild');
-  const outfile = 'dist/build-schema-pack.js';
   await build({
-    entryPoints: ['scripts/schemas/build-pack.ts'],
+    entryPoints: [source],
     outfile,
     bundle: true,
     packages: 'external',
@@ -76,11 +88,11 @@ async function buildSchemaPack() {
     platform: 'node',
     define: { require: 'undefined' },
   });
-  await runNode(outfile);
-  return JSON.parse(readFileSync('dist/schema-pack.meta.json', 'utf8'));
 }
 
-async function runNode(...args) {
-  const [code] = await once(spawn(process.execPath, args, { stdio: 'inherit' }), 'exit');
-  if (code !== 0) throw new Error(`${args.join(' ')} exited with code ${code}`);
+async function buildSchemaPack() {
+  const program = 'dist/build-schema-pack.js';
+  await bundleProgram('scripts/schemas/build-pack.ts', program);
+  await runNode(program);
+  return JSON.parse(readFileSync('dist/schema-pack.meta.json', 'utf8'));
 }

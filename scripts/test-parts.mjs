@@ -1,5 +1,6 @@
 // Decides which command runs a test file. See docs/contributing/testing.md.
 import { readdirSync, readFileSync } from 'node:fs';
+import { SAFETY_TESTS, SUITES } from './ci/suites.mjs';
 
 /** Suites that need an external program. Each has its own command. */
 const EXTERNAL = /^test\/(cdk|ci|clients|docker|editors|kubernetes|sam|browser|terraform)\//;
@@ -30,14 +31,23 @@ export function findPart(file) {
  */
 export function selectFiles({ part, paths = [], excluded = [] }) {
   const wanted = part ?? (paths.length === 0 ? 'quick' : undefined);
-  const isUnder = (file, prefixes) =>
-    prefixes.some((prefix) => file.startsWith(toForwardSlashes(prefix)));
   return readdirSync('test', { recursive: true })
     .map((name) => `test/${toForwardSlashes(name)}`)
     .filter((file) => file.endsWith('.test.ts') && !isUnder(file, excluded))
     .filter((file) => paths.length === 0 || isUnder(file, paths))
-    .filter((file) => wanted === undefined || findPart(file) === wanted)
+    .filter((file) => wanted === undefined || isInPart(file, wanted))
     .sort();
+}
+
+/** The part `gate` is `full` without the files that only their suite runs. */
+function isInPart(file, part) {
+  if (part !== 'gate') return findPart(file) === part;
+  const isOfSuite = Object.values(SUITES).some(({ nodeTests = [] }) => isUnder(file, nodeTests));
+  return findPart(file) === 'full' && (!isOfSuite || isUnder(file, SAFETY_TESTS));
+}
+
+function isUnder(file, prefixes) {
+  return prefixes.some((prefix) => file.startsWith(toForwardSlashes(prefix)));
 }
 
 function toForwardSlashes(path) {

@@ -20,7 +20,7 @@ export function readTimes(path) {
 export function divideIntoShards(files, count, times) {
   const entries = files.map((file) => ({
     file,
-    seconds: LOAD_SECONDS + (times.get(file) ?? estimateSeconds(posix.dirname(file), times)),
+    seconds: findSeconds(file, times),
   }));
   const totalSeconds = entries.reduce((sum, { seconds }) => sum + seconds, 0);
   const shards = Array.from({ length: count }, () => []);
@@ -30,6 +30,10 @@ export function divideIntoShards(files, count, times) {
     startSeconds += seconds;
   }
   return shards.filter((shard) => shard.length > 0);
+}
+
+export function findSeconds(file, times) {
+  return LOAD_SECONDS + (times.get(file) ?? estimateSeconds(posix.dirname(file), times));
 }
 
 /** A new or moved file gets the mean of the nearest directory that has recorded times. */

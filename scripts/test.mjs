@@ -1,8 +1,8 @@
-// Builds and runs tests:
+// Runs tests, after it has built what they use:
 // `npm test -- [files or directories] [NAME=value…] [--except=<path>…] [options of node --test]`.
 // Without paths, runs the quick part of the tests that need only Node.js. `--part=full` selects the
-// other part. Writes the time of each file to `dist/test-times/` and the titles of the passing
-// tests to `dist/test-titles/`, and prints the slowest files.
+// others, and `--part=gate` those of them that `.ci/run` runs. Writes the time of each file to
+// `dist/test-times/` and the titles of the passing tests to `dist/test-titles/`, and prints the slowest files.
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   existsSync,
@@ -16,6 +16,7 @@ import {
 import { availableParallelism } from 'node:os';
 import { join, normalize, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { listBuildSteps } from './test-builds.mjs';
 import { findPart, selectFiles } from './test-parts.mjs';
 import { divideIntoShards, RECORDED_TIMES, readTimes } from './test-shards.mjs';
 
@@ -26,7 +27,7 @@ const VARIABLE = /^([A-Z][A-Z\d_]*)=(.*)$/;
 const OWN_OPTION = /^--(except|part)=/;
 const GIT_LAUNCHER = 'test/support/git-launcher.ts';
 const WATCHDOG = 'scripts/test-watchdog.mjs';
-/** Also ends a test that blocks its process, where the watchdog cannot run. More seeds take longer. */
+/** Ends the tests that need only Node.js, which have no watchdog. More seeds take longer. */
 const RUN_LIMIT_MS = 40 * 60_000;
 const SLOWEST_FILES_SHOWN = 10;
 const MEMORY_FILE_SYSTEM = '/dev/shm';
@@ -62,10 +63,11 @@ const paths = args.filter((arg) => !arg.startsWith('--') && !VARIABLE.test(arg))
 const files = selectFiles({ part, paths, excluded });
 if (files.length === 0) throw new Error(`No test files match ${args.join(' ')}`);
 
-execFileSync(process.execPath, ['scripts/build.mjs', '--tests'], { stdio: 'inherit' });
-
 // The files of an external suite share its program, so they run one after another.
 const isExternal = files.some((file) => findPart(file) === 'external');
+const steps = isExternal ? ['--tests'] : listBuildSteps(files);
+execFileSync(process.execPath, ['scripts/build.mjs', ...steps], { stdio: 'inherit' });
+
 // A process per file would load and warm up the product hundreds of times. There is one more shard
 // than there are cores, because some tests wait on real timers.
 const count = isExternal ? 1 : Math.min(availableParallelism() + 1, 12);
@@ -80,6 +82,7 @@ const shards = divideIntoShards(files, count, readTimes(RECORDED_TIMES)).map((me
 });
 const timesFile = createReportPath('dist/test-times', 'tsv');
 const temporary = isExternal ? undefined : createMemoryDirectory();
+const hasMoreSeeds = process.env.SEEDS || variables.some(([name]) => name === 'SEEDS');
 const { status, error } = spawnSync(
   process.execPath,
   [
@@ -94,7 +97,7 @@ const { status, error } = spawnSync(
   ],
   {
     stdio: 'inherit',
-    timeout: process.env.SEEDS || variables.some(([name]) => name === 'SEEDS') ? 0 : RUN_LIMIT_MS,
+    timeout: isExternal || hasMoreSeeds ? 0 : RUN_LIMIT_MS,
     env: {
       ...process.env,
       // Tests use only their own servers, and extra certificates slow down every process they start.

@@ -1,59 +1,86 @@
-import ts from 'typescript';
+import { parseModule } from 'meriyah';
 
 const NOTHING = '__nothing';
+/** The text at which an expression of `editExpression` can start. It can also be part of a string. */
+const EXPRESSION_START = /\{\.\.\.|\bimport[(.]/g;
 
 /**
- * Converts an ES module chunk to a script with `require` and `exports`. Imports become constants
- * instead of the usual getters, which are slow before optimization. No module reassigns an export.
+ * Converts a minified ES module chunk to a script with `require`, `module` and `moduleUrl`. Imports become
+ * constants instead of the usual getters, which are slow before optimization. No module reassigns an export.
  */
 export function asScript(text) {
   const imports = [];
-  const others = [`var ${NOTHING};`];
   const exported = [];
-  const file = ts.createSourceFile('', text, ts.ScriptTarget.ES2022);
-  for (const statement of file.statements) {
-    if (ts.isImportDeclaration(statement)) imports.push(convertImport(statement));
-    else if (ts.isExportDeclaration(statement))
-      exported.push(...listBindings(statement.exportClause));
-    else if (ts.isExportAssignment(statement)) {
-      const { pos, end } = statement.expression;
-      others.push(`const __default=${text.slice(pos, end)};`);
-      exported.push(['__default', 'default']);
-    } else others.push(avoidClones(statement, text));
+  const edits = [];
+  const program = parseModule(text, { ranges: { start: true, end: true }, validateRegex: false });
+  for (const statement of program.body) {
+    const { type, start, end } = statement;
+    if (type === 'ImportDeclaration') {
+      imports.push(convertImport(statement));
+      edits.push([start, end, '']);
+    } else if (type === 'ExportNamedDeclaration') {
+      exported.push(...statement.specifiers.map((one) => formatPair(one.exported, one.local)));
+      edits.push([start, end, '']);
+    } else if (type === 'ExportDefaultDeclaration') {
+      exported.push('default:__default');
+      edits.push([start, start + 'export default'.length, 'const __default=']);
+    }
   }
-  const members = exported.map(([local, name]) => `${name}:${local}`);
+  for (const { index } of text.matchAll(EXPRESSION_START))
+    edits.push(...editExpression(findNode(program, index), index, text));
   // Without a prototype, V8 creates a dictionary and not a hidden class for each member.
-  const exports = `module.exports={__proto__:null,__esModule:true,${members}};`;
-  return [...imports, ...others, exports].join('\n');
+  const exports = `module.exports={__proto__:null,__esModule:true,${exported}};`;
+  return `${imports.join('')}var ${NOTHING};${applyEdits(text, edits)}\n${exports}\n`;
 }
 
-/**
- * Returns a statement in which `{ ...a, b }` starts with an empty spread. Otherwise, Node.js 20
- * clones `a`, and creates a hidden class for each result, which slows all code that reads it.
- */
-function avoidClones(statement, text) {
-  const cuts = [statement.pos];
-  const visit = (node) => {
-    const members = ts.isObjectLiteralExpression(node) ? node.properties : [];
-    if (members.length > 1 && ts.isSpreadAssignment(members[0])) cuts.push(members.pos);
-    ts.forEachChild(node, visit);
-  };
-  visit(statement);
-  return cuts
-    .map((cut, at) => text.slice(cut, cuts[at + 1] ?? statement.end))
-    .join(`...${NOTHING},`);
+/** Returns the edits of a node that starts at the index, each as its start, its end and its new text. */
+function editExpression({ type, start, end, properties, source }, index, text) {
+  if (start !== index) return [];
+  // Without an empty spread before `...a`, Node.js 20 clones `a` and creates a hidden class for each
+  // result, which slows all code that reads it.
+  if (type === 'ObjectExpression' && properties.length > 1)
+    return [[start, start + 1, `{...${NOTHING},`]];
+  if (type === 'ImportExpression') {
+    const specifier = text.slice(source.start, source.end);
+    return [[start, end, `Promise.resolve(${specifier}).then(require)`]];
+  }
+  if (type !== 'MetaProperty') return [];
+  if (!text.startsWith('.url', end)) throw new Error('A chunk can use only import.meta.url');
+  return [[start, end + '.url'.length, 'moduleUrl']];
 }
 
-function convertImport({ importClause, moduleSpecifier }) {
-  const module = `require(${JSON.stringify(moduleSpecifier.text)})`;
-  const { name, namedBindings } = importClause ?? {};
-  const whole = name ?? namedBindings?.name; // only Node.js built-in modules
-  if (whole !== undefined) return `const ${whole.text}=${module};`;
-  if (namedBindings === undefined) return `${module};`;
-  return `const {${listBindings(namedBindings).map((pair) => pair.join(':'))}}=${module};`;
+/** Returns the innermost expression or statement that contains the index. */
+function findNode(node, index) {
+  if (node.type === 'MetaProperty') return node;
+  const contains = (child) => child?.start <= index && index < child.end;
+  for (const member of Object.values(node)) {
+    const child = Array.isArray(member) ? member.find(contains) : member;
+    if (contains(child)) return findNode(child, index);
+  }
+  return node;
 }
 
-/** Returns the names before and after `as`. */
-function listBindings({ elements }) {
-  return elements.map(({ name, propertyName = name }) => [propertyName.text, name.text]);
+function applyEdits(text, edits) {
+  const parts = [];
+  let position = 0;
+  for (const [start, end, replacement] of edits.toSorted(([a], [b]) => a - b)) {
+    parts.push(text.slice(position, start), replacement);
+    position = end;
+  }
+  return parts.join('') + text.slice(position);
+}
+
+function convertImport({ specifiers, source }) {
+  const module = `require(${JSON.stringify(source.value)})`;
+  if (specifiers.length === 0) return `${module};`;
+  const named = specifiers.filter(({ imported }) => imported);
+  // Only a built-in module of Node.js is imported as a whole.
+  const targets = specifiers.flatMap(({ imported, local }) => (imported ? [] : local.name));
+  if (named.length > 0)
+    targets.push(`{${named.map((one) => formatPair(one.imported, one.local))}}`);
+  return `const ${targets.map((target) => `${target}=${module}`)};`;
+}
+
+function formatPair(key, value) {
+  return key.name === value.name ? key.name : `${key.name}:${value.name}`;
 }

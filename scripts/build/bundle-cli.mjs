@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, transform } from 'esbuild';
+import { build } from 'esbuild';
 import { asScript } from './as-script.mjs';
 import { omitPackages } from './omit-packages.mjs';
 import { straightImports } from './straight-imports.mjs';
@@ -37,18 +37,7 @@ export async function bundleCli() {
     minifyWhitespace: true,
   });
   mkdirSync('dist/cli', { recursive: true });
-  for (const { path, text } of outputFiles) {
-    const { code } = await transform(asScript(text), {
-      format: 'cjs',
-      platform: 'node',
-      target: 'node20',
-      supported: { 'dynamic-import': false },
-      define: { 'import.meta.url': 'moduleUrl' },
-      minifySyntax: true,
-      minifyWhitespace: true,
-    });
-    writeFileSync(path, escapeNonAscii(code));
-  }
+  for (const { path, text } of outputFiles) writeFileSync(path, escapeNonAscii(asScript(text)));
   return metafile;
 }
 

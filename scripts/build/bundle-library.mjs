@@ -1,6 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { DECLARATIONS } from './compile.mjs';
 import { omitPackages } from './omit-packages.mjs';
 
 const OUTPUT = 'dist/library';
@@ -79,7 +80,9 @@ export function copyDeclarations() {
 function copyDeclaration(name) {
   const file = join(TYPES, `${name}.d.ts`);
   if (existsSync(file)) return;
-  const text = readFileSync(join('dist/lib/src', `${name}.d.ts`), 'utf8');
+  const text = readFileSync(join(DECLARATIONS, 'src', `${name}.d.ts`), 'utf8');
+  if (/\bany\b/.test(text.replace(/\/\*.*?\*\/|'.*?'|".*?"/gs, '')))
+    throw new Error(`An export of src/${name}.ts has the type "any". Add a type annotation`);
   const specifiers = /(?<=(?:from |import ?\(?)['"])(\.[^'"]*)\.ts(?=['"])/g;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text.replace(specifiers, '$1.js'));

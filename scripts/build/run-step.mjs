@@ -1,4 +1,6 @@
+import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import {
   existsSync,
   mkdirSync,
@@ -8,7 +10,6 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
 
 /** Inputs of every step. The lock file stands for the installed packages. */
 const CONFIGURATION = [
@@ -21,11 +22,7 @@ const CONFIGURATION = [
 
 /** Rebuilds the outputs unless the inputs are unchanged since the last successful build. */
 export async function runStep(name, inputs, outputs, build) {
-  const hash = createHash('sha256');
-  for (const file of [...CONFIGURATION, ...inputs].flatMap(listFiles)) {
-    hash.update(file).update(readFileSync(file));
-  }
-  const digest = hash.digest('hex');
+  const digest = hashInputs(inputs);
   const stamp = `dist/stamps/${name}`;
   if (existsSync(outputs[0]) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return;
   for (const path of [stamp, ...outputs]) rmSync(path, { recursive: true, force: true });
@@ -34,7 +31,26 @@ export async function runStep(name, inputs, outputs, build) {
   writeFileSync(stamp, digest);
 }
 
-function listFiles(path) {
+/** Returns a digest of the configuration and of the files under the paths. */
+export function hashInputs(inputs) {
+  const hash = createHash('sha256');
+  for (const file of [...CONFIGURATION, ...inputs].flatMap(listFiles)) {
+    hash.update(file).update(readFileSync(file));
+  }
+  return hash.digest('hex');
+}
+
+export function listFiles(path) {
   if (!statSync(path).isDirectory()) return [path];
-  return readdirSync(path).flatMap((name) => listFiles(join(path, name)));
+  return readdirSync(path, { withFileTypes: true })
+    .filter(({ name }) => name !== 'node_modules')
+    .flatMap((entry) => {
+      const child = `${path}/${entry.name}`;
+      return entry.isFile() ? child : listFiles(child);
+    });
+}
+
+export async function runNode(...args) {
+  const [code] = await once(spawn(process.execPath, args, { stdio: 'inherit' }), 'exit');
+  if (code !== 0) throw new Error(`${args.join(' ')} exited with code ${code}`);
 }

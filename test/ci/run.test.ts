@@ -1,103 +1,126 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { describe, type TestContext, test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { createTempDir } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
 
-// Prints each stage in place of running it. stages.test.ts tests the real functions.
-const STAGES = `node() { echo "node $*"; }
-run() { if [[ $(type -t "$2") == function ]]; then echo "$1: $("\${@:2}")"; else download "$@"; fi; }
-download() { echo "$1: \${*:2}"; }
-overlap() { download "$@"; }
-beside() { download "$@"; }
-wait_for() { echo "wait_for $1"; }
-exit_if_failed() { :; }
-finish() { echo finish; }
-`;
-
-function listStages(t: TestContext, ...args: string[]) {
+/** Starts a copy of the script whose gate has the given stages, and then one that writes `last`. */
+function startGate(t: TestContext, stages: unknown[][], build = 'true') {
   const root = createTempDir(t);
-  cpSync(join(ROOT, '.ci'), join(root, '.ci'), { recursive: true });
-  writeFileSync(join(root, '.ci/stages.sh'), STAGES);
-  const { status, stdout, stderr } = spawnSync('bash', [join(root, '.ci/run'), ...args], {
-    encoding: 'utf8',
-  });
-  return { status, stdout, stderr, lines: stdout.trimEnd().split('\n') };
+  for (const path of ['.ci', 'scripts/ci'])
+    cpSync(join(ROOT, path), join(root, path), { recursive: true });
+  const table = {
+    BUILD: ['build', 1, build],
+    CODE: [],
+    GATE: [...stages, ['last', 1, 'touch last']],
+    SUITES: {},
+    LAST_RELEASE: { version: '1.0.0', commit: 'abcdef12' },
+  };
+  const lines = Object.entries(table).map(
+    ([name, value]) => `export const ${name} = ${JSON.stringify(value)};`,
+  );
+  writeFileSync(join(root, 'scripts/ci/suites.mjs'), lines.join('\n'));
+  const child = spawn('bash', [join(root, '.ci/run')], { signal: t.signal });
+  const ended = Promise.all([text(child.stdout), once(child, 'exit')]).then(([output, [code]]) => ({
+    output,
+    code,
+  }));
+  const exists = (name: string) => existsSync(join(root, name));
+  const awaitChildExit = async () => {
+    const pid = readFileSync(join(root, 'pid'), 'utf8').trim();
+    while (existsSync(`/proc/${pid}/exe`)) await setTimeout(20, undefined, { signal: t.signal });
+  };
+  return { child, ended, exists, awaitChildExit };
 }
 
-describe('.ci/run', () => {
-  const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+const START_CHILD = 'sleep 600 & echo $! >pid';
 
-  test("runs the README's test command, the code checks and every suite, but no audit", (t) => {
-    const { status, stdout, lines } = listStages(t);
-    assert.deepEqual([status, lines.at(-1)], [0, 'finish']);
-    assert.match(readFileSync(join(ROOT, 'README.md'), 'utf8'), /^npm ci && npm test$/m);
-    assert.match(
-      stdout,
-      /^install: npm ci --no-audit.*^unit: scripts\/without-root.sh npm test$/ms,
-    );
-    const suites = Object.keys(scripts).filter((name) => name.startsWith('test:'));
-    for (const name of ['check:code', ...suites]) {
-      assert.match(stdout, new RegExp(`npm run ${name}( -- --except=.*)?$`, 'm'));
-    }
-    assert.doesNotMatch(stdout, /typecheck:all| audit/);
+describe('.ci/run', { concurrency: true, timeout: 120_000 }, () => {
+  test('prints the output of each stage, a summary, and the suites that are due', async (t) => {
+    const { code, output } = await startGate(t, [['count', 1, 'cat; seq 2']]).ended;
+    assert.equal(code, 0, output);
+    assert.match(output, /=== count: .*\n1\n2\n=== last/);
+    assert.match(output, /Summary.*\n(.* passed\n){3}.* release 1\.0\.0.*\n$/);
   });
 
-  test('runs the files that a suite omits in other stages with the same tools', (t) => {
-    const { lines } = listStages(t);
-    const divided = lines.filter((line) => line.includes('--except='));
-    assert.notDeepEqual(divided, []);
-    for (const line of divided) {
-      const [name, wrapper] = line.split(/:? /);
-      const omitted = line.match(/(?<=--except=)\S+/g) ?? [];
-      const others = lines
-        .filter((one) => one.startsWith(`${name}-`))
-        .flatMap((one) => one.split(`: ${wrapper} npm test -- `)[1]?.split(' ') ?? []);
-      assert.deepEqual(others, omitted);
-      for (const file of omitted) assert(existsSync(join(ROOT, file)), file);
-    }
+  for (const [command, status] of [
+    ['exit 3', 3],
+    ['no-such-program', 127],
+    ['false | cat', 1],
+    ['kill -KILL $$', 137],
+  ]) {
+    test(`continues and then fails after: ${command}`, async (t) => {
+      const { ended, exists } = startGate(t, [['bad', 1, command]]);
+      const { code, output } = await ended;
+      assert.deepEqual([code, exists('last')], [1, true]);
+      assert.match(output, new RegExp(`^bad .*FAILED \\(exit code ${status}\\)`, 'm'));
+    });
+  }
+
+  test('repeats the failures before the summary', async (t) => {
+    const { output } = await startGate(t, [
+      ['tests', 1, 'echo "not ok 1 - starts"; seq 100; exit 1'],
+      ['lint', 1, 'seq 100; echo unused; exit 1'],
+    ]).ended;
+    assert.match(output, /Failure of tests\nnot ok 1 - starts\n.*unused\n=== Summary/s);
   });
 
-  test('runs test:full without root, and then checks the rules of both parts', (t) => {
-    const { lines } = listStages(t);
-    const full = lines.indexOf('full: scripts/without-root.sh npm run test:full');
-    assert.equal(
-      lines[full + 1],
-      'rules: node scripts/check-rules.mjs dist/test-titles/quick.txt dist/test-titles/full.txt',
-    );
+  test('ends a hung stage with its children, and fails', async (t) => {
+    const { ended, exists, awaitChildExit } = startGate(t, [
+      ['hung', 0.05, `${START_CHILD}; wait`],
+    ]);
+    const { code, output } = await ended;
+    assert.deepEqual([code, exists('last')], [1, true]);
+    assert.match(output, /^hung .*FAILED \(still running/m);
+    await awaitChildExit();
   });
 
-  test('--quick omits only the Docker, Podman, Kubernetes and Terraform suites and their setup', (t) => {
-    const expected = listStages(t).lines.filter(
-      (line) => !/docker|podman|kubernetes|terraform/.test(line),
-    );
-    const { status, lines } = listStages(t, '--quick');
-    assert.deepEqual([status, lines], [0, expected]);
+  test('ends a process that a stage leaves behind', async (t) => {
+    const { ended, awaitChildExit } = startGate(t, [['leak', 1, START_CHILD]]);
+    assert.equal((await ended).code, 0);
+    await awaitChildExit();
   });
 
-  test('waits only for stages that it has started', (t) => {
-    for (const { lines } of [listStages(t), listStages(t, '--quick')]) {
-      for (const [index, line] of lines.entries()) {
-        const name = /^wait_for (.*)/.exec(line)?.[1];
-        if (name) assert.match(lines.slice(0, index).join('\n'), new RegExp(`^${name}:`, 'm'));
-      }
-    }
+  test('runs nothing after a failed build', async (t) => {
+    const { ended, exists } = startGate(t, [], 'false');
+    assert.deepEqual([(await ended).code, exists('last')], [1, false]);
   });
 
-  test('rejects an unknown argument before it starts a stage', (t) => {
-    for (const args of [['--quik'], ['--quick', 'docker']]) {
-      const { status, stdout, stderr } = listStages(t, ...args);
-      assert.deepEqual([status, stdout, stderr], [2, '', 'Usage: .ci/run [--quick]\n']);
+  test('passes a signal to the stage, and waits for its clean-up', async (t) => {
+    const command = `trap 'trap "" TERM; sleep 0.3; touch clean; exit' TERM; ${START_CHILD}; touch ready; wait`;
+    const { child, ended, exists, awaitChildExit } = startGate(t, [['main', 1, command]]);
+    while (!exists('ready')) await setTimeout(20, undefined, { signal: t.signal });
+    child.kill('SIGINT');
+    assert.deepEqual([(await ended).code, exists('clean'), exists('last')], [130, true, false]);
+    await awaitChildExit();
+  });
+
+  test('rejects an unknown argument before it starts a stage', () => {
+    for (const args of [['dockr'], ['--all', 'docker'], ['toString']]) {
+      const { status, stdout, stderr } = spawnSync('bash', ['.ci/run', ...args], {
+        cwd: ROOT,
+        encoding: 'utf8',
+      });
+      assert.deepEqual([status, stdout], [2, '']);
+      assert.match(stderr, /^Usage: .*\nSuites: .*docker/);
     }
   });
 
   test('passes shellcheck', () => {
-    // SC2329 reports the functions that are passed to a stage as unused.
-    const files = ['.ci/run', 'scripts/with-wine.sh', 'scripts/without-root.sh'];
-    const args = ['--external-sources', '--exclude=SC2329', ...files];
-    const { status, stdout } = spawnSync('shellcheck', args, { cwd: ROOT });
+    const files = [
+      '.ci/run',
+      'scripts/with-chromium.sh',
+      'scripts/with-wine.sh',
+      'scripts/without-root.sh',
+    ];
+    const { status, stdout } = spawnSync('shellcheck', ['--external-sources', ...files], {
+      cwd: ROOT,
+    });
     assert.equal(status, 0, String(stdout));
   });
 });

@@ -6,7 +6,7 @@ let program: ts.Program | undefined;
 
 /** The build's declarations are much smaller than the source, and need no type inference. */
 function findDeclarations(file: string): string {
-  return join(ROOT, 'dist/lib', file.replace(/\.ts$/, '.d.ts'));
+  return join(ROOT, 'dist/declarations', file.replace(/\.ts$/, '.d.ts'));
 }
 
 function createProgram(): ts.Program {
@@ -112,5 +112,7 @@ function isOptional(property: ts.Symbol): boolean {
 }
 
 function isOwnProperty({ declarations = [] }: ts.Symbol): boolean {
-  return declarations.every((node) => node.getSourceFile().fileName.includes('/dist/lib/src/'));
+  return declarations.every((node) =>
+    node.getSourceFile().fileName.includes('/dist/declarations/'),
+  );
 }

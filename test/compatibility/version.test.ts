@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { spawnCli } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
+import { spawnCli } from '../support/spawn-cli.ts';
 
 const read = (name: string): string => readFileSync(join(ROOT, name), 'utf8');
 

@@ -4,8 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspectImage } from '../../src/runtime/docker/index.ts';
-import { createTempDir, spawnCliJson } from '../support/command.ts';
+import { createTempDir } from '../support/command.ts';
 import { createImageTemplate } from '../support/image-registry.ts';
+import { spawnCliJson } from '../support/spawn-cli.ts';
 import { buildImage, loadImage, pushImage, removeImage } from './images.ts';
 
 const REPOSITORY = `${process.env['OVERCAST_TEST_REGISTRY'] ?? assert.fail('Use scripts/with-docker.sh')}/${randomUUID()}`;

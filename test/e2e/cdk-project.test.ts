@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { createTempDir, overcast, spawnCli } from '../support/command.ts';
+import { createTempDir, overcast } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
+import { spawnCli } from '../support/spawn-cli.ts';
 
 /** Writes an assembly without the CDK: `Api` depends on `Data`, and `Jobs` is independent. */
 const PLAIN_APP = `

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createTempDir, overcastJson, spawnCli, spawnCliJson } from '../support/command.ts';
+import { createTempDir, overcastJson } from '../support/command.ts';
 import { ROOT } from '../support/root.ts';
+import { spawnCli, spawnCliJson } from '../support/spawn-cli.ts';
 
 const APP = `"${process.execPath}" "${join(ROOT, 'test/e2e/cdk-app.mjs')}"`;
 

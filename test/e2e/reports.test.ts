@@ -3,9 +3,10 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseArchive } from '../support/archive.ts';
-import { createTempDir, overcast, spawnCli } from '../support/command.ts';
+import { createTempDir, overcast } from '../support/command.ts';
 import { assertGoldenFile } from '../support/golden.ts';
 import { ROOT } from '../support/root.ts';
+import { spawnCli } from '../support/spawn-cli.ts';
 
 // Golden text and Markdown reports of failures and successes. Review their wording and layout.
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createTempDir, spawnCliJson } from '../support/command.ts';
+import { createTempDir } from '../support/command.ts';
+import { spawnCliJson } from '../support/spawn-cli.ts';
 
 const TEMPLATE = `
 Resources:

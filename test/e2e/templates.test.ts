@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { EXIT_CODES } from '../../src/cli/exit-codes.ts';
 import type { Verdict } from '../../src/output/result/index.ts';
-import { createTempDir, overcast, spawnCli } from '../support/command.ts';
+import { createTempDir, overcast } from '../support/command.ts';
 import { assertGoldenFile } from '../support/golden.ts';
 import { ROOT } from '../support/root.ts';
+import { spawnCli } from '../support/spawn-cli.ts';
 
 /** One sample for each exit code runs the bundled CLI in a process of its own. */
 const SPAWNED = ['web-service.yml', 'crash-loop.yml', 'migration.yml'];

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRepository } from '../integration/check/sample-repository.ts';
-import { spawnCliJson } from '../support/command.ts';
 import { CLUSTER, toFargateService } from '../support/deployed-text.ts';
+import { spawnCliJson } from '../support/spawn-cli.ts';
 
 test('the bundled CLI finds the cause among several edits of a YAML template', (t) => {
   const base = `${CLUSTER}${toFargateService({})}\n`;

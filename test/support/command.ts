@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,23 +19,7 @@ const {
   CDK_DEFAULT_REGION: _region,
   ...inherited
 } = process.env;
-const ENV = { ...inherited, NO_COLOR: '1', DOCKER_HOST: 'unix:///no-engine.sock' };
-
-/** Runs the bundled CLI in a new process. */
-export function spawnCli(
-  argv: readonly string[],
-  cwd = ROOT,
-  env: NodeJS.ProcessEnv = {},
-): CliResult {
-  const bin = join(ROOT, 'bin/overcast-cfn.js');
-  const { status, stdout, stderr } = spawnSync(process.execPath, [bin, ...argv], {
-    cwd,
-    encoding: 'utf8',
-    env: { ...ENV, ...env },
-    timeout: HANG_LIMIT_MS,
-  });
-  return { code: status, stdout, stderr };
-}
+export const ENV = { ...inherited, NO_COLOR: '1', DOCKER_HOST: 'unix:///no-engine.sock' };
 
 let worker: ReturnType<typeof startWorker> | undefined;
 
@@ -87,9 +70,6 @@ export function overcastJson(
   const output = run([...argv, '--output', 'json'], cwd);
   return { ...output, result: JSON.parse(output.stdout) as ResultDocument };
 }
-
-export const spawnCliJson = (argv: readonly string[], cwd = ROOT) =>
-  overcastJson(argv, cwd, spawnCli);
 
 /** Creates a directory that is removed after the test. */
 export function createTempDir(t: { after(fn: () => void): void }): string {

@@ -41,7 +41,7 @@ export interface FunctionRunner {
 }
 
 export function openFunctions(files: FunctionFiles, inbox: Inbox): FunctionRunner {
-  const program = join(findPackageRoot(), 'dist/lib/src/runtime/functions/child.js');
+  const program = join(findPackageRoot(), 'dist/functions/child.js');
   const stopping = new AbortController();
   const results = new Map<string, FunctionResult | undefined>(); // Undefined while pending.
   const invocations: FunctionRequest[] = [];

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { isContainerServiceType, isObject, UserError } from '../../base/common/index.ts';
+import { isContainerServiceType, isObject, type Path, UserError } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { viewTemplate } from '../language/index.ts';
 import { SAVED_HEADER } from '../scenario/index.ts';
@@ -104,7 +104,10 @@ export function* findTemplates(
 }
 
 /** Lists the nested templates that a parent names by a relative path, whether or not they exist. */
-export function listLocalChildren(parent: string, template: Template | undefined) {
+export function listLocalChildren(
+  parent: string,
+  template: Template | undefined,
+): readonly { readonly location: string; readonly path: Path; readonly file: string }[] {
   return listNestedReferences(template?.body ?? {}).flatMap(({ location, path }) =>
     typeof location === 'string' && /^[\w.][\w./\\ -]*\.\w+$/.test(location)
       ? { location, path, file: posix.join(posix.dirname(parent), location) }

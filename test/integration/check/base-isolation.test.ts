@@ -12,10 +12,11 @@ import {
 import { delimiter, dirname, join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { createTempDir, overcast, overcastJson, spawnCli } from '../../support/command.ts';
+import { createTempDir, overcast, overcastJson } from '../../support/command.ts';
 import { linkDirectory } from '../../support/links.ts';
 import { supports } from '../../support/platform.ts';
 import { ROOT } from '../../support/root.ts';
+import { spawnCli } from '../../support/spawn-cli.ts';
 import { HANG_LIMIT_MS } from '../../support/time-limits.ts';
 import { WEB, writeFiles } from './sample-project.ts';
 import {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { createTempDir, overcast, spawnCli } from '../../support/command.ts';
+import { createTempDir, overcast } from '../../support/command.ts';
+import { spawnCli } from '../../support/spawn-cli.ts';
 import { NETWORK, PROJECT, TABLE, WEB, writeFiles } from './sample-project.ts';
 import { check, createApp, createRepository, git } from './sample-repository.ts';
 

@@ -2,18 +2,10 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, type TestContext, test } from 'node:test';
-import { pathToFileURL } from 'node:url';
+import { describe, test } from 'node:test';
 import { writeProjectFolder } from '../../support/project-folder.ts';
 import { ROOT } from '../../support/root.ts';
-
-const importScript = (name: string) => import(pathToFileURL(join(ROOT, 'scripts', name)).href);
-
-function enterDirectory(t: TestContext, getDirectory: () => string): void {
-  const previous = process.cwd();
-  t.after(() => process.chdir(previous));
-  process.chdir(getDirectory());
-}
+import { enterDirectory, importScript } from './scripts.ts';
 
 describe('the parts of the tests', () => {
   test('each file runs in npm test, in test:full or in its own suite, and in only one', async (t) => {

@@ -8,7 +8,7 @@ import { ROOT } from '../../support/root.ts';
 import { findCodeBlocks, readPage } from './pages.ts';
 
 // The directory is inside the package, so that `overcast-cfn` resolves to the published types and
-// code.
+// code in `dist/library`.
 test('the library example of docs/reference/library.md compiles under strict and prints the verdict', (t) => {
   const [example, ...others] = findCodeBlocks(readPage('docs/reference/library.md')).filter(
     ({ language }) => language === 'ts',

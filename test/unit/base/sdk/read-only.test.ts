@@ -7,8 +7,9 @@ import { loadSdk } from '../../../../src/base/sdk/index.ts';
 import { toIamAction } from '../../../../src/features/account/facts/policy.ts';
 import { READERS } from '../../../../src/features/account/facts/readers.ts';
 import { NAMED_KINDS } from '../../../../src/features/account/named/kinds.ts';
-import { createTempDir, spawnCli } from '../../../support/command.ts';
+import { createTempDir } from '../../../support/command.ts';
 import { ROOT } from '../../../support/root.ts';
+import { spawnCli } from '../../../support/spawn-cli.ts';
 
 /** Before adding an operation, check that it changes nothing and returns no secret value. */
 const OPERATIONS = {

@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { CURRENT_FORMAT, STANDALONE_FORMAT } from '../../../../src/base/store/migrations/index.ts';
 import { deleteStacks, listStacks } from '../../../../src/index.ts';
 import { restoreFixture } from '../../../compatibility/state-fixtures.ts';
-import { createTempDir, spawnCli } from '../../../support/command.ts';
+import { createTempDir } from '../../../support/command.ts';
+import { spawnCli } from '../../../support/spawn-cli.ts';
 import { runUntilKilled } from './support.ts';
 
 function readTree(dir: string) {

@@ -1,0 +1,204 @@
+// What `.ci/run` runs. See docs/contributing/testing.md.
+// A stage has a name, the minutes after which it counts as hung, and a shell command.
+// A path stands for every file whose path starts with it.
+
+/** The gate names the suites whose paths differ from this commit. */
+export const LAST_RELEASE = { version: '0.7.0', commit: '3cdef222' };
+
+/** The recorded times of the gate's slow tests must fit this. Three processes share them. */
+export const GATE_TEST_SECONDS_MAX = 2200;
+
+const under = (prefix, ...names) => names.map((name) => prefix + name);
+
+/** The gate runs these even if a suite has them. They protect secrets, files, accounts and released behavior. */
+export const SAFETY_TESTS = [
+  'test/compatibility/',
+  'test/e2e/cdk.test.ts',
+  'test/e2e/private-state',
+  'test/integration/finding-samples/earned-pass',
+  'test/simulation/write-faults',
+  'test/unit/base/sdk/read-only',
+  ...under('test/integration/check/', 'app-credentials', 'base-isolation', 'masking', 'safe-fixes'),
+  ...under('test/integration/migrate/', 'owned-files', 'protect', 'retain'),
+  ...under('test/simulation/check-laws/', 'no-password-in-output', 'no-secret-in-output'),
+];
+
+const MAIN_JOB = under('test/docker/', 'engines.', 'check.', 'released-state.').join(' ');
+
+/** `npm ci` builds the package, and `npm run build` adds the tests. No later stage builds them again. */
+export const BUILD = ['build', 10, 'npm ci --no-audit --no-fund && npm run build'];
+export const CODE = ['code', 5, 'npm run check:code'];
+const QUICK = ['quick', 8, 'scripts/without-root.sh npm test'];
+
+export const GATE = [
+  CODE,
+  QUICK,
+  ['slow', 25, 'scripts/without-root.sh npm test -- --part=gate'],
+  ['tarball', 8, 'npm run test:package -- tarball'],
+  ['main-job', 20, `scripts/with-docker.sh npm test -- ${MAIN_JOB}`],
+];
+
+const ENGINE_PATHS = [
+  ...under('src/runtime/', 'docker/', 'containers/', 'backing/', 'backends/'),
+  'src/deploy/execution/',
+  'src/features/check/simulate/',
+  ...under('scripts/', 'with-docker', 'build-test-rootfs', 'shell/'),
+  'test/docker/',
+];
+const PACKAGE_PATHS = [
+  'bin/',
+  'package',
+  'tsconfig',
+  'scripts/build',
+  'scripts/package/',
+  'src/base/host/',
+];
+
+/**
+ * A suite is due after a change to its `paths` or its `nodeTests`. The latter need only Node.js, and the
+ * slow ones among them run with the suite instead of the gate.
+ */
+export const SUITES = {
+  node: {
+    paths: ['src/', 'data/', 'docs/contributing/specification/', 'test/support/'],
+    nodeTests: [
+      ...under('test/integration/finding-samples/', 'explained', 'renames', 'stack-boundaries'),
+      ...under(
+        'test/integration/check/',
+        'cache',
+        'causes',
+        'select-environments',
+        'stated-project',
+      ),
+      ...under(
+        'test/simulation/check-laws/',
+        'conditional-trials',
+        'earlier-links',
+        'plausible-values',
+        'unused-files',
+        'way-back',
+      ),
+      'test/simulation/recovery-incidents',
+    ],
+    stages: [
+      QUICK,
+      ['full', 40, 'scripts/without-root.sh npm run test:full'],
+      ['rules', 2, 'node scripts/check-rules.mjs dist/test-titles/{quick,full}.txt | tail -n 2'],
+    ],
+  },
+  docker: {
+    paths: ENGINE_PATHS,
+    nodeTests: [
+      ...under('test/integration/check/', 'judged-starts', 'watched-starts', 'faulty-stack-starts'),
+      'test/integration/prediction/containers',
+    ],
+    stages: [['docker', 75, 'scripts/with-docker.sh npm run test:docker']],
+  },
+  engines: {
+    paths: [...ENGINE_PATHS, 'scripts/with-podman'],
+    stages: [
+      ['docker-20.10', 15, 'scripts/with-docker.sh --engine 20.10 npm run test:engines'],
+      ['podman', 15, 'scripts/with-podman.sh npm run test:engines'],
+    ],
+  },
+  kubernetes: {
+    paths: [
+      ...under(
+        'src/runtime/',
+        'kubernetes/',
+        'containers/',
+        'backends/kubernetes/',
+        'backends/containers/',
+      ),
+      ...under('scripts/', 'with-kubernetes', 'shell/'),
+      'test/kubernetes/',
+    ],
+    nodeTests: ['test/integration/kubernetes/'],
+    stages: [['kubernetes', 40, 'scripts/with-kubernetes.sh npm run test:kubernetes']],
+  },
+  terraform: {
+    paths: [
+      'src/features/migrate/',
+      'src/cli/migrate/',
+      'scripts/with-terraform',
+      'test/terraform/',
+    ],
+    nodeTests: ['test/integration/migrate', 'test/unit/features/migrate/'],
+    stages: [['terraform', 60, 'scripts/with-terraform.sh npm run test:terraform']],
+  },
+  clients: {
+    paths: [
+      ...under('src/', 'features/serve/', 'features/account/', 'features/explain/', 'base/sdk/'),
+      'scripts/with-clients',
+      'test/clients/',
+    ],
+    nodeTests: [
+      ...under('test/integration/', 'account/combined', 'remote/', 'serve/'),
+      'test/unit/features/serve/',
+    ],
+    stages: [['clients', 30, 'scripts/with-clients.sh npm run test:clients']],
+  },
+  cdk: {
+    paths: [
+      ...under(
+        'src/',
+        'cdk/',
+        'analysis/cdk-advice/',
+        'deploy/targets/cdk/',
+        'features/check/open/app-inputs/',
+      ),
+      ...under('scripts/', 'with-cdk', 'with-python'),
+      'test/cdk/',
+    ],
+    nodeTests: [
+      'test/integration/cdk/',
+      ...under('test/integration/check/', 'app-', 'cdk-plugin', 'missing-inputs'),
+    ],
+    stages: [['cdk', 30, 'scripts/with-cdk.sh npm run test:cdk']],
+  },
+  sam: {
+    paths: [
+      'src/input/language/transforms/sam/',
+      ...under('scripts/', 'with-sam', 'with-python'),
+      'test/sam/',
+    ],
+    stages: [['sam', 15, 'scripts/with-sam.sh npm run test:sam']],
+  },
+  browser: {
+    paths: ['src/output/render/reports/', 'scripts/with-chromium', 'test/browser/'],
+    stages: [['browser', 15, 'scripts/with-chromium.sh npm run test:browser']],
+  },
+  editors: {
+    paths: ['src/cli/lsp/', 'src/cli/mcp/', 'editors/', 'test/editors/'],
+    nodeTests: [...under('test/e2e/', 'lsp/', 'mcp'), 'test/integration/check/mcp-tools'],
+    stages: [
+      ['editors', 15, 'scripts/with-conda.sh nvim=0.12.2 unzip=6.0 -- npm run test:editors'],
+    ],
+  },
+  package: {
+    paths: [...PACKAGE_PATHS, 'scripts/check-package', 'src/testing/', 'templates/'],
+    stages: [['package', 20, 'npm run test:package']],
+  },
+  wine: {
+    paths: [...PACKAGE_PATHS, 'scripts/check-wine', 'scripts/with-wine'],
+    stages: [['wine', 30, 'scripts/with-wine.sh --install && npm run test:wine']],
+  },
+  action: {
+    paths: [
+      ...PACKAGE_PATHS,
+      'action.yml',
+      '.ci/',
+      '.github/',
+      'scripts/',
+      'docs/guides/ci',
+      'test/ci/',
+    ],
+    stages: [
+      [
+        'action',
+        20,
+        'scripts/with-conda.sh actionlint=1.7.12 shellcheck=0.11.0 make=4.4.1 -- npm run test:ci',
+      ],
+    ],
+  },
+};
