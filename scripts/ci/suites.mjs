@@ -23,7 +23,15 @@ export const SAFETY_TESTS = [
   ...under('test/simulation/check-laws/', 'no-password-in-output', 'no-secret-in-output'),
 ];
 
-const MAIN_JOB = under('test/docker/', 'engines.', 'check.', 'released-state.').join(' ');
+const MAIN_JOB = under(
+  'test/docker/',
+  'engines.',
+  'check.',
+  'released-state.',
+  'builds.',
+  'data-stores.',
+  'load-balancers.',
+).join(' ');
 
 /** `npm ci` builds the package, and `npm run build` adds the tests. No later stage builds them again. */
 export const BUILD = ['build', 10, 'npm ci --no-audit --no-fund && npm run build'];

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { selectFailureReason } from '../../../../../src/aws/ecs/deployments/failure-reason.ts';
 import type { Rollout } from '../../../../../src/aws/ecs/index.ts';
 import type { JsonObject } from '../../../../../src/base/common/index.ts';
 import {
@@ -15,6 +16,7 @@ import {
   createEcsWorld,
   getEcs,
   getPrimary,
+  getServiceState,
   type Images,
   percents,
   register,
@@ -231,4 +233,12 @@ test('an event of each rank outranks those of all later ranks', () => {
     reasons[getEventRank(kind) ?? assert.fail()] = kind;
     assert.equal(reason(world, rollout), `service-event: ${kind}`);
   }
+});
+
+test('the reason counts no tasks for a deployment that no longer exists', () => {
+  const { world, service } = createService({}, { desiredCount: 2 });
+  assert.equal(
+    selectFailureReason(getServiceState(world, service), undefined).reason,
+    'service web has 0 of 2 desired tasks running, 0 pending and 0 failed',
+  );
 });

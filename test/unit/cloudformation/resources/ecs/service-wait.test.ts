@@ -14,6 +14,14 @@ import {
   register,
 } from '../../../../support/ecs-world.ts';
 
+const OPTIONS: StabilizationOptions = {
+  limitMs: HOUR_MS / 4,
+  isSet: false,
+  giveUpOn: 'nothing',
+  reportsServiceReason: false,
+  pollIntervalSeconds: 1,
+};
+
 /** Updates a steady service to an image that is missing, and calls the handler until it ends. */
 function awaitUpdate(
   deploymentConfiguration: JsonObject,
@@ -33,11 +41,7 @@ function awaitUpdate(
     const ecs = getEcs(world);
     states.add(ecs.getRolloutStatus(rollout).state);
     const provider = createServiceProvider(ecs, seedRandom('wait'), {
-      limitMs: HOUR_MS / 4,
-      isSet: false,
-      giveUpOn: 'nothing',
-      reportsServiceReason: false,
-      pollIntervalSeconds: 1,
+      ...OPTIONS,
       ...options,
     });
     const request = {
@@ -73,3 +77,20 @@ for (const [giveUpOn, endings] of [
     );
   });
 }
+
+test('a deletion records the service with its tasks, and again after they have stopped', () => {
+  const world = createEcsWorld();
+  register(world, 'web:1');
+  const previous = { ServiceArn: createWeb(world, { desiredCount: 1 }) };
+  const statuses = [undefined, { draining: true }].map((callbackContext) => {
+    advanceTime(world, 60_000);
+    const request = { previous, callbackContext } as unknown as HandlerRequest;
+    return createServiceProvider(getEcs(world), seedRandom('wait'), OPTIONS).delete(request).status;
+  });
+  assert.deepEqual(statuses, ['IN_PROGRESS', 'SUCCESS']);
+  const ends = world.record.entries.filter((event) => event.type === 'ecs-service-ended');
+  assert.deepEqual(
+    ends.map(({ view }) => view.runningCount),
+    [1, 0],
+  );
+});
