@@ -29,6 +29,7 @@ const MAIN_JOB = under(
   'check.',
   'released-state.',
   'builds.',
+  'deploy-laws.',
   'data-stores.',
   'load-balancers.',
 ).join(' ');
@@ -49,6 +50,8 @@ export const GATE = [
 const ENGINE_PATHS = [
   ...under('src/runtime/', 'docker/', 'containers/', 'backing/', 'backends/'),
   'src/deploy/execution/',
+  'src/features/stacks/docker/',
+  'src/runtime/loop/',
   'src/features/check/simulate/',
   ...under('scripts/', 'with-docker', 'build-test-rootfs', 'shell/'),
   'test/docker/',

@@ -9,7 +9,6 @@ import {
   collectImageOverride,
   collectParameter,
   collectTag,
-  createDurationParser,
 } from './option-values.ts';
 import {
   addAccountOptions,
@@ -97,11 +96,6 @@ export function addCheckCommand(program: Command, context: CliContext): void {
     .option('--apply [code]', 'Write the verified fixes; name a finding code if several have one');
   for (const add of [addVerificationOptions, addTimeoutOption, addEnvironmentOptions]) add(command);
   addContainerOptions(command.optionsGroup('Docker options:'));
-  command.option(
-    '--start-watch <duration>',
-    'How long a started task must keep running (default: 30s, or 40s without health checks)',
-    createDurationParser('--start-watch'),
-  );
   addWarningOptions(command);
   addAccountOptions(command, 'Check the project as an update of its deployed stacks (read-only)')
     .option('--role-arn <arn>', 'Check the permissions of the role that deploys')

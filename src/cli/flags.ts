@@ -71,6 +71,8 @@ export interface DeployFlags
     WarningFlags,
     AccountFlags,
     KubernetesFlags {
+  readonly startWatch?: number; // milliseconds
+  readonly ignoreUndeclared?: true;
   readonly apply?: string | true;
   readonly registry?: string;
   readonly saveScenario?: string;

@@ -195,6 +195,10 @@ export function addDeployOptions(command: Command): Command {
     .option('--build <image=dir...>', 'Build an image from a directory', collectBuild)
     .option('--follow', 'Keep scheduling tasks and streaming logs until Ctrl-C');
   addContainerOptions(command);
+  // A pasted line of the AWS CLI gets this option, so that the commands that repeat it work too.
+  command.addOption(
+    new Option('--ignore-undeclared', 'Ignore overrides of undeclared parameters').hideHelp(),
+  );
   return addKubernetesOptions(command).option(
     '--registry <prefix>',
     'Repository prefix to push built images to',
@@ -216,7 +220,12 @@ export function addContainerOptions(command: Command): Command {
       parsePublishOption,
     )
     .option('--aws-endpoint <url>', "Send the containers' AWS calls to your own emulator")
-    .option('--secrets-file <file>', 'File with values of secrets and SSM parameters');
+    .option('--secrets-file <file>', 'File with values of secrets and SSM parameters')
+    .option(
+      '--start-watch <duration>',
+      'How long a started task must keep running (default: 30s, or 40s without health checks)',
+      createDurationParser('--start-watch'),
+    );
 }
 
 export function addKubernetesOptions(command: Command): Command {

@@ -96,6 +96,11 @@ export function toDeployRequest(
     execute: flags.execute !== false,
     images: flags.image ?? {},
     follow: flags.follow === true,
+    ...omitUndefined({
+      watchMs: flags.startWatch,
+      startWatchMs: flags.startWatch,
+      ignoresUndeclared: flags.ignoreUndeclared,
+    }),
     ...(flags.terminationProtection && {
       terminationProtection: flags.terminationProtection === 'on',
     }),

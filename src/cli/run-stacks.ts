@@ -1,5 +1,6 @@
 import { omitUndefined } from '../base/common/index.ts';
 import { isSolvedBy } from '../base/findings/index.ts';
+import { deferCleanUps } from '../base/host/index.ts';
 import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../features/index.ts';
 import { renderChanges, renderDeletion } from '../output/render/index.ts';
 import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
@@ -301,9 +302,11 @@ export async function runStacks(
     selectSignalPolicy(context.argv, flags),
   );
   try {
-    const outcome = await call(app, display.progress);
-    display.end();
-    if (outcome) await reportOutcome(outcome, { target, reports }, flags, context);
+    await deferCleanUps(async () => {
+      const outcome = await call(app, display.progress);
+      display.end();
+      if (outcome) await reportOutcome(outcome, { target, reports }, flags, context);
+    });
   } finally {
     display.end();
   }

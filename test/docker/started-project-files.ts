@@ -204,7 +204,7 @@ function toServiceResources(
   };
 }
 
-function toBalancerResources(id: string, { healthPath }: Version): object {
+export function toBalancerResources(id: string, { healthPath }: Version): object {
   return {
     [`${id}Balancer`]: { Type: `${ELB}::LoadBalancer`, Properties: { Subnets: SUBNETS } },
     [`${id}Group`]: {
@@ -349,7 +349,11 @@ function toConfiguration({ services }: Project, stacks: Templates): string {
 }
 
 /** Like the CDK, the app copies each asset into the assembly, and tags it with its hash. */
-function toApp({ services }: Project, stacks: Templates, nested: Templates): string {
+export function toApp(
+  { services }: Pick<Project, 'services'>,
+  stacks: Templates,
+  nested: Templates,
+): string {
   return `const fs = require('fs');
 const stacks = ${JSON.stringify(stacks, null, 2)};
 const nested = ${JSON.stringify(nested, null, 2)};

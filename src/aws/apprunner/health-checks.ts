@@ -92,11 +92,3 @@ function applyResult(
   if (isSteady && (untilMs === null || untilMs > (instance.checkAtMs ?? untilMs)))
     instance.checkAtMs = untilMs;
 }
-
-/** Takes all but one of the checks that fail a new instance as failed, and sends the last one now. */
-export function skipInstanceChecks(service: AppRunnerService, nowMs: EpochMs): void {
-  for (const instance of service.instances.filter(({ status }) => status === 'checking')) {
-    instance.failed = readHealthCheck(instance.revision.settings).unhealthyThreshold - 1;
-    instance.scheduledAtMs = nowMs;
-  }
-}

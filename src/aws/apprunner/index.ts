@@ -14,7 +14,6 @@ export {
 } from './controller.ts';
 export { AppRunnerException } from './exception.ts';
 export { apprunnerFailures } from './failures.ts';
-export { skipInstanceChecks } from './health-checks.ts';
 export {
   generateDomainName,
   generateIngressArn,

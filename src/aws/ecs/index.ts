@@ -30,6 +30,7 @@ export { listContainerSettings } from './connections/settings.ts';
 export type { EcsContext } from './context.ts';
 export { recordAlarmState } from './deployments/alarms.ts';
 export { computeTaskBounds } from './deployments/bounds.ts';
+export { stopServiceDeployment } from './deployments/deployment-operations.ts';
 export type { Hang, Rollout, RolloutStatus } from './deployments/rollout.ts';
 export {
   getRolloutCounts,
@@ -82,7 +83,6 @@ export { listServicesWithInterfaceIn } from './network-interfaces.ts';
 export {
   findNextDeployment,
   replaceOneTask,
-  skipGracePeriod,
   startOneTask,
   validateNextDeployment,
 } from './next-task.ts';

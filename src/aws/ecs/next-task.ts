@@ -1,14 +1,12 @@
 // Operations that try the future of a service. They are not part of the ECS API.
 
 import type { TaskDefinitionArn } from '../../base/common/index.ts';
-import { pushDue } from '../../base/common/index.ts';
 import type { EcsContext } from './context.ts';
 import { assertDeploymentRoles } from './deployment-roles.ts';
 import { startDeployment } from './deployments/deployments.ts';
 import { getDeploymentLaunchType } from './deployments/task-set.ts';
 import { assertLoadBalancersAttached } from './load-balancing/attachment.ts';
 import { stoppedReason } from './messages.ts';
-import type { TaskState } from './model/tasks.ts';
 import type { DeploymentState, ServiceState } from './model.ts';
 import { getEffectiveRequest, parseDeploymentConfiguration } from './requests/service-request.ts';
 import { requestTaskStop } from './services.ts';
@@ -53,10 +51,4 @@ export function validateNextDeployment(context: EcsContext, service: ServiceStat
   const request = getEffectiveRequest(service, findPrimaryDeployment(service));
   assertLoadBalancersAttached(context, request);
   assertDeploymentRoles(context, request);
-}
-
-/** Stops a task as soon as it is unhealthy, and expects the same of its replacements. */
-export function skipGracePeriod({ state, nowMs }: EcsContext, task: TaskState): void {
-  task.skipsGracePeriod = true;
-  pushDue(state.due, nowMs, { type: 'judge-task', task: task.id });
 }

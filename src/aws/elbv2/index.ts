@@ -47,7 +47,6 @@ export {
   type LoadBalancingContext,
   recheckIdleTargets,
   registerTarget,
-  skipTargetChecks,
   stepLoadBalancing,
   takeTargetChanges,
 } from './targets.ts';

@@ -117,18 +117,6 @@ export function describeNewTarget(
   return describeProgress(target, target.early, settings, nowMs);
 }
 
-/** Takes all but one of the checks that make a target unhealthy as failed, and sends the last one now. */
-export function skipTargetChecks(
-  { state, store, nowMs }: Pick<LoadBalancingContext, 'state' | 'store' | 'nowMs'>,
-  key: TargetKey,
-): void {
-  const target = findTarget(state, key);
-  if (target?.standing.state !== 'initial') return;
-  const { unhealthyThreshold } = getTargetHealthCheck(store, key.targetGroup, target.check);
-  target.standing = { state: 'initial', passes: false, inARow: unhealthyThreshold - 1 };
-  scheduleCheck(state, key, target, nowMs);
-}
-
 /** Returns the time that in-flight requests have to finish after deregistration. */
 export function getDrainingMs(store: ResourceStore, group: string): number {
   if (isLatticeGroup(group)) return LATTICE_DRAINING_MS;

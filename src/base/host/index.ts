@@ -7,6 +7,7 @@ export {
   hasCache,
   runWithCache,
 } from './cache.ts';
+export { deferCleanUps, scheduleCleanUp } from './clean-up.ts';
 export {
   allowDirectory,
   confineCopy,

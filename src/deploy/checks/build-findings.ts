@@ -1,11 +1,8 @@
-import { findBuiltImage } from '../../aws/task-runtime/index.ts';
-import { toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding, RawFinding } from '../../base/findings/index.ts';
-import { findStack } from '../../cloudformation/engine/index.ts';
-import { selectBuiltImages } from '../../runtime/loop/built-images.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { FailedBuild } from './build-failures.ts';
+import { type CommandFormatter, formatDockerfileCommands } from './placeholder-images.ts';
 
 const FIXES: { readonly [Cause in FailedBuild['failure']['cause']]?: string } = {
   syntax: 'Fix the Dockerfile',
@@ -57,36 +54,23 @@ function formatAdvice({ build, failure, fault, isCopy }: FailedBuild): string {
   return isCopy ? `${fix}. Change the app's source, then synthesize again.` : `${fix}.`;
 }
 
-/** Warns about tasks that still run an earlier build, because the image kept its name. */
-export function addStaleImageWarnings(outcome: StackOutcome): readonly Finding[] {
-  const target = outcome.plan?.target;
-  if (target?.builtImages === undefined) return outcome.findings;
-  const { builtImages, place, stackName } = target;
-  const family = [outcome.result, ...(outcome.nested ?? [])].map((stack) => stack.stackName);
-  // Only `--build` images are known by their ID or digest. The name of an asset changes with its content.
-  const { world } = outcome;
-  const stale = Object.values(world.docker[toEnvironmentKey(place)]?.tasks ?? {})
-    .filter(({ owner, phase }) => phase === 'up' && family.includes(owner.stackName))
-    .flatMap(({ spec, owner }) => {
-      const latest = selectBuiltImages(world, findStack(world.engine, place, stackName), spec);
-      return spec.containers.flatMap((container) => {
-        const image = findBuiltImage({ ...latest, ...builtImages }, container);
-        const isStale =
-          image?.includes('sha256:') && image !== findBuiltImage(owner.built, container);
-        return isStale ? container.image : [];
-      });
-    });
-  const warnings = [...new Set(stale)].map(
-    (image): RawFinding => ({
+/** Says which images run as they are, although the project has a Dockerfile for them. */
+export function addUnbuiltImageNotes(
+  { plan, findings }: StackOutcome,
+  formatCommand: CommandFormatter,
+): readonly Finding[] {
+  if (plan?.target.unbuiltImages === undefined) return findings;
+  const notes = plan.target.unbuiltImages.map(
+    ({ logicalId, image, key, dockerfile }): RawFinding => ({
       code: 'IMAGE-NOT-DEPLOYED',
-      severity: 'warning',
-      logicalId: null,
+      severity: 'note',
+      logicalId,
       key: image,
-      title: `Running tasks do not use the new build of ${image}`,
+      title: `${dockerfile} was not built, because the image ${image} is available`,
       where: null,
       evidence: [],
-      hint: `As on AWS, a new image under the same name does not change the task definition, so no deployment starts. Give the image a new tag, or run "overcast-cfn delete ${stackName}" and deploy again.`,
+      hint: `To run your code instead, name the Dockerfile:\n${formatDockerfileCommands(key, [dockerfile], formatCommand).trimEnd()}`,
     }),
   );
-  return [...outcome.findings, ...assignToTarget(warnings, target)];
+  return [...findings, ...assignToTarget(notes, plan.target)];
 }

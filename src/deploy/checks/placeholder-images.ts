@@ -1,19 +1,26 @@
 // A placeholder in place of an image says nothing about the application, whether it runs or fails.
 
 import { CONTAINER_NAME as APP_RUNNER_CONTAINER } from '../../aws/apprunner/index.ts';
-import {
-  isContainerServiceType,
-  isGuess,
-  PLACEHOLDER_REGISTRY,
-  quoteShellWord,
-} from '../../base/common/index.ts';
+import { isContainerServiceType, quoteShellWord } from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
-import { getModelValue, type StackModels, traceValue } from '../../input/language/index.ts';
+import type { ProjectImage } from '../../input/discovery/index.ts';
+import { fitsPattern, isSampleImage, UNKNOWN } from '../../input/images/index.ts';
+import {
+  getModelValue,
+  isInventedImage,
+  type StackModels,
+  selectInventedRepositories,
+  traceValue,
+} from '../../input/language/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
-import { findGivenImage, findProjectImage } from '../../runtime/loop/built-images.ts';
 import { listStackModels } from '../../runtime/loop/known-images.ts';
-import { getStackSettings, type World } from '../../runtime/world/index.ts';
+import {
+  findGivenImage,
+  findProjectImage,
+  getStackSettings,
+  type World,
+} from '../../runtime/world/index.ts';
 import type { PlaceholderImage } from '../documents/proof.ts';
 import { flattenResults } from '../documents/result-document.ts';
 import {
@@ -27,6 +34,7 @@ import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { StackService } from '../outcomes/stack-services.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { describeUnclearStep } from './dockerfile-step.ts';
 
 /** Returns the command of this run with more options, unless it could reveal a secret. */
 export type CommandFormatter = (options: readonly string[]) => string | undefined;
@@ -41,7 +49,7 @@ export function addPlaceholderImages(
   formatCommand: CommandFormatter,
 ): readonly StackOutcome[] {
   return done.map((outcome) => {
-    if (!isRealTime(outcome.world) || !request.invent) return outcome;
+    if (!isRealTime(outcome.world)) return outcome;
     const placeholderImages = listPlaceholderImages(outcome, isScaledUp);
     // Nobody asked for the containers of a base, or of a runtime that was chosen automatically.
     const reported = request.baseRole || request.runtime === 'auto' ? [] : placeholderImages;
@@ -89,16 +97,11 @@ function listPlaceholderImages(
         const stack = findNamedStack(world, stackName);
         const image = stack && getModelValue(stack.model, path);
         if (stack === undefined || typeof image !== 'string') return [];
-        // An invented tag or account still leaves the template's own repository.
-        const inputs = traceValue(models, stackName, path).filter(
-          ({ origin, isCondition }) =>
-            !isCondition &&
-            isGuess(origin) &&
-            origin?.value?.includes('/') &&
-            image.startsWith(origin.value),
-        );
+        const inputs = selectInventedRepositories(image, traceValue(models, stackName, path));
         const name = toRuntimeName(service, container);
-        const isPlaceholder = inputs.length > 0 || image.startsWith(`${PLACEHOLDER_REGISTRY}/`);
+        const isPlaceholder =
+          isInventedImage(image, inputs) ||
+          listUnclear(outcome.plan?.target, name, image).length > 0;
         if (!isPlaceholder || isReplaced(world, stack, name, image)) return [];
         const user = { stackName: service.stackName, logicalId: service.logicalId };
         return { ...container, image, inputs, service: user };
@@ -160,6 +163,7 @@ function toFinding(
   const dockerfiles = listDockerfileChoices(target, name);
   const key = /ContainerDefinitions/i.test(`${path}`) ? name : image;
   const option = describeImageOption(placeholder);
+  const unclear = placeholder.inputs.length === 0 ? listUnclear(target, name, image) : [];
   return {
     code: CODE,
     severity: 'warning',
@@ -173,7 +177,23 @@ function toFinding(
       dockerfiles.length === 0
         ? `Pass the real image with ${option}.`
         : `Choose the Dockerfile that builds its image:\n${formatDockerfileCommands(key, dockerfiles, formatCommand)}To run an existing image instead, pass ${option}.`,
+    ...(unclear.length > 0 && {
+      title: `Container ${name} has the sample image ${image}, which ${unclear.map((one) => one.dockerfile).join(' or ')} may replace, so the application was not checked`,
+      hint: describeUnclearStep(unclear, target?.discoveredImages ?? []),
+    }),
   };
+}
+
+function listUnclear(
+  target: StackTarget | undefined,
+  name: string,
+  image: string,
+): readonly ProjectImage[] {
+  return isSampleImage(image)
+    ? (target?.unclearImages ?? []).filter((one) =>
+        fitsPattern(one.image.replaceAll('*', UNKNOWN), name),
+      )
+    : [];
 }
 
 /** Lists the Dockerfiles that fit a container, or else all that could build it. */

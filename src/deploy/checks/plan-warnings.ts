@@ -101,7 +101,9 @@ function lintPlannedTree(
           ?.resources.map(({ logicalId }) => logicalId);
     return [
       ...warnings.filter(({ restsOn = [] }) => restsOn.some(isFirstSsmValue)),
-      ...(plan.target.fromAssembly ? [] : checkCapabilities(planned, context)),
+      ...(plan.target.fromAssembly || plan.target.isDependency
+        ? []
+        : checkCapabilities(planned, context)),
       ...(isCreated ? lint(planned) : lint(planned, [], updatedIds).filter(isLasting)),
     ];
   });

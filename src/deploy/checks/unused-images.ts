@@ -21,7 +21,10 @@ export function addUnusedImageWarnings(
     ...listStackModels([first.world]).values(),
     ...done.flatMap(({ plan }) => plan?.compiled.model ?? []),
   ];
-  const resources = models.map((model) => model.resources);
+  const resources = [
+    ...models.map((model) => model.resources),
+    ...Object.values(first.world.accounts).map(({ ecs }) => ecs.taskDefinitions),
+  ];
   const findings = listUnusedImageFindings(
     unused,
     resources,

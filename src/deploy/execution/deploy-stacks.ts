@@ -1,6 +1,7 @@
 import { isObject, type LogicalId, UserError } from '../../base/common/index.ts';
 import { listStackTree } from '../../cloudformation/engine/index.ts';
 import {
+  addForcedDeployments,
   buildUnchangedResult,
   buildUndeployedResult,
   type SkippedStack,
@@ -38,6 +39,11 @@ import { applyProtection, readProtection } from '../targets/protection.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { getRegistry, type Session } from '../workspace/transaction.ts';
 import { followMovedTemplates } from './moved-templates.ts';
+import {
+  keepSoundVersions,
+  listOutdatedServices,
+  releaseSoundVersions,
+} from './outdated-services.ts';
 import { isAborted, type OperationRunner } from './run-operation.ts';
 import { toStoredSettings } from './start-plan.ts';
 import { tryTasks } from './try-tasks.ts';
@@ -150,9 +156,16 @@ async function deployOne(
     if (plan.step !== 'nothing' || changesImages(stored, settings)) context.earlier.keep();
     const isUntried = isScenarioUntried(plan, settings.scenario, stored);
     const marked: StackSettings = isUntried ? { ...settings, isScenarioUntried: true } : settings;
+    const running = isRealTime(session.world) ? plan.existing : undefined;
+    if (running) keepSoundVersions(session.world, running);
     const done = await executePlan(context, session, marked, plan, runner);
+    const live = isRealTime(session.world) && getLiveStack(done);
+    if (live) releaseSoundVersions(session.world, live);
     followMovedTemplates(context, done);
-    applyProtection(getLiveStack(done), plan.protection ?? readProtection(context.request));
+    applyProtection(
+      getLiveStack(done),
+      plan.protection ?? target.protection ?? readProtection(context.request),
+    );
     return done;
   } catch (error) {
     // The rejection only surfaced once the dependencies were deployed. They are kept.
@@ -193,7 +206,21 @@ async function executePlan(
     const type = toChangeSetType(step);
     const plan = { ...toCreateRequest(planned, request), type, settings, assumptions, changes };
     const ended = await runner.run(session, { type: 'deploy', plan, source: compiled }, seed);
-    return { ...ended, ...common, ended };
+    const isOutdated =
+      step === 'update' &&
+      isRealTime(world) &&
+      ended.result.verdict === 'stable' &&
+      !isAborted(runner) &&
+      listOutdatedServices(world, ended.stack).length > 0;
+    if (!isOutdated) return { ...ended, ...common, ended };
+    const { result, findings } = await runner.settle(session, ended.stack, seed);
+    return {
+      ...ended,
+      ...common,
+      ended,
+      result: addForcedDeployments(ended.result, result),
+      findings: [...ended.findings, ...findings],
+    };
   }
   world.settings[planned.stackId] = toStoredSettings(settings, compiled.model);
   const { body } = compiled.model; // Earlier releases did not save it.

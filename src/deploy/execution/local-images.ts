@@ -1,7 +1,20 @@
-import { omitEcrPlace, parseImageName } from '../../input/images/index.ts';
+import { findBuiltImage } from '../../aws/task-runtime/index.ts';
+import { isGuess } from '../../base/common/index.ts';
+import { join, relative } from '../../base/host/index.ts';
+import { omitEcrPlace, parseImageName, UNKNOWN } from '../../input/images/index.ts';
+import { hasPendingToken, isInventedImage } from '../../input/language/index.ts';
 import { requireBackend } from '../../runtime/backends/backends.ts';
-import type { RuntimeKind } from '../../runtime/world/index.ts';
-import type { DeployContext } from '../planning/plan-stacks.ts';
+import { type RuntimeKind, toDockerfileKey } from '../../runtime/world/index.ts';
+import {
+  findDockerfileKey,
+  type ImageSource,
+  listImageSources,
+  mergeBuilds,
+  type PlannedBuild,
+} from '../planning/image-builds.ts';
+import { type DeployContext, type DeployPlan, resolveSettings } from '../planning/plan-stacks.ts';
+import type { ResolvedDeploy } from '../requests/defaults.ts';
+import { listKnownTemplates, toImageStack } from '../targets/given-images.ts';
 import type { GivenImage, StackTarget } from '../targets/targets.ts';
 
 /** Lets an image that a parameter or a token names run in place of a build, if this machine has it. */
@@ -28,4 +41,126 @@ export async function useLocalImages(
 function identifyImage(image: string): string {
   const { repository, tag } = parseImageName(omitEcrPlace(image));
   return `${repository} ${image.split('@')[1] ?? tag}`;
+}
+
+/** Decides which images the stacks run as they are, and returns the builds of the others. */
+export async function chooseImages(
+  context: DeployContext,
+  kind: RuntimeKind,
+  plan: DeployPlan,
+  requested: readonly StackTarget[],
+): Promise<{ readonly targets: readonly StackTarget[]; readonly builds: readonly PlannedBuild[] }> {
+  const { tx, request } = context;
+  const { server } = requireBackend(tx.workspace.backends, kind);
+  const located = await useLocalImages(context, kind, requested);
+  const found = await addKnownNames(listImageSources(context, plan, located));
+  const available: ImageSource[] = [];
+  for (const source of found.filter((one) => prefersNamedImage(context, one)))
+    if ((await server?.probe?.([source.image ?? '']))?.usable) available.push(source);
+  const targets = located.map((target) =>
+    omitBuilds(
+      target,
+      found.filter(({ root }) => root === target),
+      available,
+    ),
+  );
+  const sources =
+    available.length === 0 ? found : await addKnownNames(listImageSources(context, plan, targets));
+  if (request.usesProject)
+    for (const text of describeUnbuilt(request, sources)) request.note?.(text);
+  const names = sources
+    .flatMap(({ given, builds, image }) => given ?? ((builds.length === 0 && image) || []))
+    .filter((name) => !name.includes('{{'));
+  const imageIds =
+    request.ephemeral || names.length === 0
+      ? undefined
+      : await server?.identifyImages?.([...new Set(names)]);
+  return {
+    targets: imageIds ? targets.map((one) => ({ ...one, imageIds })) : targets,
+    builds: mergeBuilds(sources),
+  };
+}
+
+/** The template can show a name that the plan lacks, as for a repository of the stack. */
+async function addKnownNames(sources: readonly ImageSource[]): Promise<readonly ImageSource[]> {
+  if (sources.every(({ image }) => image !== undefined)) return sources;
+  const { listStackContainers } = await import('../../input/discovery/index.ts');
+  return sources.map((source) => {
+    const { root, logicalId, name, image } = source;
+    if (image !== undefined) return source;
+    const { containers } = listStackContainers(listKnownTemplates([root]), toImageStack(root));
+    const text = containers.find((one) => one.logicalId === logicalId && one.name === name)?.image
+      .text;
+    return text === undefined || text.includes(UNKNOWN) ? source : { ...source, image: text };
+  });
+}
+
+/** A build that was only found gives way to the image that the template names, unless the stack already runs it. */
+function prefersNamedImage(context: DeployContext, source: ImageSource): boolean {
+  const { usesProject, environment, config } = context.request;
+  const { image, inputs, builds, root, name } = source;
+  if (!usesProject || (environment ?? config) !== undefined || image === undefined) return false;
+  if (builds.length === 0 || !builds.every((one) => one.isDiscovered)) return false;
+  const isGuessed = inputs.some(
+    ({ origin }) => isGuess(origin) && !origin?.name.startsWith('AWS::'),
+  );
+  const { built } = resolveSettings(context, root).containers ?? {};
+  return (
+    !isGuessed &&
+    !isInventedImage(image, inputs) &&
+    !hasPendingToken(image) &&
+    !image.includes('{{') &&
+    !findBuiltImage(built, { name, image })
+  );
+}
+
+function omitBuilds(
+  target: StackTarget,
+  own: readonly ImageSource[],
+  available: readonly ImageSource[],
+): StackTarget {
+  const needed = own.filter((one) => !available.includes(one)).map(findDockerfileKey);
+  const unbuiltImages = own.flatMap((source) => {
+    const { logicalId, image = '', builds } = source;
+    const [key, build] = [findDockerfileKey(source), builds[0]];
+    return build && key && !needed.includes(key)
+      ? {
+          logicalId,
+          image,
+          key,
+          dockerfile: relative('.', join(build.directory, build.dockerFile)),
+        }
+      : [];
+  });
+  if (unbuiltImages.length === 0) return target;
+  const omit = <Value>(byKey: Record<string, Value> = {}): Record<string, Value> =>
+    Object.fromEntries(
+      Object.entries(byKey).filter(([key]) => !unbuiltImages.some((one) => one.key === key)),
+    );
+  return {
+    ...target,
+    profiles: omit(target.profiles),
+    projectBuilds: omit(target.projectBuilds),
+    unbuiltImages,
+  };
+}
+
+function describeUnbuilt(
+  { dockerfiles = {}, images }: ResolvedDeploy,
+  sources: readonly ImageSource[],
+): readonly string[] {
+  const used = mergeBuilds(sources).flatMap(({ uses = [] }) => uses.map(({ key }) => key));
+  const unused = Object.keys(dockerfiles).filter((key) => !used.includes(toDockerfileKey(key)));
+  const saved = sources.filter(
+    (one) => one.given && findDockerfileKey(one) && !Object.values(images).includes(one.given),
+  );
+  return [
+    ...unused.map(
+      (key) => `note: --dockerfile ${key} has no effect because no service runs its build`,
+    ),
+    ...saved.map(
+      ({ name, given }) =>
+        `note: container ${name} runs ${given} from an earlier --image. To build it instead, add --build ${name}=<directory>`,
+    ),
+  ];
 }

@@ -69,7 +69,12 @@ export function createOtherStacks(
         capabilities: [],
         worlds,
       };
-      const plan = planDeploy(home, engine.registry, toTarget(home, stack, parameters), options);
+      const plan = planDeploy(
+        home,
+        engine.registry,
+        toSavedTarget(home, stack, parameters),
+        options,
+      );
       if (plan.step === 'nothing') {
         throw new UserError('ValidationError', 'No updates are to be performed.', {
           hint: 'Add an output that refers to the changed parameters.',
@@ -103,7 +108,12 @@ export function createOtherStacks(
   };
 }
 
-function toTarget(world: World, stack: Stack, changes: readonly ParameterChange[]): StackTarget {
+/** Opens the saved template of a stack, with its previous values. */
+export function toSavedTarget(
+  world: World,
+  stack: Stack,
+  changes: readonly ParameterChange[] = [],
+): StackTarget {
   const { stackName, place, tags, model } = stack;
   const { original } = assertDefined(model.body, 'the template of the stack is saved');
   const file = Object.values(model.resources)[0]?.source.file ?? stackName;
@@ -114,7 +124,8 @@ function toTarget(world: World, stack: Stack, changes: readonly ParameterChange[
     template: parseTemplate(original, file),
     files: getTemplateFiles(world, stack),
     parameters: Object.fromEntries(changes.map(({ name, after }) => [name, after])),
-    fromAssembly: true, // The stack keeps its capabilities.
+    fromAssembly: false,
+    isDependency: true,
   };
   return applyPreviousValues(target, stack, getStackSettings(world, stack)?.scenario);
 }

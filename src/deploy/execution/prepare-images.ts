@@ -73,6 +73,7 @@ export async function buildImages(
   const results = await runner.runCancelable('canceling the image builds', async (signal) =>
     server?.build?.(named, {
       holders,
+      stateDir: tx.workspace.stateDir,
       mayBuildNatively: request.localContainers !== undefined,
       signal,
       registry,

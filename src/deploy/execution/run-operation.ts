@@ -1,3 +1,4 @@
+import type { Timing } from '../../aws/ecs/index.ts';
 import { addMs, type EpochMs } from '../../base/common/index.ts';
 import {
   interruptOperation,
@@ -15,6 +16,7 @@ import { createInbox } from '../../runtime/loop/inbox.ts';
 import type { World } from '../../runtime/world/index.ts';
 import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
 import type { Progress } from '../requests/index.ts';
+import { START_WATCH_MS } from '../requests/starts.ts';
 import {
   type FunctionFiles,
   type FunctionRunner,
@@ -58,6 +60,7 @@ export interface RunnerOptions {
   /** With `predict`, the age until which tasks without health checks are watched. 0 watches none. */
   readonly watchMs?: number;
   readonly startWatchMs?: number;
+  readonly timing?: Timing;
   /** Replays function results in a prediction. */
   readonly functions?: FunctionRunner | undefined;
 }
@@ -75,8 +78,15 @@ export function resolveStabilization(
   };
 }
 
-export function resolveWatchAges({ predict, watchMs = 0, startWatchMs }: RunnerOptions): WatchAges {
-  return predict ? { ageMs: watchMs, checkedAgeMs: startWatchMs } : { ageMs: 0 };
+export function resolveWatchAges({
+  predict,
+  watchMs = 0,
+  startWatchMs,
+  timing,
+}: RunnerOptions): WatchAges {
+  if (!predict) return { ageMs: 0 };
+  const standardMs = timing === 'aws' ? undefined : Math.min(START_WATCH_MS, watchMs);
+  return { ageMs: watchMs, checkedAgeMs: startWatchMs ?? standardMs };
 }
 
 const INTERRUPT_EFFECT = 'bringing the stack to a consistent state';
@@ -338,7 +348,8 @@ async function awaitOperation(
   const blocks = findBlocks();
   if (blocks.length > 0) context.onBlocked?.();
   if (!context.isInterrupted()) await notes?.finish();
-  await watchTasks(session, context, loop, stack, notes?.update);
+  if (/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status))
+    await watchTasks(session, context, loop, stack, notes?.update);
   if (!context.isInterrupted()) await Promise.all([connection.flush?.(), notes?.finish()]);
   const lost = stack.operation === null ? undefined : connection.lost;
   return reportOperation(session, { stack, model, changes, lost, blocks, cost });

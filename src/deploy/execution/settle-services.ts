@@ -22,7 +22,8 @@ import {
   type StackResult,
   toFailureFields,
 } from '../../output/result/index.ts';
-import { createEcsContext, type World } from '../../runtime/world/index.ts';
+import { getServicePath } from '../../runtime/loop/known-images.ts';
+import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
 import { diagnoseLocalProblems, listStackAssumptions } from '../outcomes/findings.ts';
 import { getLocalListeners, listListenerAssumptions } from '../outcomes/local-listeners.ts';
@@ -30,7 +31,10 @@ import { listLiveMembers, type StackMember } from '../outcomes/stack-results.ts'
 import type { Session } from '../workspace/transaction.ts';
 import { findClusterBlocks } from './cluster-blocks.ts';
 import type { ControllerConfig } from './controllers.ts';
+import { type ForcedFailure, forceDeployment } from './forced-deployment.ts';
+import { describeUndeployedImages, listOutdatedServices } from './outdated-services.ts';
 import { isAtRest, type RunContext } from './run-world.ts';
+import { createWaitNotes } from './wait-notes.ts';
 import type { WorldLoop } from './world-loop.ts';
 
 /** The state of an unchanged stack's services. */
@@ -43,7 +47,7 @@ export interface SettleOutcome {
 
 const BUSY_POLL_MS = 50;
 
-/** Waits for all services, including nested ones, as a newly invoked handler would. */
+/** Deploys changed images, and waits for all services, including nested ones, as a newly invoked handler would. */
 export async function settleServices(
   session: Session,
   context: RunContext,
@@ -53,6 +57,13 @@ export async function settleServices(
   const { world } = session;
   const { connection, config, inbox } = context;
   const { isSet } = config.stabilizing;
+  const outdated = listOutdatedServices(world, stack);
+  const forced = outdated.filter(({ canForce }) => canForce);
+  const notes = createWaitNotes(world, stack, context);
+  const waiter = { session, context, stack, observe: notes.update };
+  const ends = await Promise.all(forced.map((one) => forceDeployment(loop, waiter, one)));
+  const failures = ends.filter((one) => one !== undefined);
+  const { apprunner } = getAccount(world, toEnvironmentKey(stack.place));
   const sinceMs = world.nowMs;
   const ecs = createEcs(createEcsContext(world, toEnvironmentKey(stack.place)));
   const members = listLiveMembers(world, stack);
@@ -74,18 +85,32 @@ export async function settleServices(
     (inbox.isEmpty &&
       !connection.isBusy() &&
       isAtRest(world, stack) &&
+      !forced.some(({ arn }) => apprunner?.services[arn]?.status === 'OPERATION_IN_PROGRESS') &&
       members.flatMap(findDownServices).every(({ cause }) => cause.hang !== undefined));
   // External work can finish without an event.
   const wakeAtMs = () => (connection.isBusy() ? addMs(world.nowMs, BUSY_POLL_MS) : getDeadlineMs());
-  await loop.until({ session, context, stack, isOver, wakeAtMs });
-  if (!context.isInterrupted()) await connection.flush?.();
+  await loop.until({ ...waiter, isOver, wakeAtMs });
+  if (!context.isInterrupted()) await Promise.all([connection.flush?.(), notes.finish()]);
 
   const lost = connection.lost;
   const blocks = findClusterBlocks(world, stack, sinceMs);
   const isBlocked = blocks.length > 0;
   if (isBlocked) context.onBlocked?.();
+  const listDown = (member: StackMember): readonly DownService[] => [
+    ...failures
+      .filter(({ service }) => service.stack === member.stack)
+      .map((one) => ({
+        logicalId: one.service.logicalId,
+        service: one.service.arn,
+        cause: one.cause,
+        forced: one,
+      })),
+    ...findDownServices(member).filter(
+      ({ service }) => !failures.some((one) => one.service.arn === service),
+    ),
+  ];
   const down = new Map(
-    isBlocked ? [] : members.map((member) => [member.stack.stackId, findDownServices(member)]),
+    isBlocked ? [] : members.map((member) => [member.stack.stackId, listDown(member)]),
   );
   const isCutOff = isBlocked || lost !== undefined;
   const outcomes = members.map((member) =>
@@ -93,7 +118,14 @@ export async function settleServices(
   );
   const [root, ...nested] = outcomes;
   return {
-    result: assertDefined(root, 'the root stack is the first member').result,
+    result: {
+      ...assertDefined(root, 'the root stack is the first member').result,
+      ...(forced.length > 0 && {
+        forcedDeployments: forced.map(({ stack: own, logicalId }) =>
+          getServicePath(world, own, logicalId),
+        ),
+      }),
+    },
     nested: nested.map(({ result }) => result),
     findings: [
       ...(lost === undefined
@@ -101,6 +133,8 @@ export async function settleServices(
         : [assignToStack(createDaemonLostFinding(lost, world.kind), stack.stackName)]),
       ...blocks,
       ...outcomes.flatMap(({ findings }) => findings),
+      ...failures.flatMap(({ findings }) => findings),
+      ...outdated.flatMap(describeUndeployedImages),
     ],
     assumptions: [
       ...listStackAssumptions(world, stack),
@@ -117,17 +151,19 @@ function buildMemberResult(
 ) {
   const { record, nowMs } = world;
   const currentServices = getCurrentServices(world, stack);
-  const isStackProblem = ({ service, cause }: DownService) =>
-    !isLocalProblem(record, service, cause.reason);
+  const isStackProblem = ({ service, cause, forced }: DownService) =>
+    !(forced?.isLocal ?? isLocalProblem(record, service, cause.reason));
   const all = down.get(stack.stackId) ?? [];
-  const own = all.filter(isStackProblem).map(({ cause, logicalId, service }) => {
-    const view = currentServices.find(({ serviceArn }) => serviceArn === service);
-    const source = stack.model.resources[logicalId]?.source;
-    return assignToStack(
-      createServiceDownFinding({ logicalId, atMs: nowMs, cause, source, view }),
-      stack.stackName,
-    );
-  });
+  const own = all
+    .filter((one) => !one.forced && isStackProblem(one))
+    .map(({ cause, logicalId, service }) => {
+      const view = currentServices.find(({ serviceArn }) => serviceArn === service);
+      const source = stack.model.resources[logicalId]?.source;
+      return assignToStack(
+        createServiceDownFinding({ logicalId, atMs: nowMs, cause, source, view }),
+        stack.stackName,
+      );
+    });
   const [first] = [...paths].flatMap(([stackId, path]) =>
     (down.get(stackId) ?? []).map((service) => ({
       ...service,
@@ -144,14 +180,14 @@ function buildMemberResult(
     record,
     currentServices,
     down: failure && { failure, isLocal },
-    hasOwnTimeout: isSet,
+    isDecided: isSet || first?.forced !== undefined,
     cutOff: isCutOff,
   });
   const result = { ...unchanged, ...getLocalListeners(world, stack) };
   return {
     result,
     findings: [
-      ...(isLocal || (!isSet && failure?.hang === undefined)
+      ...(!first?.forced && (isLocal || (!isSet && failure?.hang === undefined))
         ? diagnoseLocalProblems(world, stack)
         : []),
       ...own,
@@ -163,6 +199,8 @@ interface DownService {
   readonly logicalId: LogicalId;
   readonly service: ServiceArn;
   readonly cause: FailureCause;
+  /** Set if its new images failed, even though the previous ones run again. */
+  readonly forced?: ForcedFailure;
 }
 
 function listServices({ resources }: Stack) {

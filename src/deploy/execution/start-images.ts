@@ -1,8 +1,7 @@
 // Builds the images of the services that are about to start, and no others.
 
 import { findBuiltImage } from '../../aws/task-runtime/index.ts';
-import { selectBuiltImages } from '../../runtime/loop/built-images.ts';
-import type { World } from '../../runtime/world/index.ts';
+import { selectBuiltImages, type World } from '../../runtime/world/index.ts';
 import type { FailedBuild } from '../checks/build-failures.ts';
 import { describeFailedBuild } from '../checks/build-findings.ts';
 import { getLiveStack, type StackOutcome } from '../outcomes/stack-outcome.ts';

@@ -9,7 +9,7 @@ import type { ServiceStart, StartFailure, StartObstacle } from '../requests/inde
 import type { PlannedStart } from './task-start.ts';
 
 export type StartResult = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure'> &
-  Partial<Pick<ServiceStart, 'findings' | 'doubts' | 'assumptions' | 'pace'>>;
+  Partial<Pick<ServiceStart, 'findings' | 'doubts' | 'assumptions' | 'passedChecks'>>;
 
 const DAEMON_REFUSAL = /Cannot(Create|Start)ContainerError: Error response from daemon/;
 
@@ -36,7 +36,8 @@ export function concludeStart(world: World, { service, task }: PlannedStart): St
       obstacle: { kind: 'machine', reason: failure.reason, failure },
     };
   }
-  const failed = task.end();
+  task.hold();
+  const failed = task.diagnose();
   const problems = listEventsOfType(world.record, 'only-here').filter(
     (event) => event.service === service.arn,
   );

@@ -1,13 +1,21 @@
-// Decides from the probes of a running task whether to start the base, and whether to stop waiting.
+// Reads the probes of a running task, which say what is wrong before ECS acts on it.
 
-import { type EpochMs, SECOND_MS, type TaskDefinitionArn } from '../../base/common/index.ts';
+import { readHealthCheck } from '../../aws/apprunner/index.ts';
+import { getGraceMs } from '../../aws/ecs/index.ts';
+import { getTargetHealthCheck } from '../../aws/elbv2/index.ts';
+import {
+  type EpochMs,
+  SECOND_MS,
+  type TaskDefinitionArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import {
   type ContainerTask,
   describeTaskSigns,
   type ProbeFailure,
 } from '../../runtime/containers/index.ts';
-import type { World } from '../../runtime/world/index.ts';
-import { START_WATCH_MS, type StartPace } from '../requests/index.ts';
+import { getAccount, type World } from '../../runtime/world/index.ts';
+import type { StackService } from '../outcomes/stack-services.ts';
 
 /** What a running task shows. */
 export interface StartSigns {
@@ -21,15 +29,13 @@ export interface StartSigns {
   /** Whether a check that has passed fails now. */
   readonly hasRelapsed: boolean;
   readonly isIdle: boolean;
-  /** The age at which its latest probe began to have its result, including lost time. */
-  readonly settledMs: number;
+  /** When the last of its checks first passed. */
+  readonly settledAtMs: EpochMs;
 }
 
 /** Many servers answer wrongly for a moment, until they have their routes. */
 const DOUBT_MS = 2 * SECOND_MS;
-const PATIENCE_MS = 12 * SECOND_MS;
-/** A wrong answer may last this many times as long as the base needed to be healthy. */
-const PATIENCE_FACTOR = 3;
+const SILENCE_MS = 12 * SECOND_MS;
 
 /** Returns undefined until all containers of the task have started. */
 export function readStartSigns(
@@ -51,29 +57,13 @@ export function readStartSigns(
     wrongMs: nowMs - (wrong?.sinceMs ?? nowMs),
     hasRelapsed: probes.some(({ failure, hasPassed }) => failure && hasPassed),
     isIdle: activity === 'idle',
-    settledMs: Math.max(startMs, ...probes.map(({ sinceMs }) => sinceMs)) - startMs,
+    settledAtMs: Math.max(startMs, ...probes.map(({ passedAtMs = 0 }) => passedAtMs)) as EpochMs,
   };
 }
 
+/** Whether the base is worth starting. This never ends a wait. */
 export function looksBroken({ wrongMs, failing, isIdle, ageMs }: StartSigns): boolean {
-  return wrongMs >= DOUBT_MS || (failing !== undefined && isIdle && ageMs >= PATIENCE_MS);
-}
-
-/**
- * Whether an idle task has given a wrong answer for too long to be starting. A change that allows
- * more time than the base states that it needs that time.
- */
-export function isStuck(
-  { wrongMs, isIdle, ageMs }: Pick<StartSigns, 'wrongMs' | 'isIdle' | 'ageMs'>,
-  allowedMs: number,
-  base: StartPace,
-  watchMs: number,
-): boolean {
-  const patienceMs = Math.max(
-    watchMs > START_WATCH_MS ? watchMs : PATIENCE_MS,
-    PATIENCE_FACTOR * base.neededMs,
-  );
-  return isIdle && wrongMs >= DOUBT_MS && ageMs >= patienceMs && allowedMs <= base.allowedMs;
+  return wrongMs >= DOUBT_MS || (failing !== undefined && isIdle && ageMs >= SILENCE_MS);
 }
 
 /** Two versions cannot hold the same port of this machine at once. */
@@ -88,4 +78,39 @@ export function hasFixedPorts({ accounts }: World, arn: TaskDefinitionArn | unde
             portMappings.some(({ hostPort }) => hostPort),
           )),
     );
+}
+
+/** Returns for how long AWS lets a new task or App Runner instance fail its health checks. */
+export function getAllowedMs(
+  world: World,
+  { stack, arn }: StackService,
+  { spec }: ContainerTask,
+): number {
+  const { ecs, apprunner, other: store } = getAccount(world, toEnvironmentKey(stack.place));
+  const [service, appRunner] = [ecs.services[arn], apprunner?.services[arn]];
+  if (appRunner !== undefined) {
+    const { intervalSeconds, unhealthyThreshold } = readHealthCheck(appRunner.latest.settings);
+    return intervalSeconds * unhealthyThreshold * SECOND_MS;
+  }
+  const targets = Object.entries(ecs.tasks[spec.task]?.health?.targets ?? {})
+    .map(([group, { check }]) => getTargetHealthCheck(store, group, check))
+    .map(({ intervalMs, unhealthyThreshold }) => intervalMs * unhealthyThreshold);
+  const commands = spec.containers
+    .flatMap(({ essential, healthCheck }) => (essential && healthCheck) || [])
+    .map(({ startPeriodMs, intervalMs, retries }) => startPeriodMs + intervalMs * retries);
+  return Math.max(service ? getGraceMs(service) : 0, ...targets, ...commands);
+}
+
+/** Says what a task that is not healthy shows, its likely cause, and the time that it has left. */
+export function describeUnhealthy({ failing, ageMs }: StartSigns, allowedMs: number): string {
+  const cause = failing?.cause ? ` (likely cause: ${failing.cause})` : '';
+  const limit =
+    allowedMs > ageMs
+      ? `AWS waits for about ${formatSeconds(allowedMs - ageMs)} more`
+      : 'waiting to see whether it recovers';
+  return `${failing?.summary ?? 'not healthy yet'} after ${formatSeconds(ageMs)}${cause}; ${limit}`;
+}
+
+export function formatSeconds(ms: number): string {
+  return `${Math.max(1, Math.round(ms / SECOND_MS))} s`;
 }

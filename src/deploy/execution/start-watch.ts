@@ -12,10 +12,17 @@ import { getTraits } from '../../runtime/backends/backends.ts';
 import { type ContainerTask, listStandIns } from '../../runtime/containers/index.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
 import { findServiceTask } from '../outcomes/stack-services.ts';
-import type { ResolvedDeploy, StartControl, StartFailure } from '../requests/index.ts';
+import type { ResolvedDeploy, StartControl } from '../requests/index.ts';
 import { resolveStabilization, resolveWatchAges } from './run-operation.ts';
 import { concludeStart, describeRetry, type StartResult } from './start-result.ts';
-import { isStuck, looksBroken, readStartSigns, type StartSigns } from './start-signs.ts';
+import {
+  describeUnhealthy,
+  formatSeconds,
+  getAllowedMs,
+  looksBroken,
+  readStartSigns,
+  type StartSigns,
+} from './start-signs.ts';
 import type { PlannedStart } from './task-start.ts';
 import { describeBusyTasks, listUnprovenTasks } from './unproven-tasks.ts';
 
@@ -30,8 +37,6 @@ export interface StartWatch {
 
 const NOTE_INTERVAL_MS = 10 * SECOND_MS;
 const FIRST_NOTE_MS = 5 * SECOND_MS;
-/** A task that becomes healthy late is still watched for this share of the watch. */
-const LATE_SHARE = 0.25;
 
 export function beginStartWatch(
   world: World,
@@ -51,27 +56,20 @@ export function beginStartWatch(
   let noteAtMs = world.nowMs + FIRST_NOTE_MS;
   let readyAtMs: EpochMs | undefined;
   let isDoubted = false;
-  let skippedWait: StartFailure['skippedWait'];
+  let notedCause: string | undefined;
   const readSigns = () => readStartSigns(findServiceTask(world, service), world.nowMs);
   const getWatchLeftMs = (): number => {
     if (ages.ageMs === 0) return 0;
     const ends = listUnprovenTasks(world, stack, ages, world.nowMs, arn).map(
       (one) => one.provenAtMs,
     );
-    const lateMs = (readyAtMs ?? world.nowMs) + LATE_SHARE * (ages.checkedAgeMs ?? 0);
-    return Math.max(lateMs, ...ends) - world.nowMs;
+    return Math.max(world.nowMs, ...ends) - world.nowMs;
   };
   const isOver = (): boolean =>
     task.keepsFailing() ||
     (isSelected && task.isReady() && getWatchLeftMs() <= 0 && !readSigns()?.hasRelapsed) ||
     (world.nowMs >= deadlineMs &&
       world.nowMs >= deadlineMs + createEcs(createEcsContext(world, key)).getDelayMs(arn));
-  const findStuck = (): StartSigns | undefined => {
-    const [signs, base] = [readSigns(), control?.findPace(id)];
-    if (!signs || !base || signs.task.skipsChecks || skippedWait) return undefined;
-    const allowedMs = task.getAllowedMs(signs.task.spec.task);
-    return isStuck(signs, allowedMs, base, request.startWatchMs ?? 0) ? signs : undefined;
-  };
   const beginControl = (signs: StartSigns | undefined): void => {
     const failure = task.findFailure() ?? describeRetry(signs?.task);
     if (failure === undefined && !(signs && looksBroken(signs))) return;
@@ -89,14 +87,10 @@ export function beginStartWatch(
     const seen = running.retrying
       ? `only retrying, for lack of ${running.retrying.name},`
       : failing?.summary;
-    if ((task.isReady() && !signs.hasRelapsed) || task.getAllowedMs(running.spec.task) === 0)
+    const allowedMs = getAllowedMs(world, service, running);
+    if ((task.isReady() && !signs.hasRelapsed) || allowedMs === 0)
       return `${seen ?? (running.probes ? 'healthy' : 'running')} after ${formatSeconds(ageMs)}; watching it for another ${formatSeconds(getWatchLeftMs())}`;
-    const leftMs = task.getAllowedMs(running.spec.task) - ageMs;
-    const limit =
-      leftMs > 0
-        ? `AWS waits for about ${formatSeconds(leftMs)} more`
-        : 'waiting to see whether it recovers';
-    return `${seen ?? 'not healthy yet'} after ${formatSeconds(ageMs)}; ${limit}`;
+    return describeUnhealthy(signs, allowedMs);
   };
   const conclude = (): StartResult => {
     const signs = readSigns();
@@ -106,16 +100,12 @@ export function beginStartWatch(
       const ranMs = kind === 'exit' || readyAtMs !== undefined ? uptimeMs : 0;
       return {
         ...result,
-        failure: { ...result.failure, ...omitUndefined({ uptimeMs: ranMs, skippedWait }) },
+        failure: { ...result.failure, ...omitUndefined({ uptimeMs: ranMs }) },
       };
     }
     if (result.outcome !== 'healthy') return result;
-    const pace = signs?.task.probes && {
-      neededMs: signs.settledMs,
-      allowedMs: task.getAllowedMs(signs.task.spec.task),
-    };
     const assumptions = ages.ageMs > 0 ? describeBusyTasks(world, stack, ages.ageMs, arn) : [];
-    return { ...result, assumptions, ...(pace && { pace }) };
+    return { ...result, assumptions, ...(signs?.task.probes && { passedChecks: true }) };
   };
   request.note?.(`Starting one task of ${logicalId} in stack ${stack.stackName}`);
   task.begin();
@@ -124,20 +114,14 @@ export function beginStartWatch(
     isDue() {
       if (task.isReady()) readyAtMs ??= world.nowMs;
       if (control && !isDoubted) beginControl(readSigns());
-      return isOver() || world.nowMs >= noteAtMs || findStuck() !== undefined;
+      return isOver() || world.nowMs >= noteAtMs || readSigns()?.failing?.cause !== notedCause;
     },
     advance() {
       if (isOver()) return conclude();
-      const stuck = findStuck();
-      if (stuck) {
-        skippedWait = {
-          observedMs: stuck.ageMs,
-          allowedMs: task.getAllowedMs(stuck.task.spec.task),
-        };
-        task.skipWait(stuck.task);
-      } else if (isSelected || !task.isReady())
+      if (isSelected || !task.isReady())
         request.note?.(`${logicalId}: ${describeWait(readSigns())}`);
       noteAtMs = world.nowMs + NOTE_INTERVAL_MS;
+      notedCause = readSigns()?.failing?.cause;
       return undefined;
     },
   };
@@ -150,8 +134,4 @@ function describeUnstarted(task: ContainerTask | undefined): string {
     (name) => task.containers[name]?.startedAtMs === null,
   );
   return `waiting for container ${waiting.join(', ')} to start`;
-}
-
-function formatSeconds(ms: number): string {
-  return `${Math.max(1, Math.round(ms / SECOND_MS))} s`;
 }

@@ -5,32 +5,25 @@ import {
   type AppRunnerService,
   CONTAINER_NAME,
   createAppRunnerContext,
-  readHealthCheck,
   readImage,
-  skipInstanceChecks,
   startDeployment,
 } from '../../aws/apprunner/index.ts';
+import type { Rollout } from '../../aws/ecs/index.ts';
 import {
   createEcs,
   findNextDeployment,
-  getGraceMs,
-  getTaskDefinition,
   type ServiceState,
-  skipGracePeriod,
   startOneTask,
 } from '../../aws/ecs/index.ts';
-import { getTargetHealthCheck, skipTargetChecks } from '../../aws/elbv2/index.ts';
 import type { NamedContainer } from '../../aws/task-runtime/index.ts';
 import {
   assertDefined,
   SECOND_MS,
   type TaskDefinitionArn,
-  type TaskId,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { isFailedTask } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import type { ContainerTask } from '../../runtime/containers/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
 import { toEndedEvent } from '../outcomes/earlier-reverts.ts';
@@ -51,12 +44,12 @@ export interface TaskStart {
   keepsFailing(): boolean;
   /** Describes the earliest failure of a task so far. */
   findFailure(): StartFailure | undefined;
-  /** How long AWS lets a new task fail its health checks. */
-  getAllowedMs(task: TaskId): number;
-  /** Takes the answers that a task gives now to last until AWS stops it. */
-  skipWait(task: ContainerTask): void;
-  /** Stops replacing tasks and explains why none is healthy. Undefined if none has run or failed. */
-  end(): { readonly failure: StartFailure; readonly findings: readonly Finding[] } | undefined;
+  /** Stops replacing tasks. */
+  hold(): void;
+  /** Explains why no task is healthy. Undefined if none has run or failed. */
+  diagnose(
+    watched?: Rollout,
+  ): { readonly failure: StartFailure; readonly findings: readonly Finding[] } | undefined;
   /** Warns about the tasks that failed before one became healthy. */
   listWarnings(): readonly Finding[];
 }
@@ -101,7 +94,7 @@ function prepareTask(
   const { stack, arn } = service;
   const context = createEcsContext(world, toEnvironmentKey(stack.place));
   const ecs = createEcs(context);
-  const { balancing, other: store } = getAccount(world, toEnvironmentKey(stack.place));
+
   const sinceMs = world.nowMs;
   const describe = () => assertDefined(ecs.describeService(arn), 'a started service is listed');
   const listFailed = () =>
@@ -123,37 +116,23 @@ function prepareTask(
       const [first] = listFailed();
       return first && describeTaskFailure(first, '');
     },
-    getAllowedMs(id) {
-      const targets = Object.entries(context.state.tasks[id]?.health?.targets ?? {})
-        .map(([group, { check }]) => getTargetHealthCheck(store, group, check))
-        .map(({ intervalMs, unhealthyThreshold }) => intervalMs * unhealthyThreshold);
-      const commands = getTaskDefinition(context.state, taskDefinition)
-        .containerDefinitions.flatMap(
-          ({ essential, healthCheck }) => (essential && healthCheck) || [],
-        )
-        .map(({ startPeriodMs, intervalMs, retries }) => startPeriodMs + intervalMs * retries);
-      return Math.max(getGraceMs(state), ...targets, ...commands);
-    },
-    skipWait(running) {
-      const task = assertDefined(context.state.tasks[running.spec.task], 'ECS has a running task');
-      skipGracePeriod(context, task);
-      const { nowMs } = world;
-      for (const [targetGroup, { failure }] of Object.entries(running.probes ?? {}))
-        if (failure?.isDefinite)
-          skipTargetChecks({ state: balancing, store, nowMs }, { task: task.id, targetGroup });
-      running.skipsChecks = true;
-    },
-    end() {
+    hold() {
       state.trial = 'held';
+    },
+    diagnose(watched = ecs.getCurrentRollout(arn)) {
       const tasks = describe().tasks.filter(({ createdAtMs }) => createdAtMs >= sinceMs);
       const task = tasks.find(isFailedTask) ?? tasks.find(({ startedAtMs }) => startedAtMs);
-      const watched = ecs.getCurrentRollout(arn);
+
       if (task === undefined || watched === undefined) return undefined;
       const rollout = ecs.getRolloutStatus(watched);
+      const repeat = tasks.find((one) => one !== task && isFailedTask(one));
       const [cause, hang] = [rollout.reason(), rollout.hang()];
-      ecs.recordEnd(arn);
+      ecs.recordEnd(arn, watched.deployment ?? undefined);
       return {
-        failure: describeTaskFailure(task, cause.reason),
+        failure: {
+          ...describeTaskFailure(task, cause.reason),
+          ...(repeat && { repeatedOutput: describeTaskFailure(repeat, '').output }),
+        },
         findings: diagnoseOutage(world, service, { ...cause, ...(hang && { hang }) }),
       };
     },
@@ -184,19 +163,19 @@ function prepareInstance(
       !state.instances.some(({ status }) => status === 'stopping') &&
       (getStatus() === 'ROLLBACK_SUCCEEDED' || state.failureCount >= FAILURES_MAX - 1),
     findFailure: () => state.failures[0] && describeInstanceFailure(state.failures[0]),
-    getAllowedMs() {
-      const { intervalSeconds, unhealthyThreshold } = readHealthCheck(state.latest.settings);
-      return intervalSeconds * unhealthyThreshold * SECOND_MS;
-    },
-    skipWait: () => skipInstanceChecks(state, world.nowMs),
-    end() {
+    hold() {
       state.trial = 'held';
-      const failure = state.failures.at(-1);
+    },
+    diagnose() {
+      const [failure, repeat] = state.failures.toReversed();
       if (failure === undefined) return undefined;
       const diagnosis = createDiagnosisContext(stack, world, []);
       const found = diagnoseAppRunnerOperation(diagnosis, toEndedEvent(world, stack, state));
       return {
-        failure: describeInstanceFailure(failure),
+        failure: {
+          ...describeInstanceFailure(failure),
+          ...(repeat && { repeatedOutput: describeInstanceFailure(repeat).output }),
+        },
         findings: found.map((finding) => toStackFinding(stack, finding)),
       };
     },

@@ -13,6 +13,7 @@ import {
 } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
+import { readStartSigns } from './start-signs.ts';
 
 export interface WatchAges {
   /** The age at which a task without health checks counts as healthy. 0 turns watching off. */
@@ -21,6 +22,8 @@ export interface WatchAges {
   readonly checkedAgeMs?: number | undefined;
 }
 
+/** A task that becomes healthy late is still watched for this share of the watch. */
+const LATE_SHARE = 0.25;
 const FIXED_WATCH = 'a task must keep running for';
 
 export interface UnprovenTask {
@@ -43,7 +46,6 @@ export function listUnprovenTasks(
   sinceMs: EpochMs,
   only?: ServiceArn,
 ): readonly UnprovenTask[] {
-  if (!/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) return [];
   const { nowMs } = world;
   const { balancing: state, other: store } = getAccount(world, toEnvironmentKey(stack.place));
   const waitForAge = (startedAtMs: EpochMs | null, ageMs: number, why: string, extraMs = 0) => {
@@ -64,7 +66,14 @@ export function listUnprovenTasks(
         'AWS counts a task without health checks as healthy after',
         getWatchedAgeMs(settleMs, lostMs, getBusyMs(world, stack, task)) - settleMs,
       );
-    if (checkedAgeMs) return waitForAge(startedAtMs, checkedAgeMs, FIXED_WATCH, lostMs);
+    if (checkedAgeMs) {
+      const signs = readStartSigns(world.docker[toEnvironmentKey(stack.place)]?.tasks[id], nowMs);
+      if (signs?.hasRelapsed && (startedAtMs ?? nowMs) <= sinceMs)
+        return [{ provenAtMs: nowMs, why: 'a task fails a health check that it has passed' }];
+      const healthyAgeMs = signs && startedAtMs ? signs.settledAtMs - startedAtMs : 0;
+      const lateMs = healthyAgeMs + LATE_SHARE * checkedAgeMs - checkedAgeMs;
+      return waitForAge(startedAtMs, checkedAgeMs, FIXED_WATCH, Math.max(lostMs, lateMs));
+    }
     if (unconfirmed === undefined || (startedAtMs ?? nowMs) > sinceMs) return [];
     const targets = Object.keys(health.targets).flatMap(
       (targetGroup) => describeNewTarget({ state, store, nowMs }, { task: id, targetGroup }) ?? [],

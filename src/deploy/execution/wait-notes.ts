@@ -1,11 +1,21 @@
 import { setImmediate as macrotask } from 'node:timers/promises';
-import { describeFailedCheck, getGraceMs } from '../../aws/ecs/index.ts';
 import { listGroupLoadBalancers } from '../../aws/elbv2/index.ts';
-import { MINUTE_MS, SECOND_MS, toEnvironmentKey } from '../../base/common/index.ts';
+import {
+  type EpochMs,
+  findErrorLines,
+  SECOND_MS,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { buildListenerResults } from '../../output/result/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
+import { listStackServices } from '../outcomes/stack-services.ts';
 import type { RunContext } from './run-world.ts';
+import { describeUnhealthy, getAllowedMs, readStartSigns } from './start-signs.ts';
+
+/** Most servers refuse connections for a moment, until they listen. */
+const SILENCE_MS = 5 * SECOND_MS;
+const REMINDER_MS = 30 * SECOND_MS;
 
 export interface WaitNotes {
   /** Call this between the rounds of the event loop. */
@@ -14,7 +24,7 @@ export interface WaitNotes {
   finish(): Promise<void>;
 }
 
-/** Prints the local URLs that answer, and the reason that a task that has failed keeps running. */
+/** Prints the local URLs that answer, and what is wrong with a task as soon as it shows. */
 export function createWaitNotes(
   world: World,
   stack: Stack,
@@ -22,6 +32,7 @@ export function createWaitNotes(
 ): WaitNotes {
   const printed = new Set<string>();
   const pending: Promise<void>[] = [];
+  const sinceMs = world.nowMs;
   const selectNew = (texts: readonly string[]) =>
     texts.filter((text) => !printed.has(text) && printed.add(text));
   const printUrls = async (texts: readonly string[]) => {
@@ -37,6 +48,8 @@ export function createWaitNotes(
       const ids = new Set(resources.flatMap(({ physicalId }) => physicalId ?? []));
       for (const text of selectNew(describeUnhealthyTasks(world, stack, ids)))
         progress.note?.(text);
+      for (const [key, text] of listProblems(world, stack, sinceMs))
+        if (selectNew([key]).length > 0) progress.note?.(text);
       const urls = selectNew(describeUrls(world, stack, ids));
       if (urls.length === 0) return;
       const printing = printUrls(urls);
@@ -60,6 +73,9 @@ function describeUrls(world: World, stack: Stack, ids: ReadonlySet<string>): rea
   );
   const serving = new Set([
     ...[...new Set(groups)].flatMap((group) => listGroupLoadBalancers(other, group)),
+    ...Object.values(ecs.tasks).flatMap(({ service, phase }) =>
+      phase === 'counting' && service && ids.has(service) ? service : [],
+    ),
     ...[...ids].filter((id) => apprunner?.services[id]?.status === 'RUNNING'),
   ]);
   const isComplete = stack.operation === null;
@@ -85,13 +101,35 @@ function describeUnhealthyTasks(
     const { lateStart, phase, startedAtMs } = task;
     const service = task.service !== null && ids.has(task.service) && services[task.service];
     if (!service || phase !== 'running' || startedAtMs === null) return [];
-    if (lateStart === undefined) {
-      const failure = describeFailedCheck(task);
-      const graceMs = getGraceMs(service);
-      if (failure === undefined || startedAtMs + graceMs - world.nowMs < MINUTE_MS) return [];
-      return `A task of service ${service.name} ${failure}. It may still be starting, so ECS ignores that for the grace period of ${graceMs / SECOND_MS} s`;
-    }
+    if (lateStart === undefined) return [];
     const seconds = Math.round(lateStart.allowedMs / SECOND_MS);
     return `A task of service ${service.name} is not healthy after ${seconds} s, when ECS would stop it. It keeps running for a while, to measure how long it needs`;
   });
+}
+
+/** Returns each note with a key, which changes when the note is worth printing again. */
+function listProblems(
+  world: World,
+  stack: Stack,
+  sinceMs: EpochMs,
+): readonly (readonly [key: string, text: string])[] {
+  const { tasks = {} } = world.docker[toEnvironmentKey(stack.place)] ?? {};
+  const reminder = Math.floor((world.nowMs - sinceMs) / REMINDER_MS);
+  return listStackServices(world, stack).flatMap((service) =>
+    Object.values(tasks).flatMap((task) => {
+      const { spec, because, containers } = task;
+      if (spec.owner !== service.arn || task.wasFoundStopped) return [];
+      const { logicalId } = service;
+      if (because?.kind === 'essential-exited') {
+        const exit = `${logicalId}: container ${because.container} exited with code ${because.exitCode}`;
+        const lines = containers[because.container]?.logTail ?? [];
+        const error = lines[findErrorLines(lines)[0] ?? lines.length - 1];
+        return [[exit, error ? `${exit}: ${error.trim()}` : exit] as const];
+      }
+      const signs = because === null ? readStartSigns(task, world.nowMs) : undefined;
+      if (!signs?.failing || (!signs.failing.cause && signs.ageMs < SILENCE_MS)) return [];
+      const text = `${logicalId}: ${describeUnhealthy(signs, getAllowedMs(world, service, task))}`;
+      return [[`${service.arn} ${signs.failing.summary} ${reminder}`, text] as const];
+    }),
+  );
 }

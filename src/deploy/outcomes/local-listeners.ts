@@ -1,7 +1,8 @@
-import { toEnvironmentKey } from '../../base/common/index.ts';
+import { listGroupLoadBalancers } from '../../aws/elbv2/index.ts';
+import { filterObjects, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { buildListenerResults, type StackResult } from '../../output/result/index.ts';
-import type { World } from '../../runtime/world/index.ts';
+import { getAccount, type World } from '../../runtime/world/index.ts';
 import { listLocalDatabases } from './local-databases.ts';
 
 /** Returns the listeners, databases and outputs of a stack that answer on this machine. */
@@ -25,11 +26,17 @@ export function listListenerAssumptions(world: World, stack: Stack): readonly st
   );
 }
 
-/** Includes those of other stacks that the stack adds a rule to or names in an output. */
-function listLocalLoadBalancers({ docker }: World, stack: Stack) {
-  const { loadBalancers = [] } = docker[toEnvironmentKey(stack.place)] ?? {};
+/** Includes those of other stacks that the stack adds a rule or targets to, or names in an output. */
+function listLocalLoadBalancers(world: World, stack: Stack) {
+  const { loadBalancers = [] } = world.docker[toEnvironmentKey(stack.place)] ?? {};
   if (loadBalancers.length === 0 || stack.deletedAtMs !== null) return [];
   const ids = new Set(Object.values(stack.resources).map(({ physicalId }) => physicalId));
+  const { other } = getAccount(world, toEnvironmentKey(stack.place));
+  const targets = Object.values(stack.resources).flatMap(({ properties }) =>
+    filterObjects(properties['LoadBalancers']),
+  );
+  for (const { TargetGroupArn: group } of targets)
+    for (const id of listGroupLoadBalancers(other, String(group))) ids.add(id);
   const outputs = Object.values(stack.outputs).join(' ').toLowerCase();
   return loadBalancers.filter(
     ({ resources, hostnames }) =>

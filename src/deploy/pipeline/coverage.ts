@@ -1,4 +1,9 @@
-import { isEcsServiceType, type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import {
+  isEcsServiceType,
+  type LogicalId,
+  type ServiceArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { hasOnlySchemaCheck } from '../../cloudformation/resources/index.ts';
 import { type AreaCoverage, type ProofArea, UNCHANGED } from '../../output/result/index.ts';
@@ -64,9 +69,10 @@ function assessStack(
       const isEcs = isEcsServiceType(resource.type);
       if (!isEcs && resource.type !== 'AWS::AppRunner::Service') return [];
       const assess = isEcs ? assessEcsService : assessAppRunner;
-      const own = ended
-        ? assess(outcome, stack, resource, request)
-        : withLevel(unchecked(UNCHANGED));
+      const own =
+        ended || isForced(outcome, stack, resource.logicalId)
+          ? assess(outcome, stack, resource, request)
+          : withLevel(unchecked(UNCHANGED));
       const path = `${root.stackName}/${getServicePath(world, stack, resource.logicalId)}`;
       const start = world.started?.services?.[path];
       if (start?.isHealthy) {
@@ -119,12 +125,17 @@ function withLevel(level: Level): ServiceCoverage {
   return { levels: Object.fromEntries(SERVICE_AREAS.map((area) => [area, level])) };
 }
 
+function isForced({ world, result }: StackOutcome, stack: Stack, logicalId: LogicalId): boolean {
+  return result.forcedDeployments?.includes(getServicePath(world, stack, logicalId)) === true;
+}
+
 function assessEcsService(
-  { world, result }: StackOutcome,
+  outcome: StackOutcome,
   stack: Stack,
   { logicalId, physicalId }: Stack['resources'][keyof Stack['resources']],
   request: DeployContext['request'],
 ): ServiceCoverage {
+  const { world, result } = outcome;
   const context = createEcsContext(world, toEnvironmentKey(stack.place));
   const { services, taskDefinitions, tasks } = context.state;
   const service = services[physicalId as ServiceArn];
@@ -143,7 +154,7 @@ function assessEcsService(
     definition,
     own,
   );
-  const sinceMs = Date.parse(result.startedAt ?? '');
+  const sinceMs = isForced(outcome, stack, logicalId) ? 0 : Date.parse(result.startedAt ?? '');
   if (!own.some(({ createdAtMs, startedAtMs }) => createdAtMs >= sinceMs && startedAtMs !== null)) {
     // Only the preconditions of the next task were evaluated.
     const reason = service.desiredCount === 0 ? NO_TASK_REASONS.idle : NO_TASK_REASONS.unchanged;

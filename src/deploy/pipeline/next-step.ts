@@ -11,12 +11,16 @@ import type { ResolvedDeploy } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
 
 interface StepContext extends DeployContext {
-  /** Set if Docker was tried, and it or an image is not available. */
+  /** Set if Docker was tried, and it is not available or cannot build. */
   readonly cannotRunContainers?: boolean;
+  /** Set if Docker is available, but an image is not. */
+  readonly lacksImage?: boolean;
 }
 
 type Report = StackReport & Partial<Pick<StackOutcome, 'plan' | 'settings'>>;
 type Step = Omit<NextStep, 'command'>;
+
+const RUN_APPLICATION = 'build and run your application (needs Docker)';
 
 const READ_AWS: Step = {
   purpose: 'read what is outside the template from your AWS account (read-only)',
@@ -40,10 +44,17 @@ export function suggestNextStep(
   decisive: readonly DecisiveAssumption[] = [],
 ): NextStep | undefined {
   const { request } = context;
+  const docker = suggestDocker(context, targets, done);
+  const settling =
+    docker?.purpose === RUN_APPLICATION ? undefined : settleAssumption(request, decisive);
+  if (docker !== undefined && settling === undefined) {
+    const command = extendCommand(request, done, docker.options);
+    return { ...docker, ...(command && { command }) };
+  }
   if (!canRepeat(context, targets, done)) return undefined;
-  const step = settleAssumption(request, decisive) ?? chooseStep(context, done);
+  const step = settling ?? chooseStep(context, done);
   if (step === undefined) return undefined;
-  // A saved stack keeps its runtime, and is not deployed again without a change.
+  // A saved stack is not deployed again without a change.
   const isSaved = !request.ephemeral && !step.options.includes('--from-aws');
   const options = [...step.options, ...(isSaved ? ['--ephemeral'] : [])];
   const command = extendCommand(request, done, options);
@@ -103,27 +114,61 @@ function canReadAws({ runtime, fromAws, base, account, scenario }: ResolvedDeplo
   return isSimulated && !fromAws && (base ?? account ?? scenario) === undefined;
 }
 
-function chooseStep(
-  { request, cannotRunContainers }: StepContext,
+/** A saved stack moves to Docker with its values and with the stacks that it needs. */
+function suggestDocker(
+  { request, cannotRunContainers, lacksImage }: StepContext,
+  targets: readonly StackTarget[],
   done: readonly Report[],
 ): Step | undefined {
+  const { command, scenario, fromAws, changeSet, resourcesToImport, importExistingResources } =
+    request;
+  const isCheck = command?.[0] === 'check';
+  const hasScenario =
+    scenario !== undefined ||
+    (!request.ephemeral && done.some(({ settings }) => settings?.scenario));
+  if (
+    hasScenario ||
+    (fromAws && !isCheck) ||
+    cannotRunContainers ||
+    command?.includes('--no-synth')
+  )
+    return undefined;
+  if ((changeSet ?? resourcesToImport) !== undefined || importExistingResources) return undefined;
+  const coverage = done.flatMap((outcome) => outcome.coverage ?? []);
+  if (coverage.some(({ isRealTime }) => isRealTime)) return undefined;
+  const images = coverage.flatMap(({ unknownImages }) => unknownImages);
+  const isOwn =
+    !isCheck &&
+    (images.length > 0
+      ? images.some((one) => one.hasDockerfile)
+      : targets.some((one) => one.projectBuilds) &&
+        done.some((one) => one.plan?.step === 'nothing'));
+  const canRun = ({ image, source, hasDockerfile, isLinux }: UnknownImage): boolean =>
+    isLinux &&
+    (isOwn ||
+      hasDockerfile ||
+      source === 'build' ||
+      source === 'public' ||
+      Object.hasOwn(request.images, image));
+  if (!images.every(canRun) || (!isOwn && (images.length === 0 || lacksImage))) return undefined;
+  const readsSecrets = targets.some(({ template }) =>
+    /ValueFrom|RuntimeEnvironmentSecrets|\{\{resolve:/i.test(template.text),
+  );
+  const invents =
+    !request.invent && readsSecrets && coverage.some((one) => one.usesExternalResources);
+  return {
+    purpose: isOwn ? RUN_APPLICATION : 'run the containers (needs Docker)',
+    options: ['--runtime', 'docker', ...(invents ? ['--invent'] : [])],
+  };
+}
+
+function chooseStep({ request }: StepContext, done: readonly Report[]): Step | undefined {
   const coverage = done.flatMap((outcome) => outcome.coverage ?? []);
   const images = coverage.flatMap(({ unknownImages }) => unknownImages);
   const isCheck = request.command?.[0] === 'check';
-  if (request.command?.includes('--no-synth')) return undefined; // It excludes Docker.
+
   const isReal = coverage.some(({ isRealTime }) => isRealTime);
   if (isReal && !request.predict) return undefined;
-  // `check` builds the Dockerfiles that it finds.
-  const canRun = ({ image, source, hasDockerfile, isLinux }: UnknownImage) =>
-    isLinux &&
-    (source === 'build' ||
-      source === 'public' ||
-      Object.hasOwn(request.images, image) ||
-      (isCheck && hasDockerfile));
-  const isSimulationOnly =
-    request.scenario !== undefined || (request.fromAws && !isCheck) || cannotRunContainers;
-  if (images.length > 0 && images.every(canRun) && !isSimulationOnly)
-    return { purpose: 'run the containers (needs Docker)', options: ['--runtime', 'docker'] };
   if (isCheck) return undefined;
   const inferred = suggestDockerfile(request, images);
   if (inferred !== undefined) return inferred;
@@ -169,7 +214,11 @@ function canPrint(request: ResolvedDeploy, done: readonly Report[]): boolean {
 /** Drops the options that the new ones replace, and keeps what follows `--` last. */
 function formatCommand(argv: readonly string[], options: readonly string[]): string {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
-  const replaced = ['--state-dir', ...(options.includes('--runtime') ? ['--runtime'] : [])];
+  const isUnsaved = options.includes('--ephemeral') || options.includes('--from-aws');
+  const replaced = [
+    ...(isUnsaved ? ['--state-dir'] : []),
+    ...(options.includes('--runtime') ? ['--runtime'] : []),
+  ];
   const kept = argv
     .slice(0, end)
     .filter(

@@ -3,7 +3,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { addAwsCallWarnings } from '../checks/aws-calls/index.ts';
 import { addTrafficWarnings } from '../checks/blocked-traffic.ts';
-import { addStaleImageWarnings } from '../checks/build-findings.ts';
+import { addUnbuiltImageNotes } from '../checks/build-findings.ts';
 import { checkBuildPlatforms } from '../checks/build-platforms.ts';
 import { addCacheWarnings } from '../checks/cache-warnings.ts';
 import { addConnectionWarnings } from '../checks/connections.ts';
@@ -86,7 +86,11 @@ const PIPELINE = {
     'unapplied-changes': settleUnappliedChanges,
     races: forEachStack(addRaceWarnings),
     'untried-scenario': forEachStack(addUntriedScenario),
-    'stale-images': forEachStack(addStaleImageWarnings),
+    'unbuilt-images': (all, { request }) =>
+      all.map((outcome) => ({
+        ...outcome,
+        findings: addUnbuiltImageNotes(outcome, (options) => extendCommand(request, all, options)),
+      })),
     'unused-images': addUnusedImageWarnings,
     'undeployed-images': forEachStack(addUndeployedImageWarnings),
     'pull-through-cache': forEachStack(addCacheWarnings),

@@ -253,7 +253,7 @@ function compileRequest(
         ...compiled,
         template,
         capabilities: options.capabilities,
-        fromAssembly: target.fromAssembly,
+        fromAssembly: target.isDependency ?? target.fromAssembly,
       }).map((finding) => assignToStack(finding, stackName)),
     ],
   };

@@ -1,17 +1,35 @@
 import { CONTAINER_NAME as APP_RUNNER_CONTAINER } from '../../aws/apprunner/index.ts';
 import { toContainerKey } from '../../aws/task-runtime/index.ts';
-import { filterObjects, UserError } from '../../base/common/index.ts';
+import {
+  asText,
+  filterObjects,
+  getOwnMember,
+  toEnvironmentKey,
+  UserError,
+} from '../../base/common/index.ts';
 import { join, statSync } from '../../base/host/index.ts';
 import { expandExpressServices, toEcsTemplateValue } from '../../cloudformation/resources/index.ts';
-import { findContainerKey, findReplacement, fitsPattern } from '../../input/images/index.ts';
-import { hasPendingToken } from '../../input/language/index.ts';
+import {
+  findContainerKey,
+  findReplacement,
+  fitsPattern,
+  selectsContainer,
+} from '../../input/images/index.ts';
+import { hasPendingToken, type TracedInput, traceImages } from '../../input/language/index.ts';
 import type { NamedBuild } from '../../runtime/backends/backend.ts';
-import { toDockerfileKey } from '../../runtime/loop/built-images.ts';
+import { listStackModels } from '../../runtime/loop/known-images.ts';
+import { toDockerfileKey } from '../../runtime/world/index.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
-import type { StackTarget } from '../targets/targets.ts';
+import type { ProjectBuild, StackTarget } from '../targets/targets.ts';
 import { formatTaskPlatform, listContainers, listServiceImages } from './choose-runtime.ts';
 import type { LinkedTarget } from './parameter-sources.ts';
-import { type DeployContext, type DeployPlan, listPlannedTree } from './plan-stacks.ts';
+import type { StackPlan } from './plan-deploy.ts';
+import {
+  type DeployContext,
+  type DeployPlan,
+  listPlannedTree,
+  resolveSettings,
+} from './plan-stacks.ts';
 
 /** A build, and the first task definition that uses its image. */
 export interface PlannedBuild extends Omit<NamedBuild, 'subject'> {
@@ -24,13 +42,15 @@ export interface PlannedBuild extends Omit<NamedBuild, 'subject'> {
   readonly isDiscovered?: boolean;
 }
 
-interface PlannedContainer extends Pick<PlannedBuild, 'owner' | 'logicalId'> {
+export interface PlannedContainer extends Pick<PlannedBuild, 'owner' | 'logicalId'> {
   readonly root: LinkedTarget;
   /** Empty if only the deployment determines it. */
   readonly name: string;
   /** Undefined if only the deployment determines it. */
   readonly image: string | undefined;
   readonly platform: string;
+  /** The inputs from which the image gets its name. */
+  readonly inputs: readonly TracedInput[];
 }
 
 /** @throws UserError if a directory of `--build` has no Dockerfile */
@@ -46,73 +66,99 @@ export function validateBuildDirectories({ builds = {} }: ResolvedDeploy): void 
   }
 }
 
-/** Lists the CDK assets, `--build` images and project images that services run, in nested stacks too. */
-export function listImageBuilds(
+/** Where the image of a container comes from. Without `given` and `builds`, it is pulled by its name. */
+export interface ImageSource extends PlannedContainer {
+  /** The local image that an option names. */
+  readonly given: string | undefined;
+  /** If only the deployment determines the image's name, the task selects among several. */
+  readonly builds: readonly PlannedBuild[];
+}
+
+/**
+ * Decides the source of each image that a service runs, in nested stacks too: `--image`, then `--build`
+ * and the project's Dockerfiles, then a CDK asset.
+ *
+ * @param targets - The stacks of the plan, with what has been decided since
+ */
+export function listImageSources(
   context: DeployContext,
-  { all, pending }: DeployPlan,
-  targets: readonly StackTarget[] = all.map(({ target }) => target),
-): readonly PlannedBuild[] {
-  const { images: replaced, builds: directories = {} } = context.request;
-  const assets = new Map(all.flatMap(({ target }) => Object.entries(target.imageAssets ?? {})));
-  // A project's images are built only if a runtime for containers was requested.
-  const usesProject =
-    context.request.runtime !== 'auto' && all.some(({ target }) => target.projectBuilds);
-  if (assets.size === 0 && Object.keys(directories).length === 0 && !usesProject) return [];
-  const findSource = (
-    reference: string,
-    platform: string,
-  ): Omit<NamedBuild, 'subject'> | undefined => {
-    const directory = Object.hasOwn(directories, reference) ? directories[reference] : undefined;
-    if (directory !== undefined) {
-      const source = { directory, dockerFile: 'Dockerfile', buildArgs: {}, platform };
-      return { ...source, reference, name: reference };
-    }
-    const asset = assets.get(reference.slice(reference.lastIndexOf(':') + 1));
-    if (asset?.directory === undefined) return undefined;
+  plan: DeployPlan,
+  targets: readonly StackTarget[] = [],
+): readonly ImageSource[] {
+  const { all, used } = listPlannedContainers(context, plan, targets);
+  const assets = new Map(
+    plan.all.flatMap(({ target }) => Object.entries(target.imageAssets ?? {})),
+  );
+  return used.map((container) => {
+    const { image = '', owner, logicalId } = container;
+    const given = findGivenImage(context, container);
+    const builds = given === undefined ? listProjectBuilds(context.request, container, all) : [];
+    const asset = assets.get(image.slice(image.lastIndexOf(':') + 1));
+    if (given !== undefined || builds.length > 0 || asset?.directory === undefined)
+      return { ...container, given, builds };
     const name = asset.name ?? `asset ${asset.hash.slice(0, 12)}`;
-    return { ...asset, directory: asset.directory, reference, name };
-  };
-  const stacks = all.flatMap((plan) =>
-    listPlannedTree(context, plan, pending).map(({ target: { template }, compiled }) => ({
-      owner: { template, stackName: plan.target.stackName },
-      root: plan.target,
-      compiled,
+    return {
+      ...container,
+      given,
+      builds: [{ ...asset, directory: asset.directory, reference: image, name, owner, logicalId }],
+    };
+  });
+}
+
+/** Lists each build once, with all its uses. */
+export function mergeBuilds(sources: readonly ImageSource[]): readonly PlannedBuild[] {
+  const builds = new Map<string, PlannedBuild>();
+  for (const build of sources.flatMap((one) => one.builds)) {
+    const first = builds.get(build.reference);
+    const uses = build.uses && [...(first?.uses ?? []), ...build.uses];
+    builds.set(build.reference, { ...(first ?? build), ...(uses && { uses }) });
+  }
+  return [...builds.values()];
+}
+
+function listPlannedContainers(
+  context: DeployContext,
+  plan: DeployPlan,
+  targets: readonly StackTarget[],
+): Record<'all' | 'used', readonly PlannedContainer[]> {
+  const findRoot = ({ target }: StackPlan): StackTarget =>
+    targets.find(
+      ({ stackName, place }) =>
+        stackName === target.stackName &&
+        toEnvironmentKey(place) === toEnvironmentKey(target.place),
+    ) ?? target;
+  const stacks = plan.all.flatMap((one) =>
+    listPlannedTree(context, one, plan.pending).map(({ target, compiled: { model } }) => ({
+      root: findRoot(one),
+      target,
+      model,
     })),
   );
-  const used = stacks.flatMap(({ compiled }) => listServiceImages(compiled.model));
-  // A service whose image is unknown may use the task definition of another stack.
-  const isUsed = ({ image }: PlannedContainer): boolean =>
-    used.some((item) => 'unknown' in item || item.reference === image) &&
-    !Object.hasOwn(replaced, image ?? '');
-  const containers = stacks.flatMap(({ compiled, ...stack }) =>
-    expandExpressServices(Object.values(compiled.model.resources)).flatMap((resource) =>
+  const models = new Map([
+    ...listStackModels(context.tx.worlds),
+    ...stacks.map(({ target, model }) => [target.stackName, model] as const),
+  ]);
+  const all = stacks.flatMap(({ root, target: { template, stackName }, model }) =>
+    expandExpressServices(Object.values(model.resources)).flatMap((resource) =>
       listContainers(resource).map(
-        ({ Image: image, Name: name = APP_RUNNER_CONTAINER }): PlannedContainer => ({
-          ...stack,
+        ({ Image: image, Name: name = APP_RUNNER_CONTAINER }, index): PlannedContainer => ({
+          owner: { template, stackName: root.stackName },
+          root,
           logicalId: resource.logicalId,
           name: typeof name === 'string' ? name : '',
           image: typeof image === 'string' ? image : undefined,
           platform: formatTaskPlatform(resource.properties['RuntimePlatform']),
+          inputs: traceImages(models, stackName, resource.logicalId)[index] ?? [],
         }),
       ),
     ),
   );
-  const needed = [
-    ...containers.filter(isUsed),
-    ...all.flatMap(({ target }) => listFileContainers(target)),
-  ];
-  const builds = new Map<string, PlannedBuild>();
-  for (const container of needed.filter((one) => !isGiven(one, targets))) {
-    const { image, platform, owner, logicalId } = container;
-    const own = usesProject ? listProjectBuilds(container, containers) : [];
-    const source = own.length === 0 && image !== undefined && findSource(image, platform);
-    for (const build of source ? [{ ...source, owner, logicalId }] : own) {
-      const first = builds.get(build.reference);
-      const uses = build.uses && [...(first?.uses ?? []), ...build.uses];
-      builds.set(build.reference, { ...(first ?? build), ...(uses && { uses }) });
-    }
-  }
-  return [...builds.values()];
+  const images = stacks.flatMap(({ model }) => listServiceImages(model));
+  // A service whose image is unknown may use the task definition of another stack.
+  const used = all.filter(({ image }) =>
+    images.some((one) => 'unknown' in one || one.reference === image),
+  );
+  return { all, used: [...used, ...plan.all.map(findRoot).flatMap(listFileContainers)] };
 }
 
 /** Lists the containers that a pipeline deploys to the services of a stack. */
@@ -124,29 +170,37 @@ function listFileContainers(root: LinkedTarget): readonly PlannedContainer[] {
       logicalId,
       name: String(name),
       image: String(image),
+      inputs: [],
       platform: formatTaskPlatform(toEcsTemplateValue(request['runtimePlatform'] ?? {})),
     })),
   );
 }
 
 /** An image that is not known yet is that of the container with the same place in the template. */
-function isGiven(
+function findGivenImage(
+  context: DeployContext,
   { root, logicalId, name, image }: PlannedContainer,
-  targets: readonly StackTarget[],
-): boolean {
-  const { givenImages = [] } = targets.find((one) => one.stackName === root.stackName) ?? {};
-  return givenImages.some(
+): string | undefined {
+  const isOpen = image === undefined || hasPendingToken(image);
+  const named = root.givenImages?.find(
     (one) =>
       one.local !== undefined &&
       one.logicalId === logicalId &&
-      fitsPattern(one.container, name) &&
-      (image === undefined ||
-        hasPendingToken(image) ||
-        findReplacement([{ ...one, local: one.local }], { name, image }) !== undefined),
+      (isOpen ? fitsPattern(one.container, name) : selectsContainer(one, { name, image })),
   );
+  if (named !== undefined || isOpen) return named?.local;
+  // A stack keeps the options of its earlier deployments.
+  const { images = context.request.images, replacements = [] } =
+    resolveSettings(context, root).containers ?? {};
+  return findReplacement(replacements, { name, image }) ?? asText(getOwnMember(images, image));
 }
 
-function findKey({ root, name, image = '' }: PlannedContainer): string | undefined {
+/** Returns the key of the container's Dockerfile in the profiles of its stack. */
+export function findDockerfileKey({
+  root,
+  name,
+  image = '',
+}: PlannedContainer): string | undefined {
   return findContainerKey(root.profiles, name, image);
 }
 
@@ -161,19 +215,26 @@ function isProvisional({ root, name, image }: PlannedContainer): boolean {
  * a provisional image also needs those that no container of the stack has claimed yet.
  */
 function listProjectBuilds(
+  { runtime, builds: directories = {} }: ResolvedDeploy,
   container: PlannedContainer,
   all: readonly PlannedContainer[],
 ): readonly PlannedBuild[] {
   const { root, name, image, platform, owner, logicalId } = container;
   const { stackName, profiles, projectBuilds = {} } = root;
-  const own = findKey(container);
-  const claimed = all.filter((other) => other.root === root).map(findKey);
-  return Object.entries(projectBuilds).flatMap(([key, build]) => {
+  const own = findDockerfileKey(container);
+  const claimed = all.filter((other) => other.root === root).map(findDockerfileKey);
+  const given = Object.entries(directories).map(
+    ([key, directory]) =>
+      [key, { name: key, directory, dockerFile: 'Dockerfile', buildArgs: {} }] as const,
+  );
+  // A project's images are built only if a runtime for containers was requested.
+  const found = runtime === 'auto' ? [] : Object.entries(projectBuilds);
+  return [...new Map<string, ProjectBuild>([...found, ...given])].flatMap(([key, build]) => {
     if (key !== own && (!isProvisional(container) || claimed.includes(key))) return [];
     const exact = key === own && image !== undefined ? [toContainerKey({ name, image })] : [];
     const uses = [toDockerfileKey(key), ...exact].map((one) => ({ stackName, key: one }));
     // Containers share a build if everything that determines its content is the same.
-    const reference = JSON.stringify([build, platform]);
+    const reference = Object.hasOwn(directories, key) ? key : JSON.stringify([build, platform]);
     const isDiscovered = ['stated', 'guessed'].includes(profiles?.[key]?.match ?? '');
     return { ...build, platform, reference, uses, isDiscovered, owner, logicalId };
   });

@@ -60,3 +60,38 @@ export function toSourceOrigin({
 export function isListedDependency({ dependsOn = [] }: LinkedTarget, other: StackTarget): boolean {
   return dependsOn.includes(other.stackName);
 }
+
+/** A command can pass what a stack gave as an output before it moved to Docker, where it has new IDs. */
+export function replaceFormerOutputs(
+  { engine, settings }: World,
+  { parameters }: StackTarget,
+): StackTarget['parameters'] {
+  const replacements = new Map(
+    Object.values(engine.stacks).flatMap(({ stackId, outputs }) =>
+      Object.entries(settings[stackId]?.formerOutputs ?? {}).flatMap(([name, former]) =>
+        former
+          .split(',')
+          .flatMap((item, at) =>
+            isGeneratedValue(item) ? [[item, outputs[name]?.split(',')[at] ?? item] as const] : [],
+          ),
+      ),
+    ),
+  );
+  if (replacements.size === 0) return parameters;
+  return Object.fromEntries(
+    Object.entries(parameters).map(([name, value]) => [
+      name,
+      value
+        .split(',')
+        .map((item) => replacements.get(item) ?? item)
+        .join(','),
+    ]),
+  );
+}
+
+/** Whether a text is an ARN, an ID, a host or a name that AWS generates. Other texts can be equal by chance. */
+export function isGeneratedValue(text: string): boolean {
+  return /^arn:|^[a-z]+-[0-9a-z]{16,}$|^[a-z]+-[0-9a-f]{8}$|\.amazonaws\.com\b|-(?=[a-z]*[A-Z\d])[A-Za-z\d]{12,13}$/.test(
+    text,
+  );
+}

@@ -1,4 +1,10 @@
-import { deriveSeed, memoize, UserError } from '../../base/common/index.ts';
+import {
+  computeDigest,
+  deriveSeed,
+  memoize,
+  omitUndefined,
+  UserError,
+} from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { UNKNOWN } from '../../input/images/index.ts';
@@ -26,7 +32,7 @@ import {
   compileStackTree,
   expandNestedRejection,
 } from './nested-plans.ts';
-import { applyParameterSources } from './parameter-sources.ts';
+import { applyParameterSources, replaceFormerOutputs } from './parameter-sources.ts';
 import { addPending, createPendingOutputs, type PendingOutputs } from './pending-outputs.ts';
 import { hasDifferentValues } from './placeholder-table.ts';
 import type { StackPlan } from './plan-deploy.ts';
@@ -169,18 +175,24 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
   const { scenario, substitutions } = resolveSettings(context, target);
   const files = { ...target.files, ...(substitutions && { substitutions }) };
   const existing = findStack(world.engine, target.place, target.stackName);
-  const linked = applyParameterSources({ ...target, files }, context.tx.worlds);
+  const linked = applyParameterSources(
+    { ...target, files, parameters: replaceFormerOutputs(world, target) },
+    context.tx.worlds,
+  );
   const retained = applyPreviousValues(linked, existing, scenario);
   // The placeholders of a base are not values that the user deployed.
   const resolved =
-    context.request.invent || world.base ? retained : applyPreviousPlaceholders(retained, existing);
+    context.request.invent || target.invents || world.base
+      ? retained
+      : applyPreviousPlaceholders(retained, existing);
   return existing && world.base ? applyBaseOrigins(resolved, existing, world.base) : resolved;
 }
 
 export function toPlanArguments(context: DeployContext, target: StackTarget) {
   const { world, registry } = getSession(context, target);
   const withStored = resolveTarget(context, target);
-  const { invent, capabilities, disableRollback, onFailure, execute } = context.request;
+  const invent = context.request.invent || target.invents === true;
+  const { capabilities, disableRollback, onFailure, execute } = context.request;
   const rollbackDisabled = disableRollback || onFailure === 'DO_NOTHING' || !execute;
   const { importExistingResources: importsExisting, onChangedValue } = context.request;
   const known = { invent, capabilities, rollbackDisabled, importsExisting, onChangedValue };
@@ -203,6 +215,7 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
   const existing = findStack(engine, place, stackName);
   const deployed = existing === undefined ? undefined : settings[existing.stackId];
   const stored = target.settings ?? deployed;
+  const formerOutputs = target.formerOutputs ?? stored?.formerOutputs;
   const images = { ...stored?.substitutions?.images, ...target.files.substitutions?.images };
   const substitutions = {
     ...target.files.substitutions,
@@ -220,7 +233,8 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...(target.importers && { importers: target.importers }),
     ...(target.builds && { builds: target.builds }),
     ...(target.profiles && { profiles: target.profiles }),
-    ...(request.invent && { invents: true }),
+    ...((request.invent || target.invents) && { invents: true }),
+    ...(formerOutputs && { formerOutputs }),
     ...(Object.keys(substitutions).length > 0 && { substitutions }),
     ...(isRealTime({ kind })
       ? { containers: resolveContainerSettings(request, target, stored?.containers) }
@@ -230,14 +244,18 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
 
 function resolveContainerSettings(
   request: ResolvedDeploy,
-  { builtImages, givenImages = [] }: StackTarget,
+  { builtImages, givenImages = [], imageIds, invents }: StackTarget,
   stored: ContainerSettings | undefined,
 ): ContainerSettings {
   const { publish, images, awsEndpoint, builds = {}, registry = stored?.registry } = request;
   const built = builtImages ?? stored?.built;
+  const entries = JSON.stringify(request.localContainers ?? {});
+  const entriesDigest = entries === '{}' ? undefined : computeDigest('sha256', entries);
   // A build ends an earlier replacement of the same image.
   const earlier = Object.entries(stored?.images ?? {}).filter(
-    ([from]) => !Object.hasOwn(builds, from),
+    ([from]) =>
+      !Object.hasOwn(builds, from) &&
+      !givenImages.some(({ kind, image }) => kind === 'build' && image === from),
   );
   const replacements = [
     ...givenImages.flatMap(({ container, image, except, local }) =>
@@ -257,6 +275,12 @@ function resolveContainerSettings(
     images: { ...Object.fromEntries(earlier), ...images },
     ...(replacements.length > 0 && { replacements }),
     ...(built && { built }),
+    ...omitUndefined({
+      imageIds: imageIds ?? stored?.imageIds,
+      entriesDigest: request.localContainers ? entriesDigest : stored?.entriesDigest,
+      usesProject: request.usesProject ?? stored?.usesProject,
+      inventsSecrets: request.invent || (invents ?? stored?.inventsSecrets),
+    }),
     ...(registry !== undefined && { registry }),
     ...((request.allowPrivileged ?? stored?.allowsPrivileged) && { allowsPrivileged: true }),
   };

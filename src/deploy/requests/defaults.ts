@@ -67,12 +67,10 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   readonly notesLaterOperations?: true;
   /** Sets `affects` on each error and warning, and offers no `--base`. */
   readonly isForExplain?: true;
-  /** Containers get placeholders for the secrets and SSM parameters outside the stacks. */
-  readonly inventsSecrets?: true;
+  /** Set if `deploy` runs the stacks in Docker with the builds and test values of their project. */
+  readonly usesProject?: true;
   /** What the configuration gives containers. Set, even if empty, for a command that reads one. */
   readonly localContainers?: ContainerEntries;
-  /** If set, a task with health checks is watched for this long, whatever their intervals. */
-  readonly startWatchMs?: number;
   /** @internal The AWS calls that the containers of each version made when they started. */
   readonly observedCalls?: { readonly [version in 'base' | 'head']: readonly ReplayedCall[] };
   /** Set for a trial, whose findings need no fixes. */

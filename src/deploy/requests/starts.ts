@@ -47,26 +47,17 @@ export interface ServiceStart {
   /** Set if the health check of one of its target groups is unknown. */
   readonly hasOutsideTargets?: true;
   /** Set for a healthy task with health checks. */
-  readonly pace?: StartPace;
+  readonly passedChecks?: true;
   /** The AWS calls of a healthy task. */
   readonly calls?: readonly ReplayedCall[];
   /** What a healthy start leaves open about the start of its containers. */
   readonly assumptions?: readonly string[];
 }
 
-export interface StartPace {
-  /** How long the task took to pass its health checks. */
-  readonly neededMs: number;
-  /** How long AWS lets it fail them. */
-  readonly allowedMs: number;
-}
-
 /** Starts another version of a service while this one is still observed. */
 export interface StartControl {
   /** Called once, when a service first looks broken. A task that still runs has no failure yet. */
   begin(start: Pick<ServiceStart, 'service' | 'failure' | 'standIns'>): void;
-  /** Returns undefined until that version is known to be healthy. */
-  findPace(service: ServiceId): StartPace | undefined;
 }
 
 /** Why nothing was learned about a service. */
@@ -96,8 +87,8 @@ export interface StartFailure {
   readonly exitCode?: number;
   /** How long a task ran before its container exited. 0 if it never passed its health checks. */
   readonly uptimeMs?: number;
-  /** Set if the rest of AWS's wait was simulated: how long the task was observed, and its limit on AWS. */
-  readonly skippedWait?: { readonly observedMs: number; readonly allowedMs: number };
+  /** The output of another task that failed, which shows what differs from run to run. */
+  readonly repeatedOutput?: readonly string[];
   /** The message of ECS, the load balancer or the builder. */
   readonly reason: string;
   /** The last lines that the container or the build printed. */

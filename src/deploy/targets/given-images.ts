@@ -4,7 +4,7 @@ import { escapeRegExp, PLACEHOLDER_REGISTRY, quoteShellWord } from '../../base/c
 import type { Finding } from '../../base/findings/index.ts';
 import { relative } from '../../base/host/index.ts';
 import type { ProjectFiles } from '../../input/discovery/index.ts';
-import { fitsPattern, UNKNOWN } from '../../input/images/index.ts';
+import { findProfileKey, fitsPattern, UNKNOWN } from '../../input/images/index.ts';
 import { isImageToken } from '../../input/language/index.ts';
 import type { DeployRequest } from '../requests/index.ts';
 import { getTargetSources } from './expand-target.ts';
@@ -77,8 +77,12 @@ export async function addGivenImages<Stack extends StackTarget>(
       const pattern = inFile?.filled.replace(/^[^/]*\.dkr[.-]ecr[^/]*/, UNKNOWN) ?? image.text;
       const common = { logicalId, container: container.name, image: pattern, except };
       const written = inFile?.written ?? image.text;
+      // A task finds its build as it finds a Dockerfile.
+      const isBuilt = (name: string): boolean =>
+        Object.hasOwn(builds, name) &&
+        (name === container.name || findProfileKey([name], image.text) !== undefined);
       const options = names
-        .filter((name) => isSelected(name, container) || written === name)
+        .filter((name) => isSelected(name, container) || written === name || isBuilt(name))
         .map((name): GivenImage => {
           const given = images[name];
           if (given === undefined) return { ...common, kind: 'build', name, given: name };
@@ -186,13 +190,9 @@ export function listUnusedImageFindings(
       ({ name }) => !new RegExp(`"[Ii]mage\\w*":${escapeRegExp(JSON.stringify(name))}`).test(text),
     )
     .map(({ name, option }) => {
-      const subject =
-        option === '--image'
-          ? 'one of these containers or its image'
-          : 'the image of one of these containers';
       const advice =
         candidates.length > 0
-          ? `Name ${subject}: ${list}.`
+          ? `Name one of these containers or its image: ${list}.`
           : 'No container was found. Remove the option.';
       const effect = hasContainers
         ? ''

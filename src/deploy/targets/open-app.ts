@@ -1,19 +1,31 @@
-import { UserError } from '../../base/common/index.ts';
+import { type ContainerEntries, toObject, UserError } from '../../base/common/index.ts';
 import { existsSync, join } from '../../base/host/index.ts';
 import { readContextSubnets } from '../../input/assembly/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { addGivenImages, markUnusedImages } from './given-images.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
+import { addLookedUpParameters } from './looked-up-parameters.ts';
 import { openTargets, type StackTarget, type TargetOptions, type Targets } from './targets.ts';
 
 /** What the project of a target says about its stacks. Only the public `deploy` and `diff` have it. */
 export interface ProjectInputs {
   addValues?(stacks: readonly StackTarget[], options: TargetOptions): Promise<Targets['stacks']>;
   addImages(stacks: readonly StackTarget[]): Promise<Targets>;
+  /** Reads the whole project. Returns undefined, after a note, if that fails. */
+  openForDocker(): Promise<DockerProject | undefined>;
+}
+
+/** What a project gives a deployment in Docker. */
+export interface DockerProject {
+  readonly containers: ContainerEntries;
+  /** Returns the target's stack after those that it depends on, each with the project's values. */
+  listLinkedStacks(): Promise<readonly StackTarget[]>;
+  addBuilds(stacks: readonly StackTarget[]): Promise<readonly StackTarget[]>;
 }
 
 type AppOptions = TargetOptions & {
   readonly runFunctions?: boolean;
+  readonly ignoresUndeclared?: true;
   readonly project?: ProjectInputs;
 };
 
@@ -32,7 +44,8 @@ export async function openApp(
   }
   const opened = hasApp ? await synthesizeApp(options, scenario) : openTargets(options, scenario);
   const { project } = options;
-  const valued = (await project?.addValues?.(opened.stacks, options)) ?? opened.stacks;
+  const declared = options.ignoresUndeclared ? omitUndeclared(opened) : opened;
+  const valued = (await project?.addValues?.(declared.stacks, options)) ?? declared.stacks;
   // A parameter that names an image matters only with a base or with the project's builds.
   const named = { ...options, parameterOverrides: {} };
   const stacks = markUnusedImages(named, await addGivenImages(valued, named));
@@ -41,8 +54,24 @@ export async function openApp(
   return {
     ...opened,
     stacks: found.stacks,
-    notes: [...opened.notes, ...describeUnusedDockerfiles(valued, options), ...found.notes],
+    notes: [...declared.notes, ...describeUnusedDockerfiles(valued, options), ...found.notes],
   };
+}
+
+/** The AWS CLI sends only the overrides that the template declares. */
+function omitUndeclared({ stacks, notes }: Targets): Targets {
+  const ignored = new Set<string>();
+  const declared = stacks.map((stack) => {
+    const names = Object.keys(toObject(stack.template.body['Parameters']));
+    const entries = Object.entries(stack.parameters);
+    for (const [name] of entries) if (!names.includes(name)) ignored.add(name);
+    return {
+      ...stack,
+      parameters: Object.fromEntries(entries.filter(([name]) => names.includes(name))),
+    };
+  });
+  const note = `note: as in the AWS CLI, overrides that the template does not declare are ignored: ${[...ignored].join(', ')}`;
+  return { stacks: declared, notes: ignored.size > 0 ? [...notes, note] : notes };
 }
 
 export function isCdkProject(path: string): boolean {
@@ -69,7 +98,7 @@ async function synthesizeApp(
   const choice = `Using account ${environment.accountId} in ${environment.region} (${reason})`;
   return {
     stacks: stacks.map((stack) => ({
-      ...stack,
+      ...addLookedUpParameters(stack, paths.directory),
       lookedUp: { ...stack.lookedUp, ...lookedUp },
       assumptions,
     })),

@@ -1,7 +1,9 @@
 import { isDistinctive, isObject, type JsonValue, UserError } from '../../base/common/index.ts';
 import { noteSecrets } from '../../base/host/index.ts';
 import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
+import type { ResolvedDeploy } from '../requests/defaults.ts';
 import { describeFileError, readData } from './read-text.ts';
+import type { StackTarget } from './targets.ts';
 
 /** @throws UserError `InvalidOption`, whose message never contains a value */
 export function readSecrets(file: string | undefined): SensitiveValues['secrets'] {
@@ -34,4 +36,18 @@ function createFileError(file: string, why: string): UserError {
   return new UserError('InvalidOption', `Cannot use secrets file ${file}: ${why}`, {
     hint: 'Use the format {"name or ARN of the secret or parameter": "value"}.',
   });
+}
+
+/** Returns what the containers of the stacks can read apart from their account. */
+export function collectSensitiveValues(
+  { secretsFile, localContainers, invent }: ResolvedDeploy,
+  stacks: readonly StackTarget[],
+): SensitiveValues {
+  return {
+    hidden: {},
+    secrets: readSecrets(secretsFile),
+    lookedUp: Object.assign({}, ...stacks.map((one) => one.lookedUpParameters)),
+    containers: localContainers,
+    ...(invent && { invented: new Map() }),
+  };
 }

@@ -43,11 +43,12 @@ import {
 } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { parseTemplate, type Template } from '../../input/template/index.ts';
-import type { ImageBuilds, StackSettings } from '../../runtime/world/index.ts';
+import type { ImageBuilds, StackProtection, StackSettings } from '../../runtime/world/index.ts';
 import type { DiffRequest, WithDefaults } from '../requests/index.ts';
 import { type AnnotationOptions, listAnnotationFindings } from './cdk/annotations.ts';
 import { toDisplayPath } from './display-path.ts';
 import type { TemplateFiles } from './included-files.ts';
+import { addLookedUpParameters } from './looked-up-parameters.ts';
 import { readParameters } from './parameters-file.ts';
 import { addPendingParameters } from './pending-parameters.ts';
 import type { PipelineDefinition } from './pipeline-definition.ts';
@@ -84,14 +85,31 @@ export interface StackTarget {
   readonly deployScript?: string;
   /** Existing subnets from the CDK app's context lookups. */
   readonly lookedUp?: ContextSubnets;
+  /** The values of the SSM parameters that the CDK app has looked up. */
+  readonly lookedUpParameters?: { readonly [name: string]: string };
+  /** Set if the stack gets placeholders even without `--invent`, because it had them before. */
+  readonly invents?: true;
+  /** Replaces the options of the command, which do not apply to a stack that it brings along. */
+  readonly protection?: StackProtection;
+  readonly formerOutputs?: StackSettings['formerOutputs'];
+  /** The IDs of the local images that its containers run by name. */
+  readonly imageIds?: { readonly [image: string]: string };
+  /** The Dockerfiles that may replace the sample image of a container, which `image` names. */
+  readonly unclearImages?: readonly ProjectImage[];
+  /** The images that run as they are, although the project has a Dockerfile for them. */
+  readonly unbuiltImages?: readonly Readonly<
+    Record<'logicalId' | 'image' | 'key' | 'dockerfile', string>
+  >[];
+  /** Set if the command brings the stack along, which implies its capabilities. */
+  readonly isDependency?: true;
   /** In a base, the name under which the change creates a second stack from the template. */
   readonly renamedTo?: string;
   readonly importers?: StackSettings['importers'];
   readonly builds?: ImageBuilds;
   readonly imageAssets?: { readonly [tag: string]: ImageAsset & BuildPrerequisites };
-  /** How `check` builds the project's images, by their key in `profiles`. */
+  /** How the project's images are built, by their key in `profiles`. */
   readonly projectBuilds?: { readonly [key: string]: ProjectBuild };
-  /** The paths of the Dockerfiles that `check` offers for an image without one. */
+  /** The paths of the Dockerfiles that are offered for an image without one. */
   readonly dockerfileChoices?: DockerfileChoices;
   /** The images of all stacks of the project, if no configuration lists them. */
   readonly discoveredImages?: readonly ProjectImage[];
@@ -209,7 +227,9 @@ export function openTargets(options: TargetOptions, scenario: Scenario | undefin
       ? { kind: 'given', input: 'parameter', name, source }
       : [],
   );
-  const stacks = addImageTokens(opened.stacks, options).map((stack) => addOrigins(stack, origins));
+  const stacks = addImageTokens(opened.stacks, options)
+    .map((stack) => addOrigins(stack, origins))
+    .map((stack) => (stack.fromAssembly ? addLookedUpParameters(stack, options.target) : stack));
   const notes = [...fromFile.notes, ...opened.notes];
   if (options.resourcesToImport === undefined) return { stacks, notes };
   if (options.importExistingResources) {

@@ -15,6 +15,7 @@ export function saveResults(
   tx: Transaction,
   outcome: Outcome,
   command?: readonly string[],
+  undeclared: readonly string[] = [],
 ): Outcome {
   const result = {
     ...outcome.result,
@@ -23,14 +24,15 @@ export function saveResults(
   // The proof describes the whole command, and its next step depends on the state at that time.
   const { proof: _, ...saved } = result;
   for (const member of result.stacks) {
-    // Nested stacks are saved with their root. Unchanged stacks had no operation.
-    if (member.parent !== null || member.startedAt === null) continue;
+    // Nested stacks are saved with their root. A forced deployment replaces the last operation's result.
+    if (member.parent !== null || (member.startedAt === null && !member.forcedDeployments))
+      continue;
     const stack = tx.worlds
       .map(({ engine }) => engine.stacks[member.stackId as StackId])
       .find((found) => found !== undefined);
     const operation = stack && getLatestOperation(stack);
     if (operation === undefined) continue;
-    const args = command?.map((arg) => maskArgument(arg, tx));
+    const args = command?.map((arg) => maskArgument(arg, tx, undeclared));
     const stored: StoredResult = {
       result: filterDocument(saved, member),
       ...(args && { command: args }),
@@ -42,8 +44,12 @@ export function saveResults(
 
 export type StoredResult = Pick<Outcome, 'result' | 'command'>;
 
-/** NoEcho values must not be persisted (CloudFormation rule P17). */
-function maskArgument(arg: string, { worlds }: Pick<Transaction, 'worlds'>): string {
+/** NoEcho values must not be persisted (CloudFormation rule P17). An undeclared value can be one in another stack. */
+function maskArgument(
+  arg: string,
+  { worlds }: Pick<Transaction, 'worlds'>,
+  undeclared: readonly string[],
+): string {
   const [, prefix = '', name = ''] =
     /^((?:--parameter-overrides=)?(?:ParameterKey=)?([A-Za-z0-9]+)(?:,ParameterValue)?=)/.exec(
       arg,
@@ -51,7 +57,7 @@ function maskArgument(arg: string, { worlds }: Pick<Transaction, 'worlds'>): str
   const isHidden = listAllStacks(worlds).some(
     ({ model }) => model.parameters[name]?.noEcho === true,
   );
-  return isHidden ? `${prefix}${MASK}` : arg;
+  return isHidden || undeclared.includes(name) ? `${prefix}${MASK}` : arg;
 }
 
 /** Reduces a document to one stack, its nested stacks and the stacks that it blocked. */

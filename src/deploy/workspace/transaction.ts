@@ -12,6 +12,7 @@ import {
   isWorld,
   listAllStacks,
   type RuntimeKind,
+  resolveMoves,
   type World,
 } from '../../runtime/world/index.ts';
 import type { Progress } from '../requests/index.ts';
@@ -78,7 +79,9 @@ export function lockStore(
 
 /** @throws UserError `StateUnreadable` */
 export function loadWorlds(store: Store<World>): readonly World[] {
-  return BACKENDS.flatMap(({ kind }) => loadWorld(store, kind) ?? []);
+  const worlds = BACKENDS.flatMap(({ kind }) => loadWorld(store, kind) ?? []);
+  resolveMoves(worlds);
+  return worlds;
 }
 
 function loadWorld(store: Store<World>, kind: RuntimeKind): World | undefined {
@@ -145,7 +148,11 @@ function openSession(store: Store<World>, world: World, worlds: readonly World[]
     commit() {
       pruneDeleted(world);
       getTraits(world).pruneState?.(world);
-      const stacks = listAllStacks(worlds);
+      const aside = worlds.flatMap(({ movedStacks = [] }) => movedStacks);
+      const stacks = [
+        ...listAllStacks(worlds),
+        ...aside.flatMap(({ stack, nested }) => [stack, ...nested]),
+      ];
       const retained = stacks.flatMap(({ operations }) => operations.map(({ id }) => id));
       store.commit(world.kind, world, records, retained);
     },

@@ -5,7 +5,7 @@ export { toDeployRequest } from './load/deploy-request.ts';
 export { type LoadedProject, loadProject } from './load/load-project.ts';
 export { listHiddenValues } from './load/sourced-secrets.ts';
 export { applyImages } from './open/apply-images.ts';
-export { findStackImages, listProjectImages } from './open/group-images.ts';
+export { attachImages, findStackImages, listProjectImages } from './open/group-images.ts';
 export { openTemplates, resolveProjectPath } from './open/open-project.ts';
 export { addPipelineDefinitions } from './open/pipeline-definitions.ts';
 export type { CheckableStack } from './single-stack.ts';

@@ -7,6 +7,7 @@ import { readParameters } from '../../deploy/targets/parameters-file.ts';
 import type { StackTarget, TargetOptions } from '../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import { addPipelineDefinitions } from '../check/index.ts';
+import { toDockerProject } from './docker-project.ts';
 import type { ProjectLocation } from './locate-project.ts';
 import { addImages } from './project-images.ts';
 import type { ProjectRequest } from './project-request.ts';
@@ -32,6 +33,7 @@ export async function applySettings<Request extends ProjectRequest>(
       const values = await readParameterValues(found);
       return stacks.map((stack) => addParameters(stack, values, given));
     },
+    openForDocker: async () => toDockerProject(request, found),
     async addImages(stacks) {
       const { groups } = addPipelineDefinitions([{ origin: request.target, stacks }], found.loaded);
       const defined = groups.flatMap((group) => group.stacks);

@@ -1,7 +1,7 @@
 import { resolve } from '../../base/host/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import type { ProjectImage } from '../../input/discovery/index.ts';
-import { applyImages, listProjectImages, openTemplates } from '../check/index.ts';
+import { attachImages, listProjectImages, openTemplates } from '../check/index.ts';
 import { type ProjectRequest, readsImages } from './project-request.ts';
 import type { ProjectTarget } from './project-target.ts';
 
@@ -16,27 +16,41 @@ export async function addImages(
   stacks: readonly StackTarget[],
   request: ProjectRequest,
   { loaded, stack, app, isComplete }: ProjectTarget,
+  runtime: 'simulation' | 'docker' = 'simulation',
 ): Promise<readonly StackTarget[]> {
-  if (!readsImages(request)) return stacks;
+  if (runtime !== 'docker' && !readsImages(request)) return stacks;
   const { project, listsImages } = loaded;
   // The containers of the other stacks compete for the Dockerfiles.
   const opened = listsImages ? undefined : await openTemplates(project, {}, undefined);
   const others = (opened?.groups ?? [])
     .flatMap((group) => group.stacks.filter((one) => !group.borrowed?.includes(one.stackName)))
-    .filter(({ template }) => resolve(template.file) !== resolve(request.target));
+    .filter(
+      ({ template }) =>
+        !stacks.some((one) => resolve(one.template.file) === resolve(template.file)),
+    );
   const rivals = others.map((one) => ({ ...one, stackName: `${one.stackName}${RIVAL}` }));
   const group = { origin: request.target, stacks: [...stacks, ...rivals] };
-  const { images } = await listProjectImages([group], loaded, request.dockerfiles);
+  const found = await listProjectImages([group], loaded, request.dockerfiles);
+  const { images } = found;
   const knowsRivals =
     isComplete && !request.stacks?.length && project.apps.every((one) => one === app);
   const own = images.flatMap((image): ProjectImage | [] => {
     if (!listsImages) return knowsRivals ? image : { ...image, match: 'guessed' };
     if (image.stack === undefined || app !== undefined) return image;
     // The command can deploy the template under another name.
-    const { stack: name, ...unscoped } = image;
-    return name === stack?.name ? unscoped : [];
+    const entry = [stack, ...project.stacks].find((one) => one?.name === image.stack);
+    const isTarget = (one: StackTarget): boolean =>
+      resolve(one.template.file) === resolve(request.target);
+    const owner =
+      entry === stack
+        ? stacks.find(isTarget)
+        : stacks.find((one) => !isTarget(one) && one.stackName === image.stack);
+    return entry && owner ? { ...image, stack: owner.stackName } : [];
   });
-  const applied = await applyImages(stacks, own, project.directory, []);
+  const applied = await attachImages(stacks, { ...found, images: own }, loaded, {
+    runtime,
+    dockerfiles: request.dockerfiles ?? {},
+  });
   if (listsImages || !knowsRivals) return applied;
   const discoveredImages = images.map(({ stack: name, ...image }) => ({
     ...image,

@@ -4,8 +4,7 @@ import type { DeployRequest, DiffRequest } from '../../deploy/requests/index.ts'
 export type ProjectRequest = DiffRequest &
   Pick<DeployRequest, 'runtime' | 'roleArn'> & { readonly templateBody?: unknown };
 
-/** In a requested container runtime, a Dockerfile means a build, which only the project's settings start. */
-export function readsImages({ runtime, environment, config }: ProjectRequest): boolean {
-  if (runtime === 'docker') return (environment ?? config) !== undefined;
-  return runtime !== 'kubernetes';
+/** Whether the project's Dockerfiles describe simulated images. Docker builds them instead. */
+export function readsImages({ runtime }: ProjectRequest): boolean {
+  return runtime !== 'docker' && runtime !== 'kubernetes';
 }

@@ -16,7 +16,7 @@ export function toProjectOptions(
   { target, runtime, environment }: ProjectRequest,
 ) {
   const isSimulated = runtime !== 'docker' && runtime !== 'kubernetes';
-  const { scenario, roleArn, ignore, capabilities, localContainers } = toDeployRequest(project, {
+  const { scenario, roleArn, ignore, capabilities } = toDeployRequest(project, {
     runtime: isSimulated ? 'simulation' : 'docker',
   });
   const { account, region } = { ...project, ...stack, ...(!app?.isPlaceChosen && app) };
@@ -26,7 +26,7 @@ export function toProjectOptions(
     ...(region !== undefined && { region }),
     ...(typeof scenario === 'string' && { scenario }),
     ...(roleArn !== undefined && { roleArn }),
-    ...(runtime === 'docker' && { localContainers }),
+
     ...(app?.stacks && { stacks: app.stacks }),
     ...(app && !app.isAssembly && toAppInputs(app, environment !== undefined)),
     ...(project.waivers && { waivers: project.waivers }),

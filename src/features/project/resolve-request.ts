@@ -56,7 +56,9 @@ export async function resolveRequest<Request extends ProjectRequest>(
     const note = `The project is large, so Dockerfiles were searched for only near the template. To name one, use --dockerfile <image>=<path>.`;
     return { ...found, notes: [...found.notes, note] };
   };
-  return { ...request, project: { addImages } };
+  const openForDocker: ProjectInputs['openForDocker'] = async () =>
+    (await import('./docker-project.ts')).openDockerProject(request, location);
+  return { ...request, project: { addImages, openForDocker } };
 }
 
 async function searchProject(

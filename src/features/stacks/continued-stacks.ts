@@ -13,8 +13,8 @@ import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
 import { forkTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { World } from '../../runtime/world/index.ts';
-import { seedAndPlan } from './deploy.ts';
 import { planWithPlaceholders } from './deploy-placeholders.ts';
+import { seedAndPlan } from './deploy-targets.ts';
 
 export interface ContinuedStacks {
   readonly targets: readonly StackTarget[];

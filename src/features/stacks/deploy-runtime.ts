@@ -1,6 +1,7 @@
 import { UserError } from '../../base/common/index.ts';
+import { findStack } from '../../cloudformation/engine/index.ts';
 import { chooseRuntime, type RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
-import { listImageBuilds } from '../../deploy/planning/image-builds.ts';
+import { listImageSources } from '../../deploy/planning/image-builds.ts';
 import type { PendingOutputs } from '../../deploy/planning/pending-outputs.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import { findImportRuntime } from '../../deploy/planning/plan-import.ts';
@@ -11,14 +12,14 @@ import {
   resolveSettings,
 } from '../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { getRegistry } from '../../deploy/workspace/transaction.ts';
-import { isImageToken } from '../../input/language/index.ts';
+import { getRegistry, type Transaction } from '../../deploy/workspace/transaction.ts';
+import { isImageToken, isInventedImage, listInventedValues } from '../../input/language/index.ts';
 import type { ClusterLocation } from '../../output/result/index.ts';
 import { isRealTime, requireBackend } from '../../runtime/backends/backends.ts';
 import { listKubernetesOptions } from '../../runtime/backends/cluster-options.ts';
-import type { RuntimeKind } from '../../runtime/world/index.ts';
+import { getContainerSettings, type RuntimeKind } from '../../runtime/world/index.ts';
 
-/** A stack keeps the runtime it was created with (`decisions.md#stack-settings`). */
+/** A stack keeps its runtime, unless it moves from the simulation to Docker (`decisions.md#stack-settings`). */
 export function validateRuntime(
   { tx, request }: DeployContext,
   { place, stackName }: StackTarget,
@@ -31,7 +32,10 @@ export function validateRuntime(
     'NotAvailable',
     `Stack ${stackName} was created with the ${current} runtime`,
     {
-      hint: `A stack cannot change its runtime. Run "overcast-cfn delete ${stackName}" first, or use a different --stack-name.`,
+      hint:
+        current === 'simulation' && requested === 'docker'
+          ? 'To move the stack to Docker, deploy it without --rm and --no-execute.'
+          : `A stack cannot change its runtime. Run "overcast-cfn delete ${stackName}" first, or use a different --stack-name.`,
     },
   );
 }
@@ -76,12 +80,19 @@ export async function selectRuntime(
       return { kind: 'simulation', why: `image ${denied} cannot be pulled without credentials` };
     }
     const models = () => fresh.flatMap((plan) => listModels(context, plan, pending));
-    const builds =
-      request.scenario === undefined && request.runtime === 'auto'
-        ? listImageBuilds(context, { all: fresh, pending })
-        : [];
-    const buildable = builds.map(({ reference }) => reference);
-    return chooseRuntime(request, models, tx.workspace.backends, buildable);
+    const isOpen = request.scenario === undefined && request.runtime === 'auto';
+    const sources = isOpen ? listImageSources(context, { all: fresh, pending }) : [];
+    const invented = sources.find(
+      ({ given, builds, image = '', inputs }) =>
+        !given && builds.length === 0 && isInventedImage(image, inputs),
+    );
+    if (invented !== undefined)
+      return { kind: 'simulation', why: `the image of ${invented.logicalId} is a placeholder` };
+    const images = Object.fromEntries(
+      sources.flatMap(({ image, given }) => (image && given ? [[image, given]] : [])),
+    );
+    const buildable = sources.flatMap(({ image, builds }) => (builds.length > 0 && image) || []);
+    return chooseRuntime({ ...request, images }, models, tx.workspace.backends, buildable);
   }
   const all = targets.length === 1 ? `stack ${targets[0]?.stackName} was` : 'the stacks were';
   const why =
@@ -154,4 +165,14 @@ export function noteIgnoredOptions({ request }: DeployContext, kind: RuntimeKind
   for (const [option, isGiven] of Object.entries(input)) {
     if (isGiven) request.note?.(`note: ${option} has no effect in simulation`);
   }
+}
+
+/** Whether an earlier `--invent` still applies to the secrets of a stack's containers. */
+export function hadPlaceholders(tx: Transaction, { place, stackName }: StackTarget): boolean {
+  const world = tx.findSession(place, stackName)?.world;
+  const stack = world && findStack(world.engine, place, stackName);
+  if (world === undefined || stack === undefined) return false;
+  return (
+    getContainerSettings(world, stack).inventsSecrets ?? listInventedValues(stack.model).length > 0
+  );
 }

@@ -2,7 +2,7 @@
 
 export type { BaseMemory } from './base-memory.ts';
 export { simulateContinued } from './continued-stacks.ts';
-export { deployOnce, runDeploy, validateOptions } from './deploy.ts';
+export { deployOnce, runDeploy } from './deploy.ts';
 export { listWithDependencies, omitInvalid } from './deploy-base.ts';
 export {
   deployEachStack,
@@ -15,6 +15,7 @@ export {
   describeRemovedStack,
 } from './deploy-ephemeral.ts';
 export { deployOnFacts } from './deploy-on-facts.ts';
+export { validateOptions } from './deploy-options.ts';
 export { fitRevisions } from './deploy-placeholders.ts';
 export { type LinkedService, listLinkedServices } from './needed-services.ts';
 export { observeStarts } from './observe-starts.ts';

@@ -8,7 +8,7 @@ import { applyPipelineDefinitions } from '../../deploy/execution/pipeline-starts
 import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { findAbort } from '../../deploy/execution/start-services.ts';
 import { traceFindings } from '../../deploy/pipeline/pipeline.ts';
-import { listImageBuilds } from '../../deploy/planning/image-builds.ts';
+import { listImageSources, mergeBuilds } from '../../deploy/planning/image-builds.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import {
   formatServiceId,
@@ -20,7 +20,7 @@ import {
   type StartControl,
   type StartObstacle,
 } from '../../deploy/requests/index.ts';
-import { readSecrets } from '../../deploy/targets/secret-values.ts';
+import { collectSensitiveValues } from '../../deploy/targets/secret-values.ts';
 import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
@@ -53,13 +53,7 @@ export async function observeStarts(
   if (selected.length === 0) return { starts: [], assumptions: [], interrupted: false };
   const { timeoutInMinutes, ...options } = omitProgress(input, 'note', 'interruptible');
   const request = { ...options, ephemeral: true, follow: false, remove: false };
-  const secrets = readSecrets(request.secretsFile);
-  const known = {
-    hidden: {},
-    secrets,
-    containers: request.localContainers ?? {},
-    ...(request.inventsSecrets && { invented: new Map() }),
-  };
+  const known = collectSensitiveValues({ localContainers: {}, ...request }, stacks);
   return withThrowawayAccount(parent, request, (workspace) =>
     runTransaction(workspace, request, 'check', async (tx) => {
       const context = { tx, request, scenario, known, defaultRuntime: 'docker' } as const;
@@ -93,7 +87,7 @@ async function startSelected(
   const requested = listRequestedStarts(complete, ({ id }) =>
     names.includes(formatServiceId(id)),
   ).map((one) => ({ ...one, faults: findFaults(one.service) }));
-  const builds = listImageBuilds(context, plan);
+  const builds = mergeBuilds(listImageSources(context, plan));
   const observed = await observeServices(context, done, requested, builds, runner, control);
   const trace = async ({ stackName }: ServiceId, findings: readonly Finding[]) => {
     const outcome = done.find(({ result }) => result.stackName === stackName);

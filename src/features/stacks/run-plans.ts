@@ -38,8 +38,10 @@ import { getStackSettings, type StackSettings, type World } from '../../runtime/
 export interface PredictedContext extends DeployContext {
   /** The AWS prediction, if choosing placeholders has already made it. */
   readonly prediction?: PredictedRun | undefined;
-  /** Set if Docker was tried, and it or an image is not available. */
+  /** Set if Docker was tried, and it is not available or cannot build. */
   readonly cannotRunContainers?: boolean;
+  /** Set if Docker is available, but an image is not. */
+  readonly lacksImage?: boolean;
 }
 
 /** Deploys planned stacks, predicts their outcome on AWS and tries fixes. */

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { createTemporaryDirectory, forgetInputs } from '../../base/common/index.ts';
-import { allowDirectory, hasAbortSignal } from '../../base/host/index.ts';
+import { allowDirectory, hasAbortSignal, scheduleCleanUp } from '../../base/host/index.ts';
 import { getRunPrefix } from '../../base/store/index.ts';
 
 /** Process 1 has no default action, so these signals do not end it. */
@@ -19,13 +19,15 @@ export async function withTemporaryDirectory<T>(
   try {
     return await allowDirectory(directory, () => action(directory));
   } finally {
-    try {
-      remove(directory);
-      await receiveSignals(); // A pending signal would be lost with its listener.
-    } finally {
-      directories.delete(directory);
-      updateListeners();
-    }
+    await scheduleCleanUp(async () => {
+      try {
+        remove(directory);
+        await receiveSignals(); // A pending signal would be lost with its listener.
+      } finally {
+        directories.delete(directory);
+        updateListeners();
+      }
+    });
   }
 }
 

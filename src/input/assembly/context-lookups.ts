@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import {
   decodeText,
+  type Environment,
   filterObjects,
   isObject,
   type JsonObject,
@@ -54,9 +55,7 @@ export const DUMMY_VALUES: readonly string[] = [
 
 /** Reads `cdk.context.json` in or next to the directory, or else in the working directory. */
 export function readContextSubnets(folder: string): ContextSubnets {
-  const files = [folder, dirname(resolve(folder)), '.'].map((path) => join(path, CONTEXT_FILE));
-  const file = files.find((path) => existsSync(path));
-  const context = file === undefined ? {} : readContext(file);
+  const context = findContext(folder);
   const groups = Object.entries(context).flatMap(([key, vpc]) =>
     key.startsWith('vpc-provider:') && isObject(vpc) ? filterObjects(vpc['subnetGroups']) : [],
   );
@@ -77,4 +76,24 @@ export function readContextSubnets(folder: string): ContextSubnets {
 /** Invalid JSON is ignored, because deployment needs only the templates. */
 function readContext(file: string): JsonObject {
   return parseObject(decodeText(readFileSync(file))) ?? {};
+}
+
+/** Returns the values of the SSM parameters that the app has looked up in an environment, by name. */
+export function readContextParameters(
+  folder: string,
+  { accountId, region }: Environment,
+): { readonly [name: string]: string } {
+  const pattern = new RegExp(`^ssm:account=${accountId}:parameterName=([^:]+):region=${region}$`);
+  return Object.fromEntries(
+    Object.entries(findContext(folder)).flatMap(([key, value]) => {
+      const name = pattern.exec(key)?.[1];
+      return name !== undefined && typeof value === 'string' ? [[name, value]] : [];
+    }),
+  );
+}
+
+function findContext(folder: string): JsonObject {
+  const files = [folder, dirname(resolve(folder)), '.'].map((path) => join(path, CONTEXT_FILE));
+  const file = files.find((path) => existsSync(path));
+  return file === undefined ? {} : readContext(file);
 }

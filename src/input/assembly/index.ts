@@ -6,7 +6,12 @@ export { NoStacksError, openAssembly } from './assembly.ts';
 export { isAssetCopy, isTemporaryCopy } from './assets.ts';
 export { readConstructClasses, readConstructPaths } from './construct-classes.ts';
 export { readConstructSources } from './construct-sources.ts';
-export { type ContextSubnets, DUMMY_VALUES, readContextSubnets } from './context-lookups.ts';
+export {
+  type ContextSubnets,
+  DUMMY_VALUES,
+  readContextParameters,
+  readContextSubnets,
+} from './context-lookups.ts';
 export { findApp } from './metadata.ts';
 export type {
   Assembly,

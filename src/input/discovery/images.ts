@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { mayHoldSecret, memoizeWeakly, UserError } from '../../base/common/index.ts';
-import { findProfileKey, UNKNOWN } from '../images/index.ts';
+import { findProfileKey, isSampleImage, UNKNOWN } from '../images/index.ts';
 import { isImageToken } from '../language/index.ts';
 import type { DescribedBuild } from './images/build-commands.ts';
 import { listDescribedBuilds } from './images/build-files.ts';
@@ -16,11 +16,14 @@ import { inferContext, isDeployable, isDockerfile, listDockerfiles } from './ima
 import { hideInventedNames, revealInventedNames } from './images/invented-names.ts';
 import { matchImage } from './images/match.ts';
 import { isKnown, mayBeBuilt, splitImageName } from './images/names.ts';
+import { listSuccessors } from './images/stand-ins.ts';
 import type { ProjectChoice, ProjectFiles, ProjectImage } from './model.ts';
 
 export interface FoundImages {
   readonly images: readonly ProjectImage[];
   readonly choices: readonly ProjectChoice[];
+  /** The builds that may replace a sample image. Only the user can say whether they do. */
+  readonly unclear?: readonly ProjectImage[];
 }
 
 type Matches = ReadonlyMap<StackContainer, ImageMatch | undefined>;
@@ -52,6 +55,7 @@ export async function findImages(
   const isNew = ({ subject, chosen }: ProjectChoice) =>
     !own.choices.some((one) => one.subject === subject && one.chosen === chosen);
   return {
+    ...own,
     images: [...own.images, ...deployed.images],
     choices: [...own.choices, ...deployed.choices.filter(isNew)],
   };
@@ -72,7 +76,7 @@ function matchContainers(
   const containers = marked.flatMap((one) =>
     one.containers.map((item) => mapNames(item, hideInventedNames)),
   );
-  const isOwn = containers.some(mayBeBuilt);
+  const isOwn = containers.some((one) => mayBeBuilt(one) || isSampleImage(one.image.text));
   const builds = isOwn ? listDescribedBuilds(files, new Set(dockerfiles)) : [];
   const evidence = { files, dockerfiles, builds, containers };
   const found = containers.map((item) => matchImage(item, evidence));
@@ -102,7 +106,27 @@ function matchContainers(
       });
     }
   }
-  return { images: [...images.values()], choices: [...choices.values()] };
+  const claimed = found.flatMap((match) => match?.candidates ?? []).map((one) => one.dockerfile);
+  const unclear = listed.flatMap(({ stack, containers: own }) =>
+    own.flatMap((container) => {
+      const hidden = containers[deployed.indexOf(container)] ?? container;
+      const isOpen = !matches.get(container) && findGivenDockerfile(container, given) === undefined;
+      const isShared = deployed.some((one) => !own.includes(one) && one.name === container.name);
+      return (isOpen ? listSuccessors(hidden, evidence, claimed) : []).map(
+        (candidate): ProjectImage => ({
+          image: container.name.replaceAll(UNKNOWN, '*'),
+          stack: stack.name,
+          ...describeBuild(files, candidate),
+          ...(isShared && { needsStack: true }),
+        }),
+      );
+    }),
+  );
+  return {
+    images: [...images.values()],
+    choices: [...choices.values()],
+    ...(unclear.length > 0 && { unclear }),
+  };
 }
 
 function mapNames(container: StackContainer, map: (text: string) => string): StackContainer {

@@ -108,9 +108,9 @@ export async function loadBuildComparison() {
 }
 export { findEarlierCommand } from './deploy/stated-order.ts';
 export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';
-export { findTaggedBuild } from './images.ts';
+export { type FoundImages, findTaggedBuild } from './images.ts';
 export { importsExistingResources } from './imports-existing.ts';
 export { mayShareExports } from './links.ts';
-export type { ProjectFiles, ProjectStack } from './model.ts';
+export type { ProjectFiles, ProjectImage, ProjectStack } from './model.ts';
 export { findOtherImporters } from './other-importers.ts';
 export { readSmallFile } from './read-file.ts';

@@ -62,3 +62,4 @@ export {
 export { listCopySources } from './copy-sources.ts';
 export { parseDockerignore, WILDCARDS_MAX } from './dockerignore.ts';
 export { runsStockServer } from './listener.ts';
+export { isSampleImage } from './replacements.ts';

@@ -52,3 +52,10 @@ export function selectsContainer(
 export function omitEcrPlace(image: string): string {
   return image.replace(/^[^/]*\.dkr\.ecr\.[^/]*\//, 'ecr/');
 }
+
+/** Whether an image is one that templates use until the real one exists. It serves port 80, or nothing. */
+export function isSampleImage(image: string): boolean {
+  return /(^|\/)(nginx|httpd|amazon-ecs-sample|hello-world|busybox|alpine)(:[^/]*)?(@.*)?$/.test(
+    image,
+  );
+}

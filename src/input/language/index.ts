@@ -49,6 +49,11 @@ export type {
   StackModel,
 } from './model.ts';
 export {
+  isInventedImage,
+  selectInventedRepositories,
+  traceImages,
+} from './origins/image-inputs.ts';
+export {
   findInventedContainerValues,
   type InventedContainerValues,
   listInventedValues,

@@ -24,7 +24,8 @@ export function countUncheckedChanges({ project }: ResultDocument): string[] {
 }
 
 /** Describes a stack that the update left as it was. */
-export function describeUnchanged({ base, project }: ResultDocument): string {
+export function describeUnchanged({ base, project, stacks }: ResultDocument): string {
+  if (stacks.some((one) => one.forcedDeployments)) return 'Forced deployment';
   if (base?.unreproduced) return 'Changes unknown';
   const isChanged = project?.uncheckedChanges ?? project?.services?.some((one) => one.affected);
   return isChanged ? 'Not updated' : 'No changes';

@@ -313,6 +313,8 @@ export function explainVerdict(stack: StackResult, result: ResultDocument): stri
   }
   if (isCollateral(stack))
     return 'No resource of this stack failed. The cause is in another stack.';
+  if (stack.forcedDeployments && verdict === 'failed')
+    return 'A service whose new version failed was returned to its previous version.';
   const failedStart = explainFailedStart(stack, result);
   if (failedStart !== undefined) return failedStart;
   switch (verdict) {

@@ -80,8 +80,8 @@ export interface ServiceInspection {
   readonly currentServices: readonly ServiceView[];
   /** Set if a service is down. */
   readonly down: { readonly failure: FailureResult; readonly isLocal: boolean } | undefined;
-  /** Whether the user chose how long to wait for the services (decisions.md#hang-verdict). */
-  readonly hasOwnTimeout: boolean;
+  /** Whether a deployment failed, or the user chose how long to wait (decisions.md#hang-verdict). */
+  readonly isDecided: boolean;
   /** Whether the wait ended early. */
   readonly cutOff: boolean;
 }
@@ -109,11 +109,11 @@ export function buildUnchangedResult(stack: Stack, inspection?: ServiceInspectio
   };
 }
 
-function observeServices({ down, hasOwnTimeout, cutOff }: ServiceInspection): Verdict {
+function observeServices({ down, isDecided, cutOff }: ServiceInspection): Verdict {
   if (cutOff || down?.isLocal) return 'undetermined';
   if (down === undefined) return 'stable';
   if (down.failure.hang !== undefined) return 'would-hang';
-  return hasOwnTimeout ? 'failed' : 'undetermined';
+  return isDecided ? 'failed' : 'undetermined';
 }
 
 /** Builds the result of a request that AWS accepts, and whose failure is known without running it. */
@@ -284,4 +284,12 @@ function buildResourceResults(
 
 function toPosition({ lineText, ...position }: SourceSpan): Position {
   return position;
+}
+
+/** Adds the deployments that were forced after a stable operation. */
+export function addForcedDeployments(
+  result: StackResult,
+  { verdict, failure, services, forcedDeployments }: StackResult,
+): StackResult {
+  return { ...result, verdict, failure, services, ...(forcedDeployments && { forcedDeployments }) };
 }

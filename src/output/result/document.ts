@@ -186,6 +186,8 @@ export interface StackResult {
   };
   /** Set if this entry describes an ECS service without a stack. `stackName` is `<cluster>/<name>`. */
   readonly serviceDeployment?: ServiceDeploymentResult;
+  /** The services that were deployed again because their local images or test values changed. */
+  readonly forcedDeployments?: readonly string[];
 }
 
 /** The deployment that `explain --service` judged. */

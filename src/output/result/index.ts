@@ -11,6 +11,7 @@ export {
 export { toAppRunnerResult } from './apprunner-services.ts';
 export type { DecisiveAssumption, UncheckedFact } from './assumptions.ts';
 export {
+  addForcedDeployments,
   buildFailedCheck,
   buildInterruptedCheck,
   buildStackResult,

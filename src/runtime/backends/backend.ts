@@ -66,6 +66,8 @@ export interface Backend extends RuntimeTraits {
     validateTasks?(stacks: readonly CompiledTemplate[], allowsPrivileged: boolean): Promise<void>;
     /** Lists the tags and digests of the images that it has. */
     listImages?(): Promise<readonly string[]>;
+    /** Returns the ID of each of these images that it has. */
+    identifyImages?(names: readonly string[]): Promise<{ readonly [name: string]: string }>;
     /** Builds the images that it lacks, and returns the results by image reference. */
     build?(
       builds: readonly NamedBuild[],
@@ -112,6 +114,8 @@ export interface NamedBuild extends ImageBuild {
 
 export interface BuildOptions extends Pick<Progress, 'note'> {
   readonly holders: ImageHolders;
+  /** Is kept out of the images. */
+  readonly stateDir?: string;
   /** Whether to build for this machine if it cannot emulate the platform of an image. */
   readonly mayBuildNatively?: boolean;
   readonly signal: AbortSignal;

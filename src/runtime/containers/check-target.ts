@@ -38,10 +38,9 @@ export async function runTargetCheck(
   if (signal.aborted) return;
   history.isFailing = answer.type === 'code' ? answer.code >= 500 : answer.type !== 'answers';
   const { listens } = history;
-  if (tracked.task.isProbed) {
-    const failure = describeTargetProbe(check, answer, listens);
-    context.emit(tracked.env, { type: 'probed', task, check: targetGroup, failure });
-  }
+
+  const failure = describeTargetProbe(check, answer, listens);
+  context.emit(tracked.env, { type: 'probed', task, check: targetGroup, failure });
   const assumed = access.describeAssumption?.(check);
   context.emit(tracked.env, {
     type: 'target-answered',

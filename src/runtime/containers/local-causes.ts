@@ -5,7 +5,12 @@ import { findServerLimit } from './backing/server-limits.ts';
 import { explainsOutput, isQuoted, namesEmptyVariable } from './crash-evidence.ts';
 import { listEmptyDatabases, toStandIns } from './stand-ins.ts';
 import type { ContainerExit, ContainerTask, UnavailableDependency } from './state.ts';
-import { describeEmptyDatabase, suggestEntry, suggestMigration } from './suggest-entry.ts';
+import {
+  describeEmptyDatabase,
+  listUsedStandIns,
+  suggestEntry,
+  suggestMigration,
+} from './suggest-entry.ts';
 import { suggestServer } from './suggest-server.ts';
 import { findAddressRangeProblem } from './tasks/address-range.ts';
 import { findSurroundingsProblem } from './tasks/surroundings.ts';
@@ -27,6 +32,7 @@ export function findMissingDependency(
     containers,
     spec,
     local,
+    owner,
   }: Pick<ContainerTask, 'dependencies'> & Partial<ContainerTask>,
   hasExited = false,
 ): LocalProblem | undefined {
@@ -41,7 +47,14 @@ export function findMissingDependency(
           (name) => name && outputs.some((output) => output.includes(name)),
         ),
     );
+  // What the previous version lacked too explains a failure only if the error shows it.
+  const isSuspect = (one: UnavailableDependency): boolean =>
+    !owner?.tolerated?.includes(one.name) ||
+    !definition ||
+    one.symptom !== undefined ||
+    listUsedStandIns(quoteError(logTail), toStandIns([one], definition)).length > 0;
   const [first, ...rest] = all
+    .filter(isSuspect)
     .filter((one) => explainsOutput(one, logTail, definition, hasExited))
     .toSorted((a, b) => isNamed(b) - isNamed(a))
     .filter(

@@ -2,7 +2,6 @@ import type { TargetProbe } from '../../aws/elbv2/index.ts';
 import { drainQueue, type TaskRuntime } from '../../aws/task-runtime/index.ts';
 import { popDue } from '../../base/common/index.ts';
 import type { ContainerStepContext, TaskConfigurer } from './context.ts';
-import { skipContainerChecks } from './probes/results.ts';
 import type { ContainerTaskEvent } from './state.ts';
 import { describeTaskSigns, requestTargetCheck } from './target-checks.ts';
 import { applyTaskEvent } from './tasks/apply-event.ts';
@@ -51,8 +50,6 @@ export function stepContainerRuntime(
   events: readonly ContainerTaskEvent[],
 ): void {
   for (const event of events) applyTaskEvent(context, event);
-  for (const task of Object.values(context.state.tasks))
-    if (task.skipsChecks) skipContainerChecks(context, task);
   for (;;) {
     const due = popDue(context.state.due, context.nowMs);
     if (due === undefined) return;

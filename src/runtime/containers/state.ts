@@ -48,8 +48,27 @@ export interface ContainerRuntimeState extends ObservationState {
   /** What the latest task of each owner got in place of what it gets on AWS. */
   standIns?: { readonly [owner: string]: readonly TaskStandIn[] };
   loadBalancers?: readonly LocalLoadBalancer[];
+  /** By service: the version that works, which keeps its images when their names get other contents. */
+  soundVersions?: { [service: string]: SoundVersion };
+  /** The stacks that use each server of the configuration, by backing key. */
+  testServers?: { [key: string]: readonly string[] };
   /** The volumes of databases, caches and file systems, by backing key. */
   dataVolumes?: { [key: string]: DataVolume };
+}
+
+export interface SoundVersion {
+  deployment: string;
+  readonly taskDefinition: string;
+  /** By container. */
+  readonly images: { readonly [container: string]: ImageVersion };
+  /** The dependencies without which it works. */
+  readonly lacking?: readonly string[];
+}
+
+export interface ImageVersion {
+  readonly name: string;
+  /** Set if it is known, and the name can get other contents. */
+  readonly id?: string;
 }
 
 export interface InterruptionStreak {
@@ -132,6 +151,14 @@ export interface ContainerStackOptions {
   readonly images: { readonly [from: string]: string };
   /** The local names of the template's images that were built on this machine. */
   readonly built?: { readonly [image: string]: string };
+  readonly imageIds?: { readonly [image: string]: string };
+  readonly entriesDigest?: string;
+  /** The images of an earlier version that the task runs, by container. They precede all others. */
+  readonly kept?: SoundVersion['images'];
+  /** The dependencies without which the previous version of the service works. */
+  readonly tolerated?: readonly string[];
+  /** The containers whose image has a name that we invented. */
+  readonly invented?: readonly string[];
   /** Whether pods may be privileged or use their node's paths (`--allow-privileged`). */
   readonly allowsPrivileged?: true;
 }
@@ -140,7 +167,7 @@ export interface ContainerTask {
   /** Contains secret references and NoEcho placeholders, never their values. */
   readonly spec: WorkloadSpec;
   readonly owner: ContainerStackOptions;
-  /** By container. Set if the command reads a configuration, which only a throwaway account does. */
+  /** By container. Set if the command reads a configuration. */
   readonly local?: { readonly [container: string]: LocalContainer };
   /**
    * - `preparing`: pulling images and creating the pause container.
@@ -172,10 +199,8 @@ export interface ContainerTask {
   interruptedRounds?: number;
   /** The state of the liveness check: pending (`asked`) or confirmed (`up`). */
   look?: 'asked' | 'up';
-  /** Set for a start outside a stack operation, whose health is probed between the scheduled checks. */
+  /** Set for a start outside a stack operation. A probe can make it healthy before a scheduled check. */
   readonly isProbed?: true;
-  /** Set if a container whose probe gives a wrong answer is unhealthy without further checks. */
-  skipsChecks?: true;
   /** The latest probe of each health check, by target group or container. */
   probes?: { readonly [check: string]: ProbeState };
   /** Set while a task of `check` has no health check, and only retries something that it lacks here. */
@@ -198,6 +223,8 @@ export interface LocalContainer {
   readonly servers?: readonly TestServer[];
   /** Set if the task can be judged without this container. */
   readonly isSidecar?: true;
+  /** Set if it comes from a vendor, and runs beside an image of the project. */
+  readonly isCompanion?: true;
 }
 
 /** Something that a task gets here in place of what it gets on AWS. */

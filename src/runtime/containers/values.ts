@@ -84,10 +84,11 @@ export function resolveContainerValues(
   const entryPoint = definition.entryPoint.map(reveal);
   const command = definition.command.map(reveal);
   const healthCommand = definition.healthCheck?.command.map(reveal) ?? [];
+  const kept = task.owner.kept?.[definition.name];
   const override = given ?? task.owner.images[image] ?? task.local?.[definition.name]?.image;
   return (
     unknown[0] ?? {
-      image: override ?? built ?? task.owner.built?.[image] ?? image,
+      image: kept?.id ?? kept?.name ?? override ?? built ?? task.owner.built?.[image] ?? image,
       environment,
       entryPoint,
       command,

@@ -25,7 +25,7 @@ export {
   parseDaemonError,
   parseDaemonOutage,
 } from './client/errors.ts';
-export { listLocalImages, type PullProgress } from './client/images.ts';
+export { findLocalImage, listLocalImages, type PullProgress } from './client/images.ts';
 export { readLogTail, streamOutput } from './client/output.ts';
 export { checkDockerAvailability } from './client/probe.ts';
 export type { DockerContext, JournalEntry } from './context.ts';

@@ -2,6 +2,13 @@
 
 export { findDeployedActor } from './actors.ts';
 export {
+  findGivenImage,
+  findProjectImage,
+  selectBuiltImages,
+  selectGivenImages,
+  toDockerfileKey,
+} from './built-images.ts';
+export {
   bindToWorld,
   createEcsContext,
   createLoadBalancerContext,
@@ -18,6 +25,7 @@ export {
   listTaskFaults,
   waiveFault,
 } from './deployed-base.ts';
+export { bringStackBack, listRootStacks, resolveMoves, setStackAside } from './moved-stacks.ts';
 export {
   type AccountResource,
   createResourceLinks,

@@ -16,7 +16,12 @@ import {
 } from '../../base/common/index.ts';
 import { createRecord, type EventRecord, type ValidationError } from '../../base/events/index.ts';
 import type { ResourceChange } from '../../cloudformation/change-sets/index.ts';
-import type { CreateRequest, EngineState, OnFailure } from '../../cloudformation/engine/index.ts';
+import type {
+  CreateRequest,
+  EngineState,
+  OnFailure,
+  Stack,
+} from '../../cloudformation/engine/index.ts';
 import type { ImageProfiles, ImageReplacement } from '../../input/images/index.ts';
 import type { GeneratedPlaceholder, Substitutions } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
@@ -65,6 +70,8 @@ export interface World {
   isCleanupPending?: true;
   /** Set in a simulation converted from a real-time world, which is never saved. */
   readonly seen?: ObservedImages;
+  /** The simulated stacks that have moved to Docker. Their resources remain while other stacks use them. */
+  movedStacks?: MovedStack[];
   /** Set if the world holds the base of an update. */
   base?: DeployedBase;
   /** Set in a throwaway world whose services start a task only on request. */
@@ -102,6 +109,13 @@ interface StartedServices {
   readonly services?: StartedImages;
   /** The task definitions of the base, which is known to work. */
   readonly earlier: readonly string[];
+}
+
+export interface MovedStack {
+  readonly stack: Stack;
+  readonly nested: readonly Stack[];
+  /** Set once the stack is complete in Docker. Until then, it returns if that one is deleted. */
+  isReplaced?: true;
 }
 
 export interface StackCall {
@@ -277,6 +291,8 @@ export interface StackSettings {
   /** The imports of the project's stacks that a check does not simulate. */
   readonly importers?: readonly { readonly stackName: string; readonly exportName: string }[];
   readonly containers?: ContainerSettings;
+  /** The outputs of the stack before it moved to Docker, which a command can still pass to other stacks. */
+  readonly formerOutputs?: Stack['outputs'];
 }
 
 export interface ImageBuilds {
@@ -298,6 +314,14 @@ export interface ContainerSettings {
   readonly replacements?: readonly ImageReplacement[];
   /** The local names of the template's images that were built on this machine. */
   readonly built?: { readonly [image: string]: string };
+  /** The IDs that the local images had at the last deployment, by name. */
+  readonly imageIds?: { readonly [image: string]: string };
+  /** A digest of the configuration's entries for containers. */
+  readonly entriesDigest?: string;
+  /** Set if each deployment builds the project's Dockerfiles. */
+  readonly usesProject?: true;
+  /** Set if secrets outside the stacks get placeholders. */
+  readonly inventsSecrets?: true;
   /** The repository prefix to which built images are pushed (`--registry`). */
   readonly registry?: string;
   /** Whether pods may be privileged or use their node's paths (`--allow-privileged`). */

@@ -132,13 +132,14 @@ const NOT_PRINTED_BY_CHECK: { readonly [file: string]: readonly string[] } = {
   // The message answers an option that `check` lacks.
   'cloudformation/change-sets/imports.ts': ['--resources-to-import'],
   'cloudformation/engine/failures.ts': ['--stack-policy', '--disable-rollback'],
+  'deploy/execution/local-images.ts': ['--build'],
   'deploy/planning/image-builds.ts': ['--build'],
   'deploy/targets/resources-to-import.ts': ['--resources-to-import'],
   'deploy/targets/targets.ts': ['--resources-to-import', '--stack-name'],
   'features/account/read-command.ts': ['--no-execute'],
   'features/stacks/change-sets.ts': ['--change-set'],
   'features/stacks/deploy-on-facts.ts': ['--no-execute'],
-  'features/stacks/deploy.ts': ['--base-parameters', '--no-execute', '--ephemeral'],
+  'features/stacks/deploy-options.ts': ['--base-parameters', '--no-execute', '--ephemeral'],
   'output/render/verdict-text.ts': ['--rm'],
   // `check` acknowledges every capability.
   'analysis/lint/rules/cloudformation/capabilities.ts': ['--capabilities'],
@@ -146,7 +147,14 @@ const NOT_PRINTED_BY_CHECK: { readonly [file: string]: readonly string[] } = {
   'deploy/pipeline/earlier-scenario.ts': ['--state-dir'],
   'deploy/pipeline/retained-names.ts': ['--ephemeral'],
   'deploy/planning/plan-deploy.ts': ['--disable-rollback'],
-  'features/stacks/deploy-runtime.ts': ['--stack-name', '--timing', '--build'],
+  'features/stacks/deploy-runtime.ts': [
+    '--stack-name',
+    '--timing',
+    '--build',
+    '--rm',
+    '--no-execute',
+  ],
+  'features/stacks/docker/deploy-in-docker.ts': ['--state-dir'],
   // `check` opens its apps and its base itself, and has its own instructions.
   'deploy/pipeline/base-failure.ts': ['--base-parameters', '--ephemeral'],
   'deploy/targets/base-targets.ts': ['--ephemeral', '--app', '--base-parameters'],

@@ -66,8 +66,6 @@ export interface TaskState {
   lateStart?: LateStart;
   /** The age at which a real container became unhealthy. */
   unhealthyAfterMs?: number;
-  /** Set if the rest of its grace period is taken to pass without a change. */
-  skipsGracePeriod?: true;
   /** The time since its start that a real container has lost to a busy machine or to emulation. */
   lostMs?: number;
   /** Set for tasks created by RunTask or StartTask. */

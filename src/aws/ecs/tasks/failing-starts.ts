@@ -17,7 +17,7 @@ const MAX_OVERTIME_AGE_MS = 5 * MINUTE_MS;
 const MAX_STUCK_AGE_MS = 9 * MINUTE_MS;
 const GRACE_POLL_MS = 5 * SECOND_MS;
 /** Overtime, as a multiple of the time that ECS allows. */
-const OVERTIME_FACTORS = { busy: 4, unexplained: 1, status: 0.25, configuration: 0 };
+const OVERTIME_FACTORS = { busy: 4, unexplained: 1 };
 
 /**
  * - `wait`: keep the task running, to find out when it starts to respond. It has failed regardless.
@@ -52,8 +52,7 @@ export function judgeFailingStart(
   // A first start can take longer than the next, for example if it migrates a database.
   const isRepeated = !isFirst && before?.reason === reason && task.createdAtMs >= before.atMs;
   const hasRecovered = lateStart !== undefined && lateStart.passedAfterMs !== null;
-  const isStuck =
-    signs.activity === 'idle' && (signs.evidence !== undefined || isLong) && !hasRecovered;
+  const isStuck = signs.activity === 'idle' && !hasRecovered;
   const isConclusive = (isStuck || isRepeated) && isAlone(context, deployment, task, signs);
   return isConclusive ? 'conclusive' : 'stop';
 }
@@ -71,7 +70,6 @@ export function judgeInGracePeriod(
   task: TaskState,
   graceEndMs: EpochMs,
 ): EpochMs | 'conclusive' {
-  if (task.skipsGracePeriod) return 'conclusive';
   const { nowMs, targets } = context;
   const start = findFailingStart(context, service, task);
   if (start === undefined || task.startedAtMs === null) return graceEndMs;
@@ -110,8 +108,7 @@ function findFailingStart(context: SchedulerContext, service: ServiceState, task
 
 function getOvertimeFactor({ activity, evidence }: FailureSigns): number {
   if (activity === 'busy') return OVERTIME_FACTORS.busy;
-  if (activity !== 'idle' || evidence === undefined) return OVERTIME_FACTORS.unexplained;
-  return evidence === 'status' ? OVERTIME_FACTORS.status : OVERTIME_FACTORS.configuration;
+  return activity !== 'idle' || evidence === undefined ? OVERTIME_FACTORS.unexplained : 0;
 }
 
 /** Returns undefined unless a target is the reason to stop the task. The times exclude `lostMs`. */
@@ -145,19 +142,25 @@ function measureLateStart(
 
 /**
  * A replacement can fare better if another task of the deployment is healthy, or if another service
- * was not ready in time. A program may connect only once, unless it shows a configuration error.
+ * was not ready in time. A late service explains no wrong answer, and one that is stuck too cannot help.
  */
 function isAlone(
-  { state }: SchedulerContext,
+  { state, runtime }: SchedulerContext,
   { counts }: DeploymentState,
   { service, createdAtMs }: TaskState,
   { evidence }: FailureSigns,
 ): boolean {
-  const wasReady = ({ phase, startedAtMs }: TaskState) =>
-    phase === 'counting' &&
-    (evidence === 'configuration' || (startedAtMs ?? createdAtMs) < createdAtMs);
-  return (
-    counts.counting === 0 &&
-    Object.values(state.tasks).every((other) => other.service === service || wasReady(other))
-  );
+  const isDefinite = evidence === 'status' || evidence === 'configuration';
+  const mayHelp = ({ id, service: arn, phase, startedAtMs, health }: TaskState): boolean => {
+    if (arn === service || phase === 'unhealthy' || phase === 'stopping') return false;
+    if (phase === 'counting') return !isDefinite && (startedAtMs ?? createdAtMs) >= createdAtMs;
+    if (arn !== null && state.services[arn]?.deployments[0]?.alikeFailures.isConclusive)
+      return false;
+    const signs = runtime.describeFailure?.(id);
+    const isFailing =
+      signs?.evidence !== undefined ||
+      Object.values(health?.targets ?? {}).some(({ status }) => status === 'UNHEALTHY');
+    return !isFailing || signs?.activity !== 'idle';
+  };
+  return counts.counting === 0 && !Object.values(state.tasks).some(mayHelp);
 }

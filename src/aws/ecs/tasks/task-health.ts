@@ -114,9 +114,7 @@ function handleFailedCheck(
   const graceEndMs = addMs(task.startedAtMs ?? task.createdAtMs, getGraceMs(service));
   recordUnhealthyAge(context, task);
   const early =
-    graceEndMs > nowMs || task.skipsGracePeriod
-      ? judgeInGracePeriod(context, service, task, graceEndMs)
-      : undefined;
+    graceEndMs > nowMs ? judgeInGracePeriod(context, service, task, graceEndMs) : undefined;
   if (typeof early === 'number') return judgeAt(early);
   if (early === undefined && hasTimeLeft(context, task, getGraceMs(service)))
     return judgeAt(addMs(nowMs, OVERTIME_POLL_MS));

@@ -3,9 +3,11 @@
 import { describeOrigin, isAppInput, isGuess, type Origin } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import type { StackModels, TracedInput } from '../../../input/language/index.ts';
+import type { StackResult } from '../../../output/result/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
+import { describeDockerfileStep } from '../../checks/dockerfile-step.ts';
 import { listRequestedModels, type StackReport } from '../../documents/result-document.ts';
 import { recordUnknownResponses } from '../../origins/responses.ts';
 import { createStandInRecorder } from '../../origins/stand-ins.ts';
@@ -13,7 +15,6 @@ import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
 import { findRootName } from '../../planning/placeholder-survey.ts';
 import { isFirstSsmValue } from '../../planning/ssm-origins.ts';
 import type { StackTarget } from '../../targets/targets.ts';
-import { describeDockerfileStep } from './dockerfile-step.ts';
 
 /** Sets `restsOn` for each finding that depends on an input. */
 export function addFindingOrigins(
@@ -41,7 +42,9 @@ export function addFindingOrigins(
       (one) => (one.stackName === root && one.independentErrors) || [],
     );
     const findings = report.findings.map((finding): Finding => {
-      const hasRun = running.includes(stackName) || finding.code === 'IMAGE-BUILD-FAILED';
+      const hasRun =
+        (running.includes(stackName) && !breaksWorkingService(report.result)) ||
+        finding.code === 'IMAGE-BUILD-FAILED';
       const restsOn = traceFinding(finding, isErrorFinding(finding) ? withResponses : models, {
         ...target,
         targets,
@@ -57,6 +60,19 @@ export function addFindingOrigins(
     });
     return { ...report, findings };
   });
+}
+
+/** As in `check`, a version that fails where the previous one worked is an error, whatever Dockerfile was guessed. */
+function breaksWorkingService({ failure, services, forcedDeployments }: StackResult): boolean {
+  return (
+    forcedDeployments?.includes(failure?.logicalId ?? '') ||
+    services.some(
+      ({ logicalId, deployments }) =>
+        logicalId === failure?.logicalId &&
+        deployments.length > 1 &&
+        deployments.some((one) => one.rolloutState === 'COMPLETED' && one.runningCount > 0),
+    )
+  );
 }
 
 function toOrigin({ origin, stackName }: TracedInput, finding: Finding): Origin | undefined {

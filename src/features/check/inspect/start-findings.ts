@@ -1,6 +1,6 @@
 // Words the judgment of one start as findings.
 
-import { assertNever, findErrorLines, SECOND_MS } from '../../../base/common/index.ts';
+import { assertNever, findErrorLines } from '../../../base/common/index.ts';
 import { type Finding, omitSuffixes } from '../../../base/findings/index.ts';
 import { weakenFinding } from '../../../deploy/pipeline/policy/guesses.ts';
 import {
@@ -114,7 +114,7 @@ function listFindings(tried: TriedService): readonly FindingResult[] {
         {
           ...error,
           title: `${error.title}; the base ${control}`,
-          evidence: [...own, ...describeSkippedWait(start)],
+          evidence: own,
         },
       ];
     }
@@ -217,17 +217,6 @@ function describeLoneFailure(tried: TriedService): FindingResult {
     severity: runsStockImage(tried) ? lowered : error.severity,
     title: `${start.service.logicalId} fails to ${step}: ${error.title}`,
   };
-}
-
-function describeSkippedWait({ failure }: ServiceStart): Evidence {
-  const { observedMs = 0, allowedMs = 0 } = failure?.skippedWait ?? {};
-  if (observedMs >= allowedMs) return [];
-  const [observed, allowed] = [observedMs, allowedMs].map((ms) => Math.round(ms / SECOND_MS));
-  return [
-    infer(
-      `The task was idle and still gave this answer after ${observed} s. The rest of the ${allowed} s that AWS allows was simulated. To wait for all of it, add --timing aws`,
-    ),
-  ];
 }
 
 function describeUnchecked(

@@ -43,7 +43,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     ignore: [...project.ignore, ...ignore],
     capabilities: CAPABILITIES,
     invent: true,
-    inventsSecrets: true,
+
     ...(runtime === 'docker' && { localContainers: project.containers ?? {} }),
     retriesSkipped: true,
     sharesScenario: true,

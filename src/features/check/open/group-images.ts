@@ -10,6 +10,7 @@ import {
 import type { DockerfileChoices, StackTarget } from '../../../deploy/targets/targets.ts';
 import {
   describeDockerfileBuild,
+  type FoundImages,
   findImages,
   listDeployableDockerfiles,
   type Project,
@@ -26,7 +27,7 @@ export async function listProjectImages(
   groups: readonly StackGroup[],
   { project, files, listsImages }: LoadedProject,
   given?: CheckRequest['dockerfiles'],
-): Promise<{ images: readonly ProjectImage[]; choices: readonly ProjectChoice[] }> {
+): Promise<FoundImages> {
   if (listsImages || groups.length === 0) return { images: project.images, choices: [] };
   const invented = (project.candidates ?? []).flatMap(({ stack, isNameDerived }) =>
     isNameDerived ? stack.template : [],
@@ -94,11 +95,10 @@ export async function addProjectImages(
   loaded: LoadedProject,
   request: CheckRequest,
 ): Promise<{ groups: readonly StackGroup[]; choices: readonly ProjectChoice[] }> {
-  const { images, choices } = await listProjectImages(groups, loaded, request.dockerfiles);
+  const found = await listProjectImages(groups, loaded, request.dockerfiles);
   const all = groups.flatMap(({ stacks }) => stacks);
   for (const note of describeUnusedDockerfiles(all, request)) request.note?.(note);
-  const isBuilt = request.runtime === 'docker';
-  const given = isBuilt ? listGivenImages(loaded, request.dockerfiles) : [];
+
   // An option is unused only if no environment has its image, so no deployment reports that.
   const named = await addGivenImages(
     all.map(({ unusedImages, ...stack }) => stack),
@@ -108,20 +108,33 @@ export async function addProjectImages(
   const profiled = groups.map(async (group) => {
     const own = group.stacks.map((stack) => named[all.indexOf(stack)] ?? stack);
     const stacks = await addImageProfiles(own, request);
-    const matched = await applyImages(stacks, images, loaded.project.directory, given);
-    // Only a build or a comparison needs them.
-    const applied =
-      isBuilt || request.base !== undefined
-        ? await Promise.all(matched.map((stack) => addBuildPrerequisites(stack, loaded)))
-        : matched;
-    const offer = (stack: StackTarget) => ({
+    return { ...group, stacks: await attachImages(stacks, found, loaded, request) };
+  });
+  return { groups: await Promise.all(profiled), choices: found.choices };
+}
+
+/** Gives stacks the profiles of the project's images and, for Docker, what their builds need. */
+export async function attachImages(
+  stacks: readonly StackTarget[],
+  { images, choices, unclear = [] }: FoundImages,
+  loaded: LoadedProject,
+  request: Pick<CheckRequest, 'runtime' | 'base' | 'dockerfiles'>,
+): Promise<readonly StackTarget[]> {
+  const isBuilt = request.runtime === 'docker';
+  const given = isBuilt ? listGivenImages(loaded, request.dockerfiles) : [];
+  const matched = await applyImages(stacks, images, loaded.project.directory, given);
+  if (!isBuilt && request.base === undefined) return matched;
+  const applied = await Promise.all(matched.map((stack) => addBuildPrerequisites(stack, loaded)));
+  if (!isBuilt) return applied;
+  return applied.map((stack) => {
+    const unclearImages = unclear.filter((one) => one.stack === stack.stackName);
+    return {
       ...stack,
       dockerfileChoices: listDockerfileChoices(stack, loaded, choices),
       ...(!loaded.listsImages && { discoveredImages: images }),
-    });
-    return { ...group, stacks: isBuilt ? applied.map(offer) : applied };
+      ...(unclearImages.length > 0 && { unclearImages }),
+    };
   });
-  return { groups: await Promise.all(profiled), choices };
 }
 
 /** A Dockerfile of `--dockerfile` is built as it would be if it had been found. */

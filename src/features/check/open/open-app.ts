@@ -3,6 +3,7 @@ import { getMember, parseObject, UserError } from '../../../base/common/index.ts
 import { existsSync, join, readdirSync, relative, resolve } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { joinPath } from '../../../deploy/targets/cdk/settings.ts';
+import { addLookedUpParameters } from '../../../deploy/targets/looked-up-parameters.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
 import {
   openTargets,
@@ -109,7 +110,7 @@ async function openAppOnce(
     (request.assembly !== undefined || resolve(directory) === resolve(project.directory));
   const includesAll = isNamed ? () => Promise.resolve(true) : app.includesAll;
   const open = (changes: Partial<TargetOptions>) =>
-    openAppAssembly(name, { ...options, ...changes }, request, scenario, includesAll);
+    openAppAssembly(name, directory, { ...options, ...changes }, request, scenario, includesAll);
   if (app.isAssembly) return open({ rejectsAnnotations: false });
   const { account = scenario?.account, region = scenario?.region } = options;
   const shown = findOutputDirectory(directory);
@@ -190,6 +191,7 @@ function createAppRun(
 
 async function openAppAssembly(
   name: string,
+  directory: string,
   options: TargetOptions,
   { note }: CheckRequest,
   scenario: Scenario | undefined,
@@ -202,7 +204,13 @@ async function openAppAssembly(
       return { ...EMPTY, choices: [{ kind: 'app', subject: name, chosen: null, reason }] };
     }
     for (const text of notes) note?.(text);
-    return { ...EMPTY, groups: groupAppStacks(stacks, name) };
+    return {
+      ...EMPTY,
+      groups: groupAppStacks(
+        stacks.map((one) => addLookedUpParameters(one, directory)),
+        name,
+      ),
+    };
   } catch (error) {
     const unchecked = [{ origin: name, result: reportUnusable(error, name) }];
     return { ...EMPTY, unchecked, lacksStacks: error instanceof NoStacksError };

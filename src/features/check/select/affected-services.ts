@@ -23,7 +23,7 @@ import {
   loadBuildComparison,
   type SourceVersions,
 } from '../../../input/discovery/index.ts';
-import { findContainerKey, selectsContainer } from '../../../input/images/index.ts';
+import { findContainerKey, isSampleImage, selectsContainer } from '../../../input/images/index.ts';
 import { findImageBuild, mayBeApplication } from './changed-builds.ts';
 import {
   applyDefinitionFile,
@@ -121,7 +121,10 @@ export async function listAffectedServices(
   const explainDoubt = ({ name, image, build, change }: ChangedContainer): string | undefined => {
     if (change?.unread) return `${change.unread} may have changed`;
     const isUnknown =
-      !build && (PRIVATE_REGISTRY.test(image) || image.includes(PLACEHOLDER_REGISTRY));
+      !build &&
+      (PRIVATE_REGISTRY.test(image) ||
+        image.includes(PLACEHOLDER_REGISTRY) ||
+        (isSampleImage(image) && stacks.head.some((one) => one.unclearImages)));
     if (!project || !(isUnknown || change?.generated)) return undefined;
     const path = listOthers(project).find(
       (one) => change?.generated || !claimed.has(resolve(project.head.directory, one)),

@@ -3,6 +3,7 @@
 import { SIGKILL_EXIT_CODE } from '../../../aws/task-runtime/index.ts';
 import { findErrorLines } from '../../../base/common/index.ts';
 import type { StartFailure } from '../../../deploy/requests/index.ts';
+import { listVaryingFields, omitFields } from './varying-fields.ts';
 
 const ERROR_WORD =
   /error|exception|fatal|panic|fail|cannot|can't|could not|unable|refused|denied|invalid|missing|not found|no such|timed out/i;
@@ -32,12 +33,15 @@ const INDENTED = /^\s/;
 
 /**
  * The container and the kind are equal, and the base printed every error of the change, apart from
- * times, addresses, IDs and line numbers.
+ * times, addresses, IDs, line numbers and whatever differs between two tasks of one version.
  */
 export function isSameFailure(change: StartFailure, base: StartFailure): boolean {
   if (identifyFailure(change) !== identifyFailure(base)) return false;
   if (change.kind === 'retry') return true;
-  const [own = [], old = []] = [change, base].map(listMessages);
+  const varying = new Set([change, base].flatMap(listVaryingFields));
+  const [own = [], old = []] = [change, base].map((one) =>
+    listMessages(one).map((line) => omitFields(line, varying)),
+  );
   const isIn = (lines: readonly string[]) => (line: string) =>
     lines.map(omitNoise).includes(omitNoise(line));
   // A container that is killed has no last words.

@@ -245,7 +245,7 @@ function matchOnlyImage(
 }
 
 /** Being the only Dockerfile is no link. A build, a port, or a path that names nothing else is one. */
-function isLinked(
+export function isLinked(
   { dockerfile, builds }: Candidate,
   container: StackContainer,
   files: ProjectFiles,

@@ -1,10 +1,17 @@
 import { toObject } from '../../../base/common/index.ts';
-import { UNKNOWN } from '../../images/index.ts';
+import { isSampleImage, UNKNOWN } from '../../images/index.ts';
 import { isComputedByDeployment } from '../deploy-commands.ts';
 import type { ProjectFiles } from '../model.ts';
+import {
+  type Candidate,
+  type ImageEvidence,
+  listCandidates,
+  preferCommands,
+} from './candidates.ts';
 import { type ImageStack, listStackContainers, type StackContainer } from './containers.ts';
 import { isDeployable, listDockerfiles } from './dockerfiles.ts';
-import { classifyImage, splitImageName, splitWords } from './names.ts';
+import { isLinked } from './guessed-builds.ts';
+import { classifyImage, splitWords } from './names.ts';
 
 /** An image parameter whose default only stands in for the image that a pipeline passes. */
 export interface StandInImage {
@@ -18,8 +25,6 @@ export interface StandInImage {
   readonly isDoubted?: boolean;
 }
 
-/** Sample images, which serve port 80 or nothing. */
-const SAMPLE = /(^|\/)(nginx|httpd|amazon-ecs-sample|hello-world|busybox|alpine)$/;
 /** A container or parameter of such a name is meant to run a stock server. */
 const SERVER_NAME = /nginx|httpd|apache|proxy/i;
 
@@ -67,7 +72,7 @@ function listUnusedDefaults(files: ProjectFiles, stack: ImageStack): readonly Im
     const isFree =
       !(AllowedValues ?? AllowedPattern) && !Object.hasOwn(stack.parameters, parameter);
     if (!isFree || typeof image !== 'string' || /\.dkr\.ecr\./.test(image)) return [];
-    const isSample = SAMPLE.test(splitImageName(image).repository);
+    const isSample = isSampleImage(image);
     return isSample || /image/i.test(parameter) ? { parameter, image, isSample } : [];
   });
   if (defaults.length === 0) return [];
@@ -111,4 +116,33 @@ function describeDockerfile(
     users.some(({ template }) => isDeployable(files, path, template)),
   );
   return hasDockerfile ? 'the project has a Dockerfile' : undefined;
+}
+
+/**
+ * Lists the Dockerfiles that a pipeline may deploy in place of a container's sample image.
+ *
+ * @param claimed - The Dockerfiles of other containers
+ */
+export function listSuccessors(
+  container: StackContainer,
+  evidence: ImageEvidence,
+  claimed: readonly string[],
+): readonly Candidate[] {
+  const { name, image, template, logicalId } = container;
+  if (!isSampleImage(image.text) || container.isReplaced || container.isUnread) return [];
+  if ([name, ...image.sources].some((one) => SERVER_NAME.test(one))) return [];
+  const isBesideApplication = evidence.containers.some(
+    (one) =>
+      one !== container &&
+      (classifyImage(one) === 'asset' ||
+        (one.template === template &&
+          one.logicalId === logicalId &&
+          classifyImage(one) !== 'other')),
+  );
+  if (isBesideApplication) return [];
+  return preferCommands(
+    listCandidates(container, evidence).filter(
+      (one) => !claimed.includes(one.dockerfile) && isLinked(one, container, evidence.files),
+    ),
+  );
 }

@@ -18,7 +18,7 @@ import type {
   SecretResolver,
 } from '../../containers/index.ts';
 import { findServiceStack, type World } from '../../world/index.ts';
-import { listSidecars } from './sidecars.ts';
+import { listSidecars, listVendorContainers } from './sidecars.ts';
 
 export interface TaskConfiguration {
   readonly world: World;
@@ -45,7 +45,10 @@ export function configureTask(
     findBuiltImage(owner.images, definition) ??
     findBuiltImage(owner.built, definition) ??
     owner.built?.[definition.image];
-  const sidecars = listSidecars(world, spec, (one) => findOwnImage(one) !== undefined);
+  const isOwn = (one: ContainerDefinition): boolean => findOwnImage(one) !== undefined;
+  const sidecars = listSidecars(world, spec, isOwn);
+  const hasOwnImage = spec.containers.some((one) => one.essential && isOwn(one));
+  const companions = hasOwnImage ? listVendorContainers(world, spec, isOwn) : [];
   const all = spec.containers.map((definition) => {
     const { name } = definition;
     const keys = listContainerKeys({ ...place, container: name });
@@ -67,6 +70,7 @@ export function configureTask(
         ...(standIn && { image: standIn }),
         ...(entry.servers && { servers: entry.servers }),
         ...(!standIn && sidecars.includes(name) && { isSidecar: true as const }),
+        ...(companions.includes(definition) && { isCompanion: true as const }),
       },
       assumed: [...sentences, ...describeEntry(definition, entry, standIn)],
     };

@@ -12,7 +12,6 @@ import {
 import {
   type ContainerDriver,
   type ContainerRuntimeState,
-  type ContainerStackOptions,
   type ContainerStepContext,
   type ContainerTaskEvent,
   createContainerProbe,
@@ -22,16 +21,10 @@ import {
   type StateIdentity,
   stepContainerRuntime,
 } from '../../containers/index.ts';
-import { selectBuiltImages, selectGivenImages } from '../../loop/built-images.ts';
 import type { ExternalEvent } from '../../loop/inbox.ts';
 import type { Controller } from '../../loop/loop.ts';
-import {
-  bindToWorld,
-  createLoadBalancerContext,
-  findServiceStack,
-  getContainerSettings,
-  type World,
-} from '../../world/index.ts';
+import { selectTaskImages } from '../../loop/task-images.ts';
+import { bindToWorld, createLoadBalancerContext, type World } from '../../world/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { configureTask, type TaskConfiguration } from './configure-task.ts';
 import { noteContainerSecrets } from './saved-output.ts';
@@ -223,21 +216,9 @@ export function createStepContext(
     state,
     request,
     ...(world.cluster && { runtimeName: 'Kubernetes' }),
-    getStackOptions: (service: ServiceArn | null, spec: WorkloadSpec) =>
-      findTaskOwner(world, service, spec),
+    getStackOptions: (_: ServiceArn | null, spec: WorkloadSpec) =>
+      selectTaskImages(world, state, spec),
   });
-}
-
-function findTaskOwner(
-  world: World,
-  service: ServiceArn | null,
-  spec: WorkloadSpec,
-): ContainerStackOptions {
-  const stack = service === null ? undefined : findServiceStack(world, service);
-  const { awsEndpoint, registry, replacements, ...options } = getContainerSettings(world, stack);
-  const built = selectBuiltImages(world, stack, spec);
-  const images = { ...options.images, ...selectGivenImages(world, stack, spec) };
-  return { stackName: stack?.stackName ?? '', ...options, images, ...(built && { built }) };
 }
 
 const CLOSE_TIMEOUT_MS = 3_000;

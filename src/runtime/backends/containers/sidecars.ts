@@ -11,19 +11,27 @@ import type { World } from '../../world/index.ts';
  * @param isOwn - Whether the project builds the container's image, or the user has named it
  */
 export function listSidecars(
+  world: World,
+  spec: WorkloadSpec,
+  isOwn: (container: ContainerDefinition) => boolean,
+): readonly string[] {
+  const { containers } = spec;
+  const sidecars = listVendorContainers(world, spec, isOwn).filter(
+    ({ name, image, essential, unread }) =>
+      !essential || unread.includes('firelensConfiguration') || isSidecarName(`${name} ${image}`),
+  );
+  const hasApplication = containers.some((one) => one.essential && !sidecars.includes(one));
+  return hasApplication ? sidecars.map(({ name }) => name) : [];
+}
+
+/** Lists the containers that the project does not build, and that get no traffic from a load balancer. */
+export function listVendorContainers(
   { accounts }: World,
   { task, containers }: WorkloadSpec,
   isOwn: (container: ContainerDefinition) => boolean,
-): readonly string[] {
+): readonly ContainerDefinition[] {
   const targets = Object.values(accounts)
     .flatMap(({ ecs }) => Object.values(ecs.tasks[task]?.health?.targets ?? {}))
     .map(({ container }) => container);
-  const sidecars = containers
-    .filter((one) => !isOwn(one) && !targets.includes(one.name))
-    .filter(
-      ({ name, image, essential, unread }) =>
-        !essential || unread.includes('firelensConfiguration') || isSidecarName(`${name} ${image}`),
-    );
-  const hasApplication = containers.some((one) => one.essential && !sidecars.includes(one));
-  return hasApplication ? sidecars.map(({ name }) => name) : [];
+  return containers.filter((one) => !isOwn(one) && !targets.includes(one.name));
 }

@@ -5,7 +5,12 @@ import {
   readSecretKey,
 } from '../../../aws/secretsmanager/index.ts';
 import { getParameter } from '../../../aws/ssm/index.ts';
-import type { EnvironmentKey, ServiceArn } from '../../../base/common/index.ts';
+import {
+  asText,
+  type EnvironmentKey,
+  getOwnMember,
+  type ServiceArn,
+} from '../../../base/common/index.ts';
 import {
   replaceDynamicReferences,
   revealTokens,
@@ -135,9 +140,17 @@ function findProvidedSecret(id: string, { secrets }: SensitiveValues): string | 
 }
 
 /** An ARN always has a slash before the name, which the secrets file may omit. */
-function findParameter(name: string, accounts: Accounts, { secrets }: SensitiveValues) {
+function findParameter(
+  name: string,
+  accounts: Accounts,
+  { secrets, lookedUp = {} }: SensitiveValues,
+) {
   const provided = secrets[name] ?? secrets[name.replace(/^\//, '')];
-  return provided ?? findFirst(accounts, ({ ssm, other }) => getParameter(ssm, other, name)?.value);
+  return (
+    provided ??
+    findFirst(accounts, ({ ssm, other }) => getParameter(ssm, other, name)?.value) ??
+    asText(getOwnMember(lookedUp, name) ?? getOwnMember(lookedUp, name.replace(/^\//, '')))
+  );
 }
 
 function findFirst<T>(accounts: Accounts, query: (account: Account) => T | undefined) {

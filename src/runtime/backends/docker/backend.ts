@@ -10,6 +10,7 @@ export const dockerBackend: Backend = {
     name: 'Docker daemon',
     probe: async (...request) => (await import('./probe.ts')).probeDocker(...request),
     listImages: async () => (await load()).listImages(),
+    identifyImages: async (names) => (await load()).findImageIds(names),
     build: async (builds, options) => (await load()).buildImages(builds, options),
     refresh: async (world, options) => (await load()).refreshContainers(world, options),
     openContainers: async (world, stateDir) => (await load()).openContainers(world, stateDir),

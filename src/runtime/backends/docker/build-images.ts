@@ -123,7 +123,7 @@ async function buildWithProgress(
   daemon: DockerDaemon,
   build: NamedBuild,
   tag: BuildTag,
-  { note, signal }: BuildOptions,
+  { note, signal, stateDir }: BuildOptions,
 ): Promise<BuildResult> {
   const startMs = performance.now();
   const formatElapsed = (): string => `${((performance.now() - startMs) / 1000).toFixed(1)} s`;
@@ -136,6 +136,7 @@ async function buildWithProgress(
     const result = await buildImage(daemon, build, {
       tag,
       env: process.env,
+      stateDir,
       signal,
       onStart(withheld) {
         const without = ` without ${withheld.join(' and ')}, to protect your AWS credentials`;

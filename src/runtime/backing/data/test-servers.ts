@@ -1,6 +1,11 @@
 // Runs the servers that the configuration gives containers, for databases outside the stacks.
 
-import { assertDefined, TEST_LOGIN, type TestServer } from '../../../base/common/index.ts';
+import {
+  assertDefined,
+  type EnvironmentKey,
+  TEST_LOGIN,
+  type TestServer,
+} from '../../../base/common/index.ts';
 import {
   BackingError,
   type BackingService,
@@ -8,6 +13,7 @@ import {
   mergeTaskAdditions,
   type TaskAdditions,
 } from '../../containers/index.ts';
+import { listAllStacks } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { createServerLauncher, untilAborted } from './launcher.ts';
 import { type DataServer, selectServerImage } from './servers.ts';
@@ -16,9 +22,10 @@ import { TRUST_VOLUME } from './start-server.ts';
 /** Containers that name the same engine and version share a server. */
 export function createTestServerService(context: BackingContext): BackingService {
   const launch = createServerLauncher(context);
-  const keys = new Set<string>();
+  const { world } = context;
   const provide = async (
     task: ContainerTask,
+    env: EnvironmentKey,
     container: string,
     given: TestServer,
   ): Promise<TaskAdditions> => {
@@ -26,7 +33,9 @@ export function createTestServerService(context: BackingContext): BackingService
     const server = describeTestServer(given);
     const image = task.owner.images[server.image] ?? server.image;
     const key = `test-${server.image.replace(/\W/g, '-')}`;
-    keys.add(key).add(TRUST_VOLUME);
+    const state = assertDefined(world.docker[env], 'the environment has runtime state');
+    const users = new Set(state.testServers?.[key]).add(task.owner.stackName);
+    state.testServers = { ...state.testServers, [key]: [...users] };
     try {
       const { address } = await launch(
         { key, server, image, credentials: server, names: [host] },
@@ -49,15 +58,23 @@ export function createTestServerService(context: BackingContext): BackingService
     }
   };
   return {
-    async prepareTask(task, _env, signal) {
+    async prepareTask(task, env, signal) {
       const all = Object.entries(task.local ?? {}).flatMap(([container, { servers = [] }]) =>
-        servers.map((server) => provide(task, container, server)),
+        servers.map((server) => provide(task, env, container, server)),
       );
       return all.length === 0
         ? {}
         : mergeTaskAdditions(await untilAborted(Promise.all(all), signal));
     },
-    listNeeded: () => [...keys],
+    // A server keeps its data until the last stack that has used it is deleted.
+    listNeeded() {
+      const live = listAllStacks([world]).filter(({ deletedAtMs }) => deletedAtMs === null);
+      return Object.values(world.docker)
+        .flatMap(({ testServers = {} }) => Object.entries(testServers))
+        .flatMap(([key, users]) =>
+          live.some(({ stackName }) => users.includes(stackName)) ? [key, TRUST_VOLUME] : [],
+        );
+    },
   };
 }
 

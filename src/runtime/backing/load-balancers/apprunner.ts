@@ -26,7 +26,7 @@ export function planAppRunnerProxies({ world, home }: BackingContext): readonly 
         ({ physicalId }) => physicalId === arn,
       )?.logicalId;
       return {
-        ...routeAllRequests(arn),
+        ...routeAllRequests(arn, 'HTTPS', 443),
         name,
         noun: 'App Runner service',
         dnsName: url,
@@ -43,12 +43,16 @@ export function planAppRunnerProxies({ world, home }: BackingContext): readonly 
 }
 
 /** The service's ARN serves as the ID of its only rule and target group. */
-function routeAllRequests(id: string): Omit<LoadBalancerRouting, 'name' | 'dnsName'> {
+export function routeAllRequests(
+  id: string,
+  protocol: 'HTTP' | 'HTTPS',
+  port: number,
+): Omit<LoadBalancerRouting, 'name' | 'dnsName'> {
   const action = { type: 'forward', groups: [{ group: id, weight: 1 }] } as const;
   return {
     id,
     idleTimeoutSeconds: REQUEST_TIMEOUT_SECONDS,
-    listeners: [{ protocol: 'HTTPS', port: 443, rules: [{ id, conditions: [], action }] }],
+    listeners: [{ protocol, port, rules: [{ id, conditions: [], action }] }],
     groups: { [id]: { usesTls: false, usesHttp2: false, usesProxyProtocol: false } },
     omitted: [],
   };

@@ -17,6 +17,7 @@ import { createEcsContext, getAccount } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { isAppRunnerInstance, listConnections } from '../workloads.ts';
 import { planAppRunnerProxies, REQUEST_TIMEOUT_SECONDS } from './apprunner.ts';
+import { planServiceProxies } from './direct-services.ts';
 import { waitForConnections } from './draining.ts';
 import { buildProxyConfig } from './haproxy-config.ts';
 import { chooseHostPort } from './host-ports.ts';
@@ -71,7 +72,13 @@ export function createLoadBalancerService(base: BackingContext): BackingService 
 }
 
 function planAll(context: BackingContext): readonly ProxyPlan[] {
-  return [...planProxies(context), ...planAppRunnerProxies(context)];
+  const loadBalancers = planProxies(context);
+  const balanced = loadBalancers.flatMap(({ groups }) => Object.keys(groups));
+  return [
+    ...loadBalancers,
+    ...planAppRunnerProxies(context),
+    ...planServiceProxies(context, balanced),
+  ];
 }
 
 function updateProxy(context: ProxyContext, plan: ProxyPlan): Proxy['outcome'] {

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
-import { SECOND_MS } from '../../../base/common/index.ts';
+import { MINUTE_MS, SECOND_MS } from '../../../base/common/index.ts';
 import type { DriverContext, TrackedTask } from '../context.ts';
 import type { ContainerProbes, TargetAccess } from '../engine.ts';
 import { isOmitted } from '../stand-ins.ts';
@@ -25,14 +25,13 @@ export async function probeTask(
   engine: ContainerProbes,
   tracked: TrackedTask,
 ): Promise<void> {
-  const { isProbed, spec } = tracked.task;
-  const probes = isProbed
-    ? [
-        probeTargets(context, access, tracked),
-        ...spec.containers.map((one) => probeCommand(context, access, engine, tracked, one)),
-      ]
-    : [];
-  await Promise.all([...probes, readOutput(context, engine, tracked)]);
+  await Promise.all([
+    probeTargets(context, access, tracked),
+    ...tracked.task.spec.containers.map((one) =>
+      probeCommand(context, access, engine, tracked, one),
+    ),
+    readOutput(context, engine, tracked),
+  ]);
 }
 
 /** Returns whether the task still runs afterward. */
@@ -41,13 +40,23 @@ async function pause({ ending, closing }: TrackedTask, ms: number): Promise<bool
   return !ending.signal.aborted && !closing.aborted;
 }
 
+/** The task of a stack can be followed for hours, so its probes end when it is old and passes them. */
+function needsProbes({ task }: TrackedTask, sinceMs: number): boolean {
+  return (
+    task.isProbed ||
+    performance.now() - sinceMs < MINUTE_MS ||
+    Object.values(task.probes ?? {}).some(({ failure }) => failure)
+  );
+}
+
 /** Repeats the checks that the load balancer has not sent recently. */
 async function probeTargets(
   context: DriverContext,
   access: TargetAccess,
   tracked: TrackedTask,
 ): Promise<void> {
-  while (await pause(tracked, SECOND_MS)) {
+  const sinceMs = performance.now();
+  while ((await pause(tracked, SECOND_MS)) && needsProbes(tracked, sinceMs)) {
     for (const [group, { latest }] of tracked.targets) {
       if (latest === undefined || !tracked.task.probes?.[group]?.hasPassed) continue;
       const { effect, atMs } = latest;
@@ -74,7 +83,7 @@ async function probeCommand(
   const readSockets = () => access.readSocketTable(task, name, closing);
   const sinceMs = performance.now();
   let restMs = SECOND_MS;
-  while (await pause(tracked, restMs)) {
+  while ((await pause(tracked, restMs)) && needsProbes(tracked, sinceMs)) {
     if (task.containers[name]?.status !== 'running') continue;
     const atMs = performance.now();
     const result = await engine.runHealthCheck(tracked, name);

@@ -3,6 +3,7 @@
 import type { ProbeResponse, TargetCheck } from '../../../aws/elbv2/index.ts';
 import { listDefiniteCodes, matchesStatusCode } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
+import { isOmitted } from '../stand-ins.ts';
 import type { ContainerTask, DiscoveredImageFacts } from '../state.ts';
 import { handleContainerHealth } from '../tasks/container-lifecycle.ts';
 import type { ProbeFailure } from './state.ts';
@@ -22,11 +23,30 @@ export function describeTargetProbe(
   if (answer.type === 'timeout') return { summary: `${port} does not answer`, isDefinite: false };
   if (answer.type === 'refuses') {
     const detail = listens ? ', but the container listens elsewhere' : '';
-    return { summary: `${port} refuses connections${detail}`, isDefinite: Boolean(listens) };
+    const cause = listens?.isLocal
+      ? 'it listens only on localhost'
+      : `it serves port ${listens?.port}`;
+    return {
+      summary: `${port} refuses connections${detail}`,
+      isDefinite: Boolean(listens),
+      ...(listens && { cause }),
+    };
   }
   if (matchesStatusCode(check.request.codes, answer.code)) return undefined;
   const isDefinite = listDefiniteCodes(check.request.codes).includes(answer.code);
-  return { summary: `${port} returns ${answer.code}`, isDefinite };
+  return {
+    summary: `${port} returns ${answer.code}`,
+    isDefinite,
+    cause: explainStatus(answer.code, check.request.path),
+  };
+}
+
+function explainStatus(code: number, path: string): string {
+  if (code >= 500) return 'the application is still starting, or lacks a dependency';
+  if (code === 404) return `the application does not serve ${path}`;
+  if (code === 401 || code === 403) return `${path} requires a login, or rejects the Host header`;
+  if (code >= 400) return 'the application rejects the request or its Host header';
+  return code >= 300 ? `${path} redirects` : 'the Matcher of the target group lacks that code';
 }
 
 export function describeCommandProbe(
@@ -34,10 +54,13 @@ export function describeCommandProbe(
   output: string,
   isWrongPort: boolean,
 ): ProbeFailure {
+  const cause = isWrongPort
+    ? 'it requests another port than the container serves'
+    : DEFINITE_OUTPUT.exec(output)?.[0];
   return {
     summary: `the health check of container ${container} fails`,
-    isDefinite: isWrongPort || DEFINITE_OUTPUT.test(output),
-    output,
+    isDefinite: cause !== undefined,
+    ...(cause && { cause }),
   };
 }
 
@@ -47,19 +70,17 @@ export function recordProbe(
   check: string,
   failure: ProbeFailure | undefined,
 ): void {
+  if (isOmitted(task, check)) return;
   const before = task.probes?.[check];
   const isSame = before !== undefined && before.failure?.isDefinite === failure?.isDefinite;
   const sinceMs = isSame ? before.sinceMs : context.nowMs;
   const hasPassed = failure === undefined || before?.hasPassed === true;
-  task.probes = { ...task.probes, [check]: { failure, sinceMs, hasPassed } };
+  const passed = hasPassed && { passedAtMs: before?.passedAtMs ?? context.nowMs };
+  task.probes = {
+    ...task.probes,
+    [check]: { ...(failure && { failure }), sinceMs, hasPassed, ...passed },
+  };
   // One success makes a new container healthy. Only the daemon's schedule makes it unhealthy.
-  if (failure === undefined && task.containers[check]?.healthStatus === 'UNKNOWN')
+  if (task.isProbed && failure === undefined && task.containers[check]?.healthStatus === 'UNKNOWN')
     handleContainerHealth(context, task, check, { status: 'HEALTHY', output: '' });
-}
-
-/** Makes each container with a definite failure unhealthy, as its remaining checks would. */
-export function skipContainerChecks(context: ContainerStepContext, task: ContainerTask): void {
-  for (const [name, { failure }] of Object.entries(task.probes ?? {}))
-    if (failure?.isDefinite && failure.output !== undefined)
-      handleContainerHealth(context, task, name, { status: 'UNHEALTHY', output: failure.output });
 }

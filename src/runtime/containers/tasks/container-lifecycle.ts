@@ -5,12 +5,14 @@ import {
   findWaitingDependents,
   formatDependencyError,
   iterateUnblocked,
+  reportAssumption,
   shouldRestart,
 } from '../../../aws/task-runtime/index.ts';
 import { addMs, type EpochMs, enqueue, pushDue, type TaskId } from '../../../base/common/index.ts';
 import type { NetworkBinding } from '../../../base/events/index.ts';
 import type { ContainerStepContext } from '../context.ts';
 import { getExtraTimeMs } from '../cpu-wait.ts';
+import { isOmitted, recordStandIns } from '../stand-ins.ts';
 import type { ContainerExit, ContainerHealth, ContainerTask } from '../state.ts';
 import {
   getContainerDefinition,
@@ -85,7 +87,8 @@ export function handleContainerExit(
   if (
     task.phase === 'up' &&
     !exit.isFinal &&
-    shouldRestart(definition, exit.exitCode, container.startedAtMs, context.nowMs)
+    (omitRejectingSidecar(context, task, name, exit) ||
+      shouldRestart(definition, exit.exitCode, container.startedAtMs, context.nowMs))
   ) {
     Object.assign(container, { status: 'starting', healthStatus: 'UNKNOWN', healthOutput: null });
     return context.request({ type: 'start-container', task: task.spec.task, container: name });
@@ -103,6 +106,38 @@ export function handleContainerExit(
     });
   }
   advanceTask(context, task);
+}
+
+/** A sidecar that may have rejected a placeholder starts again as an idle container, so that the application is judged. */
+function omitRejectingSidecar(
+  { state }: ContainerStepContext,
+  task: ContainerTask,
+  name: string,
+  { onlyHere }: ContainerExit,
+): boolean {
+  const { dependencies, local } = task;
+  const lacking = dependencies?.unavailable.find(
+    (one) => one.container === name && one.placeholder,
+  );
+  const isOptional = local?.[name]?.isSidecar ?? local?.[name]?.isCompanion;
+  if (!dependencies || !lacking || !isOptional || !onlyHere?.isDoubt) return false;
+  if (isOmitted(task, name) || !getContainerDefinition(task, name).essential) return false;
+  const reason = `it exits without ${lacking.name}`;
+  const omitted = {
+    name: `the container ${name}`,
+    reason,
+    hint: onlyHere.hint,
+    omittedContainer: name,
+    isRemote: true,
+  } as const;
+  task.dependencies = { ...dependencies, unavailable: [...dependencies.unavailable, omitted] };
+  if (task.probes)
+    task.probes = Object.fromEntries(
+      Object.entries(task.probes).filter(([check]) => check !== name),
+    );
+  recordStandIns(state, task);
+  reportAssumption(state, `Container ${name} works (${reason}, so the task ran without it)`);
+  return true;
 }
 
 export function handleDependencyTimeout(

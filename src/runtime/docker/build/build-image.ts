@@ -13,7 +13,7 @@ import {
 } from '../../../input/images/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
-import { withBaseImages } from './base-images.ts';
+import { withLocalDockerfile } from './base-images.ts';
 import { BUILD_REPOSITORY, type BuildTag, formatBuildTag, reuseBuild } from './build-tags.ts';
 import { type BuildSource, runBuild, toBuildArguments } from './command.ts';
 import { type BuildFailure, parseBuildFailure, parseBuildStep } from './failure.ts';
@@ -37,6 +37,7 @@ export type BuildResult =
 interface BuildOptions {
   readonly tag: BuildTag;
   readonly env: NodeJS.ProcessEnv;
+  readonly stateDir?: string | undefined;
   readonly signal: AbortSignal;
   /** @param withheld - The inputs that the build does not get, because they hold AWS credentials */
   onStart(withheld: readonly string[]): void;
@@ -58,7 +59,7 @@ export function digestBuildInputs({ hash, directory, ...source }: ImageBuild): s
 export async function buildImage(
   daemon: DockerDaemon,
   build: ImageBuild,
-  { tag, env, signal, onStart, onStep }: BuildOptions,
+  { tag, env, signal, stateDir, onStart, onStep }: BuildOptions,
 ): Promise<BuildResult> {
   const { directory, dockerFile, hash, reference } = build;
   // The hash of an asset does not cover its base images.
@@ -74,7 +75,7 @@ export async function buildImage(
   if (safe === undefined)
     return createLocalFailure(`A build from ${directory} could read your AWS credentials`);
   onStart(safe.withheld);
-  const run = await withBaseImages(build, (file) =>
+  const run = await withLocalDockerfile(build, stateDir, (file) =>
     runBuild(toBuildArguments({ ...safe.source, dockerFile: file }, name), {
       cwd: resolve(directory),
       // The client does not look for every socket that we do.

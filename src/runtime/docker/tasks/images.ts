@@ -33,7 +33,7 @@ export interface PreparedImage {
 export async function ensureImage(
   context: DockerContext,
   { task, ending, closing }: TrackedTask,
-  { name, unread }: ContainerDefinition,
+  { name, unread, image: declared }: ContainerDefinition,
   { image, shownImage: shown, hidden, isReplaced }: ResolvedContainerValues,
 ): Promise<PreparedImage | undefined> {
   const platform = getTaskPlatform(task.spec);
@@ -43,10 +43,16 @@ export async function ensureImage(
     differences: found.differences,
     support: await checkPlatform(context.daemon, task, image, found),
   });
+  if (image === declared && !isReplaced && task.owner.invented?.includes(name)) {
+    throw createStartError(name, `CannotPullContainerError: image ${shown} is a placeholder`, {
+      text: `Image ${shown} is a placeholder, so it was not run`,
+      hint: `Name its Dockerfile with --dockerfile ${name}=<path>, or its image with --image ${name}=<image>.`,
+    });
+  }
   try {
     const local = await findLocalImage(context.daemon, image);
     if (local !== undefined) return await describe(local);
-    if (Object.values(task.owner.built ?? {}).includes(image)) {
+    if (image.startsWith('sha256:') || Object.values(task.owner.built ?? {}).includes(image)) {
       throw createStartError(name, `CannotPullContainerError: image ${shown} was removed`, {
         text: `The local build of image ${shown} was removed from the Docker daemon`,
         hint: 'Deploy the stack again to rebuild it.',

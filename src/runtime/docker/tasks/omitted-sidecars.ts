@@ -1,4 +1,4 @@
-// Lets a task of `check` run without a sidecar that this machine cannot pull.
+// Lets a task run without a sidecar that this machine cannot pull.
 
 import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
 import { memoizeWeakly } from '../../../base/common/index.ts';
@@ -11,7 +11,6 @@ import {
   type UnavailableDependency,
 } from '../../containers/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
-import { ensurePauseImage } from '../client/images.ts';
 import type { DockerContext } from '../context.ts';
 import { PAUSE_COMMAND } from '../pause-image.ts';
 import type { CreateContainerRequest } from './create-request.ts';
@@ -36,7 +35,7 @@ export async function ensureImageOrOmit(
     if (!isOptional || !(error instanceof ContainerStartError) || !error.failure.onlyHere)
       throw error;
     unpulled.add(values.image);
-    await ensurePauseImage(context.daemon);
+
     return 'omitted';
   }
 }

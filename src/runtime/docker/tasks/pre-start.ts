@@ -50,7 +50,7 @@ export function runPreStart(
     latest: Promise.resolve(),
   };
   runsByDaemon.set(context.daemon, runs);
-  const key = `${spec.owner} ${spec.taskDefinition} ${container}`;
+  const key = `${spec.owner} ${spec.taskDefinition} ${container} ${request.Image}`;
   const run = async (): Promise<PreStartOutcome> => {
     const known = runs.outcomes.get(key);
     if (known !== undefined) return known;

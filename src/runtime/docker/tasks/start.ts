@@ -177,6 +177,7 @@ export async function startContainer(
     ...requireValues(context, tracked, definition),
     ...(isIdle && { image: PAUSE_IMAGE }),
   };
+  if (isIdle) await ensurePauseImage(context.daemon);
   const backing = await prepareBacking(coordinator, tracked, name);
   if (backing === undefined) return;
   const volumes = await resolveVolumes(context, backing, tracked.task, definition, values.image);

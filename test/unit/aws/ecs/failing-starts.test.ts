@@ -10,7 +10,11 @@ import { createRecord } from '../../../../src/base/events/index.ts';
 interface Situation extends Partial<FailureSigns> {
   readonly passesAfterSeconds?: number;
   /** A task of another service, which started at that time. */
-  readonly other?: { readonly phase: string; readonly startedAtMs: number };
+  readonly other?: {
+    readonly phase: string;
+    readonly startedAtMs: number;
+    readonly signs?: object;
+  };
   readonly timing?: 'aws';
   readonly graceSeconds?: number;
 }
@@ -55,8 +59,11 @@ function judge(situation: Situation) {
       const context = {
         nowMs,
         record: createRecord(),
-        state: { tasks: { task, ...(other && { other: { ...other, service: 'api' } }) } },
-        runtime: { describeFailure: () => ({ activity, evidence }) },
+        state: {
+          services: {},
+          tasks: { task, ...(other && { other: { ...other, service: 'api' } }) },
+        },
+        runtime: { describeFailure: (id) => (id === 't' ? { activity, evidence } : other?.signs) },
         targets: { describeNewTarget: () => progress },
         getRules: () => ({ checksTargetsEarly: timing !== 'aws' }),
       };
@@ -89,17 +96,21 @@ const rows: readonly [string, Situation, string][] = [
     { evidence: 'container-check' },
     '60 conclusive',
   ],
+  ['a definite status code gets the time that ECS allows', { evidence: 'status' }, '60 conclusive'],
   [
-    'a definite status code gets a little longer to recover',
-    { evidence: 'status' },
-    '75 conclusive',
+    'services that are stuck together are judged together',
+    {
+      evidence: 'status',
+      other: { phase: 'running', startedAtMs: 0, signs: { activity: 'idle', evidence: 'status' } },
+    },
+    '60 conclusive',
   ],
   [
     'a recovery is measured, and the next task decides',
-    { evidence: 'status', passesAfterSeconds: 70 },
+    { passesAfterSeconds: 70 },
     '70 stop, 60 conclusive',
   ],
-  ['a closed port takes as long as three tasks', {}, '120 stop, 60 conclusive'],
+  ['an idle task with a closed port is measured once', {}, '120 conclusive'],
   [
     'a busy task is measured',
     { activity: 'busy', passesAfterSeconds: 200 },

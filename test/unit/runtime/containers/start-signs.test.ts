@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isStuck } from '../../../../src/deploy/execution/start-signs.ts';
 import { parseConfig } from '../../../../src/input/discovery/config-format.ts';
 import { describeCommandProbe } from '../../../../src/runtime/containers/probes/results.ts';
 import { findRetryLoop } from '../../../../src/runtime/containers/probes/retry-loop.ts';
@@ -53,17 +52,6 @@ for (const [output, isDefinite] of [
     assert.equal(describeCommandProbe('web', output, false).isDefinite, isDefinite);
   });
 }
-
-test('only an idle task with a lasting wrong answer is given up early', () => {
-  const signs = { wrongMs: 11_000, ageMs: 12_000, isIdle: true };
-  const base = { neededMs: 1000, allowedMs: 60_000 };
-  assert(isStuck(signs, 60_000, base, 30_000));
-  for (const other of [{ isIdle: false }, { ageMs: 11_000 }, { wrongMs: 0 }])
-    assert(!isStuck({ ...signs, ...other }, 60_000, base, 30_000));
-  assert(!isStuck(signs, 60_000, { ...base, neededMs: 5000 }, 30_000), 'the base is slow too');
-  assert(!isStuck(signs, 120_000, base, 30_000), 'the change extends the grace period');
-  assert(!isStuck(signs, 60_000, base, 45_000), 'the user extends the watch');
-});
 
 for (const [names, error, engines, value] of [
   [

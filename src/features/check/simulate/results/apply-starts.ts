@@ -97,9 +97,10 @@ function summarizeStart(tried: TriedService): readonly string[] {
 function coverIdleStarts(coverage: AreaCoverage, all: readonly TriedService[]): AreaCoverage {
   const { area } = coverage;
   const starts = all.flatMap(({ occasion, start }) => (occasion.kind === 'change' ? [] : start));
-  const isCovered = ({ outcome, pace, hasOutsideTargets }: ServiceStart): boolean =>
+  const isCovered = ({ outcome, passedChecks, hasOutsideTargets }: ServiceStart): boolean =>
     outcome === 'healthy' &&
-    (area === 'container-start' || (area === 'health' && pace !== undefined && !hasOutsideTargets));
+    (area === 'container-start' ||
+      (area === 'health' && passedChecks === true && !hasOutsideTargets));
   if (starts.length === 0 || !starts.every(isCovered)) return coverage;
   const reasons = coverage.reasons.filter(
     (reason) => !Object.values(NO_TASK_REASONS).includes(reason),

@@ -58,12 +58,9 @@ async function observeChange(
   const early = createEarlyControl(context.shared, (all, interruptible) => {
     const doubted = all.filter((one) => hasBase(one, selection));
     const { own, running, known } = prepareControls(selection, doubted, context);
-    // Only the base's own pace can shorten a wait. After a failure, the running image may save its build.
-    const prefersRunning = selection.isSourceUnknown || doubted.every(({ failure }) => failure);
+    // The image that runs on AWS may save the build of the base.
     const [version, services] =
-      prefersRunning && known.length > 0
-        ? [running, known]
-        : [own, doubted.map(({ service }) => service)];
+      known.length > 0 ? [running, known] : [own, doubted.map(({ service }) => service)];
     return observeOnce(
       { ...version, request: { ...version.request, interruptible } },
       services,

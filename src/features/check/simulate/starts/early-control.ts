@@ -1,12 +1,6 @@
 // Starts the base beside the change, as soon as a task of the change looks broken.
 
-import type {
-  ObservedStarts,
-  Progress,
-  ServiceStart,
-  StartControl,
-} from '../../../../deploy/requests/index.ts';
-import { findStart } from './observer.ts';
+import type { ObservedStarts, Progress, StartControl } from '../../../../deploy/requests/index.ts';
 
 type Interruptible = NonNullable<Progress['interruptible']>;
 export type DoubtedStart = Parameters<StartControl['begin']>[0];
@@ -31,7 +25,7 @@ export function createEarlyControl(
   ) => Promise<ObservedStarts>,
 ): EarlyControl {
   const waiting: DoubtedStart[] = [];
-  const starts: ServiceStart[] = [];
+
   const handlers: { change?: () => void; base?: () => void } = {};
   const errors: unknown[] = [];
   let running: Promise<void> = Promise.resolve();
@@ -48,11 +42,10 @@ export function createEarlyControl(
   };
   const observeWaiting = async (): Promise<void> => {
     if (isCanceled || waiting.length === 0) return;
-    const observed = await observe(waiting.splice(0), (handler) => {
+    await observe(waiting.splice(0), (handler) => {
       handlers.base = handler;
       if (isCanceled) handler();
     });
-    starts.push(...observed.starts);
   };
   return {
     interruptible(handler, effect) {
@@ -63,7 +56,7 @@ export function createEarlyControl(
       waiting.push(start);
       running = running.then(observeWaiting).catch((error: unknown) => void errors.push(error));
     },
-    findPace: (service) => findStart({ starts }, service)?.pace,
+
     async finish(isNeeded) {
       if (!isNeeded) cancel();
       await running;

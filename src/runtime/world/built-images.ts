@@ -7,7 +7,8 @@ import {
 } from '../../aws/task-runtime/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
 import { findContainerKey, findReplacement } from '../../input/images/index.ts';
-import { getStackSettings, type World } from '../world/index.ts';
+import { getStackSettings } from './stacks.ts';
+import type { World } from './world.ts';
 
 /** Returns the key in `BuiltImages` for every container that a key of `profiles` selects. */
 export function toDockerfileKey(profileKey: string): string {

@@ -1,8 +1,8 @@
 // Words the configuration that turns a guessed Dockerfile into a known one.
 
-import { isGuess, type Origin } from '../../../base/common/index.ts';
-import type { ProjectImage } from '../../../input/discovery/index.ts';
-import type { StackTarget } from '../../targets/targets.ts';
+import { isGuess, type Origin } from '../../base/common/index.ts';
+import type { ProjectImage } from '../../input/discovery/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
 
 /** The entries replace the discovered Dockerfiles, so they include the images of all stacks. */
 export function describeDockerfileStep(
@@ -14,10 +14,25 @@ export function describeDockerfileStep(
   );
   const images = targets.find((one) => one.discoveredImages)?.discoveredImages;
   if (guessed.length === 0 || images === undefined) return undefined;
-  const entries = images.map((image) => `  - ${formatValue(toEntry(image, guessed))}`);
+
   const instruction =
     'To confirm it, add this to overcast-cfn.yml. Correct the path if it is wrong:';
-  return [instruction, 'images:', ...new Set(entries)].join('\n');
+  return `${instruction}\n${formatEntries(images, guessed)}`;
+}
+
+/** @param unclear - The builds of which one may replace a sample image */
+export function describeUnclearStep(
+  unclear: readonly ProjectImage[],
+  discovered: readonly ProjectImage[],
+): string {
+  const otherwise = discovered.length > 0 ? 'omit the last entry' : 'write "images: []" instead';
+  const choice = unclear.length > 1 ? ', with the right Dockerfile' : '';
+  return `To build and run it, add this to overcast-cfn.yml${choice}. If the sample image is the real one, ${otherwise}:\n${formatEntries([...discovered, ...unclear.slice(0, 1)], [])}`;
+}
+
+function formatEntries(images: readonly ProjectImage[], confirmed: readonly string[]): string {
+  const entries = images.map((image) => `  - ${formatValue(toEntry(image, confirmed))}`);
+  return ['images:', ...new Set(entries)].join('\n');
 }
 
 /** The name of a stack can differ between environments, so an entry has it only if it must. */

@@ -1,0 +1,139 @@
+// Finds the services that run other images than the command has built or named.
+
+import { findBuiltImage } from '../../aws/task-runtime/index.ts';
+import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import type { Finding } from '../../base/findings/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import { isSampleImage } from '../../input/images/index.ts';
+import type { TracedInput } from '../../input/language/index.ts';
+import type { ContainerTask } from '../../runtime/containers/index.ts';
+import {
+  getLatestOptions,
+  identifyImages,
+  isSameImage,
+  traceTaskImages,
+} from '../../runtime/loop/task-images.ts';
+import { findServiceStack, getAccount, type World } from '../../runtime/world/index.ts';
+import { listStackServices, type StackService } from '../outcomes/stack-services.ts';
+
+export interface OutdatedService extends StackService {
+  /** False if CodeDeploy or an external controller owns its deployments. */
+  readonly canForce: boolean;
+  /** The template's names for the images that have changed. */
+  readonly images: readonly string[];
+  /** Those of them that were built again, and whose tag no input can change. */
+  readonly fixedImages: readonly string[];
+}
+
+/** Records the images of each service that works. Call this before the stack gets its new settings. */
+export function keepSoundVersions(world: World, root: Stack): void {
+  const state = world.docker[toEnvironmentKey(root.place)];
+  for (const service of listStackServices(world, root)) {
+    const { deployment, isComplete } = findLatestDeployment(world, service);
+    const task = findTask(world, service);
+    if (!state || !task || !isComplete) continue;
+    const version = {
+      deployment,
+      taskDefinition: task.spec.taskDefinition,
+      images: identifyImages(task),
+      lacking: task.dependencies?.unavailable?.map(({ name }) => name) ?? [],
+    };
+    state.soundVersions = { ...state.soundVersions, [service.arn]: version };
+  }
+}
+
+/** Forgets the versions that nothing can return to, so that the next build removes their images. */
+export function releaseSoundVersions(world: World, root: Stack): void {
+  const { soundVersions = {} } = world.docker[toEnvironmentKey(root.place)] ?? {};
+  const outdated = listOutdatedServices(world, root).map(({ arn }) => arn);
+  for (const service of listStackServices(world, root))
+    if (findLatestDeployment(world, service).isComplete && !outdated.includes(service.arn))
+      delete soundVersions[service.arn];
+  for (const arn of Object.keys(soundVersions))
+    if (!findServiceStack(world, arn as ServiceArn)) delete soundVersions[arn];
+}
+
+export function listOutdatedServices(world: World, root: Stack): readonly OutdatedService[] {
+  const key = toEnvironmentKey(root.place);
+  return listStackServices(world, root).flatMap((service) => {
+    const { controller = 'ECS' } = getAccount(world, key).ecs.services[service.arn] ?? {};
+    const canForce = controller === 'ECS';
+    const { deployment, isComplete } = findLatestDeployment(world, service);
+    const sound = world.docker[key]?.soundVersions?.[service.arn];
+    const task = findTask(world, service);
+    // An interrupted command has left its deployment unfinished, or the previous version has no task left.
+    if (canForce && sound && !isComplete && (sound.deployment !== deployment || !task))
+      return { ...service, canForce, images: [], fixedImages: [] };
+    if (task === undefined) return [];
+    const { spec } = task;
+    const owner = getLatestOptions(world, service.stack, spec);
+    const [running, latest] = [identifyImages(task), identifyImages({ spec, owner })];
+    const changed = traceTaskImages(world, spec).filter(
+      ({ container }) => !isSameImage(running[container], latest[container]),
+    );
+    if (changed.length === 0 && owner.entriesDigest === task.owner.entriesDigest) return [];
+    const fixed = changed.filter(
+      ({ container: name, image, inputs }) =>
+        !findBuiltImage(owner.images, { name, image }) && hasFixedTag(image, inputs),
+    );
+    return {
+      ...service,
+      canForce,
+      images: changed.map(({ image }) => image),
+      fixedImages: fixed.map(({ image }) => image),
+    };
+  });
+}
+
+/** A pipeline replaces a sample image, and the tag of a CDK asset changes with its files. */
+function hasFixedTag(image: string, inputs: readonly TracedInput[]): boolean {
+  if (isSampleImage(image) || /[\da-f]{64}$|\}\}$/.test(image)) return false;
+  return !inputs.some(
+    ({ origin, isCondition }) => !isCondition && image.endsWith(origin?.value ?? ''),
+  );
+}
+
+/** Warns if AWS would not deploy the new images, or if they were not deployed here. */
+export function describeUndeployedImages({
+  stack,
+  logicalId,
+  canForce,
+  images,
+  fixedImages,
+}: OutdatedService): readonly Finding[] {
+  const { stackName } = stack;
+  return [...new Set(canForce ? fixedImages : images)].map((image) => ({
+    code: 'IMAGE-NOT-DEPLOYED',
+    severity: 'warning',
+    stackName,
+    logicalId,
+    key: image,
+    where: null,
+    evidence: [],
+    title: canForce
+      ? `AWS would not deploy the new build of ${image}`
+      : `Running tasks do not use the new build of ${image}`,
+    hint: canForce
+      ? 'The template has a fixed tag, so the stack does not change. Give each build a new tag, or force a new deployment after you push it.'
+      : `ECS cannot force a deployment of ${logicalId}, because another controller deploys it. To start the new build, run "overcast-cfn check --runtime docker".`,
+  }));
+}
+
+function findLatestDeployment(
+  world: World,
+  { stack, arn }: StackService,
+): { readonly deployment: string; readonly isComplete: boolean } {
+  const { ecs, apprunner } = getAccount(world, toEnvironmentKey(stack.place));
+  const appRunner = apprunner?.services[arn];
+  if (appRunner)
+    return { deployment: appRunner.active.id, isComplete: appRunner.status === 'RUNNING' };
+  const { id = '', rolloutState } = ecs.services[arn]?.deployments[0] ?? {};
+  return { deployment: id, isComplete: rolloutState === 'COMPLETED' };
+}
+
+function findTask(world: World, service: StackService): ContainerTask | undefined {
+  const { deployment } = findLatestDeployment(world, service);
+  return Object.values(world.docker[toEnvironmentKey(service.stack.place)]?.tasks ?? {}).find(
+    ({ spec }) => spec.owner === service.arn && spec.labels['deployment'] === deployment,
+  );
+}

@@ -1,0 +1,46 @@
+// Gives a deployment in Docker the builds, test values and linked stacks that `check` has.
+
+import { UserError } from '../../base/common/index.ts';
+import type { DockerProject } from '../../deploy/targets/open-app.ts';
+import type { StackTarget } from '../../deploy/targets/targets.ts';
+import { openTemplates } from '../check/index.ts';
+import type { ProjectLocation } from './locate-project.ts';
+import { addImages } from './project-images.ts';
+import type { ProjectRequest } from './project-request.ts';
+import { loadProjectTarget, type ProjectTarget } from './project-target.ts';
+
+/** @throws UserError if the configuration is invalid, because it decides what runs */
+export async function openDockerProject(
+  request: ProjectRequest,
+  location: ProjectLocation,
+): Promise<DockerProject | undefined> {
+  try {
+    return toDockerProject(request, await loadProjectTarget(request, location));
+  } catch (error) {
+    if (!(error instanceof UserError) || location.hasConfig) throw error;
+    request.note?.(`The project's Dockerfiles are not built: ${error.message}`);
+    return undefined;
+  }
+}
+
+export function toDockerProject(request: ProjectRequest, found: ProjectTarget): DockerProject {
+  const { project } = found.loaded;
+  return {
+    containers: project.containers ?? {},
+    async listLinkedStacks() {
+      const name = found.stack?.name;
+      if (name === undefined) return [];
+      const { groups } = await openTemplates(project, {}, undefined);
+      const { stacks = [] } =
+        groups.find((group) => group.stacks.some((one) => one.stackName === name)) ?? {};
+      return stacks.slice(0, stacks.findIndex((one) => one.stackName === name) + 1);
+    },
+    addBuilds: (stacks) => addImages(stacks.map(omitProjectProfiles), request, found, 'docker'),
+  };
+}
+
+/** Without `--runtime`, the stacks already have the profiles for a simulation. */
+function omitProjectProfiles({ profiles = {}, projectBuilds, ...stack }: StackTarget): StackTarget {
+  const given = Object.entries(profiles).filter(([, { match }]) => match === undefined);
+  return { ...stack, ...(given.length > 0 && { profiles: Object.fromEntries(given) }) };
+}

@@ -1,0 +1,47 @@
+// Refuses combinations of `deploy` options before anything is read.
+
+import { UserError } from '../../base/common/index.ts';
+import type { ResolvedDeploy } from '../../deploy/requests/index.ts';
+import { readStackPolicy } from '../../deploy/targets/protection.ts';
+import { readScenario } from '../../deploy/targets/targets.ts';
+import { ROLE_ARN } from '../../input/scenario/index.ts';
+import { isRealTime } from '../../runtime/backends/backends.ts';
+
+export function validateOptions(request: ResolvedDeploy): void {
+  const { scenario, runtime, stackPolicy } = request;
+  if (request.baseParameters !== undefined && request.base === undefined) {
+    throw new UserError('InvalidOption', '--base-parameters requires --base', {
+      hint: 'Specify the deployed version with --base. It can be the same file as the target.',
+    });
+  }
+  if (request.roleArn !== undefined && !ROLE_ARN.test(request.roleArn)) {
+    throw new UserError('InvalidOption', '--role-arn must be the ARN of an IAM role', {
+      hint: 'Specify an ARN such as arn:aws:iam::123456789012:role/deploy.',
+    });
+  }
+  const { profile, endpointUrl, saveScenario } = request;
+  if (!request.fromAws && (profile ?? endpointUrl ?? saveScenario) !== undefined) {
+    const message = '--profile, --endpoint-url and --save-scenario require --from-aws';
+    throw new UserError('InvalidOption', message, {
+      hint: 'Add --from-aws to read from an AWS account. The deployment stays local.',
+    });
+  }
+  if (!request.execute && !request.fromAws && (request.ephemeral || request.base !== undefined)) {
+    throw new UserError(
+      'InvalidOption',
+      'Cannot use --no-execute with --ephemeral, --base or --watch',
+      {
+        hint: 'A change set cannot be executed later, because no state is saved. Remove one of the options.',
+      },
+    );
+  }
+  if (stackPolicy !== undefined) readStackPolicy(stackPolicy);
+  if (scenario === undefined || runtime === 'auto' || !isRealTime({ kind: runtime })) return;
+  const { images = {}, world = {} } = readScenario(scenario) ?? {};
+  const keys = Object.keys(world).filter((key) => key !== 'vpc_cidr' && key !== 'subnets');
+  const simulated = Object.keys(images).length > 0 ? 'images' : keys[0] && `world.${keys[0]}`;
+  if (simulated === undefined) return;
+  throw new UserError('InvalidOption', `Cannot use --scenario with --runtime ${runtime}`, {
+    hint: `The key ${simulated} applies only to the simulation. With containers, a scenario can set account, region, parameters, world.vpc_cidr and world.subnets. Remove the rest, or one of the options.`,
+  });
+}

@@ -1,0 +1,128 @@
+// Completes a deployment in Docker with its project's builds, and with the stacks that it needs.
+
+import { UserError } from '../../../base/common/index.ts';
+import { findStack, type Stack } from '../../../cloudformation/engine/index.ts';
+import { toSavedTarget } from '../../../deploy/execution/other-stacks.ts';
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
+import type { ResolvedDeploy } from '../../../deploy/requests/defaults.ts';
+import type { Outcome } from '../../../deploy/requests/outcomes.ts';
+import { addGivenImages, markUnusedImages } from '../../../deploy/targets/given-images.ts';
+import { addImageProfiles } from '../../../deploy/targets/image-profiles.ts';
+import type { DockerProject } from '../../../deploy/targets/open-app.ts';
+import { readProtection } from '../../../deploy/targets/protection.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { needsRecreation } from '../../../deploy/workspace/stored-parameters.ts';
+import type { Transaction } from '../../../deploy/workspace/transaction.ts';
+import { isRealTime } from '../../../runtime/backends/backends.ts';
+import type { World } from '../../../runtime/world/index.ts';
+import { inheritSettings, moveStacks } from './move-stacks.ts';
+import { findMoveObstacle, listStacksToMove } from './needed-stacks.ts';
+import { addProjectStacks } from './project-stacks.ts';
+
+type DeployTargets = (context: DeployContext, targets: readonly StackTarget[]) => Promise<Outcome>;
+
+/**
+ * @param project - Undefined if Docker was chosen automatically, which builds nothing of the project
+ * @throws UserError if a simulated target cannot move
+ */
+export async function deployInDocker(
+  given: DeployContext,
+  requested: readonly StackTarget[],
+  project: DockerProject | undefined,
+  deploy: DeployTargets,
+): Promise<Outcome> {
+  const { tx } = given;
+  const request: ResolvedDeploy = project
+    ? {
+        ...given.request,
+        runtime: 'docker',
+        usesProject: true,
+        localContainers: project.containers,
+      }
+    : given.request;
+  const context = {
+    ...given,
+    request,
+    known: { ...given.known, containers: request.localContainers },
+  };
+  const { world } = tx.session('simulation');
+  const moving: Stack[] = [];
+  const own = requested.map((target) => {
+    const stack = findStack(world.engine, target.place, target.stackName);
+    if (stack === undefined || request.runtime === 'auto' || request.remove || !request.execute)
+      return target;
+    validateMove(tx, world, stack);
+    moving.push(stack);
+    return inheritSettings(target, world, stack, readProtection(request));
+  });
+  const linked = project ? await addLinkedStacks(context, own, project) : own;
+  const needed = listStacksToMove(context, world, linked);
+  const stacks = [
+    ...needed.map((stack) => inheritSettings(toSavedTarget(world, stack), world, stack)),
+    ...linked,
+  ].map((target: LinkedTarget, index): LinkedTarget => {
+    const before = needed.slice(0, index).map(({ stackName }) => stackName);
+    return before.length === 0
+      ? target
+      : { ...target, dependsOn: [...before, ...(target.dependsOn ?? [])] };
+  });
+  const options = { ...request, parameterOverrides: {} };
+  const named =
+    stacks.length > own.length
+      ? await addImageProfiles(
+          markUnusedImages(options, await addGivenImages(stacks, options)),
+          request,
+        )
+      : stacks;
+  const targets = (await project?.addBuilds(named)) ?? named;
+  const outcome = await moveStacks(context, [...needed, ...moving], () => deploy(context, targets));
+  return stacks.length > own.length ? putFirst(outcome, requested) : outcome;
+}
+
+function validateMove({ worlds }: Transaction, world: World, stack: Stack): void {
+  const obstacle = findMoveObstacle(worlds, world, stack);
+  if (obstacle === undefined) return;
+  throw new UserError(
+    'NotAvailable',
+    `Stack ${stack.stackName} cannot move to Docker, because ${obstacle}`,
+    {
+      hint: 'To leave the saved stacks as they are, use another --state-dir.',
+    },
+  );
+}
+
+/** A stack that already runs in Docker keeps its values, because others could replace its resources. */
+async function addLinkedStacks(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  project: DockerProject,
+): Promise<readonly StackTarget[]> {
+  const { tx, request } = context;
+  const [target] = targets;
+  if (!target || target.fromAssembly || !request.execute || request.base !== undefined)
+    return targets;
+  const existing = tx.worlds
+    .filter(isRealTime)
+    .flatMap(({ engine }) => findStack(engine, target.place, target.stackName) ?? []);
+  if (!existing.every(needsRecreation)) return targets;
+  const stacks = addProjectStacks(context, target, await project.listLinkedStacks());
+  for (const { stackName, template } of stacks.slice(0, -1))
+    request.note?.(
+      `Also deploying stack ${stackName} (${template.file}), which ${target.stackName} needs`,
+    );
+  return stacks;
+}
+
+/** A program that deploys one template reads the first stack of the result. */
+function putFirst(outcome: Outcome, requested: readonly StackTarget[]): Outcome {
+  const { stacks } = outcome.result;
+  const index = Math.max(
+    0,
+    stacks.findIndex(({ stackName }) => stackName === requested[0]?.stackName),
+  );
+  return {
+    ...outcome,
+    result: { ...outcome.result, stacks: [...stacks.slice(index), ...stacks.slice(0, index)] },
+  };
+}

@@ -1,0 +1,97 @@
+// Takes what a new stack in Docker lacks from its project, in place of placeholders.
+
+import { resolve } from '../../../base/host/index.ts';
+import type { Stack } from '../../../cloudformation/engine/index.ts';
+import {
+  isListedDependency,
+  type LinkedTarget,
+} from '../../../deploy/planning/parameter-sources.ts';
+import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
+import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { getDeclarations, getDefault } from '../../../deploy/workspace/stored-parameters.ts';
+import { listNeighbors, surveyStacks } from './needed-stacks.ts';
+
+/**
+ * Returns the target after the stacks that it depends on, unless they are deployed.
+ *
+ * @param linked - The project's stacks, which end with that of the target
+ */
+export function addProjectStacks(
+  context: DeployContext,
+  target: LinkedTarget,
+  linked: readonly LinkedTarget[],
+): readonly LinkedTarget[] {
+  const own = linked.at(-1);
+  if (own === undefined) return [target];
+  const { place } = target;
+  const saved = context.tx.worlds.flatMap((world) => listNeighbors(world, place));
+  const findSaved = ({ stackName, template }: StackTarget): Stack | undefined =>
+    saved.find((one) => one.stackName === stackName) ??
+    saved.find(({ model }) =>
+      Object.values(model.resources).some(
+        ({ source }) => resolve(source.file) === resolve(template.file),
+      ),
+    );
+  const names = new Map(
+    linked.map((one) => [one.stackName, findSaved(one)?.stackName ?? one.stackName]),
+  );
+  const lacksImports = surveyStacks(context, [target]).some(({ inventions }) =>
+    inventions.some(({ kind }) => ['export', 'output', 'ssm'].includes(kind)),
+  );
+  const invents = context.request.invent || target.invents === true;
+  const valued = invents ? addProjectValues(target, own, lacksImports) : target;
+  const sources = Object.values(valued.parameterSources ?? {}).map(({ stack }) => stack);
+  const stacks: LinkedTarget[] = [
+    { ...valued, dependsOn: lacksImports ? (own.dependsOn ?? []) : invents ? sources : [] },
+  ];
+  for (const other of linked.slice(0, -1).toReversed())
+    if (!findSaved(other) && stacks.some((one) => isListedDependency(one, other)))
+      stacks.unshift({
+        ...other,
+        place,
+        isDependency: true,
+        protection: {},
+        ...(invents && { invents }),
+      });
+  return stacks.map((stack) => renameSources(stack, names));
+}
+
+/** A default stays, unless the names of missing imports can depend on it. */
+function addProjectValues(
+  target: LinkedTarget,
+  own: LinkedTarget,
+  lacksImports: boolean,
+): LinkedTarget {
+  const isOpen = ([name]: readonly [string, unknown]): boolean =>
+    !Object.hasOwn(target.parameters, name);
+  const parameters = Object.fromEntries(
+    Object.entries(own.parameters)
+      .filter(isOpen)
+      .filter(([name]) => lacksImports || getDefault(getDeclarations(target), name) === undefined),
+  );
+  const sources = Object.entries(own.parameterSources ?? {}).filter(isOpen);
+  const inventions = (own.inventions ?? []).filter(({ name }) => Object.hasOwn(parameters, name));
+  const origins = Object.entries(own.origins ?? {}).filter(
+    ([, { input, name }]) => input === 'parameter' && Object.hasOwn(parameters, name),
+  );
+  return {
+    ...target,
+    parameters: { ...parameters, ...target.parameters },
+    origins: { ...Object.fromEntries(origins), ...target.origins },
+    inventions: [...(target.inventions ?? []), ...inventions],
+    invented: [...(target.invented ?? []), ...inventions.map(({ value }) => value)],
+    ...(sources.length > 0 && {
+      parameterSources: { ...Object.fromEntries(sources), ...target.parameterSources },
+    }),
+  };
+}
+
+/** The user can have deployed a template under another name than the project has for it. */
+function renameSources(target: LinkedTarget, names: ReadonlyMap<string, string>): LinkedTarget {
+  if (target.parameterSources === undefined) return target;
+  const sources = Object.entries(target.parameterSources).map(([name, source]) => [
+    name,
+    { ...source, stack: names.get(source.stack) ?? source.stack },
+  ]);
+  return { ...target, parameterSources: Object.fromEntries(sources) };
+}

@@ -1,0 +1,78 @@
+// Gives a constant URL to the project's services that no local load balancer serves. The port of a task changes with it.
+
+import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
+import { type EnvironmentKey, filterObjects } from '../../../base/common/index.ts';
+import { toBackingKey } from '../../containers/index.ts';
+import {
+  findProjectImage,
+  findServiceStack,
+  getAccount,
+  getContainerSettings,
+} from '../../world/index.ts';
+import type { BackingContext } from '../context.ts';
+import { routeAllRequests } from './apprunner.ts';
+import { findInterface, type ProxyPlan } from './plan.ts';
+
+/** @param balanced - The target groups that have a proxy */
+export function planServiceProxies(
+  { world, home }: BackingContext,
+  balanced: readonly string[],
+): readonly ProxyPlan[] {
+  return (Object.keys(world.docker) as EnvironmentKey[]).flatMap((env) => {
+    const { ecs } = getAccount(world, env);
+    return Object.values(ecs.services).flatMap(
+      ({ arn, status, deployments: [primary] }): ProxyPlan | [] => {
+        const stack = findServiceStack(world, arn);
+        const { publish, images, usesProject } = getContainerSettings(world, stack);
+        if (!stack || !usesProject || status !== 'ACTIVE' || !primary) return [];
+        const targets = filterObjects(primary.revision.settings['loadBalancers']);
+        if (
+          targets.some(
+            (one) => one['loadBalancerName'] || balanced.includes(String(one['targetGroupArn'])),
+          )
+        )
+          return [];
+        const { containerDefinitions: containers = [], networkMode } =
+          ecs.taskDefinitions[primary.revision.taskDefinition] ?? {};
+        const own = containers.filter((one) => findProjectImage(world, stack, one));
+        const front =
+          containers.find(({ name }) => name === targets[0]?.['containerName']) ??
+          own.find(findPort);
+        const port = findPort(front);
+        if (own.length === 0 || !front || !port || networkMode === 'host') return [];
+        const { logicalId = arn } =
+          Object.values(stack.resources).find(({ physicalId }) => physicalId === arn) ?? {};
+        const healthy = Object.values(world.docker[env]?.tasks ?? {}).flatMap((task) => {
+          const { owner, task: id, containers: running } = task.spec;
+          const isServing =
+            owner === arn && task.phase === 'up' && ecs.tasks[id]?.phase === 'counting';
+          const at = isServing && findInterface(task, front.name);
+          return at
+            ? {
+                group: arn,
+                at,
+                port: findPort(running.find(({ name }) => name === front.name)) ?? port,
+              }
+            : [];
+        });
+        return {
+          ...routeAllRequests(arn, 'HTTP', port),
+          name: logicalId,
+          noun: 'ECS service',
+          dnsName: undefined,
+          publish,
+          images,
+          key: toBackingKey('service', arn),
+          env,
+          seed: `${home.folder} ${stack.stackName} ${logicalId}`,
+          hostnames: [],
+          healthy,
+        };
+      },
+    );
+  });
+}
+
+function findPort(container: ContainerDefinition | undefined): number | undefined {
+  return container?.portMappings.find(({ protocol }) => protocol === 'tcp')?.containerPort;
+}

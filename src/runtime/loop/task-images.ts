@@ -1,0 +1,110 @@
+// Decides which images a task runs. As ECS does with digests, a deployment keeps those that it began with.
+
+import { findBuiltImage, type WorkloadSpec } from '../../aws/task-runtime/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
+import { isInventedImage, type TracedInput, traceImages } from '../../input/language/index.ts';
+import type {
+  ContainerRuntimeState,
+  ContainerStackOptions,
+  ContainerTask,
+  ImageVersion,
+  SoundVersion,
+} from '../containers/index.ts';
+import {
+  findServiceStack,
+  getContainerSettings,
+  selectBuiltImages,
+  selectGivenImages,
+  type World,
+} from '../world/index.ts';
+import { listStackModels } from './known-images.ts';
+
+/** Returns the options of a task that is about to start. */
+export function selectTaskImages(
+  world: World,
+  { soundVersions }: ContainerRuntimeState,
+  spec: WorkloadSpec,
+): ContainerStackOptions {
+  const stack = spec.owner === null ? undefined : findServiceStack(world, spec.owner);
+  const invented = listInventedContainers(world, spec);
+  const options = {
+    ...getLatestOptions(world, stack, spec),
+    ...(invented.length > 0 && { invented }),
+  };
+  const sound = soundVersions?.[spec.owner ?? ''];
+  const { deployment = '' } = spec.labels;
+  if (sound?.taskDefinition === spec.taskDefinition && stack?.operation?.phase === 'restoring')
+    sound.deployment = deployment;
+  if (sound?.deployment !== deployment)
+    return { ...options, ...(sound?.lacking && { tolerated: sound.lacking }) };
+  const latest = identifyImages({ spec, owner: options });
+  const kept = Object.entries(sound.images).filter(
+    ([name, one]) => !isSameImage(one, latest[name]),
+  );
+  return kept.length === 0 ? options : { ...options, kept: Object.fromEntries(kept) };
+}
+
+/** Returns the options with which a new deployment would run the task. */
+export function getLatestOptions(
+  world: World,
+  stack: Stack | undefined,
+  spec: WorkloadSpec,
+): ContainerStackOptions {
+  const { awsEndpoint, registry, replacements, usesProject, inventsSecrets, ...options } =
+    getContainerSettings(world, stack);
+  const built = selectBuiltImages(world, stack, spec);
+  const images = { ...options.images, ...selectGivenImages(world, stack, spec) };
+  return { stackName: stack?.stackName ?? '', ...options, images, ...(built && { built }) };
+}
+
+export function identifyImages({
+  spec,
+  owner,
+}: Pick<ContainerTask, 'spec' | 'owner'>): SoundVersion['images'] {
+  return Object.fromEntries(
+    spec.containers.map((one) => {
+      const name =
+        findBuiltImage(owner.images, one) ?? findBuiltImage(owner.built, one) ?? one.image;
+      const id = owner.imageIds?.[name];
+      return [one.name, owner.kept?.[one.name] ?? { name, ...(id && { id }) }];
+    }),
+  );
+}
+
+/** An image that was pulled after the deployment began has no known ID. */
+export function isSameImage(a: ImageVersion | undefined, b: ImageVersion | undefined): boolean {
+  return a?.id && b?.id ? a.id === b.id : a?.name === b?.name;
+}
+
+function listInventedContainers(world: World, spec: WorkloadSpec): readonly string[] {
+  return traceTaskImages(world, spec).flatMap(({ container, image, inputs }) =>
+    isInventedImage(image, inputs) ? container : [],
+  );
+}
+
+/** Returns the inputs of the templates from which each image of a task gets its name. */
+export function traceTaskImages(
+  world: World,
+  { owner, taskDefinition, containers }: WorkloadSpec,
+): readonly {
+  readonly container: string;
+  readonly image: string;
+  readonly inputs: readonly TracedInput[];
+}[] {
+  const models = listStackModels([world]);
+  const traced = Object.values(world.engine.stacks)
+    .filter(({ deletedAtMs }) => deletedAtMs === null)
+    .flatMap(({ stackName, resources }) =>
+      Object.values(resources)
+        .filter(
+          ({ physicalId }) =>
+            physicalId !== null && (physicalId === taskDefinition || physicalId === owner),
+        )
+        .flatMap(({ logicalId }) => traceImages(models, stackName, logicalId)),
+    );
+  return containers.map(({ name, image }, index) => ({
+    container: name,
+    image,
+    inputs: traced[index] ?? [],
+  }));
+}
