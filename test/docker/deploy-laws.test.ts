@@ -89,7 +89,7 @@ async function runLoop(t: TestContext, project: Project, isSimulatedFirst: boole
   assert.deepEqual(await roll(toProgram('third'), RegExp(url)), ['second 1', 'third 1']);
   cli.write('web/start.sh', toProgram('first'));
   assert.match(await run(cli, check), /answers at/);
-  await run(cli, 'delete --all');
+  for (const name of ['web', 'task', 'shop']) await run(cli, `delete ${name}`);
   const label = `overcast-cfn.state-folder=${join(cli.folder, '.overcast-cfn')}`;
   assert.deepEqual(await listContainers(label), []);
 }
@@ -128,6 +128,9 @@ test('deploy in a project', { concurrency: 5 }, async (suite) => {
       const title = `the URL serves the last sound version (seed ${seed}: ${project.naming}, shared: ${project.shared})`;
       return suite.test(title, (t) => runLoop(t, project, deal(seed, 'simulated', [true, false])));
     }),
+    suite.test('a task definition in its own stack gets each edit', (t) =>
+      runLoop(t, { naming: 'a parameter', shared: ['Database'], hasTaskStack: true }, false),
+    ),
     ...(['crash', 'build', 'SIGINT', 'SIGKILL'] as const).map((obstacle) =>
       suite.test(`a move that fails keeps the saved stacks: ${obstacle}`, (t) =>
         failToMove(t, obstacle),

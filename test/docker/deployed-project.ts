@@ -20,6 +20,8 @@ export interface Project {
   /** Omits the load balancer. */
   readonly isDirect?: boolean;
   readonly image?: string;
+  /** Puts the task definition in a third stack. */
+  readonly hasTaskStack?: boolean;
 }
 
 /** The page has the version and the number of rows. Only the first version writes a row. */
@@ -49,12 +51,17 @@ export function generateFiles(project: Project, baseImage: string): Record<strin
         'cdk.json': '{ "app": "node app.js" }',
         'app.js': toApp({ services: ['web'] }, stacks, {}),
       }
-    : { ...files, 'shop.yml': toYaml(stacks.shop), 'web.yml': toYaml(stacks.web) };
+    : {
+        ...files,
+        ...Object.fromEntries(
+          Object.entries(stacks).map(([name, one]) => [`${name}.yml`, toYaml(one)]),
+        ),
+      };
 }
 
 const toYaml = (template: object) => stringify(template, { aliasDuplicateObjects: false });
 
-function toTemplates({ naming, shared, isDirect, image }: Project) {
+function toTemplates({ naming, shared, isDirect, image, hasTaskStack }: Project) {
   const shop = { Resources: { Logs: { Type: 'AWS::Logs::LogGroup' } }, Outputs: {} };
   const own = {};
   const add = (name: string, resources: object, Value: object) => {
@@ -115,7 +122,7 @@ function toTemplates({ naming, shared, isDirect, image }: Project) {
       Properties: {
         Cluster: { Ref: 'Cluster' },
         LaunchType: 'FARGATE',
-        TaskDefinition: { Ref: 'Task' },
+        TaskDefinition: hasTaskStack ? { 'Fn::ImportValue': 'task' } : { Ref: 'Task' },
         NetworkConfiguration: {
           AwsvpcConfiguration: { AssignPublicIp: 'ENABLED', Subnets: ['subnet-0123456789abcdef0'] },
         },
@@ -127,5 +134,8 @@ function toTemplates({ naming, shared, isDirect, image }: Project) {
     },
   };
   const Parameters = naming === 'a parameter' ? { Image: { Type: 'String' } } : {};
-  return { shop, web: { Parameters, Resources } };
+  if (!hasTaskStack) return { shop, web: { Parameters, Resources } };
+  const { Task, ...rest } = Resources;
+  const Outputs = { Task: { Value: { Ref: 'Task' }, Export: { Name: 'task' } } };
+  return { shop, task: { Parameters, Resources: { Task }, Outputs }, web: { Resources: rest } };
 }

@@ -112,6 +112,26 @@ export const OBSTACLES: readonly Obstacle[] = [
     },
   },
   {
+    name: 'an agent that rejects its placeholder key',
+    says: /the task ran without it/,
+    apply({ task, files }) {
+      task.ContainerDefinitions.push({
+        Name: 'datadog-agent',
+        Image: /FROM (.*)/.exec(files[DOCKERFILE])?.[1],
+        Command: ['sh', '-c', 'echo "Error: AGENT_KEY is invalid"; exit 1'],
+        Secrets: [{ Name: 'AGENT_KEY', ValueFrom: SECRET }],
+      });
+    },
+  },
+  {
+    name: 'a new warm-up that answers 404 within its grace period',
+    hasBalancer: true,
+    apply({ service, replace, isBase }) {
+      service.HealthCheckGracePeriodSeconds = 120;
+      if (!isBase) replace(PROGRAM, PAGE, `(sleep 25; ${PAGE}) &`);
+    },
+  },
+  {
     name: 'a base image of the repository',
     says: /Built common.Dockerfile/,
     apply({ files, replace }) {

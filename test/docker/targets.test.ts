@@ -124,11 +124,11 @@ describe('targets in containers', { concurrency: true }, () => {
     assert.deepEqual([result.verdict, cause?.code], ['would-hang', 'CONTAINER-EXITED'], stderr);
   });
 
-  test('a target is watched until its first scheduled check, and no longer', async (t) => {
+  test('a target is watched for 30 s, whatever its interval', async (t) => {
     const program = serveWith('touch healthz; sleep 600');
     const { result, stderr } = await deploy(t, program, 0, checkEvery(20));
     assert.equal(result.verdict, 'stable', stderr);
-    assert.match(stderr, /for another \d+ s, because .* every 20 s .*--no-predict/);
+    assert.match(stderr, /for another \d+ s, because .* for 30 s .*--no-predict/);
     assert.doesNotMatch(stderr, /replacement/);
   });
 
@@ -152,7 +152,12 @@ describe('targets in containers', { concurrency: true }, () => {
   });
 
   /** Deploys in host network mode. The server ignores SIGTERM. */
-  const deployInVirtualMachine = async (t: TestContext, port: number, group: string) => {
+  const deployInVirtualMachine = async (
+    t: TestContext,
+    port: number,
+    group: string,
+    flags = '',
+  ) => {
     const cli = createDockerCli(t, { launcher: await isolateDaemon(t) });
     const template = buildTemplate(await image(t, SERVES.replace('8080', `${port}`)), group)
       .replace('TargetType: ip', 'TargetType: instance')
@@ -162,7 +167,7 @@ describe('targets in containers', { concurrency: true }, () => {
       .replace(' }, { ContainerPort: 8081', ', HostPort: 8080')
       .replaceAll(': 8080', `: ${port}`);
     cli.write('web.yml', template);
-    return { cli, ...(await cli.json('deploy web.yml --runtime docker')) };
+    return { cli, ...(await cli.json(`deploy web.yml --runtime docker${flags}`)) };
   };
 
   test('a target in the host network of a virtual machine is checked', async (t) => {
@@ -176,9 +181,14 @@ describe('targets in containers', { concurrency: true }, () => {
 
   test('a closed port in the host network of a virtual machine fails, and no task blocks its replacement', async (t) => {
     const group = "Protocol: TCP, HealthCheckPort: '18083'";
-    const { result, stderr } = await deployInVirtualMachine(t, 18_082, group);
+    const { result, stderr } = await deployInVirtualMachine(
+      t,
+      18_082,
+      group,
+      ' --no-fail-fast --stabilize-timeout 70s',
+    );
     const cause = result.diagnosis.find(({ severity }) => severity === 'error');
-    assert.deepEqual([result.verdict, cause?.code], ['would-hang', 'TARGET-UNHEALTHY'], stderr);
+    assert.deepEqual([result.verdict, cause?.code], ['failed', 'TARGET-UNHEALTHY'], stderr);
     assert(countFailures(stderr) > 1, stderr);
     assert.doesNotMatch(JSON.stringify(result) + stderr, /already (in use|allocated)/);
   });

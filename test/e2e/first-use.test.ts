@@ -73,6 +73,20 @@ test('a pasted line of the AWS CLI deploys locally, and other commands find its 
   assert.match(overcast(['delete', '--stack-name', 'shop'], cwd).stdout, /DELETE_COMPLETE/);
 });
 
+test('only a pasted line can have global options and undeclared overrides', (t) => {
+  const cwd = create(t, { 'topic.yml': TOPIC });
+  const run = (line: string) => overcast(line.split(' '), cwd);
+  const rest = '--stack-name shop --parameter-overrides Token=hunter2';
+  assert.equal(run(`deploy topic.yml ${rest}`).code, 2);
+  const { code, stdout, stderr } = run(
+    `aws --region eu-west-1 --no-cli-pager cloudformation deploy --template-file topic.yml --output table ${rest}`,
+  );
+  assert.equal(code, 0, stderr);
+  const explained = run('explain shop --output json').stdout;
+  assert.match(explained, /eu-west-1/);
+  assert.doesNotMatch(stdout + stderr + explained, /hunter2/);
+});
+
 test('check takes several templates, and refuses one that it would skip', (t) => {
   const cwd = create(t, {
     'topic.yml': TOPIC,

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { EnvironmentKey, TaskId } from '../../base/common/index.ts';
 import type { DriverContext, TrackedTask } from './context.ts';
 import type { ContainerTask, ContainerTaskEvent } from './state.ts';
@@ -34,6 +35,7 @@ export function createTaskTracker<Context extends DriverContext>(
   let state: 'open' | 'lost' | 'closed' = 'open';
   const tasks = new Map<TaskId, TrackedTask>();
   const closing = new AbortController();
+  setMaxListeners(0, closing.signal); // Every task can have a request in flight.
   const context: Context = {
     ...baseContext,
     emit(env, event) {

@@ -17,7 +17,7 @@ import type { Transaction } from '../../../deploy/workspace/transaction.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import { inheritSettings, moveStacks } from './move-stacks.ts';
-import { findMoveObstacle, listStacksToMove } from './needed-stacks.ts';
+import { findMoveObstacle, listDefinitionStacks, listStacksToMove } from './needed-stacks.ts';
 import { addProjectStacks } from './project-stacks.ts';
 
 type DeployTargets = (context: DeployContext, targets: readonly StackTarget[]) => Promise<Outcome>;
@@ -60,6 +60,7 @@ export async function deployInDocker(
   const needed = listStacksToMove(context, world, linked);
   const stacks = [
     ...needed.map((stack) => inheritSettings(toSavedTarget(world, stack), world, stack)),
+    ...(project && request.execute && !request.remove ? listDefinitionStacks(context, linked) : []),
     ...linked,
   ].map((target: LinkedTarget, index): LinkedTarget => {
     const before = needed.slice(0, index).map(({ stackName }) => stackName);

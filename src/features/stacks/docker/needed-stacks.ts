@@ -7,7 +7,12 @@ import {
   isContainerServiceType,
   toEnvironmentKey,
 } from '../../../base/common/index.ts';
-import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
+import {
+  listPhysicalResources,
+  listStackTree,
+  type Stack,
+} from '../../../cloudformation/engine/index.ts';
+import { toSavedTarget } from '../../../deploy/execution/other-stacks.ts';
 import { isGeneratedValue } from '../../../deploy/planning/parameter-sources.ts';
 import {
   type DeployContext,
@@ -133,6 +138,40 @@ export function listStacksToMove(
   };
   visit(surveyStacks(context, targets).map(({ model }) => model));
   return needed.some(runs) ? needed : [];
+}
+
+/** Lists the stacks in Docker that have task definitions of the targets, and no service that would build them. */
+export function listDefinitionStacks(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): readonly StackTarget[] {
+  const world = context.tx.worlds.find(({ kind }) => kind === 'docker');
+  if (world === undefined) return [];
+  const others = [...new Set(targets.flatMap(({ place }) => listNeighbors(world, place)))].filter(
+    (stack) => {
+      const types = listTypes(world, stack);
+      return (
+        stack.model.body !== undefined &&
+        types.includes('AWS::ECS::TaskDefinition') &&
+        !types.some(isContainerServiceType) &&
+        !targets.some(({ stackName }) => stackName === stack.stackName)
+      );
+    },
+  );
+  if (others.length === 0) return [];
+  const models = surveyStacks({ ...context, defaultRuntime: 'docker' }, targets).map(
+    ({ model }) => model,
+  );
+  const used = models.flatMap(({ resources }) =>
+    Object.values(resources).map(({ properties }) => properties['TaskDefinition']),
+  );
+  return others
+    .filter((stack) =>
+      listStackTree(world.engine, stack)
+        .flatMap(listPhysicalResources)
+        .some(({ physicalId }) => physicalId && used.includes(physicalId)),
+    )
+    .map((stack) => toSavedTarget(world, stack));
 }
 
 function listTypes(world: World, stack: Stack): readonly string[] {
