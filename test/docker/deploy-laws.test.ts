@@ -180,3 +180,33 @@ test('deploy in a project', { concurrency: 5 }, async (suite) => {
     ),
   ]);
 });
+
+test('an App Runner service gets each edit, and keeps the last sound one', async (t) => {
+  const cli = createProject(t, { naming: 'a literal', shared: [] });
+  const SourceConfiguration = {
+    AuthenticationConfiguration: { AccessRoleArn: 'arn:aws:iam::000000000000:role/access' },
+    ImageRepository: {
+      ImageIdentifier: '000000000000.dkr.ecr.us-east-1.amazonaws.com/web:latest',
+      ImageRepositoryType: 'ECR',
+    },
+  };
+  cli.write(
+    'web.yml',
+    JSON.stringify({
+      Resources: { Web: { Type: 'AWS::AppRunner::Service', Properties: { SourceConfiguration } } },
+    }),
+  );
+  const deploy = (line: string, codes?: number[]) => {
+    cli.write('web/start.sh', `${line}\ntrap exit TERM; python3 -m http.server 8080 & wait`);
+    return run(cli, DEPLOY, codes);
+  };
+  const url = findUrl(await deploy('echo first > index.html'));
+  assert.deepEqual(await collectAnswers(url, () => deploy('echo second > index.html')), [
+    'first',
+    'second',
+  ]);
+  assert.deepEqual(
+    await collectAnswers(url, async () => assert.match(await deploy(CRASH, [1]), CAUSE)),
+    ['second'],
+  );
+});

@@ -156,10 +156,13 @@ describe('targets in containers', { concurrency: true }, () => {
     t: TestContext,
     port: number,
     group: string,
-    flags = '',
+    before = '',
   ) => {
     const cli = createDockerCli(t, { launcher: await isolateDaemon(t) });
-    const template = buildTemplate(await image(t, SERVES.replace('8080', `${port}`)), group)
+    const template = buildTemplate(
+      await image(t, before + SERVES.replace('8080', `${port}`)),
+      group,
+    )
       .replace('TargetType: ip', 'TargetType: instance')
       .replace('awsvpc', 'host')
       .replaceAll('FARGATE', 'EC2')
@@ -167,7 +170,7 @@ describe('targets in containers', { concurrency: true }, () => {
       .replace(' }, { ContainerPort: 8081', ', HostPort: 8080')
       .replaceAll(': 8080', `: ${port}`);
     cli.write('web.yml', template);
-    return { cli, ...(await cli.json(`deploy web.yml --runtime docker${flags}`)) };
+    return { cli, ...(await cli.json('deploy web.yml --runtime docker')) };
   };
 
   test('a target in the host network of a virtual machine is checked', async (t) => {
@@ -180,15 +183,15 @@ describe('targets in containers', { concurrency: true }, () => {
   });
 
   test('a closed port in the host network of a virtual machine fails, and no task blocks its replacement', async (t) => {
-    const group = "Protocol: TCP, HealthCheckPort: '18083'";
+    // The port opens too late, so that a second task decides.
     const { result, stderr } = await deployInVirtualMachine(
       t,
       18_082,
-      group,
-      ' --no-fail-fast --stabilize-timeout 70s',
+      'Protocol: TCP',
+      'sleep 16; ',
     );
     const cause = result.diagnosis.find(({ severity }) => severity === 'error');
-    assert.deepEqual([result.verdict, cause?.code], ['failed', 'TARGET-UNHEALTHY'], stderr);
+    assert.deepEqual([result.verdict, cause?.code], ['would-hang', 'TARGET-UNHEALTHY'], stderr);
     assert(countFailures(stderr) > 1, stderr);
     assert.doesNotMatch(JSON.stringify(result) + stderr, /already (in use|allocated)/);
   });
