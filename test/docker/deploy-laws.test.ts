@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -209,4 +210,24 @@ test('an App Runner service gets each edit, and keeps the last sound one', async
     await collectAnswers(url, async () => assert.match(await deploy(CRASH, [1]), CAUSE)),
     ['second'],
   );
+});
+
+test('a database in another stack gets its NoEcho password', { concurrency: 6 }, async (suite) => {
+  const cases = ['simulation', 'docker', undefined].flatMap((runtime) =>
+    ['--parameter-overrides Password=Sup3rSecret9', '--invent'].map((option) =>
+      suite.test(`${option}, deployed before: ${runtime ?? 'no'}`, async (t) => {
+        const cli = createProject(t, { naming: 'a literal', shared: ['Database'], isHidden: true });
+        if (runtime) await run(cli, `deploy shop.yml --runtime ${runtime} ${option}`);
+        if (runtime === 'simulation')
+          await run(cli, `deploy web.yml --runtime simulation ${option}`);
+        const output = await run(cli, `${DEPLOY} ${option}`);
+        assert.equal(await request(findUrl(output)), 'first 1');
+        cli.write('web/start.sh', toProgram('second'));
+        assert.equal(await request(findUrl(await run(cli, `${DEPLOY} ${option}`))), 'second 1');
+        const state = readFileSync(join(cli.folder, '.overcast-cfn/docker.json'), 'utf8');
+        assert.doesNotMatch(output + state, /Sup3rSecret9/);
+      }),
+    ),
+  );
+  await Promise.all(cases);
 });

@@ -20,6 +20,8 @@ export interface Project {
   /** Omits the load balancer. */
   readonly isDirect?: boolean;
   readonly image?: string;
+  /** Passes the password to both stacks as a NoEcho parameter. */
+  readonly isHidden?: boolean;
   /** Puts the task definition in a third stack. */
   readonly hasTaskStack?: boolean;
 }
@@ -61,8 +63,14 @@ export function generateFiles(project: Project, baseImage: string): Record<strin
 
 const toYaml = (template: object) => stringify(template, { aliasDuplicateObjects: false });
 
-function toTemplates({ naming, shared, isDirect, image, hasTaskStack }: Project) {
-  const shop = { Resources: { Logs: { Type: 'AWS::Logs::LogGroup' } }, Outputs: {} };
+function toTemplates({ naming, shared, isDirect, image, hasTaskStack, isHidden }: Project) {
+  const password = isHidden ? { Ref: 'Password' } : 'test-password';
+  const hidden = isHidden ? { Password: { Type: 'String', NoEcho: true } } : {};
+  const shop = {
+    Parameters: hidden,
+    Resources: { Logs: { Type: 'AWS::Logs::LogGroup' } },
+    Outputs: {},
+  };
   const own = {};
   const add = (name: string, resources: object, Value: object) => {
     const isShared = shared.includes(name) || (name === 'Repository' && naming === 'an import');
@@ -88,13 +96,13 @@ function toTemplates({ naming, shared, isDirect, image, hasTaskStack }: Project)
       AllocatedStorage: '20',
       DBName: 'shop',
       MasterUsername: 'shop',
-      MasterUserPassword: 'test-password',
+      MasterUserPassword: password,
     },
   };
   const PGHOST = add('Database', { Database }, { 'Fn::GetAtt': ['Database', 'Endpoint.Address'] });
   const TargetGroupArn =
     !isDirect && add('Balancer', toBalancerResources('Web', BASE), { Ref: 'WebGroup' });
-  const variables = { PGHOST, PGUSER: 'shop', PGPASSWORD: 'test-password' };
+  const variables = { PGHOST, PGUSER: 'shop', PGPASSWORD: password };
   const container = {
     Name: 'web',
     Image: image ?? IMAGES[naming],
@@ -133,7 +141,7 @@ function toTemplates({ naming, shared, isDirect, image, hasTaskStack }: Project)
       },
     },
   };
-  const Parameters = naming === 'a parameter' ? { Image: { Type: 'String' } } : {};
+  const Parameters = { ...hidden, ...(naming === 'a parameter' && { Image: { Type: 'String' } }) };
   if (!hasTaskStack) return { shop, web: { Parameters, Resources } };
   const { Task, ...rest } = Resources;
   const Outputs = { Task: { Value: { Ref: 'Task' }, Export: { Name: 'task' } } };

@@ -78,10 +78,12 @@ export {
 } from './parameters/declarations.ts';
 export type { NoEchoValues } from './parameters/no-echo.ts';
 export {
+  appendDigest,
   createPendingToken,
   findToken,
   hasDigest,
   hasPendingToken,
+  indexNoEchoValues,
   maskNoEcho,
   maskNoEchoDeep,
   revealTokens,

@@ -19,6 +19,7 @@ import type { World } from '../../../runtime/world/index.ts';
 import { inheritSettings, moveStacks } from './move-stacks.ts';
 import { findMoveObstacle, listDefinitionStacks, listStacksToMove } from './needed-stacks.ts';
 import { addProjectStacks } from './project-stacks.ts';
+import { recoverPasswords } from './shared-passwords.ts';
 
 type DeployTargets = (context: DeployContext, targets: readonly StackTarget[]) => Promise<Outcome>;
 
@@ -41,10 +42,11 @@ export async function deployInDocker(
         localContainers: project.containers,
       }
     : given.request;
+  const { hidden, restore } = recoverPasswords(given, requested);
   const context = {
     ...given,
     request,
-    known: { ...given.known, containers: request.localContainers },
+    known: { ...given.known, hidden, containers: request.localContainers },
   };
   const { world } = tx.session('simulation');
   const moving: Stack[] = [];
@@ -54,12 +56,14 @@ export async function deployInDocker(
       return target;
     validateMove(tx, world, stack);
     moving.push(stack);
-    return inheritSettings(target, world, stack, readProtection(request));
+    return restore(inheritSettings(target, world, stack, readProtection(request)), stack);
   });
   const linked = project ? await addLinkedStacks(context, own, project) : own;
   const needed = listStacksToMove(context, world, linked);
   const stacks = [
-    ...needed.map((stack) => inheritSettings(toSavedTarget(world, stack), world, stack)),
+    ...needed.map((stack) =>
+      restore(inheritSettings(toSavedTarget(world, stack), world, stack), stack),
+    ),
     ...(project && request.execute && !request.remove ? listDefinitionStacks(context, linked) : []),
     ...linked,
   ].map((target: LinkedTarget, index): LinkedTarget => {

@@ -10,6 +10,7 @@ import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { getDeclarations, getDefault } from '../../../deploy/workspace/stored-parameters.ts';
 import { listNeighbors, surveyStacks } from './needed-stacks.ts';
+import { selectNoEchoValues } from './shared-passwords.ts';
 
 /**
  * Returns the target after the stacks that it depends on, unless they are deployed.
@@ -48,6 +49,10 @@ export function addProjectStacks(
     if (!findSaved(other) && stacks.some((one) => isListedDependency(one, other)))
       stacks.unshift({
         ...other,
+        parameters: {
+          ...other.parameters,
+          ...selectNoEchoValues(other, selectNoEchoValues(target)),
+        },
         place,
         isDependency: true,
         protection: {},

@@ -43,7 +43,7 @@ export function createDatabaseService(context: BackingContext): BackingService {
     const needsPassword = !isCache || server.password !== undefined;
     if (needsPassword && credentials.password === undefined && volume.image === undefined) {
       const hint =
-        'Pass an external secret with --secrets-file. For a NoEcho parameter, deploy its stack in the same command.';
+        'Pass an external secret with --secrets-file. For a NoEcho parameter of another stack, pass the same value to a NoEcho parameter of this one.';
       return describeUnavailable(reference, `the password of ${volume.name} is unknown`, hint);
     }
     // The files of a database can be read only by the major version that wrote them.
