@@ -126,7 +126,6 @@ export {
   type TaskStartContext,
 } from './task-start/index.ts';
 export { findCredentialsRole } from './tasks/credentials.ts';
-export { describeFailedCheck } from './tasks/pending-checks.ts';
 export type { LoadBalancerTarget, TargetHealth, TargetObservation } from './tasks/target-health.ts';
 export { getGraceMs } from './tasks/task-health.ts';
 export { UNKNOWN_SUBNET } from './tasks/task-operations.ts';

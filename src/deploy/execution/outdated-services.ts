@@ -72,9 +72,11 @@ export function listOutdatedServices(world: World, root: Stack): readonly Outdat
       ({ container }) => !isSameImage(running[container], latest[container]),
     );
     if (changed.length === 0 && owner.entriesDigest === task.owner.entriesDigest) return [];
-    const fixed = changed.filter(
-      ({ container: name, image, inputs }) =>
-        !findBuiltImage(owner.images, { name, image }) && hasFixedTag(image, inputs),
+    const fixed = changed.filter(({ container: name, image, inputs }) =>
+      // On a base, `--image` stands for the image of the change.
+      findBuiltImage(owner.images, { name, image })
+        ? world.base !== undefined
+        : hasFixedTag(image, inputs),
     );
     return {
       ...service,

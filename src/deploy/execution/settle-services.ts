@@ -31,7 +31,7 @@ import { listLiveMembers, type StackMember } from '../outcomes/stack-results.ts'
 import type { Session } from '../workspace/transaction.ts';
 import { findClusterBlocks } from './cluster-blocks.ts';
 import type { ControllerConfig } from './controllers.ts';
-import { type ForcedFailure, forceDeployment } from './forced-deployment.ts';
+import type { ForcedFailure } from './forced-deployment.ts';
 import { describeUndeployedImages, listOutdatedServices } from './outdated-services.ts';
 import { isAtRest, type RunContext } from './run-world.ts';
 import { createWaitNotes } from './wait-notes.ts';
@@ -61,7 +61,11 @@ export async function settleServices(
   const forced = outdated.filter(({ canForce }) => canForce);
   const notes = createWaitNotes(world, stack, context);
   const waiter = { session, context, stack, observe: notes.update };
-  const ends = await Promise.all(forced.map((one) => forceDeployment(loop, waiter, one)));
+  const ends = await Promise.all(
+    forced.map(async (one) =>
+      (await import('./forced-deployment.ts')).forceDeployment(loop, waiter, one),
+    ),
+  );
   const failures = ends.filter((one) => one !== undefined);
   const { apprunner } = getAccount(world, toEnvironmentKey(stack.place));
   const sinceMs = world.nowMs;

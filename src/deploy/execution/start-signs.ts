@@ -9,11 +9,8 @@ import {
   type TaskDefinitionArn,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
-import {
-  type ContainerTask,
-  describeTaskSigns,
-  type ProbeFailure,
-} from '../../runtime/containers/index.ts';
+import type { ContainerTask, ProbeFailure } from '../../runtime/containers/index.ts';
+import { describeCpuWait } from '../../runtime/containers/state.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
 import type { StackService } from '../outcomes/stack-services.ts';
 
@@ -44,7 +41,7 @@ export function readStartSigns(
 ): StartSigns | undefined {
   if (!task?.isRunning) return undefined;
   const startMs = Math.max(...Object.values(task.containers).map((one) => one.startedAtMs ?? 0));
-  const { activity, lostMs = 0 } = describeTaskSigns(task);
+  const { activity = task.activity, lostMs = 0 } = describeCpuWait(task);
   // ECS ignores the health of a container that is not essential.
   const probes = Object.entries(task.probes ?? {}).flatMap(([check, probe]) =>
     task.spec.containers.some(({ name, essential }) => name === check && !essential) ? [] : probe,

@@ -281,6 +281,7 @@ function resolveContainerSettings(
       usesProject: request.usesProject ?? stored?.usesProject,
       inventsSecrets: request.invent || (invents ?? stored?.inventsSecrets),
     }),
+    ...(request.ignore?.includes('IMAGE-PLACEHOLDER') && { acceptsPlaceholders: true }),
     ...(registry !== undefined && { registry }),
     ...((request.allowPrivileged ?? stored?.allowsPrivileged) && { allowsPrivileged: true }),
   };

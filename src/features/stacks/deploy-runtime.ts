@@ -92,7 +92,9 @@ export async function selectRuntime(
       sources.flatMap(({ image, given }) => (image && given ? [[image, given]] : [])),
     );
     const buildable = sources.flatMap(({ image, builds }) => (builds.length > 0 && image) || []);
-    return chooseRuntime({ ...request, images }, models, tx.workspace.backends, buildable);
+    return chooseRuntime({ ...request, images }, models, tx.workspace.backends, [
+      ...new Set(buildable),
+    ]);
   }
   const all = targets.length === 1 ? `stack ${targets[0]?.stackName} was` : 'the stacks were';
   const why =

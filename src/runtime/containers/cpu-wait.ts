@@ -1,9 +1,5 @@
 /** A task's clock stops while it waits for CPU time that it would have on AWS. */
-import {
-  type FailureSigns,
-  type LocalProblem,
-  MAX_CPU_WAIT_MS,
-} from '../../aws/task-runtime/index.ts';
+import { type LocalProblem, MAX_CPU_WAIT_MS } from '../../aws/task-runtime/index.ts';
 import { SECOND_MS } from '../../base/common/index.ts';
 import type { ContainerTask } from './state.ts';
 
@@ -47,19 +43,6 @@ export function computeLostMs(
   const workedMs =
     to.runnable > 0 ? elapsedMs : Math.min(elapsedMs, onAwsMs * (from.slowdown ?? 1));
   return onAwsMs >= FAIR_SHARE * workedMs ? 0 : workedMs - onAwsMs;
-}
-
-/** Returns the time that is added to the task's limits. */
-export function getExtraTimeMs({ cpuWait }: ContainerTask): number {
-  return Math.min(cpuWait?.lostMs ?? 0, MAX_CPU_WAIT_MS);
-}
-
-/** A starved program uses as little CPU time as an idle one, so waiting counts as activity. */
-export function describeCpuWait(task: ContainerTask): Partial<FailureSigns> {
-  if (task.cpuWait === undefined) return {};
-  const lostMs = getExtraTimeMs(task);
-  const isStarved = lostMs === MAX_CPU_WAIT_MS;
-  return { lostMs, isStarved, ...(task.cpuWait.isWaiting && { activity: 'busy' }) };
 }
 
 /**

@@ -113,7 +113,7 @@ export {
   suggestImage,
   suggestMigration,
 } from './suggest-entry.ts';
-export { describeTaskSigns } from './target-checks.ts';
+
 export { addHostnameVariable, listHostnameAssumptions, toPrivateDnsName } from './task-address.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
 export { getContainerDefinition, getContainerState } from './tasks/container-views.ts';

@@ -4,14 +4,15 @@ import type {
   ProbeResponse,
   TargetCheck,
 } from '../../aws/elbv2/index.ts';
-import type {
-  FailureSigns,
-  HealthStatus,
-  Interruption,
-  LocalProblem,
-  ObservationState,
-  TaskStopCause,
-  WorkloadSpec,
+import {
+  type FailureSigns,
+  type HealthStatus,
+  type Interruption,
+  type LocalProblem,
+  MAX_CPU_WAIT_MS,
+  type ObservationState,
+  type TaskStopCause,
+  type WorkloadSpec,
 } from '../../aws/task-runtime/index.ts';
 import {
   createHeap,
@@ -498,4 +499,17 @@ export function createContainerRuntimeState(): ContainerRuntimeState {
     answers: createQueue(),
     assumed: {},
   };
+}
+
+/** Returns the time that is added to the task's limits. */
+export function getExtraTimeMs({ cpuWait }: ContainerTask): number {
+  return Math.min(cpuWait?.lostMs ?? 0, MAX_CPU_WAIT_MS);
+}
+
+/** A starved program uses as little CPU time as an idle one, so waiting counts as activity. */
+export function describeCpuWait(task: ContainerTask): Partial<FailureSigns> {
+  if (task.cpuWait === undefined) return {};
+  const lostMs = getExtraTimeMs(task);
+  const isStarved = lostMs === MAX_CPU_WAIT_MS;
+  return { lostMs, isStarved, ...(task.cpuWait.isWaiting && { activity: 'busy' }) };
 }

@@ -1,8 +1,8 @@
 import type { ProbeResult, TargetCheck } from '../../aws/elbv2/index.ts';
 import { type FailureSigns, reportAssumption } from '../../aws/task-runtime/index.ts';
 import type { ContainerStepContext } from './context.ts';
-import { describeCpuWait } from './cpu-wait.ts';
 import type { ContainerTask, TargetAddress } from './state.ts';
+import { describeCpuWait } from './state.ts';
 
 /** Requests a load balancer health check. An unpublished port is assumed to respond. */
 export function requestTargetCheck(

@@ -26,7 +26,9 @@ export function selectTaskImages(
   spec: WorkloadSpec,
 ): ContainerStackOptions {
   const stack = spec.owner === null ? undefined : findServiceStack(world, spec.owner);
-  const invented = listInventedContainers(world, spec);
+  const invented = getContainerSettings(world, stack).acceptsPlaceholders
+    ? []
+    : listInventedContainers(world, spec);
   const options = {
     ...getLatestOptions(world, stack, spec),
     ...(invented.length > 0 && { invented }),
@@ -50,8 +52,15 @@ export function getLatestOptions(
   stack: Stack | undefined,
   spec: WorkloadSpec,
 ): ContainerStackOptions {
-  const { awsEndpoint, registry, replacements, usesProject, inventsSecrets, ...options } =
-    getContainerSettings(world, stack);
+  const {
+    awsEndpoint,
+    registry,
+    replacements,
+    usesProject,
+    inventsSecrets,
+    acceptsPlaceholders,
+    ...options
+  } = getContainerSettings(world, stack);
   const built = selectBuiltImages(world, stack, spec);
   const images = { ...options.images, ...selectGivenImages(world, stack, spec) };
   return { stackName: stack?.stackName ?? '', ...options, images, ...(built && { built }) };

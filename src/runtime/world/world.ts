@@ -322,6 +322,8 @@ export interface ContainerSettings {
   readonly usesProject?: true;
   /** Set if secrets outside the stacks get placeholders. */
   readonly inventsSecrets?: true;
+  /** Set if the user has accepted that placeholder images run. */
+  readonly acceptsPlaceholders?: true;
   /** The repository prefix to which built images are pushed (`--registry`). */
   readonly registry?: string;
   /** Whether pods may be privileged or use their node's paths (`--allow-privileged`). */

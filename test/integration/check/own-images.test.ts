@@ -336,7 +336,7 @@ test('a given image runs in place of the Dockerfile, unless a parameter names on
   }
 });
 
-test('the base of deploy keeps its image, and a given one that no task runs causes a warning', async (t) => {
+test('the base of deploy keeps its image, and a given one that AWS would not deploy causes a warning', async (t) => {
   shortenSettling(t);
   const { directory, started } = await createProject(t, {
     'stack.json': { Resources: web(NGINX) },
@@ -349,7 +349,7 @@ test('the base of deploy keeps its image, and a given one that no task runs caus
     watchMs: 0,
   } as const;
   const { result } = await deploy({ ...options, target, base: target });
-  assert.deepEqual([...started], [NGINX]);
+  assert.deepEqual([...started], [NGINX, SIDECAR]);
   assert(result.diagnosis.some(({ code }) => code === 'IMAGE-NOT-DEPLOYED'));
 });
 

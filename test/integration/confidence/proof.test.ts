@@ -95,10 +95,10 @@ test('images come before the custom resources of the CDK, also across accounts',
   assert.deepEqual(mergeProofs([setup, both]).proof?.next, both.proof?.next);
 });
 
-test('the next command is quoted, replaces the runtime and avoids the saved stack', async (t) => {
+test('the next command is quoted, replaces the runtime and keeps the state directory', async (t) => {
   const command = ['deploy', '--runtime=simulation', '--state-dir', 's', '--', "it's.yml"];
   const result = await createStackFolder(t).deploy(service(), { command });
-  const expected = "overcast-cfn deploy --runtime docker --ephemeral -- 'it'\\''s.yml'";
+  const expected = "overcast-cfn deploy --state-dir s --runtime docker -- 'it'\\''s.yml'";
   assert.equal(result.proof?.next?.command, expected);
   assert.ok(renderMarkdownReport(result).includes(`\n${expected}\n`));
   assert.match(
@@ -107,16 +107,16 @@ test('the next command is quoted, replaces the runtime and avoids the saved stac
   );
 });
 
-test('a command with a NoEcho value is not printed, and none relies on saved values', async (t) => {
+test('a command with a NoEcho value is not printed', async (t) => {
   const { deploy } = createStackFolder(t);
   const template = { Parameters: { Key: { Type: 'String', NoEcho: true } }, ...service() };
   const command = ['deploy', 'web.yml', '--parameter-overrides', 'Key=hunter2'];
   const result = await deploy(template, { command, parameterOverrides: { Key: 'hunter2' } });
-  assert.deepEqual(result.proof?.next?.options, ['--runtime', 'docker', '--ephemeral']);
+  assert.deepEqual(result.proof?.next?.options, ['--runtime', 'docker']);
   assert.doesNotMatch(JSON.stringify(result), /hunter2/);
   const updated = await deploy({ ...template, ...service({ task: { Memory: '1024' } }) });
   assert.equal(updated.verdict, 'stable');
-  assert.equal(updated.proof?.next, undefined);
+  assert.deepEqual(updated.proof?.next?.options, ['--runtime', 'docker']);
 });
 
 test('a private image leads to its Dockerfile, and that command works on the saved state', (t) => {

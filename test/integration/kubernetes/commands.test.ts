@@ -48,7 +48,7 @@ function disconnect(backend: Backend, lost?: string): Backend {
       if (lost !== undefined) inbox.write({ type: 'engine-lost', why: lost });
       return createContainerConnection(driver);
     },
-    server: { ...server, ...(server.probe && { probe }) },
+    server: { ...server, ...(server.probe && { probe, identifyImages: async () => ({}) }) },
   };
 }
 

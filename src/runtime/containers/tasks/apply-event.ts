@@ -1,10 +1,10 @@
 import { reportAssumption } from '../../../aws/task-runtime/index.ts';
 import { assertNever, enqueue } from '../../../base/common/index.ts';
 import type { ContainerStepContext } from '../context.ts';
-import { getExtraTimeMs } from '../cpu-wait.ts';
 import { recordProbe } from '../probes/results.ts';
 import { recordStandIns } from '../stand-ins.ts';
 import type { ContainerTask, ContainerTaskEvent, DiscoveredImageFacts } from '../state.ts';
+import { getExtraTimeMs } from '../state.ts';
 import {
   handleContainerExit,
   handleContainerHealth,
