@@ -30,7 +30,7 @@ function describePendingCheck({ health }: TaskState): string | undefined {
 }
 
 /** Returns a verb phrase, or undefined unless the task or one of its targets is unhealthy. */
-export function describeFailedCheck({ health }: TaskState): string | undefined {
+function describeFailedCheck({ health }: TaskState): string | undefined {
   if (health?.containers === 'UNHEALTHY') return 'fails its container health check';
   const target = Object.values(health?.targets ?? {}).find(({ status }) => status === 'UNHEALTHY');
   return target && `is unhealthy on port ${target.port} (${target.reason})`;
