@@ -3,11 +3,8 @@ import { test } from 'node:test';
 import { judgeFailingStart } from '../../../../src/aws/ecs/tasks/failing-starts.ts';
 import { hasTimeLeft } from '../../../../src/aws/ecs/tasks/starved-tasks.ts';
 import { getWatchedAgeMs, MAX_CPU_WAIT_MS } from '../../../../src/aws/task-runtime/index.ts';
-import {
-  computeLostMs,
-  describeCpuWait,
-  findCpuShortage,
-} from '../../../../src/runtime/containers/cpu-wait.ts';
+import { computeLostMs, findCpuShortage } from '../../../../src/runtime/containers/cpu-wait.ts';
+import { describeCpuWait } from '../../../../src/runtime/containers/state.ts';
 import { createChooser } from '../../../support/generated-project.ts';
 import { forEachSeed, SEEDS } from '../../../support/seeds.ts';
 import { createTask } from './tasks.ts';
