@@ -29,7 +29,6 @@ const MAIN_JOB = under(
   'check.',
   'released-state.',
   'builds.',
-  'deploy-laws.',
   'data-stores.',
   'load-balancers.',
 ).join(' ');
