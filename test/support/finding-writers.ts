@@ -11,6 +11,7 @@ const CONCLUSIONS = [
   'markInterrupted',
   'markResult',
   'readIgnoredCodes',
+  'isSuppressed',
   'suppressWarnings',
 ];
 

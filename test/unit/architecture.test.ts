@@ -212,7 +212,7 @@ test('in check, only conclude/ and simulate/results/ write findings, and only co
     'conclude/conclude-check.ts applyFailurePolicy',
     'conclude/conclude-check.ts judgeEnvironment',
     'conclude/conclude-check.ts judgeResult',
-    'conclude/suppress.ts readIgnoredCodes',
+    'conclude/suppress.ts isSuppressed',
     'simulate/results/mark-run.ts markFindings',
     'simulate/results/mark-run.ts markResult',
   ]);

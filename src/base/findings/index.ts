@@ -3,6 +3,16 @@
 export type { CreationFault } from './catalog.ts';
 export { FINDING_CODES, type FindingCode, getPolicy, isFindingCode } from './catalog.ts';
 export {
+  type Exemption,
+  type ExemptionTarget,
+  findExemption,
+  isSuppressed,
+  listWaivers,
+  METADATA_KEY,
+  NOT_CHECKED,
+  readIgnoredCodes,
+} from './exemptions.ts';
+export {
   explainFindingCode,
   loadFindingExplanations,
   loadStandaloneExplanations,
@@ -37,7 +47,6 @@ export {
   mentionsWord,
   omitSuffixes,
 } from './identity.ts';
-export { METADATA_KEY, readIgnoredCodes } from './ignored-codes.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
 export { isSolvedBy } from './solved-findings.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';

@@ -1,11 +1,12 @@
 // Lists what a deployment has to check, and fills in what its reports show.
 
 import { isContainerServiceType } from '../../base/common/index.ts';
+import { listWaivers } from '../../base/findings/index.ts';
 import {
   applyFailurePolicy,
-  applyWaiver,
   type ChecklistEntry,
   type ChecklistStatus,
+  exemptEntry,
   listUncheckedEntries,
   markBlocked,
   markUnchecked,
@@ -93,9 +94,10 @@ export function concludeChecklist(
   request: Pick<DeployRequest, 'strict' | 'onlyNew' | 'waivers'>,
 ): Outcome {
   const { result } = outcome;
+  const waivers = listWaivers(request.waivers);
   const listed = {
     ...result,
-    checklist: reviewChecklist(result).map((one) => applyWaiver(one, request.waivers)),
+    checklist: reviewChecklist(result).map((one) => exemptEntry(one, waivers)),
   };
   return { ...outcome, result: request.strict ? applyFailurePolicy(listed, request) : listed };
 }

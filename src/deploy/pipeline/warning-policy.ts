@@ -3,6 +3,7 @@ import {
   assignToStack,
   type Finding,
   isFindingCode,
+  isSuppressed,
   METADATA_KEY,
   readIgnoredCodes,
   suggestFindingCode,
@@ -45,17 +46,14 @@ export function suppressWarnings(
     models.get(name) ??
     listStackModels(worlds).get(name) ??
     others.flatMap((other) => other.nestedModels?.get(name) ?? [])[0];
-  const isSuppressed = (finding: Finding): boolean =>
+  const isExempt = (finding: Finding): boolean =>
     finding.severity !== 'error' &&
-    (ignore.includes(finding.code) ||
-      listSubjects(finding, findModel).some((resource) =>
-        readIgnoredCodes(resource)?.includes(finding.code),
-      ));
+    isSuppressed(finding.code, ignore, listSubjects(finding, findModel));
   const all = [...findings, ...(compiled ? lintSuppressions(models) : [])];
   return {
     ...report,
-    findings: all.filter((finding) => !isSuppressed(finding)),
-    suppressed: all.filter(isSuppressed),
+    findings: all.filter((finding) => !isExempt(finding)),
+    suppressed: all.filter(isExempt),
   };
 }
 

@@ -5,7 +5,7 @@ import {
   omitUndefined,
   UserError,
 } from '../../base/common/index.ts';
-import type { Finding } from '../../base/findings/index.ts';
+import { type Finding, isSuppressed } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { UNKNOWN } from '../../input/images/index.ts';
 import type { NoEchoValues } from '../../input/language/index.ts';
@@ -284,7 +284,7 @@ function resolveContainerSettings(
       usesProject: request.usesProject ?? stored?.usesProject,
       inventsSecrets: request.invent || (invents ?? stored?.inventsSecrets),
     }),
-    ...(request.ignore?.includes('IMAGE-PLACEHOLDER') && { acceptsPlaceholders: true }),
+    ...(isSuppressed('IMAGE-PLACEHOLDER', request.ignore) && { acceptsPlaceholders: true }),
     ...(registry !== undefined && { registry }),
     ...((request.allowPrivileged ?? stored?.allowsPrivileged) && { allowsPrivileged: true }),
   };

@@ -33,6 +33,7 @@ const SETTINGS_NAME =
   /(^|\/)(samconfig|\.?overcast-cfn|cdk\.|\.?taskcat|appspec|apprunner|serverless\.|ecs-params|imagedefinitions)[^/]*$|task[-_]?def[^/]*$|(^|\/)(cloudformation|cfn|infra\w*|deploy\w*|sceptre|copilot|param(eter)?s)[/.]/i;
 const SETTINGS_TEXT = /containerDefinitions|ParameterKey|\bAWS::\w+::|template[-_](file-)?path/i;
 const DOCUMENT = /\.(md|rst|adoc|html)$|(^|\/)(readme|notes|changelog|license)(\.txt)?$/i;
+const APP_SOURCE = /\.([cm]?[jt]s|py|java|cs|go)$/;
 const MANIFEST = /(^|\/)(package|tsconfig|requirements|pyproject|composer)[^/]*$|[-.]lock\.\w+$/;
 
 /**
@@ -80,6 +81,15 @@ export function listChangedInputs(
 
 export function isDocument(path: string): boolean {
   return DOCUMENT.test(path);
+}
+
+/** Whether a CDK app can read a file. A document counts only if a source file names it. */
+export function mayBeAppInput(path: string, files: ProjectFiles): boolean {
+  const name = posix.basename(path);
+  return (
+    !isDocument(path) ||
+    files.paths.some((source) => APP_SOURCE.test(source) && files.read(source)?.includes(name))
+  );
 }
 
 /** Whether a file can affect the deployment of a template, to judge by its path. */

@@ -21,7 +21,13 @@ export { applyProjectConfig } from './apply-config.ts';
 export { type BaseInstallation, installBase } from './base-installation.ts';
 export { loadBaseProject } from './base-project.ts';
 export { listChangedFiles } from './changed-files.ts';
-export { type ChangedInput, isDocument, listChangedInputs, mayBeInput } from './changed-inputs.ts';
+export {
+  type ChangedInput,
+  isDocument,
+  listChangedInputs,
+  mayBeAppInput,
+  mayBeInput,
+} from './changed-inputs.ts';
 export { listProjectCommands } from './commands/index.ts';
 export { readBuildSpec } from './commands/read-build.ts';
 export { findOnlyEnvironment, type ProjectConfig, readProjectConfig } from './config.ts';

@@ -1,5 +1,12 @@
 // What a command had to check. Every entry is unchecked until a run or a comparison says otherwise.
 
+import {
+  type Exemption,
+  type ExemptionTarget,
+  findExemption,
+  NOT_CHECKED,
+} from '../../base/findings/index.ts';
+
 /** Why a subject was not checked. */
 export type Obstacle =
   | 'not-reached'
@@ -77,11 +84,12 @@ export function listUncheckedEntries({
   return checklist.filter((entry) => entry.status === 'unchecked');
 }
 
-/** @param waivers - Reasons by subject. That of a stack does not cover its starts. */
-export function applyWaiver<Entry extends ChecklistEntry>(
+/** Gives an unchecked entry the reason of the exemption that covers it. */
+export function exemptEntry<Entry extends ChecklistEntry>(
   entry: Entry,
-  waivers: { readonly [subject: string]: string } = {},
+  exemptions: readonly Exemption[],
+  key: ExemptionTarget = { finding: NOT_CHECKED, subject: entry.subject },
 ): Entry {
-  const isWaived = entry.status === 'unchecked' && Object.hasOwn(waivers, entry.subject);
-  return isWaived ? { ...entry, waiver: waivers[entry.subject] } : entry;
+  const waiver = entry.status === 'unchecked' ? findExemption(exemptions, key)?.reason : undefined;
+  return waiver === undefined ? entry : { ...entry, waiver };
 }

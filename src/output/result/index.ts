@@ -27,10 +27,10 @@ export {
 export type { ChangeResult, ChangesDocument, RolloutPlan, StackChanges } from './changes.ts';
 export { buildEmptyChanges, buildStackChanges, toPreviewResult } from './changes.ts';
 export {
-  applyWaiver,
   type ChecklistEntry,
   type ChecklistStatus,
   type ChecklistSubject,
+  exemptEntry,
   listUncheckedEntries,
   markBlocked,
   markUnchecked,

@@ -1,7 +1,7 @@
 // Decides which images a task runs. As ECS does with digests, a deployment keeps those that it began with.
 
 import { findBuiltImage, type WorkloadSpec } from '../../aws/task-runtime/index.ts';
-import { readIgnoredCodes } from '../../base/findings/index.ts';
+import { isSuppressed } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import {
   isInventedImage,
@@ -97,8 +97,7 @@ function acceptsPlaceholders(world: World, stack: Stack | undefined, spec: Workl
     getContainerSettings(world, stack).acceptsPlaceholders ??
     listDeclarations(world, spec).some(
       ({ resource }) =>
-        resource.type !== 'AWS::ECS::Service' &&
-        readIgnoredCodes(resource)?.includes('IMAGE-PLACEHOLDER'),
+        resource.type !== 'AWS::ECS::Service' && isSuppressed('IMAGE-PLACEHOLDER', [], [resource]),
     )
   );
 }

@@ -182,6 +182,43 @@ test('a stack without a service or a command is created and updated like any oth
   );
 });
 
+const APP = {
+  'cdk.json': '{ "app": "node app.js" }',
+  'app.js': `const { readFileSync, writeFileSync } = require('fs');
+    const write = (name, body) => writeFileSync(process.env.CDK_OUTDIR + '/' + name, JSON.stringify(body));
+    const Data = { type: 'aws:cloudformation:stack', properties: { templateFile: 'data.json' } };
+    write('manifest.json', { version: '36.0.0', artifacts: { Data } });
+    write('data.json', { Resources: require('./tables.js') });`,
+};
+
+for (const [name, others] of Object.entries({
+  alone: {},
+  'beside a service': { 'web.json': writeService() },
+}))
+  test(`a CDK app without a service is checked if its stacks change, ${name}`, (t) => {
+    const write = (tables: object) => ({
+      'tables.js': `module.exports = ${JSON.stringify(tables)}`,
+    });
+    const Orders = table('orders');
+    const base = { ...others, ...APP, ...write({ Orders }) };
+    const directory = createRepository(t, base, { 'README.md': 'Shop' });
+    assert.match(overcast(STRICT, directory).stdout, /^NOTHING SIMULATED.*passes/ms);
+    writeFiles(directory, write({ Orders, Users: table('users') }));
+    const { code, result } = overcastJson(STRICT, directory);
+    assert.deepEqual([code, result.stacks.at(-1)?.operation], [0, 'UPDATE']);
+    writeFiles(directory, write({ Orders: table('sales') }));
+    writeFiles(directory, { [CONFIG]: readBlock(STRICT, directory) });
+    assert.equal(overcast(STRICT, directory).code, 0);
+  });
+
+test('an app whose service an unset variable may enable is refused, unless no input changed', (t) => {
+  const tables = `module.exports = process.env.WITH_SERVICE === 'sure' ? {} : ${JSON.stringify({ Orders: table('orders') })}`;
+  const directory = createRepository(t, { ...APP, 'tables.js': tables }, { 'README.md': 'Shop' });
+  assert.equal(overcast(STRICT, directory).code, 0);
+  const { code, stdout } = overcast(STRICT, writeFiles(directory, { 'tables.js': `${tables};` }));
+  assert.deepEqual([code, /has a container service/.test(stdout)], [2, true]);
+});
+
 test('a repair passes, unless it harms the last valid version', (t) => {
   const [valid = {}, invalid = {}] = [undefined, INVALID].map((edit) => ({
     'web.json': writeService(TABLES, edit),

@@ -1,7 +1,7 @@
 // Error annotations make the CDK CLI refuse the stacks that it selects, unless it gets --ignore-errors.
 
 import { UserError } from '../../../base/common/index.ts';
-import { assignToStack, type Finding } from '../../../base/findings/index.ts';
+import { assignToStack, type Finding, isSuppressed } from '../../../base/findings/index.ts';
 import type { SynthesisProblems } from '../../../input/assembly/index.ts';
 
 const CODE = 'CDK-ERROR-ANNOTATION';
@@ -27,10 +27,10 @@ export interface AnnotationOptions {
 export function listAnnotationFindings(
   { errors, missingKeys }: SynthesisProblems,
   { id, stackName }: { readonly id: string; readonly stackName: string },
-  { rejectsAnnotations, ignore = [] }: AnnotationOptions,
+  { rejectsAnnotations, ignore }: AnnotationOptions,
 ): readonly Finding[] {
   const isCertain = missingKeys.length === 0;
-  const isError = rejectsAnnotations && isCertain && !ignore.includes(CODE);
+  const isError = rejectsAnnotations && isCertain && !isSuppressed(CODE, ignore);
   const hint = isCertain
     ? `cdk deploy refuses this stack. Correct the construct. If you deploy with --ignore-errors, pass --ignore ${CODE}.`
     : 'cdk deploy refuses this stack, unless the dummy value of a lookup causes the error. Run `cdk synth` with credentials, and commit cdk.context.json.';

@@ -1,12 +1,16 @@
 // Applies the entries under `accept`, and offers one for everything that still blocks the change.
 
 import { type Acceptance, type AcceptanceKey, CONFIG_FILES } from '../../../base/common/index.ts';
+import { findExemption } from '../../../base/findings/index.ts';
 import { join } from '../../../base/host/index.ts';
 import { readProjectConfig } from '../../../input/discovery/index.ts';
 import {
-  applyWaiver,
+  type ChecklistEntry,
   canBeAccepted,
+  exemptEntry,
+  type FindingResult,
   listBlockers,
+  listUncheckedEntries,
   type ResultDocument,
   type StackResult,
 } from '../../../output/result/index.ts';
@@ -35,38 +39,29 @@ export async function applyAcceptances(
     result,
     getJudged,
   );
-  const used = new Set<string>();
-  const offered = new Map<string, AcceptanceKey>();
-  const findReason = (key: AcceptanceKey, blocks: boolean): string | undefined => {
-    const entry = given.find((one) => formatKey(one) === formatKey(key));
-    if (entry) used.add(formatKey(key));
-    else if (blocks) offered.set(formatKey(key), key);
-    return entry?.reason;
-  };
+  const keys = new Map<FindingResult | ChecklistEntry, AcceptanceKey>([
+    ...result.diagnosis.filter(canBeAccepted).map((one) => [one, identifyFinding(one)] as const),
+    ...listUncheckedEntries(result).map((one) => [one, identifyEntry(one)] as const),
+  ]);
   const diagnosis = result.diagnosis.map((finding) => {
-    const accepted =
-      canBeAccepted(finding) &&
-      findReason(identifyFinding(finding), blockers.findings.includes(finding));
+    const key = keys.get(finding);
+    const accepted = key && findExemption(given, key)?.reason;
     return accepted ? { ...finding, accepted } : finding;
   });
-  const checklist = (result.checklist ?? []).map((entry) => {
-    const reason =
-      entry.status === 'unchecked' &&
-      findReason(identifyEntry(entry), blockers.entries.includes(entry));
-    return reason ? applyWaiver(entry, { [entry.subject]: reason }) : entry;
-  });
+  const checklist = (result.checklist ?? []).map((one) => exemptEntry(one, given, keys.get(one)));
+  const offered: AcceptanceKey[] = [];
+  for (const key of [...blockers.findings, ...blockers.entries].flatMap(
+    (one) => keys.get(one) ?? [],
+  ))
+    if (!findExemption([...given, ...offered], key)) offered.push(key);
   const isStale = (one: Acceptance): boolean =>
-    !used.has(formatKey(one)) &&
+    ![...keys.values()].some((key) => findExemption([one], key)) &&
     (request.environment === undefined || one.environment === project.first.project.environment);
   const acceptance = {
     file: config?.file ?? join(files.directory, CONFIG_FILES[0]),
     hasList: config?.acceptances !== undefined,
-    offered: blockers.findings.every(canBeAccepted) ? [...offered.values()] : [],
+    offered: blockers.findings.every(canBeAccepted) ? offered : [],
     stale: given.filter(isStale).map(({ reason, ...key }) => key),
   };
   return { ...result, diagnosis, checklist, acceptance };
-}
-
-function formatKey({ finding, subject, environment, change }: AcceptanceKey): string {
-  return JSON.stringify([finding, subject, environment, change]);
 }

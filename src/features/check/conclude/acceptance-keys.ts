@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import { type AcceptanceKey, CONFIG_FILES } from '../../../base/common/index.ts';
-import { omitSuffixes } from '../../../base/findings/index.ts';
+import { NOT_CHECKED, omitSuffixes } from '../../../base/findings/index.ts';
 import { relative, toForwardSlashes } from '../../../base/host/index.ts';
 import { listFoundFaults } from '../../../deploy/pipeline/finding-identity.ts';
 import {
@@ -85,7 +85,7 @@ export function createKeyReader(
     identifyEntry({ kind, subject, stackName, environment }) {
       const place = stackName === undefined ? undefined : findPlace(stackName, environment);
       const edits = place && kind === 'stack' ? listStackEdits(place.versions, place.root) : [];
-      return toKey('NOT-CHECKED', subject, place, kind, edits);
+      return toKey(NOT_CHECKED, subject, place, kind, edits);
     },
   };
 }

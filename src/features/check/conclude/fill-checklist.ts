@@ -1,13 +1,12 @@
 // Fills in the checklist of a project. A subject without a result or a comparison stays unchecked.
 
-import { memoizeWeakly } from '../../../base/common/index.ts';
-import { isDocument, listChangedFiles, mayBeInput } from '../../../input/discovery/index.ts';
+import { listWaivers } from '../../../base/findings/index.ts';
 import {
-  applyWaiver,
   type ChecklistEntry,
   type ChecklistStatus,
   changesNothing,
   createStackReview,
+  exemptEntry,
   findRecordedStatus,
   findRootStack,
   NOT_REACHED,
@@ -18,6 +17,7 @@ import {
 } from '../../../output/result/index.ts';
 import { reviewChanges } from '../inspect/review-changes.ts';
 import type { SimulatedProject, SubjectFindings } from '../inspect/source.ts';
+import { changesNoInput } from '../load/changes-no-input.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import { listStartEntries, type StartEntry } from './start-entries.ts';
@@ -58,7 +58,7 @@ export async function fillChecklist(
   const entries: Entry[] = [];
   for (const checked of all) {
     const own = await listEnvironment(checked, evidence);
-    entries.push(...own.map((one) => applyWaiver(one, checked.project.waivers)));
+    entries.push(...own.map((one) => exemptEntry(one, listWaivers(checked.project.waivers))));
   }
   const environments = selected.flatMap(({ summary: { environment }, gap }): Entry | [] =>
     gap
@@ -70,7 +70,8 @@ export async function fillChecklist(
         }
       : [],
   );
-  for (const one of environments) entries.push(applyWaiver(one, first.project.waivers));
+  for (const one of environments)
+    entries.push(exemptEntry(one, listWaivers(first.project.waivers)));
   const hasStarts = all.some(
     ({ parts, getBaseStacks }) => getBaseStacks && parts.some(({ services }) => services),
   );
@@ -172,14 +173,6 @@ function isUntouched(
     ) ?? false
   );
 }
-
-/** Whether every changed file is one that no stack of any environment can read. */
-const changesNoInput = memoizeWeakly(({ base, loaded, request }: SimulatedProject): boolean => {
-  if (!base || base.isGiven || base.revision.prefix || !request.onlyNew) return false;
-  const isRead = (path: string): boolean =>
-    loaded.project.apps.length > 0 ? !isDocument(path) : mayBeInput(path);
-  return listChangedFiles(base.files, loaded.files, isRead).length === 0;
-});
 
 /** A run can find a nested template whose name only its values give. */
 function readsChangedTemplate(stacks: readonly StackResult[], { project }: Evidence): boolean {

@@ -15,6 +15,7 @@ import {
 } from '../../../output/result/index.ts';
 import type { SimulatedProject } from '../inspect/source.ts';
 import { listOtherStacks } from '../inspect/source.ts';
+import { changesNoInput } from '../load/changes-no-input.ts';
 import {
   createEmptyProjectError,
   type PartialResult,
@@ -70,7 +71,8 @@ export function mergeReports(
 }
 
 /** Stands for a first environment that had nothing to simulate. */
-function reportNoStack({ first, selected, base, loaded, interrupted }: SimulatedProject) {
+function reportNoStack(simulated: SimulatedProject): PartialResult {
+  const { first, selected, base, loaded, interrupted } = simulated;
   const { project } = first;
   if (selected.some((one) => listOwnParts(one).length > 0)) {
     const result = buildResultDocument({ ...summarizeRuns([], []), seed: 0 });
@@ -80,8 +82,9 @@ function reportNoStack({ first, selected, base, loaded, interrupted }: Simulated
     base &&
     !base.isGiven &&
     !interrupted &&
-    base.head.apps.length === 0 &&
-    listTemplateUses(loaded.files).some(({ skipReason }) => skipReason === undefined);
+    (base.head.apps.length > 0
+      ? changesNoInput(simulated)
+      : listTemplateUses(loaded.files).some(({ skipReason }) => skipReason === undefined));
   if (isUnchanged) return reportUnchanged(base.head, base.revision.name);
   const name = basename(resolve(project.directory));
   return { origin: name, result: reportUnusable(createEmptyProjectError(project), name) };

@@ -1,7 +1,7 @@
 // Applies `--ignore`, the configuration and `Metadata` to the findings of every source.
 
 import { getAtPath, type JsonValue, UserError } from '../../../base/common/index.ts';
-import { readIgnoredCodes } from '../../../base/findings/index.ts';
+import { isSuppressed } from '../../../base/findings/index.ts';
 import { resolve } from '../../../base/host/index.ts';
 import { parseNestedTemplate } from '../../../deploy/targets/parse-nested.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
@@ -29,10 +29,13 @@ export function suppressFindings(
   const suppressed = findings.filter(
     (finding) =>
       !(subject && finding.severity === 'error') &&
-      (ignore.includes(finding.code) ||
-        listResources(finding, parts, checked).some((resource) =>
-          readIgnoredCodes({ metadata: getAtPath(resource, ['Metadata']) })?.includes(finding.code),
-        )),
+      isSuppressed(
+        finding.code,
+        ignore,
+        listResources(finding, parts, checked).map((one) => ({
+          metadata: getAtPath(one, ['Metadata']),
+        })),
+      ),
   );
   return { ...report, findings: findings.filter((one) => !suppressed.includes(one)), suppressed };
 }

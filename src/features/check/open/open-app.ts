@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { getMember, parseObject, UserError } from '../../../base/common/index.ts';
+import { computeDigest, getMember, parseObject, UserError } from '../../../base/common/index.ts';
 import { existsSync, join, readdirSync, relative, resolve } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { joinPath } from '../../../deploy/targets/cdk/settings.ts';
@@ -201,7 +201,12 @@ async function openAppAssembly(
     const { stacks, notes } = openTargets(options, scenario);
     if (!hasService(stacks) && !(await includesAll?.())) {
       const reason = 'none of its stacks has an ECS or App Runner service';
-      return { ...EMPTY, choices: [{ kind: 'app', subject: name, chosen: null, reason }] };
+      const templates = stacks.map(({ stackName, template }) => [stackName, template.text]);
+      return {
+        ...EMPTY,
+        choices: [{ kind: 'app', subject: name, chosen: null, reason }],
+        omittedDigest: computeDigest('sha256', JSON.stringify(templates)),
+      };
     }
     for (const text of notes) note?.(text);
     return {

@@ -1,3 +1,4 @@
+import { memoize } from '../../../base/common/index.ts';
 import type { Draft } from '../../../deploy/documents/finding-list.ts';
 import { describesAccount, describeUncheckedFacts } from '../../../deploy/pipeline/unread-facts.ts';
 import { validateWarningOptions } from '../../../deploy/pipeline/warning-policy.ts';
@@ -10,6 +11,7 @@ import { importsExistingResources } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { validateOptions } from '../../stacks/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
+import { changesNoInput } from '../load/changes-no-input.ts';
 import type { Command } from '../load/command.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
@@ -106,11 +108,10 @@ export async function openEnvironment(command: Command, scope?: Scope): Promise<
     undefined,
   );
   const open = async (given: Scenario | undefined) => {
-    // An app that loses its last service is still an update to check.
-    const hadService =
-      base &&
-      (async (app: ProjectApp) => !!(await probeBaseApp(base, app, request, given))?.groups.length);
-    const part = await openProject(project, request, given, outdir, hadService, !!scope);
+    const openEarlier =
+      base && memoize((app: ProjectApp) => probeBaseApp(base, app, request, given));
+    const comparison = openEarlier && { openEarlier, changesInput: () => !changesNoInput(command) };
+    const part = await openProject(project, request, given, outdir, comparison, !!scope);
     if (!names && part.groups.length > 0) validateParameterOverrides(part, request, unused);
     const kept = scope ? await omitFailedApps(part, base, request, given) : part;
     omissionReason = describeOmission(part, kept);

@@ -21,11 +21,17 @@ import { EMPTY } from './opened-part.ts';
 import { groupLinkedStacks } from './stack-groups.ts';
 import { reportUnusable } from './unchecked.ts';
 
+/** What a base says about the apps of a project. */
+interface AppComparison {
+  /** Opens the base's version of an app. The result is undefined for a new app. */
+  openEarlier(app: ProjectApp): Promise<OpenedPart | undefined>;
+  changesInput(): boolean;
+}
+
 /**
  * Reads the templates of a project and synthesizes its apps. Whatever fails becomes a result.
  *
  * @param outdir - An existing directory that receives the assemblies
- * @param hadService - Keeps an app without a service, if its earlier version had one
  * @param isFurther - Whether another environment was checked first
  */
 export async function openProject(
@@ -33,30 +39,39 @@ export async function openProject(
   request: CheckRequest,
   scenario: Scenario | undefined,
   outdir: string,
-  hadService?: (app: ProjectApp) => Promise<boolean>,
+  comparison?: AppComparison,
   isFurther = false,
 ): Promise<OpenedPart> {
-  const parts = [await openTemplates(project, request, scenario)];
-  for (const [index, app] of project.apps.entries()) {
+  // An app that loses its last service is still an update to check.
+  const hadService = async (app: ProjectApp): Promise<boolean> =>
+    !!(await comparison?.openEarlier(app))?.groups.length;
+  const openApp = async (app: ProjectApp, includesAll: boolean): Promise<OpenedPart> => {
     await receiveAbort();
-    const paths = {
+    const located = {
+      ...app,
       directory: resolveProjectPath(project, app.directory),
-      outdir: join(outdir, `${index}.out`),
-      ...(hadService && { includesAll: () => hadService(app) }),
-    };
-    const purpose = isFurther ? 'further' : 'requested';
-    const part = await openProjectApp({ ...app, ...paths, purpose }, project, request, scenario);
-    parts.push({
+      outdir: join(outdir, `${project.apps.indexOf(app)}${includesAll ? '.all' : ''}.out`),
+      includesAll: async () => includesAll || hadService(app),
+      purpose: isFurther ? 'further' : 'requested',
+    } as const;
+    const part = await openProjectApp(located, project, request, scenario);
+    return {
       ...part,
       groups: part.groups.map((group) => ({ ...group, app })),
       unchecked: part.unchecked.map((one) => ({ ...one, app })),
-    });
+    };
+  };
+  const templates = await openTemplates(project, request, scenario);
+  const apps = new Map<ProjectApp, OpenedPart>();
+  for (const app of project.apps) apps.set(app, await openApp(app, false));
+  const hasOthers = isFurther || [templates, ...apps.values()].some(({ groups }) => groups.length);
+  for (const [app, part] of apps) {
+    if (comparison && (await checksWithoutService(app, part, hasOthers, comparison)))
+      apps.set(app, await openApp(app, true));
+    // If nothing else can be checked, the error of the app is the most useful result.
+    else if (hasOthers) apps.set(app, await skipUnrelatedApp(part, project, hadService));
   }
-  // If nothing else can be checked, the error of the app is the most useful result.
-  if (isFurther || parts.some(({ groups }) => groups.length > 0)) {
-    for (const [index, part] of parts.entries())
-      parts[index] = await skipUnrelatedApp(part, project, hadService);
-  }
+  const parts = [templates, ...apps.values()];
   return {
     groups: parts.flatMap(({ groups }) => groups),
     unchecked: parts.flatMap(({ unchecked }) => unchecked),
@@ -65,17 +80,31 @@ export async function openProject(
   };
 }
 
+/**
+ * An app without a service is compared with its base if its stacks changed, or if the project has
+ * nothing else. In that case, an app that may hide its service is refused, so that the user enables it.
+ */
+async function checksWithoutService(
+  app: ProjectApp,
+  { omittedDigest, mayHideService, hasFailed }: OpenedPart,
+  hasOthers: boolean,
+  { openEarlier, changesInput }: AppComparison,
+): Promise<boolean> {
+  if (omittedDigest === undefined || hasFailed || !changesInput()) return false;
+  return hasOthers ? (await openEarlier(app))?.omittedDigest !== omittedDigest : !mayHideService;
+}
+
 /** Skips an app that failed, if neither its source nor an earlier version has a service. */
 async function skipUnrelatedApp(
   part: OpenedPart,
   project: Project,
-  hadService: ((app: ProjectApp) => Promise<boolean>) | undefined,
+  hadService: (app: ProjectApp) => Promise<boolean>,
 ): Promise<OpenedPart> {
   const [failure] = part.unchecked;
   if (!part.hasFailed || part.groups.length > 0 || failure?.app === undefined) return part;
   const { app, origin: subject } = failure;
   const { isUnrelatedApp } = await import('./unrelated-apps.ts');
-  if (!isUnrelatedApp(app, listProjectFiles(project.directory)) || (await hadService?.(app)))
+  if (!isUnrelatedApp(app, listProjectFiles(project.directory)) || (await hadService(app)))
     return part;
   const reason = 'it could not be synthesized, and its source has no ECS or App Runner service';
   return { ...EMPTY, choices: [{ kind: 'app', subject, chosen: null, reason }] };

@@ -23,9 +23,8 @@ export async function openVariants(
   { name, shown }: { readonly name: string; readonly shown: string },
   open: (changes: Partial<TargetOptions>) => Promise<OpenedPart>,
 ): Promise<OpenedPart> {
-  const { createRetryBudget, spendRetry, supplyForService, synthesizeApp } = await import(
-    './app-inputs/synthesize-app.ts'
-  );
+  const { createRetryBudget, hasOwnMisses, spendRetry, supplyForService, synthesizeApp } =
+    await import('./app-inputs/synthesize-app.ts');
   const { markUnsetInputs } = await import('./app-inputs/unset-inputs.ts');
   const run = { ...partial, budget: app.isBase ? undefined : createRetryBudget() };
   const listed = listVariants(app, run.options.context ?? {});
@@ -64,7 +63,7 @@ export async function openVariants(
       const computed = (app.commands ?? []).flatMap((one) => one.computed);
       const guess = empty ? undefined : supplyForService(run, synthesized, computed);
       if (guess) queue.push(guess);
-      empty ??= part;
+      empty ??= { ...part, mayHideService: hasOwnMisses(run) };
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       if (index >= variants.length) break; // A guess that fails says nothing about the app.

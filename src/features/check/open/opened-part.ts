@@ -17,6 +17,10 @@ export interface OpenedPart {
   readonly lacksStacks?: boolean;
   /** The app ran and failed. Any stacks are those of an earlier assembly. */
   readonly hasFailed?: boolean;
+  /** A digest of the stacks that were left out because none has a service. */
+  readonly omittedDigest?: string;
+  /** The app has no service, but it read an unset input, which can enable one. */
+  readonly mayHideService?: boolean;
 }
 
 /** An app whose paths are relative to the working directory, or absolute. */

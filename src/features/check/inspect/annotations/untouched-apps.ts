@@ -1,7 +1,6 @@
-import { posix } from 'node:path';
 import { markAge } from '../../../../deploy/pipeline/new-findings.ts';
 import type { ProjectFiles } from '../../../../input/discovery/index.ts';
-import { listChangedFiles } from '../../../../input/discovery/index.ts';
+import { listChangedFiles, mayBeAppInput } from '../../../../input/discovery/index.ts';
 import type { AccountAnnotator } from '../annotate.ts';
 
 const DOCUMENT = /\.(md|rst|adoc)$|(^|\/)(?!requirements|constraints)[^/]*\.txt$/i;
@@ -27,14 +26,6 @@ export const markUntouchedApp: AccountAnnotator = (
 
 /** An app can read a document, such as a file with its version. */
 function editsUnreadDocuments(base: ProjectFiles, head: ProjectFiles): boolean {
-  const names = listChangedFiles(base, head, (path) => DOCUMENT.test(path)).map((path) =>
-    posix.basename(path),
-  );
-  const sources = head.paths.filter((path) => /\.([cm]?[jt]s|py|java|cs|go)$/.test(path));
-  return (
-    names.length > 0 &&
-    names.every(
-      (name) => !name.endsWith('.txt') && !sources.some((path) => head.read(path)?.includes(name)),
-    )
-  );
+  const edited = listChangedFiles(base, head, (path) => DOCUMENT.test(path));
+  return edited.length > 0 && !edited.some((path) => mayBeAppInput(path, head));
 }

@@ -104,7 +104,8 @@ export function supplyForService(
   return values && { ...supplied, values };
 }
 
-function hasOwnMisses({ options }: AppRun): boolean {
+/** Whether the app's own code read an unset context value or variable in its latest run. */
+export function hasOwnMisses({ options }: AppRun): boolean {
   return readMisses(`${options.outdir}.observer`).some(({ isOwn }) => isOwn);
 }
 
