@@ -276,8 +276,8 @@ describe('the GitHub Action', () => {
       return { status, stdout };
     };
     assert.deepEqual(lint(workflows), { status: 0, stdout: '' });
-    const misspelled = workflows.map((text) => text.replace('strict:', 'strikt:'));
-    assert.match(lint(misspelled).stdout, /input "strikt" is not defined/);
+    const misspelled = workflows.map((text) => text.replace('only-new:', 'only-now:'));
+    assert.match(lint(misspelled).stdout, /input "only-now" is not defined/);
   });
 
   test('the scripts of the steps pass shellcheck', () => {
